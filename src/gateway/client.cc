@@ -2,23 +2,36 @@
 
 #include "async/deadline.h"
 #include "replog/body_places.h"
+#include "store/known_mailboxes.h"
 
 namespace gateway {
 
 using async::Task;
 using base::Result;
 using store::AccountId;
+using store::KnownMailboxes;
 using store::MailboxId;
 using store::MailStore;
 using Uids = std::vector<std::uint32_t>;
 
 namespace {
 
-Task<Result<store::Changes>> Given(store::Changes changes) {
-  co_return changes;
+template <class T>
+Task<Result<T>> Given(T known) {
+  co_return std::move(known);
 }
 
 }  // namespace
+
+template <class T, class... Params, class... Args>
+Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Params...) const,
+                                  Task<Result<T>> (MailStore::*ask)(Params...), Args... args) {
+  if (async::IsElsewhere(engine_.executor)) {
+    auto known = (engine_.store->known_mailboxes().*look)(args...);
+    if (known.has_value()) return Given(*std::move(known));
+  }
+  return Ask(engine_.store, ask, std::move(args)...);
+}
 
 Client::Client(const Engine& engine) : engine_(engine), telling_(engine.executor, "admission") {}
 
@@ -103,15 +116,15 @@ Task<Result<std::vector<store::Mailbox>>> Client::ListMailboxes(AccountId accoun
 }
 
 Task<Result<store::Mailbox>> Client::FindMailbox(AccountId account, std::string name) {
-  return Ask(engine_.store, &MailStore::FindMailbox, account, std::move(name));
+  return LookOrAsk(&KnownMailboxes::FindMailbox, &MailStore::FindMailbox, account, std::move(name));
 }
 
 Task<Result<store::MailboxListing>> Client::FindMailboxWithUids(AccountId account, std::string name) {
-  return Ask(engine_.store, &MailStore::FindMailboxWithUids, account, std::move(name));
+  return LookOrAsk(&KnownMailboxes::FindMailboxWithUids, &MailStore::FindMailboxWithUids, account, std::move(name));
 }
 
 Task<Result<store::Usage>> Client::DeletedUsage(MailboxId mailbox) {
-  return Ask(engine_.store, &MailStore::DeletedUsage, mailbox);
+  return LookOrAsk(&KnownMailboxes::DeletedUsage, &MailStore::DeletedUsage, mailbox);
 }
 
 Task<Result<>> Client::CreateMailbox(AccountId account, std::string name) {
@@ -142,26 +155,26 @@ Task<Result<std::vector<store::Message>>> Client::ListMessages(MailboxId mailbox
 }
 
 Task<Result<Uids>> Client::ListUids(MailboxId mailbox) {
-  return Ask(engine_.store, &MailStore::ListUids, mailbox);
+  return LookOrAsk(&KnownMailboxes::ListUids, &MailStore::ListUids, mailbox);
 }
 
 Task<Result<std::vector<store::MessageState>>> Client::ListStates(MailboxId mailbox, std::uint32_t first,
                                                                   std::uint32_t last, std::uint32_t limit) {
-  return Ask(engine_.store, &MailStore::ListStates, mailbox, first, last, limit);
+  return LookOrAsk(&KnownMailboxes::ListStates, &MailStore::ListStates, mailbox, first, last, limit);
 }
 
 Task<Result<std::uint32_t>> Client::CountFrom(MailboxId mailbox, std::uint32_t first) {
-  return Ask(engine_.store, &MailStore::CountFrom, mailbox, first);
+  return LookOrAsk(&KnownMailboxes::CountFrom, &MailStore::CountFrom, mailbox, first);
 }
 
 Task<Result<std::vector<std::optional<std::string>>>> Client::ReadMany(MailboxId mailbox, Uids uids,
                                                                        store::MailPart part) {
-  return Ask(engine_.store, &MailStore::ReadMany, mailbox, std::move(uids), part);
+  return LookOrAsk(&KnownMailboxes::ReadMany, &MailStore::ReadMany, mailbox, std::move(uids), part);
 }
 
 Task<Result<std::string>> Client::ReadMessage(MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,
                                               std::uint64_t size) {
-  return Ask(engine_.store, &MailStore::ReadMessage, mailbox, uid, offset, size);
+  return LookOrAsk(&KnownMailboxes::ReadMessage, &MailStore::ReadMessage, mailbox, uid, offset, size);
 }
 
 Task<Result<store::Appended>> Client::Append(MailboxId mailbox, store::Flags flags, base::WallTime internal_date,
@@ -195,14 +208,11 @@ Task<Result<Uids>> Client::Expunge(MailboxId mailbox, Uids uids, bool only_delet
 // ---- Changes ----
 
 Task<Result<store::Changes>> Client::ChangesSince(MailboxId mailbox, std::uint64_t modseq) {
-  if (async::IsElsewhere(engine_.executor)) {
-    if (auto none = engine_.store->NoChangesSince(mailbox, modseq); none.has_value()) return Given(*std::move(none));
-  }
-  return Ask(engine_.store, &MailStore::ChangesSince, mailbox, modseq);
+  return LookOrAsk(&KnownMailboxes::ChangesSince, &MailStore::ChangesSince, mailbox, modseq);
 }
 
 Task<std::optional<store::Changes>> Client::ChangesAtHand(MailboxId mailbox, std::uint64_t modseq) {
-  if (async::IsElsewhere(engine_.executor)) co_return engine_.store->NoChangesSince(mailbox, modseq);
+  if (async::IsElsewhere(engine_.executor)) co_return engine_.store->known_mailboxes().ChangesSince(mailbox, modseq);
   co_return co_await engine_.store->ChangesAtHand(mailbox, modseq);
 }
 

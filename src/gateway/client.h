@@ -32,8 +32,9 @@ namespace gateway {
 // may as well be another node. They do and refuse what the call of the same name does in store::MailStore and
 // queue::MailQueue.
 //
-// What is known on every thread is answered at once, without a hop. It may be old or missing; the call that changes
-// something decides.
+// What is known on every thread is answered at once, without a hop. Of accounts and room it may be old or missing; the
+// call that changes something decides. Of mailboxes in memory it is as good as the engine's answer, so that mostly the
+// first to read after a change is the only one who takes a hop (store/known_mailboxes.h).
 //
 // Thread: any. Borrows the engine's parts, which outlive it.
 class Client {
@@ -131,7 +132,6 @@ class Client {
                                                                 std::vector<std::uint32_t> uids, bool only_deleted);
 
   // ---- Changes ----
-  // Without a hop when there are none.
   async::Task<base::Result<store::Changes>> ChangesSince(store::MailboxId mailbox, std::uint64_t modseq);
   async::Task<base::Result<std::vector<std::uint32_t>>> ChangedUids(store::MailboxId mailbox, std::uint64_t modseq);
   // Without a hop, since nobody may wait for an engine that stands still: sessions on other threads learn only that
@@ -153,6 +153,11 @@ class Client {
       return std::apply([part, method](auto&... value) { return (part->*method)(std::move(value)...); }, values);
     });
   }
+  // The same for what may be known here: then without a hop.
+  template <class T, class... Params, class... Args>
+  async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const,
+                                         async::Task<base::Result<T>> (store::MailStore::*ask)(Params...),
+                                         Args... args);
   async::Task<base::Result<std::string>> ReadPartsHere(const replog::Body* body, std::uint64_t offset,
                                                        std::uint64_t size);
   void Tell();

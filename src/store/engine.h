@@ -21,6 +21,7 @@
 #include "store/entries.h"
 #include "store/fresh_ids.h"
 #include "store/index.h"
+#include "store/known_mailboxes.h"
 #include "store/mail_store.h"
 #include "store/mailbox_memory.h"
 #include "store/mailbox_names.h"
@@ -99,10 +100,7 @@ class MailStore::Engine {
   async::Task<LiveMailbox*> FindLive(MailboxId mailbox);
   // The same without waiting; null also while entries wait for their apply.
   LiveMailbox* LiveAtHand(MailboxId mailbox);
-  // From any thread: nothing while entries wait for their apply, or when it is not in memory.
-  std::optional<MailboxMemory::State> FindState(MailboxId mailbox) const {
-    return queue_.IsShown(store::PartitionOf(mailbox)) ? memory_.FindState(mailbox) : std::nullopt;
-  }
+  const KnownMailboxes& known_mailboxes() const { return known_mailboxes_; }
   // `name` is canonical. Errors: kNotFound.
   async::Task<base::Result<Mailbox>> FindMailbox(AccountId account, std::string name);
   async::Task<base::Result<MailboxListing>> Open(AccountId account, std::string name);
@@ -209,6 +207,8 @@ class MailStore::Engine {
   async::TaskGroup background_;
   QuotaWarnings warnings_{&background_, [this](AccountId account) { return Warn(account); }};
   ApplyQueue queue_;
+  KnownMailboxes known_mailboxes_{{.applies = &queue_, .names = &names_, .memory = &memory_, .mails = &recent_mails_},
+                                  options_.mailbox_name_bytes_max};
   // These last: their threads use the others.
   async::WorkerPool readers_;
   async::WorkerPool scanner_;

@@ -5,17 +5,6 @@
 
 namespace store {
 
-namespace {
-
-Mailbox Describe(const LiveMailbox& live, const NamedMailbox& named) {
-  Mailbox mailbox = live.Describe();
-  mailbox.subscribed = named.subscribed;
-  mailbox.use = named.use;
-  return mailbox;
-}
-
-}  // namespace
-
 async::WorkerPool* MailStore::Engine::ReaderOf(const Mailbox& mailbox) {
   return mailbox.messages > kReadQuickly ? &scanner_ : &readers_;
 }
@@ -43,8 +32,8 @@ LiveMailbox* MailStore::Engine::LiveAtHand(MailboxId mailbox) {
 
 async::Task<base::Result<Mailbox>> MailStore::Engine::FindMailbox(AccountId account, std::string name) {
   CO_RETURN_IF_ERROR(co_await queue_.Applied(store::PartitionOf(account)));
-  if (const NamedMailbox* const named = names_.Find(account, name); named != nullptr) {
-    if (const LiveMailbox* const live = memory_.Find(named->id); live != nullptr) co_return Describe(*live, *named);
+  if (const auto named = names_.Find(account, name); named.has_value()) {
+    if (const LiveMailbox* const live = memory_.Find(named->id); live != nullptr) co_return live->Describe(*named);
   }
   const std::uint64_t changes = names_.changes();
   ASSIGN_OR_CO_RETURN(Mailbox mailbox,
@@ -60,9 +49,8 @@ async::Task<base::Result<MailboxListing>> MailStore::Engine::Open(AccountId acco
   if (!memory_.Contains(mailbox.id)) co_await BringIn(&mailbox);
   if (LiveMailbox* const live = memory_.Find(mailbox.id); live != nullptr) {
     const NamedMailbox named{.id = mailbox.id, .subscribed = mailbox.subscribed, .use = mailbox.use};
-    MailboxListing listing{.mailbox = Describe(*live, named), .uids = live->ShareUids()};
-    if (!live->unseen().empty()) listing.first_unseen = live->unseen().front();
-    co_return listing;
+    co_return MailboxListing{
+        .mailbox = live->Describe(named), .uids = live->ShareUids(), .first_unseen = live->first_unseen()};
   }
   // Somebody else brings it in just now, or it does not fit.
   co_return co_await ReadOn(ReaderOf(mailbox), store::PartitionOf(account), [account, name](const ReadView& view) {

@@ -88,7 +88,7 @@ async::Task<base::Result<Account>> MailStore::FindAccount(AccountId account) {
 
 async::Task<base::Result<Usage>> MailStore::DeletedUsage(MailboxId mailbox) {
   if (const LiveMailbox* const live = co_await engine_->FindLive(mailbox); live != nullptr) {
-    co_return Usage{.bytes = live->deleted_bytes(), .mails = live->deleted().size()};
+    co_return live->deleted_usage();
   }
   co_return co_await engine_->Scan(store::PartitionOf(mailbox),
                                    [mailbox](const ReadView& view) { return QueryDeletedUsage(view, mailbox); });

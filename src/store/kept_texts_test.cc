@@ -20,6 +20,24 @@ TEST(KeptTexts, GivesEachMessageItsText) {
   EXPECT_EQ(texts.size_bytes(), bytes);
 }
 
+TEST(KeptTexts, WhatWasSharedStaysAsItWasWhileOthersCome) {
+  KeptTexts texts;
+  std::vector<KeptTexts> shared;
+  for (std::uint32_t uid = 1; uid <= 2000; ++uid) {
+    texts.Keep(uid, TextOf(uid));
+    if (uid % 100 == 0) shared.push_back(texts.Share());
+  }
+  texts.Forget(3);
+  shared.front().Keep(5000, "its own");
+  EXPECT_EQ(texts.Find(5000), std::nullopt);
+  EXPECT_EQ(shared.front().Find(5000), "its own");
+  for (std::uint32_t i = 0; i < shared.size(); ++i) {
+    const std::uint32_t last = 100 * (i + 1);
+    for (std::uint32_t uid = 1; uid <= last; ++uid) ASSERT_EQ(shared[i].Find(uid), TextOf(uid)) << uid;
+    ASSERT_EQ(shared[i].Find(last + 1), std::nullopt);
+  }
+}
+
 TEST(KeptTexts, KeepsNoRoomForWhatIsGone) {
   KeptTexts texts;
   for (std::uint32_t uid = 1; uid <= 1000; ++uid) texts.Keep(uid, "a text");

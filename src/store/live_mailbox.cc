@@ -104,10 +104,12 @@ void LiveMailbox::Remove(std::uint32_t uid) {
 
 // ---- Questions ----
 
-Mailbox LiveMailbox::Describe() const {
+Mailbox LiveMailbox::Describe(const NamedMailbox& named) const {
   Mailbox mailbox;
   mailbox.id = id_;
   mailbox.name = row_.name;
+  mailbox.subscribed = named.subscribed;
+  mailbox.use = named.use;
   mailbox.uid_validity = row_.uid_validity;
   mailbox.uid_next = row_.uid_next;
   mailbox.highest_modseq = row_.highest_modseq;
@@ -168,6 +170,19 @@ MessageState LiveMailbox::StateOf(const LiveMessage& message) const {
 Flags LiveMailbox::FlagsOf(const LiveMessage& message) const {
   if (message.keywords == 0) return {.system = message.system, .keywords = {}};
   return NamedFlags(message.system, sets_[message.keywords], keywords_);
+}
+
+std::shared_ptr<const LiveMailbox> LiveMailbox::Share() {
+  if (sets_.size() > kSharedSetsMax) return nullptr;
+  auto shared = std::make_shared<LiveMailbox>(id_, row_, read_index_, keywords_);
+  shared->sets_ = sets_;
+  shared->messages_ = messages_.Share();
+  shared->uids_ = uids_.Share();
+  shared->unseen_ = unseen_.Share();
+  shared->deleted_ = deleted_.Share();
+  shared->deleted_bytes_ = deleted_bytes_;
+  shared->list_fields_ = list_fields_.Share();
+  return shared;
 }
 
 void LiveMailbox::KeepListFields(std::uint32_t uid, std::string_view fields) {

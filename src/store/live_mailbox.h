@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "store/kept_texts.h"
 #include "store/mail_store.h"
+#include "store/mailbox_names.h"
 #include "store/mailbox_news.h"
 #include "store/queries.h"
 #include "store/uid_blocks.h"
@@ -35,8 +36,8 @@ constexpr std::uint32_t UidOf(const LiveMessage& message) {
 // Read from the index once, and kept up by what is applied from then on: its answers are those that the index gives.
 // All of them are quick however many messages there are; a list of messages takes as long as the list.
 //
-// Thread: one at a time: the reader that fills it, then the shard. Pure but for QueryLiveMailbox. Memory: 40 bytes a
-// message, and the header fields that were asked for.
+// Thread: one at a time: the reader that fills it, then the shard. Others ask what Share() gives. Pure but for
+// QueryLiveMailbox. Memory: 40 bytes a message, and the header fields that were asked for.
 class LiveMailbox {
  public:
   // As it was when the partition had applied `index`; Add() brings its messages, by UID.
@@ -52,17 +53,28 @@ class LiveMailbox {
 
   // ---- Questions ----
   const MailboxRow& row() const { return row_; }
-  // All but what belongs to its name: whether it is subscribed to, and its use.
-  Mailbox Describe() const;
+  Mailbox Describe(const NamedMailbox& named) const;
   UidList ShareUids() { return uids_.Share(); }
   const UidList& uids() const { return uids_; }
   const UidList& unseen() const { return unseen_; }
+  std::optional<std::uint32_t> first_unseen() const {
+    return unseen_.empty() ? std::nullopt : std::optional(unseen_.front());
+  }
   const UidList& deleted() const { return deleted_; }
-  std::uint64_t deleted_bytes() const { return deleted_bytes_; }
+  Usage deleted_usage() const { return {.bytes = deleted_bytes_, .mails = deleted_.size()}; }
+  // How many have this UID or a greater one.
+  std::uint32_t CountFrom(std::uint32_t uid) const {
+    return static_cast<std::uint32_t>(uids_.size() - uids_.CountBefore(uid));
+  }
   // As MailStore::ListStates.
   std::vector<MessageState> List(std::uint32_t first, std::uint32_t last, std::uint32_t limit) const;
   // Nothing: it is too long ago, ask the index.
   std::optional<Changes> ChangesSince(std::uint64_t modseq) const;
+
+  // Another one, which stays as this is now: any number of threads may ask it at once. The two have their messages in
+  // common until one of them changes here, so it costs a pointer for a thousand. It knows of no changes. Null: there is
+  // too much that would have to be copied.
+  std::shared_ptr<const LiveMailbox> Share();
 
   // ---- Header fields that clients list mailboxes by (mail/list_fields.h): of messages that were read once ----
   const KeptTexts& list_fields() const { return list_fields_; }
@@ -76,6 +88,7 @@ class LiveMailbox {
  private:
   // Sessions ask from where they stood at their last command. After more changes the index answers.
   static constexpr std::size_t kChangesMax = 8192;
+  static constexpr std::size_t kSharedSetsMax = 1024;
 
   struct Change {
     std::uint64_t modseq = 0;

@@ -161,6 +161,10 @@ async::Task<base::Result<MailboxListing>> MailStore::FindMailboxWithUids(Account
   co_return co_await engine_->Open(account, std::move(canonical));
 }
 
+const KnownMailboxes& MailStore::known_mailboxes() const {
+  return engine_->known_mailboxes();
+}
+
 std::uint64_t MailStore::mailbox_memory_bytes() const {
   return engine_->mailbox_memory_bytes();
 }

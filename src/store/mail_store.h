@@ -24,6 +24,7 @@
 
 namespace store {
 
+class KnownMailboxes;
 enum class CredentialsChange : std::uint8_t;
 
 struct MailStoreOptions {
@@ -303,12 +304,13 @@ class MailStore final : public replog::StateMachine {
   // The same if it can be told without waiting for anything: the mailbox is in memory, and all that was committed has
   // been applied.
   async::Task<std::optional<Changes>> ChangesAtHand(MailboxId mailbox, std::uint64_t modseq);
-  // The same from any thread, if there are none.
-  std::optional<Changes> NoChangesSince(MailboxId mailbox, std::uint64_t modseq) const;
   // The UIDs of the messages whose MODSEQ is greater. kNotFound.
   async::Task<base::Result<std::vector<std::uint32_t>>> ChangedUids(MailboxId mailbox, std::uint64_t modseq);
   // Returns when the mailbox may have changed since `modseq`, or after `timeout`.
   async::Task<void> WaitForChange(MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
+
+  // For any thread: what can be answered there (known_mailboxes.h).
+  const KnownMailboxes& known_mailboxes() const;
 
   // ---- What is kept for the whole site (site_value.h) ----
   // The whole value takes the place of the one before, or nothing changes. Errors: kInvalid (the name), kLimit (it, or

@@ -65,7 +65,7 @@ async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::ListUids(Mailbo
 
 async::Task<base::Result<std::uint32_t>> MailStore::CountFrom(MailboxId mailbox, std::uint32_t first) {
   if (const LiveMailbox* const live = co_await engine_->FindLive(mailbox); live != nullptr) {
-    co_return static_cast<std::uint32_t>(live->uids().size() - live->uids().CountBefore(first));
+    co_return live->CountFrom(first);
   }
   ASSIGN_OR_CO_RETURN(const std::vector<std::uint32_t> uids, co_await ListUids(mailbox));
   co_return static_cast<std::uint32_t>(uids.end() - std::ranges::lower_bound(uids, first));
@@ -81,7 +81,7 @@ async::Task<base::Result<std::string>> MailStore::ReadMessage(MailboxId mailbox,
   size = std::min(size, kReadBytesMax);
   const LiveMailbox* const live = co_await engine_->FindLive(mailbox);
   const bool is_open = live != nullptr && live->uids().Find(uid) != nullptr;
-  if (const std::string* const mail = is_open ? engine_->recent_mails().Find(mailbox, uid) : nullptr; mail != nullptr) {
+  if (const auto mail = is_open ? engine_->recent_mails().Find(mailbox, uid) : nullptr; mail != nullptr) {
     co_return offset < mail->size() ? mail->substr(offset, size) : std::string();
   }
   mffs::Location tried;
@@ -213,12 +213,6 @@ async::Task<base::Result<Changes>> MailStore::ChangesSince(MailboxId mailbox, st
 async::Task<std::optional<Changes>> MailStore::ChangesAtHand(MailboxId mailbox, std::uint64_t modseq) {
   const LiveMailbox* const live = engine_->LiveAtHand(mailbox);
   co_return live == nullptr ? std::nullopt : live->ChangesSince(modseq);
-}
-
-std::optional<Changes> MailStore::NoChangesSince(MailboxId mailbox, std::uint64_t modseq) const {
-  const auto state = engine_->FindState(mailbox);
-  if (!state.has_value() || modseq < state->highest_modseq) return std::nullopt;
-  return Changes{.highest_modseq = state->highest_modseq, .uid_next = state->uid_next};
 }
 
 async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::ChangedUids(MailboxId mailbox, std::uint64_t modseq) {

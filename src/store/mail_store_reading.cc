@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "mail/header.h"
-#include "mail/list_fields.h"
 #include "store/engine.h"
+#include "store/mail_part.h"
 #include "store/query_rows.h"
 
 namespace store {
@@ -75,13 +75,6 @@ base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, Mai
   return mails;
 }
 
-std::string PartOf(const std::string& prefix, std::string_view mail, MailPart part) {
-  if (part != MailPart::kWhole) mail = mail.substr(0, mail::HeaderSize(mail));
-  std::string text = prefix;
-  text += mail;
-  return part == MailPart::kListFields ? mail::ListFieldsOf(text) : text;
-}
-
 }  // namespace
 
 // One call of ReadMany.
@@ -101,7 +94,7 @@ struct Lacking {
 };
 
 // Fills in what is in memory.
-Lacking TakeKept(const LiveMailbox* live, RecentMails* recent, ReadingMany* reading) {
+Lacking TakeKept(const LiveMailbox* live, const RecentMails* recent, ReadingMany* reading) {
   Lacking lacking;
   for (std::size_t i = 0; i < reading->uids.size(); ++i) {
     const std::uint32_t uid = reading->uids[i];
@@ -112,7 +105,7 @@ Lacking TakeKept(const LiveMailbox* live, RecentMails* recent, ReadingMany* read
     }
     lacking.fields.push_back(i);
     const bool is_there = live != nullptr && live->uids().Find(uid) != nullptr;
-    if (const std::string* const mail = is_there ? recent->Find(reading->mailbox, uid) : nullptr; mail != nullptr) {
+    if (const auto mail = is_there ? recent->Find(reading->mailbox, uid) : nullptr; mail != nullptr) {
       reading->texts[i] = PartOf({}, *mail, reading->part);
     } else {
       lacking.mails.push_back(i);

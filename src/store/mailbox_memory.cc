@@ -32,6 +32,7 @@ LiveMailbox* MailboxMemory::Find(MailboxId mailbox) {
   const auto place = places_.find(mailbox);
   if (place == places_.end() || place->second.mailbox == nullptr) return nullptr;
   ages_.splice(ages_.end(), ages_, place->second.age);
+  if (wanted_.load(std::memory_order_relaxed) > 0) ShareIfWanted(mailbox, *place->second.mailbox);
   return place->second.mailbox.get();
 }
 
@@ -77,6 +78,7 @@ void MailboxMemory::KeepListFields(MailboxId mailbox, std::uint32_t uid, const s
   if (place == places_.end() || place->second.mailbox == nullptr) return;
   if (fields.size() > kListFieldsMax || place->second.bytes + fields.size() > bytes_max_ / 2) return;
   place->second.mailbox->KeepListFields(uid, fields);
+  NoteState(mailbox, *place->second.mailbox);
   Count(place->second);
   MakeRoom();
 }
@@ -119,16 +121,49 @@ void MailboxMemory::Forget(MailboxId mailbox) {
   }
 }
 
+// ---- Other threads ----
+
 std::optional<MailboxMemory::State> MailboxMemory::FindState(MailboxId mailbox) const {
-  return states_.With([mailbox](const auto& states) {
-    const auto found = states.find(mailbox);
-    return found == states.end() ? std::nullopt : std::optional(found->second);
+  return known_.With([mailbox](auto& known) -> std::optional<State> {
+    const auto found = known.find(mailbox);
+    if (found == known.end()) return std::nullopt;
+    found->second.is_used = true;
+    return found->second.state;
   });
 }
 
+std::shared_ptr<const LiveMailbox> MailboxMemory::FindShared(MailboxId mailbox) const {
+  return known_.With([this, mailbox](auto& known) -> std::shared_ptr<const LiveMailbox> {
+    const auto found = known.find(mailbox);
+    if (found == known.end()) return nullptr;
+    found->second.is_used = true;
+    if (found->second.shared == nullptr && !std::exchange(found->second.is_wanted, true)) wanted_ += 1;
+    return found->second.shared;
+  });
+}
+
+// What was shared is given out of the lock: it may be the last of a large one that is destroyed.
 void MailboxMemory::NoteState(MailboxId mailbox, const LiveMailbox& live) {
   const State state{.highest_modseq = live.row().highest_modseq, .uid_next = live.row().uid_next};
-  states_.With([mailbox, state](auto& states) { states.insert_or_assign(mailbox, state); });
+  known_.With([mailbox, state](auto& all) {
+    Known& known = all[mailbox];
+    known.state = state;
+    return std::exchange(known.shared, nullptr);
+  });
+}
+
+void MailboxMemory::ShareIfWanted(MailboxId mailbox, LiveMailbox& live) {
+  const bool is_wanted = known_.With([this, mailbox](auto& known) {
+    if (!std::exchange(known.at(mailbox).is_wanted, false)) return false;
+    wanted_ -= 1;
+    return true;
+  });
+  if (!is_wanted) return;
+  known_.With([mailbox, shared = live.Share()](auto& known) { known.at(mailbox).shared = shared; });
+}
+
+bool MailboxMemory::TakeUse(MailboxId mailbox) {
+  return known_.With([mailbox](auto& known) { return std::exchange(known.at(mailbox).is_used, false); });
 }
 
 // ---- Memory ----
@@ -140,7 +175,11 @@ void MailboxMemory::Count(Place& place) {
 }
 
 void MailboxMemory::Drop(Places::iterator place) {
-  states_.With([mailbox = place->first](auto& states) { states.erase(mailbox); });
+  known_.With([this, mailbox = place->first](auto& all) {
+    const auto known = all.extract(mailbox);
+    if (!known.empty() && known.mapped().is_wanted) wanted_ -= 1;
+    return known.empty() ? nullptr : known.mapped().shared;
+  });
   bytes_ -= place->second.bytes;
   ages_.erase(place->second.age);
   places_.erase(place);
@@ -148,9 +187,15 @@ void MailboxMemory::Drop(Places::iterator place) {
 
 // Header fields first: of all that is kept they are the most, and the least asked for.
 void MailboxMemory::MakeRoom() {
+  std::size_t spared = 0;
   while (bytes_ > bytes_max_ && !ages_.empty()) {
     const auto oldest = places_.find(ages_.front());
-    if (oldest->second.mailbox->ForgetListFields()) {
+    // What other threads have used has not become younger by that: it does now, once.
+    if (spared < ages_.size() && TakeUse(oldest->first)) {
+      spared += 1;
+      ages_.splice(ages_.end(), ages_, oldest->second.age);
+    } else if (oldest->second.mailbox->ForgetListFields()) {
+      NoteState(oldest->first, *oldest->second.mailbox);
       Count(oldest->second);
     } else {
       Drop(oldest);

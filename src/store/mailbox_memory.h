@@ -1,6 +1,7 @@
 // MailboxMemory: the mailboxes that the node has in memory. docs/decisions/0049-mailboxes-in-memory.md
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <list>
 #include <memory>
@@ -16,8 +17,8 @@ namespace store {
 // One budget for all of them: those that were used last stay. A mailbox that is not here, or does not fit, is read from
 // the index.
 //
-// Thread: the shard, but for FindState(). Kept up by applies as they become visible, so what it says is never older
-// than what anybody was told.
+// Thread: the shard, but for FindState() and FindShared(). Kept up by applies as they become visible, so what it says
+// is never older than what anybody was told.
 class MailboxMemory {
  public:
   explicit MailboxMemory(std::uint64_t bytes_max) : bytes_max_(bytes_max) {}
@@ -61,6 +62,10 @@ class MailboxMemory {
     std::uint32_t uid_next = 0;
   };
   std::optional<State> FindState(MailboxId mailbox) const;
+  // Likewise: the mailbox as it is, for reading (LiveMailbox::Share). Null: it is not here, or nobody has asked since
+  // it changed. Then the shard shares it when it looks for it next, which is for the same asker: what nobody reads from
+  // other threads costs nothing.
+  std::shared_ptr<const LiveMailbox> FindShared(MailboxId mailbox) const;
 
   std::uint64_t bytes() const { return bytes_; }
 
@@ -77,7 +82,11 @@ class MailboxMemory {
   template <class Change>
   void Tell(Change& change);
   void Count(Place& place);
+  // Others know it as it is now, and get it anew.
   void NoteState(MailboxId mailbox, const LiveMailbox& live);
+  void ShareIfWanted(MailboxId mailbox, LiveMailbox& live);
+  // Whether others have asked for it since the last call.
+  bool TakeUse(MailboxId mailbox);
   void Drop(Places::iterator place);
   void MakeRoom();
 
@@ -85,7 +94,16 @@ class MailboxMemory {
   std::uint64_t bytes_ = 0;
   Places places_;
   std::list<MailboxId> ages_;  // Of those that have been read; the one that was not used for longest first.
-  mutable base::Guarded<std::unordered_map<MailboxId, State>> states_;  // Of the same.
+
+  // What other threads know of the same.
+  struct Known {
+    State state;
+    std::shared_ptr<const LiveMailbox> shared;  // Null: it has changed since.
+    bool is_wanted = false;
+    bool is_used = false;
+  };
+  mutable base::Guarded<std::unordered_map<MailboxId, Known>> known_;
+  mutable std::atomic<std::uint32_t> wanted_{0};  // How many of known_ are; changed under its lock.
 };
 
 }  // namespace store

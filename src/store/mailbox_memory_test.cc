@@ -1,7 +1,10 @@
 #include "store/mailbox_memory.h"
 
+#include <atomic>
 #include <latch>
+#include <memory>
 #include <thread>
+#include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -47,6 +50,22 @@ TEST(MailboxMemory, ForgetsWhatWasNotUsedForLongest) {
   memory.Forget(MailboxId(1));
   memory.Forget(MailboxId(3));
   EXPECT_EQ(memory.bytes(), 0u);
+}
+
+TEST(MailboxMemory, KeepsWhatOtherThreadsUse) {
+  constexpr std::uint32_t kMessages = 10'000;
+  const std::uint64_t one = MailboxOf(MailboxId(1), kMessages)->size_bytes();
+  MailboxMemory memory(2 * one + one / 2);
+  BringIn(memory, MailboxId(1), kMessages);
+  BringIn(memory, MailboxId(2), kMessages);
+  memory.FindShared(MailboxId(1));
+  BringIn(memory, MailboxId(3), kMessages);
+  EXPECT_TRUE(memory.Contains(MailboxId(1)));
+  EXPECT_FALSE(memory.Contains(MailboxId(2)));
+  memory.FindState(MailboxId(3));
+  BringIn(memory, MailboxId(4), kMessages);
+  EXPECT_FALSE(memory.Contains(MailboxId(1))) << "that was long ago";
+  EXPECT_TRUE(memory.Contains(MailboxId(3)));
 }
 
 TEST(MailboxMemory, TakesNoMailboxThatWouldPushOutAllOthers) {
@@ -102,6 +121,46 @@ TEST(MailboxMemory, OtherThreadsFindAMailboxOnlyWithWhatItMissed) {
   reading.Finish(std::move(read));
   other.join();
   EXPECT_EQ(found->highest_modseq, kNewest);
+}
+
+// They look as often as they can, while the shard takes over one change after the other.
+TEST(MailboxMemory, OtherThreadsFindAMailboxAsItWasAtOneMoment) {
+  constexpr MailboxId kId(1);
+  constexpr std::uint32_t kLast = 5'000;
+  MailboxMemory memory(100u << 20);
+  BringIn(memory, kId, 1);
+  std::atomic<bool> is_over = false;
+  std::atomic<int> wrong = 0;
+  const auto look = [&] {
+    for (std::uint64_t newest = 0; !is_over;) {
+      const std::shared_ptr<const LiveMailbox> found = memory.FindShared(kId);
+      if (found == nullptr) continue;
+      const std::uint32_t messages = found->row().messages;
+      const UidList uids = found->uids().ShareAgain();
+      const bool is_whole = uids.size() == messages && uids.back() == messages &&
+                            found->List(1, UINT32_MAX, UINT32_MAX).size() == messages &&
+                            found->unseen().size() == messages;
+      if (!is_whole || found->row().highest_modseq < newest) wrong += 1;
+      newest = found->row().highest_modseq;
+    }
+  };
+  std::vector<std::thread> others;
+  for (int i = 0; i < 3; ++i) others.emplace_back(look);
+  MailboxRow row = memory.Find(kId)->row();
+  for (std::uint32_t uid = 2; uid <= kLast; ++uid) {
+    MailboxNews news;
+    news.Add(MailboxNews::Message{.mailbox = kId, .modseq = uid + 1, .uid = uid});
+    row.messages = uid;
+    row.highest_modseq = uid + 1;
+    news.Add(MailboxNews::Row{kId, row, uid});
+    memory.Visible(std::move(news));
+    memory.Find(kId);  // For one who asks.
+  }
+  is_over = true;
+  for (std::thread& other : others) other.join();
+  EXPECT_EQ(wrong, 0);
+  memory.Forget(kId);
+  EXPECT_EQ(memory.FindShared(kId), nullptr);
 }
 
 TEST(LiveMailbox, SendsWhoAsksFromLongAgoToTheIndex) {

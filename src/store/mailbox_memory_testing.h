@@ -54,7 +54,9 @@ class MemoryFollower {
     rig_->Flush();
     while (!unheard_.empty()) HearNext();
     for (const MailboxId mailbox : mailboxes) {
-      if (LiveMailbox* const live = memory_->Find(mailbox); live != nullptr) CompareMailbox(mailbox, *live);
+      // What others have goes first: it was shared by an earlier Find(), and nothing has changed since.
+      if (const auto shared = memory_->FindShared(mailbox); shared != nullptr) CompareMailbox(mailbox, *shared);
+      if (const LiveMailbox* const live = memory_->Find(mailbox); live != nullptr) CompareMailbox(mailbox, *live);
     }
   }
   std::uint64_t compared() const { return compared_; }
@@ -65,11 +67,11 @@ class MemoryFollower {
     unheard_.pop_front();
   }
 
-  void CompareMailbox(MailboxId id, LiveMailbox& live) {
+  void CompareMailbox(MailboxId id, const LiveMailbox& live) {
     compared_ += 1;
     const auto wanted = rig_->Ask([&](const ReadView& v) { return QueryMailbox(v, id); });
     ASSERT_TRUE(wanted.has_value());
-    const Mailbox state = live.Describe();
+    const Mailbox state = live.Describe({});
     EXPECT_EQ(state.name, wanted->name);
     EXPECT_EQ(state.uid_validity, wanted->uid_validity);
     EXPECT_EQ(state.uid_next, wanted->uid_next);
@@ -84,7 +86,7 @@ class MemoryFollower {
     CompareChanges(id, live, wanted->highest_modseq);
   }
 
-  void CompareMessages(MailboxId id, LiveMailbox& live) {
+  void CompareMessages(MailboxId id, const LiveMailbox& live) {
     const auto wanted = rig_->Ask([&](const ReadView& v) { return QueryMessages(v, id, 1, UINT32_MAX, 10'000); });
     const std::vector<MessageState> messages = live.List(1, UINT32_MAX, 10'000);
     ASSERT_EQ(messages.size(), wanted->size());
@@ -97,12 +99,13 @@ class MemoryFollower {
       EXPECT_EQ(messages[i].internal_date, (*wanted)[i].internal_date);
       EXPECT_EQ(messages[i].size_bytes, (*wanted)[i].size_bytes);
     }
-    EXPECT_EQ(live.ShareUids().All(), uids);
+    EXPECT_EQ(live.uids().All(), uids);
   }
 
   void CompareDeleted(MailboxId id, const LiveMailbox& live) {
     EXPECT_EQ(live.deleted().All(), *rig_->Ask([&](const ReadView& v) { return QueryDeletedUids(v, id, {}); }));
-    EXPECT_EQ(live.deleted_bytes(), rig_->Ask([&](const ReadView& v) { return QueryDeletedUsage(v, id); })->bytes);
+    EXPECT_EQ(live.deleted_usage().bytes,
+              rig_->Ask([&](const ReadView& v) { return QueryDeletedUsage(v, id); })->bytes);
   }
 
   void CompareChanges(MailboxId id, const LiveMailbox& live, std::uint64_t highest_modseq) {

@@ -1,11 +1,14 @@
-// MailboxNames: which mailbox a name means, known on the shard without asking RocksDB.
+// MailboxNames: which mailbox a name means, known without asking RocksDB.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <unordered_map>
 
+#include "base/guarded.h"
+#include "base/hash_victim.h"
 #include "store/types.h"
 
 namespace store {
@@ -17,46 +20,65 @@ struct NamedMailbox {
   SpecialUse use = SpecialUse::kNone;
 };
 
-// Thread: the shard. Changed by applies as they become visible, filled by look-ups.
+// Thread: any: sessions ask here without a hop. Changed by applies as they become visible, filled by look-ups, both on
+// the store's shard.
 class MailboxNames {
  public:
   explicit MailboxNames(std::size_t names_max) : names_max_(names_max) {}
 
-  // Null: not known. Valid until this changes.
-  const NamedMailbox* Find(AccountId account, const std::string& name) const {
-    const auto names = accounts_.find(account);
-    if (names == accounts_.end()) return nullptr;
-    const auto named = names->second.find(name);
-    return named == names->second.end() ? nullptr : &named->second;
+  // Nothing: not known.
+  std::optional<NamedMailbox> Find(AccountId account, const std::string& name) const {
+    return known_.With([&](const Known& known) -> std::optional<NamedMailbox> {
+      const auto names = known.accounts.find(account);
+      if (names == known.accounts.end()) return std::nullopt;
+      const auto named = names->second.find(name);
+      return named == names->second.end() ? std::nullopt : std::optional(named->second);
+    });
   }
 
   // A look-up notes changes() before it asks; if names were changed meanwhile its answer may be old, and is not kept.
-  std::uint64_t changes() const { return changes_; }
+  std::uint64_t changes() const {
+    return known_.With([](const Known& known) { return known.changes; });
+  }
   void Keep(AccountId account, const std::string& name, const NamedMailbox& named, std::uint64_t changes_before) {
-    if (changes_before != changes_) return;
-    if (count_ >= names_max_) Clear();  // What is forgotten costs one look-up.
-    if (accounts_[account].insert_or_assign(name, named).second) count_ += 1;
+    known_.With([&](Known& known) {
+      if (changes_before != known.changes) return Names();
+      Names forgotten;  // What is forgotten costs a look-up.
+      if (known.count >= names_max_) forgotten = known.Take(known.victim.Find(known.accounts));
+      if (known.accounts[account].insert_or_assign(name, named).second) known.count += 1;
+      return forgotten;
+    });
   }
 
   // The account has made, renamed or removed a mailbox, or changed a subscription.
   void Changed(AccountId account) {
-    changes_ += 1;
-    const auto names = accounts_.find(account);
-    if (names == accounts_.end()) return;
-    count_ -= names->second.size();
-    accounts_.erase(names);
+    known_.With([account](Known& known) {
+      known.changes += 1;
+      const auto names = known.accounts.find(account);
+      return names == known.accounts.end() ? Names() : known.Take(names);
+    });
   }
 
  private:
-  void Clear() {
-    accounts_.clear();
-    count_ = 0;
-  }
+  using Names = std::unordered_map<std::string, NamedMailbox>;
+  struct Known {
+    std::unordered_map<AccountId, Names> accounts;  // Each has some.
+    std::size_t count = 0;                          // Of all names.
+    std::uint64_t changes = 0;
+    base::HashVictim victim;
+
+    // An account may have thousands of names, and nobody waits until they are destroyed: whoever holds the lock gives
+    // them out of it.
+    Names Take(std::unordered_map<AccountId, Names>::iterator account) {
+      Names names = std::move(account->second);
+      accounts.erase(account);
+      count -= names.size();
+      return names;
+    }
+  };
 
   std::size_t names_max_;
-  std::size_t count_ = 0;
-  std::uint64_t changes_ = 0;
-  std::unordered_map<AccountId, std::unordered_map<std::string, NamedMailbox>> accounts_;
+  mutable base::Guarded<Known> known_;
 };
 
 }  // namespace store

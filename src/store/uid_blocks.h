@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
+
 namespace store {
 
 // A list of UIDs alone is one too.
@@ -119,6 +121,13 @@ class UidBlocks {
   // Another list with the same items, which costs a pointer a block.
   UidBlocks Share() {
     for (Block& block : blocks_) block.is_shared = true;
+    UidBlocks other;
+    other.blocks_ = blocks_;
+    return other;
+  }
+  // The same of a list that came from Share() and has not changed since. Any number of threads may do so at once.
+  UidBlocks ShareAgain() const {
+    CHECK(std::ranges::all_of(blocks_, &Block::is_shared));
     UidBlocks other;
     other.blocks_ = blocks_;
     return other;

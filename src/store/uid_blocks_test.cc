@@ -36,6 +36,20 @@ void ExpectEqual(const UidList& list, const std::set<std::uint32_t>& wanted, bas
   }
 }
 
+TEST(UidBlocks, WhatWasSharedCanBeSharedAgainAndStaysAsItWas) {
+  UidList list;
+  for (std::uint32_t uid = 1; uid <= 3000; ++uid) list.Put(uid);
+  const UidList shared = list.Share();
+  UidList again = shared.ShareAgain();
+  EXPECT_TRUE(again.Erase(7));
+  EXPECT_TRUE(list.Erase(8));
+  list.Put(4000);
+  EXPECT_EQ(again.size(), 2999u);
+  EXPECT_EQ(shared.size(), 3000u);
+  EXPECT_NE(shared.Find(7), nullptr);
+  EXPECT_NE(shared.Find(8), nullptr);
+}
+
 TEST(UidBlocks, AgreesWithASetWhateverComesAndGoes) {
   for (std::uint64_t seed = 1; seed <= 6; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));

@@ -1,4 +1,5 @@
 // The complete node with sessions on threads of their own: many clients at once, each on a thread too.
+#include <algorithm>
 #include <atomic>
 #include <cstdlib>
 #include <map>
@@ -173,6 +174,43 @@ TEST_F(NodeSessionThreads, EachMailOfAMixedLoadIsThereOnce) {
   EXPECT_EQ(Found(), expected);
   const base::Result<> stopped = rig_.Stop();
   EXPECT_TRUE(stopped.has_value()) << stopped.error().message();
+}
+
+// Reads and changes one mailbox with others. What it was told is in each later answer, whoever gives it.
+void ShareMailbox(std::uint16_t port, int number, std::atomic<int>* wrong) {
+  Client client(port);
+  if (!BeginImap(&client, kAddresses[0]) || !AskImap(&client, "SELECT INBOX").ok()) *wrong += 1;
+  unsigned long known = 0;
+  for (int round = 0; round < 12; ++round) {
+    if (!AskImap(&client, AppendCommand("INBOX", {}, kSame)).ok()) *wrong += 1;
+    known += 1;
+    for (int i = 0; i < 3; ++i) {
+      const ImapAnswer status = AskImap(&client, "STATUS INBOX (MESSAGES)");
+      constexpr std::string_view kCount = "(MESSAGES ";
+      const std::string& line = status.untagged.empty() ? status.status : status.untagged.front();
+      const std::size_t at = line.find(kCount);
+      const unsigned long messages = at == std::string::npos ? 0 : std::stoul(line.substr(at + kCount.size()));
+      if (messages < known) *wrong += 1;
+      known = messages;
+    }
+    const std::string keyword = fmt::format("k{}-{}", number, round);
+    if (!AskImap(&client, fmt::format("STORE 1 +FLAGS ({})", keyword)).ok()) *wrong += 1;
+    for (const std::string_view command : {"FETCH 1 (FLAGS)", "FETCH 1:* (FLAGS)", "UID FETCH 1 (FLAGS ENVELOPE)"}) {
+      const ImapAnswer flags = AskImap(&client, command);
+      const bool is_there = std::ranges::any_of(flags.untagged, [&keyword](const std::string& line) {
+        return line.contains("FETCH") && line.contains(keyword);
+      });
+      if (!is_there) *wrong += 1;
+    }
+  }
+}
+
+TEST_F(NodeSessionThreads, WhoSharesAMailboxReadsWhatHeWasToldOf) {
+  std::atomic<int> wrong = 0;
+  std::vector<std::thread> clients;
+  for (int i = 0; i < 8; ++i) clients.emplace_back([&, i] { ShareMailbox(rig_.port("imap"), i, &wrong); });
+  for (std::thread& client : clients) client.join();
+  EXPECT_EQ(wrong, 0);
 }
 
 TEST_F(NodeSessionThreads, NewsReachThoseWhoIdleOnEachThread) {

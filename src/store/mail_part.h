@@ -1,0 +1,21 @@
+// PartOf: what somebody wants of a mail.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "mail/header.h"
+#include "mail/list_fields.h"
+#include "store/mail_store.h"
+
+namespace store {
+
+// `prefix` stands before the mail (Message::prefix).
+inline std::string PartOf(const std::string& prefix, std::string_view mail, MailPart part) {
+  if (part != MailPart::kWhole) mail = mail.substr(0, mail::HeaderSize(mail));
+  std::string text = prefix;
+  text += mail;
+  return part == MailPart::kListFields ? mail::ListFieldsOf(text) : text;
+}
+
+}  // namespace store
