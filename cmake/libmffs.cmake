@@ -13,7 +13,7 @@ target_include_directories(mffs INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_IN
 target_link_libraries(mffs INTERFACE Boost::boost fmt::fmt $<LINK_ONLY:spdlog::spdlog> Threads::Threads PkgConfig::URING)
 
 foreach(header
-    async/asio.h async/hop.h async/run_to_end.h async/shard.h async/worker_pool.h
+    async/asio.h async/hop.h async/outcome.h async/run_to_end.h async/shard.h async/worker_pool.h
     base/bytes.h base/check.h base/clock.h base/id.h base/random.h base/result.h
     mffs/finding.h mffs/mffs.h mffs/scrub.h mffs/space_watch.h mffs/types.h mffs/volume.h)
   get_filename_component(folder ${header} DIRECTORY)

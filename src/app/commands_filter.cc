@@ -112,7 +112,6 @@ int FilterSubcommands::Check() {
   if (!config) return invocation_->Fail(config.error());
   config->filter_enabled = true;
   const base::SystemClock clock;
-  // Before the worker, whose thread may hold on to it for a moment after its answer.
   async::Shard shard("filter");
   async::WorkerPool worker({.name = "dns files"});
   std::unique_ptr<net::Resolver> resolver;

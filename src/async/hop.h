@@ -2,13 +2,11 @@
 // own.
 #pragma once
 
-#include <exception>
-#include <memory>
-#include <optional>
 #include <type_traits>
 #include <utility>
 
 #include "async/asio.h"
+#include "async/outcome.h"
 
 namespace async {
 
@@ -20,61 +18,24 @@ Executor ExecutorHere(Executor otherwise);
 
 namespace hop {
 
-template <class T>
-using Value = std::conditional_t<std::is_void_v<T>, bool, T>;
+// Runs `task` on the thread of `there`. Its exception comes out here.
+Task<void> Carry(Executor there, Task<void> task, bool may_be_cancelled);
 
 template <class F, class T>
-Task<void> Fill(F* call, std::optional<Value<T>>* value) {
+Task<void> Fill(F* call, Outcome<T>* value) {
   if constexpr (std::is_void_v<T>) {
     co_await (*call)();
-    value->emplace(true);
   } else {
     value->emplace(co_await (*call)());
   }
 }
 
-// How a cancellation follows the task to its thread. Boost 1.81's co_spawn would post a bare pointer to a signal that
-// may be gone by then: here the signal is touched on that thread alone, and lives as long as anybody may touch it.
-struct Follower {
-  asio::cancellation_signal signal;
-  bool has_ended = false;
-
-  static void Connect(const std::shared_ptr<Follower>& follower, asio::cancellation_slot caller, Executor there) {
-    if (!caller.is_connected()) return;
-    caller.assign([follower, there](asio::cancellation_type type) {
-      asio::post(there, [follower, type] {
-        if (!follower->has_ended) follower->signal.emit(type);
-      });
-    });
-  }
-};
-
 // `call` gives the task; both run on the thread of `there`. Its caller's frame waits here, so that it may borrow from
 // it.
 template <class T, class F>
 Task<T> Cross(Executor there, F call, bool may_be_cancelled) {
-  const Executor here = co_await asio::this_coro::executor;
-  std::optional<Value<T>> value;
-  std::exception_ptr error;
-  co_await asio::async_initiate<const asio::use_awaitable_t<Executor>, void()>(
-      [&value, &error, &call, there, here, may_be_cancelled](auto&& handler) {
-        const auto follower = may_be_cancelled ? std::make_shared<Follower>() : nullptr;
-        if (follower) Follower::Connect(follower, asio::get_associated_cancellation_slot(handler), there);
-        auto end = [&error, follower, work = asio::make_work_guard(here),
-                    handler = std::forward<decltype(handler)>(handler)](const std::exception_ptr& thrown) mutable {
-          if (follower) follower->has_ended = true;
-          error = thrown;
-          asio::post(work.get_executor(), [handler = std::move(handler)]() mutable { std::move(handler)(); });
-        };
-        if (follower) {
-          asio::co_spawn(there, Fill<F, T>(&call, &value),
-                         asio::bind_cancellation_slot(follower->signal.slot(), std::move(end)));
-        } else {
-          asio::co_spawn(there, Fill<F, T>(&call, &value), std::move(end));
-        }
-      },
-      use_task);
-  if (error) std::rethrow_exception(error);
+  Outcome<T> value;
+  co_await Carry(there, Fill<F, T>(&call, &value), may_be_cancelled);
   if constexpr (!std::is_void_v<T>) co_return *std::move(value);
 }
 

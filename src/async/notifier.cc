@@ -17,7 +17,7 @@ Task<void> Notifier::Wait() {
 }
 
 Task<void> Notifier::WaitFor(std::chrono::steady_clock::duration duration) {
-  base::Ignore(co_await WithDeadline(Wait(), duration));
+  return RunAtMost(Wait(), duration);
 }
 
 }  // namespace async

@@ -10,6 +10,9 @@
 
 namespace async {
 
+// Waits until somebody on the same thread calls `waiter`, and goes on inside that call.
+Task<void> Park(std::move_only_function<void()>* waiter);
+
 // Thread: one shard; Set() and Wait() on the same thread.
 // The waiter resumes inside Set(), so the setter calls it last, with its own state consistent.
 // Not cancellable on purpose: what is set here (a commit, a write) happens whether or not somebody still waits, and the
@@ -31,10 +34,7 @@ class OneShot {
 
   // Awaited at most once.
   Task<T> Wait() {
-    if (!value_.has_value()) {
-      co_await asio::async_initiate<const asio::use_awaitable_t<Executor>, void()>(
-          [this](auto&& handler) { waiter_ = std::forward<decltype(handler)>(handler); }, use_task);
-    }
+    if (!value_.has_value()) co_await Park(&waiter_);
     co_return *std::move(value_);
   }
 

@@ -1,5 +1,8 @@
 #include "async/shard.h"
 
+#include <exception>
+#include <utility>
+
 #include <pthread.h>
 
 #include "async/step_watch.h"
@@ -41,6 +44,14 @@ void Shard::RunHere() {
     context_.run();
   }
   t_current = nullptr;
+}
+
+void Shard::RunHereUntil(Task<void> task) {
+  asio::co_spawn(executor(), std::move(task), [this](const std::exception_ptr& error) {
+    if (error) std::rethrow_exception(error);
+    Abort();
+  });
+  RunHere();
 }
 
 void Shard::Join() {

@@ -26,6 +26,8 @@ class Shard {
   // Starts the thread. Alternatively the owner calls RunHere() on its own thread (the main thread, a test).
   void Start();
   void RunHere();
+  // The same until `task` has ended. Its exception comes out here.
+  void RunHereUntil(Task<void> task);
   // Ends the loop when its work is done (Release) and joins the thread.
   void Join();
   // Ends the loop now, whatever is pending: for tests that cut the power.

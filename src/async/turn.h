@@ -21,11 +21,7 @@ class Turn {
   // A task that waited for something else meanwhile has had its turn renewed without this knowing: then it passes too
   // early, which costs a post and harms nobody.
   bool IsOver() const { return std::chrono::steady_clock::now() - began_ >= kLength; }
-  Task<void> Pass() {
-    const Executor executor = co_await asio::this_coro::executor;
-    co_await asio::post(executor, use_task);
-    began_ = std::chrono::steady_clock::now();
-  }
+  Task<void> Pass();
 
  private:
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();

@@ -5,16 +5,22 @@
 #include <deque>
 #include <functional>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <thread>
 #include <type_traits>
 #include <vector>
 
 #include "async/asio.h"
+#include "async/outcome.h"
 #include "base/result.h"
 
 namespace async {
+
+using Job = std::move_only_function<void()>;
+
+// Offers `job` to whoever runs jobs on other threads, and resumes the caller on its own shard when it has run. False:
+// `take` has refused it. The caller's frame waits meanwhile, so that the job may borrow from it.
+Task<bool> HandOver(Job job, std::move_only_function<bool(Job)> take);
 
 // Jobs start in the order of the calls; with one thread they also end in it (the serial use).
 //
@@ -35,25 +41,15 @@ class WorkerPool {
   // Errors: kBusy (the job was not run). The job is not cancelled when the caller is.
   template <class F, class R = std::invoke_result_t<F>>
   Task<base::Result<R>> Run(F job) {
-    std::optional<std::conditional_t<std::is_void_v<R>, bool, R>> value;
-    const bool queued = co_await asio::async_initiate<const asio::use_awaitable_t<Executor>, void(bool)>(
-        [this, &value, &job, executor = co_await asio::this_coro::executor](auto&& handler) {
-          // The frame that owns `value` and `job` is suspended until the handler has been posted back to it.
-          auto shared = std::make_shared<std::decay_t<decltype(handler)>>(std::forward<decltype(handler)>(handler));
-          auto work = asio::make_work_guard(executor);
-          const bool accepted = TryPost([&value, &job, shared, work] {
-            if constexpr (std::is_void_v<R>) {
-              job();
-              value.emplace(true);
-            } else {
-              value.emplace(job());
-            }
-            asio::post(work.get_executor(), [shared] { std::move (*shared)(true); });
-          });
-          if (!accepted) asio::post(work.get_executor(), [shared] { std::move (*shared)(false); });
-        },
-        use_task);
-    if (!queued) co_return base::Error(base::Errc::kBusy, "the " + options_.name + " queue is full");
+    Outcome<R> value;
+    const bool queued = co_await TryRun([&value, &job] {
+      if constexpr (std::is_void_v<R>) {
+        job();
+      } else {
+        value.emplace(job());
+      }
+    });
+    if (!queued) co_return Busy();
     if constexpr (std::is_void_v<R>) {
       co_return base::Result<>();
     } else {
@@ -62,19 +58,21 @@ class WorkerPool {
   }
 
   // Queues a job whatever the length of the queue: for work that must not be lost (applying what is committed).
-  void Post(std::move_only_function<void()> job);
+  void Post(Job job);
   // Queues unless the queue is full.
-  bool TryPost(std::move_only_function<void()> job);
+  bool TryPost(Job job);
   // Jobs waiting, for back pressure and metrics.
   std::size_t waiting() const;
 
  private:
+  Task<bool> TryRun(Job job);
+  base::Error Busy() const;
   void Work();
 
   Options options_;
   mutable std::mutex mutex_;
   std::condition_variable wake_;
-  std::deque<std::move_only_function<void()>> jobs_;
+  std::deque<Job> jobs_;
   bool stopping_ = false;
   std::vector<std::thread> threads_;
 };

@@ -21,18 +21,9 @@ HashingQueue::HashingQueue(Options options)
 
 Task<Result<bool>> HashingQueue::Run(std::string network, std::function<bool()> job) {
   std::optional<bool> answer;
-  const bool queued = co_await asio::async_initiate<const asio::use_awaitable_t<async::Executor>, void(bool)>(
-      [this, &network, &answer, &job, executor = co_await asio::this_coro::executor](auto&& handler) {
-        // The frame that owns `answer` and `job` is suspended until the handler has been posted back to it.
-        auto shared = std::make_shared<std::decay_t<decltype(handler)>>(std::forward<decltype(handler)>(handler));
-        auto work = asio::make_work_guard(executor);
-        const bool accepted = TryAdd(network, [&answer, &job, shared, work] {
-          answer = job();
-          asio::post(work.get_executor(), [shared] { std::move (*shared)(true); });
-        });
-        if (!accepted) asio::post(work.get_executor(), [shared] { std::move (*shared)(false); });
-      },
-      async::use_task);
+  const bool queued =
+      co_await async::HandOver([&answer, &job] { answer = job(); },
+                               [this, &network](Job offered) { return TryAdd(network, std::move(offered)); });
   if (!queued) co_return base::Error(base::Errc::kBusy, "too many logins wait to be verified, try again later");
   co_return *answer;
 }

@@ -33,7 +33,7 @@ class HashingQueue {
   async::Task<base::Result<bool>> Run(std::string network, std::function<bool()> job);
 
  private:
-  using Job = std::move_only_function<void()>;
+  using Job = async::Job;
   struct Rows {
     std::unordered_map<std::string, std::deque<Job>> by_network;  // No network without a job has an entry.
     std::deque<std::string> turns;                                // Networks with jobs, but for `served_last`.

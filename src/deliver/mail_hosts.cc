@@ -1,18 +1,16 @@
 #include "deliver/mail_hosts.h"
 
 #include <algorithm>
-#include <exception>
 #include <iterator>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
 
-#include <boost/asio/deferred.hpp>
-#include <boost/asio/experimental/parallel_group.hpp>
 #include <fmt/format.h>
 
 #include "async/deadline.h"
+#include "async/side_by_side.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "net/dns_rdata.h"
@@ -192,25 +190,22 @@ async::Task<void> Search::FindAddresses() {
 }
 
 // A few hosts at a time, all families of each.
+async::Task<void> Fill(async::Task<Result<DnsAnswer>> question, Result<DnsAnswer>* answer) {
+  *answer = co_await std::move(question);
+}
+
 async::Task<Pool> Search::AskPool(std::span<const Candidate> candidates) {
-  const async::Executor executor = co_await asio::this_coro::executor;
   const std::span<const DnsType> types = AddressTypes(options_->ip_versions);
   Pool pool;
   while (!candidates.empty() && pool.addresses.size() < options_->addresses_max) {
     const auto some = candidates.first(std::min(candidates.size(), options_->hosts_at_once));
     candidates = candidates.subspan(some.size());
-    using Question = decltype(asio::co_spawn(executor, Ask("", DnsType::kA), asio::deferred));
-    std::vector<Question> questions;
+    std::vector<Result<DnsAnswer>> answers(some.size() * types.size());
+    std::vector<async::Task<void>> questions;
     for (const Candidate& candidate : some) {
-      for (const DnsType type : types) {
-        questions.push_back(asio::co_spawn(executor, Ask(candidate.name, type), asio::deferred));
-      }
+      for (const DnsType type : types) questions.push_back(Fill(Ask(candidate.name, type), &answers[questions.size()]));
     }
-    auto group = asio::experimental::make_parallel_group(std::move(questions));
-    auto [order, exceptions, answers] = co_await group.async_wait(asio::experimental::wait_for_all(), async::use_task);
-    for (const std::exception_ptr& exception : exceptions) {
-      if (exception) std::rethrow_exception(exception);
-    }
+    co_await async::SideBySide(std::move(questions));
     for (std::size_t i = 0; i < some.size(); ++i) {
       TakeHost(some[i].name, types, std::span(answers).subspan(types.size() * i, types.size()), &pool);
     }

@@ -49,7 +49,6 @@ async::Task<base::Result<std::string>> AskAlone(net::DnsVoucher* voucher) {
 std::string WhyNoDane(const NodeConfig& config) {
   if (!config.deliver_dane || config.dev) return {};
   const base::SystemClock clock;
-  // Before the worker, whose thread may hold on to it for a moment after its answer.
   async::Shard shard("dns voucher");
   async::WorkerPool worker({.name = "dns files"});
   net::DnsVoucher voucher({.worker = &worker, .clock = &clock}, VouchingServersOf(config));
