@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/format.h"
 #include "net/connector.h"
 #include "smtp/client/wire.h"
 
@@ -66,8 +67,8 @@ Task<Answer> Sender::Send(PlannedMail mail) const {
 std::string Sender::EnvelopeOf(const PlannedMail& mail) const {
   std::string commands = fmt::format("MAIL FROM:<{}>\r\n", text_->SenderOf(mail));
   for (std::uint32_t i = 0; i < mail.recipients; ++i) {
-    fmt::format_to(std::back_inserter(commands), "RCPT TO:<{}user@bench.test>\r\n",
-                   options_.first_account + (mail.first_recipient + i) % options_.accounts);
+    base::AppendFormat(&commands, "RCPT TO:<{}user@bench.test>\r\n",
+                       options_.first_account + (mail.first_recipient + i) % options_.accounts);
   }
   return commands + "DATA\r\n";
 }

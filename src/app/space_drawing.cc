@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/commands_text.h"
+#include "base/format.h"
 
 namespace app {
 namespace {
@@ -74,8 +75,7 @@ std::string Escaped(std::string_view text) {
 }
 
 void AddCell(std::string* svg, const Column& column, std::size_t y, std::string_view text) {
-  fmt::format_to(std::back_inserter(*svg), "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", column.right, y,
-                 text);
+  base::AppendFormat(svg, "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", column.right, y, text);
 }
 
 // One below the other, so that numbers can be compared.
@@ -105,19 +105,18 @@ void AddBar(std::string* svg, std::size_t row, BarLook look, const mffs::SpaceCo
   const double live = width(counts.live_bytes);
   const double dead = width(counts.dead_bytes + counts.overhead_bytes + counts.unused_bytes);
   const double free = width(counts.free_bytes);
-  auto out = std::back_inserter(*svg);
-  fmt::format_to(out, "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", kLeft + kNameWidth - 36, y + 12,
-                 look.name);
+  base::AppendFormat(svg, "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", kLeft + kNameWidth - 36, y + 12,
+                     look.name);
   const double x = kLeft + kNameWidth - 24;
-  fmt::format_to(out, "<rect x=\"{}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\"/>\n", x, y, live,
-                 look.colour);
-  fmt::format_to(out,
-                 "<rect x=\"{:.1f}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\" fill-opacity=\"0.25\"/>\n",
-                 x + live, y, dead, look.colour);
-  fmt::format_to(out,
-                 "<rect x=\"{:.1f}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\" stroke=\"#aaaaa4\" "
-                 "stroke-width=\"0.5\"/>\n",
-                 x + live + dead, y, free, kFreeColour);
+  base::AppendFormat(svg, "<rect x=\"{}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\"/>\n", x, y, live,
+                     look.colour);
+  base::AppendFormat(svg,
+                     "<rect x=\"{:.1f}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\" fill-opacity=\"0.25\"/>\n",
+                     x + live, y, dead, look.colour);
+  base::AppendFormat(svg,
+                     "<rect x=\"{:.1f}\" y=\"{}\" width=\"{:.1f}\" height=\"14\" fill=\"{}\" stroke=\"#aaaaa4\" "
+                     "stroke-width=\"0.5\"/>\n",
+                     x + live + dead, y, free, kFreeColour);
   AddCounts(svg, y + 12, counts);
 }
 
@@ -125,41 +124,39 @@ void AddSquare(std::string* svg, const mffs::SpaceMap& map, std::size_t index, s
   const mffs::SegmentSpace& segment = map.segments[index];
   const std::size_t x = kLeft + index % kPerLine * kStep;
   const std::size_t y = top + index / kPerLine * kStep;
-  auto out = std::back_inserter(*svg);
   if (segment.state == mffs::SegmentState::kFree) {
-    fmt::format_to(out, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"f\"/>\n", x, y, kCell, kCell);
+    base::AppendFormat(svg, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"f\"/>\n", x, y, kCell, kCell);
     return;
   }
   const char letter = LookOf(segment.stream).letter;
   const double live =
       static_cast<double>(segment.counts.live_bytes) / static_cast<double>(map.geometry.segment_bytes) * kCell;
-  fmt::format_to(out, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"{} d\"/>", x, y, kCell, kCell,
-                 letter);
+  base::AppendFormat(svg, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"{} d\"/>", x, y, kCell, kCell,
+                     letter);
   if (live > 0) {
-    fmt::format_to(out, "<rect x=\"{}\" y=\"{:.1f}\" width=\"{}\" height=\"{:.1f}\" class=\"{}\"/>", x,
-                   static_cast<double>(y + kCell) - live, kCell, live, letter);
+    base::AppendFormat(svg, "<rect x=\"{}\" y=\"{:.1f}\" width=\"{}\" height=\"{:.1f}\" class=\"{}\"/>", x,
+                       static_cast<double>(y + kCell) - live, kCell, live, letter);
   }
   if (segment.state == mffs::SegmentState::kOpen) {
-    fmt::format_to(out, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"o\"/>", x, y, kCell, kCell);
+    base::AppendFormat(svg, "<rect x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" class=\"o\"/>", x, y, kCell, kCell);
   }
   *svg += '\n';
 }
 
 void AddBegin(std::string* svg, const mffs::SpaceMap& map, std::size_t height, const std::string& title) {
   const std::size_t width = kLeft + kMapWidth + kRight;
-  auto out = std::back_inserter(*svg);
-  fmt::format_to(out,
-                 "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 {0} {1}\" "
-                 "font-family=\"sans-serif\" font-size=\"12\" fill=\"#333333\">\n"
-                 "<style>.f{{fill:{2};stroke:#aaaaa4;stroke-width:.5}}"
-                 ".d{{fill-opacity:.25}}.o{{fill:none;stroke:#222222;stroke-width:1.5}}",
-                 width, height, kFreeColour);
-  for (const StreamLook& look : kLooks) fmt::format_to(out, ".{}{{fill:{}}}", look.letter, look.colour);
-  fmt::format_to(out, "</style>\n<rect width=\"{}\" height=\"{}\" fill=\"#ffffff\"/>\n", width, height);
-  fmt::format_to(out, "<text x=\"{}\" y=\"30\" font-size=\"18\">{}</text>\n", kLeft, Escaped(title));
-  fmt::format_to(out, "<text x=\"{}\" y=\"50\">{} in {} segments of {}</text>\n", kLeft,
-                 ReadableBytes(std::uint64_t{map.geometry.segment_bytes} * map.segments.size()), map.segments.size(),
-                 ReadableBytes(map.geometry.segment_bytes));
+  base::AppendFormat(svg,
+                     "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 {0} {1}\" "
+                     "font-family=\"sans-serif\" font-size=\"12\" fill=\"#333333\">\n"
+                     "<style>.f{{fill:{2};stroke:#aaaaa4;stroke-width:.5}}"
+                     ".d{{fill-opacity:.25}}.o{{fill:none;stroke:#222222;stroke-width:1.5}}",
+                     width, height, kFreeColour);
+  for (const StreamLook& look : kLooks) base::AppendFormat(svg, ".{}{{fill:{}}}", look.letter, look.colour);
+  base::AppendFormat(svg, "</style>\n<rect width=\"{}\" height=\"{}\" fill=\"#ffffff\"/>\n", width, height);
+  base::AppendFormat(svg, "<text x=\"{}\" y=\"30\" font-size=\"18\">{}</text>\n", kLeft, Escaped(title));
+  base::AppendFormat(svg, "<text x=\"{}\" y=\"50\">{} in {} segments of {}</text>\n", kLeft,
+                     ReadableBytes(std::uint64_t{map.geometry.segment_bytes} * map.segments.size()),
+                     map.segments.size(), ReadableBytes(map.geometry.segment_bytes));
 }
 
 }  // namespace

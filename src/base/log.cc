@@ -7,6 +7,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include "base/format.h"
 #include "base/journal.h"
 
 namespace base {
@@ -106,7 +107,7 @@ void AppendQuoted(std::string& out, std::string_view value) {
   while (!value.empty()) {
     const std::size_t bytes = PrintableBytes(value);
     if (bytes == 0) {
-      fmt::format_to(std::back_inserter(out), "\\x{:02x}", static_cast<unsigned char>(value.front()));
+      AppendFormat(&out, "\\x{:02x}", static_cast<unsigned char>(value.front()));
       value.remove_prefix(1);
       continue;
     }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/format.h"
 
 namespace base {
 
@@ -96,29 +97,27 @@ namespace {
 void RenderHistogram(std::string& out, std::string_view name, std::string_view labels, const Histogram& histogram) {
   const std::string_view comma = labels.empty() ? "" : ",";
   const std::string braces = labels.empty() ? "" : fmt::format("{{{}}}", labels);
-  auto to = std::back_inserter(out);
   for (std::size_t i = 0; i < histogram.bounds().size(); ++i) {
-    fmt::format_to(to, "{}_bucket{{{}{}le=\"{}\"}} {}\n", name, labels, comma, histogram.bounds()[i],
-                   histogram.CumulativeCount(i));
+    AppendFormat(&out, "{}_bucket{{{}{}le=\"{}\"}} {}\n", name, labels, comma, histogram.bounds()[i],
+                 histogram.CumulativeCount(i));
   }
   const std::uint64_t all = histogram.CumulativeCount(histogram.bounds().size());
-  fmt::format_to(to, "{}_bucket{{{}{}le=\"+Inf\"}} {}\n", name, labels, comma, all);
-  fmt::format_to(to, "{}_count{} {}\n{}_sum{} {}\n", name, braces, all, name, braces, histogram.Sum());
+  AppendFormat(&out, "{}_bucket{{{}{}le=\"+Inf\"}} {}\n", name, labels, comma, all);
+  AppendFormat(&out, "{}_count{} {}\n{}_sum{} {}\n", name, braces, all, name, braces, histogram.Sum());
 }
 
 }  // namespace
 
 std::string MetricsRegistry::Render() const {
   std::string out;
-  auto to = std::back_inserter(out);
   for (const auto& family : families_) {
-    fmt::format_to(to, "# HELP {} {}\n# TYPE {} {}\n", family->name, family->help, family->name, family->type);
+    AppendFormat(&out, "# HELP {} {}\n# TYPE {} {}\n", family->name, family->help, family->name, family->type);
     const std::string_view suffix = family->type == "counter" ? "_total" : "";
     for (const auto& sample : family->samples) {
       const std::string braces = sample->labels.empty() ? "" : fmt::format("{{{}}}", sample->labels);
-      if (sample->counter) fmt::format_to(to, "{}{}{} {}\n", family->name, suffix, braces, sample->counter->value());
-      if (sample->gauge) fmt::format_to(to, "{}{} {}\n", family->name, braces, sample->gauge->value());
-      if (sample->callback) fmt::format_to(to, "{}{}{} {}\n", family->name, suffix, braces, sample->callback());
+      if (sample->counter) AppendFormat(&out, "{}{}{} {}\n", family->name, suffix, braces, sample->counter->value());
+      if (sample->gauge) AppendFormat(&out, "{}{} {}\n", family->name, braces, sample->gauge->value());
+      if (sample->callback) AppendFormat(&out, "{}{}{} {}\n", family->name, suffix, braces, sample->callback());
       if (sample->histogram) RenderHistogram(out, family->name, sample->labels, *sample->histogram);
     }
   }

@@ -7,8 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include <fmt/format.h>
-
+#include "base/format.h"
 #include "imap/proto/response.h"
 #include "mail/parameters.h"
 
@@ -51,7 +50,7 @@ std::string EncodeExtended(std::string_view value) {
     if (mail::IsMimeToken({&c, 1}) && !std::string_view("*'%").contains(c)) {
       out.push_back(c);
     } else {
-      fmt::format_to(std::back_inserter(out), "%{:02X}", static_cast<unsigned char>(c));
+      base::AppendFormat(&out, "%{:02X}", static_cast<unsigned char>(c));
     }
   }
   return out;
@@ -129,7 +128,7 @@ void BeginPart(std::string& out, const mail::MimePart& part, const EnvelopeSourc
   AppendNString(out, part.description);
   out.push_back(' ');
   AppendString(out, part.transfer_encoding);
-  fmt::format_to(std::back_inserter(out), " {}", part.body.size);
+  base::AppendFormat(&out, " {}", part.body.size);
   if (!IsTakenApart(part)) return;
   out.push_back(' ');
   out.append(envelope_of(part.children.front()));
@@ -141,7 +140,7 @@ void EndPart(std::string& out, const mail::MimePart& part, bool extended) {
     out.push_back(' ');
     AppendString(out, part.subtype);
   } else if (IsTakenApart(part) || part.type == "text") {
-    fmt::format_to(std::back_inserter(out), " {}", part.body_lines);
+    base::AppendFormat(&out, " {}", part.body_lines);
   }
   if (extended) {
     out.push_back(' ');

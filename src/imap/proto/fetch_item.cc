@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/format.h"
 #include "imap/proto/argument_parsers.h"
 #include "imap/proto/response.h"
 
@@ -159,7 +160,7 @@ std::string SectionLabel(const FetchSection& item) {
   std::string out = "BODY[";
   for (const std::uint32_t number : section.path) {
     if (out.back() != '[') out.push_back('.');
-    fmt::format_to(std::back_inserter(out), "{}", number);
+    base::AppendFormat(&out, "{}", number);
   }
   if (section.kind != SectionKind::kWhole) {
     if (!section.path.empty()) out.push_back('.');
@@ -174,7 +175,7 @@ std::string SectionLabel(const FetchSection& item) {
     out.push_back(')');
   }
   out.push_back(']');
-  if (item.partial.has_value()) fmt::format_to(std::back_inserter(out), "<{}>", item.partial->offset);
+  if (item.partial.has_value()) base::AppendFormat(&out, "<{}>", item.partial->offset);
   return out;
 }
 

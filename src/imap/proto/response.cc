@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/format.h"
 #include "imap/proto/date_time.h"
 #include "imap/proto/lexer.h"
 #include "imap/proto/mailbox_name.h"
@@ -77,7 +78,7 @@ void AppendMailbox(std::string& out, std::string_view name) {
 }
 
 void AppendLiteralMark(std::string& out, std::uint64_t size_bytes) {
-  fmt::format_to(std::back_inserter(out), "{{{}}}\r\n", size_bytes);
+  base::AppendFormat(&out, "{{{}}}\r\n", size_bytes);
 }
 
 std::string CodeUidValidity(std::uint32_t uid_validity) {
@@ -120,7 +121,7 @@ std::string CodeCopyUid(std::uint32_t uid_validity, std::span<const std::uint32_
 
 std::string StatusLine(std::string_view tag, Condition condition, std::string_view code, std::string_view text) {
   std::string out = fmt::format("{} {} ", tag, ToString(condition));
-  if (!code.empty()) fmt::format_to(std::back_inserter(out), "[{}] ", code);
+  if (!code.empty()) base::AppendFormat(&out, "[{}] ", code);
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
     out.push_back(byte < 0x20 || byte == 0x7f ? ' ' : byte >= 0x80 ? '?' : c);
@@ -162,7 +163,7 @@ std::string ListLine(bool lsub, std::string_view attributes, char delimiter, std
   } else {
     AppendMailbox(out, mailbox);
   }
-  if (!extended.empty()) fmt::format_to(std::back_inserter(out), " {}", extended);
+  if (!extended.empty()) base::AppendFormat(&out, " {}", extended);
   out.append("\r\n");
   return out;
 }
@@ -174,7 +175,7 @@ std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusIt
   out.append(" (");
   for (const StatusItem item : items) {
     const StatusItemRow& row = kStatusItems[static_cast<std::size_t>(item)];
-    fmt::format_to(std::back_inserter(out), "{}{} {}", out.ends_with('(') ? "" : " ", row.name, counts.*row.count);
+    base::AppendFormat(&out, "{}{} {}", out.ends_with('(') ? "" : " ", row.name, counts.*row.count);
   }
   out.append(")\r\n");
   return out;
@@ -185,8 +186,7 @@ std::string QuotaLine(std::string_view root, std::span<const QuotaResource> reso
   AppendString(out, root);
   out.append(" (");
   for (const QuotaResource& resource : resources) {
-    fmt::format_to(std::back_inserter(out), "{}{} {} {}", out.ends_with('(') ? "" : " ", resource.name, resource.used,
-                   resource.limit);
+    base::AppendFormat(&out, "{}{} {} {}", out.ends_with('(') ? "" : " ", resource.name, resource.used, resource.limit);
   }
   out.append(")\r\n");
   return out;
@@ -204,7 +204,7 @@ std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_
 }
 
 FetchLine::FetchLine(std::string& out, std::uint32_t sequence) : out_(out) {
-  fmt::format_to(std::back_inserter(out_), "* {} FETCH (", sequence);
+  base::AppendFormat(&out_, "* {} FETCH (", sequence);
 }
 
 void FetchLine::Name(std::string_view name) {
@@ -216,7 +216,7 @@ void FetchLine::Name(std::string_view name) {
 
 void FetchLine::Uid(std::uint32_t uid) {
   Name("UID");
-  fmt::format_to(std::back_inserter(out_), "{}", uid);
+  base::AppendFormat(&out_, "{}", uid);
 }
 
 void FetchLine::Flags(const FlagSet& flags, bool recent) {
@@ -226,7 +226,7 @@ void FetchLine::Flags(const FlagSet& flags, bool recent) {
 
 void FetchLine::Modseq(std::uint64_t modseq) {
   Name("MODSEQ");
-  fmt::format_to(std::back_inserter(out_), "({})", modseq);
+  base::AppendFormat(&out_, "({})", modseq);
 }
 
 void FetchLine::InternalDate(std::chrono::sys_seconds date) {
@@ -236,7 +236,7 @@ void FetchLine::InternalDate(std::chrono::sys_seconds date) {
 
 void FetchLine::Size(std::uint64_t size_bytes) {
   Name("RFC822.SIZE");
-  fmt::format_to(std::back_inserter(out_), "{}", size_bytes);
+  base::AppendFormat(&out_, "{}", size_bytes);
 }
 
 void FetchLine::End() {

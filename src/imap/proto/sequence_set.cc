@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/format.h"
+
 namespace imap {
 namespace {
 
@@ -78,8 +80,8 @@ std::string FormatNumbers(std::span<const std::uint32_t> numbers) {
     std::size_t end = i + 1;
     while (end < numbers.size() && numbers[end] == numbers[end - 1] + 1) ++end;
     if (!out.empty()) out.push_back(',');
-    fmt::format_to(std::back_inserter(out), "{}", numbers[i]);
-    if (end - i > 1) fmt::format_to(std::back_inserter(out), ":{}", numbers[end - 1]);
+    base::AppendFormat(&out, "{}", numbers[i]);
+    if (end - i > 1) base::AppendFormat(&out, ":{}", numbers[end - 1]);
     i = end;
   }
   return out;

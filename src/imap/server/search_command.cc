@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/format.h"
 #include "base/log.h"
 #include "imap/proto/search_evaluation.h"
 #include "imap/server/message_batches.h"
@@ -176,7 +177,7 @@ async::Task<Reply> Run(Conversation* c, Search search) {
   c->out.Add("* SEARCH");
   for (std::size_t i = 0; i < found->numbers.size(); ++i) {
     const std::uint32_t number = found->numbers[i];
-    fmt::format_to(std::back_inserter(c->out.buffer()), " {}", search.uid ? c->selected->view.uid(number) : number);
+    base::AppendFormat(&c->out.buffer(), " {}", search.uid ? c->selected->view.uid(number) : number);
     if (i % kNumbersPerStep != 0) continue;
     co_await c->out.FlushIfLarge();
     if (c->turn.IsOver()) co_await c->turn.Pass();

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include <fmt/format.h>
-
+#include "base/format.h"
 #include "mail/ascii.h"
 
 namespace smtp {
@@ -37,27 +36,26 @@ void AppendOriginal(std::string& out, std::string_view original) {
   if (semicolon == std::string_view::npos || semicolon == 0) return;
   const std::string_view type = original.substr(0, semicolon);
   if (!std::ranges::all_of(type, [](char c) { return mail::IsAsciiAlnum(c) || c == '-'; })) return;
-  fmt::format_to(std::back_inserter(out), " ORCPT={};{}", type, ToXtext(original.substr(semicolon + 1)));
+  base::AppendFormat(&out, " ORCPT={};{}", type, ToXtext(original.substr(semicolon + 1)));
 }
 
 }  // namespace
 
 void AppendMail(std::string& out, const mail::Envelope& envelope, const MailParameters& parameters) {
-  const auto into = std::back_inserter(out);
-  fmt::format_to(into, "MAIL FROM:<{}>", envelope.sender);
-  if (parameters.size) fmt::format_to(into, " SIZE={}", parameters.size_bytes);
+  base::AppendFormat(&out, "MAIL FROM:<{}>", envelope.sender);
+  if (parameters.size) base::AppendFormat(&out, " SIZE={}", parameters.size_bytes);
   if (parameters.body_8bit) out += " BODY=8BITMIME";
   if (parameters.smtputf8) out += " SMTPUTF8";
   if (parameters.dsn) {
     if (envelope.dsn_return == mail::DsnReturn::kFull) out += " RET=FULL";
     if (envelope.dsn_return == mail::DsnReturn::kHeaders) out += " RET=HDRS";
-    if (!envelope.envelope_id.empty()) fmt::format_to(into, " ENVID={}", ToXtext(envelope.envelope_id));
+    if (!envelope.envelope_id.empty()) base::AppendFormat(&out, " ENVID={}", ToXtext(envelope.envelope_id));
   }
   out += "\r\n";
 }
 
 void AppendRcpt(std::string& out, const mail::Recipient& recipient, const MailParameters& parameters) {
-  fmt::format_to(std::back_inserter(out), "RCPT TO:<{}>", recipient.address);
+  base::AppendFormat(&out, "RCPT TO:<{}>", recipient.address);
   if (parameters.dsn) {
     AppendNotify(out, recipient.notify);
     AppendOriginal(out, recipient.original);
@@ -86,7 +84,7 @@ std::string ToXtext(std::string_view text) {
     if (is_escape || (c >= '!' && c <= '~' && c != '+' && c != '=')) {
       xtext += c;
     } else {
-      fmt::format_to(std::back_inserter(xtext), "+{:02X}", static_cast<unsigned char>(c));
+      base::AppendFormat(&xtext, "+{:02X}", static_cast<unsigned char>(c));
     }
   }
   return xtext;

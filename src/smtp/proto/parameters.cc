@@ -5,8 +5,8 @@
 #include <iterator>
 
 #include <boost/locale/utf.hpp>
-#include <fmt/format.h>
 
+#include "base/format.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 
@@ -48,7 +48,7 @@ std::string WithoutHighBytes(std::string_view text) {
     if (character < 0x80) {
       ascii.push_back(static_cast<char>(character));
     } else {
-      fmt::format_to(std::back_inserter(ascii), "\\x{{{:X}}}", character);
+      base::AppendFormat(&ascii, "\\x{{{:X}}}", character);
     }
   }
   return ascii;

@@ -1,12 +1,12 @@
 #include "smtp/proto/reply.h"
 
-#include <fmt/format.h>
+#include "base/format.h"
 
 namespace smtp {
 namespace {
 
 void AppendLine(std::string& out, int code, char separator, std::string_view text) {
-  fmt::format_to(std::back_inserter(out), "{:03}{}", code, separator);
+  base::AppendFormat(&out, "{:03}{}", code, separator);
   const std::size_t begin = out.size();
   out.append(text.substr(0, 500));  // RFC 5321 §4.5.3.1.5: a reply line has at most 512 bytes.
   for (std::size_t i = begin; i < out.size(); ++i) {
