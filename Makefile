@@ -24,7 +24,7 @@ help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
 
 run: install-build configure-release ## install what is missing, build, start a node in the foreground (CONFIG=config/dev.toml)
-	@test -x build/release/src/posthorn || echo "Building Posthorn on $(JOBS) cores: about $$((19 / $(JOBS) + 1)) minutes, once."
+	@test -x build/release/src/posthorn || echo "Building Posthorn on $(JOBS) cores: about $$((9 / $(JOBS) + 1)) minutes, once."
 	@$(BUILD) build/release -j $(JOBS) --target posthorn
 	@exec build/release/src/posthorn serve --config $(CONFIG)
 

@@ -33,11 +33,4 @@ elseif(POSTHORN_SANITIZE STREQUAL "thread")
   add_link_options(-fsanitize=thread)
 endif()
 
-find_program(CCACHE ccache)
-if(CCACHE)
-  # Paths relative to the checkout, so that a fresh clone in another folder finds what an older one compiled.
-  set(launcher ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
-    CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
-  set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
-endif()
+set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/scripts/compile.sh)

@@ -2,55 +2,61 @@
 # piece. A kind is a set of compiler flags: the compiler takes a precompiled header only with the flags that made it.
 #   hot    what handles mail: optimised
 #   cold   commands, pages, configuration: not optimised, which halves their time in the compiler
-#   tests  as cold, and knows GoogleTest
-# Each comes twice: modules above the store have its headers and those of queue and network too (posthorn_headers_hot_upper and so on).
+#   tests  as cold, without line numbers unless a sanitizer reports them, and knows GoogleTest
+# Each comes at three levels (posthorn_headers_hot_upper and so on):
+#   plain  the standard library and base
+#   async  Asio and async too
+#   upper  for modules above the store: its headers too, and those of queue and network
+# Each level ends with a header of cmake/instances/, which has the compiler make the templates that nearly every file uses.
 option(POSTHORN_OPTIMISE_ALL "Optimise the cold modules too, as for the package" OFF)
-set(POSTHORN_COLD_FLAGS $<$<CONFIG:RelWithDebInfo>:-O0>)
+set(posthorn_flags_cold $<$<CONFIG:RelWithDebInfo>:-O0>)
+set(posthorn_flags_tests ${posthorn_flags_cold} $<$<AND:$<CONFIG:RelWithDebInfo>,$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>>:-g0>)
 
 # So that the flags differ in nothing else, and that a header that was made anew is the same to ccache.
 add_compile_options(-pthread "SHELL:-Xclang -fno-pch-timestamp")
 
-set(posthorn_headers <algorithm> <chrono> <deque> <filesystem> <fstream> <functional> <map> <memory> <optional> <set> <string>
-  <string_view> <unordered_map> <utility> <vector> <fmt/format.h> ${CMAKE_SOURCE_DIR}/src/async/asio.h)
-set(posthorn_upper_headers base/clock.h base/log.h base/metrics.h base/result.h async/deadline.h async/notifier.h async/task_group.h
-  mail/address.h mail/ascii.h mail/header.h net/connection.h net/resolver.h queue/mail_queue.h store/mail_store.h)
-list(TRANSFORM posthorn_upper_headers PREPEND ${CMAKE_SOURCE_DIR}/src/)
+set(posthorn_headers_plain <algorithm> <array> <charconv> <chrono> <deque> <filesystem> <fstream> <functional> <map> <memory> <optional>
+  <set> <span> <string> <string_view> <unordered_map> <unordered_set> <utility> <variant> <vector> <fmt/format.h> <fmt/ranges.h>
+  src/base/bytes.h src/base/check.h src/base/clock.h src/base/id.h src/base/log.h src/base/result.h cmake/instances/plain.h)
+set(posthorn_headers_async ${posthorn_headers_plain} src/async/asio.h src/async/deadline.h src/async/notifier.h src/async/task_group.h
+  src/async/worker_pool.h cmake/instances/async.h)
+set(posthorn_headers_upper ${posthorn_headers_async} src/base/metrics.h src/mail/address.h src/mail/ascii.h src/mail/header.h
+  src/net/connection.h src/net/resolver.h src/queue/mail_queue.h src/store/mail_store.h)
 foreach(kind hot cold tests)
-  foreach(level "" _upper)
-    set(target posthorn_headers_${kind}${level})
+  foreach(level plain async upper)
+    set(target posthorn_headers_${kind}_${level})
+    set(headers ${posthorn_headers_${level}})
     file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/${target}.cc CONTENT "// Only here to have the precompiled headers made.\n")
     add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/${target}.cc)
     target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR}/src)
-    target_link_libraries(${target} PRIVATE posthorn_asio fmt::fmt spdlog::spdlog)
-    target_precompile_headers(${target} PRIVATE ${posthorn_headers})
+    target_link_libraries(${target} PRIVATE fmt::fmt spdlog::spdlog)
+    target_compile_options(${target} PRIVATE ${posthorn_flags_${kind}})
+    if(NOT level STREQUAL "plain")
+      target_link_libraries(${target} PRIVATE posthorn_asio)
+    endif()
     if(kind STREQUAL "tests")
-      target_precompile_headers(${target} PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
+      list(APPEND headers <gmock/gmock.h> <gtest/gtest.h> cmake/instances/tests.h)
       target_link_libraries(${target} PRIVATE GTest::gtest GTest::gmock)
     endif()
-    if(level)
-      target_precompile_headers(${target} PRIVATE ${posthorn_upper_headers})
-    endif()
-    if(NOT kind STREQUAL "hot")
-      target_compile_options(${target} PRIVATE ${POSTHORN_COLD_FLAGS})
-    endif()
+    target_precompile_headers(${target} PRIVATE ${headers})
   endforeach()
 endforeach()
 
-# Without Asio among its dependencies a target gets the flags alone: these headers refer to Asio's functions.
+# After the target's libraries are named: they say which level it gets.
 function(posthorn_precompile target kind)
   if(kind STREQUAL "cold" AND POSTHORN_OPTIMISE_ALL)
     set(kind hot)
   endif()
-  if(NOT kind STREQUAL "hot")
-    target_compile_options(${target} PRIVATE ${POSTHORN_COLD_FLAGS})
-  endif()
   posthorn_depends_on(${target} posthorn_store is_upper)
   posthorn_depends_on(${target} posthorn_asio uses_asio)
+  set(level plain)
   if(is_upper)
-    target_precompile_headers(${target} REUSE_FROM posthorn_headers_${kind}_upper)
+    set(level upper)
   elseif(uses_asio)
-    target_precompile_headers(${target} REUSE_FROM posthorn_headers_${kind})
+    set(level async)
   endif()
+  target_compile_options(${target} PRIVATE ${posthorn_flags_${kind}})
+  target_precompile_headers(${target} REUSE_FROM posthorn_headers_${kind}_${level})
 endfunction()
 
 # Whether a target links LIBRARY, itself or through others of ours.

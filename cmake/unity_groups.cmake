@@ -6,20 +6,30 @@
 # collides, the compiler says "redefinition": run cmake again (`make configure`), which groups anew.
 set(POSTHORN_FILES_PER_PIECE 16)
 
-# The names that a file defines (`defined`) and takes over from elsewhere by a using declaration (`taken`).
+# The names that a file has for itself (`defined`), and those that others may have too (`taken`): of its public functions, and what a
+# using declaration brings.
 function(posthorn_names_of file defined taken)
   set(defines "")
   set(takes "")
-  file(STRINGS ${file} lines REGEX "^(struct|class|enum|using|constexpr|const|static|inline|template|[A-Za-z_][A-Za-z0-9_:<>,\\* &]* [\\*&]?[A-Za-z0-9_]+(\\(|;| =|{|\\[))")
+  file(STRINGS ${file} lines REGEX "^(namespace {|}  // namespace$|struct|class|enum|using|constexpr|const|static|inline|template|[A-Za-z_][A-Za-z0-9_:<>,\\* &]* [\\*&]?[A-Za-z0-9_]+(\\(|;| =|{|\\[))")
+  set(is_anonymous FALSE)
   foreach(line IN LISTS lines)
-    if(line MATCHES "^(TEST|INSTANTIATE|namespace|return)")
+    if(line STREQUAL "namespace {")
+      set(is_anonymous TRUE)
+    elseif(line STREQUAL "}  // namespace")
+      set(is_anonymous FALSE)
+    elseif(line MATCHES "^(TEST|INSTANTIATE|namespace|return)")
       continue()
     elseif(line MATCHES "^using ([A-Za-z0-9_:]+::)?([A-Za-z0-9_]+);")
       list(APPEND takes ${CMAKE_MATCH_2})
     elseif(line MATCHES "^using ([A-Za-z0-9_]+) =")
       list(APPEND defines ${CMAKE_MATCH_1})
+    elseif(line MATCHES " ToJson\\(")
+      continue()  # Each is for a type of its own.
     elseif(line MATCHES "^(struct|class|enum class|enum) ([A-Za-z0-9_]+)")
       list(APPEND defines ${CMAKE_MATCH_2})
+    elseif(NOT is_anonymous AND NOT line MATCHES "^(static|constexpr|inline) " AND line MATCHES "^[A-Za-z_][^(=;{]*[ \\*&]([A-Za-z0-9_]+)\\(")
+      list(APPEND takes ${CMAKE_MATCH_1})
     elseif(line MATCHES "^[A-Za-z_][^(=;{]*[ \\*&]([A-Za-z0-9_]+)(\\(|;| =|{|\\[)")
       list(APPEND defines ${CMAKE_MATCH_1})
     endif()

@@ -27,8 +27,8 @@ posthorn_module(routing DEPS posthorn_mail)
 posthorn_module(cluster/member COLD DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
-posthorn_module(deliver/tls_policy DEPS posthorn_net posthorn_mail Boost::json)
-posthorn_module(deliver/held DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
+posthorn_module(deliver/tls_policy COLD DEPS posthorn_net posthorn_mail Boost::json)
+posthorn_module(deliver/held COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
 posthorn_module(deliver DEPS posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_held posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
   posthorn_filter_sender)
 posthorn_module(smtp/server DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_queue posthorn_store posthorn_auth posthorn_routing posthorn_filter
@@ -49,7 +49,7 @@ file(READ admin/queue_controls.js QUEUE_CONTROLS_SCRIPT)
 file(READ admin/queue_page.css QUEUE_PAGE_STYLE)
 configure_file(admin/queue_assets.cc.in admin/queue_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/queue_assets.cc)
-posthorn_module(node DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
+posthorn_module(node COLD DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.

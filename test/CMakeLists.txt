@@ -66,6 +66,7 @@ set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FIL
 # Signatures against those of other programs; our side of it is a program of its own.
 add_executable(dkim_tool e2e/dkim_tool.cc)
 target_link_libraries(dkim_tool PRIVATE posthorn_filter_sender)
+posthorn_precompile(dkim_tool cold)
 posthorn_e2e(dkim_peers dkim_peers_test.py)
 set_tests_properties(e2e_dkim_peers PROPERTIES ENVIRONMENT "DKIM_TOOL=$<TARGET_FILE:dkim_tool>")
 # Only for `make deb-test`: they make a Debian of their own, with packages from the mirror that this machine uses.

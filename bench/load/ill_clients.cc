@@ -6,13 +6,13 @@
 #include <cstdio>
 #include <string>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "async/run_to_end.h"
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "command_line.h"
 #include "net/connector.h"
 #include "net/deadline_sweep.h"
 #include "open_files.h"

@@ -4,12 +4,12 @@
 #include <cstdio>
 #include <string>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "async/run_to_end.h"
 #include "async/task_group.h"
 #include "base/clock.h"
+#include "command_line.h"
 #include "ledger.h"
 #include "mail_plan.h"
 #include "mail_text.h"

@@ -8,6 +8,7 @@ house_test(layers layers_test.py unit)
 house_test(docs docs_test.py unit)
 house_test(install install_test.sh house)
 house_test(peers peers_test.sh house)
+house_test(compile compile_test.sh house)
 
 add_test(NAME house_libmffs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})

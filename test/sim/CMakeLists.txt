@@ -1,10 +1,12 @@
 # Clusters in one thread: simulated clock, disks and network, real engine and driver.
 file(GLOB sim_test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
 add_executable(sim_test ${sim_test_sources})
+posthorn_compile_in_pieces(sim_test ${sim_test_sources})
 # Beside the modules' tests, where tools/mutants.py looks for it.
-set_target_properties(sim_test PROPERTIES UNITY_BUILD OFF RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
+set_target_properties(sim_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
 target_include_directories(sim_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
 target_link_libraries(sim_test PRIVATE posthorn_raft posthorn_cluster_map posthorn_replog GTest::gtest GTest::gtest_main)
+posthorn_precompile(sim_test hot)
 posthorn_uses_raft_engine(sim_test)
 add_test(NAME sim_test COMMAND sim_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(sim_test PROPERTIES LABELS sim TIMEOUT 600)
