@@ -53,7 +53,7 @@ plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-result
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
 
-lint: install-build install-lint configure-release ## format, layers, docs, coroutine checks on what changed
+lint: install-build install-lint configure-release ## format, layers, docs, scripts, coroutine checks on what changed
 	@tools/lint.py --jobs $(JOBS)
 
 lint-all: install-build install-lint configure-release ## the same with all checks of clang-tidy, on all files; records the commit in .ci/last-linted-commit

@@ -71,6 +71,9 @@ deb    lintian              make deb-test: the package's rules
 deb    debootstrap          make deb-test: a system to install it in
 lint   clang-tidy-19         coroutine and other checks
 lint   clang-format-19       one format
+lint   flake8                Python: names, imports, layout
+lint   mypy                  Python: types
+lint   shellcheck            shell scripts
 lint   python3               the checks in tools/
 bench  curl                  metrics while a benchmark runs
 bench  fio                   the limit of the disk

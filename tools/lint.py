@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The lint: format, layers, docs, and the coroutine checks of clang-tidy on what changed; --all: all checks on all files.
+"""The lint: format, layers, docs, scripts, and the coroutine checks of clang-tidy on what changed; --all: all checks on all files.
 
 What changed is what differs from the commit in .ci/last-linted-commit, the last one in which nothing was found (all files
 if .clang-tidy changed since, or if there is no such commit). --all writes HEAD into that file when nothing is found.
@@ -237,6 +237,8 @@ def main():
         failed.append("layers")
     if not check_with("check_docs.py"):
         failed.append("docs")
+    if not check_with("check_scripts.py"):
+        failed.append("scripts")
 
     built = set().union(*tidy.pieces.values())
     for name in sources:

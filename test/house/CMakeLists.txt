@@ -8,6 +8,8 @@ house_test(layers layers_test.py unit)
 house_test(docs docs_test.py unit)
 house_test(install install_test.sh house)
 house_test(peers peers_test.sh house)
+house_test(scripts scripts_test.py house)
+set_tests_properties(house_scripts PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 
 add_test(NAME house_libmffs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
