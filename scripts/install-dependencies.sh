@@ -59,6 +59,7 @@ test   mount                 loop devices and private mounts in tests
 test   chromium              the queue's page in a browser
 test   nodejs                clients of the end-to-end tests from npm: imapflow, nodemailer; drives the browser
 test   npm                   fetches those: scripts/install-npm-peers.sh
+test   patch                 plants the faults of test/mutants
 test   zstd                  unpacks the data of released versions
 test   systemd               judges the unit, and says which system calls it leaves (systemd-analyze)
 test   man-db               the manual pages, as a reader sees them

@@ -32,6 +32,7 @@ TREE = ROOT / "build" / "mutants"
 # As deep in its tree as the build of `make build` is in the checkout: ccache finds what that one compiled.
 BUILD = TREE / "build" / "release"
 BINARIES = TREE / "build" / "binaries"
+PATCH = ["patch", "-p1", "--force", "--fuzz=0", "--no-backup-if-mismatch", "--reject-file=-"]
 TESTS = ["mffs_test"]
 TEST_SECONDS_MAX = 600
 # Compares every byte that is written with an earlier version's: it fails with most changes, harmful or not.
@@ -135,7 +136,7 @@ def build(tests, jobs):
 
 def apply_patch(mutant):
     # The tree lies inside the checkout's .gitignore, where `git apply` would skip every file: patch(1) does not care.
-    applied = run(["patch", "-p1", "--fuzz=0", "--no-backup-if-mismatch", "--reject-file=-", "-i", mutant.path])
+    applied = run([*PATCH, "-i", mutant.path])
     if applied.returncode != 0:
         raise Trouble("does not apply any more: write it anew for the code as it is now")
 

@@ -16,6 +16,7 @@ add_test(NAME house_libmffs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh 
 set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
 house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
+house_test(mutants mutants_test.py unit)
 
 # What is made from the program, or stands in files that name it.
 function(house_program_test name)

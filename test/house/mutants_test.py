@@ -1,0 +1,26 @@
+#!/usr/bin/env python3
+"""Each planted fault of test/mutants fits the sources as they are. `make mutants` would tell, but only after hours."""
+
+import pathlib
+import subprocess
+import sys
+import unittest
+
+CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
+sys.path.insert(0, str(CHECKOUT / "tools"))
+
+import mutants
+
+
+class Mutants(unittest.TestCase):
+    def test_each_applies(self):
+        planted = mutants.chosen_mutants([])
+        self.assertTrue(planted)
+        tries = {one.name: subprocess.run([*mutants.PATCH, "--dry-run", "-i", one.path], cwd=CHECKOUT, capture_output=True)
+                 for one in planted}
+        stale = [name for name, tried in tries.items() if tried.returncode != 0]
+        self.assertEqual(stale, [], 'write these anew for the code as it is: docs/testing.md, "Mutants"')
+
+
+if __name__ == "__main__":
+    unittest.main()
