@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
+#include "base/descriptor.h"
 #include "base/random.h"
 #include "base/write_all.h"
 
@@ -34,15 +35,7 @@ base::Result<> ReplaceFile(const std::string& path, const std::string& text) {
   const std::string fresh = path + ".new";
   RETURN_IF_ERROR(WriteAndSync(fresh, text));
   if (::rename(fresh.c_str(), path.c_str()) != 0) return base::ErrnoError("rename " + fresh, errno);
-  const std::size_t slash = path.rfind('/');
-  const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
-  const int fd = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return base::ErrnoError("open " + folder, errno);
-  const int synced = ::fsync(fd);
-  const int sync_errno = errno;
-  ::close(fd);
-  if (synced != 0) return base::ErrnoError("sync " + folder, sync_errno);
-  return {};
+  return base::SyncFolderOf(path);
 }
 
 base::Result<std::string> ReadWholeFile(const std::string& path) {
@@ -66,6 +59,17 @@ bool TakeNumber(std::string_view* text, char end, T* value) {
   if (error != std::errc() || stop == text->data() + text->size() || *stop != end) return false;
   text->remove_prefix(static_cast<std::size_t>(stop - text->data()) + 1);
   return true;
+}
+
+// Each version begins with the same word and its number.
+bool IsOfNewerVersion(std::string_view text) {
+  constexpr std::string_view kWord = kMagic.substr(0, kMagic.find_first_of("0123456789"));
+  const auto version_of = [&kWord](std::string_view file) {
+    std::uint32_t version = 0;
+    file.remove_prefix(kWord.size());
+    return TakeNumber(&file, '\n', &version) ? version : 0;
+  };
+  return text.starts_with(kWord) && version_of(text) > version_of(kMagic);
 }
 
 // Two nodes that began with copies of one volume must not come to the same epoch by counting their starts.
@@ -102,6 +106,9 @@ async::Task<base::Result<>> LocalCoordinator::Load() {
   if (text->empty()) co_return base::Result<>();
   base::Result<LocalEpochs> epochs = DecodeEpochs(*text);
   if (!epochs.has_value()) {
+    if (epochs.error().code() == base::Errc::kUnsupported) {
+      co_return base::Error(epochs.error().code(), path_ + ": " + epochs.error().message());
+    }
     co_return base::Error(epochs.error().code(), path_ + " is damaged: " + epochs.error().message() +
                                                      "; move it away, the log knows its epochs too");
   }
@@ -170,6 +177,9 @@ std::string EncodeEpochs(const LocalEpochs& epochs) {
 
 base::Result<LocalEpochs> DecodeEpochs(std::string_view text) {
   const auto damaged = [](std::string_view what) { return base::Error(base::Errc::kCorrupt, std::string(what)); };
+  if (IsOfNewerVersion(text)) {
+    return base::Error(base::Errc::kUnsupported, "a newer Posthorn wrote it, so run that one; leave the file as it is");
+  }
   const bool has_ends = text.starts_with(kMagic);
   if (!has_ends && !text.starts_with(kMagicWithoutEnds)) return damaged("it does not begin with PHEPOCH2");
   static_assert(kMagic.size() == kMagicWithoutEnds.size());

@@ -171,6 +171,18 @@ TEST_F(LocalCoordinatorTest, ADamagedFileIsNamed) {
   EXPECT_NE(loaded.error().message().find(path_), std::string::npos);
 }
 
+TEST_F(LocalCoordinatorTest, AFileOfANewerProgramIsNotCalledDamaged) {
+  for (const char* text : {"PHEPOCH3\nwhatever it holds\n", "PHEPOCH10\n"}) {
+    std::ofstream(path_) << text;
+    LocalCoordinator coordinator(context_.get_executor(), &worker_, path_);
+    const auto loaded = async::RunTask(context_, coordinator.Load());
+    ASSERT_FALSE(loaded.has_value());
+    EXPECT_EQ(loaded.error().code(), base::Errc::kUnsupported);
+    EXPECT_EQ(loaded.error().message(),
+              path_ + ": a newer Posthorn wrote it, so run that one; leave the file as it is");
+  }
+}
+
 TEST(Epochs, EveryCutOfTheFileIsRefused) {
   const std::string text = EncodeEpochs({{PartitionId(0), {.taken = Epoch(7), .end = {}}},
                                          {kFirstQueuePartition,
