@@ -140,18 +140,12 @@ Result<mail::LocalMail> SpoolFolder::Read(const std::string& name, std::uint64_t
 
 Result<> SpoolFolder::Remove(const std::string& name) const {
   if (::unlink((path_ + "/" + name).c_str()) != 0) return ErrnoError("remove it", errno);
-  return Flush();
+  return base::SyncFolderOf(path_ + "/" + name);
 }
 
 Result<> SpoolFolder::Replace(const std::string& name, const mail::LocalMail& mail) const {
   RETURN_IF_ERROR(LeaveAs(name, mail));
-  return Flush();
-}
-
-Result<> SpoolFolder::Flush() const {
-  const base::Descriptor folder(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.get() < 0 || ::fsync(folder.get()) != 0) return ErrnoError("flush the folder " + path_, errno);
-  return {};
+  return base::SyncFolderOf(path_ + "/" + name);
 }
 
 Result<std::string> SpoolFolder::SetAside(const std::string& name) const {

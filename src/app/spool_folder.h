@@ -49,7 +49,6 @@ class SpoolFolder {
 
  private:
   base::Result<> LeaveAs(const std::string& name, const mail::LocalMail& mail) const;
-  base::Result<> Flush() const;
 
   std::string path_;
 };

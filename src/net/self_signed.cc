@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/descriptor.h"
 #include "base/random.h"
 #include "base/write_all.h"
 
@@ -92,16 +93,6 @@ Result<> WriteAtomically(const std::string& path, std::string_view text, ::mode_
   return {};
 }
 
-Result<> SyncFolder(const std::string& dir) {
-  const int fd = ::open(dir.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return ErrnoError("cannot open " + dir, errno);
-  const int outcome = ::fsync(fd);
-  const int error = errno;
-  ::close(fd);
-  if (outcome != 0) return ErrnoError("cannot sync " + dir, error);
-  return {};
-}
-
 }  // namespace
 
 Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostname, std::chrono::days lifetime) {
@@ -121,7 +112,7 @@ Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostn
   // The certificate last: a start cut off between the two makes both anew.
   RETURN_IF_ERROR(WriteAtomically(files.key, Contents(key_text.get()), 0600));
   RETURN_IF_ERROR(WriteAtomically(files.certificate, Contents(certificate_text.get()), 0644));
-  RETURN_IF_ERROR(SyncFolder(dir));
+  RETURN_IF_ERROR(base::SyncFolderOf(files.certificate));
   return files;
 }
 
