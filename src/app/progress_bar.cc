@@ -44,6 +44,22 @@ std::string ProgressText(ProgressUnit unit, std::uint64_t done, std::uint64_t to
   return text;
 }
 
+std::string FitProgressLine(std::string line, std::size_t columns) {
+  // By bytes, which are never fewer than the columns that they take.
+  while (columns > 0 && line.size() >= columns) {
+    const std::size_t last = line.rfind(", ");
+    const std::size_t before = last == std::string::npos || last == 0 ? std::string::npos : line.rfind(", ", last - 1);
+    if (before != std::string::npos) {
+      line.erase(before, last - before);
+      continue;
+    }
+    std::size_t cut = line.size() - columns + 1;
+    while (cut < line.size() && (line[cut] & 0xc0) == 0x80) ++cut;
+    line.erase(0, cut);
+  }
+  return line;
+}
+
 void ProgressBar::Update(std::string_view step, ProgressUnit unit, std::uint64_t done, std::uint64_t total) {
   if (style_ == Style::kNone) return;
   const base::SteadyTime now = clock_->SteadyNow();
@@ -58,7 +74,8 @@ void ProgressBar::Update(std::string_view step, ProgressUnit unit, std::uint64_t
   const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(now - began_);
   const std::string text = ProgressText(unit, done, total, elapsed);
   if (style_ == Style::kBar) {
-    *out_ << kClearLine << step_ << ' ' << (total > 0 ? Bar(std::min(done, total), total) : "") << text << std::flush;
+    const std::string line = step_ + ' ' + (total > 0 ? Bar(std::min(done, total), total) : "") + text;
+    *out_ << kClearLine << FitProgressLine(line, TerminalColumns(*out_)) << std::flush;
     is_on_screen_ = true;
   } else {
     *out_ << step_ << ": " << text << '\n' << std::flush;

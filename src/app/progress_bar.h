@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <ostream>
 #include <string>
@@ -16,6 +17,10 @@ enum class ProgressUnit : std::uint8_t { kBytes, kThings };
 
 // "43 %, 1.2 GiB of 2.8 GiB, 512.0 MiB/s, 3 s left"; with total 0 only what is done and how fast.
 std::string ProgressText(ProgressUnit unit, std::uint64_t done, std::uint64_t total, std::chrono::milliseconds elapsed);
+
+// A line of progress that is written over must not reach the terminal's edge, or each of its states stays on the
+// screen. Leaves out the parts before the last comma, from behind, then the beginning. 0 columns: as it is.
+std::string FitProgressLine(std::string line, std::size_t columns);
 
 // Thread: one. Borrows stream and clock, which outlive it.
 class ProgressBar {

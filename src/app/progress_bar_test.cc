@@ -27,6 +27,17 @@ TEST(ProgressText, SaysHowMuchHowFastAndHowLong) {
   for (const Case& c : cases) EXPECT_EQ(ProgressText(c.unit, c.done, c.total, c.elapsed), c.text);
 }
 
+TEST(FitProgressLine, StaysOffTheEdgeAndKeepsTheTimeThatIsLeft) {
+  const std::string line = "Entwürfe: 5 of 9 mails, 1 B of 2 B, 9 B/s, 3 s left";
+  const std::pair<std::size_t, std::string> cases[] = {{0, line},
+                                                       {80, line},
+                                                       {line.size(), "Entwürfe: 5 of 9 mails, 1 B of 2 B, 3 s left"},
+                                                       {40, "Entwürfe: 5 of 9 mails, 3 s left"},
+                                                       {29, "rfe: 5 of 9 mails, 3 s left"},
+                                                       {1, ""}};
+  for (const auto& [columns, fitted] : cases) EXPECT_EQ(FitProgressLine(line, columns), fitted) << columns;
+}
+
 TEST(ProgressBar, PrintsALineEveryTenSeconds) {
   std::ostringstream out;
   base::SimClock clock;

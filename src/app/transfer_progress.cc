@@ -46,8 +46,8 @@ void TransferProgress::Add(TransferAmount more) {
   if (now - shown_ < (is_bar ? base::SteadyTime::duration(kBetweenRedraws) : kBetweenLines)) return;
   shown_ = now;
   const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(now - began_);
-  *out_ << (is_bar ? kClearLine : "") << TransferText(mailbox_, done_, total_, elapsed) << (is_bar ? "" : "\n")
-        << std::flush;
+  const std::string line = TransferText(mailbox_, done_, total_, elapsed);
+  *out_ << (is_bar ? kClearLine + FitProgressLine(line, TerminalColumns(*out_)) : line + '\n') << std::flush;
   is_on_screen_ = is_bar;
 }
 
