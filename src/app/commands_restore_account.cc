@@ -9,6 +9,7 @@
 #include "app/progress_bar.h"
 #include "app/transfer_import.h"
 #include "mail/address.h"
+#include "mail/typed_text.h"
 #include "node/scratch_folder.h"
 
 namespace app {
@@ -25,9 +26,10 @@ std::string Summary(const ImportReport& report) {
 }  // namespace
 
 int BackupSubcommands::RestoreAccount() {
-  const auto address = mail::Address::Parse(address_, {.utf8 = true});
+  const auto address = mail::Address::Parse(mail::TypedAddress(address_), {.utf8 = true});
   if (!address) {
-    invocation_->Fail(address.error());
+    invocation_->Warn(fmt::format("posthorn: --account \"{}\": {}; write it as alice@example.org\n",
+                                  Printable(address_), address.error().message()));
     return kExitUsage;
   }
   TransferNode node([this] { return invocation_->ConnectToNode(); });

@@ -19,11 +19,16 @@ struct Job {
   ImageScan result;
   std::uint32_t next = 0;
   std::uint64_t done = 0;
+
+  std::uint64_t segment_count() const {
+    return options.only_segments ? options.only_segments->size() : geometry.segment_count;
+  }
+  std::uint32_t TakeSegment() { return options.only_segments ? (*options.only_segments)[next++] : next++; }
 };
 
 void Progress(Job* job, std::uint64_t bytes) {
   job->done += bytes;
-  const std::uint64_t total = std::uint64_t{job->geometry.segment_count} * job->geometry.segment_bytes;
+  const std::uint64_t total = job->segment_count() * job->geometry.segment_bytes;
   if (job->options.progress) job->options.progress(std::min(job->done, total), total);
 }
 
@@ -84,9 +89,8 @@ async::Task<void> ScanOne(Job* job, std::uint32_t segment) {
 }
 
 async::Task<void> ScanSegments(Job* job) {
-  while (job->next < job->geometry.segment_count) {
-    const std::uint32_t segment = job->next++;
-    co_await ScanOne(job, segment);
+  while (job->next < job->segment_count()) {
+    co_await ScanOne(job, job->TakeSegment());
     Progress(job, job->geometry.segment_bytes);
   }
 }

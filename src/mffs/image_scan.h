@@ -3,6 +3,8 @@
 #pragma once
 
 #include <functional>
+#include <optional>
+#include <vector>
 
 #include "mffs/segment_survey.h"
 
@@ -12,6 +14,8 @@ struct ImageScanOptions {
   std::function<void(const SurveyedRecord&)> visit{};
   std::function<void(std::uint64_t done, std::uint64_t total)> progress{};  // Bytes of the image; may be empty.
   std::uint32_t segments_at_once = 2;
+  // Where the others are known to be empty: finding that out reads each of them whole. Nothing: all.
+  std::optional<std::vector<std::uint32_t>> only_segments{};
 };
 
 struct ImageScan {

@@ -72,6 +72,25 @@ struct Reading {
   ImageScan result;
 };
 
+TEST(ImageScanOfSome, ReadsOnlyTheSegmentsThatAreNamed) {
+  Reading reading(WriteVolume());
+  const Geometry geometry = reading.Geometry()->geometry;
+  std::map<std::uint32_t, std::uint64_t> records;  // By segment.
+  ImageScanOptions options;
+  options.visit = [&records](const SurveyedRecord& record) { ++records[record.location.segment]; };
+  async::RunTask(reading.context, ScanImage(&reading.read_only, geometry, options));
+  ASSERT_GT(records.size(), 1u);
+  const auto [segment, count] = *records.rbegin();
+
+  records.clear();
+  std::uint64_t bytes = 0;
+  options.only_segments = std::vector<std::uint32_t>{segment};
+  options.progress = [&bytes](std::uint64_t, std::uint64_t total) { bytes = total; };
+  async::RunTask(reading.context, ScanImage(&reading.read_only, geometry, options));
+  EXPECT_THAT(records, testing::ElementsAre(testing::Pair(segment, count)));
+  EXPECT_EQ(bytes, geometry.segment_bytes);
+}
+
 TEST(Crc32cBackwards, FindsTheSeedOfAnyChecksum) {
   base::Random random(7);
   for (int i = 0; i < 200; ++i) {

@@ -145,6 +145,8 @@ class BackupTest(unittest.TestCase):
         self.posthorn("restore", self.backups, "--account", ALICE)
         self.assertEqual(set(self.mails()), set(before))
         self.assertIn("no mail lost@x.test", self.posthorn("restore", self.backups, "--account", ALICE, "--mail", "lost@x.test", code=1))
+        self.assertEqual(self.posthorn("restore", self.backups, "--account", f"Alice <{ALICE}>")["imported"], 0)
+        self.assertIn("write it as", self.posthorn("restore", self.backups, "--account", "alice", code=2))
 
     @staticmethod
     def next_name():
