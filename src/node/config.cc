@@ -40,9 +40,14 @@ struct Reader {
   const ConfigKey& key;
   const toml::node& node;
 
+  // Of a key that takes no text.
+  base::Error MustBe(const std::string& what) const {
+    return Bad(key.name, "must be " + what + (node.is_string() ? ", without quotes" : ""));
+  }
+
   base::Result<> operator()(bool NodeConfig::* member) const {
     const auto value = node.value_exact<bool>();
-    if (!value) return Bad(key.name, "must be true or false");
+    if (!value) return MustBe("true or false");
     config.*member = *value;
     return {};
   }
@@ -67,15 +72,14 @@ struct Reader {
     }
     const auto value = node.value_exact<std::int64_t>();
     if (!value || *value < 0) {
-      return Bad(key.name,
-                 key.unit == ConfigKey::Unit::kBytes ? "must be a size such as \"64MiB\"" : "must be a whole number");
+      return MustBe(key.unit == ConfigKey::Unit::kBytes ? "a size such as \"64MiB\"" : "a whole number");
     }
     config.*member = static_cast<std::uint64_t>(*value);
     return {};
   }
   base::Result<> operator()(std::chrono::seconds NodeConfig::* member) const {
     const auto value = node.value_exact<std::int64_t>();
-    if (!value || *value <= 0) return Bad(key.name, "must be a whole number of seconds, at least 1");
+    if (!value || *value <= 0) return MustBe("a whole number of seconds, at least 1");
     config.*member = std::chrono::seconds(*value);
     return {};
   }

@@ -147,6 +147,8 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[filter]\nothers_wait = 241", "filter.others_wait: must be 1 to 240"},
            Row{"[[next_hop]]\nhop = \"smtp:r.test\"\npassword = \"x\"\npassword_file = \"y\"", "not both"},
            Row{"dev = 1", "true or false"},
+           Row{"dev = \"true\"", "true or false, without quotes"},
+           Row{"[mail]\nhops_max = \"100\"", "a whole number, without quotes"},
        }) {
     const auto config = ParseConfig(row.text, "test");
     ASSERT_FALSE(config) << row.text;
