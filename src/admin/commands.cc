@@ -36,7 +36,8 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .hostname = parts.hostname,
                .sessions = parts.sessions,
                .warnings = parts.warnings,
-               .notes = parts.notes}),
+               .notes = parts.notes,
+               .serving = parts.serving}),
       trace_(parts.history, parts.queue, parts.clock),
       dkim_(parts.signing_keys, parts.domains),
       learn_(parts.teacher) {

@@ -53,6 +53,7 @@ struct NodeParts {
   std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
   StatusCommand::FindWarnings warnings{};
   StatusCommand::FindWarnings notes{};
+  StatusCommand::FindServing serving{};
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Teacher* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};

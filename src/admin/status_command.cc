@@ -17,6 +17,22 @@ namespace {
 constexpr std::size_t kCorruptionsShownMax = 100;
 constexpr std::chrono::seconds kWarningsWaitMax{2};
 
+json::object ServingJson(const Serving& serving) {
+  const auto list = [](const std::vector<std::string>& domains) {
+    json::array names;
+    for (const std::string& domain : domains) names.push_back(JsonText(domain));
+    return names;
+  };
+  json::object out;
+  out["domains"] = list(serving.domains);
+  out["relay_domains"] = list(serving.relay_domains);
+  if (serving.accounts) out["accounts"] = *serving.accounts;
+  out["has_more_accounts"] = serving.has_more_accounts;
+  out["certificate"] = JsonText(serving.certificate);
+  if (!serving.certificate_until.empty()) out["certificate_until"] = JsonText(serving.certificate_until);
+  return out;
+}
+
 }  // namespace
 
 void StatusCommand::AddTo(CommandTable* table) {
@@ -37,6 +53,10 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
   answer["recovery"] = ToJson(parts_.volume->recovery());
   answer["log"] = ToJson(parts_.log->Status());
   answer["queue"] = ToJson(parts_.queue->Status());
+  if (parts_.serving) {
+    const auto serving = co_await async::WithDeadline(parts_.serving(), kWarningsWaitMax);
+    if (serving) answer["serving"] = ServingJson(*serving);
+  }
   answer["warnings"] = co_await Find(&parts_.warnings, "warning");
   answer["notes"] = co_await Find(&parts_.notes, "note");
   co_return answer;

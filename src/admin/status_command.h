@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,11 +27,22 @@ struct StatusWarning {
   std::string text;
 };
 
-// Thread: the node's shard. Answers from memory, whatever the disk does; the warnings are left out if it keeps them
-// waiting.
+// Whom a node serves.
+struct Serving {
+  std::vector<std::string> domains;
+  std::vector<std::string> relay_domains;
+  std::optional<std::uint64_t> accounts{};  // Nothing: the index cannot be read.
+  bool has_more_accounts = false;           // Than were counted.
+  std::string certificate{};                // Its file; empty: a self-signed one.
+  std::string certificate_until{};          // "2027-03-24"; empty: not known.
+};
+
+// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves and the warnings are left out
+// if the disk keeps them waiting.
 class StatusCommand {
  public:
   using FindWarnings = std::function<async::Task<std::vector<StatusWarning>>()>;
+  using FindServing = std::function<async::Task<Serving>()>;
 
   // As in NodeParts.
   struct Parts {
@@ -43,6 +55,7 @@ class StatusCommand {
     std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
     FindWarnings warnings{};  // Null: nobody looks for them.
     FindWarnings notes{};     // What could be better though nothing is wrong; likewise.
+    FindServing serving{};    // Null: it is not told.
   };
   // The uptime counts from here.
   explicit StatusCommand(Parts parts) : parts_(std::move(parts)), started_at_(parts_.clock->SteadyNow()) {}

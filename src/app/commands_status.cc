@@ -1,6 +1,9 @@
 #include "app/commands_status.h"
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,6 +11,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
@@ -17,6 +21,29 @@ namespace app {
 namespace json = boost::json;
 
 namespace {
+
+std::string FirstDomains(const std::vector<std::string>& domains) {
+  const std::size_t shown = std::min<std::size_t>(domains.size(), 3);
+  const std::string first = fmt::format("{}", fmt::join(std::span(domains).first(shown), ", "));
+  return shown == domains.size() ? first : fmt::format("{} and {} more", first, domains.size() - shown);
+}
+
+// Empty where the node does not tell.
+std::string ServingLine(const json::object& serving) {
+  if (serving.empty()) return {};
+  const std::vector<std::string> domains = TextsOf(serving, "domains");
+  const std::vector<std::string> relayed = TextsOf(serving, "relay_domains");
+  std::string line = domains.empty() ? "no domain of its own" : FirstDomains(domains);
+  if (!relayed.empty()) line += "; relaying " + FirstDomains(relayed);
+  if (serving.contains("accounts")) {
+    const std::uint64_t accounts = NumberOf(serving, "accounts");
+    line += fmt::format("; {}{} account{}", FlagOf(serving, "has_more_accounts") ? "over " : "", accounts,
+                        accounts == 1 ? "" : "s");
+  }
+  if (TextOf(serving, "certificate").empty()) return line + "; self-signed certificate";
+  const std::string until = TextOf(serving, "certificate_until");
+  return until.empty() ? line : line + "; certificate until " + until;
+}
 
 std::string VolumeLine(const json::object& volume) {
   const std::uint64_t capacity = NumberOf(volume, "capacity_bytes");
@@ -77,6 +104,7 @@ void PrintCorruptions(const Invocation& invocation, const json::object& recovery
 }
 
 void PrintStatus(const Invocation& invocation, const json::object& status) {
+  constexpr std::size_t kNameColumns = 10;
   const json::object volume = ObjectOf(status, "volume");
   const json::object log = ObjectOf(status, "log");
   const json::object queue = ObjectOf(status, "queue");
@@ -84,6 +112,7 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
   const std::pair<const char*, std::string> lines[] = {
       {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
                            ReadableDuration(uptime))},
+      {"serving", ServingLine(ObjectOf(status, "serving"))},
       {"sessions", SessionsLine(ObjectOf(status, "sessions"))},
       {"volume", VolumeLine(volume)},
       {"written", WrittenLine(volume)},
@@ -94,7 +123,9 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
                             NumberOf(queue, "recipients_claimed"), NumberOf(queue, "recipients_held"))},
   };
   for (const auto& [name, value] : lines) {
-    invocation.Print(fmt::format("{:<10}{}\n", name, Printable(value)));
+    if (value.empty()) continue;
+    const std::string line = fmt::format("{:<{}}{}\n", name, kNameColumns, Printable(value));
+    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kNameColumns);
   }
   const std::vector<json::object> warnings = RowsOf(status, "warnings");
   if (warnings.empty()) invocation.Print("warnings  none\n");
@@ -123,7 +154,7 @@ int Status(const Invocation& invocation) {
 
 void AddStatusSubcommand(CLI::App* root, Invocation* invocation) {
   CLI::App* const status =
-      root->add_subcommand("status", "Show how a running node does: space, sessions, queue, recovery");
+      root->add_subcommand("status", "Show how a running node does: domains, space, sessions, queue, recovery");
   status->footer(
       "Examples:\n  posthorn status\n  posthorn status --json\n"
       "Exit code 75: the node is not running.");

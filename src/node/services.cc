@@ -22,6 +22,7 @@
 #include "node/outgoing_metrics.h"
 #include "node/outgoing_resolver.h"
 #include "node/routes.h"
+#include "node/serving.h"
 #include "node/session_metrics.h"
 #include "node/settings.h"
 #include "node/start_warnings.h"
@@ -343,6 +344,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                           .sessions = [parts] { return SessionsByProtocol(*parts); },
                                           .warnings = [parts] { return WarningsForStatus(parts); },
                                           .notes = [parts] { return NotesForStatus(parts); },
+                                          .serving = [parts] { return FindServing(parts); },
                                           .signing_keys = parts->signing_keys.get(),
                                           .teacher = parts->teacher.get(),
                                           .before_release = std::move(before_release)});

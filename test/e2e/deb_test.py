@@ -175,6 +175,7 @@ class FirstMinutesTest(unittest.TestCase):
             self.exchange_mail()
             print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
             status = self.machine.run("posthorn", "status").stdout
+            self.assertIn("serving   example.test; 1 account; self-signed certificate", status)
             self.assertIn("warnings  none", status)
             self.restore_a_backup()
 
@@ -214,6 +215,8 @@ class FirstMinutesTest(unittest.TestCase):
         started = self.machine.run("systemctl", "start", "posthorn", check=False)
         self.assertEqual(started.returncode, 0, self.machine.run("journalctl", "--unit", "posthorn", "--lines", "20", "--no-pager").stdout)
         self.assertEqual(self.world.run(READ), before)
+        self.world.run(SEND_IN.replace("from far", "after the restore"))
+        wait_until(lambda: re.search("Subject: from far.*Subject: after the restore", self.world.run(READ)), "alice has old and new mail")
 
 
 if __name__ == "__main__":

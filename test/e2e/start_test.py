@@ -80,7 +80,7 @@ class StartTest(unittest.TestCase):
             self.assertEqual(len(foreign.stderr.strip().splitlines()), 1)
             self.assertIn("version", node.run("status", "--json").stdout)
             self.assertTrue(node.run("version").stdout.strip())
-            self.assertTrue(node.run("status").stdout.strip())
+            self.assertRegex(node.run("status").stdout, r"(?m)^serving   example\.test.*; \d+ accounts?; self-signed certificate$")
 
     def test_a_command_without_a_node_says_so(self):
         node = Node()
