@@ -87,6 +87,7 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
   command->footer(
       "Examples:\n  posthorn setup alice@example.org\n"
       "  posthorn setup alice@example.org --hostname mx.example.org --volume-size 40GiB --password-stdin < password\n"
+      "  posthorn setup --certbot\n"
       "Run it again after an interruption: it goes on where it was. With an option it changes that answer.\n"
       "Exit code 75: all is written, and the node has to be started for the account.");
   invocation->SetAction(command, [this] { return Run(); });
@@ -94,7 +95,6 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
 
 void SetupSubcommand::AddOptions(CLI::App* command) {
   command->add_option("ADDRESS", account_, "The first account: name@domain. It also gets mail to postmaster and root")
-      ->required()
       ->type_name("");
   const auto text = [command](const char* name, std::string* value, const char* meaning, const char* type) {
     command->add_option(name, *value, meaning)->type_name(type);
@@ -103,6 +103,8 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
   text("--volume-size", &given_.volume_size, "How much disk space all mail gets; it can grow later", "SIZE");
   text("--certificate", &given_.certificate, "Its certificate with the chain, PEM", "FILE");
   text("--key", &given_.key, "The key of the certificate, PEM", "FILE");
+  command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the DNS has the host name")
+      ->excludes("--certificate", "--key");
   text("--smarthost", &given_.smarthost, "The server that all mail for others goes through", "HOST[:PORT]");
   text("--smarthost-user", &given_.smarthost_user, "The login there", "NAME");
   text("--smarthost-password-file", &given_.smarthost_password_file, "The file whose first line is the password there",
@@ -114,7 +116,12 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
 }
 
 int SetupSubcommand::Run() {
-  const auto done = SetUp();
+  if (account_.empty() && !uses_certbot_) {
+    invocation_->Warn("posthorn: ADDRESS is required: `posthorn setup you@your-domain`\n");
+    return kExitUsage;
+  }
+  auto done = uses_certbot_ ? GetCertificate() : Result<>();
+  if (done) done = SetUp();
   return done ? kExitOk : invocation_->Fail(done.error());
 }
 
@@ -146,6 +153,33 @@ Result<> SetupSubcommand::SetUp() {
   return Error(Errc::kClosed, fmt::format("the node does not run yet: start it with `posthorn serve --config {}`, then "
                                           "run this again, which makes the account",
                                           path));
+}
+
+Result<> SetupSubcommand::GetCertificate() {
+  const std::string path = invocation_->ConfigPath();
+  RETURN_IF_ERROR(CheckMayWrite(path));
+  const auto config = IsThere(path) ? node::LoadConfig(path) : node::NodeConfig();
+  RETURN_IF_ERROR(config);
+  if (account_.empty()) account_ = config->postmaster;
+  if (config->domains.empty() || account_.empty()) {
+    return Error(
+        Errc::kInvalid,
+        "run `posthorn setup you@your-domain` first, and make the DNS records that it prints: certbot needs them");
+  }
+  if (!given_.hostname.empty() && given_.hostname != config->HostName()) {
+    return Error(Errc::kInvalid, "change the host name first, and make its DNS records: certbot needs them");
+  }
+  RETURN_IF_ERROR(RunCertbot(config->HostName()));
+  // certbot runs the hook only for a certificate that is new.
+  if (!HasHookedCertificate()) {
+    return Error(Errc::kNotFound,
+                 fmt::format("certbot has a certificate already: run `RENEWED_LINEAGE=/etc/letsencrypt/live/{} "
+                             "/usr/share/posthorn/certbot-hook`, then this again",
+                             config->HostName()));
+  }
+  given_.certificate = kHookedCertificate;
+  given_.key = kHookedKey;
+  return {};
 }
 
 Result<SetupSubcommand::Before> SetupSubcommand::LookAtConfig() const {
@@ -335,10 +369,9 @@ void SetupSubcommand::TellWarnings() const {
 
 void SetupSubcommand::TellOfCertificate(const node::NodeConfig& config) const {
   if (!config.tls_certificate.empty()) return;
-  invocation_->out() << "\nThere is no certificate yet, so mail programs will warn. Get one with certbot:\n"
-                     << "  certbot certonly --standalone -d " << config.HostName() << " \\\n"
-                     << "    --deploy-hook /usr/share/posthorn/certbot-hook\n"
-                     << "then run `posthorn setup " << account_ << "` again, which finds it.\n";
+  invocation_->out() << '\n';
+  Say("There is no certificate yet, so mail programs will warn. Once the DNS has " + config.HostName() +
+      ", `posthorn setup --certbot` gets one and installs the hook for its renewals.");
 }
 
 void SetupSubcommand::Say(const std::string& text) const {

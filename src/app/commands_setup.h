@@ -30,6 +30,8 @@ class SetupSubcommand {
   void AddOptions(CLI::App* command);
   int Run();
   base::Result<> SetUp();
+  // For a node that has been set up: afterwards the options name its certificate, and the account is known.
+  base::Result<> GetCertificate();
 
   // Errors: kExists (it is for something else), and what keeps it from being read.
   base::Result<Before> LookAtConfig() const;
@@ -58,6 +60,7 @@ class SetupSubcommand {
   std::string account_;
   SetupOptions given_;
   bool password_stdin_ = false;
+  bool uses_certbot_ = false;
   bool starts_not_ = false;
   bool forces_ = false;
 };

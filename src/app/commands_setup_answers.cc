@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/commands_setup_hostname.h"
 #include "app/commands_setup_machine.h"
 #include "app/commands_text.h"
 #include "mail/address.h"
@@ -168,6 +169,7 @@ Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOption
                                   .proposal = answers.hostname.empty() ? ProposeHostname(domain) : answers.hostname,
                                   .given = given.hostname,
                                   .check = CheckHostname}));
+  if (given.hostname.empty()) questions.Remark([&answers] { return DescribeHostname(answers.hostname); });
   RETURN_IF_ERROR(AskForVolume(questions, given, &answers));
   RETURN_IF_ERROR(AskForCertificate(questions, given, &answers));
   RETURN_IF_ERROR(AskForSmarthost(questions, given, &answers));

@@ -93,4 +93,14 @@ base::Result<> RestartUnit() {
                          "; mend that and run this again");
 }
 
+base::Result<> RunCertbot(const std::string& hostname) {
+  if (Succeeds({"certbot", "certonly", "--standalone", "--keep-until-expiring", "-d", hostname.c_str(), "--deploy-hook",
+                "/usr/share/posthorn/certbot-hook"})) {
+    return {};
+  }
+  return base::Error(base::Errc::kIo,
+                     "certbot got no certificate: it must be installed (`apt install certbot`), the DNS must lead " +
+                         hostname + " to this machine, and port 80 must be open and unused");
+}
+
 }  // namespace app

@@ -23,4 +23,8 @@ bool HasSystemdUnit();
 // The node begins anew with its configuration, now and at each boot. Errors: kIo, with what to look at.
 base::Result<> RestartUnit();
 
+// Lets certbot get a certificate for the name, with the package's hook. certbot has the terminal for its own questions.
+// Errors: kIo, with what to look at.
+base::Result<> RunCertbot(const std::string& hostname);
+
 }  // namespace app

@@ -33,4 +33,8 @@ base::Result<std::string> Questions::Ask(const Question& question) const {
   return CheckAnswer(question, question.proposal);
 }
 
+void Questions::Remark(const std::function<std::string()>& find) const {
+  if (asks_) *terminal_.out << WrapParagraph("  " + find()) << std::flush;
+}
+
 }  // namespace app

@@ -28,6 +28,8 @@ class Questions {
   // whoever wants nothing in spite of a proposal, where there may be none. Errors: what is wrong with an option, or
   // with a proposal that nobody can change.
   base::Result<std::string> Ask(const Question& question) const;
+  // Says below an answer what follows from it. Where nobody is asked, nobody waits for `find` either.
+  void Remark(const std::function<std::string()>& find) const;
 
  private:
   Terminal terminal_;

@@ -28,6 +28,7 @@ for name in passwd group nsswitch.conf hosts ld.so.cache ssl; do
   cp -r "/etc/$name" "$1/etc/"
 done
 printf 'postmaster: root\\nlists: "|/usr/lib/lists/post"\\n' >"$1/etc/aliases"
+install -d -o 65534 "$1/etc/posthorn"
 mount --bind "$1/etc" /etc
 ip link set lo up
 echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
@@ -41,6 +42,25 @@ with smtplib.SMTP_SSL("127.0.0.1", 465, context=context) as client:
 client = imaplib.IMAP4_SSL("127.0.0.1", 993, ssl_context=context)
 client.login("{ADDRESS}", "secret word")
 print(client.select("INBOX")[1][0].decode())
+"""
+# At port 53 of the machine, until its input ends.
+DNS = """import sys
+sys.path.insert(0, sys.argv[1])
+import outside_world
+outside_world.WORLD = "127.0.0.1"
+with outside_world.WorldDns() as dns:
+    dns.add("mx.example.test", "A", "192.0.2.1")
+    dns.add("mx.example.test", "AAAA", "2001:db8::1")
+    dns.add("1.2.0.192.in-addr.arpa", "PTR", "mx.example.test")
+    print(flush=True)
+    sys.stdin.read()
+"""
+# In the place of certbot and the hook that it runs.
+CERTBOT = """#!/bin/sh -e
+echo "certbot $*"
+mkdir -p /etc/posthorn/tls
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=mx.example.test \\
+  -keyout /etc/posthorn/tls/privkey.pem -out /etc/posthorn/tls/fullchain.pem
 """
 
 
@@ -138,6 +158,7 @@ class SetupTest(Folder):
         self.assertEqual(first.returncode, 75, first.stdout + first.stderr)
         self.assertIn("Host name of this server, as the DNS has it [mx.example.test]: ", first.stdout)
         self.assertIn("write it as mx.example.org", first.stdout)
+        self.assertIn("its addresses were not checked: the DNS does not answer", first.stdout)
         self.assertIn("posthorn serve --config", first.stderr)
         self.assertIn("warning: /etc/aliases:2", first.stdout.replace("\n", " "), "what a former mail server has left is no obstacle")
         written = self.read()
@@ -155,6 +176,46 @@ class SetupTest(Folder):
                     return self.inside(sys.executable, "-c", MAIL).stdout.strip()
 
                 wait_until(lambda: int(arrived() or 0) >= 2, "mail from outside and from alice")
+            finally:
+                node.send_signal(signal.SIGTERM)
+                node.communicate(timeout=60)
+
+    def test_says_what_the_dns_has_for_the_host_name(self):
+        command = ["nsenter", f"--target={self.machine.pid}", "--net", sys.executable, "-c", DNS, os.path.join(ROOT, "test/e2e")]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dns:
+            dns.stdout.readline()
+            for name, said in (("mx.example.test", "  its addresses: 192.0.2.1, PTR ok; 2001:db8::1, no PTR\n"),
+                               ("mx.exmaple.test", "  it has no address in the DNS yet")):
+                self.assertIn(said, self.set_up("--no-start", stdin=f"{name}\n256MiB\n\n\n").stdout)
+                os.remove(self.config)
+
+    def test_certbot_gets_the_certificate(self):
+        def with_certbot(script):
+            path = os.path.join(self.folder, "certbot")
+            with open(path, "w") as file:
+                file.write(script)
+            os.chmod(path, 0o755)
+            done = self.inside("env", f"PATH={self.folder}:/usr/bin", POSTHORN, "--config", self.config, "setup", "--certbot", "--no-start")
+            return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+        self.assertEqual(self.inside(POSTHORN, "--config", self.config, "setup").returncode, 2)
+        self.assertRegex(with_certbot(CERTBOT)[1], "^posthorn: run `posthorn setup you@your-domain` first")
+        self.assertIn("`posthorn setup --certbot`", self.set_up("--no-start", "--password-stdin", "--volume-size", "256MiB").stdout)
+        before = self.read()
+        for script, said in (("#!/bin/sh\nexit 1\n", "port 80"), ("#!/bin/sh\n", "RENEWED_LINEAGE=")):
+            code, text = with_certbot(script)
+            self.assertEqual((code, self.read()), (1, before))
+            self.assertIn(said, text)
+        code, text = with_certbot(CERTBOT)
+        self.assertEqual(code, 0, text)
+        self.assertIn("-d mx.example.test --deploy-hook /usr/share/posthorn/certbot-hook", text)
+        self.assertIn('certificate = "/etc/posthorn/tls/fullchain.pem"', self.read())
+        with subprocess.Popen(self.enter(POSTHORN, "serve", "--config", self.config), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as node:
+            try:
+                self.assertTrue(any(line.startswith("  http") for line in node.stdout), "the node did not start")
+                self.set_up("--password-stdin", stdin="secret word\n")
+                status = self.inside(POSTHORN, "--config", self.config, "status").stdout
+                self.assertRegex(status, r"(?m)^serving   example\.test; 1 account; certificate until \d{4}-\d\d-\d\d$")
             finally:
                 node.send_signal(signal.SIGTERM)
                 node.communicate(timeout=60)
