@@ -59,7 +59,7 @@ std::vector<ConfigKey> StorageKeys() {
        "true` it stays root. Started by anybody else it stays who it is."},
       {"log.level", &C::log_level, Unit::kNone, "`debug`, `info`, `warning` or `error`.", kReload},
       {"log.steps_over_ms", &C::log_steps_over_ms, Unit::kCount,
-       "For who looks for the cause of delays: logs each step of the engine's and the sessions' threads that takes so "
+       "To find the cause of delays: logs each step of the engine's and the sessions' threads that takes so "
        "many milliseconds of the processor's time (`long_step`). 0: nobody looks, which is quicker."},
       {"volume.path", &C::volume_path, Unit::kNone,
        "File or raw block device that holds the mail. Empty: `volume.mffs` in `data_folder`. The first start makes the "
@@ -395,7 +395,7 @@ std::vector<ConfigKey> OutgoingKeys() {
        "spam.",
        kReload},
       {"queue.delay_notice_after", &C::delay_notice_after, Unit::kSeconds,
-       "When a sender is told that his mail still waits: once, if he asked for it (NOTIFY=DELAY), or is one of ours "
+       "When senders are told that their mail still waits: once, if they asked for it (NOTIFY=DELAY), or are ours "
        "and asked for nothing.",
        kReload},
       {"dns.servers", &C::dns_servers, Unit::kNone,
