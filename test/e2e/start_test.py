@@ -7,9 +7,11 @@ import re
 import shutil
 import signal
 import smtplib
+import socket
 import stat
 import subprocess
 import unittest
+from unittest import mock
 import urllib.request
 
 from posthorn_node import POSTHORN, Node, message, wait_until
@@ -81,6 +83,16 @@ class StartTest(unittest.TestCase):
             self.assertIn("version", node.run("status", "--json").stdout)
             self.assertTrue(node.run("version").stdout.strip())
             self.assertRegex(node.run("status").stdout, r"(?m)^serving   example\.test.*; \d+ accounts?; self-signed certificate$")
+
+    def test_the_service_manager_is_told_why_a_start_failed(self):
+        node = Node()
+        self.addCleanup(shutil.rmtree, node.folder)
+        node.change_config("[volume]", "nonsense\n[volume]")
+        name = f"posthorn-test-{os.getpid()}"
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager, mock.patch.dict(os.environ, NOTIFY_SOCKET="@" + name):
+            manager.bind("\0" + name)
+            self.assertEqual(node.run("serve", check=False).returncode, 78)
+            self.assertRegex(manager.recv(4096, socket.MSG_DONTWAIT).decode(), r"^STATUS=.*\.toml:\d+: ")
 
     def test_a_command_without_a_node_says_so(self):
         node = Node()

@@ -117,7 +117,8 @@ class SystemdTest(unittest.TestCase):
 
     def check_upgrade(self):
         process = self.show("MainPID")
-        self.system.install(make_package("0.1.1"))
+        self.package = make_package("0.1.1")
+        self.system.install(self.package)
         self.assertEqual(self.show("ActiveState"), "active")
         self.assertNotEqual(self.show("MainPID"), process)
         self.assertEqual(self.mails(), 3)
@@ -125,6 +126,8 @@ class SystemdTest(unittest.TestCase):
     def check_removal(self):
         self.system.run("apt-get", "-qq", "remove", "-y", "posthorn")
         self.assertEqual(self.show("MainPID"), "0")
+        self.assertIn("The mail server does not run. To start it:", self.system.install(self.package).stdout)
+        self.system.run("apt-get", "-qq", "remove", "-y", "posthorn")
         self.assertIn("is kept: it holds everybody's mail", self.system.run("dpkg", "--purge", "posthorn").stdout)
 
 
