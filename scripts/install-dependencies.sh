@@ -59,6 +59,7 @@ test   mount                 loop devices and private mounts in tests
 test   chromium              the queue's page in a browser
 test   nodejs                clients of the end-to-end tests from npm: imapflow, nodemailer; drives the browser
 test   npm                   fetches those: scripts/install-npm-peers.sh
+test   patch                 plants the faults of test/mutants
 test   zstd                  unpacks the data of released versions
 test   systemd               judges the unit, and says which system calls it leaves (systemd-analyze)
 test   man-db               the manual pages, as a reader sees them
@@ -71,6 +72,9 @@ deb    lintian              make deb-test: the package's rules
 deb    debootstrap          make deb-test: a system to install it in
 lint   clang-tidy-19         coroutine and other checks
 lint   clang-format-19       one format
+lint   flake8                Python: names, imports, layout
+lint   mypy                  Python: types
+lint   shellcheck            shell scripts
 lint   python3               the checks in tools/
 bench  curl                  metrics while a benchmark runs
 bench  fio                   the limit of the disk
