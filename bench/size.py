@@ -156,10 +156,11 @@ def one_large_mailbox(results, arguments):
         client.ask("SELECT INBOX")
         with Logins(node) as logins:
             times = {"SELECT": [], "STATUS": [], "EXPUNGE of one mail": [], "CLOSE": []}
-            for number in range(ROUNDS):
+            # The rounds take less than a pause between two logins.
+            while len(logins.seconds) < ROUNDS and logins.thread.is_alive():
                 times["SELECT"].append(client.ask("SELECT INBOX"))
                 times["STATUS"].append(client.ask("STATUS INBOX (MESSAGES UNSEEN RECENT)"))
-                client.ask(f"STORE {1000 + number} +FLAGS.SILENT (\\Deleted)")
+                client.ask("STORE 1000 +FLAGS.SILENT (\\Deleted)")
                 times["EXPUNGE of one mail"].append(client.ask("EXPUNGE"))
                 times["CLOSE"].append(client.ask("CLOSE"))
         for metric, seconds in times.items():
