@@ -297,9 +297,16 @@ async::Task<base::Result<replog::Body>> LocalCourier::CopyBody(const queue::Clai
   writer.Expect(claim->body.size_bytes);
   for (std::uint64_t offset = 0; offset < claim->body.size_bytes; offset += kPieceBytes) {
     ASSIGN_OR_CO_RETURN(const std::string piece, co_await queue_->ReadBody(*claim, offset, kPieceBytes));
+    if (MayWait(*claim)) co_await await_spare_time_();
     CO_RETURN_IF_ERROR(co_await writer.Write(piece));
   }
   co_return co_await writer.Finish();
+}
+
+// Half of the time is left to serve what has become old.
+bool LocalCourier::MayWait(const queue::Claim& claim) const {
+  return await_spare_time_ && mail::IsParked(claim.cls) &&
+         clock_->WallNow() - claim.queued_at < queue_->served_within() / 2;
 }
 
 }  // namespace deliver

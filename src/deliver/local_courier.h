@@ -39,15 +39,18 @@ class LocalCourier final : public Courier {
  public:
   // The address tables in force.
   using Tables = std::function<std::shared_ptr<const routing::AddressBook>()>;
+  // Returns when the disk has time for a write of mail that may wait.
+  using AwaitSpareTime = std::function<async::Task<void>()>;
 
   // Without tables an address is an account's or nobody's.
   LocalCourier(queue::MailQueue* queue, store::MailStore* store, const base::Clock* clock, LocalCourierOptions options,
-               Tables tables = nullptr)
+               Tables tables = nullptr, AwaitSpareTime await_spare_time = nullptr)
       : queue_(queue),
         store_(store),
         clock_(clock),
         options_(std::move(options)),
         tables_(std::move(tables)),
+        await_spare_time_(std::move(await_spare_time)),
         started_at_(clock->WallNow()),
         settled_(queue, options_.settled) {}
 
@@ -93,12 +96,14 @@ class LocalCourier final : public Courier {
   async::Task<base::Result<>> SendOn(const queue::Claim* claim, std::uint32_t recipient,
                                      std::vector<std::string> addresses);
   async::Task<base::Result<replog::Body>> CopyBody(const queue::Claim* claim, replog::BodyWriter writer);
+  bool MayWait(const queue::Claim& claim) const;
 
   queue::MailQueue* queue_;
   store::MailStore* store_;
   const base::Clock* clock_;
   LocalCourierOptions options_;
   Tables tables_;
+  AwaitSpareTime await_spare_time_;
   base::WallTime started_at_;
   std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
   SettledMarks settled_;

@@ -65,6 +65,32 @@ TEST_F(LocalCourierTest, WhatLooksLikeSpamGoesToJunkUnlessSomebodyHasReleasedIt)
                                               "Subject: two\r\n\r\n"));
 }
 
+async::Task<void> CountWait(int* waits) {
+  *waits += 1;
+  co_return;
+}
+
+TEST_F(LocalCourierTest, WhatMayWaitWaitsForSpareTimeUntilItIsOld) {
+  int waits = 0;
+  LocalCourier courier(bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {}, nullptr,
+                       [&waits] { return CountWait(&waits); });
+  const auto waits_of = [&](mail::Class cls, std::chrono::seconds age) {
+    mail::Envelope envelope{.id = "m1", .sender = "", .recipients = {{.address = std::string(kAlice)}}};
+    envelope.cls = cls;
+    bed_.node().Do(queue::EnqueueText(bed_.queue(), envelope, "Subject: one\r\n\r\n"));
+    queue::Claim claim = bed_.NextClaim();
+    claim.queued_at -= age;
+    std::vector<queue::RecipientOutcome> outcomes;
+    bed_.node().Run(courier.Deliver(std::move(claim), &outcomes));
+    EXPECT_EQ(outcomes.at(0).outcome, Outcome::kDelivered);
+    return std::exchange(waits, 0);
+  };
+  const auto within = std::chrono::duration_cast<std::chrono::seconds>(bed_.queue()->served_within());
+  EXPECT_EQ(waits_of(mail::Class::kNormal, {}), 0);
+  EXPECT_EQ(waits_of(mail::Class::kSuspect, {}), 1);
+  EXPECT_EQ(waits_of(mail::Class::kBulk, within / 2), 0);
+}
+
 TEST_F(LocalCourierTest, ARepeatedDeliveryDoesNotDouble) {
   bed_.Enqueue({kAlice, kBob});
   const queue::Claim claim = bed_.NextClaim();

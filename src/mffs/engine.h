@@ -46,6 +46,7 @@ class Volume::Engine {
   async::Task<base::Result<>> Checkpoint();
   async::Task<void> AwaitRoom(std::chrono::milliseconds patience);
   VolumeStatus Status() const;
+  bool HasSpareTime() const { return writer_.has_spare_time(); }
   async::Task<base::Result<>> Grow();
   Scrubber& scrubber() { return scrubber_; }
   std::function<void()> ClaimRetry();

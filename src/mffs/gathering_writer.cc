@@ -44,7 +44,7 @@ void GatheringWriter::Append(AppendRequest* request) {
   Lane& lane = LaneOf(*request);
   if (request->stream == Stream::kBrief) wants_brief_ = true;
   const std::uint32_t padded_bytes = PaddedRecordBytes(RecordBytes(*request));
-  pending_bytes_ += padded_bytes;
+  SetPendingBytes(pending_bytes_ + padded_bytes);
   lane.queue_bytes += padded_bytes;
   if (WaitsForOthers(*request)) {
     waiting_room_.Add(NumberOf(lane), request);
@@ -62,6 +62,11 @@ void GatheringWriter::Append(AppendRequest* request) {
   } else {
     SchedulePump();
   }
+}
+
+void GatheringWriter::SetPendingBytes(std::uint64_t bytes) {
+  pending_bytes_ = bytes;
+  has_spare_time_.store(bytes <= waiting_room_.BytesUnnoticed(), std::memory_order_relaxed);
 }
 
 // Where space is scarce cleaning and checkpoints make room, and have no time to wait.
@@ -430,7 +435,7 @@ void GatheringWriter::NoteDurable(Block& block) {
   durable_lsn_ = block.lsn;
   covered_ = (block.flags & BlockHeader::kCovering) != 0;
   records_ += builder.record_count();
-  pending_bytes_ -= builder.padded_record_bytes();
+  SetPendingBytes(pending_bytes_ - builder.padded_record_bytes());
   Lane& lane = *block.lane;
   if (lane.summary_bytes > geometry_.summary_bytes_max()) {
     lane.summary = {};

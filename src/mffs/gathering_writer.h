@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <deque>
 #include <expected>
 #include <functional>
@@ -114,6 +115,8 @@ class GatheringWriter {
   Lsn durable_lsn() const { return durable_lsn_; }
   // Queued or in flight.
   std::uint64_t pending_bytes() const { return pending_bytes_; }
+  // Volume::HasSpareTime. Thread: any.
+  bool has_spare_time() const { return has_spare_time_.load(std::memory_order_relaxed); }
   std::uint64_t commits() const { return commits_; }
   std::uint64_t records() const { return records_; }
   std::uint64_t bytes_written() const { return bytes_written_; }
@@ -205,6 +208,7 @@ class GatheringWriter {
   BlockRoom RoomOf(const Lane& lane) const;
   BlockRoom FreshRoom() const;
   std::size_t NumberOf(const Lane& lane) const { return static_cast<std::size_t>(&lane - lanes_.data()); }
+  void SetPendingBytes(std::uint64_t bytes);
   bool WaitsForOthers(const AppendRequest& request) const;
   static void Enqueue(Lane& lane, AppendRequest* request);
   void Fill(Lane& lane);
@@ -274,6 +278,7 @@ class GatheringWriter {
   std::string read_only_reason_;
   bool fell_silent_ = false;
   std::uint64_t pending_bytes_ = 0;
+  std::atomic<bool> has_spare_time_{true};
   std::uint64_t commits_ = 0;
   std::uint64_t records_ = 0;
   std::uint64_t bytes_written_ = 0;

@@ -79,7 +79,7 @@ void GatheringWriter::FailEverything(base::Errc code, const std::string& reason)
     lane.has_impatient = false;
     lane.stalled = false;
   }
-  pending_bytes_ = 0;
+  SetPendingBytes(0);
   for (RequestList& list : lists) FailList(std::move(list), code, reason);
   drained_.NotifyAll();
 }
@@ -100,11 +100,11 @@ void GatheringWriter::FailStalled(Lane& lane) {
   RequestList queue = std::move(lane.queue);
   RequestList waiting = waiting_room_.TakeAll(NumberOf(lane));
   lane.queue_bytes = 0;
-  pending_bytes_ -= lane.filling->builder.padded_record_bytes();
+  SetPendingBytes(pending_bytes_ - lane.filling->builder.padded_record_bytes());
   lane.filling->builder.Clear();
   for (const RequestList* list : {&queue, &waiting}) {
     for (AppendRequest* request = list->front(); request != nullptr; request = request->next) {
-      pending_bytes_ -= PaddedRecordBytes(RecordBytes(*request));
+      SetPendingBytes(pending_bytes_ - PaddedRecordBytes(RecordBytes(*request)));
     }
   }
   const std::string reason = fmt::format("{} has no free segment left; release or remove mail", device_->name());

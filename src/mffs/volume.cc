@@ -142,6 +142,9 @@ async::Task<base::Result<>> Volume::Checkpoint() {
 VolumeStatus Volume::Status() const {
   return engine_->Status();
 }
+bool Volume::HasSpareTime() const {
+  return engine_->HasSpareTime();
+}
 async::Task<base::Result<>> Volume::Grow() {
   return engine_->Grow();
 }

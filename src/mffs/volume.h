@@ -231,6 +231,8 @@ class Volume {
   async::Task<base::Result<>> Checkpoint();
 
   VolumeStatus Status() const;
+  // Whether the device has next to nothing to write: the moment for what may wait. Thread: any.
+  bool HasSpareTime() const;
 
   // Takes in what the device has become longer since the volume was formatted, or grew. Returns when that is durable;
   // a power cut before leaves the old size or the new one, and nothing else changes. Errors: kInvalid (the device has

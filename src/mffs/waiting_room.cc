@@ -24,11 +24,18 @@ void WaitingRoom::Written(std::size_t bytes, base::SteadyTime begun, base::Stead
   covariance_ = (1 - kWeight) * (covariance_ + kWeight * more_bytes * longer.count());
 }
 
-std::uint64_t WaitingRoom::BytesAtOnce() const {
+WaitingRoom::Seconds WaitingRoom::TimeUnnoticed() const {
+  constexpr Seconds kLeast{0.001};
+  // Where the regression line meets a write without bytes.
+  const Seconds flush = covariance_ > 0 ? took_ - Seconds(bytes_ * covariance_ / variance_) : took_;
+  return std::max(kLeast, flush);
+}
+
+std::uint64_t WaitingRoom::BytesIn(Seconds time) const {
   // A nanosecond for a kilobyte: no device is that fast.
   constexpr double kSecondsPerByteLeast = 1e-12;
   if (covariance_ <= variance_ * kSecondsPerByteLeast) return std::numeric_limits<std::uint64_t>::max();
-  return static_cast<std::uint64_t>(kTimeAtOnce.count() * variance_ / covariance_);
+  return static_cast<std::uint64_t>(time.count() * variance_ / covariance_);
 }
 
 void WaitingRoom::Add(std::size_t lane, AppendRequest* request) {

@@ -30,21 +30,24 @@ class WaitingRoom {
   // A write has ended. The device came to it when it was done with the one before.
   void Written(std::size_t bytes, base::SteadyTime begun, base::SteadyTime now);
   bool IsNeeded() const { return BytesAtOnce() < kBlockBytesMax; }
+  // So many bytes hold up nobody who comes behind them: they take a millisecond, or no longer than a flush does.
+  std::uint64_t BytesUnnoticed() const { return BytesIn(TimeUnnoticed()); }
 
   void Add(std::size_t lane, AppendRequest* request);
   bool empty() const { return waiting_ == 0; }
-  // For the next write: as much as the device writes in kTimeAtOnce, but one record at least.
+  // For the next write: twice BytesUnnoticed(), but one record at least.
   void LetIn(const std::function<void(std::size_t lane, AppendRequest* request)>& enter);
   // Those of a lane, which will not be written.
   RequestList TakeAll(std::size_t lane);
 
  private:
   using Seconds = std::chrono::duration<double>;
-  static constexpr Seconds kTimeAtOnce{0.01};
   // Of a write in the averages: about the last sixteen count.
   static constexpr double kWeight = 1. / 16;
 
-  std::uint64_t BytesAtOnce() const;
+  std::uint64_t BytesAtOnce() const { return BytesIn(2 * TimeUnnoticed()); }
+  Seconds TimeUnnoticed() const;
+  std::uint64_t BytesIn(Seconds time) const;
 
   std::vector<RequestList> lanes_;
   std::size_t waiting_ = 0;

@@ -71,9 +71,9 @@ TEST_F(WaitingRoomTest, IsNeededWhereALargeWriteTakesMuchLongerThanASmallOne) {
   }
 }
 
-TEST_F(WaitingRoomTest, LetsInWhatIsWrittenInTenMillisecondsButOneAtLeast) {
+TEST_F(WaitingRoomTest, LetsInWhatIsWrittenInTwoMillisecondsButOneAtLeast) {
   Learn(kSlow);
-  for (int i = 0; i < 6; ++i) Add(0, 100'000);
+  for (int i = 0; i < 6; ++i) Add(0, 20'000);
   EXPECT_EQ(LetIn().size(), 3u);
   EXPECT_EQ(LetIn().size(), 3u);
   EXPECT_TRUE(room_.empty());
@@ -81,6 +81,14 @@ TEST_F(WaitingRoomTest, LetsInWhatIsWrittenInTenMillisecondsButOneAtLeast) {
   EXPECT_EQ(LetIn().size(), 1u);
   EXPECT_EQ(LetIn().size(), 1u);
   EXPECT_THAT(LetIn(), testing::IsEmpty());
+}
+
+TEST_F(WaitingRoomTest, NobodyNoticesWhatTakesAMillisecondOrNoLongerThanAFlush) {
+  EXPECT_GT(room_.BytesUnnoticed(), 1u << 30) << "nothing was measured";
+  Learn({50us, 32us});
+  EXPECT_NEAR(static_cast<double>(room_.BytesUnnoticed()), 32'000, 2'000);
+  Learn({8ms, 8us}, 300);
+  EXPECT_NEAR(static_cast<double>(room_.BytesUnnoticed()), 1'024'000, 50'000);
 }
 
 TEST_F(WaitingRoomTest, ALaneWithMuchKeepsNoOtherWaiting) {
@@ -176,6 +184,18 @@ TEST_F(SlowVolume, SmallRecordsPassLargeOnesThatYield) {
   std::size_t ended = next.size() - 1;
   while (ended < large.size()) ended += EndWrite().size();
   EXPECT_EQ(ended, large.size());
+}
+
+TEST_F(SlowVolume, HasSpareTimeUnlessMuchIsToBeWritten) {
+  const Volume& volume = *opened_.machine.volume;
+  EXPECT_TRUE(volume.HasSpareTime());
+  Append(1000, false);
+  EXPECT_TRUE(volume.HasSpareTime());
+  const std::uint64_t large = Append(200'000, true);
+  do {
+    EXPECT_FALSE(volume.HasSpareTime());
+  } while (std::ranges::count(EndWrite(), large) == 0);
+  EXPECT_TRUE(volume.HasSpareTime());
 }
 
 // Many blocks have room in a segment, so that one may follow the other without an end.

@@ -110,7 +110,8 @@ double MemoryInUse(const Node::Parts& parts) {
 }
 
 void MakeAdmission(Node::Parts* parts) {
-  parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics));
+  parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics),
+                                                       [parts] { return parts->volume->HasSpareTime(); });
   parts->load_watch = std::make_unique<LoadWatch>(
       LoadWatch::World{.executor = parts->executor(),
                        .clock = parts->world.clock,
@@ -538,9 +539,9 @@ base::Result<> OpenServices(Node::Parts* parts) {
 }
 
 void StartServices(Node::Parts* parts) {
-  parts->courier = std::make_unique<deliver::LocalCourier>(parts->queue.get(), parts->store.get(), parts->world.clock,
-                                                           LocalCourierOptionsOf(parts->config),
-                                                           [parts] { return parts->smtp_services.addresses; });
+  parts->courier = std::make_unique<deliver::LocalCourier>(
+      parts->queue.get(), parts->store.get(), parts->world.clock, LocalCourierOptionsOf(parts->config),
+      [parts] { return parts->smtp_services.addresses; }, [parts] { return parts->admission->AwaitSpareTime(); });
   parts->dispatcher = std::make_unique<deliver::Dispatcher>(
       parts->executor(), parts->queue.get(), parts->held_mail->Wrap(parts->courier.get()), parts->notices.get(),
       deliver::DispatcherOptions{.workers = static_cast<std::uint32_t>(parts->config.deliver_workers),

@@ -30,7 +30,11 @@ constexpr std::uint64_t kPlaceBytes = 8u << 10;
 constexpr std::uint32_t kWaitingMost = 500;
 constexpr double kMemoryForWaiting = 0.7;
 constexpr milliseconds kStep{50};
-constexpr int kSteps = 100;
+constexpr int kSteps = 40;
+// Couriers look more often than sessions: what is accepted goes before what comes.
+constexpr milliseconds kCourierStep{1};
+constexpr int kCourierSteps = 100;
+constexpr int kTicksOfWaiting = 5;
 
 constexpr seconds kPatienceLeast{10};
 constexpr std::size_t kStrangersMost = 100;
@@ -125,6 +129,7 @@ std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail,
   const std::uint32_t taken = places_taken_.load(kRelaxed);
   // A large mail goes alone if it must. More than the limit for a moment, when two come at once, does no harm.
   if (taken > 0 && taken + (has_waited ? 1 : places) > storing_limit_.load(kRelaxed)) return std::nullopt;
+  if (!MayWrite()) return std::nullopt;
   places_taken_.fetch_add(static_cast<std::uint32_t>(places), kRelaxed);
   return Storing(this, static_cast<std::uint32_t>(places), false);
 }
@@ -145,6 +150,16 @@ async::Task<std::optional<Admission::Storing>> Admission::AwaitStoring(MailToSto
   }
   Count(metrics_.refused_mails);
   co_return std::nullopt;
+}
+
+async::Task<void> Admission::AwaitSpareTime() {
+  for (int step = 0; step < kCourierSteps && !MayWrite(); ++step) co_await async::Sleep(kCourierStep);
+}
+
+bool Admission::MayWrite() {
+  if (!has_spare_time_ || !is_on_.load(kRelaxed) || has_spare_time_()) return true;
+  ticks_of_waiting_.store(kTicksOfWaiting, kRelaxed);
+  return false;
 }
 
 void Admission::End(const Storing& storing) {
@@ -183,6 +198,7 @@ void Admission::Tick(const LoadReadings& readings) {
   const double load = DiskLoad();
   const bool is_on = is_on_.load(kRelaxed);
   limit_.Tick(load, places_taken_.load(kRelaxed));
+  if (ticks_of_waiting_.load(kRelaxed) > 0) ticks_of_waiting_.fetch_sub(1, kRelaxed);
   disk_.Tick(load / kOverloadedFrom);
   processor_.Tick(readings.processor);
   memory_.Tick(readings.memory);

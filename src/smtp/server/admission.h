@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -53,13 +54,12 @@ struct AdmissionMetrics {
 
 // Nobody is refused on a node that has time for all. Where it has not, clients are refused in the order of Standing:
 // as early as possible where processor, memory or places for connections lack; before DATA where the disk does. Of
-// mail, whose class is known after DATA, what may wait (bulk and suspect) is stored a few at a time, large mails fewer
-// than small ones, so that it takes only what other mail leaves of the disk; what finds no place within some seconds is
-// refused then.
+// mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the disk
+// has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused then.
 //
 // How long mail waits for the disk is measured here, by how long it takes to be stored. From 20 ms on average on, or
-// three times what a mail takes for which nothing else is in the way, the disk is busy, and what may wait makes room.
-// From ten times as much on clients are refused.
+// three times what a mail takes for which nothing else is in the way, what may wait is also stored a few at a time,
+// large mails fewer than small ones. From ten times as much on clients are refused.
 //
 // Thread: any asks; Tick() and SetOn() are the node's, one at a time. Costs sessions an atomic read while there is
 // time for all, and a lock for each mail. Outlives what it gives.
@@ -94,8 +94,14 @@ class Admission {
     bool is_alone_ = false;
   };
 
-  explicit Admission(const base::Clock* clock, AdmissionMetrics metrics = {})
-      : clock_(clock), metrics_(metrics), clients_(base::SecureRandom64()) {}
+  // Whether the disk has next to nothing to write now; asked on any thread. Null: it always has time.
+  using HasSpareTime = std::function<bool()>;
+
+  explicit Admission(const base::Clock* clock, AdmissionMetrics metrics = {}, HasSpareTime has_spare_time = nullptr)
+      : clock_(clock),
+        metrics_(metrics),
+        has_spare_time_(std::move(has_spare_time)),
+        clients_(base::SecureRandom64()) {}
 
   // ---- Sessions ask. `is_ours`: the client has logged in, or is trusted. ----
 
@@ -107,8 +113,13 @@ class Admission {
   void Learn(std::string_view client_ip, mail::Class cls);
   // Nothing: the mail has to wait, or is refused; AwaitStoring() tells.
   std::optional<Storing> BeginStoring(const MailToStore& mail);
-  // Some seconds at most. Nothing: the mail is refused for now.
+  // Two seconds at most. Nothing: the mail is refused for now.
   async::Task<std::optional<Storing>> AwaitStoring(MailToStore mail);
+
+  // ---- Couriers ask, before each write of mail that may wait. ----
+
+  // Returns when the disk has nothing else to do; after a tenth of a second in any case.
+  async::Task<void> AwaitSpareTime();
 
   // ---- The node tells and looks. ----
 
@@ -122,7 +133,9 @@ class Admission {
   // From 0 (nothing is refused for it) to 1.
   double pressure(Scarce what) const { return pressures_[static_cast<std::size_t>(what)].load(kRelaxed); }
   // What may wait waits for the disk: other work of that kind does well to wait too.
-  bool is_busy() const { return storing_limit_.load(kRelaxed) < StoringLimit::kMost / 2; }
+  bool is_busy() const {
+    return storing_limit_.load(kRelaxed) < StoringLimit::kMost / 2 || ticks_of_waiting_.load(kRelaxed) > 0;
+  }
   // Mail that may wait does so now.
   bool delays_mail() const { return waiting_.load(kRelaxed) > 0; }
   // Places or processor lack, and not only the disk: it matters how long clients are silent.
@@ -140,6 +153,8 @@ class Admission {
   };
 
   bool Takes(double pressure, std::string_view client_ip, bool is_ours);
+  // For what may wait. If not, the disk counts as busy for a moment.
+  bool MayWrite();
   // For a mail that may wait. One that has waited for long goes as soon as any place is free, however large it is.
   std::optional<Storing> TakePlaces(const MailToStore& mail, bool has_waited);
   // The part that is refused of such mail, since the queue has too much of it.
@@ -151,6 +166,7 @@ class Admission {
 
   const base::Clock* clock_;
   AdmissionMetrics metrics_;
+  HasSpareTime has_spare_time_;
   base::Guarded<Clients> clients_;
 
   std::atomic<bool> is_on_{true};
@@ -165,6 +181,7 @@ class Admission {
   std::atomic<std::uint32_t> places_taken_{0};  // By what may wait.
   std::atomic<std::uint32_t> waiting_{0};
   std::atomic<std::uint32_t> storing_limit_{StoringLimit::kMost};
+  std::atomic<int> ticks_of_waiting_{0};  // Until it is forgotten that something had to wait for the disk.
   std::atomic<std::uint64_t> stored_us_{0};
   std::atomic<std::uint64_t> stored_{0};
   std::atomic<std::uint64_t> storing_us_{0};  // On average, as of the last tick.

@@ -112,7 +112,8 @@ class AdmissionTest : public ::testing::Test {
   }
 
   base::SimClock clock_;
-  Admission admission_{&clock_};
+  bool has_spare_time_ = true;
+  Admission admission_{&clock_, {}, [this] { return has_spare_time_; }};
   const std::string stranger_ = "192.0.2.1";
 };
 
@@ -209,6 +210,31 @@ TEST_F(AdmissionTest, WhatMayWaitMakesRoomWhileTheDiskIsBusy) {
   EXPECT_FALSE(admission_.is_busy());
 }
 
+TEST_F(AdmissionTest, WhatMayWaitIsStoredOnlyWhenTheDiskHasNothingElseToDo) {
+  has_spare_time_ = false;
+  EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kNormal}).has_value());
+  EXPECT_FALSE(admission_.is_busy()) << "nothing has had to wait";
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kBulk}).has_value());
+  EXPECT_TRUE(admission_.is_busy());
+  asio::io_context context;
+  async::SteadyTimer later(context.get_executor(), 10ms);
+  later.async_wait([this](boost::system::error_code) { has_spare_time_ = true; });
+  EXPECT_TRUE(async::RunTask(context, admission_.AwaitStoring(kLargeSuspect)).has_value());
+  EXPECT_TRUE(has_spare_time_);
+  Tick({}, 10);
+  EXPECT_FALSE(admission_.is_busy());
+}
+
+TEST_F(AdmissionTest, ACourierWaitsForSpareTimeButNotForEver) {
+  has_spare_time_ = false;
+  asio::io_context context;
+  const auto began = std::chrono::steady_clock::now();
+  async::RunTask(context, admission_.AwaitSpareTime());
+  EXPECT_GE(std::chrono::steady_clock::now() - began, 100ms);
+  EXPECT_TRUE(admission_.is_busy());
+}
+
 TEST_F(AdmissionTest, MoreSmallMailsThanLargeOnesAreStoredAtOnceWhileTheDiskIsBusy) {
   MakeBusy(50ms);
   std::vector<std::optional<Admission::Storing>> small;
@@ -273,6 +299,7 @@ TEST_F(AdmissionTest, KnowsAfterAStartWhomTheFilterRemembers) {
 
 TEST_F(AdmissionTest, LetsAllInWhenItIsOff) {
   admission_.SetOn(false);
+  has_spare_time_ = false;
   MakeBusy(500ms, 50);
   Tick({.processor = 5, .connections = 1, .suspect_wait = 1}, 50);
   EXPECT_EQ(Taken(stranger_), kAsked);
