@@ -1,6 +1,7 @@
 #include "imap/server/search_command.h"
 
 #include <algorithm>
+#include <deque>
 #include <iterator>
 #include <numeric>
 #include <optional>
@@ -9,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "async/side_by_side.h"
 #include "base/format.h"
 #include "base/log.h"
 #include "imap/proto/search_evaluation.h"
@@ -118,47 +120,105 @@ struct Found {
   std::optional<base::Error> unreadable{};  // Of the first message that is damaged: it matches nothing.
 };
 
-async::Task<Result<Found>> FindMatches(Conversation* c, const SearchKey* key) {
-  const MailboxView& view = c->selected->view;
-  std::vector<std::uint32_t> all(view.size());
-  std::iota(all.begin(), all.end(), 1);
-  Found found;
-  if (!NeedsIndex(*key)) {
-    const FlagSet no_flags;
-    for (const std::uint32_t number : all) {
-      if (Matches(*key, ViewFacts(view, number, &no_flags)) == Match::kYes) found.numbers.push_back(number);
-      if (number % kNumbersPerStep == 0 && c->turn.IsOver()) co_await c->turn.Pass();
-    }
-    co_return found;
+// Messages that are read together.
+struct Batch {
+  std::deque<FlagSet> flags;  // The facts point into it.
+  std::vector<MessageFacts> facts;
+  std::vector<ReadText> texts;
+};
+
+// Goes through the selected mailbox for a key that needs the store. While one batch is searched the next is read.
+class MailboxSearch {
+ public:
+  MailboxSearch(Conversation* c, const SearchKey* key, std::vector<std::uint32_t> numbers)
+      : c_(c),
+        key_(key),
+        reads_bodies_(!ContentTexts(*key).empty()),
+        search_(*key, &c->turn),
+        batches_(c, std::move(numbers), kBatchMails) {}
+
+  async::Task<Result<Found>> Run() {
+    Batch batch;
+    do {
+      Batch next;
+      std::vector<async::Task<void>> work;
+      if (HasMore()) work.push_back(NoteFailure(Read(&next)));
+      if (!batch.facts.empty()) work.push_back(NoteFailure(Search(&batch)));
+      co_await async::SideBySide(std::move(work));
+      if (failure_.has_value()) co_return *std::move(failure_);
+      batch = std::move(next);
+    } while ((HasMore() || !batch.facts.empty()) && !c_->out.failed());
+    co_return std::move(found_);
   }
-  const MessageSearch search(*key, &c->turn);
-  // Few where bodies are read, since they are in memory together.
-  MessageBatches batches(c, std::move(all), ContentTexts(*key).empty() ? 256 : 32);
-  while (!batches.done() && !c->out.failed()) {
-    ASSIGN_OR_CO_RETURN(const std::vector<store::MessageState> messages, co_await batches.Next());
-    std::vector<FlagSet> flags;
-    flags.reserve(messages.size());  // The facts point into it.
-    std::vector<MessageFacts> facts;
-    for (const store::MessageState& message : messages) {
+
+ private:
+  static constexpr std::uint32_t kBatchMails = 256;
+  static constexpr std::uint64_t kBatchBytes = 2u << 20;  // Of bodies, which are in memory together.
+
+  bool HasMore() const { return !batches_.done() || !listed_.empty(); }
+
+  async::Task<void> NoteFailure(async::Task<Result<>> work) {
+    if (auto done = co_await std::move(work); !done.has_value()) failure_ = std::move(done).error();
+  }
+
+  async::Task<Result<>> Read(Batch* batch) {
+    if (listed_.empty()) {
+      ASSIGN_OR_CO_RETURN(auto messages, co_await batches_.Next());
+      listed_.assign(std::make_move_iterator(messages.begin()), std::make_move_iterator(messages.end()));
+    }
+    const MailboxView& view = c_->selected->view;
+    for (std::uint64_t bytes = 0; !listed_.empty() && bytes < kBatchBytes; listed_.pop_front()) {
+      const store::MessageState& message = listed_.front();
       const auto number = view.SequenceOf(message.uid);
       if (!number.has_value()) continue;
-      flags.push_back(ToFlagSet(message.flags));
-      facts.push_back(FactsOf(view, *number, &flags.back(), message));
+      batch->facts.push_back(FactsOf(view, *number, &batch->flags.emplace_back(ToFlagSet(message.flags)), message));
+      if (reads_bodies_) bytes += message.size_bytes;
     }
-    ASSIGN_OR_CO_RETURN(auto texts, co_await ReadAhead(c, key, &facts));
-    for (std::size_t i = 0; i < facts.size(); ++i) {
-      auto matches = co_await MatchesMessage(c, key, &search, facts[i], std::move(texts[i]));
+    ASSIGN_OR_CO_RETURN(batch->texts, co_await ReadAhead(c_, key_, &batch->facts));
+    co_return Result<>();
+  }
+
+  async::Task<Result<>> Search(Batch* batch) {
+    for (std::size_t i = 0; i < batch->facts.size(); ++i) {
+      const MessageFacts& facts = batch->facts[i];
+      auto matches = co_await MatchesMessage(c_, key_, &search_, facts, std::move(batch->texts[i]));
       const bool is_damaged = !matches.has_value() && matches.error().code() == base::Errc::kCorrupt;
       const bool is_expunged = !matches.has_value() && matches.error().code() == base::Errc::kNotFound;
       // One damaged mail must not keep a client from finding the others.
       if (!matches.has_value() && !is_damaged && !is_expunged) co_return std::move(matches).error();
-      if (is_damaged && !found.unreadable.has_value()) found.unreadable = matches.error();
+      if (is_damaged && !found_.unreadable.has_value()) found_.unreadable = matches.error();
       if (matches.has_value() && *matches) {
-        found.numbers.push_back(facts[i].sequence);
-        found.modseq = std::max(found.modseq, facts[i].modseq);
+        found_.numbers.push_back(facts.sequence);
+        found_.modseq = std::max(found_.modseq, facts.modseq);
       }
-      if (c->turn.IsOver()) co_await c->turn.Pass();
+      if (c_->turn.IsOver()) co_await c_->turn.Pass();
     }
+    co_return Result<>();
+  }
+
+  Conversation* c_;
+  const SearchKey* key_;
+  bool reads_bodies_;
+  MessageSearch search_;
+  MessageBatches batches_;
+  std::deque<store::MessageState> listed_;  // And not yet in a batch.
+  Found found_;
+  std::optional<base::Error> failure_;
+};
+
+async::Task<Result<Found>> FindMatches(Conversation* c, const SearchKey* key) {
+  const MailboxView& view = c->selected->view;
+  std::vector<std::uint32_t> all(view.size());
+  std::iota(all.begin(), all.end(), 1);
+  if (NeedsIndex(*key)) {
+    MailboxSearch search(c, key, std::move(all));
+    co_return co_await search.Run();
+  }
+  Found found;
+  const FlagSet no_flags;
+  for (const std::uint32_t number : all) {
+    if (Matches(*key, ViewFacts(view, number, &no_flags)) == Match::kYes) found.numbers.push_back(number);
+    if (number % kNumbersPerStep == 0 && c->turn.IsOver()) co_await c->turn.Pass();
   }
   co_return found;
 }
