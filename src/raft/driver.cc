@@ -13,6 +13,13 @@ using base::Result;
 using Role = RoleChanged::Role;
 using Type = Message::Type;
 
+namespace {
+
+constexpr std::uint32_t kElectionTicks = 5;
+constexpr std::uint32_t kDoublingsMax = 3;
+
+}  // namespace
+
 // --- Groups ---
 
 Result<> Driver::Open(OpenGroup open) {
@@ -60,6 +67,7 @@ bool Driver::IsAsleep(GroupId group) const {
 void Driver::Tick() {
   disk_hangs_ = false;
   for (auto& [group, member] : groups_) {
+    if (member.patient_ticks > 0) member.patient_ticks -= 1;
     if (member.writing) disk_hangs_ |= ++member.write_ticks > options_.disk_ticks_max;
   }
   hang_ticks_ = disk_hangs_ ? hang_ticks_ + 1 : 0;
@@ -97,9 +105,19 @@ void Driver::PeerClosed(NodeId peer) {
   for (auto& [group, member] : groups_) {
     if (member.leader.node != peer || !member.members.back().second.IsVoter(member.id)) continue;
     orders_.emplace_back(ExpireLead{group});
+    if (!options_.spreads_leads) continue;
     // One after the other, or they would split the votes; another first one in each group, or one node would lead all.
     member.stand_in_ticks = 1 + 2 * RankWithout(peer, group, member);
   }
+}
+
+void Driver::Stand(GroupId group) {
+  Member* const member = Find(group);
+  if (member == nullptr || member->Leads() || member->patient_ticks > 0 || !member->may_stand || disk_hangs_) return;
+  if (!member->members.back().second.IsVoter(member->id)) return;
+  member->patient_ticks = 1;
+  Wake(*member);
+  orders_.emplace_back(StandNow{group});
 }
 
 std::uint32_t Driver::RankWithout(NodeId gone, GroupId group, const Member& member) const {
@@ -320,6 +338,12 @@ void Driver::Handle(MembersChanged report) {
 void Driver::Handle(const RoleChanged& report) {
   Member* const member = Find(report.group);
   if (member == nullptr) return;
+  if (report.leader != MemberId{}) {
+    member->patient_ticks = member->leaderless_terms = 0;
+  } else if (report.term != member->term) {
+    // Votes are being written. To stand now would end that election, and on slow disks each one after it.
+    member->patient_ticks = kElectionTicks << std::min(member->leaderless_terms++, kDoublingsMax);
+  }
   member->role = report.role;
   member->leader = report.leader;
   member->term = report.term;

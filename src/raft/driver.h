@@ -18,6 +18,9 @@ namespace raft {
 struct DriverOptions {
   std::uint32_t sleep_after_ticks = 20;  // Without work.
   std::uint32_t disk_ticks_max = 10;     // A write that takes longer: this node gives up what it leads.
+  // When a node is gone the members that it led stand by themselves, so that its groups are spread over the others.
+  // False: the user says who stands (Stand).
+  bool spreads_leads = true;
 };
 
 // A pure state machine: no I/O, no clock. It keeps the order of disk and network on which all safety rests:
@@ -50,6 +53,9 @@ class Driver {
   // The stream to it closed, even if there is a new one at once: a killed process. What it led is led by another within
   // a few ticks.
   void PeerClosed(NodeId peer);
+  // Asks for the lead of a group that seems to have none. It harms no leader that the others still hear, and may be
+  // called again and again: an election that is under way is given time, and more of it after each that has failed.
+  void Stand(GroupId group);
   void Written(GroupId group);
 
   void Propose(GroupId group, std::uint32_t count);
@@ -93,6 +99,8 @@ class Driver {
     bool is_asleep = false;
     std::uint32_t idle_ticks = 0;
     std::uint32_t stand_in_ticks = 0;                            // 0: no such plan.
+    std::uint32_t patient_ticks = 0;                             // Until Stand() is followed again.
+    std::uint32_t leaderless_terms = 0;                          // In a row.
     std::vector<std::pair<std::uint64_t, std::uint64_t>> reads;  // (round, token), in the order of the rounds.
     std::optional<Message> offer;                                // Of a snapshot that is being fetched.
 

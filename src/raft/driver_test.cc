@@ -26,11 +26,11 @@ class DriverTest : public WithEngine {
     bool disk_hangs = false;
   };
 
-  void Found(std::vector<MemberId> voters, std::vector<MemberId> learners = {}) {
+  void Found(std::vector<MemberId> voters, std::vector<MemberId> learners = {}, DriverOptions options = {}) {
     for (std::uint32_t i = 1; i <= 3; ++i) {
       Node& node = nodes_[i];
       node.core = MakeCore();
-      node.driver = std::make_unique<Driver>(NodeId(i), *node.core, DriverOptions{});
+      node.driver = std::make_unique<Driver>(NodeId(i), *node.core, options);
       ASSERT_TRUE(node.driver->Open(FirstOpen(kGroup, On(i), voters, learners)).has_value());
     }
     nodes_[1].core->SeedElections(1);
@@ -252,6 +252,52 @@ TEST_F(DriverTest, AKilledLeaderIsReplacedWithinHalfASecondAlsoAsleep) {
     }
     EXPECT_LE(ticks, 5) << is_asleep;
   }
+}
+
+TEST_F(DriverTest, WhoIsToldToStandLeadsAtOnceWhenTheLeaderIsGoneAndHarmsNoneThatLives) {
+  Found({On(1), On(2), On(3)}, {}, {.spreads_leads = false});
+  const std::uint32_t leader = WaitForLeader();
+  const std::uint32_t heir = leader % 3 + 1;
+  Forget();
+  nodes_[heir].driver->Stand(kGroup);
+  Settle();
+  EXPECT_TRUE(nodes_[leader].all.leads.empty());
+  for (int i = 0; i < 3; ++i) Tick();
+  nodes_[leader].driver.reset();
+  for (const std::uint32_t id : {heir, heir % 3 + 1}) nodes_[id].driver->PeerClosed(NodeId(leader));
+  nodes_[heir].driver->Stand(kGroup);
+  Settle();
+  EXPECT_EQ(Leader(), heir);
+}
+
+TEST_F(DriverTest, ToStandAgainEndsNoElectionWhoseVotesAreBeingWritten) {
+  Found({On(1), On(2), On(3)}, {}, {.spreads_leads = false});
+  nodes_[2].disk_hangs = nodes_[3].disk_hangs = true;
+  for (int i = 0; i < 4; ++i) {
+    nodes_[1].driver->Stand(kGroup);
+    Tick();
+  }
+  ASSERT_EQ(Leader(), 0U);
+  nodes_[2].disk_hangs = false;
+  Settle();
+  EXPECT_EQ(Leader(), 1U);
+}
+
+TEST_F(DriverTest, AnHeirThatIsWritingTakesTheLeadWhenItHasWritten) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t leader = WaitForLeader();
+  const std::uint32_t heir = leader % 3 + 1;
+  const Term term = nodes_[leader].all.leads.back().term;
+  Forget();
+  nodes_[heir].disk_hangs = true;
+  nodes_[leader].driver->Propose(kGroup, 1);
+  Settle();
+  const Message call{.type = Message::Type::kStandNow, .from = On(leader), .to = On(heir), .term = term};
+  nodes_[heir].driver->Receive(NodeId(leader), std::vector<Packet>{{kGroup, call}});
+  Settle();
+  nodes_[heir].disk_hangs = false;
+  Settle();
+  EXPECT_EQ(Leader(), heir);
 }
 
 TEST_F(DriverTest, ANodeWhoseDiskHangsGivesUpTheLead) {

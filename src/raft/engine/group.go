@@ -38,6 +38,9 @@ type group struct {
 	told      role
 	leaving   leaving
 	handOvers int
+
+	call      *pb.Message // A leader's call to stand, which came while this member could not.
+	callTicks int
 }
 
 // The entry with which this leader ends a joint change.
@@ -132,6 +135,9 @@ func (g *group) canStand() bool {
 }
 
 func (g *group) tick(mayStand bool) {
+	if g.callTicks++; g.callTicks > g.node.electionTicks/2 {
+		g.call = nil // The leader will soon go on.
+	}
 	if !g.isLeader() && !(mayStand && g.canStand()) {
 		g.raw.TickQuiesced()
 		return
@@ -159,9 +165,22 @@ func (g *group) isIdle() bool {
 // The library refuses messages of strangers and old terms with an error that helps nobody.
 func (g *group) step(m pb.Message) {
 	if m.Type == pb.MsgTimeoutNow && !g.canStand() {
-		return // The leader goes on after an election time-out.
+		// It often comes right behind the last entries, which are then being written.
+		g.call, g.callTicks = &m, 0
+		return
 	}
 	_ = g.raw.Step(m)
+}
+
+// True: the member stands, as it was called to.
+func (g *group) followCall() bool {
+	if g.call == nil || !g.canStand() {
+		return false
+	}
+	call := *g.call
+	g.call = nil
+	_ = g.raw.Step(call)
+	return g.raw.HasReady()
 }
 
 func (g *group) campaign() {
@@ -284,7 +303,7 @@ func (g *group) settleMembers() {
 // Hands out the next steps, up to the first one that must be written: one at a time, since the library counts this
 // member's copy before it is on the disk.
 func (g *group) drain() {
-	for !g.isWriting && g.raw.HasReady() {
+	for !g.isWriting && (g.raw.HasReady() || g.followCall()) {
 		g.ready = g.raw.Ready()
 		isInstall := !raft.IsEmptySnap(g.ready.Snapshot)
 		g.tellRole()
