@@ -91,9 +91,18 @@ async::Task<void> Dispatcher::SweepWorkplaces() {
   }
 }
 
+async::Task<void> Dispatcher::Drain() {
+  if (std::exchange(is_draining_, true) || options_.stop_grace.count() == 0) co_return;
+  base::Ignore(co_await async::WithDeadline(AwaitIdle(), options_.stop_grace));
+}
+
+void Dispatcher::Resume() {
+  is_draining_ = false;
+  FillWorkers();
+}
+
 async::Task<void> Dispatcher::Stop() {
-  is_draining_ = true;
-  if (options_.stop_grace.count() > 0) base::Ignore(co_await async::WithDeadline(AwaitIdle(), options_.stop_grace));
+  co_await Drain();
   co_await workers_.Stop();
 }
 

@@ -51,6 +51,9 @@ class Dispatcher {
   // Before Start(): who judges what is unjudged before a courier gets it. Borrowed; null: nobody does.
   void SetLateJudge(LateJudge* judge) { late_judge_ = judge; }
   void Start();
+  // Takes no more claims, and returns when those under way have ended or `stop_grace` is over. Until Resume().
+  async::Task<void> Drain();
+  void Resume();
   async::Task<void> Stop();
 
   // As in DispatcherOptions. Of fewer, deliveries that are under way go on.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <string>
 
 #include "deliver/mail_signer.h"
@@ -11,12 +12,16 @@
 
 namespace deliver {
 
+// Whether this node still answers for a mail of the queue. In a cluster another one may have taken its place, and would
+// send the mail too.
+using ConfirmMail = std::function<async::Task<base::Result<>>(queue::QueueId)>;
+
 // Thread: the queue's, which is borrowed. Keeps no bytes: the reader says how many it wants in memory.
 class QueuedBytes final : public smtp::MailBytes {
  public:
-  // Without a signer the mail goes unsigned. All three are borrowed.
-  QueuedBytes(queue::MailQueue* queue, const queue::Claim* claim, MailSigner* signer)
-      : queue_(queue), whole_(claim), signer_(signer) {
+  // Without a signer the mail goes unsigned; `confirm` may be empty. All four are borrowed.
+  QueuedBytes(queue::MailQueue* queue, const queue::Claim* claim, MailSigner* signer, const ConfirmMail* confirm)
+      : queue_(queue), whole_(claim), signer_(signer), confirm_(confirm) {
     // Without the envelope, which may have a thousand recipients: each read takes a copy.
     claim_.id = claim->id;
     claim_.body = claim->body;
@@ -30,6 +35,7 @@ class QueuedBytes final : public smtp::MailBytes {
   async::Task<base::Result<std::string>> Sign(smtp::LeavingMail* mail) override {
     return signer_ == nullptr ? MailBytes::Sign(mail) : signer_->Sign(whole_, mail);
   }
+  async::Task<base::Result<>> MayEnd() override { return *confirm_ ? (*confirm_)(claim_.id) : MailBytes::MayEnd(); }
 
  private:
   async::Task<base::Result<std::string>> ReadWithFields(std::uint64_t offset, std::uint64_t size) {
@@ -44,6 +50,7 @@ class QueuedBytes final : public smtp::MailBytes {
   queue::MailQueue* queue_;
   const queue::Claim* whole_;
   MailSigner* signer_;
+  const ConfirmMail* confirm_;
   std::string fields_;
   queue::Claim claim_;
 };

@@ -122,7 +122,8 @@ RemoteCourier::Attempt::Attempt(RemoteCourier* courier, queue::Claim claim, Next
       outcomes_(outcomes),
       place_(courier->workplaces_),
       // Who answers for a mailbox is no stranger.
-      bytes_(courier->world_.queue, &claim_, hop_.kind == NextHop::Kind::kLmtp ? nullptr : courier->world_.signer),
+      bytes_(courier->world_.queue, &claim_, hop_.kind == NextHop::Kind::kLmtp ? nullptr : courier->world_.signer,
+             &courier->world_.confirm),
       busy_since_(courier->world_.clock->SteadyNow()) {}
 
 async::Task<void> RemoteCourier::Attempt::Run() {

@@ -51,6 +51,8 @@ class Client {
 
   // On the engine's thread, before there are sessions on others: they learn whether mail can be taken.
   void Start();
+  // There too: they learn it now.
+  void Tell();
   async::Task<void> Stop() { return telling_.Stop(); }
 
   // ---- Known at once ----
@@ -155,7 +157,6 @@ class Client {
   }
   async::Task<base::Result<std::string>> ReadPartsHere(const replog::Body* body, std::uint64_t offset,
                                                        std::uint64_t size);
-  void Tell();
   async::Task<void> KeepTelling();
 
   Engine engine_;

@@ -141,6 +141,7 @@ Task<Result<>> OutgoingBody::AppendNext(std::string* out) {
     stuffer_.Append(writer_.has_value() ? writer_->Convert(piece) : piece, *out);
   }
   if (offset_ < bytes_->size_bytes()) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await bytes_->MayEnd());
   if (writer_.has_value()) stuffer_.Append(writer_->Finish(), *out);
   stuffer_.Finish(*out);
   ended_ = true;

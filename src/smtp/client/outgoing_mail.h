@@ -49,6 +49,8 @@ class MailBytes {
   // Whole fields to go in front of it, as a signature of what leaves: asked for before each transaction. Empty: none.
   // Errors: those of `mail`.
   virtual async::Task<base::Result<std::string>> Sign(LeavingMail* /*mail*/) { co_return std::string(); }
+  // Asked before the last bytes leave. With an error they do not, and the server throws away what it has.
+  virtual async::Task<base::Result<>> MayEnd() { co_return base::Result<>(); }
 };
 
 }  // namespace smtp
