@@ -42,7 +42,7 @@ struct Context {
   mffs::Volume* const volume;
   mffs::BufferPool* const pool;
   Coordinator* const coordinator;
-  const LogOptions options;
+  LogOptions options;                 // Only the replicator may come later (ReplicaLog::Begin).
   StateMachine* mailboxes = nullptr;  // Set by Recover.
   StateMachine* queues = nullptr;
 
@@ -50,7 +50,7 @@ struct Context {
   PartitionTable partitions;
   MovedPlaces moved;
   PartBodies part_bodies;
-  std::map<PartitionId, Replica> replicas;  // Only in a cluster.
+  std::map<PartitionId, Replica> replicas;
   const std::shared_ptr<OpenBodies> open_bodies;
   BodyCache cache;
   LogStatus counters;

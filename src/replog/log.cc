@@ -133,7 +133,6 @@ async::Task<void> Log::ReadSmallBodies(async::TaskGroup* readers, std::vector<Bo
 }
 
 ReplicaLog& Log::replicas() {
-  CHECK(engine_->context()->options.replicator != nullptr);
   return *engine_->replicas();
 }
 

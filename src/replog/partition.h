@@ -84,6 +84,7 @@ class PartitionTable {
   // `has_notes`: there is a kNotesPartition.
   PartitionTable(std::uint32_t mailbox_count, std::uint32_t queue_count, TailTotals* totals, bool has_notes);
 
+  void AddNotes() { notes_.resize(1); }
   // nullptr: there is no such partition.
   Partition* Find(PartitionId id);
   // Those in use.

@@ -118,6 +118,9 @@ async::Task<base::Result<Committed>> Proposals::Run(Partition* partition, Draft 
   base::Result<> checked = Check(&draft);
   if (LacksRoom(checked)) checked = co_await Admit(&draft);
   CO_RETURN_IF_ERROR(checked);
+  if (context_->IsReplicated(partition->id)) {
+    co_return base::Error(base::Errc::kBusy, "this node has just come into a cluster: try again");
+  }
   Pending* const pending = Start(partition, std::move(draft), until);
   base::Result<Committed> result = co_await pending->waiter->Wait();
   pool_.GiveBack(pending);
@@ -172,6 +175,11 @@ Pending* Proposals::Start(Partition* partition, Draft draft, Until until) {
   pending->epoch = partition->epoch;
   pending->index = partition->next;
   partition->next = partition->next.Next();
+  if (draft.type == 0) {  // Each epoch begins with one.
+    Replica& replica = context_->replicas[partition->id];
+    replica.terms.push_back({pending->index, pending->epoch});
+    replica.own.push_back({pending->index, {}});
+  }
   pending->draft = std::move(draft);
   pending->until = until;
   pending->waiter.emplace();

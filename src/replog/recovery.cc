@@ -477,6 +477,8 @@ void Recovery::Replay(Partition* partition, const FoundEntry& entry, std::string
     if (context_->replicas[partition->id].is_damaged) return;
     NoteTerm(*partition, entry, meta);
     if (entry.index > replay_end_) return Hold(partition, entry, meta, std::move(body));
+  } else if (head.type == 0 || entry.epoch != partition->applied_epoch || partition->tail.empty()) {
+    NoteTerm(*partition, entry, meta);
   }
   partition->tail.Append(entry.index, {.location = entry.place,
                                        .head_bytes = static_cast<std::uint32_t>(entry.head_bytes.size()),

@@ -34,7 +34,7 @@ struct OwnEntry {
 // Thread: the log's shard. A value of one partition.
 struct Replica {
   std::deque<ReplicaEntryPtr> open;  // Behind what is applied, in order.
-  // As a start has found the entries behind the snapshot in force.
+  // Of the entries behind the snapshot in force, until a replicator takes them over: also on a node alone.
   std::vector<ReplicaTerm> terms;
   std::vector<OwnEntry> own;
   bool is_damaged = false;  // Entries are lost that this node may have acknowledged.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "async/deadline.h"
 #include "base/check.h"
 #include "replog/body_state.h"
 #include "replog/found_records.h"
@@ -23,6 +24,24 @@ mffs::Stream StreamOf(PartitionId partition, const EntryHead& head) {
 }
 
 }  // namespace
+
+async::Task<void> ReplicaLog::Begin(Replicator* replicator) {
+  CHECK(context_->options.replicator == nullptr);
+  context_->options.replicator = replicator;
+  context_->partitions.AddNotes();
+  const auto is_taken = [](const Partition* partition) { return partition->leading == Leading::kTaking; };
+  while (proposals_->pending_count() > 0 || std::ranges::any_of(context_->partitions.All(), is_taken)) {
+    co_await async::Sleep(std::chrono::milliseconds(1));
+  }
+}
+
+void ReplicaLog::SkipTo(PartitionId id, Index index) {
+  Partition* const partition = context_->partitions.Find(id);
+  CHECK(partition->next == partition->applied.Next() && index >= partition->applied);
+  // Not `committed`: a checkpoint that came before the snapshot would tell of entries that are missing.
+  partition->applied = index;
+  partition->next = index.Next();
+}
 
 std::vector<FoundReplica> ReplicaLog::TakeFound() {
   std::vector<FoundReplica> all;

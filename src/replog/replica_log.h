@@ -51,7 +51,10 @@ class ReplicaLog {
   ReplicaLog(Context* context, Proposals* proposals)
       : context_(context), proposals_(proposals), ended_(context->executor) {}
 
-  // Once, after Log::Recover(): the copies that were found.
+  // For a log that has run without a replicator: from now on proposals go to this one. Returns when those that were
+  // under way have ended.
+  async::Task<void> Begin(Replicator* replicator);
+  // Once, after Log::Recover() or Begin(): the copies that were found.
   std::vector<FoundReplica> TakeFound();
 
   // Whether there is room for an entry that came from another member.
@@ -81,11 +84,20 @@ class ReplicaLog {
   // The pieces of the snapshot in force that the state machine wrote. One that is read after the next snapshot came is
   // gone.
   std::vector<mffs::Location> StateOf(PartitionId partition) const;
+  // Puts the snapshots in force that are written.
+  async::Task<base::Result<>> Checkpoint() { return context_->volume->Checkpoint(); }
   async::Task<base::Result<std::string>> ReadPiece(mffs::Location place);
   // Only where nothing was written yet.
   std::unique_ptr<StateInstall> Install(PartitionId partition, ChangeBodies change_bodies) {
     return std::make_unique<StateInstall>(context_, partition, std::move(change_bodies));
   }
+
+  // --- For a copy that goes on although others, which may have come further, are lost ---
+  // The next entry comes behind `index`. All are applied, and none may be written until a snapshot that reaches it is
+  // in force: until then a start finds the log as it was.
+  void SkipTo(PartitionId partition, Index index);
+  // What Log::PutBack() says.
+  void SetPutBack(std::vector<PartitionId> partitions) { context_->put_back = std::move(partitions); }
 
   // None of its records was given up.
   bool HasMail(const BodyRef& body) const;
