@@ -90,9 +90,9 @@ man: install-build configure-release ## write the manual pages to build/man
 	@$(BUILD) build/release -j $(JOBS) --target posthorn
 	build/release/src/posthorn man build/man
 
-deb: install-build configure-package ## make a Debian package in build/deb
+deb: install-cluster configure-package ## make a Debian package in build/deb
 	@scripts/install-dependencies.sh deb
-	@$(BUILD) build/package -j $(JOBS) --target posthorn
+	@$(BUILD) build/package -j $(JOBS) --target posthorn raft_engine
 	@scripts/build-deb.sh build/package/src/posthorn
 
 deb-test: deb ## install, start, upgrade, remove and purge that package in a Debian of its own (needs root)

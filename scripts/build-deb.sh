@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes the Debian package build/deb/posthorn_VERSION_ARCH.deb from a built program: build-deb.sh [PROGRAM]
+# Makes the Debian package build/deb/posthorn_VERSION_ARCH.deb from a built program and the Raft engine
+# beside it: build-deb.sh [PROGRAM]
 # Nothing is compiled and nothing installed; debhelper strips the program, finds the libraries it needs and packs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -14,10 +15,11 @@ rm -rf "$tree"
 mkdir -p "$tree/staged/docs"
 cp -r packaging/debian "$tree/debian"
 cp "$program" "$tree/staged/posthorn"
+cp "$(dirname "$program")/posthorn-raft.so" "$tree/staged/"
 cp packaging/posthorn.toml "$tree/staged/"
 cp -r packaging/fail2ban "$tree/staged/"
 cp packaging/systemd/posthorn.service "$tree/debian/posthorn.service"
-for page in backup cli configuration disk-failure dkim filter forwarding metrics moving-mail operations protocols tls-between-servers; do
+for page in backup cli cluster configuration disk-failure dkim filter forwarding metrics moving-mail operations protocols tls-between-servers; do
   cp "docs/$page.md" "$tree/staged/docs/"
 done
 "$program" man "$tree/staged/man"

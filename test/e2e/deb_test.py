@@ -130,6 +130,7 @@ class DebTest(unittest.TestCase):
             self.assertEqual(os.path.basename(os.path.realpath(os.path.join(SYSTEM, link))), "posthorn")
         self.assertIn(f"{CONFIG[len(SYSTEM):]} ", inside("dpkg-query", "-W", "-f", "${Conffiles}", "posthorn").stdout)
         self.assertTrue(os.access(SYSTEM + "/usr/share/posthorn/certbot-hook", os.X_OK))
+        self.assertTrue(os.path.exists(SYSTEM + "/usr/lib/posthorn/posthorn-raft.so"))
         self.assertEqual(inside("newaliases").returncode, 0)
         self.assertEqual(inside(SENDMAIL, "root", stdin="Subject: x\n\n", check=False).returncode, 75)
         self.assertTrue(inside("dpkg-query", "-W", "-f", "${Provides}", "posthorn").stdout.count("mail-transport-agent"))
