@@ -1,8 +1,10 @@
-"""Nodes of one cluster on this machine, each with a loopback address of its own: for `make cluster` and for tests."""
+"""Nodes of one cluster on this machine, each with an address of its own: for `make cluster`, tests and benchmarks."""
 
 import json
 import os
 import time
+from collections.abc import Sequence
+from typing import Any
 
 from node_process import NodeProcess
 
@@ -15,6 +17,7 @@ size = "{volume_size}"
 [mail]
 domains = ["example.test"]
 postmaster = "alice@example.test"
+{mail}
 [smtp]
 listen = ["{ip}:{smtp}"]
 [submission]
@@ -29,6 +32,7 @@ listen = ["{ip}:{http}"]
 plaintext_on_loopback = true
 [cluster]
 listen = ["{ip}:{cluster}"]
+{more}
 """
 
 # Only the first node begins with mail: one that has some cannot join.
@@ -42,78 +46,77 @@ password = "posthorn"
 """
 
 PORTS = {"smtp": 2525, "submission": 2587, "pop3": 2110, "imap": 2143, "http": 2080, "cluster": 7770}
+ANY_PORTS = {name: 0 for name in PORTS if name != "cluster"}
+
+Json = dict[str, Any]
 
 
 class ClusterNode(NodeProcess):
-    """One of them. `ports`: other ones than those of PORTS."""
+    """One of them, at the address `network`.`number`.
 
-    def __init__(self, number, folder, ports=None, volume_size="1GiB"):
+    `ports`: other ones than those of PORTS. `mail`: more keys of [mail]. `more`: of [cluster], then other tables.
+    """
+
+    def __init__(self, number: int, folder: str, ports: dict[str, int] | None = None, *, volume_size: str = "1GiB",
+                 network: str = "127.0.0", mail: str = "", more: str = "") -> None:
         os.makedirs(folder, exist_ok=True)
         self.number = number
-        self.ip = f"127.0.0.{number}"
+        self.ip = f"{network}.{number}"
         chosen = {**PORTS, **(ports or {})}
         self.cluster_address = f"{self.ip}:{chosen['cluster']}"
-        text = CONFIG.format(number=number, folder=folder, ip=self.ip, volume_size=volume_size, **chosen)
+        text = CONFIG.format(number=number, folder=folder, ip=self.ip, volume_size=volume_size, mail=mail, more=more,
+                             **chosen)
         super().__init__(folder, text + (ACCOUNTS if number == 1 else ""))
 
-    def ask(self, *command):
+    def ask(self, *command: str) -> Json:
         """The answer of `posthorn cluster COMMAND`. Raises CalledProcessError."""
-        return json.loads(self.run("cluster", *command, "--json").stdout)
+        answer: Json = json.loads(self.run("cluster", *command, "--json").stdout)
+        return answer
 
-    def is_member(self):
+    def is_member(self) -> bool:
         return os.path.exists(os.path.join(self.folder, "cluster-memory"))
 
+    def join(self, other: "ClusterNode") -> None:
+        self.ask("join", other.cluster_address, "--token", other.ask("token")["token"])
 
-def voters(node):
-    """The numbers of the nodes that vote, as `node` has heard; none while nobody leads, or while they change."""
-    status = node.ask("status")
+
+def map_voters(status: Json) -> list[int]:
+    """The numbers of the nodes that vote about the user map; none while nobody leads it, or while they change."""
     is_settled = status["map_leader"] and not status["map_changes_members"]
     return [row["node"] for row in status["nodes"] if row["map"] == "votes"] if is_settled else []
 
 
-def copies(node):
-    """How many partitions have copies on three nodes, and how many there are. None of both, if `node` does not serve clients."""
-    status = node.ask("status")
-    partitions = status.get("partitions")
-    is_home = partitions and status["serves_clients"] == status["node"]
-    return (partitions["safe"], partitions["all"]) if is_home else (0, 0)
+def settled_server(nodes: Sequence[ClusterNode]) -> ClusterNode | None:
+    """The node that serves clients, if all of `nodes` name it, have all mail, and those vote who should. Else None."""
+    statuses = [node.ask("status") for node in nodes]
+    by_number = {status["node"]: node for status, node in zip(statuses, nodes)}
+    homes = {status["serves_clients"] for status in statuses}
+    for status in statuses:
+        every = status["partitions"]["all"]
+        has_all = {row["node"] for row in status["nodes"] if row.get("copies") == every}
+        if status["partitions"]["settled"] < every or not has_all.issuperset(by_number):
+            return None
+        if len(map_voters(status)) < (3 if len(nodes) >= 3 else 1):
+            return None
+    return by_number.get(homes.pop()) if len(homes) == 1 else None
 
 
-def server_of(nodes):
-    """The node that serves clients, if all of `nodes` say the same; else None."""
-    numbers = {node.ask("status")["serves_clients"] for node in nodes}
-    return next((node for node in nodes if numbers == {node.number}), None)
+def settle(nodes: Sequence[ClusterNode], seconds: float = 120) -> ClusterNode:
+    """Waits for settled_server()."""
+    end = time.monotonic() + seconds
+    while (home := settled_server(nodes)) is None:
+        if time.monotonic() > end:
+            raise AssertionError(f"no cluster within {seconds} s:\n{nodes[0].run('cluster', 'status').stdout}")
+        time.sleep(0.2)
+    return home
 
 
-def form(nodes, seconds=180):
-    """Makes running nodes one cluster, those that are not yet in it. Returns when all of up to three vote, one serves clients, and
-    what has three nodes to lie on lies there."""
+def form(nodes: Sequence[ClusterNode]) -> ClusterNode:
+    """Makes running nodes one cluster, those that are not yet in it. Returns the one that serves, as settle()."""
     first, *others = nodes
     if not first.is_member():
         first.ask("init")
-        restart(first)
     for node in others:
         if not node.is_member():
-            node.ask("join", first.cluster_address, "--token", first.ask("token")["token"])
-            restart(node)
-    end = time.monotonic() + seconds
-    while not is_formed(nodes):
-        if time.monotonic() > end:
-            raise AssertionError(f"no cluster within {seconds} s:\n{first.run('cluster', 'status').stdout}")
-        time.sleep(0.1)
-
-
-def restart(node):
-    """It keeps copies from then on."""
-    node.stop()
-    node.start()
-
-
-def is_formed(nodes):
-    if not all(len(voters(node)) == len(nodes) for node in nodes if len(nodes) != 2):
-        return False
-    home = server_of(nodes)
-    if home is None:
-        return False
-    safe, every = copies(home)
-    return len(nodes) < 3 or 0 < every == safe
+            node.join(first)
+    return settle(nodes)

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
 #include <utility>
 
 #include <boost/json/array.hpp>
 
 #include "admin/cluster_json.h"
 #include "admin/json_values.h"
+#include "admin/passed_commands.h"
 
 namespace admin {
 
@@ -15,11 +17,17 @@ namespace json = boost::json;
 using base::Errc;
 using base::Error;
 using base::Result;
+using State = cluster::map::Node::State;
 
 namespace {
 
 constexpr std::size_t kAddressBytesMax = 255;
 constexpr std::size_t kTokenBytesMax = 200;
+
+// 0: none was named.
+Result<std::uint32_t> NodeOf(const Arguments& arguments) {
+  return arguments.Count("node", 0, std::numeric_limits<std::int32_t>::max());
+}
 
 // The node that serves clients leads all partitions that it has.
 cluster::map::Reports ReportsOf(const cluster::member::Member& member) {
@@ -50,8 +58,19 @@ void ClusterCommands::AddTo(CommandTable* table) {
   add("cluster.token", Effect::kChanges, &ClusterCommands::Token);
   add("cluster.join", Effect::kChanges, &ClusterCommands::Join, {"address", "token"});
   add("cluster.status", Effect::kReads, &ClusterCommands::Status);
+  const auto add_state = [&](std::string_view name, State state) {
+    table->Add(name, {.effect = Effect::kChanges,
+                      .arguments = {"node"},
+                      .handler = std::bind_front(&ClusterCommands::SetState, this, state),
+                      .target = [](const Arguments& given) { return std::to_string(NodeOf(given).value_or(0)); }});
+  };
+  add_state("cluster.drain", State::kDraining);
+  add_state("cluster.undrain", State::kActive);
+  add_state("cluster.remove", State::kRemoved);
+  add("cluster.force", Effect::kChanges, &ClusterCommands::Force);
   add("cluster.map", Effect::kReads, &ClusterCommands::Map);
   add("cluster.plan", Effect::kReads, &ClusterCommands::Plan);
+  PassCommandsOn(table, cluster_);
 }
 
 Result<cluster::member::Member*> ClusterCommands::Member() const {
@@ -65,7 +84,7 @@ Result<cluster::member::Member*> ClusterCommands::Member() const {
 
 ClusterCommands::Answer ClusterCommands::Init(Arguments) {
   CO_RETURN_IF_ERROR(co_await cluster_->Found());
-  co_return StatusJson(*cluster_->member());
+  co_return co_await Status(Arguments({}));
 }
 
 ClusterCommands::Answer ClusterCommands::Token(Arguments) {
@@ -84,12 +103,35 @@ ClusterCommands::Answer ClusterCommands::Join(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("token", kTokenBytesMax));
   ASSIGN_OR_CO_RETURN(cluster::peer::JoinToken token, cluster::peer::JoinToken::Parse(text));
   CO_RETURN_IF_ERROR(co_await cluster_->Join(std::move(address), std::move(token)));
-  co_return StatusJson(*cluster_->member());
+  co_return co_await Status(Arguments({}));
 }
 
 ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  co_return StatusJson(*member);
+  if (member->copies() == nullptr) co_return StatusJson(*member, {});
+  const raft::Index known = member->map().applied();
+  cluster::member::CopyCounts counts = co_await member->CountCopies();
+  // That node may not have heard yet what is to be done.
+  if (counts.map_applied < known) counts.settled = 0;
+  co_return StatusJson(*member, counts);
+}
+
+ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
+  ASSIGN_OR_CO_RETURN(const std::uint32_t node, NodeOf(arguments));
+  if (node == 0) co_return Error(Errc::kInvalid, "name a node by its number, as `posthorn cluster status` shows it");
+  if (state == State::kRemoved && node == member->self().value()) {
+    co_return Error(Errc::kInvalid,
+                    "this is that node, and it would not hear the end; give the command at another one");
+  }
+  CO_RETURN_IF_ERROR(co_await member->SetState(raft::NodeId(node), state));
+  co_return co_await Status(Arguments({}));
+}
+
+ClusterCommands::Answer ClusterCommands::Force(Arguments) {
+  ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
+  CO_RETURN_IF_ERROR(co_await member->Force());
+  co_return co_await Status(Arguments({}));
 }
 
 ClusterCommands::Answer ClusterCommands::Map(Arguments) {

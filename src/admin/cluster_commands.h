@@ -1,4 +1,4 @@
-// ClusterCommands: cluster.init, cluster.token, cluster.join, cluster.status, cluster.map, cluster.plan.
+// ClusterCommands: the commands cluster.*, with which nodes come into a cluster and leave it.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -24,6 +24,8 @@ class ClusterCommands {
   Answer Token(Arguments arguments);
   Answer Join(Arguments arguments);
   Answer Status(Arguments arguments);
+  Answer SetState(cluster::map::Node::State state, Arguments arguments);
+  Answer Force(Arguments arguments);
   Answer Map(Arguments arguments);
   Answer Plan(Arguments arguments);
 

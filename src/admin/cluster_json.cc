@@ -85,7 +85,7 @@ struct PutMove {
 
 }  // namespace
 
-json::object StatusJson(const cluster::member::Member& member) {
+json::object StatusJson(const cluster::member::Member& member, const cluster::member::CopyCounts& counts) {
   const cluster::member::MapGroup& map = member.map();
   json::array nodes;
   for (const auto& [id, node] : map.map().nodes) {
@@ -102,6 +102,10 @@ json::object StatusJson(const cluster::member::Member& member) {
       row["clock_behind_milliseconds"] = facts.clock_ahead.count();
     }
     if (!facts.trouble.empty()) row["trouble"] = JsonText(facts.trouble);
+    if (const auto copies = counts.nodes.find(id); copies != counts.nodes.end()) {
+      row["copies"] = copies->second.in_step;
+      row["votes"] = copies->second.votes;
+    }
     nodes.push_back(std::move(row));
   }
   json::object out{{"cluster", fmt::format("{:016x}", member.cluster())},
@@ -113,9 +117,12 @@ json::object StatusJson(const cluster::member::Member& member) {
                    {"needs_restart", member.copies() == nullptr},
                    {"nodes", std::move(nodes)}};
   if (member.copies() != nullptr) {
-    const cluster::member::CopyCounts counts = member.copies()->Count();
-    out["partitions"] =
-        json::object{{"here", counts.here}, {"led_here", counts.led}, {"safe", counts.safe}, {"all", counts.all}};
+    const cluster::member::CopyCounts own = member.copies()->Count();
+    out["partitions"] = json::object{{"here", own.here},
+                                     {"led_here", own.led},
+                                     {"safe", counts.safe},
+                                     {"settled", counts.settled},
+                                     {"all", own.all}};
   }
   if (!member.failure().empty()) out["failure"] = JsonText(member.failure());
   return out;

@@ -9,8 +9,8 @@
 
 namespace admin {
 
-// Whom this node knows, who keeps the map, and what is wrong.
-boost::json::object StatusJson(const cluster::member::Member& member);
+// Whom this node knows, who keeps the map, and what is wrong. `counts`: of the node that serves.
+boost::json::object StatusJson(const cluster::member::Member& member, const cluster::member::CopyCounts& counts);
 // Nodes, and partitions by where they should be; secrets are left out. "digest" is equal where the maps are.
 boost::json::object MapJson(const cluster::map::UserMap& map);
 boost::json::object MoveJson(const cluster::map::Move& move);

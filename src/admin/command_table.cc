@@ -88,7 +88,31 @@ void CommandTable::Add(std::string_view name, Command command) {
   CHECK(commands_.emplace(name, std::move(command)).second);
 }
 
+void CommandTable::SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on) {
+  passes_on_ = std::move(is_needed);
+  pass_on_ = std::move(pass_on);
+}
+
 async::Task<std::string> CommandTable::Answer(std::string line, Caller caller, RequestBody* body) const {
+  if (passes_on_ && passes_on_()) return AnswerAnywhere(std::move(line), caller, body);
+  return AnswerHere(std::move(line), caller, body);
+}
+
+// What is wrong with a request this node can say itself.
+async::Task<std::string> CommandTable::AnswerAnywhere(std::string line, Caller caller, RequestBody* body) const {
+  const Result<Request> request = ParseRequest(line);
+  const auto command = request ? commands_.find(request->command) : commands_.end();
+  if (command != commands_.end()) {
+    const Result<std::uint64_t> body_bytes = NumberIn(request->arguments, kBodyBytesArgument, kRequestBodyBytesMax);
+    if (body_bytes && (*body_bytes == 0 || body != nullptr)) {
+      auto answer = co_await pass_on_({command->first, command->second.effect, line, caller, body, *body_bytes});
+      if (answer) co_return *std::move(answer);
+    }
+  }
+  co_return co_await AnswerHere(std::move(line), caller, body);
+}
+
+async::Task<std::string> CommandTable::AnswerHere(std::string line, Caller caller, RequestBody* body) const {
   auto result = co_await Execute(std::move(line), caller, body);
   if (!result) co_return Refusal(result.error());
   json::object answer;

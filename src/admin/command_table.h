@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,6 +42,18 @@ struct Command {
   std::function<std::string(const Arguments&)> target;
 };
 
+// A request that is known to be one, before it is carried out.
+struct PassedCommand {
+  std::string name;
+  Effect effect = Effect::kReads;
+  std::string line;
+  Caller caller;
+  RequestBody* body = nullptr;  // Not yet told what to expect. Null only without `body_bytes`.
+  std::uint64_t body_bytes = 0;
+};
+// Has another node answer it. Nothing: it is for this one, and its body was not touched.
+using PassCommandOn = std::function<async::Task<std::optional<std::string>>(PassedCommand)>;
+
 // A request is one JSON object: {"command":"user.add","address":"a@example.test",...}. The answer is one too:
 // {"ok":true,"result":{...}} or {"ok":false,"code":"not_found","error":"a sentence that says what to do"}.
 //
@@ -48,10 +61,14 @@ struct Command {
 class CommandTable {
  public:
   void Add(std::string_view name, Command command);
+  // It is asked only while `is_needed` says so.
+  void SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on);
 
   // Any bytes may be in `line`. Never fails; the answer has no line end. `body` is what follows the line; null: nothing
   // can.
   async::Task<std::string> Answer(std::string line, Caller caller, RequestBody* body = nullptr) const;
+  // The same, and never by another node.
+  async::Task<std::string> AnswerHere(std::string line, Caller caller, RequestBody* body) const;
 
   // The answer that says no, for what never gets to be a request.
   static std::string Refusal(const base::Error& error);
@@ -59,7 +76,11 @@ class CommandTable {
  private:
   async::Task<base::Result<boost::json::object>> Execute(std::string line, Caller caller, RequestBody* body) const;
 
+  async::Task<std::string> AnswerAnywhere(std::string line, Caller caller, RequestBody* body) const;
+
   std::map<std::string, Command, std::less<>> commands_;
+  std::function<bool()> passes_on_;
+  PassCommandOn pass_on_;
 };
 
 }  // namespace admin

@@ -1,7 +1,10 @@
 #include "app/commands_cluster.h"
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
+#include <thread>
 #include <vector>
 
 #include <boost/json/array.hpp>
@@ -10,7 +13,9 @@
 #include <fmt/ranges.h>
 
 #include "app/commands_pages.h"
+#include "app/commands_password.h"
 #include "app/commands_text.h"
+#include "app/progress_bar.h"
 
 namespace app {
 
@@ -19,6 +24,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::uint64_t kClockOffMilliseconds = 5000;  // Then retries and dates go wrong.
+constexpr std::chrono::milliseconds kBetweenQuestions{200};
 
 std::vector<std::uint64_t> NumbersOf(const json::object& object, std::string_view name) {
   std::vector<std::uint64_t> numbers;
@@ -38,22 +44,30 @@ std::string LinkOf(const json::object& node) {
 }
 
 void PrintNodes(const Invocation& invocation, const json::object& status) {
-  TextTable table({{"NODE", TextTable::Align::kRight}, {"ADDRESS"}, {"ZONE"}, {"STATE"}, {"MAP"}, {"LINK"}});
+  TextTable table({{"NODE", TextTable::Align::kRight},
+                   {"ADDRESS"},
+                   {"ZONE"},
+                   {"STATE"},
+                   {"COPIES", TextTable::Align::kRight},
+                   {"VOTES", TextTable::Align::kRight},
+                   {"MAP"},
+                   {"LINK"}});
   for (const json::object& node : RowsOf(status, "nodes")) {
     const std::vector<std::string> addresses = TextsOf(node, "addresses");
     table.AddRow({std::to_string(NumberOf(node, "node")), addresses.empty() ? "" : addresses.front(),
-                  TextOf(node, "zone"), TextOf(node, "state"),
-                  FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"), LinkOf(node)});
+                  TextOf(node, "zone"), TextOf(node, "state"), std::to_string(NumberOf(node, "copies")),
+                  std::to_string(NumberOf(node, "votes")), FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"),
+                  LinkOf(node)});
   }
   invocation.out() << table.ToString();
 }
 
-// Who serves clients, and how safe the mail is: that only this node knows.
+// Who serves clients, and how safe the mail is.
 void PrintService(const Invocation& invocation, const json::object& status) {
   const std::uint64_t home = NumberOf(status, "serves_clients");
   invocation.out() << (home == 0 ? "clients are served by nobody now" : fmt::format("node {} serves clients", home));
   const json::value* const partitions = status.if_contains("partitions");
-  if (home != 0 && home == NumberOf(status, "node") && partitions != nullptr && partitions->is_object()) {
+  if (home != 0 && partitions != nullptr && partitions->is_object()) {
     const json::object& counts = partitions->get_object();
     invocation.out() << fmt::format("; {} of {} partitions have copies on three nodes", NumberOf(counts, "safe"),
                                     NumberOf(counts, "all"));
@@ -115,6 +129,39 @@ int Run(const Invocation& invocation, std::string_view command, json::object arg
   return kExitOk;
 }
 
+bool HasNode(const json::object& status, std::uint64_t number) {
+  const auto is_it = [number](const json::object& node) { return NumberOf(node, "node") == number; };
+  return std::ranges::any_of(RowsOf(status, "nodes"), is_it);
+}
+
+// Gives a command that the nodes carry out by themselves, and shows how far they are until all partitions are as they
+// should be and `is_done` agrees.
+int RunAndFollow(const Invocation& invocation, std::string_view command, json::object arguments,
+                 const std::function<bool(const json::object&)>& is_done, const std::string& sentence) {
+  auto node = invocation.ConnectToNode();
+  if (!node) return invocation.Fail(node.error());
+  auto status = node->Call(command, std::move(arguments));
+  if (status && !invocation.is_json()) invocation.Warn("The nodes go on with it if this command is stopped.\n");
+  const base::SystemClock clock;
+  std::ostream* const errors = invocation.terminal().err;
+  ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
+  for (; status; status = node->Call("cluster.status", {})) {
+    const json::object counts = ObjectOf(*status, "partitions");
+    const bool is_settled = NumberOf(counts, "settled") == NumberOf(counts, "all");
+    if (is_settled && NumberOf(*status, "serves_clients") != 0 && is_done(*status)) break;
+    bar.Update("partitions", ProgressUnit::kThings, NumberOf(counts, "settled"), NumberOf(counts, "all"));
+    std::this_thread::sleep_for(kBetweenQuestions);
+  }
+  bar.Finish();
+  if (!status) return invocation.Fail(status.error());
+  if (invocation.is_json()) return invocation.PrintJson(*status);
+  PrintNodes(invocation, *status);
+  PrintService(invocation, *status);
+  PrintWarnings(invocation, *status);
+  invocation.Print(sentence + "\n");
+  return kExitOk;
+}
+
 }  // namespace
 
 ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
@@ -143,13 +190,68 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   invocation->SetAction(status, [this] { return Status(); });
   invocation->SetAction(map, [this] { return Map(); });
   invocation->SetAction(plan, [this] { return Plan(); });
+  AddLeaving(group);
+}
+
+void ClusterSubcommands::AddLeaving(CLI::App* group) {
+  CLI::App* const drain = group->add_subcommand("drain", "Let other nodes serve and vote in the place of one");
+  drain->footer("Example:\n  posthorn cluster drain 2");
+  CLI::App* const undrain = group->add_subcommand("undrain", "Let a drained node serve and vote again when needed");
+  undrain->footer("Example:\n  posthorn cluster undrain 2");
+  CLI::App* const remove = group->add_subcommand("remove", "Take a node out of the cluster, for ever");
+  remove->footer("Examples:\n  posthorn cluster remove 2\n  posthorn cluster remove 2 --yes");
+  CLI::App* const force = group->add_subcommand("force", "Go on with this node alone when most are lost for good");
+  force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and stay so.");
+  for (CLI::App* const command : {drain, undrain, remove}) {
+    command->add_option("NODE", node_, "Its number in `posthorn cluster status`")->required()->type_name("");
+  }
+  for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for a confirmation");
+  invocation_->SetAction(drain, [this] { return Drain(); });
+  invocation_->SetAction(undrain, [this] { return Undrain(); });
+  invocation_->SetAction(remove, [this] { return Remove(); });
+  invocation_->SetAction(force, [this] { return Force(); });
+}
+
+int ClusterSubcommands::Drain() {
+  const auto is_done = [this](const json::object& status) { return NumberOf(status, "serves_clients") != node_; };
+  return RunAndFollow(*invocation_, "cluster.drain", {{"node", node_}}, is_done,
+                      fmt::format("Node {} is drained. It keeps its copies, and the votes that no other node could "
+                                  "take, until `posthorn cluster undrain` or `remove`.",
+                                  node_));
+}
+
+int ClusterSubcommands::Undrain() {
+  return RunAndFollow(
+      *invocation_, "cluster.undrain", {{"node", node_}}, [](const json::object&) { return true; },
+      fmt::format("Node {} is active: it votes and serves when it is needed.", node_));
+}
+
+int ClusterSubcommands::Remove() {
+  const auto confirmed =
+      yes_ ? base::Result<>() : AskToConfirm(fmt::format("Remove node {}? It can only come back empty.", node_));
+  if (!confirmed) return invocation_->Fail(confirmed.error());
+  const auto is_done = [this](const json::object& status) { return !HasNode(status, node_); };
+  return RunAndFollow(
+      *invocation_, "cluster.remove", {{"node", node_}}, is_done,
+      fmt::format("Node {} is removed. Stop it; its data_folder still has the mail of all users.", node_));
+}
+
+int ClusterSubcommands::Force() {
+  const auto confirmed = yes_ ? base::Result<>()
+                              : AskToConfirm(
+                                    "What only the other nodes had is lost, and they can only come back empty. Are "
+                                    "the lost ones switched off for good?");
+  if (!confirmed) return invocation_->Fail(confirmed.error());
+  return RunAndFollow(
+      *invocation_, "cluster.force", {}, [](const json::object&) { return true; },
+      "This node goes on alone. Mail and changes that had not reached it are missing, and mail that "
+      "the others had just sent may go out again. Let empty nodes join: posthorn cluster token");
 }
 
 int ClusterSubcommands::Init() {
   return Run(*invocation_, "cluster.init", {}, [this](const json::object& status) {
     invocation_->out() << fmt::format(
-        "This node is node {} of cluster {}, with all its mail.\nRestart it, so that other nodes can get copies. Then let "
-        "them in: posthorn cluster token\n",
+        "This node is node {} of cluster {}, with all its mail. Let other nodes in: posthorn cluster token\n",
         NumberOf(status, "node"), TextOf(status, "cluster"));
   });
 }
@@ -167,8 +269,7 @@ int ClusterSubcommands::Join() {
   return Run(*invocation_, "cluster.join", {{"address", address_}, {"token", token_}},
              [this](const json::object& status) {
                invocation_->out() << fmt::format(
-                   "This node is node {} of cluster {}. Restart it: then it gets copies of the others' mail; see "
-                   "`posthorn cluster status`\n",
+                   "This node is node {} of cluster {}, and gets copies of all mail; see `posthorn cluster status`\n",
                    NumberOf(status, "node"), TextOf(status, "cluster"));
              });
 }
@@ -198,7 +299,7 @@ int ClusterSubcommands::Plan() {
       invocation_->out() << fmt::format("{}: {}\n", SentenceOf(move), TextOf(move, "why"));
     }
     invocation_->out() << (moves.empty() ? "all is where it should be\n"
-                                         : "this version shows the plan, and does not move mail between nodes\n");
+                                         : "this version shows the plan, and does not spread the load\n");
   });
 }
 

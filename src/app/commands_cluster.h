@@ -1,6 +1,7 @@
-// posthorn cluster: found a cluster, let nodes in, see who belongs to it and where mail lies.
+// posthorn cluster: found a cluster, let nodes in and out, see who belongs to it and where mail lies.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include <CLI/App.hpp>
@@ -15,16 +16,24 @@ class ClusterSubcommands {
   ClusterSubcommands(CLI::App* root, Invocation* invocation);
 
  private:
+  void AddLeaving(CLI::App* group);
+
   int Init();
   int Token();
   int Join();
   int Status();
   int Map();
   int Plan();
+  int Drain();
+  int Undrain();
+  int Remove();
+  int Force();
 
   Invocation* invocation_;
   std::string address_;
   std::string token_;
+  std::uint32_t node_ = 0;
+  bool yes_ = false;
 };
 
 }  // namespace app

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "async/hop.h"
@@ -58,6 +59,10 @@ base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts
     return base::Error(base::Errc::kBusy, "this node serves no clients now");
   }
   ASSIGN_OR_RETURN(const auto ends, net::LoopbackPair());
+  // Closed without a goodbye it is reset. By that a session knows that its last 250 may not have reached the client,
+  // who will send the mail again (docs/decisions/0033-mail-that-is-sent-again.md).
+  const linger at_once{.l_onoff = 1, .l_linger = 0};
+  ::setsockopt(ends.first, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
   net::TcpSocket socket(parts->executor());
   boost::system::error_code code;
   socket.assign(asio::ip::tcp::v4(), ends.first, code);
@@ -95,7 +100,7 @@ std::string ClusterMemoryPath(const NodeConfig& config) {
 void MakeCluster(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   const replog::LogOptions partitions;
-  parts->cluster = std::make_unique<cluster::member::Cluster>(cluster::member::ClusterWorld{
+  cluster::member::ClusterWorld world{
       .executor = parts->executor(),
       .clock = parts->world.clock,
       .engine = RaftEnginePath(),
@@ -105,7 +110,13 @@ void MakeCluster(Node::Parts* parts) {
       .partitions = {.mailboxes = partitions.mailbox_partitions, .queues = partitions.queue_partitions},
       .serve_client = [parts](const cluster::member::PassedClient& client) { return ServeClient(parts, client); },
       .check_that_it_is_empty = [parts] { return CheckThatItIsEmpty(parts); },
-      .hosting = HostingOf(parts)});
+      .take_client =
+          [parts](const cluster::member::PassedClient& client, int descriptor) {
+            return parts->listeners->Take(client.protocol, descriptor, client.address);
+          },
+      .lost_after = config.cluster_lost_after};
+  AddHosting(parts, &world);
+  parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
   std::error_code error;
   const bool may_have_part = !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);

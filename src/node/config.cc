@@ -395,6 +395,8 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.remote_workers > 0 && config.remote_workers <= 20'000, "deliver.remote_workers", "must be 1 to 20000");
   must(config.retry_min <= config.retry_max, "queue.retry_min", "must not be greater than queue.retry_max");
   must(config.served_within <= std::chrono::days(365), "queue.served_within", "must be at most 31536000");
+  must(config.cluster_lost_after.count() > 0 && config.cluster_lost_after <= std::chrono::days(365),
+       "cluster.lost_after", "must be 1 to 31536000");
   check("dns.servers", CheckDnsServers(config));
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
        "asks no dns.servers; give one of the two");

@@ -129,6 +129,7 @@ struct NodeConfig {
   std::vector<std::string> cluster_listen;
   std::vector<std::string> cluster_addresses;  // Empty: those of cluster_listen.
   std::string cluster_zone;
+  std::chrono::seconds cluster_lost_after{600};
   std::uint64_t connections_max = 10'000;
   std::uint64_t connections_per_client_max = 1'000;
   bool limits_by_load = true;

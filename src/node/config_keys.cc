@@ -423,6 +423,8 @@ std::vector<ConfigKey> ClusterKeys() {
        "`cluster.listen`. Empty: they see the same."},
       {"cluster.zone", &C::cluster_zone, Unit::kNone,
        "What fails together with this node, such as its rack or room. Copies of mail are to lie in different zones."},
+      {"cluster.lost_after", &C::cluster_lost_after, Unit::kSeconds,
+       "How long another node may be silent before it loses its vote to one that has none."},
   };
 }
 

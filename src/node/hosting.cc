@@ -1,5 +1,7 @@
 #include "node/hosting.h"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -19,16 +21,17 @@
 #include "node/node_parts.h"
 #include "queue/snapshot_bodies.h"
 #include "raft/core.h"
+#include "replog/replica_log.h"
 #include "store/snapshot_bodies.h"
 
 namespace node {
 namespace {
 
-// Of 100 ms. The connections of a node that dies close, which the others notice at once. One that is only silent may be
-// busy for a moment, and all clients would lose their connections if another one took its place.
+// Of 100 ms: for a disk that does not answer, and for the engine's own elections. Those are the last resort: a node
+// whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
-// gateway::Client tells the session threads every 100 ms whether mail is taken.
-constexpr std::chrono::milliseconds kUntilThreadsKnow{200};
+constexpr std::chrono::milliseconds kBetweenLooks{2};
+constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
 
 base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::string_view piece,
                                        const replog::BodyChange& change) {
@@ -69,8 +72,62 @@ async::Task<base::Result<>> BeginService(Node::Parts* parts) {
   parts->replicas->SetServes(true);
   CO_RETURN_IF_ERROR(co_await parts->store->Recovered());
   CO_RETURN_IF_ERROR(co_await parts->queue->Recovered());
-  if (parts->session_threads.size() > 0) co_await async::Sleep(kUntilThreadsKnow);
+  parts->outgoing->Resume();
+  parts->mail->Tell();
   co_return base::Result<>();
+}
+
+// As after a restore (docs/decisions/0032-ids-that-never-repeat.md).
+async::Task<base::Result<>> RaiseIds(Node::Parts* parts) {
+  std::vector<replog::PartitionId> mailboxes = parts->replicas->partitions();
+  std::erase_if(mailboxes, [](replog::PartitionId partition) { return partition >= replog::kFirstQueuePartition; });
+  parts->log->replicas().SetPutBack(std::move(mailboxes));
+  base::Result<> raised = co_await parts->store->Recovered();
+  parts->log->replicas().SetPutBack({});
+  co_return raised;
+}
+
+async::Task<void> EndSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
+  const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
+  const auto end = std::chrono::steady_clock::now() + grace;
+  while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {
+    co_await async::Sleep(kBetweenLooks);
+  }
+  co_await parts->listeners->CloseSessions();
+}
+
+async::Task<base::Result<>> ConfirmMail(Node::Parts* parts, queue::QueueId id) {
+  if (!parts->cluster->IsHosting()) co_return base::Result<>();
+  CO_RETURN_IF_ERROR(co_await parts->replicas->Confirm(id.partition));
+  // The lead may have gone and come back since the attempt began.
+  if (!parts->queue->Contains(id)) co_return base::Error(base::Errc::kNotFound, "the mail has left the queue");
+  co_return parts->replicas->Admit();
+}
+
+cluster::member::Hosting HostingOf(Node::Parts* parts) {
+  cluster::member::Hosting hosting{
+      .replicas = parts->replicas.get(),
+      .partitions = {},
+      .begin_service = [parts] { return BeginService(parts); },
+      .raise_ids = [parts] { return RaiseIds(parts); },
+      .end_attempts = [parts] { return parts->outgoing->Drain(); },
+      .end_sessions = [parts](std::chrono::milliseconds grace) { return EndSessions(parts, grace); }};
+  const replog::LogOptions options;
+  for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);
+  for (std::uint32_t n = 0; n < options.queue_partitions; ++n) {
+    hosting.partitions.emplace_back(replog::kFirstQueuePartition.value() + n);
+  }
+  return hosting;
+}
+
+async::Task<base::Result<cluster::member::Hosting>> MakeHosting(Node::Parts* parts) {
+  CO_RETURN_IF_ERROR(co_await MakeReplicas(parts));
+  co_return HostingOf(parts);
+}
+
+async::Task<base::Result<>> BeginHosting(Node::Parts* parts) {
+  co_await parts->log->replicas().Begin(parts->replicas.get());
+  co_return co_await parts->replicas->Start(parts->log.get());
 }
 
 }  // namespace
@@ -92,23 +149,20 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
                       raft::Core::Load(RaftEnginePath(), {.election_ticks = kPatienceTicks}));
   parts->replicas = std::make_unique<cluster::replica::Replicas>(
       parts->executor(), self, std::move(core),
-      cluster::replica::ReplicasOptions{
-          .driver = {.disk_ticks_max = kPatienceTicks}, .lead_changed = {}, .change_bodies = ChangeBodies});
+      cluster::replica::ReplicasOptions{.driver = {.disk_ticks_max = kPatienceTicks, .spreads_leads = false},
+                                        .change_bodies = ChangeBodies});
   co_return base::Result<>();
 }
 
-cluster::member::Hosting HostingOf(Node::Parts* parts) {
-  if (parts->replicas == nullptr) return {};
-  cluster::member::Hosting hosting{.replicas = parts->replicas.get(),
-                                   .partitions = {},
-                                   .begin_service = [parts] { return BeginService(parts); },
-                                   .end_service = [parts] { return parts->listeners->CloseSessions(); }};
-  const replog::LogOptions options;
-  for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);
-  for (std::uint32_t n = 0; n < options.queue_partitions; ++n) {
-    hosting.partitions.emplace_back(replog::kFirstQueuePartition.value() + n);
-  }
-  return hosting;
+void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world) {
+  if (parts->replicas != nullptr) world->hosting = HostingOf(parts);
+  world->make_hosting = [parts] { return MakeHosting(parts); };
+  world->begin_hosting = [parts] { return BeginHosting(parts); };
+}
+
+std::function<async::Task<base::Result<>>(queue::QueueId)> ConfirmerOf(Node::Parts* parts) {
+  if (parts->replicas == nullptr && parts->config.cluster_listen.empty()) return nullptr;
+  return [parts](queue::QueueId id) { return ConfirmMail(parts, id); };
 }
 
 }  // namespace node

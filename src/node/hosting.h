@@ -2,10 +2,13 @@
 // them. docs/decisions/0066-one-node-serves.md
 #pragma once
 
+#include <functional>
+
 #include "async/asio.h"
 #include "base/result.h"
-#include "cluster/member/copies.h"
+#include "cluster/member/cluster.h"
 #include "node/node.h"
+#include "queue/mail_queue.h"
 
 namespace node {
 
@@ -14,6 +17,9 @@ namespace node {
 async::Task<base::Result<>> MakeReplicas(Node::Parts* parts);
 
 // What the node's part in the cluster calls.
-cluster::member::Hosting HostingOf(Node::Parts* parts);
+void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world);
+
+// For deliver::RemoteCourierWorld::confirm. Empty for a node that cannot come into a cluster.
+std::function<async::Task<base::Result<>>(queue::QueueId)> ConfirmerOf(Node::Parts* parts);
 
 }  // namespace node

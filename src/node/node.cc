@@ -293,6 +293,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;
   if (parts->log_runs) parts->store->BeginStop();
   if (parts->listeners) co_await parts->listeners->Stop();
@@ -315,7 +316,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->user_judge) co_await parts->user_judge->Stop();
   if (parts->judge) co_await parts->judge->Stop();
   if (parts->log_runs) co_await parts->store->Stop();
-  // What was written above, the other nodes had to get.
+  // What was written above, the other nodes had to get. One of them serves from here on.
   if (parts->cluster) co_await parts->cluster->Stop();
   if (parts->log_runs && parts->replicas) co_await parts->replicas->Stop();
   if (parts->log_runs) co_await parts->log->Stop();

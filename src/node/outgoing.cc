@@ -95,7 +95,8 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
           .dial =
               [this](deliver::Endpoint endpoint) { return deliver::DialNetwork(&sweep_, dial_)(std::move(endpoint)); },
           .signer = world_.signer,
-          .forwarding = world_.forwarding},
+          .forwarding = world_.forwarding,
+          .confirm = world_.confirm},
       std::move(options));
   dispatcher_ = std::make_unique<deliver::Dispatcher>(
       world_.executor, world_.queue, courier_.get(), world_.notices,

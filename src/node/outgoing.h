@@ -1,6 +1,7 @@
 // Outgoing: mail to other servers: the resolver, the courier and its workers.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -54,6 +55,7 @@ class Outgoing {
     std::unique_ptr<net::Resolver> resolver;  // Owned from here on. Null: that of MakeResolver.
     deliver::MailSigner* signer = nullptr;
     deliver::Forwarding* forwarding = nullptr;
+    std::function<async::Task<base::Result<>>(queue::QueueId)> confirm{};  // As in deliver::RemoteCourierWorld.
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
   static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);
@@ -65,6 +67,9 @@ class Outgoing {
   void SetLimits(const OutgoingLimits& limits);
   // For questions from now on.
   void SetResolver(std::shared_ptr<net::Resolver> resolver) { resolver_->Replace(std::move(resolver)); }
+  // As those of deliver::Dispatcher.
+  async::Task<void> Drain() { return dispatcher_->Drain(); }
+  void Resume() { dispatcher_->Resume(); }
   // Gives back what is under way, says goodbye to idle connections.
   async::Task<void> Stop();
 

@@ -17,6 +17,7 @@
 #include "node/cluster.h"
 #include "node/filter_rules.h"
 #include "node/forwarding.h"
+#include "node/hosting.h"
 #include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
@@ -295,6 +296,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> notes;
+  if (parts->cluster->PassesOn()) {
+    notes.push_back({"cluster", "this node has copies and passes its clients on; see `posthorn cluster status`"});
+  }
   if (parts->config.dev) co_return notes;
   if (std::string why = co_await parts->outgoing->WhyNoDane(); !why.empty()) {
     notes.push_back({"deliver.dane", std::move(why)});
@@ -456,7 +460,8 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                                                             .worker = &parts->file_worker,
                                                             .resolver = std::move(parts->world.resolver),
                                                             .signer = parts->mail_signer.get(),
-                                                            .forwarding = parts->forwarding.get()}));
+                                                            .forwarding = parts->forwarding.get(),
+                                                            .confirm = ConfirmerOf(parts)}));
   parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {

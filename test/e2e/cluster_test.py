@@ -1,20 +1,27 @@
-"""Three real nodes agree on a user map and have the same mail. When any one of them is killed the others go on with all of it."""
+"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told."""
 
-import imaplib
+import contextlib
+import json
 import os
-import re
+import random
 import shutil
+import signal
 import smtplib
 import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import ROOT, free_port, message, wait_until
+from posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
+from remote_server import RemoteServer
 from run_tests import run_tests, skip
 
-from cluster_nodes import PORTS, ClusterNode, form, is_formed, server_of, voters  # tools/ is on the path by posthorn_node
+# tools/ is on the path by posthorn_node.
+from cluster_ledger import GONE, Ledger, close, fetch, open_inbox
+from cluster_nodes import ANY_PORTS, ClusterNode, form, map_voters, settle
 
-ENGINE = os.path.join(os.path.dirname(os.environ.get("POSTHORN", os.path.join(ROOT, "build/release/src/posthorn"))), "posthorn-raft.so")
+ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
+PATIENCE = 120
+ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
 class ClusterTest(unittest.TestCase):
@@ -23,136 +30,295 @@ class ClusterTest(unittest.TestCase):
         os.makedirs(base, exist_ok=True)
         self.folder = tempfile.mkdtemp(dir=base)
         self.addCleanup(shutil.rmtree, self.folder)
+        # Nobody else takes the ports of a node while it is down.
+        self.network = f"127.{random.randrange(100, 250)}.{random.randrange(250)}"
+        self.ports = ANY_PORTS | {"cluster": free_port()}
 
-    def make_nodes(self, count):
-        return [self.make_node(number) for number in range(1, count + 1)]
+    def make_nodes(self, count, **keys):
+        return [self.make_node(number, **keys) for number in range(1, count + 1)]
 
-    def make_node(self, number):
-        ports = {name: 0 for name in PORTS} | {"cluster": free_port()}
-        node = ClusterNode(number, os.path.join(self.folder, str(number)), ports, volume_size="512MiB")
-        self.addCleanup(self.end, node)
+    def make_node(self, number, **keys):
+        folder = os.path.join(self.folder, str(number))
+        shutil.rmtree(folder, ignore_errors=True)
+        node = ClusterNode(number, folder, self.ports, volume_size="512MiB", network=self.network, **keys)
+        self.addCleanup(lambda: node.process is None or node.kill())
         node.start()
         return node
 
-    @staticmethod
-    def end(node):
-        if node.process is not None:
-            node.kill()
+    def start_clients(self, nodes):
+        ledger = Ledger(nodes, ACCOUNTS)
+        ledger.start()
+        self.addCleanup(ledger.stop)
+        ledger.await_progress()
+        return ledger
 
-    def assert_agree(self, nodes):
-        """All have the same map, bit by bit, up to the same entry."""
-        def maps():
-            return {(answer["index"], answer["digest"]) for answer in (node.ask("map") for node in nodes)}
-        wait_until(lambda: len(maps()) == 1, "the same map on all nodes")
+    def assert_kept(self, ledger, node):
+        ledger.await_progress()
+        ledger.stop()
+        self.assertEqual(ledger.faults(node), [])
+        self.assertTrue(ledger.flagged)
+        self.assertEqual([code for code in ledger.refusals if code >= 500], [])
 
-    def test_the_map_goes_on_while_any_one_node_is_dead_and_it_catches_up(self):
-        nodes = self.make_nodes(3)
-        form(nodes)
-        self.assert_agree(nodes)
-        self.assertEqual([row["node"] for row in nodes[2].ask("map")["nodes"]], [1, 2, 3])
-        for victim in nodes:
-            others = [node for node in nodes if node is not victim]
-            before = others[0].ask("map")["index"]
-            victim.kill()
-            # A token is a change of the map: at whatever node it is asked for.
-            for node in others:
-                self.assertEqual(len(node.ask("token")["token"]), 104)
-            wait_until(lambda: others[0].ask("map")["index"] > before, "the change at another node")  # pylint: disable=cell-var-from-loop
-            self.assert_agree(others)
-            victim.start()
-            self.assert_agree(nodes)
-            self.assertEqual(voters(victim), [1, 2, 3])
-
-    def test_any_node_takes_users_and_mail(self):
-        nodes = self.make_nodes(3)
-        form(nodes)
-        for node in nodes:
-            with smtplib.SMTP(node.ip, node.ports["smtp"]) as client:
-                client.sendmail("you@example.org", "alice@example.test", message(f"by node {node.number}"))
-                # What the serving node does not know is unknown everywhere.
-                self.assertEqual(client.docmd("MAIL FROM:<you@example.org>")[0], 250)
-                self.assertEqual(client.docmd("RCPT TO:<nobody@example.test>")[0], 550)
-        for node in nodes:
-            wait_until(lambda: len(self.mails(node)) == 3, "all mails at each node")  # pylint: disable=cell-var-from-loop
-
-    def test_mail_that_was_accepted_outlives_the_node_that_took_it(self):
-        nodes = self.make_nodes(3)
-        form(nodes)
-        sent = []
-        # Each node serves once, and dies; the next one has all that was acknowledged.
-        for round_number in range(3):
-            home = server_of(nodes)
-            before = self.mails(home)
-            self.assertEqual(sorted(mail["subject"] for mail in before.values()), sorted(sent))
-            for number in range(5):
-                sent.append(f"round {round_number} mail {number}")
-                with smtplib.SMTP(home.ip, home.ports["smtp"]) as client:
-                    client.sendmail("you@example.org", "alice@example.test", message(sent[-1]))
-            wait_until(lambda: len(self.mails(home)) == len(sent), "the mails in the mailbox")  # pylint: disable=cell-var-from-loop
-            self.flag(home, round_number + 1)
-            before = self.mails(home)
-            sent.append(f"round {round_number} last")
-            with smtplib.SMTP(home.ip, home.ports["smtp"]) as client:
-                client.sendmail("you@example.org", "alice@example.test", message(sent[-1]))
-            home.kill()
-            others = [node for node in nodes if node is not home]
-            for node in others:
-                wait_until(lambda: len(self.mails(node)) == len(sent), "all mails at another node", seconds=60)  # pylint: disable=cell-var-from-loop
-                after = self.mails(node)
-                self.assertEqual({uid: after[uid] for uid in before}, before)
-                self.assertEqual(sorted(mail["subject"] for mail in after.values()), sorted(sent))
-            home.start()
-            wait_until(lambda: is_formed(nodes), "three copies again", seconds=60)
+    def refuses(self, node, why, *command):
+        with self.assertRaises(subprocess.CalledProcessError) as refused:
+            node.ask(*command)
+        self.assertIn(why, refused.exception.stderr)
 
     @staticmethod
-    def mails(node):
-        """Subject and flags by UID; none while nobody serves."""
+    def without(nodes, *gone):
+        return [node for node in nodes if node not in gone]
+
+    @staticmethod
+    def voters(node):
+        """Who votes about all partitions of mail."""
+        status = node.ask("status")
+        return [row["node"] for row in status["nodes"] if row.get("votes") == status["partitions"]["all"]]
+
+    @staticmethod
+    def send(node, recipient, subject):
+        def is_taken():
+            with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
+                client.sendmail("you@example.org", recipient, message(subject))
+                return True
+            return False
+        wait_until(is_taken, f"that {subject} is taken", PATIENCE)
+
+    @staticmethod
+    def inbox(node, account=ALICE):
+        """UIDs by subject."""
+        found = []
+
+        def is_read():
+            with contextlib.suppress(*GONE):
+                client, _ = open_inbox(node, account)
+                found.append({subject: uid for uid, (subject, _) in fetch(client).items()})
+                close(client)
+            return found
+        wait_until(is_read, "the mailbox", PATIENCE)
+        return found[0]
+
+    @staticmethod
+    @contextlib.contextmanager
+    def frozen(node):
+        node.process.send_signal(signal.SIGSTOP)
         try:
-            with imaplib.IMAP4(node.ip, node.ports["imap"]) as client:
-                client.login("alice@example.test", "posthorn")
-                validity = client.select("INBOX", readonly=True)[0] == "OK" and client.response("UIDVALIDITY")[1][0]
-                rows = client.uid("FETCH", "1:*", "(FLAGS BODY.PEEK[HEADER.FIELDS (SUBJECT)])")[1]
-        except (imaplib.IMAP4.abort, ConnectionError, EOFError):
-            return {}
-        mails = {}
-        for row in rows:
-            if isinstance(row, tuple):
-                uid = re.search(rb"UID (\d+)", row[0]).group(1)
-                flags = set(re.search(rb"FLAGS \(([^)]*)\)", row[0]).group(1).split()) - {b"\\Recent"}
-                mails[validity, int(uid)] = {"subject": row[1].decode().split(":", 1)[1].strip(), "flags": flags}
-        return mails
+            yield
+        finally:
+            node.process.send_signal(signal.SIGCONT)
 
-    @staticmethod
-    def flag(node, uid):
-        with imaplib.IMAP4(node.ip, node.ports["imap"]) as client:
-            client.login("alice@example.test", "posthorn")
-            client.select("INBOX")
-            client.uid("STORE", str(uid), "+FLAGS", r"(\Flagged)")
-
-    def test_all_nodes_come_back_from_a_kill_of_all(self):
+    def test_nothing_is_lost_whichever_nodes_die_or_hang(self):
         nodes = self.make_nodes(3)
+        ledger = self.start_clients(nodes[:1])  # It founds the cluster while it serves.
         form(nodes)
-        nodes[1].ask("token")
-        self.assert_agree(nodes)
-        digest = nodes[0].ask("map")["digest"]
-        for node in nodes:
-            node.kill()
-        for node in nodes:
-            node.start()
-        wait_until(lambda: all(voters(node) == [1, 2, 3] for node in nodes), "a leader that all know")
-        self.assert_agree(nodes)
-        self.assertEqual(nodes[0].ask("map")["digest"], digest)
 
-    def test_two_nodes_have_one_voter_and_a_dead_follower_stops_nothing(self):
-        first, second = nodes = self.make_nodes(2)
-        first.ask("init")
-        second.ask("join", first.cluster_address, "--token", first.ask("token")["token"])
-        self.assert_agree(nodes)
-        self.assertEqual(voters(first), [1])
+        def go_on_without(victim, end):
+            ledger.nodes = self.without(nodes, victim)
+            end()
+            ledger.await_progress()
+            # A token is a change of the map.
+            self.assertEqual(len(ledger.nodes[0].ask("token")["token"]), 104)
+            victim.start()
+
+        for _ in range(2):
+            home = settle(nodes)
+            go_on_without(home, home.kill)
+        follower = self.without(nodes, settle(nodes))[0]
+        go_on_without(follower, follower.kill)
+        home = settle(nodes)
+        go_on_without(home, home.stop)
+
+        home = settle(nodes)
+        ledger.nodes = self.without(nodes, home)
+        ledger.await_progress()
+        with self.frozen(home):
+            ledger.await_progress()
+        ledger.nodes = nodes
+
+        for count in (2, 3):
+            home = settle(nodes)
+            victims = [home, *self.without(nodes, home)][:count]
+            for victim in victims:
+                victim.kill()
+            for victim in victims:
+                victim.start()
+            ledger.await_progress()
+        self.assert_kept(ledger, settle(nodes))
+        wait_until(lambda: len({node.ask("map")["digest"] for node in nodes}) == 1, "one map on all nodes", PATIENCE)
+
+    def test_nodes_are_drained_removed_and_replaced(self):
+        first, second, third, fourth = nodes = self.make_nodes(4)
+        form(nodes[:3])
+        ledger = self.start_clients(nodes[1:3])
+        form(nodes)
+        wait_until(lambda: self.voters(fourth) == [1, 2, 3], "that the fourth node only follows", PATIENCE)
+
+        self.assertNotEqual(first.ask("drain", "1")["serves_clients"], 1)
+        wait_until(lambda: self.voters(first) == [2, 3, 4], "that the fourth node votes", PATIENCE)
+        self.assertIn("Node 1 is active", second.run("cluster", "undrain", "1").stdout)
+
+        # One that runs.
+        self.refuses(fourth, "at another one", "remove", "4", "--yes")
+        self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])
+        wait_until(lambda: "was removed" in json.dumps(fourth.ask("status")), "that it is turned away", PATIENCE)
+        fourth.stop()
+
+        # One whose disk is lost comes back empty, at its address and under a new number.
+        ledger.nodes = [second]
+        third.kill()
+        third = self.make_node(3)
+        third.join(first)
+        first.ask("remove", "3", "--yes")
+        settle([first, second, third])
+        wait_until(lambda: self.voters(first) == [1, 2, 5], "that the new node votes", PATIENCE)
+
+        # One that has lost its volume alone gets it anew.
+        first.kill()
+        os.remove(os.path.join(first.folder, "volume.mffs"))
+        shutil.rmtree(os.path.join(first.folder, "index"))
+        first.start()
+        settle([first, second, third])
+
+        # Only those two are left, which have got all from others.
+        ledger.nodes = [first, third]
         second.kill()
-        first.ask("token")
+        self.assert_kept(ledger, first)
+
+    def test_a_lost_node_gives_its_vote_to_another_and_catches_up(self):
+        nodes = self.make_nodes(4, more="lost_after = 2")
+        home = form(nodes)
+        voters = home.ask("map")["partitions"][0]["copies"]
+        lost = next(node for node in nodes if node.number in voters and node is not home)
+        others = self.without(nodes, lost)
+        ledger = self.start_clients(others)
+        lost.kill()
+        wait_until(lambda: self.voters(home) == [node.number for node in others], "three other voters", PATIENCE)
+        settle(others)
+        # With two of the first three gone.
+        home.kill()
+        ledger.await_progress()
+        lost.start()
+        self.assert_kept(ledger, settle(self.without(nodes, home)))
+
+    def test_the_second_of_two_nodes_follows_and_can_take_over(self):
+        first, second = nodes = self.make_nodes(2)
+        form(nodes)
+        self.assertEqual(map_voters(first.ask("status")), [1])
+        ledger = self.start_clients(nodes)
+        # The node that has passed a client on dies, and nobody can tell whether the client has got the answer.
+        with contextlib.closing(smtplib.SMTP(second.ip, second.ports["smtp"], "client.test")) as client:
+            client.sendmail("you@example.org", ALICE, message("comes again"))
+            second.kill()
+        wait_until(lambda: "cluster_link_closed" in first.log(), "that it is missed", PATIENCE)
+        self.send(first, ALICE, "comes again")
+        ledger.await_progress()
         second.start()
-        self.assert_agree(nodes)
+        ledger.nodes = [second]
+        settle(nodes)
+        second.ask("remove", "1", "--yes")
+        first.kill()
+        self.refuses(second, "no other node", "drain", "2")
+        self.assert_kept(ledger, second)
+
+    def test_the_last_node_is_forced_to_go_on_and_gives_no_id_twice(self):
+        first, second, last = nodes = self.make_nodes(3)
+        form(nodes)
+        self.send(first, ACCOUNTS, "kept")
+        wait_until(lambda: "kept" in self.inbox(first), "the first mail", PATIENCE)
+        self.refuses(last, "by itself", "force", "--yes")
+        # A third node may lack the last moments.
+        second.kill()
+        self.send(first, BOB, "the last node has all before this one")
+        self.send(first, ALICE, "and this one")
+        second.start()
+        settle(nodes)
+        last.kill()
+        self.send(first, ALICE, "lost")
+        known = self.inbox(first)
+        first.kill()
+        second.kill()
+        last.start()
+        self.assertEqual([row["node"] for row in last.ask("force", "--yes")["nodes"]], [3])
+        last.kill()
+        last.start()
+        for number in range(4):
+            self.send(last, ACCOUNTS, f"new {number}")
+        wait_until(lambda: len(self.inbox(last)) == 6, "the new mails", PATIENCE)
+        now = self.inbox(last)
+        self.assertEqual(now["kept"], known["kept"])
+        self.assertGreater(min(now[f"new {number}"] for number in range(4)), known["lost"])
+
+        # Those that were lost stay out, and empty ones come in.
+        second.start()
+        wait_until(lambda: "was removed" in json.dumps(second.ask("status")), "that it is turned away", PATIENCE)
+        second.kill()
+        new = [self.make_node(4), self.make_node(5)]
+        form([last, *new])
+        last.kill()
+        settle(new)
+        self.assertEqual(self.inbox(new[0]), now)
+
+    def test_mail_for_another_server_goes_out_once_when_the_lead_changes(self):
+        with RemoteServer() as remote:
+            nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
+                                    more=f'[deliver]\nroutes = ["remote.test smtp:127.0.0.1:{remote.port}"]')
+            form(nodes)
+
+            def logged(*words):
+                lines = [line for node in nodes for line in node.log().splitlines()]
+                return sum(all(word in line for word in words) for line in lines)
+
+            def begin_attempt(recipient):
+                """Returns the node that makes it."""
+                remote.holds_data = True
+                self.send(nodes[0], recipient, "for another server")
+                wait_until(lambda: remote.held, "the attempt", PATIENCE)
+                return settle(nodes)
+
+            # One that hangs in the middle of a mail does not end it when it wakes.
+            home = begin_attempt("one@remote.test")
+            with self.frozen(home):
+                wait_until(lambda: remote.held >= 2, "the attempt of the next node", PATIENCE)
+                attempts = remote.held
+                remote.holds_data = False
+                wait_until(lambda: remote.taken("one@remote.test"), "the mail", PATIENCE)
+            wait_until(lambda: logged(" delivery ", "one@remote.test") >= attempts, "the end of all attempts", PATIENCE)
+            self.assertEqual(remote.taken("one@remote.test"), 1)
+
+            # One that is drained waits for the answer, and records it.
+            remote.pause = 1
+            home = begin_attempt("two@remote.test")
+            unplanned = logged("cluster_service_ended")
+            remote.holds_data = False
+            home.ask("drain", str(home.number))
+            wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+            # On a machine that stands still for seconds a node is taken for dead.
+            self.assertIn(remote.taken("two@remote.test") - 1, range(1 + logged("cluster_service_ended") - unplanned))
+
+    def test_commands_and_clients_are_answered_at_any_node(self):
+        nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
+                                more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.9:1"]')
+        one, other = self.without(nodes, form(nodes))
+        carol = "carol@example.test"
+        one.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
+        self.assertIn(carol, other.run("user", "list").stdout)
+        again = other.run("user", "add", carol, "--password-stdin", stdin="posthorn\n", check=False)
+        self.assertIn("exists", again.stderr)
+        with smtplib.SMTP(one.ip, one.ports["smtp"], "client.test") as client:
+            client.sendmail("you@example.org", ALICE, message("large", body="A line of a mail.\r\n" * 100_000))
+            client.mail("you@example.org")
+            self.assertEqual(client.rcpt("nobody@example.test")[0], 550)
+
+        maildir = os.path.join(self.folder, "Maildir")
+        one.run("export", "maildir", ALICE, maildir)
+        other.run("import", "maildir", carol, maildir)
+        self.assertEqual(list(self.inbox(one, carol)), ["large"])
+
+        self.send(one, "far@remote.test", "waits")
+        waiting = json.loads(other.run("queue", "list", "--json").stdout)["id"]
+        self.assertIn("far@remote.test", other.run("trace", waiting).stdout)
+        other.run("queue", "remove", waiting, "--yes")
+        self.assertEqual(one.run("queue", "list", "--json").stdout, "")
+        self.assertIn("passes its clients on", one.run("status").stdout)
 
     def test_who_must_not_join_is_told_why(self):
         first, second = self.make_nodes(2)
@@ -166,17 +332,12 @@ class ClusterTest(unittest.TestCase):
         second.run("user", "remove", "carol@example.test", "--yes")
         self.refuses(second, "had accounts or mail before", "join", first.cluster_address, "--token", token)
         second.stop()
-        shutil.rmtree(os.path.join(self.folder, "2"))
         second = self.make_node(2)
         second.ask("join", first.cluster_address, "--token", token)
         # Each token lets one node in.
         third = self.make_node(3)
         self.refuses(third, "was used", "join", first.cluster_address, "--token", token)
-
-    def refuses(self, node, why, *command):
-        with self.assertRaises(subprocess.CalledProcessError) as refused:
-            node.ask(*command)
-        self.assertIn(why, refused.exception.stderr)
+        self.refuses(first, "there is no node 9", "drain", "9")
 
 
 if __name__ == "__main__":

@@ -52,6 +52,8 @@ class RemoteServer:
         self.times = times
         self.pause = pause  # Before the answer to the last byte.
         self.takes_8bit = takes_8bit
+        self.holds_data = False  # While it is set, DATA gets no answer.
+        self.held = 0  # Connections that wait for it.
         self.mails = []  # Taken, in order.
         self.unanswered = []  # The same of mail that was taken and whose 250 was cut off.
         self.connections = 0
@@ -226,6 +228,10 @@ class _Dialogue:
         if not self.recipients:
             await self.say("554 5.5.1 No valid recipients")
             return
+        self.server.held += 1
+        while self.server.holds_data:
+            await asyncio.sleep(0.02)
+        self.server.held -= 1
         await self.say("354 Go on")
         self.reach("body")
         lines = []

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -10,6 +11,7 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "async/task_group.h"
+#include "base/descriptor.h"
 #include "base/result.h"
 #include "cluster/member/founding.h"
 #include "cluster/member/member.h"
@@ -31,7 +33,21 @@ struct ClusterWorld {
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;
   // Errors: kExists, with what is here (accounts, mail) that a node which joins must not have.
   std::function<async::Task<base::Result<>>()> check_that_it_is_empty;
+  // Serves a client that has waited here. False: the descriptor is still the caller's.
+  std::function<bool(const PassedClient& client, int descriptor)> take_client{};
+  std::chrono::milliseconds clients_wait_max{5000};  // For a node to serve them.
+  std::chrono::seconds lost_after{600};
   Hosting hosting{};
+  // For a node that comes into a cluster while it runs. Without them it keeps no copies. The first gives what `hosting`
+  // would have been at a start; with the second the log begins to write by its `replicas`, which it starts.
+  std::function<async::Task<base::Result<Hosting>>()> make_hosting{};
+  std::function<async::Task<base::Result<>>()> begin_hosting{};
+};
+
+// The node that serves has taken a client or a command.
+struct Reached {
+  std::shared_ptr<PeerSession> session;  // Null: it is this node.
+  std::string said;                      // By it, so far.
 };
 
 // Thread: the node's shard. Stop() before destruction.
@@ -43,8 +59,12 @@ class Cluster {
   // Takes up the node's part in the cluster that it belongs to, if it belongs to one. What fails is logged and told by
   // trouble(): mail does not wait for it.
   async::Task<void> Start();
+  // First of all that a stop does: as Copies::Withdraw(). No client waits here any more.
+  async::Task<void> Withdraw();
   async::Task<void> Stop();
 
+  // Whether its log writes together with other nodes.
+  bool IsHosting() const { return is_hosting_; }
   // Null: the node is alone, or trouble() says why it has no part.
   Member* member() const { return member_.get(); }
   const std::string& trouble() const { return trouble_; }
@@ -55,9 +75,15 @@ class Cluster {
 
   // Whether clients that come here are to be served by another node: all mailboxes lie there. From any thread.
   bool PassesOn() const { return passes_on_.load(std::memory_order_relaxed); }
-  // Takes the descriptor. Where that node cannot be reached the connection is closed, and the client comes again: here
-  // it would hear that its mailbox does not exist.
+  // Takes the descriptor. While no node serves the client waits, for some seconds. Then the connection is closed, and
+  // it comes again: here it would hear that its mailbox does not exist.
   void PassOn(PassedClient client, int descriptor, net::ConnectionLimit::Slot slot);
+  // Waits for so long for a node that serves. Errors: kClosed, kBusy.
+  async::Task<base::Result<Reached>> Reach(PassedClient client, std::chrono::milliseconds most);
+  // Who answers what other nodes send with kCommandProtocol. Before Start().
+  void SetCommandHost(std::function<async::Task<void>(std::shared_ptr<PeerSession>)> host) {
+    command_host_ = std::move(host);
+  }
 
   // Of connections to other nodes, and of clients that they serve. While this node is a member.
   net::DeadlineSweep* sweep() const { return sweep_.get(); }
@@ -68,21 +94,26 @@ class Cluster {
  private:
   // Goes on to its end, whether or not its caller does.
   async::Task<base::Result<>> Begin();
-  async::Task<void> RunPassed(PassedClient client, std::unique_ptr<net::TcpConnection> connection,
-                              net::ConnectionLimit::Slot slot);
   async::Task<void> StartMember(std::shared_ptr<std::optional<base::Result<>>> end);
+  async::Task<base::Result<>> BeginHosting();
+  async::Task<void> RunPassed(PassedClient client, base::Descriptor descriptor, net::ConnectionLimit::Slot slot);
+  async::Task<base::Result<Reached>> Offer(raft::NodeId to, PassedClient client);
+  void SendClientsTo(std::optional<raft::NodeId> node);
   MemberWorld WorldOfMember();
 
-  const ClusterWorld world_;
+  ClusterWorld world_;
+  std::function<async::Task<void>(std::shared_ptr<PeerSession>)> command_host_;
   std::unique_ptr<net::DeadlineSweep> sweep_;  // Of connections to other nodes; from the first need on.
   std::unique_ptr<Member> member_;
   std::string trouble_;
   std::atomic<bool> passes_on_{false};
   raft::NodeId clients_go_to_;  // With passes_on_. Zero: it is not known.
   std::string passing_trouble_;
+  bool is_hosting_ = false;
   bool is_changing_ = false;
   bool is_stopping_ = false;
   async::Notifier begun_;
+  async::Notifier home_changed_;
   async::TaskGroup beginning_;
   async::TaskGroup passed_;
 };

@@ -82,7 +82,8 @@ class TestNode {
         .version = "test",
         .partitions = {.mailboxes = 8, .queues = 4},
         .serve_client = [this](const PassedClient& client) { return Serve(client.protocol + " " + client.address.ip); },
-        .check_that_it_is_empty = []() -> Task<Result<>> { co_return Result<>(); }});
+        .check_that_it_is_empty = []() -> Task<Result<>> { co_return Result<>(); },
+        .clients_wait_max = std::chrono::milliseconds(200)});
     listener_ = std::make_unique<net::Listener>(
         context_.get_executor(), std::move(sockets->front()), &limit_, &sweep_,
         net::ListenerOptions{

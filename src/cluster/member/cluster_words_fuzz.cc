@@ -27,6 +27,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     case 'p':
       Check(DecodePulse(in), DecodePulse);
       break;
+    case 'c':
+      Check(DecodeCounts(in), DecodeCounts);
+      break;
     case 'o':
       Check(DecodeOutcome(in), DecodeOutcome);
       break;

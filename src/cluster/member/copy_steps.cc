@@ -1,11 +1,15 @@
 #include "cluster/member/copy_steps.h"
 
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 namespace cluster::member {
 
+using raft::MemberChange;
 using raft::MemberId;
 using raft::NodeId;
+using replica::Health;
 
 namespace {
 
@@ -13,40 +17,132 @@ bool Contains(const std::vector<NodeId>& nodes, NodeId node) {
   return std::ranges::find(nodes, node) != nodes.end();
 }
 
-// Those that it has, and as many others as there may be.
-std::vector<NodeId> Wanted(const CopyView& view) {
-  std::vector<NodeId> wanted = view.placed;
-  for (const NodeId host : view.hosts) {
-    if (wanted.size() < kCopiesMax && !Contains(wanted, host)) wanted.push_back(host);
+// One that this node's map does not have yet is active, and not there.
+Host HostOf(std::span<const Host> hosts, NodeId node) {
+  const auto found = std::ranges::find(hosts, node, &Host::id);
+  return found == hosts.end() ? Host{.id = node, .is_there = false} : *found;
+}
+
+bool NeedsCopy(const Host& host) {
+  return host.is_there && !host.IsRemoved();
+}
+
+// Zero: none. A node whose volume was lost has two for a while: then the one that speaks.
+MemberId MemberOn(const CopyView& view, NodeId node) {
+  MemberId best;
+  for (const auto& [member, health] : view.health) {
+    if (member.node != node) continue;
+    const bool is_as_good = best != MemberId() && health == view.health.at(best);
+    if (best == MemberId() || health > view.health.at(best) || (is_as_good && view.members.IsVoter(member))) {
+      best = member;
+    }
   }
-  std::ranges::sort(wanted);
-  return wanted;
+  return best;
+}
+
+Health HealthOn(const CopyView& view, NodeId node) {
+  const MemberId member = MemberOn(view, node);
+  return member == MemberId() ? Health::kSilent : view.health.at(member);
+}
+
+bool IsGone(const CopyView& view, MemberId member) {
+  if (HostOf(view.hosts, member.node).IsRemoved()) return true;
+  return member != MemberOn(view, member.node) && HealthOn(view, member.node) != Health::kSilent;
+}
+
+// Who is to lead comes first.
+std::vector<NodeId> WhoShouldVote(const CopyView& view) {
+  std::vector<NodeId> nodes = view.placed;
+  const NodeId home = view.home == NodeId() ? view.self : view.home;
+  std::ranges::sort(nodes, {}, [home](NodeId node) { return std::pair(node != home, node); });
+  if (nodes.size() == kVotersMax) return nodes;
+  for (const NodeId node : nodes) {
+    if (const Host host = HostOf(view.hosts, node); host.IsActive() && host.is_there) return {node};
+  }
+  return {view.self};
+}
+
+std::vector<MemberChange> ChangesOf(const CopyView& view) {
+  std::vector<NodeId> nodes = WhoShouldVote(view);
+  if (!Contains(nodes, view.self)) {
+    nodes.resize(std::min(nodes.size(), kVotersMax - 1));
+    nodes.push_back(view.self);
+  }
+  std::vector<MemberId> voters;
+  for (const NodeId node : nodes) voters.push_back(MemberOn(view, node));
+  // Who votes already is counted as it is: with one of three away the other two must still be able to change.
+  const auto is_ready = [&view](NodeId node) {
+    return view.members.IsVoter(MemberOn(view, node)) || HealthOn(view, node) == Health::kInStep;
+  };
+  if (!std::ranges::all_of(nodes, is_ready)) voters = view.members.voters;
+  std::vector<MemberChange> changes;
+  for (const auto& [member, health] : view.health) {
+    const bool votes = std::ranges::find(voters, member) != voters.end();
+    if (!votes && IsGone(view, member)) {
+      changes.push_back({MemberChange::Kind::kRemove, member});
+    } else if (votes != view.members.IsVoter(member)) {
+      changes.push_back({votes ? MemberChange::Kind::kVoter : MemberChange::Kind::kLearner, member});
+    }
+  }
+  return changes;
 }
 
 }  // namespace
 
+std::vector<NodeId> ChooseKeepers(const std::vector<NodeId>& placed, std::span<const Host> hosts, NodeId self) {
+  std::vector<NodeId> keepers;
+  const auto add = [&](const std::function<bool(const Host&)>& may) {
+    for (const Host& host : hosts) {
+      if (keepers.size() < kVotersMax && !Contains(keepers, host.id) && may(host)) keepers.push_back(host.id);
+    }
+  };
+  const auto has_new_zone = [&](const Host& host) {
+    return std::ranges::none_of(keepers, [&](NodeId node) { return HostOf(hosts, node).zone == host.zone; });
+  };
+  add([&](const Host& host) { return Contains(placed, host.id) && host.IsActive() && !host.is_lost; });
+  add([&](const Host& host) { return host.IsActive() && host.is_there && has_new_zone(host); });
+  add([&](const Host& host) { return host.IsActive() && host.is_there; });
+  add([&](const Host& host) { return Contains(placed, host.id) && !host.IsRemoved() && !host.is_lost; });
+  add(NeedsCopy);
+  add([&](const Host& host) { return Contains(placed, host.id) && !host.IsRemoved(); });
+  // A node that is named alone and has no copy would begin an empty one.
+  if (keepers.size() < 2) add([self](const Host& host) { return host.id == self; });
+  std::ranges::sort(keepers);
+  return keepers;
+}
+
 std::optional<CopyStep> NextCopyStep(const CopyView& view) {
-  // Only who has it alone may begin: from the first copy on the map names others, and a node that lost its disk must
-  // not begin a second, empty group.
+  const std::vector alone{view.self};
+  // From the first copy on the map names others, and a node that lost its volume must not begin a second, empty group.
   if (view.copy == MemberId()) {
-    return view.placed == std::vector{view.self} ? std::optional<CopyStep>(FoundGroup{}) : std::nullopt;
+    return view.placed == alone && view.keepers == alone ? std::optional<CopyStep>(FoundGroup{}) : std::nullopt;
   }
-  if (!view.leads || view.members.IsJoint()) return std::nullopt;
-  const auto is_at_home = [&view](MemberId member) { return member.node == view.home; };
-  if (view.home != NodeId() && view.home != view.self) {
-    if (std::ranges::none_of(view.members.voters, is_at_home)) return std::nullopt;
-    return HandOverCopy{view.home};
+  if (!view.leads || view.members.IsJoint() || view.placed.empty() || view.keepers.empty()) return std::nullopt;
+  const bool goes_home = view.home != view.self && view.members.IsVoter(MemberOn(view, view.home));
+  if (goes_home) return std::nullopt;
+  if (view.placed != view.keepers && (view.keepers.size() > 1 || view.keepers == alone)) {
+    return PlaceCopies{view.keepers};
   }
-  if (std::vector<NodeId> wanted = Wanted(view); wanted != view.placed) return PlaceCopies{std::move(wanted)};
-  const std::vector<MemberId> all = view.members.All();
-  for (const NodeId node : view.placed) {
-    const bool has_one = std::ranges::find(all, node, &MemberId::node) != all.end();
-    if (!has_one && Contains(view.hosts, node)) return InviteCopy{node};
+  for (const Host& host : view.hosts) {
+    if (NeedsCopy(host) && MemberOn(view, host.id) == MemberId()) return InviteCopy{host.id};
   }
-  if (view.members.voters.size() == 1 && view.members.learners.size() + 1 >= kCopiesMax) {
-    return LetVote{view.members.learners};
+  if (std::vector<MemberChange> changes = ChangesOf(view); !changes.empty()) return ChangeCopies{std::move(changes)};
+  for (const Host& host : view.hosts) {
+    if (view.asks_silent && NeedsCopy(host) && HealthOn(view, host.id) == Health::kSilent) return InviteCopy{host.id};
   }
   return std::nullopt;
+}
+
+bool IsSettled(const CopyView& view) {
+  if (!view.leads || view.members.IsJoint() || view.placed != view.keepers) return false;
+  const std::vector<NodeId> voters = WhoShouldVote(view);
+  const auto votes = [&view](NodeId node) { return view.members.IsVoter(MemberOn(view, node)); };
+  const auto lacks = [&view](const Host& host) {
+    return NeedsCopy(host) && HealthOn(view, host.id) != Health::kInStep;
+  };
+  return voters.size() == view.members.voters.size() && std::ranges::all_of(voters, votes) &&
+         std::ranges::none_of(view.hosts, lacks) &&
+         std::ranges::none_of(view.health, [&view](const auto& row) { return IsGone(view, row.first); });
 }
 
 }  // namespace cluster::member

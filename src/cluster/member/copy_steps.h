@@ -1,53 +1,80 @@
-// What is to be done next so that a partition has its copies, and that one node leads all partitions.
+// What is to be done next so that each node has a copy of a partition, and the right ones vote.
+// docs/decisions/0067-every-node-has-all-mail.md
 #pragma once
 
+#include <map>
 #include <optional>
+#include <span>
+#include <string>
 #include <variant>
 #include <vector>
 
+#include "cluster/map/user_map.h"
+#include "cluster/replica/replicas.h"
 #include "raft/types.h"
 
 namespace cluster::member {
 
-inline constexpr std::size_t kCopiesMax = 3;
+inline constexpr std::size_t kVotersMax = map::Limits::kCopiesMax;
+
+// A node of the user map, as this one sees it.
+struct Host {
+  raft::NodeId id;
+  map::Node::State state = map::Node::State::kActive;
+  std::string zone{};
+  bool is_there = true;  // It is linked and keeps copies, or it is this node.
+  bool is_lost = false;  // Silent for so long that another should vote in its place.
+
+  bool IsActive() const { return state == map::Node::State::kActive; }
+  bool IsRemoved() const { return state == map::Node::State::kRemoved; }
+};
+
+// The nodes that the user map should name for all partitions, ascending. Who is named and well stays. Who is drained or
+// lost stays until another can take its place. `self` leads.
+std::vector<raft::NodeId> ChooseKeepers(const std::vector<raft::NodeId>& placed, std::span<const Host> hosts,
+                                        raft::NodeId self);
 
 // A partition as this node sees it.
 struct CopyView {
   raft::NodeId self;
-  std::vector<raft::NodeId> placed;  // Who should have it, by the user map. Ascending.
-  std::vector<raft::NodeId> hosts;   // Who is there and can take a copy, this node included. Ascending.
-  raft::MemberId copy;               // This node's; zero: it has none.
+  std::vector<raft::NodeId> placed;   // Whom the user map names for it. Ascending.
+  std::vector<raft::NodeId> keepers;  // Whom it should name.
+  std::span<const Host> hosts;
+  raft::MemberId copy;  // This node's; zero: it has none.
   bool leads = false;
   raft::Members members;
-  raft::NodeId home;  // Who leads the first partition, and is to lead all. Zero: nobody, or not known.
+  std::map<raft::MemberId, replica::Health> health;  // Of each of them.
+  raft::NodeId home;         // Who leads the first partition, and is to lead all. Zero: nobody, or not known.
+  bool asks_silent = false;  // Whether the node of a member that says nothing still has it.
 };
 
 // This node has the partition alone, and becomes its group's first member.
 struct FoundGroup {
   friend bool operator==(const FoundGroup&, const FoundGroup&) = default;
 };
-// In the user map: these should have it.
+// In the user map: these should vote.
 struct PlaceCopies {
   std::vector<raft::NodeId> nodes;
   friend bool operator==(const PlaceCopies&, const PlaceCopies&) = default;
 };
-// That node is to open an empty copy, which learns.
+// That node is to open an empty copy, which learns, unless it has one.
 struct InviteCopy {
   raft::NodeId node;
   friend bool operator==(const InviteCopy&, const InviteCopy&) = default;
 };
-// All at once, so that there are never two voters, who would stop when either dies. Refused until they are in step.
-struct LetVote {
-  std::vector<raft::MemberId> members;
-  friend bool operator==(const LetVote&, const LetVote&) = default;
+// One joint change.
+struct ChangeCopies {
+  std::vector<raft::MemberChange> changes;
+  friend bool operator==(const ChangeCopies&, const ChangeCopies&) = default;
 };
-struct HandOverCopy {
-  raft::NodeId to;
-  friend bool operator==(const HandOverCopy&, const HandOverCopy&) = default;
-};
-using CopyStep = std::variant<FoundGroup, PlaceCopies, InviteCopy, LetVote, HandOverCopy>;
+using CopyStep = std::variant<FoundGroup, PlaceCopies, InviteCopy, ChangeCopies>;
 
-// Nothing: all is as it should be, or another node sees to it, or somebody has to come first.
+// Of three keepers all vote, of fewer one: two would stop when either dies. Nobody gets a vote who is not in step, and
+// a leader keeps its own until it has handed over. Nothing: all is as it should be, or another node sees to it, or
+// somebody has to come first.
 std::optional<CopyStep> NextCopyStep(const CopyView& view);
+
+// This node leads it, each node that is there has all of it, and those vote who should.
+bool IsSettled(const CopyView& view);
 
 }  // namespace cluster::member

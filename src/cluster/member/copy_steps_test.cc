@@ -1,5 +1,8 @@
 #include "cluster/member/copy_steps.h"
 
+#include <algorithm>
+#include <set>
+
 #include <gtest/gtest.h>
 
 namespace cluster::member {
@@ -7,78 +10,178 @@ namespace {
 
 using raft::MemberId;
 using raft::NodeId;
+using replica::Health;
+using Numbers = std::vector<std::uint32_t>;
+using NodeState = map::Node::State;
 
-constexpr NodeId kOne{1};
-constexpr NodeId kTwo{2};
-constexpr NodeId kThree{3};
-constexpr MemberId kFirst{kOne, 1};
-constexpr MemberId kSecond{kTwo, 7};
-constexpr MemberId kThird{kThree, 9};
+// The first partition and its nodes as far as the rules need them. Each step is carried out at once.
+struct TestPartition {
+  explicit TestPartition(std::uint32_t count) {
+    while (hosts.size() < count) Add();
+  }
 
-// Led by node 1, which has it alone and is the home of all.
-CopyView Alone() {
-  return {.self = kOne,
-          .placed = {kOne},
-          .hosts = {kOne},
-          .copy = kFirst,
-          .leads = true,
-          .members = {.voters = {kFirst}},
-          .home = kOne};
+  void Add(std::string zone = {}) {
+    hosts.push_back({.id = NodeId(static_cast<std::uint32_t>(hosts.size() + 1)), .zone = std::move(zone)});
+  }
+  Host& at(std::uint32_t number) { return hosts[number - 1]; }
+
+  CopyView View() {
+    CopyView view{.self = leader.node,
+                  .placed = placed,
+                  .keepers = ChooseKeepers(placed, hosts, leader.node),
+                  .hosts = hosts,
+                  .copy = leader,
+                  .leads = true,
+                  .members = members,
+                  .health = {},
+                  .home = leader.node,
+                  .asks_silent = true};
+    for (const MemberId member : members.All()) {
+      const bool speaks = at(member.node.value()).is_there && lives[member.node] == member.life;
+      view.health[member] = !speaks ? Health::kSilent : slow.contains(member.node) ? Health::kBehind : Health::kInStep;
+    }
+    return view;
+  }
+
+  void Do(const CopyStep& step) {
+    if (const auto* const place = std::get_if<PlaceCopies>(&step)) {
+      placed = place->nodes;
+    } else if (const auto* const invite = std::get_if<InviteCopy>(&step)) {
+      members.learners.push_back({invite->node, lives[invite->node] = ++last_life});
+    } else {
+      for (const raft::MemberChange& change : std::get<ChangeCopies>(step).changes) {
+        std::erase(members.voters, change.member);
+        std::erase(members.learners, change.member);
+        if (change.kind == raft::MemberChange::Kind::kVoter) members.voters.push_back(change.member);
+        if (change.kind == raft::MemberChange::Kind::kLearner) members.learners.push_back(change.member);
+      }
+      EXPECT_TRUE(members.IsVoter(leader));
+    }
+  }
+
+  // Until nothing is left to be done. Returns the voting nodes, in order.
+  Numbers Settle() {
+    int steps = 0;
+    for (auto step = NextCopyStep(View()); step && steps < 100; step = NextCopyStep(View()), ++steps) Do(*step);
+    EXPECT_LT(steps, 100) << "the steps come to no end";
+    Numbers voters;
+    for (const MemberId member : members.voters) voters.push_back(member.node.value());
+    std::ranges::sort(voters);
+    return voters;
+  }
+  void HandOver(std::uint32_t number) {
+    leader = {NodeId(number), lives[NodeId(number)]};
+    EXPECT_TRUE(members.IsVoter(leader));
+  }
+
+  std::vector<Host> hosts;
+  MemberId leader{NodeId(1), 1};
+  std::vector<NodeId> placed{leader.node};
+  raft::Members members{.voters = {leader}};
+  std::map<NodeId, std::uint32_t> lives{{leader.node, 1}};  // Of the members that the nodes have.
+  std::set<NodeId> slow;
+  std::uint32_t last_life = 1;
+};
+
+TEST(CopySteps, EachNodeGetsACopyAndOneOrThreeVote) {
+  const Numbers expected[] = {{1}, {1}, {1, 2, 3}, {1, 2, 3}, {1, 2, 3}};
+  for (std::uint32_t count = 1; count <= std::size(expected); ++count) {
+    TestPartition partition(count);
+    EXPECT_EQ(IsSettled(partition.View()), count == 1);
+    EXPECT_EQ(partition.Settle(), expected[count - 1]) << count << " nodes";
+    EXPECT_EQ(partition.members.All().size(), count);
+    EXPECT_TRUE(IsSettled(partition.View()));
+  }
 }
 
-TEST(CopySteps, GrowFromOneCopyToThreeVoters) {
-  CopyView view = Alone();
-  view.copy = {};
+TEST(CopySteps, NobodyVotesWhoIsNotInStep) {
+  TestPartition partition(3);
+  partition.slow = {NodeId(3)};
+  EXPECT_EQ(partition.Settle(), Numbers{1});
+  EXPECT_FALSE(IsSettled(partition.View()));
+}
+
+TEST(CopySteps, ANodeThatIsAwayKeepsItsVoteUntilItIsLostAndAnotherCanTakeIt) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.at(2).is_there = false;
+  partition.at(2).is_lost = true;
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  partition.at(2).is_lost = false;
+  partition.Add();
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  partition.at(2).is_lost = true;
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 3, 4}));
+  partition.at(2) = {.id = NodeId(2)};
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 3, 4}));
+  EXPECT_EQ(partition.members.All().size(), 4U);
+}
+
+TEST(CopySteps, AVoteGoesToAZoneThatHasNone) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.Add();
+  partition.Add("elsewhere");
+  partition.at(3).state = NodeState::kDraining;
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 5}));
+}
+
+TEST(CopySteps, ADrainedLeaderKeepsItsVoteUntilItHasHandedOverAndAnotherCanTakeIt) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.at(1).state = NodeState::kDraining;
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  partition.Add();
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  partition.HandOver(2);
+  EXPECT_EQ(partition.Settle(), (Numbers{2, 3, 4}));
+  EXPECT_EQ(partition.members.All().size(), 4U);
+}
+
+TEST(CopySteps, NodesAreRemovedDownToTheLastOne) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.at(3).state = NodeState::kRemoved;
+  EXPECT_EQ(partition.Settle(), Numbers{1});
+  partition.at(1).state = NodeState::kRemoved;
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2}));
+  EXPECT_EQ(partition.placed.size(), 2U) << "named alone, a node without its copy would begin an empty one";
+  partition.HandOver(2);
+  EXPECT_EQ(partition.Settle(), Numbers{2});
+  EXPECT_EQ(partition.members.All().size(), 1U);
+  EXPECT_EQ(partition.placed, std::vector{NodeId(2)});
+}
+
+TEST(CopySteps, ANodeThatLostItsVolumeVotesAgainAsAnotherMember) {
+  TestPartition partition(3);
+  partition.Settle();
+  const MemberId before{NodeId(2), partition.lives[NodeId(2)]};
+  partition.lives.erase(NodeId(2));
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  EXPECT_FALSE(partition.members.IsVoter(before));
+  EXPECT_EQ(partition.members.All().size(), 3U);
+}
+
+TEST(CopySteps, AnEmptyVolumeNeverBeginsAGroupThatOthersHave) {
+  const NodeId self(1);
+  CopyView view{.self = self, .placed = {self}, .keepers = {self}};
   EXPECT_EQ(NextCopyStep(view), CopyStep(FoundGroup{}));
-  view = Alone();
+  view.keepers = {self, NodeId(2)};
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
-  view.hosts = {kOne, kTwo, kThree, NodeId(4)};
-  EXPECT_EQ(NextCopyStep(view), CopyStep(PlaceCopies{{kOne, kTwo, kThree}}));
-  view.placed = {kOne, kTwo, kThree};
-  EXPECT_EQ(NextCopyStep(view), CopyStep(InviteCopy{kTwo}));
-  view.members.learners = {kSecond};
-  EXPECT_EQ(NextCopyStep(view), CopyStep(InviteCopy{kThree}));
-  view.members.learners = {kSecond, kThird};
-  EXPECT_EQ(NextCopyStep(view), CopyStep(LetVote{{kSecond, kThird}}));
-  view.members = {.voters = {kFirst, kSecond, kThird}};
+  std::swap(view.keepers, view.placed);
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
 }
 
-TEST(CopySteps, OfTwoNodesTheSecondOnlyLearns) {
-  CopyView view = Alone();
-  view.placed = view.hosts = {kOne, kTwo};
-  view.members.learners = {kSecond};
+TEST(CopySteps, NothingIsChangedDuringAChangeOrOnTheWayToAnotherLeader) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.Add();
+  ASSERT_NE(NextCopyStep(partition.View()), std::nullopt);
+  CopyView view = partition.View();
+  view.home = NodeId(2);
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
-}
-
-TEST(CopySteps, AnEmptyDiskNeverBeginsAGroupThatOthersHave) {
-  CopyView view = Alone();
-  view.copy = {};
-  view.leads = false;
-  view.placed = {kOne, kTwo, kThree};
-  EXPECT_EQ(NextCopyStep(view), std::nullopt);
-}
-
-TEST(CopySteps, BringAllLeadsToTheNodeThatHasTheFirst) {
-  CopyView view = Alone();
-  view.placed = view.hosts = {kOne, kTwo, kThree};
-  view.members = {.voters = {kFirst, kSecond, kThird}};
-  view.home = kTwo;
-  EXPECT_EQ(NextCopyStep(view), CopyStep(HandOverCopy{kTwo}));
-  view.leads = false;
-  EXPECT_EQ(NextCopyStep(view), std::nullopt);
-  view.leads = true;
-  view.members = {.voters = {kFirst}, .learners = {kSecond}};
-  EXPECT_EQ(NextCopyStep(view), std::nullopt) << "a learner cannot lead";
-  view.home = {};
-  view.members = {.voters = {kFirst, kSecond, kThird}};
-  EXPECT_EQ(NextCopyStep(view), std::nullopt);
-}
-
-TEST(CopySteps, NothingIsChangedDuringAChange) {
-  CopyView view = Alone();
-  view.placed = view.hosts = {kOne, kTwo, kThree};
-  view.members = {.voters = {kFirst, kSecond, kThird}, .outgoing = {kFirst}};
+  view = partition.View();
+  view.members.outgoing = {partition.leader};
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
 }
 

@@ -30,9 +30,12 @@ struct MemberWorld {
   std::string version;                  // Of the program.
   // Begins to serve a client that came to another node, and gives the end where its bytes go in and out.
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;
-  // Told when the user map has changed: which node serves the clients that come here. Null: this one. Zero: it is not
+  // Answers a command that was given at another node.
+  std::function<async::Task<void>(std::shared_ptr<PeerSession> session)> serve_command;
+  // Told whenever that may have changed: which node serves the clients that come here. Null: this one. Zero: it is not
   // known yet.
   std::function<void(std::optional<raft::NodeId>)> clients_go_to;
+  std::chrono::seconds lost_after{600};  // Then a silent node loses its votes to others.
   Hosting hosting{};
 };
 

@@ -60,7 +60,9 @@ Result<> MapGroup::Open() {
   members_ = copy.snapshot.members;
   lead_ = {};
   is_open_ = true;
-  return Use().Open(copy.ToOpen());
+  RETURN_IF_ERROR(Use().Open(copy.ToOpen()));
+  stands_ = members_.voters == std::vector{self()};
+  return {};
 }
 
 // It stays this member, which says nothing any more: to the others it is a node that is down.
@@ -71,9 +73,27 @@ void MapGroup::Close(const std::string& why) {
   FollowLead({});
 }
 
-// It goes on whether or not the caller still waits.
 Task<Result<>> MapGroup::Join(raft::MemberId member) {
-  GiveUp(member);
+  MapCopy copy;
+  copy.member = member;
+  return Replace(std::move(copy));
+}
+
+Task<Result<>> MapGroup::BeginAlone(map::UserMap map) {
+  const MapCopy& old = journal_->memory().copy;
+  const raft::Index index = old.last().Next();
+  MapCopy copy;
+  copy.member = {journal_->memory().identity.node, static_cast<std::uint32_t>(index.value())};
+  copy.state = {.term = old.state.term.Next(), .vote = {}, .commit = index};
+  copy.snapshot = {.index = index, .term = copy.state.term, .members = {.voters = {copy.member}}};
+  copy.map = map::Encode(map);
+  return Replace(std::move(copy));
+}
+
+// It goes on whether or not the caller still waits.
+Task<Result<>> MapGroup::Replace(MapCopy next) {
+  const raft::MemberId member = next.member;
+  GiveUp(std::move(next));
   const auto opened = std::make_shared<std::optional<Result<>>>();
   journal_->Add({}, [this, lives = lives_, member, opened] {
     if (!*lives) return;
@@ -89,11 +109,9 @@ Task<Result<>> MapGroup::Join(raft::MemberId member) {
 }
 
 // Another member comes in the place of this one, or none.
-void MapGroup::GiveUp(raft::MemberId next) {
+void MapGroup::GiveUp(MapCopy next) {
   if (std::exchange(is_open_, false)) Use().Close(kMapGroup);
-  MapCopy copy;
-  copy.member = next;
-  journal_->Add({std::move(copy)});
+  journal_->Add({std::move(next)});
   FollowLead({});
 }
 
@@ -113,6 +131,7 @@ Task<void> MapGroup::Tick() {
   for (;;) {
     co_await async::Sleep(kTick);
     Use().Tick();
+    if (std::exchange(stands_, false)) Use().Stand(kMapGroup);
   }
 }
 

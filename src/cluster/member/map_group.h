@@ -77,6 +77,8 @@ class MapGroup {
   // An empty copy under an id that the group never had, in the place of the one that is here. Durable when it returns.
   // Zero: none.
   async::Task<base::Result<>> Join(raft::MemberId member);
+  // The same with a group of this node alone, which begins with `map`.
+  async::Task<base::Result<>> BeginAlone(map::UserMap map);
 
   // --- The other nodes ---
   // Errors: kCorrupt (close the link).
@@ -96,7 +98,8 @@ class MapGroup {
 
   base::Result<> Open();
   void Close(const std::string& why);
-  void GiveUp(raft::MemberId next);
+  async::Task<base::Result<>> Replace(MapCopy next);
+  void GiveUp(MapCopy next);
   raft::Driver& Use();
   async::Task<void> Tick();
   void Run();
@@ -123,6 +126,7 @@ class MapGroup {
   raft::Members members_;
   raft::LeadChange lead_{};
   bool is_open_ = false;
+  bool stands_ = false;  // With the next tick: the only voter need not wait for others.
   bool is_snapshotting_ = false;
 
   std::vector<std::shared_ptr<Proposal>> proposed_;  // Null: a change of members. Not yet answered by the driver.

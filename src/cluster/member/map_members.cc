@@ -73,10 +73,12 @@ std::optional<MapStep> NextMapStep(const map::UserMap& map, const raft::Members&
   if (members.IsJoint()) return std::nullopt;
   const Council council{map, members, leader, nodes};
   if (!council.BelongsHere(leader.node)) {
-    const auto heir =
-        std::ranges::find_if(members.voters, [&](MemberId id) { return id != leader && council.CanVote(id); });
-    if (heir == members.voters.end()) return std::nullopt;
-    return HandOverMap{*heir};
+    const auto may_lead = [&](MemberId id) { return id != leader && council.CanVote(id); };
+    const auto heir = std::ranges::find_if(members.voters, may_lead);
+    if (heir != members.voters.end()) return HandOverMap{*heir};
+    const auto learner = std::ranges::find_if(members.learners, may_lead);
+    if (learner != members.learners.end()) return ChangeMap{{{Kind::kVoter, *learner}}};
+    return InviteOne(council, next_life);
   }
   const std::vector<MemberId> voters = council.Voters();
   std::vector<MemberChange> changes;

@@ -112,6 +112,14 @@ TEST(MapMembers, ANodeThatWasRemovedLeavesAndALeaderHandsOverFirst) {
   EXPECT_EQ(cluster.members.All().size(), 2U);
 }
 
+TEST(MapMembers, TheOnlyVoterCanBeRemoved) {
+  TestGroup cluster(2);
+  cluster.Settle();
+  map::MustApply(map::SetState{NodeId(1), map::Node::State::kRemoved}, &cluster.map);
+  EXPECT_EQ(cluster.Settle(), (Voters{2}));
+  EXPECT_EQ(cluster.members.All().size(), 1U);
+}
+
 TEST(MapMembers, NobodyVotesWhoIsNotInStep) {
   TestGroup cluster(3);
   for (int i = 0; i < 2; ++i)

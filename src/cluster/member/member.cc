@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kPulse{1};
 constexpr std::chrono::milliseconds kBetweenSteps{300};  // Of the map's group, one change after the other.
 constexpr std::chrono::seconds kChangeMax{10};
 constexpr std::chrono::milliseconds kLeaderSoon{200};  // After a refusal: who leads may just have changed.
-constexpr std::chrono::minutes kLostAfter{10};
+constexpr std::chrono::seconds kCountMax{2};
 constexpr std::uint64_t kInStepEntries = 64;
 constexpr std::chrono::hours kTokenLives{24};
 
@@ -88,6 +88,10 @@ Task<Result<>> Member::Open() {
   co_return Result<>();
 }
 
+Task<void> Member::Withdraw() {
+  if (copies_) co_await copies_->Withdraw();
+}
+
 Task<void> Member::Stop() {
   co_await tasks_.Stop();
   if (copies_) co_await copies_->Stop();
@@ -109,8 +113,10 @@ std::string Member::WhyNotWelcome(NodeId node) const {
   const auto found = map.nodes.find(node);
   if (!journal_->failure().empty()) return "this node's memory of the cluster has failed";
   if (map.cluster == 0) return "";
-  if (found == map.nodes.end()) return name + " is not in the user map, as far as this node has heard";
-  return found->second.state == map::Node::State::kRemoved ? name + " was removed from the cluster" : "";
+  // One that is being removed has to hand over what it has, and is refused once it is forgotten.
+  if (found != map.nodes.end()) return "";
+  return name + (node <= map.last_node ? " was removed from the cluster"
+                                       : " is not in the user map, as far as this node has heard");
 }
 
 Task<peer::Verdict> Member::Meet(NodeId node, peer::Hello hello) {
@@ -194,6 +200,7 @@ void Member::LinkOpened(NodeId node) {
 
 void Member::LinkClosed(NodeId node) {
   map_->PeerClosed(node);
+  if (const auto heard = heard_.find(node); heard != heard_.end()) heard->second.pulse.serves = {};
   world_.clients_go_to(Home());
 }
 
@@ -253,7 +260,7 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
       co_return co_await TakeInvitation(invitation);
     }
     case Word::kOpenCopy: {
-      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps copies only after a restart");
+      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
       const replog::PartitionId partition(decoder.U32());
       const auto life = static_cast<std::uint32_t>(decoder.Varint());
       if (!decoder.AtEnd()) co_return Error(Errc::kCorrupt, "the question cannot be read");
@@ -262,6 +269,9 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
       base::Encoder(answer).Varint(here);
       co_return answer;
     }
+    case Word::kCountCopies:
+      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
+      co_return Encode(CountCopiesHere());
     default:
       co_return Error(Errc::kUnsupported, "this node's version of Posthorn does not know that question");
   }
@@ -269,14 +279,33 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
 
 // --- Copies of partitions ---
 
-std::vector<NodeId> Member::Hosts() const {
-  std::vector<NodeId> hosts;
+std::vector<Host> Member::Hosts() const {
+  std::vector<member::Host> hosts;
   for (const auto& [id, node] : map_->map().nodes) {
     const auto heard = heard_.find(id);
-    const bool is_there = links_->IsOpen(id) && heard != heard_.end() && heard->second.pulse.hosts;
-    if (node.state == map::Node::State::kActive && (id == self() || is_there)) hosts.push_back(id);
+    const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
+    const bool is_there = id == self() || (links_->IsOpen(id) && heard != heard_.end() && heard->second.pulse.hosts);
+    hosts.push_back({.id = id,
+                     .state = node.state,
+                     .zone = node.zone,
+                     .is_there = is_there,
+                     .is_lost = !is_there && world_.clock->SteadyNow() - last >= world_.lost_after});
   }
   return hosts;
+}
+
+CopyCounts Member::CountCopiesHere() const {
+  CopyCounts counts = copies_->Count();
+  counts.map_applied = map_->applied();
+  return counts;
+}
+
+Task<CopyCounts> Member::CountCopies() {
+  const NodeId home = Home().value_or(NodeId());
+  if (home == NodeId()) co_return CountCopiesHere();
+  const Result<std::string> answer = co_await links_->Ask(home, Begin(Word::kCountCopies), kCountMax);
+  Result<CopyCounts> counts = answer ? DecodeCounts(*answer) : Error(answer.error());
+  co_return counts ? *std::move(counts) : CountCopiesHere();
 }
 
 Task<Result<std::uint32_t>> Member::Invite(raft::MemberId guest, replog::PartitionId partition) {
@@ -291,8 +320,8 @@ Task<Result<std::uint32_t>> Member::Invite(raft::MemberId guest, replog::Partiti
   co_return life;
 }
 
-Task<Result<>> Member::Place(map::Place place) {
-  ASSIGN_OR_CO_RETURN(const Outcome outcome, co_await Change(std::move(place)));
+Task<Result<>> Member::Enter(map::Entry entry) {
+  ASSIGN_OR_CO_RETURN(const Outcome outcome, co_await Change(std::move(entry)));
   co_return outcome.done;
 }
 
@@ -313,28 +342,27 @@ std::optional<NodeId> Member::Home() const {
   }
   if (home != NodeId()) return home;
   if (is_here) return std::nullopt;
-  // Nobody, or one whose log has its partitions alone: then the map knows.
-  const std::optional<NodeId> in_map = WhoServesClientsOf(self(), map_->map());
-  return copies_ ? in_map.value_or(NodeId()) : in_map;
+  // Without copies the map knows.
+  return copies_ ? NodeId() : WhoServesClientsOf(self(), map_->map());
 }
 
 // --- Clients that came to one node and are served by another ---
 
-Task<Result<>> Member::PassOn(NodeId to, PassedClient client, std::unique_ptr<net::TcpConnection> connection) {
-  ASSIGN_OR_CO_RETURN(std::shared_ptr<PeerSession> session, links_->Converse(to));
-  CO_RETURN_IF_ERROR(co_await Introduce(session.get(), std::move(client)));
-  co_await Carry(std::move(connection), std::move(session));
-  co_return Result<>();
-}
-
 Task<void> Member::Host(NodeId from, std::shared_ptr<PeerSession> session) {
-  std::string first;
-  const Result<PassedClient> client = co_await HearOfClient(session.get(), &first);
-  if (!client) co_return session->Close();
+  const Result<PassedClient> client = co_await HearOfClient(session.get());
+  // The other node waits for who serves next.
+  if (!client || Home().has_value()) co_return session->Close();
+  if (client->protocol == kCommandProtocol) {
+    if (co_await SayThatItIsTaken(session.get())) co_await world_.serve_command(session);
+    co_return session->Close();
+  }
   auto connection = world_.serve_client(*client);
-  if (connection) co_return co_await Carry(*std::move(connection), std::move(session), std::move(first));
-  base::LogWarning("cluster_client_not_served",
-                   {{"node", from.value()}, {"protocol", client->protocol}, {"why", connection.error().message()}});
+  if (!connection) {
+    base::LogWarning("cluster_client_not_served",
+                     {{"node", from.value()}, {"protocol", client->protocol}, {"why", connection.error().message()}});
+  } else if (co_await SayThatItIsTaken(session.get())) {
+    co_await Carry(*std::move(connection), session);
+  }
   session->Close();
 }
 
@@ -374,13 +402,15 @@ Task<Result<peer::JoinToken>> Member::MakeToken() {
 // Waits for nobody: without these words the other nodes would take this one for gone.
 Task<void> Member::Beat() {
   base::SteadyTime next{};
+  raft::Index told;
   for (;;) {
     FollowMap();
-    if (world_.clock->SteadyNow() >= next) {
+    // The map's leader gives votes, too, by how far each node has come.
+    if (std::exchange(told, map_->applied()) != told || world_.clock->SteadyNow() >= next) {
       next = world_.clock->SteadyNow() + kPulse;
       for (const NodeId node : links_->open()) SendPulse(node);
     }
-    co_await map_->WaitFor(kPulse);
+    co_await map_->WaitFor(next - world_.clock->SteadyNow());
   }
 }
 
@@ -389,6 +419,7 @@ Task<void> Member::Tend() {
     co_await async::Sleep(kBetweenSteps);
     co_await Describe();
     if (map_->Leads()) co_await Guide();
+    if (copies_ && copies_->serves() != raft::Term()) co_await ForgetRemoved();
   }
 }
 
@@ -398,7 +429,7 @@ void Member::FollowMap() {
   if (map.cluster == 0) return;
   std::map<NodeId, std::vector<std::string>> others;
   for (const auto& [id, node] : map.nodes) {
-    if (id != self() && node.state != map::Node::State::kRemoved) others[id] = node.addresses;
+    if (id != self()) others[id] = node.addresses;
   }
   links_->SetPeers(std::move(others));
 }
@@ -406,7 +437,7 @@ void Member::FollowMap() {
 // The configuration may have changed since the last start, and so may the program.
 Task<void> Member::Describe() {
   const auto found = map_->map().nodes.find(self());
-  if (found == map_->map().nodes.end()) co_return;
+  if (found == map_->map().nodes.end() || found->second.state == map::Node::State::kRemoved) co_return;
   const map::Node& known = found->second;
   const map::Node& real = world_.self;
   if (known.addresses == real.addresses && known.zone == real.zone && known.version == real.version) co_return;
@@ -434,7 +465,7 @@ Task<void> Member::Guide() {
   for (const auto& [id, described] : map_->map().nodes) {
     const NodeFacts facts = FactsOf(id);
     MapNode& node = nodes[id];
-    node.is_lost = facts.silent_for >= kLostAfter;
+    node.is_lost = facts.silent_for >= world_.lost_after;
     if (!facts.pulse || !facts.is_linked) continue;
     node.is_linked = true;
     node.life = facts.pulse->map_life;

@@ -43,6 +43,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // Errors: kNotFound (the node is in no cluster), kCorrupt, kUnsupported, kIo.
   static async::Task<base::Result<std::unique_ptr<Member>>> Start(MemberWorld world);
   ~Member() override;
+  // As Copies::Withdraw().
+  async::Task<void> Withdraw();
   async::Task<void> Stop();
 
   // A connection of another node, or of one that wants to join. Returns when it is over.
@@ -63,10 +65,17 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // At whatever node: the leader is asked. Errors: what the map says of the entry; kBusy (nobody leads; nothing has
   // happened), kTimeout, kClosed (it may have happened).
   async::Task<base::Result<Outcome>> Change(map::Entry entry);
-  // Lets that node serve a client whose connection is here. Returns when it is over. Errors: kClosed, kBusy (nothing
-  // was said to the client).
-  async::Task<base::Result<>> PassOn(raft::NodeId to, PassedClient client,
-                                     std::unique_ptr<net::TcpConnection> connection);
+  // The same for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node would
+  // be left to serve).
+  async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
+  // All other nodes are lost for good: this one goes on alone, with what it has. Returns when that is decided; it
+  // serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (this node lacks copies),
+  // kIo.
+  async::Task<base::Result<>> Force();
+  // As the node that serves sees them; as this one does while none does. Only with copies().
+  async::Task<CopyCounts> CountCopies();
+  // Errors: kClosed, kBusy.
+  base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) { return links_->Converse(node); }
   // With which one node may join, within a day.
   async::Task<base::Result<peer::JoinToken>> MakeToken();
 
@@ -97,9 +106,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
 
   // --- CopyPeers ---
   const map::UserMap& UserMapNow() const override { return map_->map(); }
-  std::vector<raft::NodeId> Hosts() const override;
+  bool LeadsMap() const override { return map_->Leads(); }
+  std::vector<member::Host> Hosts() const override;
   async::Task<base::Result<std::uint32_t>> Invite(raft::MemberId guest, replog::PartitionId partition) override;
-  async::Task<base::Result<>> Place(map::Place place) override;
+  async::Task<base::Result<>> Enter(map::Entry entry) override;
   void ServiceChanged() override;
 
   std::string WhyNotWelcome(raft::NodeId node) const;
@@ -114,6 +124,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();
+  async::Task<void> ForgetRemoved();
+  CopyCounts CountCopiesHere() const;
 
   const MemberWorld world_;
   const base::SteadyTime started_at_;

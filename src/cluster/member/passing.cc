@@ -17,6 +17,7 @@ using base::Result;
 namespace {
 
 constexpr std::size_t kIntroductionMax = 256;
+constexpr std::string_view kTaken = "+";
 // Longer than any session may be silent: who serves it has its own time-outs.
 constexpr std::chrono::minutes kSilenceMax{40};
 constexpr std::chrono::seconds kGoodbyeMax{10};  // For a client that hears no more, to go too.
@@ -42,6 +43,7 @@ Task<void> CarryThere(Both* both) {
 Task<void> CarryBack(Both* both) {
   for (;;) {
     const Result<std::string> read = co_await both->session->Read();
+    if (!read && read.error().code() != Errc::kClosed) co_return both->connection->Close();
     if (!read) break;
     const Result<> written = co_await both->connection->Write(*read);
     if (!written) break;
@@ -53,7 +55,7 @@ Task<void> CarryBack(Both* both) {
 
 }  // namespace
 
-Task<Result<>> Introduce(PeerSession* session, PassedClient client) {
+Task<Result<std::string>> Introduce(PeerSession* session, PassedClient client) {
   std::string fields;
   base::Encoder encoder(fields);
   encoder.Text(client.protocol);
@@ -62,11 +64,18 @@ Task<Result<>> Introduce(PeerSession* session, PassedClient client) {
   encoder.U8(client.address.is_loopback ? 1 : 0);
   std::string bytes;
   base::Encoder(bytes).Text(fields);
-  co_return co_await session->Write(bytes);
+  CO_RETURN_IF_ERROR(co_await session->Write(bytes));
+  const Result<std::string> answer = co_await session->Read();
+  if (!answer || !answer->starts_with(kTaken)) co_return Error(Errc::kClosed, "the other node did not take the client");
+  co_return answer->substr(kTaken.size());
 }
 
-Task<Result<PassedClient>> HearOfClient(PeerSession* session, std::string* rest) {
-  std::string& bytes = *rest;
+Task<Result<>> SayThatItIsTaken(PeerSession* session) {
+  return session->Write(kTaken);
+}
+
+Task<Result<PassedClient>> HearOfClient(PeerSession* session) {
+  std::string bytes;
   for (;;) {
     base::Decoder decoder(bytes);
     base::Decoder fields(decoder.Text());
@@ -77,7 +86,6 @@ Task<Result<PassedClient>> HearOfClient(PeerSession* session, std::string* rest)
       client.address.port = static_cast<std::uint16_t>(fields.Varint());
       client.address.is_loopback = fields.U8() == 1;
       if (!fields.ok()) co_return Error(Errc::kCorrupt, "the other node passed on a client without saying whom");
-      bytes.erase(0, bytes.size() - decoder.remaining());
       co_return client;
     }
     if (bytes.size() > kIntroductionMax) co_return Error(Errc::kCorrupt, "the other node said too much of a client");

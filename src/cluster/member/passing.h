@@ -17,13 +17,19 @@ struct PassedClient {
   net::PeerAddress address;
 };
 
-// Errors: kClosed.
-async::Task<base::Result<>> Introduce(PeerSession* session, PassedClient client);
-// Errors: kClosed, kCorrupt. `rest`: what came behind it.
-async::Task<base::Result<PassedClient>> HearOfClient(PeerSession* session, std::string* rest);
+// As a protocol: one command of the control socket.
+inline constexpr const char* kCommandProtocol = "command";
+
+// Returns when the other node has taken the client, with what it has said since. Nothing of the client's is sent
+// before: so it can still go to another node. Errors: kClosed.
+async::Task<base::Result<std::string>> Introduce(PeerSession* session, PassedClient client);
+// Errors: kClosed, kIo, kCorrupt.
+async::Task<base::Result<PassedClient>> HearOfClient(PeerSession* session);
+// Who does not take the client closes the session instead. Errors: kClosed.
+async::Task<base::Result<>> SayThatItIsTaken(PeerSession* session);
 
 // Carries bytes between the two, as they are, TLS included, until one of them has ended and the other one has got all.
-// `first`: goes to the connection before all else.
+// If the session breaks the connection is closed at once. `first`: goes to the connection before all else.
 async::Task<void> Carry(std::unique_ptr<net::TcpConnection> connection, std::shared_ptr<PeerSession> session,
                         std::string first = {});
 

@@ -1,5 +1,6 @@
 #include "cluster/member/peer_links.h"
 
+#include <algorithm>
 #include <charconv>
 #include <ranges>
 #include <utility>
@@ -19,7 +20,10 @@ using raft::NodeId;
 namespace {
 
 constexpr std::chrono::seconds kConnectMax{5};
-constexpr std::chrono::seconds kBetweenAttempts{1};
+// Each pause between two attempts is twice as long as the one before it.
+constexpr std::chrono::milliseconds kFirstPause{60};
+constexpr std::uint32_t kPauseDoublingsMax = 4;
+constexpr std::uint32_t kFailuresTold = 5;
 constexpr std::chrono::seconds kForTheOtherToConnect{3};
 
 }  // namespace
@@ -86,12 +90,12 @@ Task<void> PeerLinks::Keep(NodeId node) {
       Result<> end = co_await ConnectTo(node, address);
       if (!end && !IsOpen(node)) Failed(node, end.error().message());
     }
-    co_await WaitForLink(node, kBetweenAttempts);
+    co_await WaitForLink(node, kFirstPause * (1 << std::min(places_[node].failures, kPauseDoublingsMax)));
   }
   places_.erase(node);
 }
 
-Task<void> PeerLinks::WaitForLink(NodeId node, std::chrono::seconds most) {
+Task<void> PeerLinks::WaitForLink(NodeId node, std::chrono::milliseconds most) {
   const auto end = std::chrono::steady_clock::now() + most;
   while (!IsOpen(node)) {
     const auto left = end - std::chrono::steady_clock::now();
@@ -162,10 +166,11 @@ void PeerLinks::Closed(Line* line, const Result<>& end) {
   changed_.NotifyAll();
 }
 
-// Once: the first attempt often comes too early, behind a link that has ended or to a node that has just joined.
+// Once: the first attempts often come too early, behind a link that has ended or to a node that has just joined.
 void PeerLinks::Failed(NodeId node, std::string why) {
   Place& place = places_[node];
-  if (++place.failures == 2) base::LogWarning("cluster_node_unreachable", {{"node", node.value()}, {"why", why}});
+  if (++place.failures == kFailuresTold)
+    base::LogWarning("cluster_node_unreachable", {{"node", node.value()}, {"why", why}});
   place.trouble = std::move(why);
 }
 

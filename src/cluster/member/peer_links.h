@@ -29,7 +29,8 @@ base::Result<net::ConnectOptions> ParsePeerAddress(const std::string& text);
 class PeerSession {
  public:
   virtual ~PeerSession() = default;
-  // Bytes that came, at least one. Errors: kClosed (the other side has ended, or the link).
+  // Bytes that came, at least one. Errors: kClosed (the other side has ended), kIo (it was broken off: what was written
+  // last may be lost).
   virtual async::Task<base::Result<std::string>> Read() = 0;
   // Returns when all is on its way. Errors: kClosed.
   virtual async::Task<base::Result<>> Write(std::string_view bytes) = 0;
@@ -100,7 +101,7 @@ class PeerLinks {
 
   async::Task<void> Keep(raft::NodeId node);
   // Until there is a link, or the time is over.
-  async::Task<void> WaitForLink(raft::NodeId node, std::chrono::seconds most);
+  async::Task<void> WaitForLink(raft::NodeId node, std::chrono::milliseconds most);
   async::Task<base::Result<>> ConnectTo(raft::NodeId node, std::string address);
   // Returns when it is over, though it does not end with its caller.
   async::Task<base::Result<>> Run(std::unique_ptr<net::Connection> connection, peer::Side side, raft::NodeId expected);

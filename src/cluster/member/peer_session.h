@@ -18,7 +18,8 @@ class PeerLinks::Line::Session final : public PeerSession {
 
   async::Task<base::Result<std::string>> Read() override {
     while (came_.empty() && !has_ended_ && line_ != nullptr) co_await changed_.Wait();
-    if (came_.empty()) co_return base::Error(base::Errc::kClosed, "the other node has ended this");
+    if (came_.empty() && has_ended_) co_return base::Error(base::Errc::kClosed, "the other node has ended this");
+    if (came_.empty()) co_return base::Error(base::Errc::kIo, "this was broken off, or the link has ended");
     std::string bytes = std::exchange(came_, {});
     if (line_ != nullptr) line_->link_.Consumed(channel_, bytes.size());
     co_return bytes;

@@ -47,6 +47,35 @@ Result<Pulse> DecodePulse(std::string_view in) {
   return pulse;
 }
 
+std::string Encode(const CopyCounts& counts) {
+  std::string bytes;
+  Encoder out(bytes);
+  for (const std::uint64_t count : {counts.all, counts.here, counts.led, counts.safe, counts.settled})
+    out.Varint(count);
+  out.Varint(counts.map_applied.value());
+  out.Varint(counts.nodes.size());
+  for (const auto& [node, copies] : counts.nodes) {
+    out.Varint(node.value());
+    for (const std::uint64_t count : {copies.members, copies.in_step, copies.votes}) out.Varint(count);
+  }
+  return bytes;
+}
+
+Result<CopyCounts> DecodeCounts(std::string_view in) {
+  Decoder decoder(in);
+  CopyCounts counts;
+  for (std::uint64_t* const count : {&counts.all, &counts.here, &counts.led, &counts.safe, &counts.settled}) {
+    *count = decoder.Varint();
+  }
+  counts.map_applied = raft::Index(decoder.Varint());
+  for (std::uint64_t left = decoder.Varint(); left > 0 && decoder.ok(); --left) {
+    NodeCopies& copies = counts.nodes[raft::NodeId(static_cast<std::uint32_t>(decoder.Varint()))];
+    for (std::uint64_t* const count : {&copies.members, &copies.in_step, &copies.votes}) *count = decoder.Varint();
+  }
+  if (!decoder.ok()) return Unreadable();
+  return counts;
+}
+
 std::string Encode(const Outcome& outcome) {
   std::string bytes;
   Encoder out(bytes);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -15,12 +16,13 @@ namespace cluster::member {
 
 // The first byte of a message, or of a question. Byte 1 belongs to the copies of partitions.
 enum class Word : std::uint8_t {
-  kPulse = 2,        // Once a second.
-  kMap = 3,          // Of the user map's Raft group.
-  kFetchMap = 16,    // The state of the map at an index?
-  kChange = 17,      // To the map's leader: an entry.
-  kInvitation = 18,  // From the map's leader: open a copy of the map.
-  kOpenCopy = 19,    // From a partition's leader: open a copy of it.
+  kPulse = 2,         // Once a second.
+  kMap = 3,           // Of the user map's Raft group.
+  kFetchMap = 16,     // The state of the map at an index?
+  kChange = 17,       // To the map's leader: an entry.
+  kInvitation = 18,   // From the map's leader: open a copy of the map.
+  kOpenCopy = 19,     // From a partition's leader: open a copy of it.
+  kCountCopies = 20,  // To the node that serves: how do the copies do?
 };
 
 // How a node does. Fields that a newer version adds come behind these.
@@ -37,6 +39,25 @@ struct Pulse {
 std::string Encode(const Pulse& pulse);
 // Errors: kCorrupt.
 base::Result<Pulse> DecodePulse(std::string_view in);
+
+// Numbers of partitions.
+struct NodeCopies {
+  std::uint64_t members = 0;  // Of which it is one.
+  std::uint64_t in_step = 0;
+  std::uint64_t votes = 0;
+};
+// As one node sees them.
+struct CopyCounts {
+  std::uint64_t all = 0;
+  std::uint64_t here = 0;
+  std::uint64_t led = 0;      // By this node. What follows is of those.
+  std::uint64_t safe = 0;     // Three voters are in step, so that any one node may die.
+  std::uint64_t settled = 0;  // Nothing is left to be done.
+  raft::Index map_applied{};  // By the user map of that time.
+  std::map<raft::NodeId, NodeCopies> nodes{};
+};
+std::string Encode(const CopyCounts& counts);
+base::Result<CopyCounts> DecodeCounts(std::string_view in);
 
 std::string Encode(const Outcome& outcome);
 base::Result<Outcome> DecodeOutcome(std::string_view in);

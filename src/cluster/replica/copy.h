@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -66,12 +67,19 @@ struct Copy {
 
   // What the other members have, as they told this one, and what all have, as their leader told.
   std::map<raft::MemberId, raft::Index> have;
+  std::set<raft::MemberId> heard;     // Since the link to their node was opened.
+  std::set<raft::MemberId> refusing;  // The last entries that they were sent did not fit to their logs.
   raft::Index all_have;
+  // How far this copy had come at the last look, and at the one before it. Who has less than that is behind.
+  raft::Index applied_lately;
+  raft::Index applied_before;
 
   std::optional<raft::FetchSnapshot> fetch;  // Entries are being brought here that the leader's engine has given up.
   std::deque<Fetched> fetched;
+  bool is_its_turn = false;  // To fetch.
   bool is_catching_up = false;
-  std::uint32_t fetch_ticks = 0;  // Since something came of it.
+  bool writes_fetched = false;
+  std::uint32_t fetch_ticks = 0;  // Since anything came that was fetched from that node.
   bool is_taking_point = false;
   std::unique_ptr<replog::StateInstall> install;  // The state before those entries, as far as it has come.
   std::uint64_t install_next = 0;                 // The number of the item that comes next.

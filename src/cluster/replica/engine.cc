@@ -23,6 +23,7 @@ using replog::ReplicaLog;
 namespace {
 
 constexpr std::uint32_t kAllHaveTicks = 5;
+constexpr std::uint32_t kInStepTicks = 20;
 // After the lead is lost the new leader may still commit what was proposed here: for so long its word is awaited.
 constexpr std::uint32_t kWaitTicks = 30;
 // Of mail in one packet, about: it is in the receiver's memory as a whole.
@@ -44,6 +45,7 @@ Replicas::Engine::Engine(async::Executor executor, NodeId node, std::unique_ptr<
       options_(std::move(options)),
       driver_(node, *core_, options_.driver),
       changed_(executor),
+      news_(executor),
       tasks_(executor, "replicas") {}
 
 Copy* Replicas::Engine::Find(PartitionId partition) {
@@ -93,6 +95,20 @@ void Replicas::Engine::HandOver(PartitionId partition, NodeId to) {
   if (heir == copy->members.voters.end()) return;
   driver_.Transfer(GroupId(partition.value()), *heir);
   PlanRun();
+}
+
+void Replicas::Engine::Stand(PartitionId partition) {
+  driver_.Stand(GroupId(partition.value()));
+  PlanRun();
+}
+
+Health Replicas::Engine::HealthOf(PartitionId partition, raft::MemberId member) {
+  const Copy* const copy = Find(partition);
+  if (copy != nullptr && member == copy->note.member) return Health::kInStep;
+  if (copy == nullptr || !Reaches(member.node) || !copy->heard.contains(member)) return Health::kSilent;
+  const auto has = copy->have.find(member);
+  const bool has_some = has != copy->have.end() && has->second != Index();
+  return has_some && has->second >= copy->applied_before ? Health::kInStep : Health::kBehind;
 }
 
 Task<Result<>> Replicas::Engine::Confirm(PartitionId partition) {
@@ -203,6 +219,9 @@ void Replicas::Engine::Send(raft::Frame frame) {
   std::vector<raft::Packet> messages;
   for (raft::Packet& packet : frame.packets) {
     Copy* const copy = Find(PartitionId(packet.group.value()));
+    // Who asked has the shorter log, and cannot win.
+    const bool refuses = packet.message.type == raft::Message::Type::kPreVoteAnswer && packet.message.is_refusal;
+    if (refuses && copy != nullptr && !Reaches(copy->lead.leader.node)) Stand(copy->partition);
     // In one row with those that bring entries: if one of them came first, the member would refuse it.
     if (packet.message.type != raft::Message::Type::kAppend) {
       messages.push_back(std::move(packet));
@@ -215,7 +234,10 @@ void Replicas::Engine::Send(raft::Frame frame) {
 
 // In several packets, if there is much to say.
 void Replicas::Engine::SendEntries(Neighbour* to, Copy* copy, raft::Packet packet) {
-  const std::vector<raft::Entry> all = std::exchange(packet.message.entries, {});
+  std::vector<raft::Entry> all = std::exchange(packet.message.entries, {});
+  // The engine looks for where the two logs agree, with each heartbeat anew. Mail would be read and sent for nothing.
+  const raft::MemberId member = packet.message.to;
+  if (copy->refusing.contains(member) && packet.message.index > copy->have[member]) all.clear();
   std::size_t at = 0;
   do {
     raft::Packet piece = packet;
@@ -274,7 +296,7 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   if (lead.leader != copy->lead.leader) copy->have.clear();
   copy->lead = lead;
   copy->ticks_without_lead = 0;
-  if (options_.lead_changed) options_.lead_changed(copy->partition, lead);
+  news_.NotifyAll();
 }
 
 void Replicas::Engine::Answer(const raft::ReadAnswer& answer) {
@@ -294,9 +316,8 @@ void Replicas::Engine::GiveUp(PartitionId partition, const std::string& why) {
                                   {"note", "the other members have all; this node's copy must be made anew"}});
   driver_.Close(GroupId(partition.value()));
   RefuseAll(copy, NotLed());
-  const bool was_ours = copy->lead.is_ours;
   copies_.erase(partition);
-  if (was_ours && options_.lead_changed) options_.lead_changed(partition, Lead());
+  news_.NotifyAll();
 }
 
 void Replicas::Engine::RefuseAll(Copy* copy, const Error& why) {
@@ -329,7 +350,12 @@ void Replicas::Engine::Tick() {
       RefuseAll(&copy, Error(Errc::kTimeout, "the lead changed meanwhile, and nobody knows yet what became of it"));
     }
     if (copy.fetch) GoOnFetching(&copy);
+    if (ticks_ % kInStepTicks != 0) continue;
+    const Index applied(log_->replicas().Of(partition)->applied.value());
+    copy.applied_before = std::exchange(copy.applied_lately, applied);
   }
+  bringing_.clear();
+  BeginFetches();
   changed_.NotifyAll();
   PlanRun();
 }
@@ -340,6 +366,11 @@ void Replicas::Engine::LinkOpened(peer::Link* link) {
   if (is_stopping_ || is_silent_ || std::ranges::any_of(neighbours_, is_it)) return;
   NeighbourUser* const user = this;
   neighbours_.push_back(std::make_unique<Neighbour>(executor_, link, log_, user));
+  // It may have started anew: groups that sleep must tell it who leads, and hear which members it still has.
+  for (auto& [partition, copy] : copies_) {
+    std::erase_if(copy.heard, [link](raft::MemberId member) { return member.node == link->peer(); });
+  }
+  driver_.PeerSilent(link->peer());
 }
 
 void Replicas::Engine::FallSilent() {
@@ -355,6 +386,7 @@ Task<void> Replicas::Engine::LinkClosed(peer::Link* link) {
   if (NeighbourAt(link->peer()) == nullptr && log_ != nullptr) {
     driver_.PeerClosed(link->peer());
     PlanRun();
+    news_.NotifyAll();
   }
   co_await neighbour->Stop();
 }
@@ -380,7 +412,7 @@ void Replicas::Engine::Take(NodeId from, raft::Packet packet, std::vector<Replic
   if (copy == nullptr || is_stopping_) return;
   const raft::Message& message = packet.message;
   if (!message.context.empty()) {
-    if (!copy->fetch) return;
+    if (!copy->is_its_turn) return;
     copy->fetched.push_back({.packet = std::move(packet), .entries = std::move(entries)});
     copy->fetch_ticks = 0;
     changed_.NotifyAll();
@@ -409,7 +441,14 @@ void Replicas::Engine::Take(NodeId from, std::vector<raft::Packet> packets) {
   for (const raft::Packet& packet : packets) {
     const raft::Message& message = packet.message;
     Copy* const copy = Find(PartitionId(packet.group.value()));
-    if (copy == nullptr || message.type != raft::Message::Type::kAppendAnswer || message.is_refusal) continue;
+    if (copy == nullptr) continue;
+    copy->heard.insert(message.from);
+    if (message.type != raft::Message::Type::kAppendAnswer) continue;
+    if (message.is_refusal) {
+      copy->refusing.insert(message.from);
+      continue;
+    }
+    copy->refusing.erase(message.from);
     Index& have = copy->have[message.from];
     have = std::max(have, message.index);
   }

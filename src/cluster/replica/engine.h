@@ -29,6 +29,11 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<base::Result<>> Join(replog::PartitionId partition, raft::MemberId self);
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
   void HandOver(replog::PartitionId partition, raft::NodeId to);
+  void Stand(replog::PartitionId partition);
+  async::Task<base::Result<>> GoOnAlone(replog::PartitionId partition, std::uint64_t gap);
+  async::Task<void> AwaitNews(std::chrono::milliseconds most) { return news_.WaitFor(most); }
+  bool Reaches(raft::NodeId node) { return node == node_ || NeighbourAt(node) != nullptr; }
+  Health HealthOf(replog::PartitionId partition, raft::MemberId member);
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,
                                                        replog::Until until);
@@ -48,6 +53,12 @@ class Replicas::Engine final : private NeighbourUser {
   Notes* notes() { return &notes_; }
 
  private:
+  // In a state that is being sent.
+  struct Position {
+    raft::Index reached;       // By the state.
+    std::uint64_t number = 0;  // Of the item that comes next.
+  };
+
   // --- A turn ---
   void PlanRun();
   // Gives the driver what was proposed since the last turn.
@@ -83,8 +94,10 @@ class Replicas::Engine final : private NeighbourUser {
 
   // --- Entries that the leader's engine has given up (engine_fetch.cc) ---
   void Fetch(const raft::FetchSnapshot& fetch);
+  void BeginFetches();
   void AskForEntries(const Copy& copy);
   void GoOnFetching(Copy* copy);
+  void KeepBehind(Copy* copy, raft::Index index);
   void Take(raft::NodeId from, const EntriesWanted& wanted) override;
   async::Task<void> CatchUp(replog::PartitionId partition);
   async::Task<base::Result<>> WriteFetched(replog::PartitionId partition, Fetched fetched);
@@ -93,7 +106,7 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<void> SendState(replog::PartitionId partition, raft::NodeId to);
   async::Task<base::Result<>> SendPieces(replog::PartitionId partition, raft::NodeId to);
   // False: the link has ended.
-  async::Task<bool> SendItems(replog::PartitionId partition, raft::NodeId to, std::uint64_t* number,
+  async::Task<bool> SendItems(replog::PartitionId partition, raft::NodeId to, Position* position,
                               std::vector<Sender::Load> items);
   void TellAllHave();
 
@@ -101,6 +114,7 @@ class Replicas::Engine final : private NeighbourUser {
   bool Has(raft::GroupId group, raft::Index index, raft::Term term) const override;
   void Take(raft::NodeId from, raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) override;
   async::Task<void> AwaitRoom(raft::GroupId group) override;
+  void FetchedBytesCome(raft::NodeId from) override { bringing_.insert(from); }
   void Take(raft::NodeId from, std::vector<raft::Packet> packets) override;
   void Take(raft::NodeId from, std::span<const AllHave> news) override;
 
@@ -118,16 +132,19 @@ class Replicas::Engine final : private NeighbourUser {
   std::set<replog::PartitionId> queued_;                            // Where something was proposed since the last turn.
   std::vector<std::unique_ptr<Neighbour>> neighbours_;              // The newest last.
   std::set<std::pair<replog::PartitionId, raft::NodeId>> sending_;  // States that are on their way.
+  std::set<raft::NodeId> bringing_;                                 // What was fetched, since the last tick.
   std::map<std::uint64_t, Waiter> confirming_;
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
   std::uint32_t ticks_ = 0;
-  bool is_loading_ = false;  // A state machine takes over a state: one at a time, as at a start.
+  bool is_loading_ = false;      // A state machine takes over a state: one at a time, as at a start.
+  bool wants_to_fetch_ = false;  // Some copy may wait for its turn.
   bool run_is_planned_ = false;
   bool is_stopping_ = false;
   bool is_silent_ = false;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what was posted.
   async::Notifier changed_;                                           // Something was applied, written or heard.
+  async::Notifier news_;                                              // Of leads and links.
   async::TaskGroup tasks_;
 };
 

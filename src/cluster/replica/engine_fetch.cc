@@ -25,6 +25,8 @@ namespace {
 constexpr std::uint64_t kEntriesAPacket = 32;
 constexpr std::uint64_t kEntriesAnAnswer = 8192;
 constexpr std::uint64_t kStatePacketBytes = 1u << 20;
+// Partitions at a time: each has some packets in memory, on both nodes.
+constexpr std::ptrdiff_t kFetchesMax = 16;
 constexpr std::uint32_t kAskAgainTicks = 20;
 constexpr std::uint32_t kGiveUpTicks = 50;
 
@@ -41,11 +43,27 @@ void Replicas::Engine::Fetch(const raft::FetchSnapshot& fetch) {
   Copy* const copy = Find(PartitionId(fetch.group.value()));
   if (copy == nullptr || copy->fetch) return;
   copy->fetch = fetch;
-  copy->fetch_ticks = 0;
-  const replog::Partition& log = *log_->replicas().Of(copy->partition);
-  if (log.applied.value() < fetch.snapshot.index.value()) return AskForEntries(*copy);
-  // All came the last time, but for the point from which the engine goes on.
-  if (!std::exchange(copy->is_catching_up, true)) tasks_.Spawn(CatchUp(copy->partition));
+  wants_to_fetch_ = true;
+  BeginFetches();
+}
+
+void Replicas::Engine::BeginFetches() {
+  if (!wants_to_fetch_) return;
+  auto room = kFetchesMax - std::ranges::count_if(copies_, [](const auto& row) { return row.second.is_its_turn; });
+  for (auto& [partition, copy] : copies_) {
+    if (!copy.fetch || copy.is_its_turn) continue;
+    if (room-- <= 0) return;
+    copy.is_its_turn = true;
+    copy.fetch_ticks = 0;
+    if (log_->replicas().Of(partition)->applied.value() < copy.fetch->snapshot.index.value()) {
+      AskForEntries(copy);
+    } else {
+      // All came the last time, but for the point from which the engine goes on.
+      copy.is_catching_up = true;
+      tasks_.Spawn(CatchUp(partition));
+    }
+  }
+  wants_to_fetch_ = false;
 }
 
 void Replicas::Engine::AskForEntries(const Copy& copy) {
@@ -56,11 +74,18 @@ void Replicas::Engine::AskForEntries(const Copy& copy) {
 }
 
 void Replicas::Engine::GoOnFetching(Copy* copy) {
-  copy->fetch_ticks += 1;
-  if (copy->fetch_ticks % kAskAgainTicks == 0 && copy->fetched.empty()) AskForEntries(*copy);
+  const NodeId from = copy->fetch->from.node;
+  if (!Reaches(from)) {
+    copy->fetch_ticks = kGiveUpTicks + 1;
+  } else if (!copy->is_its_turn || copy->writes_fetched || bringing_.contains(from)) {
+    copy->fetch_ticks = 0;
+  } else if (++copy->fetch_ticks % kAskAgainTicks == 0 && copy->fetched.empty()) {
+    AskForEntries(*copy);
+  }
   if (copy->fetch_ticks <= kGiveUpTicks || copy->is_catching_up) return;
   // Its leader may be another one by now, and will offer what it has.
   copy->fetch.reset();
+  copy->is_its_turn = false;
   driver_.SnapshotFailed(GroupId(copy->partition.value()));
 }
 
@@ -82,10 +107,13 @@ Task<void> Replicas::Engine::CatchUp(PartitionId partition) {
     Fetched fetched = std::move(copy->fetched.front());
     copy->fetched.pop_front();
     // Of an answer: the rest is asked for.
-    const bool is_last = Index(fetched.packet.message.index.value() + fetched.packet.message.entries.size()) ==
-                         fetched.packet.message.commit;
+    const raft::Message& message = fetched.packet.message;
+    const bool is_last = message.context[0] == static_cast<std::uint8_t>(Brings::kEntries) &&
+                         Index(message.index.value() + message.entries.size()) == message.commit;
+    copy->writes_fetched = true;
     const Result<> written = co_await WriteFetched(partition, std::move(fetched));
     if (!written.has_value() && !MayAskAgain(written.error())) co_return GiveUp(partition, written.error().message());
+    Find(partition)->writes_fetched = false;
     Find(partition)->fetch_ticks = 0;
     changed_.NotifyAll();
     if (is_last && applied() < goal.index) AskForEntries(*Find(partition));
@@ -102,8 +130,9 @@ Task<void> Replicas::Engine::CatchUp(PartitionId partition) {
   copy->fetch.reset();
   copy->fetched.clear();
   copy->install.reset();
-  copy->is_catching_up = false;
+  copy->is_catching_up = copy->is_its_turn = false;
   OpenAnew(copy);
+  BeginFetches();
 }
 
 Task<Result<>> Replicas::Engine::WriteFetched(PartitionId partition, Fetched fetched) {
@@ -153,13 +182,16 @@ Task<Result<>> Replicas::Engine::WriteFetched(PartitionId partition, Fetched fet
 
 void Replicas::Engine::Take(NodeId from, const EntriesWanted& wanted) {
   const PartitionId partition(wanted.group.value());
-  const Copy* const copy = Find(partition);
+  Copy* const copy = Find(partition);
   Neighbour* const to = NeighbourAt(from);
   if (copy == nullptr || to == nullptr || is_stopping_) return;
   const replog::Partition& log = *log_->replicas().Of(partition);
   const Index upto =
       std::min({wanted.upto, Index(log.applied.value()), Index(wanted.after.value() + kEntriesAnAnswer)});
-  if (wanted.after.value() < log.in_force.reached.value()) {
+  KeepBehind(copy, std::max(wanted.after, Index(log.in_force.reached.value())));
+  // A member that has begun with entries can take no state, so none must be about to end them.
+  const bool may_be_cut = wanted.after == Index() && (log.writing != nullptr || log.written != nullptr);
+  if (may_be_cut || wanted.after.value() < log.in_force.reached.value()) {
     if (sending_.emplace(partition, from).second) tasks_.Spawn(SendState(partition, from));
     return;
   }
@@ -185,6 +217,14 @@ void Replicas::Engine::Take(NodeId from, const EntriesWanted& wanted) {
   }
 }
 
+// A member that is new has less than all had before it came.
+void Replicas::Engine::KeepBehind(Copy* copy, Index index) {
+  if (index >= copy->all_have) return;
+  copy->all_have = index;
+  const AllHave news{.group = GroupId(copy->partition.value()), .index = index};
+  for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(std::span(&news, 1));
+}
+
 // --- The state before the log ---
 
 Task<void> Replicas::Engine::SendState(PartitionId partition, NodeId to) {
@@ -200,8 +240,13 @@ Task<void> Replicas::Engine::SendState(PartitionId partition, NodeId to) {
 }
 
 Task<Result<>> Replicas::Engine::SendPieces(PartitionId partition, NodeId to) {
-  const Index reached(log_->replicas().Of(partition)->in_force.reached.value());
-  std::uint64_t number = 0;
+  const replog::Partition* const log = log_->replicas().Of(partition);
+  // A snapshot that is on its way would end the entries behind the one that is sent.
+  while (log->writing != nullptr) co_await changed_.Wait();
+  if (log->written != nullptr) CO_RETURN_IF_ERROR(co_await log_->replicas().Checkpoint());
+  const Index reached(log->in_force.reached.value());
+  if (reached == Index()) co_return Result<>();
+  Position position{.reached = reached};
   for (const mffs::Location place : log_->replicas().StateOf(partition)) {
     ASSIGN_OR_CO_RETURN(std::string piece, co_await log_->replicas().ReadPiece(place));
     std::vector<replog::BodyRef> mails;
@@ -219,20 +264,20 @@ Task<Result<>> Replicas::Engine::SendPieces(PartitionId partition, NodeId to) {
                        .body = std::move(mail)});
       if (bytes < kStatePacketBytes) continue;
       bytes = 0;
-      if (!co_await SendItems(partition, to, &number, std::exchange(items, {}))) co_return Result<>();
+      if (!co_await SendItems(partition, to, &position, std::exchange(items, {}))) co_return Result<>();
     }
     items.push_back({.text = {.type = static_cast<std::uint8_t>(StateItem::kPiece), .meta = std::move(piece)}});
-    if (!co_await SendItems(partition, to, &number, std::move(items))) co_return Result<>();
+    if (!co_await SendItems(partition, to, &position, std::move(items))) co_return Result<>();
   }
   std::string end;
   base::Encoder(end).U64(reached.value());
   std::vector<Sender::Load> last;
   last.push_back({.text = {.type = static_cast<std::uint8_t>(StateItem::kEnd), .meta = std::move(end)}});
-  co_await SendItems(partition, to, &number, std::move(last));
+  co_await SendItems(partition, to, &position, std::move(last));
   co_return Result<>();
 }
 
-Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, std::uint64_t* number,
+Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, Position* position,
                                        std::vector<Sender::Load> items) {
   const GroupId group(partition.value());
   while (NeighbourAt(to) != nullptr && NeighbourAt(to)->WaitingOf(group) > 2) co_await changed_.Wait();
@@ -240,9 +285,10 @@ Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, std::ui
   if (neighbour == nullptr) co_return false;
   raft::Packet packet{.group = group, .message = {}};
   packet.message.context = {static_cast<std::uint8_t>(Brings::kState)};
-  packet.message.index = Index(*number);
+  packet.message.index = Index(position->number);
+  packet.message.commit = position->reached;
   packet.message.entries.resize(items.size());
-  *number += items.size();
+  position->number += items.size();
   neighbour->Send(std::move(packet), std::move(items));
   co_return true;
 }
@@ -250,6 +296,8 @@ Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, std::ui
 Task<Result<>> Replicas::Engine::InstallItems(PartitionId partition, Fetched fetched) {
   Copy* const copy = Find(partition);
   const std::uint64_t number = fetched.packet.message.index.value();
+  // It was asked for twice.
+  if (fetched.packet.message.commit.value() <= log_->replicas().Of(partition)->applied.value()) co_return Result<>();
   if (number == 0) {
     copy->install.reset();
     if (!options_.change_bodies || !log_->replicas().Of(partition)->never_used()) {
@@ -319,7 +367,7 @@ void Replicas::Engine::TellAllHave() {
 
 void Replicas::Engine::Take(NodeId, std::span<const AllHave> news) {
   for (const AllHave& one : news) {
-    if (Copy* const copy = Find(PartitionId(one.group.value()))) copy->all_have = std::max(copy->all_have, one.index);
+    if (Copy* const copy = Find(PartitionId(one.group.value()))) copy->all_have = one.index;
   }
 }
 

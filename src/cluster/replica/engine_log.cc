@@ -141,6 +141,35 @@ Task<Result<>> Replicas::Engine::Join(PartitionId partition, raft::MemberId self
   co_return Open(&copy);
 }
 
+Task<Result<>> Replicas::Engine::GoOnAlone(PartitionId partition, std::uint64_t gap) {
+  const auto is_at_work = [](const Copy* copy) { return copy != nullptr && (copy->writes > 0 || copy->fetch); };
+  while (is_at_work(Find(partition))) co_await changed_.Wait();
+  Copy* const copy = Find(partition);
+  if (copy == nullptr || copy->note.points.empty()) {
+    co_return Error(Errc::kNotFound, "this node has no whole copy of partition " + std::to_string(partition.value()));
+  }
+  driver_.Close(GroupId(partition.value()));
+  copy->life = ++last_life_;
+  copy->members = {.voters = {copy->note.member}};
+  FollowLead({.group = GroupId(partition.value()), .term = {}, .leader = {}});
+  const replog::Partition* const log = log_->replicas().Of(partition);
+  const Index last(log->next.value() - 1);
+  const raft::Term term = std::max(copy->TermAt(last), copy->note.points.back().term);
+  const replog::Index end(last.value() + gap);
+  copy->note.state = {.term = std::max(copy->note.state.term, term).Next(), .vote = {}, .commit = last};
+  // A start takes the first of them that the snapshot in force has not passed.
+  copy->note.points = {{.index = last, .term = term, .members = copy->members}};
+  if (gap > 0) copy->note.points.push_back({.index = Index(end.value()), .term = term, .members = copy->members});
+  log_->replicas().Apply(partition, replog::Index(last.value()));
+  Result<> done = co_await Save(partition, copy->note);
+  if (done) log_->replicas().SkipTo(partition, end);
+  // An older snapshot may be on its way, and then comes first.
+  while (done && gap > 0 && log->in_force.reached < end) done = co_await log_->SnapshotNow(partition);
+  if (done) done = Open(copy);
+  if (!done) GiveUp(partition, done.error().message());
+  co_return done;
+}
+
 Task<Result<>> Replicas::Engine::WriteFirst(PartitionId partition) {
   const raft::Entry first{.kind = raft::Entry::Kind::kEmpty, .term = kFirstTerm, .changes = {}};
   copies_[partition].Replace(kFirst, {first});
@@ -270,7 +299,9 @@ bool Replicas::Engine::MayCut(PartitionId partition, replog::Index applied) cons
   const Copy* const copy = Find(partition);
   if (copy == nullptr || copy->members.All().size() <= 1) return true;
   const std::uint64_t kept = applied.value() - std::min(applied.value(), copy->all_have.value());
-  return kept <= kNearlyAll || kept > kEntriesKept;
+  // Else the snapshot would be written, wait in vain, and hold up those of all other partitions meanwhile.
+  const bool all_follow = kept <= kNearlyAll && copy->all_have >= copy->applied_before;
+  return all_follow || kept > kEntriesKept;
 }
 
 Task<Result<>> Replicas::Engine::BeforeSnapshot(PartitionId partition, replog::Index index) {

@@ -16,7 +16,9 @@ using base::Result;
 namespace {
 
 constexpr std::uint32_t kSilentTicks = 10;
-constexpr std::uint32_t kQuietTicks = 5;
+// Its clients lose their connections if it serves them, so a node that is busy for a moment must not count as dead.
+constexpr std::uint32_t kDeadTicks = 20;
+constexpr std::uint32_t kQuietTicks = 2;
 // A message is cut before it comes near to what a link takes.
 constexpr std::size_t kPostBytes = 256 * 1024;
 
@@ -87,7 +89,8 @@ void Neighbour::Send(std::span<const AllHave> news) {
 bool Neighbour::Tick() {
   // A link without a word ends, and groups that sleep say none.
   if (++quiet_ticks_ >= kQuietTicks) Post(Kind::kAlive, {});
-  return ++silent_ticks_ == kSilentTicks;
+  if (++silent_ticks_ == kDeadTicks) link_->Close();
+  return silent_ticks_ == kSilentTicks;
 }
 
 // --- What comes ---

@@ -57,7 +57,8 @@ class Neighbour {
   // False: the event is somebody else's.
   bool Take(peer::Event& event);
 
-  // Every 100 ms. True, once: nothing came from there for a second.
+  // Every 100 ms. True, once: nothing came from there for a second. After two the link is closed, and that node counts
+  // as dead.
   bool Tick();
   async::Task<void> Stop();
 

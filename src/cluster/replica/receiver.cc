@@ -52,6 +52,8 @@ Task<Result<>> Receiver::Receive() {
   ASSIGN_OR_CO_RETURN(std::vector<raft::Packet> packets, DecodePackets(block));
   if (packets.size() != 1) co_return Error(Errc::kCorrupt, "it sent no packet where one must be");
   Packet packet{.packet = std::move(packets.front()), .entries = {}, .is_whole = true};
+  is_fetched_ = !packet.packet.message.context.empty();
+  if (is_fetched_) takers_->FetchedBytesCome(link_->peer());
   const std::size_t count = packet.packet.message.entries.size();
   packet.entries.resize(count);
   bool is_gone = false;
@@ -61,6 +63,7 @@ Task<Result<>> Receiver::Receive() {
     is_gone = !entry.has_value() && entry.error().code() == Errc::kNotFound;
     if (!is_gone) CO_RETURN_IF_ERROR(entry);
   }
+  is_fetched_ = false;
   if (!is_gone && packet.is_whole) {
     const raft::GroupId group = packet.packet.group;
     takers_->Take(link_->peer(), std::move(packet.packet), std::move(packet.entries));
@@ -162,6 +165,7 @@ Task<Result<std::string>> Receiver::Read(std::size_t bytes_max) {
     if (is_closed_) co_return Error(Errc::kClosed, "the other node has ended this");
     co_await changed_.Wait();
   }
+  if (is_fetched_) takers_->FetchedBytesCome(link_->peer());
   std::string piece = came_.substr(0, bytes_max);
   came_.erase(0, piece.size());
   link_->Consumed(channel_, piece.size());

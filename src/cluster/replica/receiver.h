@@ -22,6 +22,8 @@ class Takers {
   virtual void Take(raft::NodeId from, raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) = 0;
   // Returns when it can take more of that group.
   virtual async::Task<void> AwaitRoom(raft::GroupId group) = 0;
+  // Of a packet that answers a wish. It may take long, and others wait behind it.
+  virtual void FetchedBytesCome(raft::NodeId from) = 0;
 };
 
 // One channel of a link (Sender). Large mails are written in parts as they come, small ones are in memory: so a packet
@@ -60,6 +62,7 @@ class Receiver {
   Takers* const takers_;
   async::Notifier changed_;
   std::string came_;
+  bool is_fetched_ = false;  // The packet that comes now.
   bool is_closed_ = false;
 };
 

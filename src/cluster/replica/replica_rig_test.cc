@@ -229,9 +229,7 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
   core->SeedElections(seed_);
   site->replicas = std::make_unique<Replicas>(
       context_.get_executor(), site->id, std::move(core),
-      ReplicasOptions{.driver = {},
-                      .lead_changed = {},
-                      .change_bodies = machines_.make ? machines_.change_bodies : Keeper::ChangeBodies});
+      ReplicasOptions{.driver = {}, .change_bodies = machines_.make ? machines_.change_bodies : Keeper::ChangeBodies});
   replog::LogOptions options{.mailbox_partitions = 4, .queue_partitions = 2, .replicator = site->replicas.get()};
   auto log = std::make_unique<replog::Log>(context_.get_executor(), site->volume.get(), site->pool.get(),
                                            &site->coordinator, options);

@@ -34,7 +34,22 @@ Task<Result<>> Replicas::Change(PartitionId partition, std::vector<raft::MemberC
 void Replicas::HandOver(PartitionId partition, raft::NodeId to) {
   engine_->HandOver(partition, to);
 }
+void Replicas::Stand(PartitionId partition) {
+  engine_->Stand(partition);
+}
+Task<Result<>> Replicas::GoOnAlone(PartitionId partition, std::uint64_t gap) {
+  return engine_->GoOnAlone(partition, gap);
+}
 
+Task<void> Replicas::AwaitNews(std::chrono::milliseconds most) {
+  return engine_->AwaitNews(most);
+}
+bool Replicas::Reaches(raft::NodeId node) const {
+  return engine_->Reaches(node);
+}
+Health Replicas::HealthOf(PartitionId partition, raft::MemberId member) const {
+  return engine_->HealthOf(partition, member);
+}
 Lead Replicas::LeadOf(PartitionId partition) const {
   const Copy* const copy = std::as_const(*engine_).Find(partition);
   return copy == nullptr ? Lead() : copy->lead;

@@ -1,8 +1,8 @@
 // Replicas: this node's copies of partitions, which Raft keeps equal to those of other nodes.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <vector>
@@ -24,11 +24,15 @@ struct Lead {
   friend bool operator==(const Lead&, const Lead&) = default;
 };
 
+// How another member of a group does, as its leader sees it.
+enum class Health : std::uint8_t {
+  kSilent,  // It has said nothing over the link that there is now, or there is none.
+  kBehind,
+  kInStep,  // It has all, but for what is on its way.
+};
+
 struct ReplicasOptions {
   raft::DriverOptions driver;
-  // Called when who leads changes. What the leader alone does (claims, clocks, notices) begins and ends with it. May be
-  // empty.
-  std::function<void(replog::PartitionId, const Lead&)> lead_changed;
   // queue::ChangeBodies and store::ChangeBodies, by the kind of the partition. Without it a member can only join a
   // partition whose log is whole.
   replog::ChangeBodies change_bodies;
@@ -65,12 +69,23 @@ class Replicas final : public replog::Replicator {
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
   // On the leader: another voter is to lead, as soon as it has all entries. Nothing happens where it cannot.
   void HandOver(replog::PartitionId partition, raft::NodeId to);
+  // As raft::Driver::Stand(). Where another member has the longer log that one stands instead.
+  void Stand(replog::PartitionId partition);
+  // The other members are lost for good: all entries that this copy has count, and it is the group's only member. The
+  // next entry comes `gap` behind them. May be done again. Errors: kNotFound (there is no whole copy here); after any
+  // other the copy is closed until a restart.
+  async::Task<base::Result<>> GoOnAlone(replog::PartitionId partition, std::uint64_t gap);
 
   // Of one node at a time the log admits new mail and the queue gives its claims: of the one that leads all partitions
   // and serves the clients. False at first.
   void SetServes(bool serves) { serves_ = serves; }
 
   Lead LeadOf(replog::PartitionId partition) const;
+  // Returns when some lead has changed or a link has ended, or when the time is over.
+  async::Task<void> AwaitNews(std::chrono::milliseconds most);
+  // This node, or one to which there is a link.
+  bool Reaches(raft::NodeId node) const;
+  Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   // Zero: this node has no copy.
   raft::MemberId SelfOf(replog::PartitionId partition) const;
   // Those counted now; none: this node has no copy.

@@ -203,6 +203,55 @@ TEST_F(ReplicasTest, GivesANewMemberTheStateThatLiesBeforeTheLog) {
   for (const auto& [index, mail] : mails) ExpectMail(rig, 2, index, mail);
 }
 
+TEST_F(ReplicasTest, ANewMemberIsBehindUntilItHasAllAndALateSnapshotDoesNotCutItOff) {
+  ClusterRig rig = Make(2);
+  rig.Found(kBox, {1});
+  const std::string mail = MailText(1, kLarge);
+  const Index first = PutNow(rig, kBox, "first", mail);
+  ASSERT_TRUE(rig.Run(rig.at(1).log->SnapshotNow(kBox)).has_value());
+  const Index second = PutNow(rig, kBox, "second", "x");
+  const raft::MemberId learner{raft::NodeId(2), 1};
+  ASSERT_TRUE(rig.Run(rig.at(2).replicas->Join(kBox, learner)).has_value());
+  // Its disk is so slow that it would ask for the state again and again.
+  rig.at(2).device->HoldSyncs(true);
+  std::optional<base::Result<>> changed;
+  async::TaskGroup tasks(rig.executor(), "change");
+  tasks.Spawn(rig.Change(1, kBox, {{raft::MemberChange::Kind::kLearner, learner}}, &changed));
+  for (int step = 0; step < 70; ++step) {
+    rig.Step();
+    EXPECT_NE(rig.at(1).replicas->HealthOf(kBox, learner), Health::kInStep);
+    if (step == 10) rig.TakeSnapshot(1, kBox);
+  }
+  rig.at(2).device->HoldSyncs(false);
+  rig.Run(tasks.Stop());
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.at(1).replicas->HealthOf(kBox, learner) == Health::kInStep; }));
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  ExpectMail(rig, 2, first, mail);
+  ExpectMail(rig, 2, second, "x");
+}
+
+TEST_F(ReplicasTest, TheLastMemberGoesOnAloneBehindAGapAndOthersJoinIt) {
+  constexpr std::uint64_t kGap = 1u << 20;
+  ClusterRig rig = Make(4);
+  rig.Found(kBox, {1, 2, 3});
+  const std::string mail = MailText(1, kLarge);
+  const Index before = PutNow(rig, kBox, "before", mail);
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  rig.CutPower(2);
+  rig.CutPower(3);
+  const base::Result<> alone = rig.Run(rig.at(1).replicas->GoOnAlone(kBox, kGap));
+  ASSERT_TRUE(alone.has_value()) << alone.error().message();
+  rig.CutPower(1);
+  rig.Start(1);
+  const Index after = PutNow(rig, kBox, "after", "x");
+  EXPECT_GT(after.value(), before.value() + kGap);
+  LetJoin(rig, kBox, 4);
+  for (const std::uint32_t node : {1u, 4u}) {
+    ExpectMail(rig, node, before, mail);
+    ExpectMail(rig, node, after, "x");
+  }
+}
+
 // By seed: nodes lose their power and their links, leads change and logs are cut while mail comes and goes.
 class Trouble {
  public:

@@ -41,6 +41,7 @@ void Sender::Put(raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entri
 
 void Sender::Put(raft::Packet packet, std::vector<Load> loads) {
   if (is_closed_) return;
+  if (!loads.empty()) with_loads_ += 1;
   parcels_.push_back({.packet = std::move(packet), .entries = {}, .loads = std::move(loads), .held_bytes = 0});
   changed_.NotifyAll();
 }
@@ -58,6 +59,7 @@ Task<void> Sender::Run() {
     }
     Parcel parcel = std::move(parcels_.front());
     parcels_.pop_front();
+    if (!parcel.loads.empty()) with_loads_ -= 1;
     const std::uint64_t held = parcel.held_bytes;
     const Result<> sent = co_await Send(std::move(parcel));
     held_bytes_ -= held;

@@ -53,8 +53,8 @@ class Sender {
     replog::BodyRef body{};  // it lies there.
   };
   void Put(raft::Packet packet, std::vector<Load> loads);
-  // For those who have much to send and can wait.
-  std::size_t waiting() const { return parcels_.size(); }
+  // Packets of that kind: for those who have many to send and can wait.
+  std::size_t waiting() const { return with_loads_; }
   // Until the link ends or Close().
   async::Task<void> Run();
   void Close();
@@ -82,6 +82,7 @@ class Sender {
   std::optional<peer::ChannelId> channel_;
   std::deque<Parcel> parcels_;
   std::uint64_t held_bytes_ = 0;
+  std::size_t with_loads_ = 0;
   bool is_closed_ = false;
 };
 
