@@ -1,0 +1,189 @@
+#!/usr/bin/env python3
+"""How long clients of a cluster of three nodes wait when one node fails, and whether anything is lost.
+
+Each account has a sender and a reader, connected to the two nodes that stay. A figure is the longest time between two
+mails that were taken, or between two reads, of one client in one round: it includes the client's own pause.
+
+Cases: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop (SIGTERM: it
+hands over), follower (kill -9 of another node).
+
+All readers log in anew at the next node, one after the other. So that this does not measure the hashing of their
+passwords, those have hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
+
+Usage: failover.py [--rounds 20] [--accounts 8] [--real-passwords] [CASE ...]
+"""
+
+import argparse
+import contextlib
+import ctypes
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Sequence
+
+from bench_lib import ROOT, WORK, Results
+from load_run import percentile
+
+sys.path.insert(0, os.path.join(ROOT, "tools"))
+from cluster_ledger import PASSWORD, Ledger
+from cluster_nodes import ANY_PORTS, ClusterNode, form, settle
+
+BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000}
+PAUSE = 0.025
+CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1"  # Of PASSWORD.
+NETWORK = "10.77.0"
+CLONE_NEWNET = 0x40000000
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+
+def ip(*words: str) -> None:
+    subprocess.run(["ip", *words], check=True)
+
+
+@contextlib.contextmanager
+def namespace(descriptor: int | None = None) -> Iterator[int]:
+    """This thread, and what it starts, is in that network namespace, or in a new one. Gives the one that it left."""
+    before = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+    try:
+        if (LIBC.unshare(CLONE_NEWNET) if descriptor is None else LIBC.setns(descriptor, CLONE_NEWNET)) != 0:
+            raise PermissionError(ctypes.get_errno(), "no network namespace can be entered")
+        yield before
+    finally:
+        LIBC.setns(before, CLONE_NEWNET)
+        os.close(before)
+
+
+class WiredNode(ClusterNode):
+    """A node with a network of its own, and a cable to a bridge."""
+
+    own: int
+
+    def wire(self) -> None:
+        with namespace() as outer:
+            self.own = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+            ip("link", "add", "cable", "type", "veth", "peer", "name", f"to{self.number}",
+               "netns", f"/proc/{os.getpid()}/fd/{outer}")
+            ip("address", "add", f"{self.ip}/24", "dev", "cable")
+            for device in ("lo", "cable"):
+                ip("link", "set", device, "up")
+        self.plug(True)
+
+    def plug(self, is_in: bool) -> None:
+        """Neither end is told: packets just get lost."""
+        ip("link", "set", f"to{self.number}", "up", *(["master", "bridge0"] if is_in else ["nomaster"]))
+
+    def start(self, seconds: float = 30) -> float:
+        with namespace(self.own):
+            return float(super().start(seconds))
+
+
+def make_nodes(stack: contextlib.ExitStack, is_wired: bool) -> list[ClusterNode]:
+    folder = os.path.join(WORK, "failover")
+    shutil.rmtree(folder, ignore_errors=True)
+    if is_wired:
+        stack.enter_context(namespace())
+        ip("link", "add", "bridge0", "address", "02:00:00:00:00:fe", "type", "bridge")
+        ip("address", "add", f"{NETWORK}.254/24", "dev", "bridge0")
+        ip("link", "set", "bridge0", "up")
+    nodes = []
+    for number in (1, 2, 3):
+        node = (WiredNode if is_wired else ClusterNode)(
+            number, os.path.join(folder, str(number)), ANY_PORTS, network=NETWORK if is_wired else "127.77.0",
+            more="[filter]\nenabled = false")
+        if isinstance(node, WiredNode):
+            node.wire()
+        nodes.append(stack.enter_context(node))
+    return nodes
+
+
+def add_account(node: ClusterNode, account: str, has_real_password: bool) -> None:
+    if has_real_password:
+        node.run("user", "add", account, "--password-stdin", stdin=PASSWORD + "\n")
+        return
+    with socket.socket(socket.AF_UNIX) as control:
+        control.connect(os.path.join(node.folder, "control.sock"))
+        request = {"command": "user.restore", "address": account, "password_hash": CHEAP_HASH}
+        control.sendall(json.dumps(request).encode() + b"\n")
+        if not (answer := json.loads(control.makefile().readline()))["ok"]:
+            sys.exit(f"{account} was not made: {answer['error']}")
+
+
+def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
+    """Of each client, in milliseconds."""
+    return [1000 * max(end - begin for begin, end in zip(times, times[1:]) if end > since)
+            for times in clients.values()]
+
+
+def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[list[float], list[float]]:
+    """The gaps of senders and of readers. The node is back when this returns."""
+    home = settle(nodes)
+    victim = home if case != "follower" else nodes[nodes.index(home) - 1]
+    ledger.nodes = [node for node in nodes if node is not victim]
+    ledger.await_progress(10)
+    since = time.monotonic()
+    if isinstance(victim, WiredNode):
+        victim.plug(False)
+    elif case == "stop":
+        victim.stop()
+    else:
+        victim.kill()
+    ledger.await_progress(10)
+    gaps = longest_gaps(ledger.deliveries, since), longest_gaps(ledger.reads, since)
+    if isinstance(victim, WiredNode):
+        victim.plug(True)
+    else:
+        victim.start()
+    return gaps
+
+
+def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
+    rounds = arguments.rounds
+    with contextlib.ExitStack() as stack:
+        nodes = make_nodes(stack, is_wired=case == "cut")
+        accounts = [f"user{number}@example.test" for number in range(arguments.accounts)]
+        for account in accounts:
+            add_account(nodes[0], account, arguments.real_passwords)
+        form(nodes)
+        ledger = Ledger(nodes, accounts, PAUSE)
+        ledger.start()
+        stack.callback(ledger.stop)
+        gaps = [fail_once(case, nodes, ledger) for _ in range(rounds)]
+        ledger.stop()
+        faults = ledger.faults(settle(nodes))
+    for side, metric in enumerate(("delivery", "IMAP read")):
+        values = [gap for of_round in gaps for gap in of_round[side]]
+        results.add(case, f"{metric}, p50", percentile(values, 50), "ms", runs=rounds)
+        worst = percentile(values, 99)
+        results.add(case, f"{metric}, p99", worst, "ms", bar=BARS_MS[case], holds=worst <= BARS_MS[case], runs=rounds)
+    is_planned = case == "stop"
+    results.add(case, "refused", len(ledger.refusals), "mails", bar=0 if is_planned else None,
+                holds=not ledger.refusals if is_planned else None, runs=rounds)
+    results.add(case, "accepted", len(ledger.accepted), "mails", runs=rounds)
+    results.add(case, "lost or changed", len(faults), "mails", bar=0, holds=not faults, runs=rounds)
+    for fault in faults[:10]:
+        print(" ", fault)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--rounds", type=int, default=20)
+    parser.add_argument("--accounts", type=int, default=8)
+    parser.add_argument("--real-passwords", action="store_true")
+    parser.add_argument("cases", nargs="*", metavar="CASE")
+    arguments = parser.parse_args()
+    if unknown := set(arguments.cases) - set(BARS_MS):
+        parser.error(f"there is no case {unknown.pop()}")
+    results = Results("failover")
+    for case in arguments.cases or BARS_MS:
+        if case == "cut" and (os.geteuid() != 0 or shutil.which("ip") is None):
+            print("cut: left out; it needs root and the command ip")
+        else:
+            measure(case, arguments, results)
+
+
+if __name__ == "__main__":
+    main()
