@@ -172,7 +172,7 @@ class Log final : private mffs::RecordOwner {
   async::Task<void> ReadSmallBodies(async::TaskGroup* readers, std::vector<BodyRef> bodies,
                                     std::function<void(std::size_t, std::string_view)> visit);
 
-  // Where the replicator writes and applies entries. Only with one.
+  // Where the replicator writes and applies entries, or comes in while the log runs.
   ReplicaLog& replicas();
 
   // A state machine needs these bytes no longer. Idempotent, also at replay.
