@@ -21,6 +21,7 @@ from cluster_nodes import ANY_PORTS, ClusterNode, form, map_voters, settle
 
 ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
 PATIENCE = 120
+ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
 class ClusterTest(unittest.TestCase):
@@ -340,6 +341,6 @@ class ClusterTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not os.path.exists(os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")):
+    if not os.path.exists(ENGINE):
         skip("the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again")
     run_tests()
