@@ -7,6 +7,7 @@
 
 #include <gmock/gmock.h>
 
+#include "async/deadline.h"
 #include "async/task_group.h"
 #include "base/log.h"
 #include "mffs/superblock.h"
@@ -168,11 +169,16 @@ class DamagedEntries : public testing::Test {
     images.push_back(again.device.Snapshot());
     return images;
   }
+  // The write that covers the last one is due a millisecond after all else has ended, however slow this machine is.
   static void LetItCover(LogRig& rig) {
-    async::SteadyTimer timer(rig.context.get_executor(), 10ms);
-    rig.Run(Wait(&timer));
+    const auto run_what_is_ready = [&rig] {
+      rig.context.restart();
+      rig.context.poll();
+    };
+    run_what_is_ready();
+    rig.Run(async::Sleep(10ms));
+    run_what_is_ready();
   }
-  static async::Task<void> Wait(async::SteadyTimer* timer) { co_await timer->async_wait(async::use_task); }
 
   // What a start on an image came to.
   struct Started {
