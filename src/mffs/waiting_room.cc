@@ -44,7 +44,7 @@ void WaitingRoom::Add(std::size_t lane, AppendRequest* request) {
 }
 
 void WaitingRoom::LetIn(const std::function<void(std::size_t lane, AppendRequest* request)>& enter) {
-  const std::uint64_t bytes_max = BytesAtOnce();
+  const std::uint64_t bytes_max = IsNeeded() ? BytesAtOnce() : std::numeric_limits<std::uint64_t>::max();
   std::uint64_t bytes = 0;
   const auto fits = [&](const RequestList& lane) {
     return !lane.empty() && (bytes == 0 || bytes + RecordBytes(*lane.front()) <= bytes_max);
