@@ -15,6 +15,7 @@ using base::Result;
 namespace {
 
 constexpr std::uint32_t kNumbersMax = 1u << 30;  // Of nodes and of queue partitions, in a cluster's whole life.
+constexpr std::uint32_t kFirstQueuesMax = 256;   // That a cluster begins with: each takes a row of the map.
 
 std::string Number(NodeId id) {
   return "node " + std::to_string(id.value());
@@ -28,7 +29,7 @@ class Step {
   Result<> operator()(const Found& entry) {
     if (map_.cluster != 0) return Error(Errc::kExists, "this cluster was founded already");
     if (entry.cluster == 0 || entry.mailbox_partitions == 0 ||
-        entry.mailbox_partitions > Limits::kMailboxPartitionsMax || entry.queue_partitions > kNumbersMax) {
+        entry.mailbox_partitions > Limits::kMailboxPartitionsMax || entry.queue_partitions > kFirstQueuesMax) {
       return Error(Errc::kInvalid, "a cluster needs a number, and partitions within their limits");
     }
     RETURN_IF_ERROR(CheckNew(entry.node));

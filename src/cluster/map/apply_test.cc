@@ -26,6 +26,11 @@ TEST(ApplyToMap, TheFirstNodeHasAllPartitions) {
   EXPECT_EQ(map.partitions.at(PartitionId(0)).home, NodeId());
 }
 
+TEST(ApplyToMap, AClusterBeginsWithFewQueuePartitions) {
+  const Found found{.cluster = 7, .mailbox_partitions = 1, .queue_partitions = 257, .node = NodeIn("a")};
+  EXPECT_EQ(Refusal(found, {}), Errc::kInvalid);
+}
+
 TEST(ApplyToMap, ATokenLetsOneNodeJoinOnceAndInTime) {
   UserMap map = ClusterIn({"a"}, 8);
   EXPECT_EQ(Refusal(Join{kToken, 1, NodeIn("b")}, map), Errc::kDenied);
