@@ -15,6 +15,7 @@ from mffs_read import queue, replog, store  # pylint: disable=wrong-import-posit
 from mffs_read.volume import Image, Volume  # pylint: disable=wrong-import-position
 from mffs_read.wire import Cursor  # pylint: disable=wrong-import-position
 
+NOTES_PARTITION = 2**31 - 1  # docs/format/replica.md
 HISTORY_EVENTS = 0x40
 EVER = "2000-01-01"
 REPORTS = "reports@outside.test"  # Gets reports from the node when their time has come.
@@ -115,6 +116,9 @@ def formats_of(path):
 def formats_of_entry(entry):
     if entry.type == 0:
         return
+    if entry.record.partition == NOTES_PARTITION:
+        yield f"note of a copy {entry.meta()[0]}"
+        return
     kind = "queue" if entry.record.partition >= replog.FIRST_QUEUE_PARTITION else "mailbox"
     yield f"{kind} entry {entry.type}.{entry.meta()[0]}"
     if kind == "queue" and entry.type == queue.ENQUEUE:
@@ -126,7 +130,7 @@ def formats_of_entry(entry):
 
 
 def formats_of_record(record, volume):
-    if record.type == replog.PIECE and record.head[1] == replog.KIND_STATE_MACHINE:
+    if record.type == replog.PIECE and record.head[1] == replog.KIND_STATE_MACHINE and record.partition != NOTES_PARTITION:
         kind = "queue" if record.partition >= replog.FIRST_QUEUE_PARTITION else "mailbox"
         yield f"{kind} snapshot {volume.payload(record)[1][0]}"
     elif record.type == HISTORY_EVENTS:

@@ -32,7 +32,7 @@ OLDER = os.environ.get("OLDER_POSTHORN")
 FIRST_MAILBOX_ENTRIES = {store.CREATE_ACCOUNT, store.SET_PASSWORD}  # Today's programs write others. Volumes in test/released have them.
 NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/filter/guests/milter_packet.h", "src/filter/sender/spf_record.cc",
               "src/filter/learn/general_model.cc", "src/transfer/decompressor.cc", "src/mffs/image_geometry.cc"}
-WITHOUT_GOLDEN = {"src/cluster/replica/notes.cc", "src/mail/spool_file.cc", "src/mffs/undo_file.cc"}  # versions.md says why.
+WITHOUT_GOLDEN = {"src/mail/spool_file.cc", "src/mffs/undo_file.cc"}  # versions.md says why.
 
 
 @contextlib.contextmanager
