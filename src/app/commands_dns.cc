@@ -145,9 +145,13 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
   }
   const DkimRecords dkim = AskForDkimRecords(*invocation_);
   const auto keys = lookup->Ask(dkim.records);
+  bool has_key_record = false;
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    Tell(Title(dkim.records[i]), &dkim.records[i], JudgeDkimAnswer(dkim.records[i], keys[i]));
+    const DnsFinding finding = JudgeDkimAnswer(dkim.records[i], keys[i]);
+    has_key_record |= finding.state == State::kOk;
+    Tell(Title(dkim.records[i]), &dkim.records[i], finding);
   }
+  if (has_key_record) HaveDkimKeysChecked(*invocation_);
   const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
   std::vector<DnsRecord> reverse;
   for (const std::string& ip : named) reverse.push_back(node::ReverseRecord(config, ip));

@@ -39,6 +39,11 @@ base::Result<> AddMissingDkimKey(const Invocation& invocation, const std::string
   return {};
 }
 
+void HaveDkimKeysChecked(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  if (node) base::Ignore(node->Call("dkim.check", {}));  // It looks by itself within minutes.
+}
+
 std::string DkimInstructions(const DkimRecords& dkim) {
   if (!dkim.are_known) return WrapParagraph("When the node runs, `posthorn dkim` has the records of its signing keys.");
   std::string text;

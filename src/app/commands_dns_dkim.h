@@ -20,6 +20,8 @@ DkimRecords AskForDkimRecords(const Invocation& invocation);
 
 // Lets the node make a key for the domain if it has none. It signs once the DNS has its record.
 base::Result<> AddMissingDkimKey(const Invocation& invocation, const std::string& domain);
+// So that a key whose record is there signs from now on.
+void HaveDkimKeysChecked(const Invocation& invocation);
 
 // What follows the other records: nothing if there is nothing to say.
 std::string DkimInstructions(const DkimRecords& dkim);

@@ -205,6 +205,7 @@ class FirstMinutesTest(unittest.TestCase):
         (sender, recipients, text), = self.world.mails()
         self.assertEqual((sender, recipients), ("alice@example.test", ["you@far.test"]))
         self.assertIn("Subject: to far", text)
+        self.assertIn("DKIM-Signature:", text)
 
     def restore_a_backup(self):
         """On an empty machine."""
