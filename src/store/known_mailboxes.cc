@@ -9,7 +9,9 @@ namespace store {
 
 std::shared_ptr<const LiveMailbox> KnownMailboxes::Find(MailboxId mailbox) const {
   // In this order: what is committed later may be in the answer, and need not be.
-  return parts_.applies->IsShown(store::PartitionOf(mailbox)) ? parts_.memory->FindShared(mailbox) : nullptr;
+  const bool is_shown = parts_.applies->IsShown(store::PartitionOf(mailbox));
+  auto shared = parts_.memory->FindShared(mailbox);  // In any case: by that the shard learns that it is wanted.
+  return is_shown ? std::move(shared) : nullptr;
 }
 
 std::optional<KnownMailboxes::Named> KnownMailboxes::Find(AccountId account, const std::string& name) const {

@@ -145,9 +145,11 @@ std::shared_ptr<const LiveMailbox> MailboxMemory::FindShared(MailboxId mailbox) 
 // What was shared is given out of the lock: it may be the last of a large one that is destroyed.
 void MailboxMemory::NoteState(MailboxId mailbox, const LiveMailbox& live) {
   const State state{.highest_modseq = live.row().highest_modseq, .uid_next = live.row().uid_next};
-  known_.With([mailbox, state](auto& all) {
+  known_.With([this, mailbox, state](auto& all) {
     Known& known = all[mailbox];
     known.state = state;
+    // Whoever asks for this very change has seen it still shared.
+    if (known.shared != nullptr && !std::exchange(known.is_wanted, true)) wanted_ += 1;
     return std::exchange(known.shared, nullptr);
   });
 }
