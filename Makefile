@@ -77,10 +77,11 @@ asan: install-test configure-asan ## run the unit and node tests under AddressSa
 	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan -j $(TEST_JOBS) -L 'unit|sim'
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
-TSAN_TESTS = $(foreach module,async mffs replog,$(if $(wildcard src/$(module)/*_test.cc),$(module)_test))
-tsan: install-test configure-tsan ## run the tests of async, mffs and replog, and a node with session threads, under ThreadSanitizer
+TSAN_TESTS = async_test mffs_test replog_test gateway_test
+tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
+tsan: install-test configure-tsan ## run the tests of async, mffs, replog and gateway, and a node with session threads, under ThreadSanitizer
 	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test
-	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(strip $(TSAN_TESTS))))$$'
+	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
 	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^whole_node_test$$'
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
