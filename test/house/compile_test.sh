@@ -23,7 +23,7 @@ expect() {
   [ "$code" = "$1" ] || fail "$2: the program gives $code, not $1"
 }
 compiled() { ccache --print-stats | sed -n 's/^cache_miss\t//p'; }
-# ccache does not trust files of this second.
+# ccache does not trust files of this second. So git can tell a change by its size alone.
 write() {
   printf '%s\n' "${@:2}" >"src/$1"
   touch -d '1 minute ago' "src/$1"
@@ -39,10 +39,10 @@ git add src
 git -c user.name=test -c user.email=test@example.test commit -qm first
 expect 12 "as committed"
 
-write b.cc 'int A();' 'int B() { return A() + 2; }'
+write b.cc 'int A();' 'int B() { return A() + 1 + 1; }'
 expect 13 "after a change"
 before=$(compiled)
-write b.cc 'int A();' 'int B() { return A() + 3; }'
+write b.cc 'int A();' 'int B() { return A() + 1 + 1 + 1; }'
 expect 14 "after a second change"
 [ $(($(compiled) - before)) = 1 ] || fail "the second change had the rest compiled again"
 for file in ten.h a.cc b.cc main.cc; do
