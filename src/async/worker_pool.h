@@ -42,7 +42,7 @@ class WorkerPool {
   template <class F, class R = std::invoke_result_t<F>>
   Task<base::Result<R>> Run(F job) {
     Outcome<R> value;
-    const bool queued = co_await TryRun([&value, &job] {
+    const bool queued = co_await TryRun([&] {
       if constexpr (std::is_void_v<R>) {
         job();
       } else {
