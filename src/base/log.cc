@@ -1,14 +1,17 @@
 #include "base/log.h"
 
+#include <algorithm>
 #include <atomic>
+#include <mutex>
 
-#include <spdlog/async.h>
 #include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
+#include <spdlog/sinks/base_sink.h>
+#include <unistd.h>
 
 #include "base/format.h"
 #include "base/journal.h"
+#include "base/line_writer.h"
+#include "base/write_all.h"
 
 namespace base {
 namespace {
@@ -50,20 +53,31 @@ std::unique_ptr<spdlog::formatter> LineFormatter() {
   return formatter;
 }
 
-// Asynchronous, so that a slow terminal or pipe never holds up a shard; when its queue is full the oldest line is
-// dropped.
-spdlog::logger& Logger() {
-  static const std::shared_ptr<spdlog::logger> logger = [] {
-    spdlog::init_thread_pool(8192, 1);
-    auto made = spdlog::create_async_nb<spdlog::sinks::stderr_sink_mt>("posthorn");
-    made->set_formatter(LineFormatter());
-    made->set_level(spdlog::level::debug);
-    made->flush_on(spdlog::level::warn);
-    spdlog::flush_every(std::chrono::seconds(1));
-    return made;
-  }();
-  return *logger;
-}
+// Standard error. Who logs never waits for it: what a reader leaves no room for is dropped, and counted.
+class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  ErrorOutput() : base_sink(LineFormatter()) {}
+
+ private:
+  static constexpr std::size_t kWaitingBytesMax = 4u << 20;
+
+  void sink_it_(const spdlog::details::log_msg& line) override {
+    spdlog::memory_buf_t text;
+    if (dropped_ > 0) {
+      const std::string notice = FormatLogLine(
+          "log_lines_dropped", {{"lines", dropped_}, {"do", "see why the reader of standard error is slow"}});
+      formatter_->format({line.time, {}, {}, spdlog::level::warn, notice}, text);
+    }
+    formatter_->format(line, text);
+    dropped_ = writer_.Add({text.data(), text.size()}) ? 0 : dropped_ + 1;
+  }
+  void flush_() override {}
+
+  std::uint64_t dropped_ = 0;
+  // Nobody could be told that it has failed.
+  LineWriter writer_{[](std::string_view lines) { static_cast<void>(WriteAll(STDERR_FILENO, lines)); },
+                     kWaitingBytesMax};
+};
 
 // How many bytes at the front of `text` are one character that may be printed as it is; 0: none, the byte is escaped.
 // What is not UTF-8 (RFC 3629 §4: overlong forms and surrogates are not) and control characters of 7 and 8 bits.
@@ -92,6 +106,8 @@ std::size_t PrintableBytes(std::string_view text) {
 
 bool NeedsQuotes(std::string_view value) {
   if (value.empty()) return true;
+  const auto is_plain = [](char c) { return c > ' ' && c < 0x7f && c != '"' && c != '=' && c != '\\'; };
+  if (std::ranges::all_of(value, is_plain)) return false;
   for (std::size_t at = 0; at < value.size();) {
     const char c = value[at];
     const std::size_t bytes = PrintableBytes(value.substr(at));
@@ -121,7 +137,10 @@ void AppendQuoted(std::string& out, std::string_view value) {
 }  // namespace
 
 std::string FormatLogLine(std::string_view event, std::initializer_list<LogField> fields) {
-  std::string line(event);
+  constexpr std::size_t kUsualBytes = 256;
+  std::string line;
+  line.reserve(kUsualBytes);
+  line.append(event);
   for (const LogField& field : fields) {
     line.push_back(' ');
     line.append(field.key());
@@ -142,7 +161,8 @@ void Log(LogLevel level, std::string_view event, std::initializer_list<LogField>
     sink(line);
     return;
   }
-  Logger().log(ToSpdlog(level), line);
+  static ErrorOutput output;
+  output.log({{}, ToSpdlog(level), line});
 }
 
 bool LogEnabled(LogLevel level) {

@@ -1,0 +1,59 @@
+#include "base/line_writer.h"
+
+#include <chrono>
+#include <utility>
+
+#include <pthread.h>
+
+#include "base/pace.h"
+
+namespace base {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenWrites{5};
+constexpr std::uint32_t kWritesAtOnce = 200;
+
+}  // namespace
+
+LineWriter::LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max)
+    : write_(std::move(write)), waiting_bytes_max_(waiting_bytes_max), thread_([this] { Work(); }) {}
+
+LineWriter::~LineWriter() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_ending_ = true;
+  }
+  wake_.notify_one();
+  thread_.join();
+}
+
+bool LineWriter::Add(std::string_view lines) {
+  std::unique_lock lock(mutex_);
+  if (waiting_.size() + lines.size() > waiting_bytes_max_) return false;
+  waiting_.append(lines);
+  const bool must_wake = std::exchange(is_asleep_, false);
+  lock.unlock();
+  if (must_wake) wake_.notify_one();
+  return true;
+}
+
+void LineWriter::Work() {
+  pthread_setname_np(pthread_self(), "log");
+  Pace pace(kBetweenWrites, kWritesAtOnce);
+  std::string lines;
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    wake_.wait_until(lock, pace.earliest(), [this] { return is_ending_; });
+    is_asleep_ = waiting_.empty();
+    wake_.wait(lock, [this] { return is_ending_ || !waiting_.empty(); });
+    if (waiting_.empty()) return;
+    lines.swap(waiting_);
+    lock.unlock();
+    pace.Went(std::chrono::steady_clock::now());
+    write_(lines);
+    lines.clear();
+    lock.lock();
+  }
+}
+
+}  // namespace base
