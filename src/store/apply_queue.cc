@@ -18,6 +18,11 @@ constexpr std::uint64_t kGroupBytes = 1u << 20;
 constexpr std::uint64_t kItemBytes = 256;  // What an entry takes besides its meta.
 constexpr std::size_t kSpareTextBytes = 1u << 20;
 constexpr std::chrono::milliseconds kBetweenTries{200};
+// Entries gather only while more than 200 a second keep coming. Who asks then waits for 256 at most: some 4 ms.
+constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
+constexpr std::uint32_t kCalmEntriesAtOnce = 200;
+constexpr std::chrono::milliseconds kGatheringMax{50};
+constexpr std::size_t kGatheredMax = 256;
 
 // RocksDB ends this by itself when there is space again: it looks each five seconds. It calls it "incomplete" where it
 // could take more writes but has no memory for them.
@@ -35,6 +40,8 @@ ApplyQueue::ApplyQueue(async::Executor executor, Index* index, const Gate* gate,
       visible_(std::move(visible)),
       changes_(index, options.cached_mailboxes_max),
       pending_(std::make_unique<Group>()),
+      calm_(kBetweenCalmEntries, kCalmEntriesAtOnce),
+      gathering_(executor),
       room_(executor),
       worker_({.name = "store-apply", .threads = 1, .jobs_max = 1}) {
   changes_.SetRetry([this](const rocksdb::Status& status) { return AwaitSpace(status); });
@@ -44,7 +51,7 @@ ApplyQueue::~ApplyQueue() {
   is_ending_.store(true);
 }
 
-void ApplyQueue::Add(const replog::EntryView& entry, Done done) {
+void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
   Item& item = pending_->items.emplace_back();
   item.entry = entry;
   item.meta_offset = pending_->text.size();
@@ -52,14 +59,21 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done) {
   item.done = std::move(done);
   pending_->text.append(entry.meta);
   last_groups_[entry.partition.value() % last_groups_.size()].store(handed_over_ + 1, std::memory_order_release);
-  Added(kItemBytes + entry.meta.size());
+  Added(kItemBytes + entry.meta.size(), hurry == Hurry::kAtOnce || !MayGather());
+}
+
+bool ApplyQueue::MayGather() {
+  const base::SteadyTime now = std::chrono::steady_clock::now();
+  const bool is_calm = calm_.earliest() <= now;
+  calm_.Went(now);
+  return !is_calm && pending_->items.size() < kGatheredMax;
 }
 
 void ApplyQueue::AddWork(Work work, std::uint64_t bytes, Done done) {
   Item& item = pending_->items.emplace_back();
   item.work = std::move(work);
   item.done = std::move(done);
-  Added(kItemBytes + bytes);
+  Added(kItemBytes + bytes, true);
 }
 
 async::Task<base::Result<std::string>> ApplyQueue::Run(Work work) {
@@ -68,14 +82,24 @@ async::Task<base::Result<std::string>> ApplyQueue::Run(Work work) {
   co_return co_await result.Wait();
 }
 
-void ApplyQueue::Added(std::uint64_t bytes) {
+void ApplyQueue::Added(std::uint64_t bytes, bool is_due) {
   pending_->bytes += bytes;
   backlog_bytes_.fetch_add(bytes, std::memory_order_relaxed);
   if (pending_->bytes >= kGroupBytes) {
     HandOver();
-  } else {
-    HandOverSoon();
+  } else if (is_due) {
+    MakeDue();
+  } else if (pending_->items.size() == 1) {
+    gathering_.expires_after(kGatheringMax);
+    gathering_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code is_cancelled) {
+      if (!is_cancelled && !alive.expired() && !pending_->items.empty()) MakeDue();
+    });
   }
+}
+
+void ApplyQueue::MakeDue() {
+  pending_->is_due = true;
+  HandOverSoon();
 }
 
 void ApplyQueue::BlockUntilRoom() {
@@ -94,7 +118,7 @@ void ApplyQueue::HandOverSoon() {
   asio::post(executor_, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     hand_over_posted_ = false;
-    if (finished_ == handed_over_ && !pending_->items.empty()) HandOver();
+    if (finished_ == handed_over_ && pending_->is_due) HandOver();
   });
 }
 
@@ -177,7 +201,7 @@ void ApplyQueue::Finish(std::unique_ptr<Group> group) {
     if (!group->failure.has_value()) base::LogInfo("index_has_space", {{"note", "mailboxes are served again"}});
   }
   // The next group first, so that the worker goes on meanwhile.
-  if (finished_ == handed_over_ && !pending_->items.empty()) HandOver();
+  if (finished_ == handed_over_ && pending_->is_due) HandOver();
   if (group->failure.has_value() && !failure_.has_value()) {
     failure_ = group->failure;
     base::LogError("index_failed",
@@ -196,6 +220,7 @@ void ApplyQueue::Finish(std::unique_ptr<Group> group) {
   group->results.clear();
   group->text.clear();
   group->bytes = 0;
+  group->is_due = false;
   group->effects = {};
   group->failure.reset();
   spare_ = std::move(group);
@@ -210,6 +235,7 @@ async::Task<base::Result<>> ApplyQueue::Applied(replog::PartitionId partition) {
 }
 
 async::Task<base::Result<>> ApplyQueue::Visible(std::uint64_t group) {
+  if (group > handed_over_) MakeDue();
   while (finished_ < group) {
     if (awaits_space_) co_return base::Error(*failure_);
     Waiter waiter;

@@ -14,6 +14,7 @@
 #include "async/notifier.h"
 #include "async/one_shot.h"
 #include "async/worker_pool.h"
+#include "base/pace.h"
 #include "base/result.h"
 #include "replog/types.h"
 #include "store/changeset.h"
@@ -35,7 +36,7 @@ class Gate {
 
 // Wake-ups cost more than copies: while a group is at the worker, what comes gathers in the next one; each group is one
 // wake-up of the worker, one batch (entries that read other rows than the batch remembers cut it), and one post back to
-// the shard.
+// the shard. Under load entries that nobody waits for gather for up to 50 ms, or until somebody does.
 //
 // Thread: the shard, except where said. Borrows index and gate. Order is kept: entries, calls and their results come in
 // the order of Add and Call. Destruction waits for the group at the worker; what is not visible then comes again from
@@ -58,8 +59,10 @@ class ApplyQueue {
   ApplyQueue(const ApplyQueue&) = delete;
   ApplyQueue& operator=(const ApplyQueue&) = delete;
 
+  enum class Hurry : std::uint8_t { kAtOnce, kWhenAskedFor };
+
   // `done` is called when the entry's effect is visible. Never waits.
-  void Add(const replog::EntryView& entry, Done done);
+  void Add(const replog::EntryView& entry, Done done, Hurry hurry = Hurry::kAtOnce);
   // Other work on the index, in order with the entries. `bytes` is what it holds in memory.
   void AddWork(Work work, std::uint64_t bytes, Done done);
   // Waits on the calling thread until the backlog is at most half full: for loading snapshots at start, when nobody is
@@ -100,7 +103,8 @@ class ApplyQueue {
   struct Group {
     std::uint64_t number = 0;
     std::uint64_t bytes = 0;
-    std::string text;  // The entries' meta, one after the other.
+    bool is_due = false;  // It waits for no more entries.
+    std::string text;     // The entries' meta, one after the other.
     std::vector<Item> items;
     std::vector<base::Result<std::string>> results;
     Effects effects;
@@ -111,7 +115,9 @@ class ApplyQueue {
     async::OneShot<bool> visible;
   };
 
-  void Added(std::uint64_t bytes);
+  bool MayGather();
+  void Added(std::uint64_t bytes, bool is_due);
+  void MakeDue();
   async::Task<base::Result<>> Visible(std::uint64_t group);
   // Or a later one, if another partition shares its place.
   std::uint64_t LastGroupOf(replog::PartitionId partition) const {
@@ -138,7 +144,9 @@ class ApplyQueue {
   std::atomic<std::uint64_t> shown_{0};  // As finished_, behind `visible_`; stays where it is when the index fails.
   std::array<std::atomic<std::uint64_t>, 1024> last_groups_{};  // By partition: the last one with an entry of it.
   bool hand_over_posted_ = false;
-  std::deque<Waiter*> waiters_;  // In the order of their groups.
+  base::Pace calm_;               // Of entries that nobody waits for.
+  async::SteadyTimer gathering_;  // Ends the time of a group that is not due.
+  std::deque<Waiter*> waiters_;   // In the order of their groups.
   async::Notifier room_;
   std::optional<base::Error> failure_;
   bool awaits_space_ = false;  // `failure_` will pass.

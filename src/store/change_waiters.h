@@ -37,6 +37,8 @@ class ChangeWaiters {
     std::uint64_t changes_before_ = 0;
   };
 
+  bool empty() const { return mailboxes_.empty(); }
+  bool IsWatched(MailboxId mailbox) const { return mailboxes_.contains(mailbox); }
   // Wakes who watches the mailbox.
   void Changed(MailboxId mailbox);
 

@@ -1,4 +1,5 @@
 // MailStore as the state machine of the mailbox partitions.
+#include <algorithm>
 #include <utility>
 
 #include "store/apply.h"
@@ -17,11 +18,30 @@ std::uint32_t MessagesIn(std::string_view meta) {
   return DecodeEntry(meta, entry) && entry.uids.size() > 1 ? static_cast<std::uint32_t>(entry.uids.size()) : 0;
 }
 
+bool IsWatched(const DeliverEntry& delivery, replog::PartitionId partition, const ChangeWaiters& waiters) {
+  return std::ranges::any_of(delivery.targets, [&](const DeliverEntry::Target& target) {
+    return waiters.IsWatched(MakeId<MailboxId>(partition, target.account)) ||
+           waiters.IsWatched(MakeId<MailboxId>(partition, target.mailbox));
+  });
+}
+
+// These are answered when they are committed. But a client in IDLE is to hear of its mail at once.
+bool NobodyWaitsFor(const replog::EntryView& entry, const ChangeWaiters& waiters) {
+  const auto type = static_cast<EntryType>(entry.type);
+  if (type == EntryType::kCloseAnswers) return true;
+  if (type != EntryType::kDeliverDirect) return false;
+  if (waiters.empty()) return true;
+  DeliverDirectEntry direct;
+  return DecodeEntry(entry.meta, direct) && !IsWatched(direct.delivery, entry.partition, waiters);
+}
+
 }  // namespace
 
 void MailStore::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
   if (entry.is_replay) engine_->CheckReplayed(entry);
-  engine_->queue().Add(entry, std::move(done));
+  const bool may_wait = !entry.is_replay && NobodyWaitsFor(entry, engine_->waiters());
+  engine_->queue().Add(entry, std::move(done),
+                       may_wait ? ApplyQueue::Hurry::kWhenAskedFor : ApplyQueue::Hurry::kAtOnce);
 }
 
 std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const {
