@@ -48,6 +48,10 @@ class Connection {
   // Read or Write reports. The hot path tries this first, since it needs no coroutine.
   virtual std::size_t TryWrite(std::string_view text) = 0;
 
+  // The same for the last words: Shutdown() or Close() follows without a wait, and the end of the stream may go in
+  // their segment.
+  virtual std::size_t TryWriteLast(std::string_view text) { return TryWrite(text); }
+
   // Upgrades in place, in the role of the context (server, or client for what we connect to). Nothing read before may
   // be used after: the session drops its buffered plaintext. Errors: kIo (handshake failed), kTimeout; the connection
   // is useless then.

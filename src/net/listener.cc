@@ -5,6 +5,7 @@
 #include <optional>
 
 #include <boost/system/system_error.hpp>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -38,6 +39,12 @@ bool ConcernsOneConnection(int code) {
     default:
       return false;
   }
+}
+
+// An accept(2) that finds nobody has made a socket and a file by then, which takes five times as long as to ask.
+bool HasWaiting(int listener) {
+  pollfd asked{.fd = listener, .events = POLLIN, .revents = 0};
+  return ::poll(&asked, 1, 0) > 0;
 }
 
 std::string_view ToText(Refusal refusal) {
@@ -85,8 +92,10 @@ Task<void> Listener::AcceptLoop() {
   while (acceptor_.is_open()) {
     const auto [code] = co_await acceptor_.async_wait(asio::socket_base::wait_read, async::as_result);
     if (code) co_return;
-    Accepted last = Accepted::kOne;
-    for (std::uint32_t i = 0; i < options_.accepts_per_turn && last == Accepted::kOne; ++i) last = AcceptOne();
+    Accepted last = AcceptOne();
+    for (std::uint32_t i = 1; i < options_.accepts_per_turn && last == Accepted::kOne; ++i) {
+      last = HasWaiting(acceptor_.native_handle()) ? AcceptOne() : Accepted::kNoneLeft;
+    }
     if (last == Accepted::kError) {
       co_await async::Sleep(options_.accept_error_delay);
     } else {

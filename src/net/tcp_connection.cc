@@ -96,6 +96,12 @@ std::size_t TcpConnection::TryWrite(std::string_view text) {
   return written;
 }
 
+std::size_t TcpConnection::TryWriteLast(std::string_view text) {
+  if (HasEnded() || tls_ != nullptr) return TryWrite(text);
+  const ssize_t n = ::send(socket_.native_handle(), text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE);
+  return n < 0 ? 0 : static_cast<std::size_t>(n);
+}
+
 void TcpConnection::AcknowledgeAtOnce() {
   if (HasEnded()) return;
   // Linux sends the acknowledgement that is due when the option is set; the option itself does not stay.

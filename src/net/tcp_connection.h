@@ -15,8 +15,8 @@ namespace net {
 
 using TcpSocket = asio::basic_stream_socket<asio::ip::tcp, async::Executor>;
 
-// The plain path is that of the whole system's throughput. Read is one async_read_some: Asio skips its speculative recv
-// after a short read, so a dialogue costs one recv an answer. TryWrite is one send.
+// The plain path is that of the whole system's throughput. Read is one async_read_some, which tries a recv before
+// it waits: a dialogue costs two an answer. TryWrite is one send.
 //
 // Thread: the socket's shard. Owned by its session. Borrows the sweep, which outlives it.
 class TcpConnection final : public Connection, private DeadlineSweep::Entry {
@@ -27,6 +27,7 @@ class TcpConnection final : public Connection, private DeadlineSweep::Entry {
   async::Task<base::Result<std::size_t>> Read(std::span<char> into) override;
   async::Task<base::Result<>> Write(std::string_view text) override;
   std::size_t TryWrite(std::string_view text) override;
+  std::size_t TryWriteLast(std::string_view text) override;
   async::Task<base::Result<>> StartTls(TlsContext* context) override;
   void AcknowledgeAtOnce() override;
   Receipt ReceiptOfWritten() override;

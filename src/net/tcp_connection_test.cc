@@ -56,6 +56,23 @@ class TcpConnectionTest : public testing::Test {
   std::unique_ptr<TcpConnection> server_;
 };
 
+TEST_F(TcpConnectionTest, LastWordsComeWithTheEndOfTheStream) {
+  char got[100];
+  EXPECT_EQ(server_->TryWriteLast("221 Bye"), 7u);
+  async::RunTask(context_, server_->Shutdown());
+  EXPECT_EQ(::recv(client_, got, sizeof got, 0), 7);
+  EXPECT_EQ(::recv(client_, got, sizeof got, MSG_DONTWAIT), 0);
+}
+
+TEST_F(TcpConnectionTest, LastWordsComeThoughTheClientHasSaidMore) {
+  char got[100];
+  ClientSends("unread");
+  EXPECT_EQ(server_->TryWriteLast("221 Bye"), 7u);
+  ::shutdown(client_, SHUT_WR);
+  async::RunTask(context_, server_->Shutdown());
+  EXPECT_EQ(::recv(client_, got, sizeof got, 0), 7);
+}
+
 TEST_F(TcpConnectionTest, AcknowledgesAtOnceWhenAsked) {
   // A dialogue, as the kernel sees it: from now on it waits with acknowledgements for our answers.
   for (int i = 0; i < 20; ++i) {

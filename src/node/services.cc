@@ -143,6 +143,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
       .submission_limit = &parts->submission_limit,
       .log_limit = &parts->log_limit,
       .admission = parts->admission.get(),
+      .company = &parts->company.emplace(parts->executor(), parts->world.clock),
       .tls = parts->tls.get(),
       .clock = parts->world.clock,
       .random = &parts->random,

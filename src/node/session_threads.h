@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "async/shard.h"
@@ -45,6 +46,7 @@ class SessionThreads {
 
     async::Shard shard;
     base::Random random;
+    std::optional<smtp::Company> company;
     SessionWorld world;
   };
   static async::Task<void> Give(Thread* thread, SessionWorld own);

@@ -18,11 +18,14 @@ constexpr std::size_t kRepliesBytesMax = 16u
 }  // namespace
 
 Session::Session(std::unique_ptr<net::Connection> connection, const Settings* settings, const Services* services)
-    : connection_(std::move(connection)), settings_(settings), services_(services) {}
+    : connection_(std::move(connection)), settings_(settings), services_(services) {
+  if (services_->company != nullptr) services_->company->SessionBegins();
+}
 
 // A session that is cancelled has had no time to ask.
 Session::~Session() {
   NoteArrival();
+  if (services_->company != nullptr) services_->company->SessionEnds();
 }
 
 async::Task<void> Session::Run() {
@@ -33,7 +36,8 @@ async::Task<void> Session::Run() {
   }
   Reply(220, settings_->hostname + " ESMTP Posthorn");
   for (;;) {
-    auto flushed = co_await Flush();
+    base::Result<> flushed;
+    if (!TryFlush()) flushed = co_await Flush();
     if (flushed) flushed = co_await Fill(PatienceFor(settings_->command_timeout));
     if (!flushed) {
       co_await SayGoodbye(std::move(flushed).error());
@@ -42,8 +46,10 @@ async::Task<void> Session::Run() {
     const bool goes_on = co_await HandleBufferedLines();
     if (!goes_on) break;
   }
-  base::Ignore(co_await Flush());  // The client that does not read its 221 has left already.
-  co_await AwaitArrival();
+  // Last words wait in the socket for its end: not if it is still to be seen whether they arrive.
+  if (answers_.empty()) out_.erase(0, connection_->TryWriteLast(out_));
+  if (!out_.empty()) base::Ignore(co_await Flush());  // The client that does not read its 221 has left already.
+  if (!answers_.empty()) co_await AwaitArrival();
   co_await connection_->Shutdown();
 }
 
@@ -88,13 +94,16 @@ async::Task<base::Result<>> Session::Fill(std::chrono::seconds timeout) {
   co_return base::Result<>();
 }
 
+// Needs no coroutine. False: Flush() has to wait for the client.
+bool Session::TryFlush() {
+  if (!out_.empty()) out_.erase(0, connection_->TryWrite(out_));
+  return out_.empty();
+}
+
 async::Task<base::Result<>> Session::Flush() {
-  if (out_.empty()) co_return base::Result<>();
-  const std::size_t sent = connection_->TryWrite(out_);
-  if (sent < out_.size()) {
-    connection_->SetDeadline(settings_->command_timeout);
-    CO_RETURN_IF_ERROR(co_await connection_->Write(std::string_view(out_).substr(sent)));
-  }
+  if (TryFlush()) co_return base::Result<>();
+  connection_->SetDeadline(settings_->command_timeout);
+  CO_RETURN_IF_ERROR(co_await connection_->Write(out_));
   out_.clear();
   co_return base::Result<>();
 }

@@ -49,6 +49,7 @@ class Session {
   // ---- session.cc: the dialogue ----
   async::Task<bool> HandleBufferedLines();
   async::Task<base::Result<>> Fill(std::chrono::seconds timeout);
+  bool TryFlush();
   async::Task<base::Result<>> Flush();
   Next HandleLine(std::string_view line);
   async::Task<bool> Await(Next next);

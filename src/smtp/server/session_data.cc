@@ -101,7 +101,7 @@ async::Task<base::Result<>> Session::ReceiveData() {
     co_return base::Result<>();
   }
   Reply(354, "End data with <CR><LF>.<CR><LF>");
-  if (input_.buffered().empty()) CO_RETURN_IF_ERROR(co_await Flush());
+  if (input_.buffered().empty() && !TryFlush()) CO_RETURN_IF_ERROR(co_await Flush());
   for (bool at_end = false; !at_end;) {
     std::span<char> space = body_->Space();
     if (space.empty()) {
@@ -200,6 +200,7 @@ async::Task<void> Session::Complete() {
     CheckRoom(body->size_bytes());
   }
   if (!body_->refusal() && !transaction_->recipients().empty()) {
+    if (services_->company != nullptr && services_->company->MustWait()) co_await services_->company->Wait();
     const MailToStore mail = ToStore(*body);
     if (!BeginStoring(mail)) co_await AwaitStoring(mail);
   }

@@ -23,6 +23,7 @@
 #include "net/tls_context.h"
 #include "routing/address_book.h"
 #include "smtp/server/admission.h"
+#include "smtp/server/company.h"
 #include "smtp/server/log_limit.h"
 #include "smtp/server/open_answers.h"
 #include "smtp/server/recipient_check.h"
@@ -104,6 +105,7 @@ struct Services {
   SubmissionLimit* submission_limit = nullptr;
   LogLimit* log_limit = nullptr;
   Admission* admission = nullptr;  // Null: there is time for all.
+  Company* company = nullptr;      // Of the sessions' thread. Null: no mail waits for others.
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
   base::Random* random = nullptr;

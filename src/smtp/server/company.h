@@ -1,0 +1,40 @@
+// Company: under load a mail that is complete waits a moment for those of other sessions, and they take one write.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+
+#include "async/asio.h"
+#include "base/clock.h"
+#include "base/pace.h"
+
+namespace smtp {
+
+// The volume gathers what comes while it writes. A disk that is done in a fraction of a millisecond leaves it one or
+// two mails for a write, which takes a fifth of a mail's processor time. Only sessions know that more is about to come,
+// and that the thread has other work meanwhile. docs/decisions/0081-fewer-wake-ups.md
+//
+// Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 2 ms.
+//
+// Thread: one shard; each has its own. Borrows the clock.
+class Company {
+ public:
+  Company(async::Executor executor, const base::Clock* clock);
+
+  void SessionBegins() { sessions_ += 1; }
+  void SessionEnds() { sessions_ -= 1; }
+
+  // Of a mail that is about to be stored. False: it goes at once, and with it those that waited. True: Wait() is next.
+  bool MustWait();
+  async::Task<void> Wait();
+
+ private:
+  const base::Clock* clock_;
+  base::Pace pace_;
+  base::SteadyTime pauses_until_;  // Nobody waits before.
+  std::size_t sessions_ = 0;
+  std::size_t waiting_ = 0;
+  async::SteadyTimer timer_;  // Of the first that waits; cancelled when enough do.
+};
+
+}  // namespace smtp

@@ -1,0 +1,86 @@
+#include "smtp/server/company.h"
+
+#include <gtest/gtest.h>
+
+#include "async/task_group.h"
+#include "async/testing.h"
+
+namespace smtp {
+namespace {
+
+class CompanyTest : public ::testing::Test {
+ protected:
+  ~CompanyTest() override { async::RunTask(context_, mails_.Stop()); }
+
+  void BeginSessions(int count) {
+    for (int i = 0; i < count; ++i) company_.SessionBegins();
+  }
+  void CompleteMails(int count) {
+    for (int i = 0; i < count; ++i) mails_.Spawn(Complete());
+    context_.restart();
+    while (completed_ < count) context_.run_one();
+    completed_ = 0;
+  }
+  async::Task<void> Complete() {
+    completed_ += 1;
+    if (company_.MustWait()) co_await company_.Wait();
+    gone_ += 1;
+  }
+  // So many go at once after a quiet time.
+  void UseUpCalm() {
+    CompleteMails(100);
+    ASSERT_EQ(gone_, 100);
+    gone_ = 0;
+  }
+
+  asio::io_context context_;
+  base::SimClock clock_;
+  Company company_{context_.get_executor(), &clock_};
+  async::TaskGroup mails_{context_.get_executor(), "mails"};
+  int completed_ = 0;
+  int gone_ = 0;
+};
+
+TEST_F(CompanyTest, NoMailWaitsWhileAThousandASecondCome) {
+  BeginSessions(100);
+  for (int i = 0; i < 5000; ++i) {
+    clock_.Advance(std::chrono::milliseconds(1));
+    ASSERT_FALSE(company_.MustWait()) << i;
+  }
+}
+
+TEST_F(CompanyTest, NoMailOfFewSessionsWaits) {
+  BeginSessions(9);
+  company_.SessionEnds();
+  CompleteMails(1000);
+  EXPECT_EQ(gone_, 1000);
+}
+
+TEST_F(CompanyTest, UnderLoadMailsOfAThirdOfTheSessionsGoTogether) {
+  BeginSessions(12);
+  UseUpCalm();
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
+    ASSERT_FALSE(company_.MustWait());
+  }
+  CompleteMails(4);
+  async::RunTask(context_, mails_.Join());
+  EXPECT_EQ(gone_, 4);
+}
+
+TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndTheNextOnesDoNotWaitForAWhile) {
+  BeginSessions(100);
+  UseUpCalm();
+  CompleteMails(1);
+  EXPECT_EQ(gone_, 0);
+  async::RunTask(context_, mails_.Join());
+  EXPECT_EQ(gone_, 1);
+  CompleteMails(50);
+  EXPECT_EQ(gone_, 51);
+  clock_.Advance(std::chrono::milliseconds(10));
+  CompleteMails(11);
+  EXPECT_EQ(gone_, 61) << "ten are calm, the next one waits";
+}
+
+}  // namespace
+}  // namespace smtp
