@@ -1,7 +1,10 @@
 #include "mail/mime.h"
 
 #include <algorithm>
+#include <bit>
 #include <string_view>
+
+#include <emmintrin.h>
 
 #include "mail/ascii.h"
 #include "mail/content_fields.h"
@@ -62,9 +65,11 @@ class MimeScan::Scanner {
     std::string_view line;
     while (position_ < limit || position_ == message_.size()) {
       if (!TakeLine(line)) return true;
+      SkipLinesWithoutDash(limit);
     }
     return false;
   }
+  void SkipLinesWithoutDash(std::size_t limit);
   bool MatchDelimiter(std::string_view line);
   void FinishBody(MimePart& part, std::uint64_t lines_before) const;
 
@@ -256,6 +261,25 @@ bool MimeScan::Scanner::TakeLine(std::string_view& line) {
   position_ += line.size();
   if (line.ends_with('\n')) ++lines_;
   return !is_delimiter;
+}
+
+// Sixteen bytes at a time, up to the first line that may be a delimiter. Leaves the last lines to TakeLine().
+void MimeScan::Scanner::SkipLinesWithoutDash(std::size_t limit) {
+  const auto places_of = [this](char byte, std::size_t at) {
+    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(message_.data() + at));
+    return static_cast<std::uint32_t>(_mm_movemask_epi8(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(byte))));
+  };
+  if (message_.substr(position_).starts_with('-')) return;
+  std::size_t line = position_;
+  std::uint64_t lines = 0;
+  for (std::size_t at = line; at + sizeof(__m128i) < limit; at += sizeof(__m128i)) {
+    const std::uint32_t ends = places_of('\n', at);
+    if ((ends & places_of('-', at + 1)) != 0) break;
+    lines += static_cast<std::uint64_t>(std::popcount(ends));
+    line = ends != 0 ? at + static_cast<std::size_t>(std::bit_width(ends)) : line;
+  }
+  position_ = line;
+  lines_ += lines;
 }
 
 // RFC 2046 §5.1.1, with white space after the boundary as transport padding. Other bytes after it make it another

@@ -13,9 +13,11 @@ namespace store {
 // `prefix` stands before the mail (Message::prefix).
 inline std::string PartOf(const std::string& prefix, std::string_view mail, MailPart part) {
   if (part != MailPart::kWhole) mail = mail.substr(0, mail::HeaderSize(mail));
-  std::string text = prefix;
-  text += mail;
-  return part == MailPart::kListFields ? mail::ListFieldsOf(text) : text;
+  std::string text;
+  text.reserve(prefix.size() + mail.size());
+  text.append(prefix).append(mail);
+  if (part == MailPart::kListFields) return mail::ListFieldsOf(text);
+  return text;
 }
 
 }  // namespace store

@@ -41,6 +41,14 @@ base::Result<> QueryListFields(const ReadView& view, MailboxId mailbox, const st
   return {};
 }
 
+// Bodies of neighbours have rows near each other, and a seek takes as long as ten steps.
+void MoveTo(rocksdb::Iterator* rows, const std::string& key) {
+  constexpr int kStepsMax = 4;
+  for (int step = 0; step < kStepsMax && rows->Valid() && rows->key().compare(key) < 0; ++step) rows->Next();
+  if (!rows->status().ok()) return;
+  if (!rows->Valid() || rows->key() != key) rows->Seek(key);
+}
+
 // In the order of `uids`, which ascend.
 base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, MailboxId mailbox,
                                                        const std::vector<std::uint32_t>& uids, MailPart part) {
@@ -60,12 +68,11 @@ base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, Mai
     bodies[at] = row.body;
     return true;
   }));
-  // Bodies of neighbours have rows near each other: an iterator finds them in blocks that it holds.
   const auto rows = view.Iterate();
   for (std::size_t i = 0; i < uids.size(); ++i) {
     if (bodies[i] == 0) continue;
     const RowKey key = RowKey(PartitionOf(mailbox), RowKind::kBody).U64(bodies[i]);
-    rows->Seek(key.text());
+    MoveTo(rows.get(), key.text());
     if (!rows->Valid() || rows->key() != key.text()) continue;
     BodyRow row;
     if (!row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
@@ -143,7 +150,10 @@ async::Task<base::Result<>> MailStore::Engine::ReadStored(ReadingMany* reading,
       }));
   std::vector<replog::BodyRef> bodies;
   bodies.reserve(mails.size());
-  for (const StoredMail& mail : mails) bodies.push_back(mail.body);
+  for (StoredMail& mail : mails) {
+    // Of a large mail only a header is read here, below.
+    bodies.push_back(reading->part == MailPart::kWhole ? std::move(mail.body) : mail.body);
+  }
   const auto take = [&](std::size_t i, std::string_view mail) {
     reading->texts[(*wanted)[i]] = PartOf(mails[i].prefix, mail, reading->part);
   };

@@ -15,6 +15,9 @@ namespace {
 
 using base::Result;
 
+// Of a message, times the texts that are sought: the look takes less than a turn.
+constexpr std::size_t kQuickLookBytesMax = 128u << 10;
+
 void CollectParts(const mail::MimePart& part, std::vector<const mail::MimePart*>& out) {
   out.push_back(&part);
   for (const mail::MimePart& child : part.children) CollectParts(child, out);
@@ -47,11 +50,15 @@ bool AllFound(const std::vector<bool>& found) {
 MessageSearch::MessageSearch(const SearchKey& key, async::Turn* turn) : turn_(turn) {
   for (const HeaderText& header : HeaderTexts(key)) {
     headers_.push_back({.text = mail::TextSearch(header.text),
+                        .probe = mail::WordProbe(header.text),
                         .field = mail::LowerAscii(header.field),
                         .of_addresses = header.of_addresses});
   }
   for (const ContentText& text : ContentTexts(key)) {
-    texts_.push_back({.text = mail::TextSearch(text.text), .field = {}, .in_header = text.in_header});
+    texts_.push_back({.text = mail::TextSearch(text.text),
+                      .probe = mail::WordProbe(text.text),
+                      .field = {},
+                      .in_header = text.in_header});
     overlap_bytes_ = std::max(overlap_bytes_, texts_.back().text.size_bytes());
   }
   if (overlap_bytes_ > 0) --overlap_bytes_;
@@ -98,6 +105,22 @@ async::Task<Result<std::vector<bool>>> MessageSearch::Content(MessageReader* rea
     CO_RETURN_IF_ERROR(co_await ContentOfBody(part, reader, &found));
   }
   co_return found;
+}
+
+bool MessageSearch::SurelyLacksContent(std::string_view message) const {
+  return message.size() * texts_.size() <= kQuickLookBytesMax && SurelyLacks(mail::ScanMime(message), true, message);
+}
+
+bool MessageSearch::SurelyLacks(const mail::MimePart& part, bool is_root, std::string_view message) const {
+  const bool has_text = part.type == "text" && part.children.empty();
+  const auto lacks = [&](const Sought& sought) {
+    const bool header_counts = !is_root || sought.in_header;
+    return (!header_counts || sought.probe.RulesOutHeader(message.substr(part.header.offset, part.header.size))) &&
+           (!has_text || sought.probe.RulesOutBody(part, message.substr(part.body.offset, part.body.size)));
+  };
+  return std::ranges::all_of(texts_, lacks) && std::ranges::all_of(part.children, [&](const mail::MimePart& child) {
+           return SurelyLacks(child, false, message);
+         });
 }
 
 // The header of the message is searched for TEXT only; those of its parts and of enclosed messages belong to its body.

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <deque>
-#include <iterator>
 #include <numeric>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -127,60 +127,70 @@ struct Batch {
   std::vector<ReadText> texts;
 };
 
-// Goes through the selected mailbox for a key that needs the store. While one batch is searched the next is read.
+// Goes through the selected mailbox for a key that needs the store. A few searchers each take the next messages, so
+// that index, disk and processor all have work.
 class MailboxSearch {
  public:
   MailboxSearch(Conversation* c, const SearchKey* key, std::vector<std::uint32_t> numbers)
       : c_(c),
         key_(key),
-        reads_bodies_(!ContentTexts(*key).empty()),
+        none_found_(ContentTexts(*key).size(), false),
         search_(*key, &c->turn),
+        searchers_(numbers.size() > kBatchMails ? kSearchersMax : 1),
         batches_(c, std::move(numbers), kBatchMails) {}
 
   async::Task<Result<Found>> Run() {
-    Batch batch;
-    do {
-      Batch next;
-      std::vector<async::Task<void>> work;
-      if (HasMore()) work.push_back(NoteFailure(Read(&next)));
-      if (!batch.facts.empty()) work.push_back(NoteFailure(Search(&batch)));
-      co_await async::SideBySide(std::move(work));
-      if (failure_.has_value()) co_return *std::move(failure_);
-      batch = std::move(next);
-    } while ((HasMore() || !batch.facts.empty()) && !c_->out.failed());
+    std::vector<async::Task<void>> searchers;
+    for (std::size_t i = 0; i < searchers_; ++i) searchers.push_back(TakeBatches());
+    co_await async::SideBySide(std::move(searchers));
+    if (failure_.has_value()) co_return *std::move(failure_);
+    for (const std::vector<std::uint32_t>& numbers : matches_) {
+      found_.numbers.insert(found_.numbers.end(), numbers.begin(), numbers.end());
+    }
     co_return std::move(found_);
   }
 
  private:
+  static constexpr std::size_t kSearchersMax = 4;
   static constexpr std::uint32_t kBatchMails = 256;
-  static constexpr std::uint64_t kBatchBytes = 2u << 20;  // Of bodies, which are in memory together.
+  static constexpr std::uint64_t kBatchBytes = 1u << 20;  // Of bodies, which are in memory together.
 
-  bool HasMore() const { return !batches_.done() || !listed_.empty(); }
+  bool GoesOn() const { return !failure_.has_value() && !c_->out.failed(); }
 
-  async::Task<void> NoteFailure(async::Task<Result<>> work) {
-    if (auto done = co_await std::move(work); !done.has_value()) failure_ = std::move(done).error();
+  async::Task<void> TakeBatches() {
+    while (!batches_.done() && GoesOn()) {
+      if (auto done = co_await SearchNext(&matches_.emplace_back()); !done.has_value()) failure_ = done.error();
+    }
   }
 
-  async::Task<Result<>> Read(Batch* batch) {
-    if (listed_.empty()) {
-      ASSIGN_OR_CO_RETURN(auto messages, co_await batches_.Next());
-      listed_.assign(std::make_move_iterator(messages.begin()), std::make_move_iterator(messages.end()));
+  async::Task<Result<>> SearchNext(std::vector<std::uint32_t>* matches) {
+    ASSIGN_OR_CO_RETURN(const std::vector<store::MessageState> messages, co_await batches_.Next());
+    for (std::span<const store::MessageState> left = messages; !left.empty() && GoesOn();) {
+      Batch batch = TakeBatch(&left);
+      ASSIGN_OR_CO_RETURN(batch.texts, co_await ReadAhead(c_, key_, &batch.facts));
+      CO_RETURN_IF_ERROR(co_await Search(&batch, matches));
     }
-    const MailboxView& view = c_->selected->view;
-    for (std::uint64_t bytes = 0; !listed_.empty() && bytes < kBatchBytes; listed_.pop_front()) {
-      const store::MessageState& message = listed_.front();
-      const auto number = view.SequenceOf(message.uid);
-      if (!number.has_value()) continue;
-      batch->facts.push_back(FactsOf(view, *number, &batch->flags.emplace_back(ToFlagSet(message.flags)), message));
-      if (reads_bodies_) bytes += message.size_bytes;
-    }
-    ASSIGN_OR_CO_RETURN(batch->texts, co_await ReadAhead(c_, key_, &batch->facts));
     co_return Result<>();
   }
 
-  async::Task<Result<>> Search(Batch* batch) {
+  Batch TakeBatch(std::span<const store::MessageState>* left) const {
+    const MailboxView& view = c_->selected->view;
+    Batch batch;
+    for (std::uint64_t bytes = 0; !left->empty() && bytes < kBatchBytes; *left = left->subspan(1)) {
+      const store::MessageState& message = left->front();
+      const auto number = view.SequenceOf(message.uid);
+      if (!number.has_value()) continue;
+      batch.facts.push_back(FactsOf(view, *number, &batch.flags.emplace_back(ToFlagSet(message.flags)), message));
+      if (!none_found_.empty()) bytes += message.size_bytes;
+    }
+    return batch;
+  }
+
+  async::Task<Result<>> Search(Batch* batch, std::vector<std::uint32_t>* numbers) {
     for (std::size_t i = 0; i < batch->facts.size(); ++i) {
+      if (c_->turn.IsOver()) co_await c_->turn.Pass();
       const MessageFacts& facts = batch->facts[i];
+      if (IsRuledOut(facts, batch->texts[i])) continue;
       auto matches = co_await MatchesMessage(c_, key_, &search_, facts, std::move(batch->texts[i]));
       const bool is_damaged = !matches.has_value() && matches.error().code() == base::Errc::kCorrupt;
       const bool is_expunged = !matches.has_value() && matches.error().code() == base::Errc::kNotFound;
@@ -188,20 +198,27 @@ class MailboxSearch {
       if (!matches.has_value() && !is_damaged && !is_expunged) co_return std::move(matches).error();
       if (is_damaged && !found_.unreadable.has_value()) found_.unreadable = matches.error();
       if (matches.has_value() && *matches) {
-        found_.numbers.push_back(facts.sequence);
+        numbers->push_back(facts.sequence);
         found_.modseq = std::max(found_.modseq, facts.modseq);
       }
-      if (c_->turn.IsOver()) co_await c_->turn.Pass();
     }
     co_return Result<>();
   }
 
+  // Most messages have none of the texts.
+  bool IsRuledOut(MessageFacts facts, const ReadText& read) const {
+    if (!read.text.has_value() || read.part != store::MailPart::kWhole) return false;
+    facts.texts_found = &none_found_;
+    return Matches(*key_, facts) == Match::kNo && search_.SurelyLacksContent(*read.text);
+  }
+
   Conversation* c_;
   const SearchKey* key_;
-  bool reads_bodies_;
+  std::vector<bool> none_found_;  // One for each text that is sought in the content.
   MessageSearch search_;
+  std::size_t searchers_;
   MessageBatches batches_;
-  std::deque<store::MessageState> listed_;  // And not yet in a batch.
+  std::deque<std::vector<std::uint32_t>> matches_;  // Of each of them, in their order.
   Found found_;
   std::optional<base::Error> failure_;
 };

@@ -1,0 +1,31 @@
+// WordProbe: tells from the bytes of a mail, as they are stored, that a text which is sought is not in them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "mail/mime.h"
+
+namespace mail {
+
+// Most of what a search reads does not match, and to decode and fold it takes ten times as long as to read it. The
+// probe looks for the longest word of the needle in bytes that decoding would not change, sixteen at a time. Where it
+// cannot tell, TextSearch has to.
+//
+// Pure; linear, whatever the bytes.
+class WordProbe {
+ public:
+  explicit WordProbe(std::string_view needle);
+
+  // True: TextSearch finds the needle in no field of this header, with or without the field's name.
+  bool RulesOutHeader(std::string_view header) const;
+  // True: nor in the text of this part, whose body these bytes are.
+  bool RulesOutBody(const MimePart& part, std::string_view body) const;
+
+ private:
+  bool IsMissingInPlain(std::string_view bytes) const;
+
+  std::string word_;  // ASCII letters in lower case, and digits. Empty: the needle has none.
+};
+
+}  // namespace mail
