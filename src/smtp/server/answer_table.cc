@@ -22,6 +22,10 @@ Recipients Common(const Recipients& some, const Recipients& others) {
   return common;
 }
 
+bool Overlap(const Recipients& some, const Recipients& others) {
+  return std::ranges::any_of(some, [&others](std::uint32_t one) { return std::ranges::binary_search(others, one); });
+}
+
 void Remove(const Recipients& some, Recipients* from) {
   Recipients left;
   std::ranges::set_difference(*from, some, std::back_inserter(left));
@@ -58,6 +62,12 @@ struct AnswerTable::Mail {
   base::SteadyTime kept_until;  // Once it is lost.
   std::list<Mail>* list = nullptr;
   std::list<Mail>::iterator self;
+
+  // Of one with the same digest. Senders of newsletters bring the same mail over many connections, each for others.
+  bool MayComeAgainAs(const Mail& newer) const {
+    return number < newer.number &&
+           (Overlap(mark.recipients, newer.mark.recipients) || Overlap(repeated, newer.mark.recipients));
+  }
 };
 
 std::size_t AnswerTable::DigestHash::operator()(const MailMark::Digest& digest) const {
@@ -89,7 +99,8 @@ AnswerTable::Mail* AnswerTable::Add(MailMark mark) {
 }
 
 bool AnswerTable::IsFirst(const Mail& mail) const {
-  return by_digest_.count(mail.mark.digest) == 1;
+  const auto [begin, end] = by_digest_.equal_range(mail.mark.digest);
+  return std::none_of(begin, end, [&mail](const auto& named) { return named.second->MayComeAgainAs(mail); });
 }
 
 std::string AnswerTable::EncodedMark(const Mail& mail) {
@@ -138,7 +149,7 @@ std::vector<AnswerTable::Present> AnswerTable::ClientsToAsk(const Mail& newer) c
   const auto [begin, end] = by_digest_.equal_range(newer.mark.digest);
   for (auto it = begin; it != end; ++it) {
     const Mail& older = *it->second;
-    if (older.number >= newer.number || !older.client.has_value()) continue;
+    if (!older.MayComeAgainAs(newer) || !older.client.has_value()) continue;
     clients.push_back({.digest = older.mark.digest, .number = older.number, .home = older.client->home});
   }
   return clients;
@@ -157,9 +168,9 @@ std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repe
   const auto [begin, end] = by_digest_.equal_range(mail->mark.digest);
   for (auto it = begin; it != end; ++it) {
     Mail* const older = it->second;
+    if (!older->MayComeAgainAs(*mail)) continue;
     Recipients common = Common(older->mark.recipients, mail->mark.recipients);
-    const bool is_of_both = !common.empty() || !Common(older->repeated, mail->mark.recipients).empty();
-    const Standing standing = is_of_both ? StandingOf(*older, *mail) : Standing::kOther;
+    const Standing standing = StandingOf(*older, *mail);
     if (standing == Standing::kUnclear) is_clear = false;
     if (standing != Standing::kRepeated || common.empty()) continue;
     Remove(common, &older->mark.recipients);
@@ -176,7 +187,7 @@ std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repe
 AnswerTable::Standing AnswerTable::StandingOf(const Mail& mail, const Mail& newer) const {
   const bool has_same_client =
       mail.client.has_value() && newer.client.has_value() && mail.client->connection == newer.client->connection;
-  if (mail.number >= newer.number || has_same_client || mail.state == Mail::State::kOver) return Standing::kOther;
+  if (has_same_client || mail.state == Mail::State::kOver) return Standing::kOther;
   const base::SteadyTime now = clock_->SteadyNow();
   if (mail.state == Mail::State::kLost) return now < mail.kept_until ? Standing::kRepeated : Standing::kOther;
   const bool has_left = mail.receipt.peer != net::Receipt::Peer::kThere;

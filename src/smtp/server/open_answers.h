@@ -77,7 +77,7 @@ class OpenAnswers {
 
   // A mail has come, and is about to be stored.
   Answer Begin(MailMark mark, net::Connection* client);
-  // Whether no other mail with an open answer has the same digest: the case of nearly all.
+  // Whether no older mail with an open answer has its digest and one of its recipients: the case of nearly all.
   bool IsFirst(const Answer& answer) const;
   // The recipients who have the mail already, since it comes again (MailMark::ChecksumOf, ascending). Its mark loses
   // them. Waits while that is being found out.
