@@ -2,9 +2,8 @@
 
 #include <string>
 
-#include <fmt/format.h>
-
 #include "base/log.h"
+#include "mail/verdict_fields.h"
 
 namespace filter {
 
@@ -12,11 +11,11 @@ void LogVerdict(std::string_view mail_id, const mail::Verdict& verdict) {
   if (verdict.reasons.empty()) return;
   std::string reasons;
   for (const mail::Reason& reason : verdict.reasons) {
-    reasons += fmt::format("{}{}={:.1f}", reasons.empty() ? "" : ",", reason.name, reason.weight);
+    reasons.append(reasons.empty() ? "" : ",").append(reason.name).append("=").append(mail::PointsText(reason.weight));
   }
   base::LogInfo("mail_judged", {{"id", mail_id},
                                 {"class", ToString(verdict.cls)},
-                                {"score", fmt::format("{:.1f}", verdict.score)},
+                                {"score", mail::PointsText(verdict.score)},
                                 {"reasons", reasons}});
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -39,11 +40,6 @@ std::string SafeDetail(std::string_view detail) {
   }
   safe = Trim(safe);
   return is_cut ? safe + "..." : safe;
-}
-
-std::string Points(double points) {
-  const std::string text = fmt::format("{:.1f}", points);
-  return text == "-0.0" ? "0.0" : text;
 }
 
 // The words of a field, on lines that are as long as they may be. A word that is longer stays whole.
@@ -118,14 +114,22 @@ std::optional<Reason> ReadReason(std::string_view text) {
 
 }  // namespace
 
+std::string PointsText(double points) {
+  std::array<char, std::numeric_limits<double>::max_exponent10 + 8> text;
+  char* const end = std::to_chars(text.data(), text.data() + text.size(), points, std::chars_format::fixed, 1).ptr;
+  const std::string_view written(text.data(), end);
+  return std::string(written == "-0.0" ? "0.0" : written);
+}
+
 std::string MakeVerdictFields(const Verdict& verdict, double spam_from) {
   const bool is_spam = verdict.cls == Class::kSuspect || verdict.cls == Class::kHeld;
-  std::string text = fmt::format("{}; score {}", ToString(verdict.cls), Points(verdict.score));
+  std::string text = fmt::format("{}; score {}", ToString(verdict.cls), PointsText(verdict.score));
   std::string tests;
   for (const Reason& reason : WeightiestFirst(verdict.reasons)) {
     const std::string name = SafeName(reason.name);
     const std::string detail = SafeDetail(reason.detail);
-    text += fmt::format("; {} {}{}", name, Points(reason.weight), detail.empty() ? "" : fmt::format(" ({})", detail));
+    text +=
+        fmt::format("; {} {}{}", name, PointsText(reason.weight), detail.empty() ? "" : fmt::format(" ({})", detail));
     tests += (tests.empty() ? "" : ", ") + name;
   }
   Folder ours(kVerdictField);
@@ -133,8 +137,8 @@ std::string MakeVerdictFields(const Verdict& verdict, double spam_from) {
   std::string fields = std::move(ours).End();
   if (is_spam) fields += "X-Spam-Flag: YES\r\n";
   Folder status("X-Spam-Status");
-  status.Add(fmt::format("{}, score={} required={} tests={}", is_spam ? "Yes" : "No", Points(verdict.score),
-                         Points(spam_from), tests.empty() ? "none" : tests));
+  status.Add(fmt::format("{}, score={} required={} tests={}", is_spam ? "Yes" : "No", PointsText(verdict.score),
+                         PointsText(spam_from), tests.empty() ? "none" : tests));
   return fields + std::move(status).End();
 }
 

@@ -13,6 +13,9 @@ namespace mail {
 // "suspect; score 7.5; spf_fail 3.0 (example.org does not allow 192.0.2.1); no_date 1.0", folded.
 inline constexpr std::string_view kVerdictField = "X-Posthorn-Verdict";
 
+// As they are shown everywhere: with one decimal.
+std::string PointsText(double points);
+
 // X-Posthorn-Verdict, X-Spam-Status and, of mail that is taken for spam, X-Spam-Flag: with their last CRLF. The
 // weightiest reasons come first; of very many the least are one, "others". No byte of a reason can end a field.
 // `spam_from` is the score from which on mail is suspect.

@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include <boost/asio/ip/address.hpp>
-#include <boost/asio/ip/network_v4.hpp>
 #include <boost/asio/ip/network_v6.hpp>
 
 #include "filter/known/saved_table.h"
@@ -28,10 +27,15 @@ struct Places {
 };
 Places PlacesOf(std::string_view client_ip) {
   boost::system::error_code error;
-  const ip::address address = ip::make_address(std::string(client_ip), error);
+  std::string client(client_ip);
+  if (!client.contains(':')) {
+    // Such an address can be written in one way only.
+    ip::make_address_v4(client, error);
+    if (error) return {};
+    return {client, client.substr(0, client.rfind('.')) + ".0/24"};
+  }
+  const ip::address_v6 v6 = ip::make_address_v6(client, error);
   if (error) return {};
-  if (address.is_v4()) return {address.to_string(), ip::make_network_v4(address.to_v4(), 24).canonical().to_string()};
-  const ip::address_v6 v6 = address.to_v6();
   if (v6.is_v4_mapped()) return PlacesOf(ip::make_address_v4(ip::v4_mapped, v6).to_string());
   return {ip::make_network_v6(v6, 64).canonical().to_string(), ip::make_network_v6(v6, 48).canonical().to_string()};
 }
