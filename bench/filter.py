@@ -60,7 +60,7 @@ def write_signed_mail(dns):
 
 
 def add_records(dns):
-    dns.add(DOMAIN, "TXT", f"v=spf1 ip4:{HOST} -all")
+    dns.add(DOMAIN, "TXT", f"v=spf1 ip4:{HOST} ip4:127.0.0.1 -all")
     dns.add(f"_dmarc.{DOMAIN}", "TXT", "v=DMARC1; p=reject")
     dns.add("7.2.0.192.in-addr.arpa", "PTR", f"mx.{DOMAIN}")
     dns.add(f"mx.{DOMAIN}", "A", HOST)
@@ -104,9 +104,12 @@ def run(filter_keys, dns, seconds, lessons=None):
 
 def compare_cost(results, arguments):
     lessons = write_lessons()
-    with DnsServer() as dns, filtering_postfix() as peer:
+    with DnsServer() as dns, filtering_postfix(dns.port) as peer:
         add_records(dns)
         write_signed_mail(dns)
+        peer.run(0.1, 4096, False, sender=SENDER, file=MAIL)
+        if not {(DOMAIN, "TXT"), (f"s1._domainkey.{DOMAIN}", "TXT"), (f"_dmarc.{DOMAIN}", "TXT")} <= set(dns.asked):
+            sys.exit(f"Rspamd does not check SPF, DKIM and DMARC: it has asked for {set(dns.asked)}")
         on, off, peers = [], [], []
         for number in range(arguments.pairs):
             off.append(run(FILTER_OFF, dns, arguments.seconds))

@@ -1,6 +1,7 @@
 """What most sites filter with: Postfix asks Rspamd (milter) and delivers to Dovecot (LMTP, sdbox).
 
-Rspamd has Debian's configuration, but for the modules that look something up in the network: nobody would answer them here.
+Rspamd has Debian's configuration, but for the modules that ask services of the Internet or need Redis: nobody would answer them here. It
+checks SPF, DKIM and DMARC as a node does, with the same DNS server.
 """
 
 import contextlib
@@ -17,7 +18,7 @@ from dovecot_server import DovecotServer  # pylint: disable=wrong-import-positio
 from filter_servers import FilterProcess  # pylint: disable=wrong-import-position
 
 PEERS_ROOT = os.path.join(ROOT, "build/peers/root")
-ASKING_MODULES = ("arc", "asn", "dkim", "dkim_signing", "dmarc", "fuzzy_check", "greylist", "neural", "phishing", "ratelimit", "rbl", "spf", "surbl")
+ASKING_MODULES = ("arc", "asn", "dkim_signing", "fuzzy_check", "greylist", "neural", "phishing", "ratelimit", "rbl", "surbl")
 RSPAMD_PORT = 11332  # That of its configuration. The benchmark has a network of its own.
 
 DOVECOT = """
@@ -48,11 +49,16 @@ class Rspamd(FilterProcess):
     port = RSPAMD_PORT
     address = f"127.0.0.1:{RSPAMD_PORT}"
 
+    def __init__(self, dns_port: int) -> None:
+        self.dns_port = dns_port
+        super().__init__()
+
     def start(self):
         shutil.copytree(os.path.join(PEERS_ROOT, "etc/rspamd"), os.path.join(self.folder, "conf"))
         os.makedirs(os.path.join(self.folder, "conf/local.d"), exist_ok=True)
         self.write("conf/local.d/worker-proxy.inc", 'count = 2;\nupstream "local" { default = yes; self_scan = yes; }\n')
-        self.write("conf/local.d/options.inc", 'dns { nameserver = ["127.0.0.1:9"]; timeout = 0.2s; retransmits = 1; }\n')
+        # Else it would check nothing of a client on this machine.
+        self.write("conf/local.d/options.inc", f'check_local = true;\ndns {{ nameserver = ["127.0.0.1:{self.dns_port}"]; }}\n')
         self.write("conf/local.d/logging.inc", 'type = "console";\nlevel = "error";\n')
         for name in [f"worker-{worker}.inc" for worker in ("normal", "controller", "fuzzy")] + [f"{module}.conf" for module in ASKING_MODULES]:
             self.write(f"conf/local.d/{name}", "enabled = false;\n")
@@ -83,9 +89,9 @@ class Rspamd(FilterProcess):
 
 
 @contextlib.contextmanager
-def filtering_postfix():
+def filtering_postfix(dns_port):
     """The Postfix of the three, ready to be measured."""
-    with Rspamd() as rspamd, Dovecot() as dovecot:
+    with Rspamd(dns_port) as rspamd, Dovecot() as dovecot:
         postfix = Postfix()
         postfix.name = "Postfix + Rspamd"
         postfix.environment = {"TRANSPORT": f"lmtp:unix:{dovecot.folder}/lmtp", "MILTER": f"inet:{rspamd.address}"}

@@ -11,6 +11,7 @@ It is the authority for all names: one that is not in the table does not exist. 
 127.0.0.1. Changes hold for questions that come after; the node's resolver caches answers for `ttl` seconds.
 """
 
+import contextlib
 import ipaddress
 import socket
 import socketserver
@@ -241,8 +242,9 @@ class _TcpHandler(socketserver.StreamRequestHandler):
     timeout = 10
 
     def handle(self):
-        while len(size := self.rfile.read(2)) == 2:
-            reply = self.server.dns.answer(self.rfile.read(struct.unpack(">H", size)[0]), 65535)
-            if not reply:
-                return
-            self.wfile.write(struct.pack(">H", len(reply)) + reply)
+        with contextlib.suppress(TimeoutError):  # Some clients keep a connection for which they have no use.
+            while len(size := self.rfile.read(2)) == 2:
+                reply = self.server.dns.answer(self.rfile.read(struct.unpack(">H", size)[0]), 65535)
+                if not reply:
+                    return
+                self.wfile.write(struct.pack(">H", len(reply)) + reply)
