@@ -14,7 +14,7 @@
 
 namespace filter {
 
-// Thread: the sessions' shard. Steps that wait for the DNS hold it too, since they may end later than the session.
+// Thread: one shard. Steps that wait for the DNS hold it too, since they may end later than the session.
 class Inquiry : public std::enable_shared_from_this<Inquiry> {
  public:
   // All borrowed; outlive the group's tasks.

@@ -24,7 +24,7 @@ struct Judgement {
 
 // One mail that is looked at, from its envelope to its last byte.
 //
-// Thread: the sessions' shard. Dropping it at any moment is fine: the mail did not come to its end.
+// Thread: one shard. Dropping it at any moment is fine: the mail did not come to its end.
 class Inspection {
  public:
   virtual ~Inspection() = default;
@@ -36,7 +36,7 @@ class Inspection {
   virtual async::Task<Judgement> End() = 0;
 };
 
-// Thread: the sessions' shard. Every answer is right: a mail of any class is kept. Outlives the inspections.
+// Thread: one shard. Every answer is right: a mail of any class is kept. Outlives the inspections.
 class Judge {
  public:
   virtual ~Judge() = default;

@@ -88,6 +88,7 @@ KnownSenders::KnownSenders(const base::Clock* clock)
 void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findings) const {
   const Identities senders = SendersOf(mail);
   const Identity& author = senders.front();
+  const auto hold = lock_.ToRead();
   AddOpinion(mail, senders, suspect_from, findings);
   if (author.is_proven && 2 * CountFriends(mail, author.address) >= std::max<std::size_t>(mail.accounts.size(), 1)) {
     findings->Add(kCorrespondent, kPointsOfFriends, fmt::format("the recipient has written to {}", author.address));
@@ -97,8 +98,8 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
   const double points = standing.Points();
   if (std::abs(points) < kPointsLeast) return;
   findings->Add(points > 0 ? kBadReputation : kGoodReputation, points,
-                fmt::format("{:.0f} % of what came from there lately was spam",
-                            100 * standing.bad / (standing.good + standing.bad)));
+                fmt::format("{} % of what came from there lately was spam",
+                            std::lround(100 * standing.bad / (standing.good + standing.bad))));
 }
 
 // Of several recipients half must know him.
@@ -131,14 +132,17 @@ void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, doubl
 }
 
 bool KnownSenders::IsSuspect(const Arrival& arrival) const {
+  const auto hold = lock_.ToRead();
   return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() >= kPointsOfSuspects;
 }
 
 bool KnownSenders::IsGood(const Arrival& arrival) const {
+  const auto hold = lock_.ToRead();
   return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() <= -kPointsLeast;
 }
 
 double KnownSenders::PointsOf(std::string_view client_ip) const {
+  const auto hold = lock_.ToRead();
   return reputation_.Of(OriginOf(client_ip, {}, {}), Now()).Points();
 }
 
@@ -150,12 +154,14 @@ void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double 
   const bool is_spam = score >= suspect_from;
   if (!is_spam && score > suspect_from / 3) return;  // Nobody knows.
   const Identities senders = SendersOf(mail);
+  const auto hold = lock_.ToChange();
   reputation_.Learn(OriginOf(mail.client_ip, mail.helo, ProvenDomainOf(senders)), is_spam, kWeightOfVerdict, Now());
   Changed(Part::kReputation);
 }
 
 void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
   if (!IsPublicAddress(arrival.client_ip)) return;
+  const auto hold = lock_.ToChange();
   reputation_.Learn(OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient, Now());
   Changed(Part::kReputation);
 }
@@ -163,6 +169,7 @@ void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
 void KnownSenders::LearnLabel(std::string_view message, std::string_view server, bool is_spam) {
   const SavedMail saved = ReadSavedMail(message);
   const std::string domain = ProvenDomainIn(message.substr(0, mail::HeaderSize(message)), server);
+  const auto hold = lock_.ToChange();
   reputation_.Learn(OriginOf(saved.client_ip, saved.helo, domain), is_spam, kWeightOfPeople, Now());
   Changed(Part::kReputation);
 }
@@ -170,6 +177,7 @@ void KnownSenders::LearnLabel(std::string_view message, std::string_view server,
 // ---- Mail of our users ----
 
 bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand) {
+  const auto hold = lock_.ToChange();
   const known::Minute now = Now();
   std::vector<std::string> strangers;
   for (const std::string_view recipient : arrival.recipients) {
@@ -189,16 +197,34 @@ bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand
 }
 
 bool KnownSenders::LearnUnknownRecipientOf(std::string_view account, bool is_here) {
+  const auto hold = lock_.ToChange();
   Changed(Part::kAccounts);
   return habits_.AddUnknownRecipient(account, is_here, Now());
 }
 
+bool KnownSenders::IsStopped(std::string_view account) const {
+  const auto hold = lock_.ToRead();
+  return habits_.IsStopped(account);
+}
+
 bool KnownSenders::Trust(std::string_view account, std::size_t recipients) {
+  const auto hold = lock_.ToChange();
   Changed(Part::kAccounts);
   return habits_.Trust(account, recipients, Now());
 }
 
 // ---- Lists ----
+
+// What was there goes with the parameter, outside the lock.
+void KnownSenders::SetFiles(std::shared_ptr<const SenderFiles> files) {
+  const auto hold = lock_.ToChange();
+  files_.swap(files);
+}
+
+void KnownSenders::SetLists(known::SenderLists lists) {
+  const auto hold = lock_.ToChange();
+  std::swap(lists_, lists);
+}
 
 // `find(address)` gives an opinion, if there is one.
 template <class Find>
@@ -233,7 +259,13 @@ std::optional<Opinion> KnownSenders::FindInFiles(const std::string& address) con
 
 // ---- What is kept ----
 
+std::uint64_t KnownSenders::changes(Part part) const {
+  const auto hold = lock_.ToRead();
+  return changes_[static_cast<std::size_t>(part)];
+}
+
 std::string KnownSenders::Write(Part part) const {
+  const auto hold = lock_.ToRead();
   switch (part) {
     case Part::kCorrespondents:
       return correspondents_.Write(Now());
@@ -246,6 +278,7 @@ std::string KnownSenders::Write(Part part) const {
 }
 
 base::Result<> KnownSenders::Read(Part part, std::string_view text) {
+  const auto hold = lock_.ToChange();
   switch (part) {
     case Part::kCorrespondents: {
       ASSIGN_OR_RETURN(correspondents_, known::Correspondents::Read(text));

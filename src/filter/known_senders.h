@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/read_write_lock.h"
 #include "filter/arrival.h"
 #include "filter/known/account_habits.h"
 #include "filter/known/correspondents.h"
@@ -28,8 +29,8 @@ struct SenderFiles {
   std::set<std::string, std::less<>> bad{};
 };
 
-// Thread: the sessions' shard. Does no I/O: KnownKeeper brings what it remembers to the volume. Memory: 10 MiB at most,
-// and the lists.
+// Thread: any, but lists() is for the one that sets them. Does no I/O: KnownKeeper brings what it remembers to the
+// volume. Memory: 10 MiB at most, and the lists.
 class KnownSenders {
  public:
   explicit KnownSenders(const base::Clock* clock);
@@ -55,15 +56,15 @@ class KnownSenders {
   // True: the account is stopped by this mail; said once.
   bool LearnSent(const Arrival& arrival, float spam, bool is_by_hand);
   bool LearnUnknownRecipientOf(std::string_view account, bool is_here = true);
-  bool IsStopped(std::string_view account) const { return habits_.IsStopped(account); }
+  bool IsStopped(std::string_view account) const;
   // An operator has released a stopped mail to so many recipients. False: the account was not stopped any more.
   bool Trust(std::string_view account, std::size_t recipients);
 
   // ---- Lists ----
 
-  void SetFiles(std::shared_ptr<const SenderFiles> files) { files_ = std::move(files); }
+  void SetFiles(std::shared_ptr<const SenderFiles> files);
   const known::SenderLists& lists() const { return lists_; }
-  void SetLists(known::SenderLists lists) { lists_ = std::move(lists); }
+  void SetLists(known::SenderLists lists);
 
   // ---- What is kept: by KnownKeeper ----
 
@@ -73,7 +74,7 @@ class KnownSenders {
   // Errors: kCorrupt, kUnsupported; then it stays as it is.
   base::Result<> Read(Part part, std::string_view text);
   // Counts what was learned.
-  std::uint64_t changes(Part part) const { return changes_[static_cast<std::size_t>(part)]; }
+  std::uint64_t changes(Part part) const;
 
  private:
   using Identities = std::array<Identity, 2>;
@@ -90,6 +91,7 @@ class KnownSenders {
   void Changed(Part part) { changes_[static_cast<std::size_t>(part)] += 1; }
 
   const base::Clock* clock_;
+  base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   known::Correspondents correspondents_;
   known::Reputation reputation_;
   known::AccountHabits habits_;

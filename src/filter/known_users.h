@@ -14,7 +14,7 @@ namespace filter {
 // Nothing that a user sends is changed, and one mail alone does nothing. When an account suddenly sends spam to people
 // that it has never written to, its mail is held from then on until an operator releases some of it.
 //
-// Thread: the sessions' shard.
+// Thread: one shard.
 class UserJudge final : public Judge {
  public:
   // Borrowed.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/read_write_lock.h"
 #include "filter/learn/classifier.h"
 #include "filter/step.h"
 
@@ -17,16 +18,20 @@ using AccountOf = std::function<std::string(const std::string& recipient)>;
 
 class LearnStep final : public Step {
  public:
-  // Without `account_of` a recipient's address is that of his account.
-  explicit LearnStep(std::shared_ptr<const learn::Classifier> classifier, AccountOf account_of = {})
-      : classifier_(std::move(classifier)), account_of_(std::move(account_of)) {}
+  // Without `account_of` a recipient's address is that of their account. `lock`: as in Teacher::World.
+  explicit LearnStep(std::shared_ptr<const learn::Classifier> classifier, AccountOf account_of = {},
+                     std::shared_ptr<const base::ReadWriteLock> lock = std::make_shared<base::ReadWriteLock>())
+      : classifier_(std::move(classifier)), account_of_(std::move(account_of)), lock_(std::move(lock)) {}
   std::string_view name() const override { return "learn"; }
   Phase phase() const override { return Phase::kLast; }
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:
+  learn::Opinion OpinionOf(const learn::Sample& sample) const;
+
   std::shared_ptr<const learn::Classifier> classifier_;
   AccountOf account_of_;
+  std::shared_ptr<const base::ReadWriteLock> lock_;
 };
 
 // Whether a reason of this name comes from here.

@@ -45,7 +45,10 @@ Teacher::Teacher(World world, Pace pace)
 
 async::Task<void> Teacher::Load() {
   auto kept = co_await keeper_.Load();
-  if (kept) *world_.classifier = *std::move(kept);
+  if (kept) {
+    const auto hold = world_.lock->ToChange();
+    std::swap(*world_.classifier, *kept);
+  }
 }
 
 void Teacher::Start() {
@@ -113,7 +116,7 @@ async::Task<learn::Lesson> Teacher::Learn(std::string bytes, Label label, std::s
     co_return learn::Lesson{.is_new = false, .trust = 0, .before = {}};
   }
   const bool is_spam = label == Label::kSpam;
-  learn::Lesson lesson = world_.classifier->Teach(sample, is_spam);
+  learn::Lesson lesson = Teach(sample, is_spam);
   if (!lesson.is_new) co_return lesson;
   Count(is_spam ? world_.metrics.spam : world_.metrics.good);
   if (world_.on_lesson) world_.on_lesson(bytes, is_spam);
@@ -122,6 +125,11 @@ async::Task<learn::Lesson> Teacher::Learn(std::string bytes, Label label, std::s
   lessons_ += 1;
   changed_.NotifyAll();
   co_return lesson;
+}
+
+learn::Lesson Teacher::Teach(const learn::Sample& sample, bool is_spam) {
+  const auto hold = world_.lock->ToChange();
+  return world_.classifier->Teach(sample, is_spam);
 }
 
 base::SteadyTime Teacher::SaveIsDue() const {

@@ -1,4 +1,4 @@
-// LoadWatch: whether the sessions' shard has more to do than it can, so that what is not urgent should wait.
+// LoadWatch: whether a shard has more to do than it can, so that what is not urgent should wait.
 #pragma once
 
 #include <chrono>

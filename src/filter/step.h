@@ -69,7 +69,8 @@ struct Mail {
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }
 };
 
-// Thread: the sessions' shard. Has no state of its own that a mail changes: one step looks at many mails at once.
+// Thread: all that run sessions, at once. Has no state of its own that a mail changes: one step looks at many mails at
+// once.
 class Step {
  public:
   enum class Phase : std::uint8_t {

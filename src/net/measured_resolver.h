@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "base/guarded.h"
 #include "base/metrics.h"
 #include "net/resolver.h"
 
@@ -17,18 +18,20 @@ struct ResolverMetrics {
 };
 
 // As the resolver that it owns. A question that was cancelled is not counted. Borrows the clock and the metrics.
-// Thread: as the resolver's, but for Replace().
+// Thread: as the resolver's.
 class MeasuredResolver final : public Resolver {
  public:
   MeasuredResolver(std::unique_ptr<Resolver> inner, const base::Clock* clock, ResolverMetrics metrics)
       : inner_(std::move(inner)), clock_(clock), metrics_(metrics) {}
 
   async::Task<base::Result<DnsAnswer>> LookUp(std::string name, DnsType type) override;
-  // For questions from now on; those that were asked before end with the old one. On the only shard that asks.
-  void Replace(std::shared_ptr<Resolver> inner) { inner_ = std::move(inner); }
+  // For questions from now on; those that were asked before end with the old one.
+  void Replace(std::shared_ptr<Resolver> inner) {
+    inner_.With([&inner](std::shared_ptr<Resolver>& own) { own.swap(inner); });
+  }
 
  private:
-  std::shared_ptr<Resolver> inner_;  // Owners: this, and the questions that it was asked.
+  base::Guarded<std::shared_ptr<Resolver>> inner_;  // Owners: this, and the questions that it was asked.
   const base::Clock* clock_;
   ResolverMetrics metrics_;
 };

@@ -14,7 +14,7 @@ using base::Result;
 
 ResolverInOrder::ResolverInOrder(std::vector<Server> servers, const base::Clock* clock) : clock_(clock) {
   CHECK(!servers.empty());
-  for (Server& server : servers) places_.push_back({.server = std::move(server)});
+  for (Server& server : servers) places_.emplace_back().server = std::move(server);
 }
 
 async::Task<Result<DnsAnswer>> ResolverInOrder::LookUp(std::string name, DnsType type) {
@@ -47,11 +47,10 @@ async::Task<std::optional<Result<DnsAnswer>>> ResolverInOrder::AskThose(Whom who
 
 // Whoever finds that the time is over is the one that tries.
 bool ResolverInOrder::IsPassedOver(Place* place) const {
-  if (place->passed_over_until == base::SteadyTime()) return false;
+  base::SteadyTime until = place->passed_over_until;
+  if (until == base::SteadyTime()) return false;
   const base::SteadyTime now = clock_->SteadyNow();
-  if (now < place->passed_over_until) return true;
-  place->passed_over_until = now + kPassedOverFor;
-  return false;
+  return now < until || !place->passed_over_until.compare_exchange_strong(until, now + kPassedOverFor);
 }
 
 async::Task<Result<DnsAnswer>> ResolverInOrder::Ask(Place* place, std::string name, DnsType type) {
@@ -59,7 +58,7 @@ async::Task<Result<DnsAnswer>> ResolverInOrder::Ask(Place* place, std::string na
   Result<DnsAnswer> answer = co_await place->server.resolver->LookUp(std::move(name), type);
   if (answer.has_value()) {
     place->answers += 1;
-    place->passed_over_until = {};
+    place->passed_over_until = base::SteadyTime();
   } else if (answer.error().code() == Errc::kTimeout && place->answers == answers_before) {
     place->passed_over_until = clock_->SteadyNow() + kPassedOverFor;
   }

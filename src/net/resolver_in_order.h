@@ -1,8 +1,10 @@
 // ResolverInOrder: several DNS servers, of which each is asked only when those before it fail.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,7 +22,7 @@ namespace net {
 // a while; then one question tries it again, and the others go on as before. While a better server fails, a lesser one
 // cannot say that a name does not exist: that is an error, which passes, since mail would go back for it.
 //
-// Thread: one shard. Owns the servers; borrows the clock. Errors: those of the last server that was asked.
+// Thread: any. Owns the servers; borrows the clock. Errors: those of the last server that was asked.
 class ResolverInOrder final : public Resolver {
  public:
   struct Server {
@@ -38,8 +40,8 @@ class ResolverInOrder final : public Resolver {
  private:
   struct Place {
     Server server;
-    std::uint64_t answers = 0;
-    base::SteadyTime passed_over_until{};
+    std::atomic<std::uint64_t> answers = 0;
+    std::atomic<base::SteadyTime> passed_over_until{};
   };
   enum class Whom : std::uint8_t { kAllButPassedOver, kAll };
   // Nothing: that is nobody.
@@ -47,7 +49,7 @@ class ResolverInOrder final : public Resolver {
   bool IsPassedOver(Place* place) const;
   async::Task<base::Result<DnsAnswer>> Ask(Place* place, std::string name, DnsType type);
 
-  std::vector<Place> places_;
+  std::deque<Place> places_;
   const base::Clock* clock_;
 };
 

@@ -1,6 +1,7 @@
 // ResolvConfResolver: asks the DNS servers of /etc/resolv.conf, also after the file has changed.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -9,6 +10,7 @@
 
 #include "async/worker_pool.h"
 #include "base/clock.h"
+#include "base/guarded.h"
 #include "net/resolver.h"
 
 namespace net {
@@ -20,7 +22,7 @@ std::vector<std::string> ReadResolvConf(const std::string& path);
 // Networks change while a node runs: a VPN comes up, a lease brings other servers. The C library looks at the file
 // before each question; this one does so once a second, while there are questions.
 //
-// Thread: one shard. Borrows the worker, which reads the file, and the clock. A question ends with the servers that it
+// Thread: any shard. Borrows the worker, which reads the file, and the clock. A question ends with the servers that it
 // began with. A file that names something that is no server changes nothing, and is logged.
 class ResolvConfResolver final : public Resolver {
  public:
@@ -40,14 +42,15 @@ class ResolvConfResolver final : public Resolver {
 
  private:
   ResolvConfResolver(World world, Make make) : world_(std::move(world)), make_(std::move(make)) {}
-  base::Result<> Use(std::vector<std::string> servers);
+  bool AreNew(const std::vector<std::string>& servers);
+  base::Result<> Use(const std::vector<std::string>& servers);
   async::Task<void> LookAtFile();
 
   const World world_;
   const Make make_;
-  std::vector<std::string> servers_;
-  std::shared_ptr<Resolver> inner_;  // Owners: this, and the questions that it was asked.
-  base::SteadyTime looked_at_;
+  base::Guarded<std::vector<std::string>> servers_;
+  base::Guarded<std::shared_ptr<Resolver>> inner_;  // Owners: this, and the questions that it was asked.
+  std::atomic<base::SteadyTime> looked_at_;
 };
 
 }  // namespace net

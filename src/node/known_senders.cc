@@ -9,7 +9,6 @@
 #include "base/random.h"
 #include "deliver/notice_recipients.h"
 #include "filter/known/stopped_notice.h"
-#include "filter/known_step.h"
 #include "node/settings.h"
 #include "routing/table_file.h"
 
@@ -20,8 +19,6 @@ using base::Result;
 using filter::SenderFiles;
 
 constexpr std::uint64_t kFileBytesMax = 32u << 20;
-// What says something of mail that comes from here, too.
-constexpr std::array<std::string_view, 2> kStepsForUsers = {"attachment", "learn"};
 
 Result<std::set<std::string, std::less<>>> ReadSenderFile(const std::string& path) {
   std::set<std::string, std::less<>> senders;
@@ -82,6 +79,8 @@ void MakeKnownSenders(Node::Parts* parts) {
       .put = [parts](std::string name,
                      std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
       .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); }});
+  parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
+                                                       "Accounts whose mail was held because they suddenly sent spam.");
   parts->known_senders->SetFiles(FilesAtStart(parts->config));
   parts->reloader.Add("senders", [parts](const NodeConfig& effective) -> Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
@@ -89,37 +88,8 @@ void MakeKnownSenders(Node::Parts* parts) {
   });
 }
 
-void MakeUserJudge(Node::Parts* parts) {
-  parts->user_filter = std::make_unique<filter::Filter>(
-      filter::Filter::World{.executor = parts->executor(), .clock = parts->world.clock}, filter::Rules());
-  parts->user_judge =
-      std::make_unique<filter::UserJudge>(filter::UserJudge::World{.senders = parts->known_senders.get(),
-                                                                   .strangers = parts->judge.get(),
-                                                                   .content = parts->user_filter.get(),
-                                                                   .on_stopped = [parts](const std::string& account) {
-                                                                     parts->known_keeper->KeepStopped(account);
-                                                                     parts->stopped_accounts->Add();
-                                                                   }});
-  parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
-                                                       "Accounts whose mail was held because they suddenly sent spam.");
-}
-
-void SetFilterRules(Node::Parts* parts, filter::Rules rules) {
-  filter::Rules for_users = rules;
-  std::erase_if(for_users.steps, [](const auto& step) {
-    return std::ranges::find(kStepsForUsers, step->name()) == kStepsForUsers.end();
-  });
-  // Nobody brought it to a server in front of us, and other filters are for mail from strangers.
-  for_users.is_in_front = nullptr;
-  for_users.guests = {};
-  rules.steps.push_back(std::make_shared<filter::KnownStep>(parts->known_senders.get(), rules.suspect_from));
-  parts->user_judge->SetOn(rules.is_on);
-  parts->filter->SetRules(std::move(rules));
-  parts->user_filter->SetRules(std::move(for_users));
-}
-
 void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account) {
-  if (parts->user_judge) parts->user_judge->SeeUnknownRecipientElsewhere(account);
+  if (!parts->judges.empty()) parts->judges.front()->at_the_door()->SeeUnknownRecipientElsewhere(account);
 }
 
 async::Task<void> TrustSenderOf(Node::Parts* parts, queue::QueueId id) {

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "base/result.h"
-#include "filter/filter.h"
 #include "filter/known_senders.h"
 #include "node/config.h"
 #include "node/node_parts.h"
@@ -17,11 +16,6 @@ base::Result<std::shared_ptr<const filter::SenderFiles>> ReadSenderFiles(const N
 
 // Before the filter is made, which learns from them.
 void MakeKnownSenders(Node::Parts* parts);
-// Afterwards: the judge of what our users send, which stands before the filter.
-void MakeUserJudge(Node::Parts* parts);
-
-// Gives the filter its rules, with what is known of senders, and the judge of our users what of them fits.
-void SetFilterRules(Node::Parts* parts, filter::Rules rules);
 
 // A recipient of this account's mail does not exist, as another server says.
 void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account);

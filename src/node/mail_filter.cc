@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "async/hop.h"
 #include "base/random.h"
 #include "filter/attachment_step.h"
 #include "filter/dns_steps.h"
@@ -39,6 +40,28 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
     if (auto endpoint = EndpointOf(milter)) rules.milters.push_back(*std::move(endpoint));
   }
   return rules;
+}
+
+FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
+  return {.classifier = parts->classifier,
+          .classifier_lock = parts->classifier_lock,
+          .own_rules = parts->filter_rules,
+          .account_of = AccountsOf(parts)};
+}
+
+Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
+  const filter::Filter::World world{.executor = executor,
+                                    .clock = parts->world.clock,
+                                    .resolver = parts->outgoing->resolver(),
+                                    .metrics = parts->filter_metrics,
+                                    .tally = &parts->dmarc_tally,
+                                    .senders = parts->known_senders.get(),
+                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); }};
+  const auto on_stopped = [parts](const std::string& account) {
+    parts->stopped_accounts->Add();
+    async::PostTo(parts->executor(), [parts, account] { parts->known_keeper->KeepStopped(account); });
+  };
+  return parts->judges.emplace_back(std::make_unique<Judges>(world, on_stopped)).get();
 }
 
 }  // namespace
@@ -86,21 +109,17 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
     if (list) rules.steps.push_back(std::make_shared<filter::DnsListStep>(*std::move(list)));
   }
   if (knowledge.classifier != nullptr) {
-    rules.steps.push_back(
-        std::make_shared<filter::LearnStep>(std::move(knowledge.classifier), std::move(knowledge.account_of)));
+    rules.steps.push_back(std::make_shared<filter::LearnStep>(
+        std::move(knowledge.classifier), std::move(knowledge.account_of), std::move(knowledge.classifier_lock)));
   }
   return rules;
-}
-
-FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
-  return {.classifier = parts->classifier, .own_rules = parts->filter_rules, .account_of = AccountsOf(parts)};
 }
 
 filter::AccountOf AccountsOf(const Node::Parts* parts) {
   return [parts](const std::string& recipient) -> std::string {
     const auto address = mail::Address::Parse(recipient, mail::kStoredAddress);
     if (!address) return {};
-    const auto destinations = parts->smtp_services.addresses->Resolve(*address).destinations;
+    const auto destinations = parts->session_threads.Here().smtp_services.addresses->Resolve(*address).destinations;
     return destinations.size() == 1 ? destinations.front().account : std::string();
   };
 }
@@ -114,37 +133,51 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id) {
 }
 
 void MakeJudge(Node::Parts* parts) {
-  // A test's own stays.
   if (parts->world.judge != nullptr) {
-    parts->judge = std::move(parts->world.judge);
-  } else {
-    parts->classifier = std::make_shared<filter::learn::Classifier>(base::SecureRandom64());
-    MakeKnownSenders(parts);
-    auto made = std::make_unique<filter::Filter>(
-        filter::Filter::World{.executor = parts->executor(),
-                              .clock = parts->world.clock,
-                              .resolver = parts->outgoing->resolver(),
-                              .metrics = filter::AddFilterMetrics(&parts->metrics),
-                              .tally = &parts->dmarc_tally,
-                              .senders = parts->known_senders.get(),
-                              .has_disk_time = [parts] { return !parts->admission->is_busy(); }},
-        FilterKeysOf(parts->config).Rules(KnowledgeOf(parts)));
-    parts->filter = made.get();
-    parts->judge = std::move(made);
-    parts->teacher = std::make_unique<filter::Teacher>(filter::Teacher::World{
-        .executor = parts->executor(),
-        .store = parts->store.get(),
-        .clock = parts->world.clock,
-        .worker = &parts->file_worker,
-        .classifier = parts->classifier.get(),
-        .on_lesson = [parts](
-                         std::string_view mail,
-                         bool is_spam) { parts->known_senders->LearnLabel(mail, parts->config.HostName(), is_spam); },
-        .metrics = filter::AddTeacherMetrics(&parts->metrics)});
-    parts->imap_services.labels = parts->teacher.get();
-    MakeUserJudge(parts);
+    parts->judge = parts->smtp_services.judge = parts->world.judge.get();
+    return;
   }
-  parts->smtp_services.judge = parts->user_judge ? parts->user_judge.get() : parts->judge.get();
+  parts->classifier = std::make_shared<filter::learn::Classifier>(base::SecureRandom64());
+  MakeKnownSenders(parts);
+  parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
+  Judges* const judges = AddJudges(parts, parts->executor());
+  parts->judge = judges->of_strangers();
+  parts->smtp_services.judge = judges->at_the_door();
+  const auto on_lesson = [parts](std::string_view mail, bool is_spam) {
+    parts->known_senders->LearnLabel(mail, parts->config.HostName(), is_spam);
+  };
+  parts->teacher =
+      std::make_unique<filter::Teacher>(filter::Teacher::World{.executor = parts->executor(),
+                                                               .store = parts->store.get(),
+                                                               .clock = parts->world.clock,
+                                                               .worker = &parts->file_worker,
+                                                               .classifier = parts->classifier.get(),
+                                                               .lock = parts->classifier_lock,
+                                                               .on_lesson = on_lesson,
+                                                               .metrics = filter::AddTeacherMetrics(&parts->metrics)});
+  parts->imap_services.labels = parts->teacher.get();
+}
+
+void MakeJudgesOfSessionThreads(Node::Parts* parts) {
+  if (parts->judges.empty()) return;
+  const std::vector<async::Executor> executors = parts->session_threads.executors();
+  for (std::size_t i = 0; i < executors.size(); ++i) {
+    parts->session_threads.SetJudge(i, AddJudges(parts, executors[i])->at_the_door());
+  }
+}
+
+void SetFilterRules(Node::Parts* parts, const FilterKeys& keys) {
+  const filter::Rules rules = keys.Rules(KnowledgeOf(parts));
+  for (const std::unique_ptr<Judges>& judges : parts->judges) {
+    async::PostTo(judges->executor(), [judges = judges.get(), rules] { judges->SetRules(rules); });
+  }
+}
+
+async::Task<void> StopJudgesOfSessionThreads(Node::Parts* parts) {
+  for (std::size_t i = 1; i < parts->judges.size(); ++i) {
+    Judges* const judges = parts->judges[i].get();
+    co_await async::RunOn(judges->executor(), [judges] { return judges->Stop(); });
+  }
 }
 
 }  // namespace node

@@ -19,10 +19,10 @@ namespace node {
 // What the filter's steps know beside the configuration. Any of it may be missing.
 struct FilterKnowledge {
   std::shared_ptr<const filter::learn::Classifier> classifier{};  // What it has learned outlives a reload.
-  std::shared_ptr<const filter::rules::RuleSet> own_rules{};      // The operator's.
+  std::shared_ptr<const base::ReadWriteLock> classifier_lock = std::make_shared<base::ReadWriteLock>();
+  std::shared_ptr<const filter::rules::RuleSet> own_rules{};  // The operator's.
   filter::AccountOf account_of{};
 };
-FilterKnowledge KnowledgeOf(const Node::Parts* parts);
 
 // What filter::Rules are made of: these hold the steps, and cannot be compared.
 struct FilterKeys {
@@ -43,7 +43,7 @@ struct FilterKeys {
 };
 FilterKeys FilterKeysOf(const NodeConfig& config);
 
-// Whose mail a recipient's is, by the tables in force.
+// Whose mail a recipient's is, by the tables in force on the thread that asks.
 filter::AccountOf AccountsOf(const Node::Parts* parts);
 
 // What an operator releases was good mail: the classifier learns that.
@@ -51,5 +51,11 @@ async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id);
 
 // Gives the sessions their judge, and the classifier its teacher. After the resolver was made.
 void MakeJudge(Node::Parts* parts);
+// Just before these threads start; and before they stop, when their last session has ended.
+void MakeJudgesOfSessionThreads(Node::Parts* parts);
+async::Task<void> StopJudgesOfSessionThreads(Node::Parts* parts);
+
+// For all judges. Session threads have them when SessionThreads::Update() returns.
+void SetFilterRules(Node::Parts* parts, const FilterKeys& keys);
 
 }  // namespace node

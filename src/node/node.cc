@@ -14,6 +14,7 @@
 #include "node/allocator.h"
 #include "node/hosting.h"
 #include "node/kept_state.h"
+#include "node/mail_filter.h"
 #include "node/node_parts.h"
 #include "node/routes.h"
 #include "node/secret_file.h"
@@ -297,6 +298,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   parts->is_stopping = true;
   if (parts->log_runs) parts->store->BeginStop();
   if (parts->listeners) co_await parts->listeners->Stop();
+  co_await StopJudgesOfSessionThreads(parts);
   parts->session_threads.Stop();
   if (parts->mail) co_await parts->mail->Stop();
   if (parts->load_watch) co_await parts->load_watch->Stop();
@@ -313,8 +315,8 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->outgoing) co_await parts->outgoing->Stop();
   // Mail from the queue is judged until nobody takes it any more.
   if (parts->late_judge) co_await parts->late_judge->Stop();
-  if (parts->user_judge) co_await parts->user_judge->Stop();
-  if (parts->judge) co_await parts->judge->Stop();
+  if (!parts->judges.empty()) co_await parts->judges.front()->Stop();
+  if (parts->world.judge) co_await parts->world.judge->Stop();
   if (parts->log_runs) co_await parts->store->Stop();
   // What was written above, the other nodes had to get. One of them serves from here on.
   if (parts->cluster) co_await parts->cluster->Stop();

@@ -28,7 +28,7 @@ struct NodeWorld {
   std::unique_ptr<mffs::BlockDevice> device;  // Null: the volume that the configuration names is opened, or made.
   mffs::VolumeOptions volume_options{};
   std::unique_ptr<net::Resolver> resolver;  // Null: libunbound, as the configuration says.
-  std::unique_ptr<filter::Judge> judge;     // Null: the node makes its own.
+  std::unique_ptr<filter::Judge> judge;     // Asked by all threads of sessions. Null: the node makes its own.
   // Called once all addresses are taken and the volume's file or device is open, a new one formatted, before it is read
   // and anything else is opened: the moment to give up root's rights. Gets the path that was opened. Null: nothing to
   // do.

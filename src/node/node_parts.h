@@ -38,6 +38,7 @@
 #include "mffs/volume.h"
 #include "net/tls_context.h"
 #include "node/held_mail.h"
+#include "node/judges.h"
 #include "node/listeners.h"
 #include "node/load_watch.h"
 #include "node/lost_domains.h"
@@ -106,13 +107,12 @@ struct Node::Parts : SessionWorld {
   std::shared_ptr<filter::learn::Classifier> classifier;       // Of the filter.
   std::shared_ptr<const filter::rules::RuleSet> filter_rules;  // The operator's own; null: there are none.
   std::unique_ptr<filter::Teacher> teacher;                    // Of the classifier; null: a test has its own judge.
-  std::unique_ptr<filter::Judge> judge;
-  filter::Filter* filter = nullptr;  // The judge; null: a test has its own.
-  // What is known of senders, and the judge of what our users send. Null: a test has its own judge.
+  std::shared_ptr<base::ReadWriteLock> classifier_lock = std::make_shared<base::ReadWriteLock>();
+  filter::FilterMetrics filter_metrics;
+  filter::Judge* judge = nullptr;  // Of mail in the queue: the first of `judges`, or a test's own.
+  // What is known of senders. Null: a test has its own judge.
   std::unique_ptr<filter::KnownSenders> known_senders;
   std::unique_ptr<filter::KnownKeeper> known_keeper;
-  std::unique_ptr<filter::Filter> user_filter;
-  std::unique_ptr<filter::UserJudge> user_judge;
   base::Counter* stopped_accounts = nullptr;
   std::unique_ptr<smtp::Admission> admission;
   std::unique_ptr<LoadWatch> load_watch;
@@ -131,6 +131,8 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::HttpServer> http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
+  // Those of the engine's thread, then those of each session thread. None: a test has its own judge.
+  std::vector<std::unique_ptr<Judges>> judges;
   std::unique_ptr<Listeners> listeners;
   async::WorkerPool handshake_workers{
       {.name = "tls", .threads = std::max(std::thread::hardware_concurrency(), 2u) - 1, .jobs_max = 10'000}};

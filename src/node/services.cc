@@ -498,13 +498,13 @@ void MakeHeldMail(Node::Parts* parts) {
                                                                 .store = parts->store.get(),
                                                                 .clock = parts->world.clock,
                                                                 .metrics = &parts->metrics,
-                                                                .judge = parts->judge.get(),
+                                                                .judge = parts->judge,
                                                                 .account_of = account_of,
                                                                 .before_release = std::move(before_release)},
                                                 parts->config);
   parts->late_judge = std::make_unique<deliver::LateJudge>(
       parts->executor(),
-      deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge.get(), .account_of = account_of});
+      deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
   parts->outgoing->SetLateJudge(parts->late_judge.get());
   parts->smtp_services.check_release = [parts](mail::Address address) {
     return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {
@@ -562,6 +562,7 @@ void StartServices(Node::Parts* parts) {
   if (parts->known_keeper) parts->known_keeper->Start();
   parts->outgoing->Start();
   parts->control->Start();
+  MakeJudgesOfSessionThreads(parts);
   ChangeSettings(parts, parts->config);  // By the way of a reload: a key that it leaves out has no effect at all.
   parts->listeners->Start();
   if (parts->session_threads.size() > 0) parts->mail->Start();

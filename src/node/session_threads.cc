@@ -24,6 +24,7 @@ void SessionThreads::Thread::Take(const SessionWorld& own) {
   world.smtp_services.random = &random;
   if (!company) company.emplace(shard.executor(), own.smtp_services.clock);
   world.smtp_services.company = &*company;
+  if (judge != nullptr) world.smtp_services.judge = judge;
 }
 
 SessionThreads::SessionThreads(std::size_t count, const SessionWorld* own, std::chrono::milliseconds longest_step)

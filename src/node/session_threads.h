@@ -30,6 +30,8 @@ class SessionThreads {
   std::vector<async::Executor> executors() const;
   std::size_t size() const { return threads_.size(); }
 
+  // Before Start(): whom the sessions of a thread ask, in place of the node's own judge. By its place in executors().
+  void SetJudge(std::size_t thread, filter::Judge* judge) { threads_.at(thread)->judge = judge; }
   // Copies the node's world and begins to run.
   void Start();
   // After a reload: returns when it is in force for all sessions.
@@ -47,6 +49,7 @@ class SessionThreads {
     async::Shard shard;
     base::Random random;
     std::optional<smtp::Company> company;
+    filter::Judge* judge = nullptr;
     SessionWorld world;
   };
   static async::Task<void> Give(Thread* thread, SessionWorld own);

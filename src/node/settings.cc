@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/forwarding.h"
-#include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "routing/networks.h"
 
@@ -41,7 +40,7 @@ constexpr std::tuple kOfSessions{
             [](Node::Parts* parts, const smtp::Settings& settings) {
               parts->smtp_settings = settings;
               // A test's own judge sees all mail.
-              if (parts->filter == nullptr) parts->smtp_settings.judges_trusted = true;
+              if (parts->judges.empty()) parts->smtp_settings.judges_trusted = true;
               parts->submission_settings = parts->smtp_settings;
               parts->submission_settings.submission = true;
             }},
@@ -75,10 +74,7 @@ constexpr std::tuple kOfParts{
     Setting{[](const NodeConfig& config) { return static_cast<std::uint32_t>(config.deliver_workers); },
             [](Node::Parts* parts, std::uint32_t workers) { parts->dispatcher->SetWorkers(workers); }},
     Setting{OutgoingLimitsOf, [](Node::Parts* parts, const auto& limits) { parts->outgoing->SetLimits(limits); }},
-    Setting{FilterKeysOf,
-            [](Node::Parts* parts, const auto& keys) {
-              if (parts->filter != nullptr) SetFilterRules(parts, keys.Rules(KnowledgeOf(parts)));
-            }},
+    Setting{FilterKeysOf, SetFilterRules},
     Setting{DigestRulesOf, [](Node::Parts* parts, const auto& rules) { parts->held_mail->SetRules(rules); }},
     Setting{ForwardingSettingsOf,
             [](Node::Parts* parts, const auto& settings) { parts->forwarding->SetSettings(settings); }},

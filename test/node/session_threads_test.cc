@@ -247,6 +247,67 @@ TEST_F(NodeSessionThreads, AReloadIsInForceOnAllOfThem) {
   }
 }
 
+// A script, in a mail without any field that programs of people write.
+std::string ScriptInAMail(int number) {
+  return fmt::format("Subject: letter {}\r\nContent-Type: application/pdf; name=\"letter.pdf.js\"\r\n\r\nrun()\r\n",
+                     number);
+}
+
+std::size_t CountMailsIn(NodeRig* rig, const std::string& address, std::string_view mailbox) {
+  Client imap(rig->port("imap"));
+  EXPECT_TRUE(BeginImap(&imap, address));
+  const auto box = FetchBox(&imap, mailbox);
+  return box.has_value() ? box->mails.size() : 0;
+}
+
+TEST_F(NodeSessionThreads, TheFilterJudgesWhileTheEngineStandsStill) {
+  SendSame({kAddresses[0]});  // From now on the account is known.
+  const base::Counter* const suspects = rig_.parts().filter_metrics.mails.at(mail::Class::kSuspect);
+  const std::uint64_t before = suspects->value();
+  Client client(rig_.port("smtp"));
+  ASSERT_TRUE(BeginSmtp(&client));
+  bool was_judged = false;
+  rig_.OnShard([&] {
+    if (BeginMail(&client, {kAddresses[0]}) != "") return;
+    client.Send(ScriptInAMail(0) + ".\r\n");
+    const auto end = std::chrono::steady_clock::now() + kPatience;
+    while (suspects->value() == before && std::chrono::steady_clock::now() < end) std::this_thread::yield();
+    was_judged = suspects->value() > before;
+  });
+  EXPECT_TRUE(was_judged);
+  EXPECT_THAT(client.ReadLine().value_or(""), StartsWith("250"));
+}
+
+TEST_F(NodeSessionThreads, AllOfThemJudgeWhileTheFilterLearnsAndGetsNewRules) {
+  constexpr int kSenders = 6;
+  constexpr int kMailsOfEach = 20;
+  const auto send = [this](int first, int count) {
+    for (int number = first; number < first + count; ++number) {
+      Client client(rig_.port("smtp"));
+      EXPECT_TRUE(BeginSmtp(&client));
+      EXPECT_THAT(SendMail(&client, {kAddresses[0]}, ScriptInAMail(number)), StartsWith("250"));
+    }
+  };
+  const auto reload = [this](bool is_on) {
+    NodeConfig next = rig_.OnShard([this] { return rig_.parts().config; });
+    next.filter_enabled = is_on;
+    EXPECT_TRUE(rig_.Run(rig_.parts().reloader.Run(next)).has_value());
+    rig_.Run(rig_.parts().session_threads.Update());
+  };
+  {
+    std::vector<std::jthread> senders;
+    for (int i = 0; i < kSenders; ++i) senders.emplace_back(send, i * kMailsOfEach, kMailsOfEach);
+    for (int i = 0; i < 10; ++i) {
+      rig_.Run(rig_.parts().teacher->Learn(ScriptInAMail(1000 + i), filter::Label::kSpam));
+      reload(true);
+    }
+  }
+  EXPECT_EQ(CountMailsIn(&rig_, kAddresses[0], "Junk"), std::size_t{kSenders * kMailsOfEach});
+  reload(false);
+  send(2000, 12);
+  EXPECT_EQ(CountMailsIn(&rig_, kAddresses[0], "INBOX"), 12u);
+}
+
 TEST_F(NodeSessionThreads, AStopEndsTheirSessions) {
   std::vector<Client> clients;
   for (int i = 0; i < 12; ++i) {

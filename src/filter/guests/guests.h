@@ -56,7 +56,7 @@ struct Report {
   Changes changes;      // Of the mail that is stored.
 };
 
-// Thread: the sessions' shard. Outlives its questions. Whoever does not answer in time, or not at all, is left out, and
+// Thread: one shard. Outlives its questions. Whoever does not answer in time, or not at all, is left out, and
 // one line a minute in the log says so.
 class Guests {
  public:

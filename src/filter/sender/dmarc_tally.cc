@@ -61,18 +61,24 @@ std::size_t BytesOf(const DmarcRow& row) {
 }  // namespace
 
 void DmarcTally::SetOn(bool is_on) {
+  const auto hold = lock_.ToChange();
   is_on_ = is_on;
-  if (!is_on) Take();
+  if (is_on) return;
+  bytes_ = 0;
+  counts_.clear();
 }
 
 void DmarcTally::Add(const Mail& mail) {
   const bool is_known = mail.dmarc->state == Dmarc::State::kPass || mail.dmarc->state == Dmarc::State::kFail;
-  if (!is_on_ || !mail.dmarc->wants_reports || !is_known) return;
+  if (!mail.dmarc->wants_reports || !is_known) return;
+  const auto hold = lock_.ToChange();
+  if (!is_on_) return;
   DmarcCounts* const counts = CountsOf(mail.dmarc->policy_domain);
   if (counts != nullptr) Count(RowOf(mail), 1, counts);
 }
 
 void DmarcTally::Load(const std::map<std::string, DmarcCounts>& counts) {
+  const auto hold = lock_.ToChange();
   if (!is_on_) return;
   for (const auto& [domain, before] : counts) {
     DmarcCounts* const now = CountsOf(domain);
@@ -104,7 +110,13 @@ void DmarcTally::Count(DmarcRow row, std::uint64_t mails, DmarcCounts* counts) {
   counts->rows.emplace(std::move(row), mails);
 }
 
+std::map<std::string, DmarcCounts> DmarcTally::counts() const {
+  const auto hold = lock_.ToRead();
+  return counts_;
+}
+
 std::map<std::string, DmarcCounts> DmarcTally::Take() {
+  const auto hold = lock_.ToChange();
   bytes_ = 0;
   return std::exchange(counts_, {});
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/read_write_lock.h"
 #include "filter/sender/dkim_result.h"
 #include "filter/sender/dmarc_result.h"
 #include "filter/sender/spf_result.h"
@@ -44,7 +45,7 @@ struct DmarcCounts {
   std::uint64_t left_out = 0;                // Mails for whose rows there was no room.
 };
 
-// Thread: one shard. Memory: bytes_max, about; a flood from many addresses leaves out what comes last.
+// Thread: any. Memory: bytes_max, about; a flood from many addresses leaves out what comes last.
 class DmarcTally {
  public:
   explicit DmarcTally(std::size_t bytes_max = 16u << 20) : bytes_max_(bytes_max) {}
@@ -65,7 +66,7 @@ class DmarcTally {
 
   // By the domain of the policy. Begins anew.
   std::map<std::string, DmarcCounts> Take();
-  const std::map<std::string, DmarcCounts>& counts() const { return counts_; }
+  std::map<std::string, DmarcCounts> counts() const;
   // Adds what was counted before a restart.
   void Load(const std::map<std::string, DmarcCounts>& counts);
 
@@ -75,6 +76,7 @@ class DmarcTally {
   void Count(DmarcRow row, std::uint64_t mails, DmarcCounts* counts);
 
   std::size_t bytes_max_;
+  base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   std::size_t bytes_ = 0;
   bool is_on_ = false;
   std::map<std::string, DmarcCounts> counts_;

@@ -105,7 +105,7 @@ class Session {
   bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original);
 
   // ---- session_data.cc: the bytes of a mail and what becomes of them ----
-  async::Task<base::Result<>> BeginBody(DataScanner::Framing framing);
+  base::Result<> BeginBody(DataScanner::Framing framing);
   bool MendsLineEnds(DataScanner::Framing framing) const;
   async::Task<base::Result<>> ReceiveData();
   async::Task<base::Result<>> ReceiveChunk();
@@ -131,7 +131,7 @@ class Session {
   // ---- session_judgement.cc: how soon a mail goes ----
   filter::Arrival ArrivalOfMail() const;
   bool IsJudged() const;
-  async::Task<void> BeginInspection();
+  void BeginInspection();
   bool RefusesOurFields() const;
   async::Task<void> AwaitJudgement(replog::Body* body);
 

@@ -41,8 +41,8 @@ mffs::Stream Session::StreamOfMail() const {
 }
 
 // Errors: there is no room for a mail of this class. BDAT has the refusal wait for the chunk's end.
-async::Task<base::Result<>> Session::BeginBody(DataScanner::Framing framing) {
-  co_await BeginInspection();
+base::Result<> Session::BeginBody(DataScanner::Framing framing) {
+  BeginInspection();
   const bool direct = takes_direct_path();
   if (!digest_) digest_.emplace();
   replog::BodyWriter writer = direct ? services_->mail->NewBody(mffs::Need::kNew, StreamOfMail())
@@ -58,8 +58,8 @@ async::Task<base::Result<>> Session::BeginBody(DataScanner::Framing framing) {
                                       .takes_long_header = account_.empty(),
                                       .inspection = inspection_.get(),
                                       .forged_server = RefusesOurFields() ? &settings_->hostname : nullptr});
-  if (!mail::IsParked(transaction_->cls())) co_return base::Result<>();  // Asked at MAIL.
-  co_return services_->mail->Admit(mffs::Stream::kParked, transaction_->from().size_bytes);
+  if (!mail::IsParked(transaction_->cls())) return {};  // Asked at MAIL.
+  return services_->mail->Admit(mffs::Stream::kParked, transaction_->from().size_bytes);
 }
 
 // Nothing can be smuggled behind a line end of a chunk, whose size is known, and Exchange Online sends mail with bare
@@ -90,7 +90,7 @@ Refusal Session::RefuseFull(bool is_too_large) {
 }
 
 async::Task<base::Result<>> Session::ReceiveData() {
-  base::Result<> begun = co_await BeginBody(DataScanner::Framing::kDots);
+  base::Result<> begun = BeginBody(DataScanner::Framing::kDots);
   if (begun) begun = co_await body_->WriteTrace(TraceHeader());
   if (!begun) {
     // Better said before the client has sent its bytes.
@@ -123,7 +123,7 @@ async::Task<base::Result<>> Session::ReceiveData() {
 async::Task<base::Result<>> Session::ReceiveChunk() {
   const bool in_order = !chunk_.malformed && transaction_ && !transaction_->recipients().empty();
   if (in_order && !body_) {
-    base::Result<> begun = co_await BeginBody(DataScanner::Framing::kChunk);
+    base::Result<> begun = BeginBody(DataScanner::Framing::kChunk);
     if (begun) begun = co_await body_->WriteTrace(TraceHeader());
     if (!begun) body_->Refuse(RefuseFor(begun.error()));
     if (auto refusal = TakeFromAllowance()) body_->Refuse(*std::move(refusal));

@@ -3,7 +3,6 @@
 #include "filter/verdict_log.h"
 #include "smtp/proto/reply_parser.h"
 #include "smtp/server/body_bytes.h"
-#include "smtp/server/distant_judge.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
@@ -37,14 +36,14 @@ bool Session::IsJudged() const {
 }
 
 // The judge knows whose mail he looks at: of trusted clients, for one, only what they hand on.
-async::Task<void> Session::BeginInspection() {
+void Session::BeginInspection() {
   // A release is an empty mail, which looks like spam; it proves what it may do.
-  if (transaction_->is_release()) co_return;
-  const filter::Arrival arrival = ArrivalOfMail();
-  if (arrival.account.empty() && arrival.is_trusted && !settings_->judges_trusted) co_return;
-  DistantJudge::Opinion opinion = co_await DistantJudge(services_->mail->home(), services_->judge).AtEnvelope(&arrival);
-  transaction_->set_cls(opinion.cls);
-  inspection_ = std::move(opinion.inspection);
+  if (transaction_->is_release()) return;
+  filter::Arrival arrival = ArrivalOfMail();
+  if (arrival.account.empty() && arrival.is_trusted && !settings_->judges_trusted) return;
+  arrival.cls = services_->judge->AtEnvelope(arrival);
+  transaction_->set_cls(arrival.cls);
+  inspection_ = services_->judge->Inspect(arrival);
 }
 
 // A filter in front of us, which sends from this machine or its network, has written them honestly. A user may send on

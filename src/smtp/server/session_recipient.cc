@@ -9,7 +9,6 @@
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
 #include "smtp/proto/reply_parser.h"
-#include "smtp/server/distant_judge.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
@@ -180,7 +179,7 @@ bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansi
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
   CountRefusal(code);
   if (IsJudged() && text.starts_with(kUnknownRecipient)) {
-    DistantJudge(services_->mail->home(), services_->judge).SeeUnknownRecipient(ArrivalOfMail());
+    services_->judge->SeeUnknownRecipient(ArrivalOfMail());
   }
   if (MayLog()) {
     base::LogInfo("recipient_refused", {{"client", connection_->peer().ip},

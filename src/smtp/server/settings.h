@@ -89,7 +89,7 @@ struct Services {
   std::shared_ptr<const routing::AddressBook> addresses;
   gateway::Client* mail = nullptr;
   OpenAnswers* answers = nullptr;
-  filter::Judge* judge = nullptr;             // On the engine's shard (DistantJudge).
+  filter::Judge* judge = nullptr;             // Of the sessions' thread.
   RecipientCheck* recipient_check = nullptr;  // Null: the recipients of relay domains are not asked for.
   // Who gets a notice for a sender's address, which may be an alias; at least one. Null: the address itself.
   std::function<async::Task<std::vector<mail::Recipient>>(std::string address)> notice_recipients{};
