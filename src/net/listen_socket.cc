@@ -142,6 +142,10 @@ Result<std::vector<ListenSocket>> ListenSocket::Bind(const ListenAddress& addres
 
 Result<> ListenSocket::Listen() {
   if (::listen(descriptor_, kBacklog) != 0) return BindError(address_, errno);
+  // Our answer acknowledges a command. Else the first one of each connection gets a segment for that alone. Accepted
+  // sockets take the option over, but listen(2) forgets it.
+  const int off = 0;
+  ::setsockopt(descriptor_, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof off);
   return {};
 }
 

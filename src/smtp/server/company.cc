@@ -1,6 +1,7 @@
 #include "smtp/server/company.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace smtp {
 namespace {
@@ -12,34 +13,47 @@ constexpr std::chrono::milliseconds kWaitForCompanyMax{2};
 constexpr std::size_t kSessionsForOneThatWaits = 3;
 constexpr std::size_t kCompanyMin = 3;
 constexpr std::size_t kCompanyMax = 8;  // More gain next to nothing.
-// After a wait in vain: sessions may be many, and idle but for one, which would wait with each of its mails.
-constexpr std::chrono::milliseconds kPauseOfCompany{10};
+// Sessions may be many, and idle but for one, which would wait with each of its mails.
+constexpr std::uint32_t kWaitsInVainMax = 3;
+constexpr std::chrono::milliseconds kPauseOfCompany{200};
 
 }  // namespace
 
 Company::Company(async::Executor executor, const base::Clock* clock)
     : clock_(clock), pace_(kBetweenCalmMails, kCalmMailsAtOnce), timer_(executor) {}
 
+void Company::SessionEnds() {
+  sessions_ -= 1;
+  if (waiting_ > 0 && waiting_ >= Wanted()) LetGo();
+}
+
 bool Company::MustWait() {
-  const std::size_t wanted = std::min(sessions_ / kSessionsForOneThatWaits, kCompanyMax);
   const base::SteadyTime now = clock_->SteadyNow();
   const bool is_calm = pace_.earliest() <= now;
   pace_.Went(now);
   if (waiting_ == 0) {
-    if (is_calm || wanted < kCompanyMin || now < pauses_until_) return false;
+    if (is_calm || Wanted() < kCompanyMin || now < pauses_until_) return false;
     timer_.expires_after(kWaitForCompanyMax);
   }
-  if (++waiting_ < wanted) return true;
-  waiting_ = 0;
-  timer_.cancel();
+  if (++waiting_ < Wanted()) return true;
+  LetGo();
   return false;
 }
 
 async::Task<void> Company::Wait() {
   const auto [code] = co_await timer_.async_wait(async::as_result);
-  if (code) co_return;
+  if (code || std::exchange(waiting_, 0) == 0) co_return;
+  if (++waits_in_vain_ >= kWaitsInVainMax) pauses_until_ = clock_->SteadyNow() + kPauseOfCompany;
+}
+
+std::size_t Company::Wanted() const {
+  return std::min(sessions_ / kSessionsForOneThatWaits, kCompanyMax);
+}
+
+void Company::LetGo() {
   waiting_ = 0;
-  pauses_until_ = clock_->SteadyNow() + kPauseOfCompany;
+  waits_in_vain_ = 0;
+  timer_.cancel();
 }
 
 }  // namespace smtp

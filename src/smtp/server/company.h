@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "async/asio.h"
 #include "base/clock.h"
@@ -22,19 +23,23 @@ class Company {
   Company(async::Executor executor, const base::Clock* clock);
 
   void SessionBegins() { sessions_ += 1; }
-  void SessionEnds() { sessions_ -= 1; }
+  void SessionEnds();
 
   // Of a mail that is about to be stored. False: it goes at once, and with it those that waited. True: Wait() is next.
   bool MustWait();
   async::Task<void> Wait();
 
  private:
+  std::size_t Wanted() const;
+  void LetGo();
+
   const base::Clock* clock_;
   base::Pace pace_;
   base::SteadyTime pauses_until_;  // Nobody waits before.
   std::size_t sessions_ = 0;
   std::size_t waiting_ = 0;
-  async::SteadyTimer timer_;  // Of the first that waits; cancelled when enough do.
+  std::uint32_t waits_in_vain_ = 0;  // In a row.
+  async::SteadyTimer timer_;         // Of the first that waits; cancelled when enough do.
 };
 
 }  // namespace smtp

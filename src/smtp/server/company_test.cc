@@ -28,6 +28,7 @@ class CompanyTest : public ::testing::Test {
   }
   // So many go at once after a quiet time.
   void UseUpCalm() {
+    gone_ = 0;
     CompleteMails(100);
     ASSERT_EQ(gone_, 100);
     gone_ = 0;
@@ -68,18 +69,30 @@ TEST_F(CompanyTest, UnderLoadMailsOfAThirdOfTheSessionsGoTogether) {
   EXPECT_EQ(gone_, 4);
 }
 
-TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndTheNextOnesDoNotWaitForAWhile) {
+TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
+  BeginSessions(12);
+  UseUpCalm();
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
+  company_.SessionEnds();
+  EXPECT_TRUE(company_.MustWait()) << "the three have gone, and this one is the first of the next";
+  EXPECT_TRUE(company_.MustWait());
+  EXPECT_FALSE(company_.MustWait());
+}
+
+TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterThreeOfThemNoneWaitsForAWhile) {
   BeginSessions(100);
   UseUpCalm();
-  CompleteMails(1);
-  EXPECT_EQ(gone_, 0);
-  async::RunTask(context_, mails_.Join());
-  EXPECT_EQ(gone_, 1);
+  for (int i = 0; i < 3; ++i) {
+    CompleteMails(1);
+    EXPECT_EQ(gone_, i);
+    async::RunTask(context_, mails_.Join());
+    EXPECT_EQ(gone_, i + 1);
+  }
   CompleteMails(50);
-  EXPECT_EQ(gone_, 51);
-  clock_.Advance(std::chrono::milliseconds(10));
-  CompleteMails(11);
-  EXPECT_EQ(gone_, 61) << "ten are calm, the next one waits";
+  EXPECT_EQ(gone_, 53);
+  clock_.Advance(std::chrono::milliseconds(200));
+  UseUpCalm();
+  EXPECT_TRUE(company_.MustWait());
 }
 
 }  // namespace
