@@ -16,10 +16,11 @@ std::string OlderThanExport(const TargetMailbox& mailbox, std::uint32_t uid_last
 std::string WithLineFeeds(std::string_view bytes) {
   std::string out;
   out.reserve(bytes.size());
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    const bool is_end = bytes[i] == '\r' && i + 1 < bytes.size() && bytes[i + 1] == '\n';
-    if (!is_end) out.push_back(bytes[i]);
+  for (std::size_t end = bytes.find("\r\n"); end != std::string_view::npos; end = bytes.find("\r\n")) {
+    out.append(bytes.data(), end);
+    bytes.remove_prefix(end + 1);
   }
+  out.append(bytes);
   return out;
 }
 

@@ -8,6 +8,7 @@
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/content_fields.h"
 #include "mail/date.h"
 
 namespace imap {
@@ -39,6 +40,16 @@ std::string AddressText(std::string_view body) {
     text += ">, ";
   }
   return text;
+}
+
+// As ScanMime, but that the lines of a single text are not counted.
+mail::MimePart PartsOf(std::string_view message) {
+  mail::MimePart root;
+  root.header.size = mail::HeaderSize(message);
+  root.body = {.offset = root.header.size, .size = message.size() - root.header.size};
+  mail::ReadContentFields(message.substr(0, root.header.size), mail::DefaultType::kTextPlain, {}, root);
+  if (root.type != "text") return mail::ScanMime(message);
+  return root;
 }
 
 bool AllFound(const std::vector<bool>& found) {
@@ -108,7 +119,7 @@ async::Task<Result<std::vector<bool>>> MessageSearch::Content(MessageReader* rea
 }
 
 bool MessageSearch::SurelyLacksContent(std::string_view message) const {
-  return message.size() * texts_.size() <= kQuickLookBytesMax && SurelyLacks(mail::ScanMime(message), true, message);
+  return message.size() * texts_.size() <= kQuickLookBytesMax && SurelyLacks(PartsOf(message), true, message);
 }
 
 bool MessageSearch::SurelyLacks(const mail::MimePart& part, bool is_root, std::string_view message) const {
