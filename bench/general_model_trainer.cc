@@ -21,7 +21,7 @@
 
 namespace {
 
-using filter::learn::Features;
+using filter::learn::GeneralFeatures;
 using filter::learn::GeneralModel;
 
 constexpr int kShift = 32 - GeneralModel::kBits;
@@ -38,7 +38,7 @@ struct Mail {
   bool is_test = false;
   bool is_spam = false;
   std::string source;
-  Features features;
+  GeneralFeatures features;
   double weight = 1;
 };
 
@@ -82,7 +82,7 @@ std::vector<bool> FindGeneralCells(const std::vector<Mail>& mails) {
   std::vector<std::set<std::string>> sources(kCells);
   for (const Mail& mail : mails) {
     if (mail.is_test) continue;
-    for (const std::uint32_t hash : mail.features.hashes()) {
+    for (const std::uint32_t hash : mail.features.hashes) {
       auto& seen = sources[hash >> kShift];
       if (seen.size() < kSourcesMin) seen.insert(mail.source);
     }
@@ -109,7 +109,7 @@ Fit Train(const std::vector<Mail>& mails) {
     for (std::size_t i = order.size(); i > 1; --i) std::swap(order[i - 1], order[random.Below(i)]);
     const double rate = kRate / (1 + pass);
     for (const Mail* mail : order) {
-      const auto hashes = mail->features.hashes();
+      const auto& hashes = mail->features.hashes;
       const double length = 1 / std::sqrt(static_cast<double>(hashes.size() + 1));
       double score = 0;
       for (const std::uint32_t hash : hashes) score += fit.weights[hash >> kShift];

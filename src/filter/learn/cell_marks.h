@@ -28,6 +28,8 @@ class CellMarks {
     }
   }
   void Clear() { std::ranges::fill(words_, 0); }
+  // The cells to write: these, or null for all.
+  const CellMarks* For(Written which) const { return which == Written::kChanges ? this : nullptr; }
 
  private:
   static constexpr std::size_t kBits = 64;

@@ -1,7 +1,6 @@
 #include "filter/learn/classifier.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <string>
 #include <utility>
@@ -10,11 +9,11 @@
 #include "filter/learn/features.h"
 #include "filter/learn/general_model.h"
 #include "filter/learn/hash.h"
-#include "filter/learn/joint.h"
-#include "filter/learn/learners.h"
 #include "filter/learn/mail_text.h"
+#include "filter/learn/own_learner.h"
 #include "filter/learn/packed_model.h"
 #include "filter/learn/reports.h"
+#include "filter/learn/site_learner.h"
 
 namespace filter::learn {
 namespace {
@@ -22,42 +21,25 @@ namespace {
 using base::Errc;
 using base::Error;
 
-// Mails of the rarer sort after which the learners are heard with seven tenths of their voice, and after which the
+// Mails of the rarer sort after which the site's learner is heard with seven tenths of its voice, and after which the
 // general model has three tenths of its own.
 constexpr double kMailsToBeHeard = 2;
 constexpr double kMailsToOutweigh = 50;
 // A voice that is less says nothing that anybody would notice, and is not asked.
 constexpr double kVoiceMin = 0.01;
-// What is known before the learners are heard is how often mail is spam here; that alone never makes a mail suspect.
+// What is known before the site's learner is heard is how often mail is spam here; that alone never makes a mail
+// suspect.
 constexpr double kBaseRateMax = 1;
 // Mails of each sort after which an opinion may hold a mail.
 constexpr std::uint64_t kMailsToHold = 200;
-// A mail is learned from in so many steps at most, until it is judged right by so many log-odds.
-constexpr int kStepsMax = 3;
-constexpr double kSureEnough = 3;
-// How many labels are taken to be wrong.
-constexpr double kWrongLabels = 0.05;
-// So much at least a label is believed: who insists is heard.
-constexpr double kBeliefMin = 0.2;
-// Mails of the rarer sort after which the learners together may doubt a label by half as much as they ever do.
-constexpr double kMailsToDoubt = 300;
-// A user's label changes what is thought of his mail at once: in so many steps at most, up to this many log-odds.
-constexpr int kOwnStepsMax = 8;
-constexpr double kOwnSureEnough = 2;
-// Cells of each table that fade with each mail: all have after some 65,000 mails.
-constexpr std::size_t kCellsToFade = 16;
 
-// What each learner and all together think of a mail.
+// The parts of a score, in log-odds.
 struct Thoughts {
-  Sums bytes;
-  Sums tokens;
-  Sums counts;
-  Joint::Judgement joint;
-  double heard = 0;  // 0 to 1: how much of the joint judgement counts.
-  Sums general = {};
+  Sums kinds = {};   // By the site and by the general model.
   double usual = 0;  // What is said of any mail here.
   double own = 0;
-  double score = 0;
+
+  double OfAll() const { return Total(kinds) + usual; }
 };
 
 }  // namespace
@@ -66,9 +48,8 @@ struct Classifier::State {
   explicit State(std::uint64_t its_seed) : seed(its_seed) {}
 
   struct Mail {
-    Features bytes;
-    Tokens tokens;
-    Features general;
+    FoundFeatures features;
+    GeneralFeatures general;
     ReportedMail reported;
   };
   // What is looked for in a mail: all that can be learned from, or only that of which something has been learned.
@@ -79,69 +60,26 @@ struct Classifier::State {
   Opinion Judge(const Mail& mail) const;
   Opinion Learn(const Mail& mail, bool is_spam, double trust);
   Thoughts Think(const Mail& mail) const;
-  void LearnForAll(const Mail& mail, const Thoughts& before, bool is_spam, double trust);
-  void LearnForUser(const Mail& mail, double score, bool is_spam);
+  Opinion ToOpinion(const Thoughts& thoughts) const;
   // 0 to 1: the voice of who needs so many mails of each sort to have seven tenths of it.
   double VoiceAfter(double mails) const;
-  // The same for the learners, and for the general model.
-  double LearnersVoice() const { return VoiceAfter(kMailsToBeHeard); }
+  // The same for the site's learner, and for the general model.
+  double SiteVoice() const { return VoiceAfter(kMailsToBeHeard); }
   double GeneralVoice() const;
-  // 0 to 1: how much a label is believed. Wrong ones would teach most, since they surprise most.
-  double Belief(const Thoughts& before, bool is_spam) const;
-  // The log-odds that any mail is spam, by the labels so far.
-  double BaseRate() const;
+  // The log-odds that a label says spam.
+  double LabelOdds() const;
 
   std::string Write(Written which) const;
-  bool Read(std::string_view content);
+  bool Read(const PackedModel& model);
 
   std::uint64_t seed;
   const GeneralModel* general_model = nullptr;  // Null: it starts from nothing.
   std::uint64_t good_count = 0;
   std::uint64_t spam_count = 0;
-  LinearLearner bytes{20, 12};
-  LinearLearner tokens{20, 12};
-  CountingLearner counts{20};
-  LinearLearner own{18, 4};
-  Joint joint;
+  SiteLearner site;
+  OwnLearner own;
   Reports reports;
 };
-
-namespace {
-
-Joint::Scores ScoresOf(const Thoughts& thoughts) {
-  return {Total(thoughts.bytes), Total(thoughts.tokens), Total(thoughts.counts)};
-}
-
-void LearnUntilRight(LinearLearner* learner, const Features& features, double score, bool is_spam, double trust) {
-  for (int step = 0; step < kStepsMax; ++step) {
-    if (step > 0) score = Total(learner->Score(features));
-    if ((is_spam ? score : -score) >= kSureEnough) return;
-    const double right = Probability(is_spam ? score : -score);
-    // A label that seemed nearly impossible may be wrong itself.
-    const double believed = std::max(kBeliefMin, right / (right + kWrongLabels));
-    learner->Learn(features, trust * believed * (is_spam ? 1 - right : right - 1));
-  }
-}
-
-Opinion ToOpinion(const Thoughts& thoughts, mail::Class worst) {
-  Opinion opinion = {.score = thoughts.score, .reasons = {}, .worst = worst};
-  const auto add = [&opinion](std::string_view name, double weight) {
-    if (weight != 0) opinion.reasons.push_back({.name = std::string(name), .weight = weight, .detail = {}});
-  };
-  const auto& factors = thoughts.joint.factors;
-  for (std::size_t kind = 0; kind < kKinds; ++kind) {
-    const double here =
-        factors[0] * thoughts.bytes[kind] + factors[1] * thoughts.tokens[kind] + factors[2] * thoughts.counts[kind];
-    add(ToString(static_cast<Kind>(kind)), thoughts.heard * here + thoughts.general[kind]);
-  }
-  add("usual", thoughts.usual);
-  add("own_labels", thoughts.own);
-  std::ranges::sort(opinion.reasons, std::greater(),
-                    [](const mail::Reason& reason) { return std::abs(reason.weight); });
-  return opinion;
-}
-
-}  // namespace
 
 Classifier::Classifier(std::uint64_t seed, Start start) : state_(std::make_unique<State>(seed)) {
   if (start == Start::kGeneral) state_->general_model = &GeneralModel::BuiltIn();
@@ -189,15 +127,15 @@ std::string Classifier::WriteChanges() const {
 }
 
 void Classifier::ForgetChanges() {
-  for (LinearLearner* const learner : {&state_->bytes, &state_->tokens, &state_->own}) learner->ForgetChanges();
-  state_->counts.ForgetChanges();
+  state_->site.ForgetChanges();
+  state_->own.ForgetChanges();
   state_->reports.ForgetChanges();
 }
 
 base::Result<Classifier> Classifier::Read(std::string_view file, Start start) {
   ASSIGN_OR_RETURN(const PackedModel model, Unpack(file));
   Classifier read(0, start);
-  if (model.kind != PackedModel::Kind::kWhole || !read.state_->Read(model.content)) {
+  if (model.kind != PackedModel::Kind::kWhole || !read.state_->Read(model)) {
     return Error(Errc::kCorrupt, "what the classifier had learned makes no sense");
   }
   return read;
@@ -206,7 +144,7 @@ base::Result<Classifier> Classifier::Read(std::string_view file, Start start) {
 base::Result<> Classifier::ReadChanges(std::string_view file) {
   ASSIGN_OR_RETURN(const PackedModel model, Unpack(file));
   const std::uint64_t seed = state_->seed;
-  if (model.kind != PackedModel::Kind::kChanges || !state_->Read(model.content) || state_->seed != seed) {
+  if (model.kind != PackedModel::Kind::kChanges || !state_->Read(model) || state_->seed != seed) {
     return Error(Errc::kCorrupt, "what the classifier had learned last does not fit what it had learned before");
   }
   return {};
@@ -218,34 +156,28 @@ std::string Classifier::State::Write(Written which) const {
   out.U64(seed);
   out.U64(good_count);
   out.U64(spam_count);
-  joint.Write(&out);
-  bytes.Write(&out, which);
-  tokens.Write(&out, which);
-  counts.Write(&out, which);
+  site.Write(&out, which);
   own.Write(&out, which);
   reports.Write(&out, which);
   return content;
 }
 
-bool Classifier::State::Read(std::string_view content) {
-  base::Decoder in(content);
+bool Classifier::State::Read(const PackedModel& model) {
+  base::Decoder in(model.content);
   seed = in.U64();
   good_count = in.U64();
   spam_count = in.U64();
-  return joint.Read(&in) && bytes.Read(&in) && tokens.Read(&in) && counts.Read(&in) && own.Read(&in) &&
-         reports.Read(&in) && in.AtEnd();
+  return site.Read(&in, model.version) && own.Read(&in) && reports.Read(&in) && in.AtEnd();
 }
 
 Classifier::State::Mail Classifier::State::Look(const Sample& sample, Purpose purpose) const {
   const bool learns = purpose == Purpose::kLearn;
-  const bool asks_learners = learns || LearnersVoice() > 0;
   const std::string_view user = learns || own.is_taught() ? sample.user : "";
   const MailText text = ReadMail(sample.message);
   Mail mail;
-  if (asks_learners) mail.bytes = FindBytes(text, seed);
-  if (asks_learners || !user.empty() || reports.size() > 0) {
-    mail.tokens = FindTokens(text, sample.facts, user, seed);
-    mail.reported.sketch = SketchOf(mail.tokens.all);
+  if (learns || SiteVoice() > 0 || !user.empty() || reports.size() > 0) {
+    mail.features = FindFeatures(text, sample.facts, user, seed);
+    mail.reported.sketch = SketchOf(mail.features.all.Of(kTextWords));
   }
   if (GeneralVoice() > 0) mail.general = FindGeneralFeatures(text);
   if (!sample.user.empty()) mail.reported.user = UpperHalf(HashText(sample.user, seed)) | 1;
@@ -259,8 +191,7 @@ Classifier::State::Mail Classifier::State::LookClosely(const Sample& sample) con
 }
 
 Opinion Classifier::State::Judge(const Mail& mail) const {
-  const bool may_hold = std::min(good_count, spam_count) >= kMailsToHold;
-  Opinion opinion = ToOpinion(Think(mail), may_hold ? mail::Class::kHeld : mail::Class::kSuspect);
+  Opinion opinion = ToOpinion(Think(mail));
   if (reports.size() == 0) return opinion;
   const Echo echo = reports.Hear(mail.reported);
   opinion.reported = echo.Spam();
@@ -269,57 +200,46 @@ Opinion Classifier::State::Judge(const Mail& mail) const {
 }
 
 Opinion Classifier::State::Learn(const Mail& mail, bool is_spam, double trust) {
-  const bool may_hold = std::min(good_count, spam_count) >= kMailsToHold;
-  const Thoughts before = Think(mail);
-  if (trust > 0) LearnForAll(mail, before, is_spam, std::min(trust, 1.0));
-  if (!mail.tokens.own.hashes().empty()) LearnForUser(mail, Think(mail).score, is_spam);
-  return ToOpinion(before, may_hold ? mail::Class::kHeld : mail::Class::kSuspect);
+  Opinion before = ToOpinion(Think(mail));
+  if (trust > 0) site.Learn(mail.features.all, {.is_spam = is_spam, .trust = std::min(trust, 1.0)}, SiteVoice());
+  if (trust >= SiteLearner::kTrustToCount) ++(is_spam ? spam_count : good_count);
+  if (!mail.features.own.empty()) own.Learn(mail.features.own, Think(mail).OfAll(), is_spam);
+  return before;
 }
 
 Thoughts Classifier::State::Think(const Mail& mail) const {
-  Thoughts thoughts = {.bytes = bytes.Score(mail.bytes),
-                       .tokens = tokens.Score(mail.tokens.all),
-                       .counts = counts.Score(mail.tokens.all),
-                       .joint = {},
-                       .heard = LearnersVoice()};
-  thoughts.joint = joint.Judge(ScoresOf(thoughts));
-  thoughts.usual = thoughts.heard * thoughts.joint.rest + (1 - thoughts.heard) * BaseRate();
+  Thoughts thoughts;
+  const auto add = [&thoughts](const Sums& sums, double voice) {
+    for (std::size_t kind = 0; kind < kKinds; ++kind) thoughts.kinds[kind] += voice * sums[kind];
+  };
+  const double heard = SiteVoice();
+  if (heard > 0) add(site.Score(mail.features.all), heard);
+  thoughts.usual = (1 - heard) * std::clamp(LabelOdds(), -kBaseRateMax, kBaseRateMax);
+  // People tell of spam more than of good mail. The learner takes that for how mail is, and would suspect all of it.
+  thoughts.usual -= heard * std::max(0.0, LabelOdds());
   if (const double voice = GeneralVoice(); voice > 0) {
-    thoughts.general = general_model->Score(mail.general);
-    for (double& sum : thoughts.general) sum *= voice;
+    add(general_model->Score(mail.general), voice);
     thoughts.usual += voice * general_model->offset();
   }
-  if (!mail.tokens.own.hashes().empty()) thoughts.own = Total(own.Score(mail.tokens.own));
-  const double said = thoughts.joint.score - thoughts.joint.rest;
-  thoughts.score = thoughts.usual + thoughts.heard * said + Total(thoughts.general) + thoughts.own;
+  thoughts.own = own.Score(mail.features.own);
   return thoughts;
 }
 
-void Classifier::State::LearnForAll(const Mail& mail, const Thoughts& before, bool is_spam, double trust) {
-  const Joint::Scores scores = ScoresOf(before);
-  trust *= Belief(before, is_spam);
-  LearnUntilRight(&bytes, mail.bytes, scores[0], is_spam, trust);
-  LearnUntilRight(&tokens, mail.tokens.all, scores[1], is_spam, trust);
-  // Counts are whole: who is trusted by less than half does not count.
-  if (trust >= 0.5) {
-    counts.Learn(mail.tokens.all, is_spam);
-    joint.Learn(scores, is_spam);
-    ++(is_spam ? spam_count : good_count);
-  }
-  bytes.Fade(kCellsToFade);
-  tokens.Fade(kCellsToFade);
-  counts.Fade(kCellsToFade);
-}
-
-void Classifier::State::LearnForUser(const Mail& mail, double score, bool is_spam) {
-  const Features& features = mail.tokens.own;
-  const double others = score - Total(own.Score(features));
-  for (int step = 0; step < kOwnStepsMax; ++step) {
-    const double now = others + Total(own.Score(features));
-    if ((is_spam ? now : -now) >= kOwnSureEnough) return;
-    own.Learn(features, (is_spam ? 1 : 0) - Probability(now));
-  }
-  own.Fade(kCellsToFade / 4);
+Opinion Classifier::State::ToOpinion(const Thoughts& thoughts) const {
+  const bool may_hold = std::min(good_count, spam_count) >= kMailsToHold;
+  Opinion opinion = {.score = thoughts.OfAll() + thoughts.own,
+                     .reasons = {},
+                     .worst = may_hold ? mail::Class::kHeld : mail::Class::kSuspect};
+  opinion.reasons.reserve(kKinds + 2);
+  const auto add = [&opinion](std::string_view name, double weight) {
+    if (weight != 0) opinion.reasons.push_back({.name = std::string(name), .weight = weight, .detail = {}});
+  };
+  for (std::size_t kind = 0; kind < kKinds; ++kind) add(ToString(static_cast<Kind>(kind)), thoughts.kinds[kind]);
+  add("usual", thoughts.usual);
+  add("own_labels", thoughts.own);
+  std::ranges::sort(opinion.reasons, std::greater(),
+                    [](const mail::Reason& reason) { return std::abs(reason.weight); });
+  return opinion;
 }
 
 double Classifier::State::VoiceAfter(double mails) const {
@@ -332,15 +252,8 @@ double Classifier::State::GeneralVoice() const {
   return voice < kVoiceMin ? 0 : voice;
 }
 
-double Classifier::State::Belief(const Thoughts& before, bool is_spam) const {
-  const auto rarer = static_cast<double>(std::min(good_count, spam_count));
-  const double right = Probability(is_spam ? before.joint.score : -before.joint.score);
-  return std::max(kBeliefMin, right / (right + kWrongLabels * rarer / (rarer + kMailsToDoubt)));
-}
-
-double Classifier::State::BaseRate() const {
-  const double odds = static_cast<double>(spam_count + 1) / static_cast<double>(good_count + 1);
-  return std::clamp(std::log(odds), -kBaseRateMax, kBaseRateMax);
+double Classifier::State::LabelOdds() const {
+  return std::log(static_cast<double>(spam_count + 1) / static_cast<double>(good_count + 1));
 }
 
 }  // namespace filter::learn

@@ -19,6 +19,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto done = other.ReadChanges(Pack({.kind = PackedModel::Kind::kChanges, .content = content})); !done) {
     CHECK(!done.error().message().empty());
   }
+  base::Ignore(Classifier::Read(Pack({.content = content, .version = 2}), Classifier::Start::kEmpty));
   const auto read =
       Classifier::Read(Pack({.kind = PackedModel::Kind::kWhole, .content = content}), Classifier::Start::kEmpty);
   if (!read.has_value()) {

@@ -2,6 +2,8 @@
 
 #include <array>
 #include <cmath>
+#include <fstream>
+#include <iterator>
 #include <optional>
 #include <string>
 
@@ -45,6 +47,7 @@ double ScoreOf(const Classifier& classifier, const std::string& mail, std::strin
   return classifier.Judge({.message = mail, .user = user}).score;
 }
 
+// The header of these mails says nothing, and must lose its voice.
 TEST(Classifier, LearnsAPattern) {
   const Classifier classifier = Taught(400);
   base::Random random(2);
@@ -78,6 +81,25 @@ TEST(Classifier, SuspectsNothingBeforeItHasSeenBothSorts) {
   }
 }
 
+// People tell of spam more than of good mail, and what all mail of a site has is then seen mostly in spam.
+TEST(Classifier, DoesNotSuspectAllMailSinceMostLabelsAreSpam) {
+  base::Random random(17);
+  const auto mail_of = [&random](const std::string& topic) {
+    std::string mail = "Received: by mx.site.test\r\nSubject: " + topic + "\r\n\r\n";
+    for (int word = 0; word < 50; ++word)
+      mail += (word % 2 == 0 ? topic : "word") + std::to_string(random.Below(100)) + ' ';
+    return mail;
+  };
+  Classifier classifier(kSeed, Start::kEmpty);
+  for (int i = 0; i < 300; ++i) {
+    const bool is_spam = i % 30 != 0;
+    const std::string topic = is_spam ? std::string("offer") + static_cast<char>('a' + i % 20) : "meeting";
+    classifier.Learn({.message = mail_of(topic), .user = {}}, is_spam);
+  }
+  EXPECT_LT(ScoreOf(classifier, mail_of("holiday")), 3);
+  EXPECT_GT(ScoreOf(classifier, mail_of("offerb")), 3);
+}
+
 TEST(Classifier, ForgetsWhatIsNoLongerTrue) {
   Classifier classifier = Taught(200);
   base::Random random(3);
@@ -88,6 +110,72 @@ TEST(Classifier, ForgetsWhatIsNoLongerTrue) {
   for (int i = 0; i < 20; ++i) {
     EXPECT_LT(ScoreOf(classifier, MakeMail(&random, true)), 0);
     EXPECT_GT(ScoreOf(classifier, MakeMail(&random, false)), 0);
+  }
+}
+
+TEST(Classifier, DoubtsALabelThatContradictsAllOthers) {
+  base::Random random(13);
+  const auto mail = [&random](bool is_spam) {
+    return (is_spam ? "X-Mailer: BULK 2000\r\n" : "List-Id: <team.test>\r\n") + MakeMail(&random, is_spam);
+  };
+  Classifier classifier(kSeed, Start::kEmpty);
+  for (int i = 0; i < 200; ++i) classifier.Learn({.message = mail(i % 2 == 0), .user = {}}, i % 2 == 0);
+  for (const bool is_spam : {true, false}) {
+    const std::string mistaken = mail(is_spam);
+    classifier.Learn({.message = mistaken, .user = {}}, !is_spam);
+    EXPECT_EQ(ScoreOf(classifier, mistaken) > 0, is_spam);
+  }
+}
+
+TEST(Classifier, HearsWhoInsists) {
+  Classifier classifier = Taught(400);
+  base::Random random(14);
+  const auto newsletter = [&random] {
+    return "List-Id: <shop.test>\r\n" + MakeMail(&random, true) + "Your weekly letter of the garden shop\r\n";
+  };
+  ASSERT_GT(ScoreOf(classifier, newsletter()), 3);
+  for (int i = 0; i < 5; ++i) classifier.Learn({.message = newsletter(), .user = {}}, false);
+  EXPECT_LT(ScoreOf(classifier, newsletter()), 0);
+  EXPECT_GT(ScoreOf(classifier, MakeMail(&random, true)), 0);
+}
+
+// The header alone would be enough to tell these mails apart.
+TEST(Classifier, LearnsFromTheTextEvenIfTheHeaderSaysAll) {
+  const auto header = [](bool is_spam) {
+    std::string fields;
+    for (int i = 0; i < 30; ++i) fields += "X-" + std::to_string(i) + (is_spam ? ": one TWO 3\r\n" : ": Four.five\r\n");
+    return fields;
+  };
+  Classifier classifier(kSeed, Start::kEmpty);
+  base::Random random(15);
+  for (int i = 0; i < 100; ++i) {
+    classifier.Learn({.message = header(i % 2 == 0) + MakeMail(&random, i % 2 == 0), .user = {}}, i % 2 == 0);
+  }
+  EXPECT_GT(ScoreOf(classifier, MakeMail(&random, true)), 2);
+  EXPECT_LT(ScoreOf(classifier, MakeMail(&random, false)), -2);
+}
+
+TEST(Classifier, ReadsScriptsWithoutSpaces) {
+  Classifier classifier(kSeed, Start::kEmpty);
+  const auto mail = [](const std::string& text) { return "Content-Type: text/plain; charset=utf-8\r\n\r\n" + text; };
+  for (const std::string other : {"一", "二", "三", "四", "五", "六"}) {
+    classifier.Learn({.message = mail(other + "代开发票优惠" + other), .user = {}}, true);
+    classifier.Learn({.message = mail(other + "明天会议报告" + other), .user = {}}, false);
+  }
+  EXPECT_GT(ScoreOf(classifier, mail("本公司代开发票有优惠")), ScoreOf(classifier, mail("请看明天会议的报告")) + 2);
+}
+
+TEST(Classifier, TakesBackForAllWhatALabelHasTaught) {
+  Classifier classifier = Taught(100);
+  const std::string mail = "Subject: garden\r\n\r\nchairs and tables of teak\r\n";
+  classifier.Learn({.message = mail, .user = {}}, true);
+  ASSERT_GT(ScoreOf(classifier, mail), 5);
+  classifier.Learn({.message = mail, .user = {}}, false);
+  // Learning goes on, and with it that of the mails that are kept.
+  base::Random random(16);
+  for (int i = 0; i < 100; ++i) {
+    classifier.Learn({.message = MakeMail(&random, i % 2 == 0), .user = {}}, i % 2 == 0);
+    ASSERT_LT(ScoreOf(classifier, mail), -5) << "after mail " << i;
   }
 }
 
@@ -273,6 +361,34 @@ TEST(Classifier, TrustsALabelByWhatOthersSay) {
   EXPECT_LT(classifier.Teach({.message = other, .user = "mallory"}, true).trust, 0.5) << "who was contradicted";
 }
 
+// Written in version 2: Taught(60), and then as changes what alice said of Campaign(1) and bob of one good mail.
+TEST(Classifier, GoesOnWithWhatVersion2HasLearned) {
+  const auto golden = [](const std::string& name) {
+    std::ifstream file("test/golden/" + name, std::ios::binary);
+    return std::string(std::istreambuf_iterator<char>(file), {});
+  };
+  auto read = Classifier::Read(golden("model-2.whole"), Start::kEmpty);
+  ASSERT_TRUE(read.has_value()) << read.error().message();
+  ASSERT_TRUE(read->ReadChanges(golden("model-2.changes")).has_value());
+  EXPECT_EQ(read->good_count(), 30U);
+  EXPECT_EQ(read->TaughtOf({.message = Campaign(1), .user = "alice"}), true);
+  EXPECT_GT(read->Judge({.message = Campaign(2), .user = "alice"}).reported, 0.9);
+  base::Random random(5);
+  const std::string of_bob = MakeMail(&random, false);
+  EXPECT_GT(ScoreOf(*read, of_bob, "bob"), ScoreOf(*read, of_bob) + 3);
+  for (int i = 0; i < 20; ++i) {
+    EXPECT_GT(ScoreOf(*read, MakeMail(&random, true)), 1);
+    EXPECT_LT(ScoreOf(*read, MakeMail(&random, false)), -1);
+  }
+
+  // What is learned now is kept behind the old values, until the next whole.
+  read->Teach({.message = Campaign(2), .user = "carol"}, true);
+  auto again = Classifier::Read(golden("model-2.whole"), Start::kEmpty);
+  ASSERT_TRUE(again->ReadChanges(golden("model-2.changes")).has_value());
+  ASSERT_TRUE(again->ReadChanges(read->WriteChanges()).has_value());
+  EXPECT_EQ(again->Write(), read->Write());
+}
+
 TEST(Classifier, SurvivesHostileMails) {
   std::string deep;
   for (int depth = 0; depth < 2000; ++depth) {
@@ -281,7 +397,14 @@ TEST(Classifier, SurvivesHostileMails) {
   }
   std::string comments = "Content-Type: text/html\n\n";
   for (int i = 0; i < 20'000; ++i) comments += "<!--";
+  std::string various;  // More features of each group than are kept.
+  for (int i = 0; i < 200; ++i) {
+    various += i % 2 == 0 ? "Subject:" : "Received:";
+    for (int word = 0; word < 25; ++word) various += " " + std::to_string(i * 100 + word) + std::string(word % 5, 'x');
+    various += '\n';
+  }
   const std::string mails[] = {"",
+                               various,
                                "\n",
                                "no header",
                                std::string(100, '\0'),

@@ -1,4 +1,4 @@
-// Features: the numbers by which the learners know a mail, each with what part of the mail it speaks of.
+// Features: the numbers by which a site knows a mail. Hashes, in groups.
 #pragma once
 
 #include <array>
@@ -8,59 +8,76 @@
 #include <string_view>
 #include <vector>
 
+#include "filter/learn/kind.h"
 #include "filter/learn/mail_text.h"
 
 namespace filter::learn {
 
-// What a feature speaks of: the names of reasons.
-enum class Kind : std::uint8_t { kSender, kSubject, kHeader, kWords, kLinks, kStructure, kFacts };
-inline constexpr std::size_t kKinds = 7;
-std::string_view ToString(Kind kind);
+// Each side of a mail is judged by itself.
+enum class Side : std::uint8_t { kHeader, kBody };
+inline constexpr std::size_t kSides = 2;
 
-// A sum for each kind.
-using Sums = std::array<double, kKinds>;
-double Total(const Sums& sums);
+// A word of the header is another feature in each field. For shapes see words.h.
+enum Group : std::uint8_t {
+  kSenderWords,   // In From, Return-Path and the like.
+  kRouteWords,    // In Received.
+  kSubjectWords,  //
+  kFieldWords,    // In all other fields.
+  kFieldNames,    // As they are written, and which follows which: that shows the program that wrote them.
+  kFieldShapes,   // Of the words in fields.
+  kTitleBytes,    // Each four bytes of Subject and From: a word is known again however it is misspelt.
+  kDomains,       // Which of the domains in the header belong together.
+  kFacts,         // What other steps found.
+  kTextWords,     // As they are written; hidden ones are other features.
+  kLowerWords,    // Of text and subject, in lower case. Of scripts without spaces, pairs of characters.
+  kWordShapes,    //
+  kChunkShapes,   // Of words with the signs around them.
+  kLinkWords,     // And pairs of them.
+  kMarks,         // Parts, tags and attributes.
+};
+inline constexpr std::size_t kGroups = kMarks + 1;
 
-// Hashes, those of a kind together in runs. Each hash is there once.
-class Features {
- public:
-  struct Run {
-    Kind kind;
-    std::uint32_t end;  // In hashes().
-  };
+struct GroupRule {
+  Side side;
+  Kind kind;
+  double voice;           // Against the other groups of its side.
+  std::size_t count_max;  // Further features of a mail are left out.
+};
+inline constexpr std::array<GroupRule, kGroups> kGroupRules = {{
+    {Side::kHeader, Kind::kSender, 0.8, 50},
+    {Side::kHeader, Kind::kSender, 1.6, 300},
+    {Side::kHeader, Kind::kSubject, 1.2, 50},
+    {Side::kHeader, Kind::kHeader, 1.0, 400},
+    {Side::kHeader, Kind::kHeader, 1.0, 200},
+    {Side::kHeader, Kind::kHeader, 1.0, 300},
+    {Side::kHeader, Kind::kSubject, 0.6, 250},
+    {Side::kHeader, Kind::kSender, 1.0, 50},
+    {Side::kHeader, Kind::kFacts, 1.0, 50},
+    {Side::kBody, Kind::kWords, 0.4, 700},
+    {Side::kBody, Kind::kWords, 1.0, 800},
+    {Side::kBody, Kind::kStructure, 1.1, 150},
+    {Side::kBody, Kind::kStructure, 1.0, 200},
+    {Side::kBody, Kind::kLinks, 1.0, 300},
+    {Side::kBody, Kind::kStructure, 0.8, 200},
+}};
 
-  void Reserve(std::size_t count) { hashes_.reserve(count); }
-  // Of what follows, until the next call.
-  void Begin(Kind kind);
-  void Add(std::uint32_t hash) { hashes_.push_back(hash); }
-  // fill(place) writes as many as it says, `count` at most.
-  template <class Fill>
-  void AddMany(std::size_t count, Fill fill) {
-    const std::size_t before = hashes_.size();
-    hashes_.resize(before + count);
-    hashes_.resize(before + fill(hashes_.data() + before));
+// Each hash is there once. 16 KiB at most, 3 KiB as a rule.
+struct Features {
+  std::span<const std::uint32_t> Of(std::size_t group) const {
+    return std::span(hashes).subspan(begins[group], begins[group + 1] - begins[group]);
   }
-  // Ends the last run.
-  void Finish();
 
-  std::span<const std::uint32_t> hashes() const { return hashes_; }
-  std::span<const Run> runs() const { return runs_; }
-
- private:
-  std::vector<std::uint32_t> hashes_;
-  std::vector<Run> runs_;
+  std::array<std::uint16_t, kGroups + 1> begins = {};
+  std::vector<std::uint32_t> hashes;
 };
 
-// `seed` decides which hashes features get. Both are linear in what was read of the mail.
-
-// Each four bytes that follow each other, in the header and at the beginning of the text.
-Features FindBytes(const MailText& text, std::uint64_t seed);
-
-struct Tokens {
-  Features all;  // Words, each with the field or the part where it stands, and pairs of them; links; structure.
-  Features own;  // The words again, for the user alone. Empty without a user.
+struct FoundFeatures {
+  Features all;
+  std::vector<std::uint32_t> own;  // The words again, for the user alone. Empty without a user.
 };
-Tokens FindTokens(const MailText& text, std::span<const std::string_view> facts, std::string_view user,
-                  std::uint64_t seed);
+
+// `seed` decides which hashes features get. Linear in what was read of the mail.
+FoundFeatures FindFeatures(const MailText& text, std::span<const std::string_view> facts, std::string_view user,
+                           std::uint64_t seed);
 
 }  // namespace filter::learn

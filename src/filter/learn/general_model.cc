@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <bitset>
+#include <bit>
 #include <cmath>
 #include <span>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "base/base64.h"
 #include "base/bytes.h"
@@ -15,6 +13,7 @@
 #include "base/crc32c.h"
 #include "filter/learn/general_model_data.h"
 #include "filter/learn/hash.h"
+#include "filter/learn/words.h"
 #include "mail/ascii.h"
 #include "mail/text.h"
 
@@ -30,24 +29,38 @@ constexpr std::size_t kMarksMax = 200;
 constexpr std::size_t kWordBytesMin = 3;
 constexpr std::size_t kWordBytesMax = 24;
 
-enum Place : std::uint64_t { kText = 11, kSubject, kMark, kShape };
+constexpr std::size_t kSharesBytesMax = 2048;
+constexpr std::size_t kSubjectWordsMax = 50;
+constexpr std::size_t kShares = 5;
+// A word gives two, and one of the subject four.
+constexpr std::size_t kFeaturesMax = 2 * kWordsMax + 4 * kSubjectWordsMax + kMarksMax + 2 * kShares + 1;
 
-// Each once: a sorted list, since a mail has a few hundred.
-class Collector {
- public:
-  explicit Collector(Features* out) : out_(*out) {}
-
-  void Begin(Kind kind) { out_.Begin(kind); }
-  void Add(std::string_view text, std::uint64_t place);
-  void AddWords(std::string_view text, std::uint64_t place, std::size_t words_max);
-
- private:
-  Features& out_;
-  std::bitset<std::size_t{1} << GeneralModel::kBits> seen_;
+// What a feature is hashed with, so that the same word elsewhere is another feature.
+enum Place : std::uint64_t {
+  kText = 0x51afd7ed558ccd00,
+  kSubject = 0xc4ceb9fe1a85ec00,
+  kMark = 0x2545f4914f6cdd00,
+  kShare = 0x94d049bb13311100,
 };
 
-// What is said by how much of a text is of one sort: "capitals 3" of 8.
-void AddShares(std::string_view text, std::string_view name, Collector* out);
+class Collector {
+ public:
+  void Add(std::uint64_t hash) {
+    hashes_[count_] = UpperHalf(hash);
+    count_ += seen_.Insert(UpperHalf(hash));
+  }
+  void AddWords(std::string_view text, Place place, std::size_t words_max);
+  // How much of a text is of one sort, as capitals or digits.
+  void AddShares(std::string_view text, Place place);
+
+  std::span<const std::uint32_t> hashes() const { return std::span(hashes_).first(count_); }
+
+ private:
+  SeenHashes seen_;
+  std::array<std::uint32_t, kFeaturesMax> hashes_;
+  std::size_t count_ = 0;
+};
+
 // Marks that depend on what a mail program or a sender chose by himself, as sizes and colours, are left out.
 bool IsGeneralMark(std::string_view mark);
 
@@ -71,16 +84,17 @@ GeneralModel::GeneralModel(std::vector<std::int8_t> weights, double step, double
   CHECK(weights_.size() == std::size_t{1} << kBits);
 }
 
-Sums GeneralModel::Score(const Features& features) const {
+Sums GeneralModel::Score(const GeneralFeatures& features) const {
+  const double scale = step_ / std::sqrt(static_cast<double>(features.hashes.size() + 1));
   Sums sums = {};
   std::size_t at = 0;
-  for (const Features::Run& run : features.runs()) {
-    for (; at < run.end; ++at) {
-      sums[static_cast<std::size_t>(run.kind)] += weights_[features.hashes()[at] >> (32 - kBits)];
-    }
+  for (const auto& [kind, end] : {std::pair(Kind::kSubject, features.subject_end),
+                                  {Kind::kWords, features.text_end},
+                                  {Kind::kStructure, features.hashes.size()}}) {
+    int sum = 0;
+    for (; at < end; ++at) sum += weights_[features.hashes[at] >> (32 - kBits)];
+    sums[static_cast<std::size_t>(kind)] = scale * sum;
   }
-  const double scale = step_ / std::sqrt(static_cast<double>(features.hashes().size() + 1));
-  for (double& sum : sums) sum *= scale;
   return sums;
 }
 
@@ -127,95 +141,76 @@ base::Result<GeneralModel> GeneralModel::Read(std::string_view bytes) {
   return GeneralModel(std::move(weights), step, offset);
 }
 
-Features FindGeneralFeatures(const MailText& text) {
-  Features out;
-  out.Reserve(2 * kWordsMax);
-  Collector collector(&out);
-  collector.Begin(Kind::kSubject);
+GeneralFeatures FindGeneralFeatures(const MailText& text) {
+  GeneralFeatures out;
+  Collector collector;
   for (const mail::HeaderField& field : text.fields) {
     if (!mail::EqualsIgnoreCase(field.name, "subject")) continue;
     const std::string subject = mail::DecodeHeaderText(field.body);
-    collector.AddWords(subject, kSubject, kWordsMax);
-    collector.AddWords(subject, kText, kWordsMax);
-    AddShares(subject, "subject", &collector);
+    collector.AddWords(subject, kSubject, kSubjectWordsMax);
+    collector.AddWords(subject, kText, kSubjectWordsMax);
+    collector.AddShares(subject, kSubject);
     break;
   }
-  collector.Begin(Kind::kWords);
+  out.subject_end = collector.hashes().size();
   collector.AddWords(text.text, kText, kWordsMax);
-  AddShares(std::string_view(text.text).substr(0, 4096), "text", &collector);
-  if (!text.hidden.empty()) collector.Add("hidden text", kShape);
-  collector.Begin(Kind::kStructure);
+  collector.AddShares(text.text, kText);
+  if (!text.hidden.empty()) collector.Add(HashText("hidden text", kMark));
+  out.text_end = collector.hashes().size();
   std::string_view marks = text.marks;
   for (std::size_t count = 0; count < kMarksMax && !marks.empty(); ++count) {
     const std::string_view mark = marks.substr(0, marks.find('\n'));
-    if (IsGeneralMark(mark)) collector.Add(mark, kMark);
+    if (IsGeneralMark(mark)) collector.Add(HashPiece(mark, marks, kMark));
     marks.remove_prefix(std::min(mark.size() + 1, marks.size()));
   }
-  out.Finish();
+  out.hashes.assign(collector.hashes().begin(), collector.hashes().end());
   return out;
 }
 
 namespace {
 
-void Collector::Add(std::string_view text, std::uint64_t place) {
-  const auto hash = UpperHalf(HashText(text, place));
-  const std::size_t cell = hash >> (32 - GeneralModel::kBits);
-  if (seen_[cell]) return;
-  seen_[cell] = true;
-  out_.Add(hash);
+// Words of letters alone, and pairs of them. What has digits, dots or an @ at its side is a number, a name or an
+// address.
+void Collector::AddWords(std::string_view text, Place place, std::size_t words_max) {
+  static constexpr ByteSet kLetters([](char c) { return IsLetter(c) || c == '\''; });
+  static constexpr std::array<bool, 256> kJoins = [] {
+    std::array<bool, 256> joins = {};
+    for (const unsigned char c : std::string_view("0123456789@_/=:.")) joins[c] = true;
+    return joins;
+  }();
+  const auto byte_at = [text](std::size_t at) -> unsigned char { return at < text.size() ? text[at] : ' '; };
+  std::uint64_t before = 0;
+  ForEachRun(text, kLetters, [&](std::string_view word) {
+    const auto begin = static_cast<std::size_t>(word.data() - text.data());
+    const std::size_t end = begin + word.size();
+    if (word.size() < kWordBytesMin || word.size() > kWordBytesMax || kJoins[byte_at(begin - 1)]) return true;
+    const bool ends_sentence = byte_at(end) == '.' && !mail::IsAsciiAlpha(static_cast<char>(byte_at(end + 1)));
+    if (kJoins[byte_at(end)] && !ends_sentence) return true;
+    const std::uint64_t hash = HashPiece<Case::kLower>(word, text, place);
+    Add(hash);
+    if (before != 0) Add(Mix(hash + 1, before | 1));
+    before = hash;
+    return --words_max > 0;
+  });
 }
 
-// Words of letters alone. What has digits, dots or an @ at its side is a number, a name or an address.
-void Collector::AddWords(std::string_view text, std::uint64_t place, std::size_t words_max) {
-  const auto is_letter = [](char c) { return mail::IsAsciiAlpha(c) || mail::IsHighByte(c) || c == '\''; };
-  const auto is_joint = [](char c) {
-    return mail::IsAsciiDigit(c) || c == '@' || c == '_' || c == '/' || c == '=' || c == ':';
-  };
-  std::string pair;  // The word before this one, a space, and this one, in lower case.
-  std::size_t before_bytes = 0;
-  for (std::size_t at = 0; at < text.size() && words_max > 0;) {
-    const std::size_t begin = at;
-    while (at < text.size() && is_letter(text[at])) ++at;
-    const std::string_view word = text.substr(begin, at - begin);
-    const bool is_part = (begin > 0 && (is_joint(text[begin - 1]) || text[begin - 1] == '.')) ||
-                         (at < text.size() && is_joint(text[at])) ||
-                         (at + 1 < text.size() && text[at] == '.' && is_letter(text[at + 1]));
-    if (word.empty()) ++at;
-    if (word.size() < kWordBytesMin || word.size() > kWordBytesMax || is_part) continue;
-    --words_max;
-    pair.resize(before_bytes);
-    if (before_bytes > 0) pair += ' ';
-    const std::size_t word_begin = pair.size();
-    pair += word;
-    for (char& c : std::span(pair).subspan(word_begin)) c = mail::LowerAscii(c);
-    Add(std::string_view(pair).substr(word_begin), place);
-    if (before_bytes > 0) Add(pair, place);
-    pair.erase(0, word_begin);
-    before_bytes = pair.size();
+void Collector::AddShares(std::string_view text, Place place) {
+  static constexpr std::array<ByteSet, kShares> kSorts = {
+      ByteSet([](char) { return false; }), ByteSet([](char c) { return c >= 'A' && c <= 'Z'; }),
+      ByteSet([](char c) { return c >= '0' && c <= '9'; }),
+      ByteSet([](char c) { return c == '!' || c == '$' || c == '%'; }),
+      ByteSet([](char c) { return c == '>' || c == '|'; })};
+  text = text.substr(0, kSharesBytesMax);
+  std::array<int, kShares> counts = {};
+  for (std::size_t at = 0; at < text.size(); at += ByteSet::kBlockBytes) {
+    for (std::size_t sort = 0; sort < kShares; ++sort) counts[sort] += std::popcount(kSorts[sort].FindIn(text, at));
   }
-}
-
-// Functions that the compiler sees are run on 16 bytes at once.
-template <class Has>
-std::size_t CountIf(std::string_view text, Has has) {
-  std::size_t count = 0;
-  for (const char c : text) count += has(c) ? 1 : 0;
-  return count;
-}
-
-void AddShares(std::string_view text, std::string_view name, Collector* out) {
-  const std::array<std::pair<std::string_view, std::size_t>, 5> sorts = {
-      {{"capitals", CountIf(text, [](char c) { return c >= 'A' && c <= 'Z'; })},
-       {"digits", CountIf(text, [](char c) { return mail::IsAsciiDigit(c); })},
-       {"high", CountIf(text, [](char c) { return mail::IsHighByte(c); })},
-       {"loud", CountIf(text, [](char c) { return c == '!' || c == '$' || c == '%'; })},
-       {"quotes", CountIf(text, [](char c) { return c == '>' || c == '|'; })}}};
-  for (const auto& [sort, count] : sorts) {
+  for (std::size_t sort = 0; sort < kShares; ++sort) {
+    // Each set has the bytes above ASCII, and the first one nothing else.
+    const auto count = static_cast<std::size_t>(counts[sort] - (sort == 0 ? 0 : counts[0]));
     // 0: none; then by powers of two, from less than 1/128 on.
-    const int share = count == 0 ? 0
-                                 : std::max(1, 9 + static_cast<int>(std::log2(static_cast<double>(count) /
-                                                                              static_cast<double>(text.size()))));
-    out->Add(fmt::format("{} {} {}", name, sort, share), kShape);
+    const std::uint64_t share = count == 0 ? 0 : 1 + std::bit_width(count * 128 / text.size());
+    Add(Mix(place + sort * 16 + share, kShare | 1));
   }
 }
 

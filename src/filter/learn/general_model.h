@@ -11,9 +11,18 @@
 #include <vector>
 
 #include "base/result.h"
-#include "filter/learn/features.h"
+#include "filter/learn/kind.h"
+#include "filter/learn/mail_text.h"
 
 namespace filter::learn {
+
+// The features that the model knows a mail by: hashes, each once. Those of the subject, of the text, of the structure.
+struct GeneralFeatures {
+  std::vector<std::uint32_t> hashes;
+  std::size_t subject_end = 0;
+  std::size_t text_end = 0;
+};
+GeneralFeatures FindGeneralFeatures(const MailText& text);
 
 class GeneralModel {
  public:
@@ -26,7 +35,7 @@ class GeneralModel {
   GeneralModel(std::vector<std::int8_t> weights, double step, double offset);
 
   // Log-odds; `offset` is what is to be added to the sum.
-  Sums Score(const Features& features) const;
+  Sums Score(const GeneralFeatures& features) const;
   double offset() const { return offset_; }
 
   // docs/format/model.md, "The general model". Errors: kCorrupt.
@@ -38,8 +47,5 @@ class GeneralModel {
   double step_;
   double offset_;
 };
-
-// The features that it knows a mail by.
-Features FindGeneralFeatures(const MailText& text);
 
 }  // namespace filter::learn

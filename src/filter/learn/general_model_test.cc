@@ -12,8 +12,7 @@ namespace filter::learn {
 namespace {
 
 std::vector<std::uint32_t> HashesOf(std::string_view message) {
-  const Features features = FindGeneralFeatures(ReadMail(message));
-  std::vector<std::uint32_t> hashes(features.hashes().begin(), features.hashes().end());
+  std::vector<std::uint32_t> hashes = FindGeneralFeatures(ReadMail(message)).hashes;
   std::ranges::sort(hashes);
   return hashes;
 }

@@ -1,6 +1,7 @@
 // Hashes of features: quick, and not to be foreseen by who does not know the seed. Values are part of the model's file.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -37,15 +38,59 @@ inline std::uint64_t LoadRest(std::string_view rest) {
   return number;
 }
 
-inline std::uint64_t HashText(std::string_view text, std::uint64_t seed) {
+// The same of a piece of `whole`. Where that goes on, eight bytes are read, and nothing depends on the piece's size.
+inline std::uint64_t LoadRest(std::string_view rest, std::string_view whole) {
+  if (whole.data() + whole.size() - rest.data() < 8) return LoadRest(rest);
+  std::uint64_t number = 0;
+  std::memcpy(&number, rest.data(), 8);
+  return number & ((std::uint64_t{1} << (8 * rest.size())) - 1);
+}
+
+// Eight bytes with their capitals of ASCII made small.
+inline std::uint64_t LowerEight(std::uint64_t bytes) {
+  constexpr std::uint64_t kEach = 0x0101010101010101u;
+  const std::uint64_t ascii = bytes & 0x7f * kEach;
+  const std::uint64_t capitals = (ascii + (0x80 - 'A') * kEach) & ~(ascii + (0x7f - 'Z') * kEach) & ~bytes;
+  return bytes | (capitals & 0x80 * kEach) >> 2;
+}
+
+enum class Case : std::uint8_t { kAsWritten, kLower };
+
+// Of `text`, which is a piece of `whole`.
+template <Case kCase = Case::kAsWritten>
+[[gnu::always_inline]] inline std::uint64_t HashPiece(std::string_view text, std::string_view whole,
+                                                      std::uint64_t seed) {
+  const auto cased = [](std::uint64_t bytes) { return kCase == Case::kLower ? LowerEight(bytes) : bytes; };
   std::uint64_t hash = seed ^ (text.size() * 0x9e3779b97f4a7c15u);
   while (text.size() >= 8) {
     std::uint64_t word = 0;
     std::memcpy(&word, text.data(), 8);
-    hash = Mix(hash ^ word, 0xe7037ed1a0b428dbu);
+    hash = Mix(hash ^ cased(word), 0xe7037ed1a0b428dbu);
     text.remove_prefix(8);
   }
-  return Mix(hash ^ LoadRest(text), 0x8ebc6af09c88c6e3u);
+  return Mix(hash ^ cased(LoadRest(text, whole)), 0x8ebc6af09c88c6e3u);
 }
+
+template <Case kCase = Case::kAsWritten>
+std::uint64_t HashText(std::string_view text, std::uint64_t seed) {
+  return HashPiece<kCase>(text, text, seed);
+}
+
+// Which hashes a mail has had, in the processor's nearest cache. Of a thousand some four are taken for others: always
+// the same ones.
+class SeenHashes {
+ public:
+  // 1 if it is new, else 0. Callers write each hash and add this to their count, so that one that is not new is written
+  // over: no processor foresees which are, and a branch that it takes wrongly costs more than all the rest.
+  std::size_t Insert(std::uint32_t hash) {
+    std::uint64_t& word = bits_[hash >> 21];
+    const std::uint64_t before = word;
+    word |= std::uint64_t{1} << (hash >> 15 & 63);
+    return word != before ? 1 : 0;
+  }
+
+ private:
+  std::array<std::uint64_t, 2048> bits_ = {};
+};
 
 }  // namespace filter::learn

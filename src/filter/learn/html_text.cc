@@ -51,6 +51,18 @@ class HtmlReader {
   bool comments_end_ = true;      // False: no end of one lies ahead, so that it is looked for once.
 };
 
+// Where the first of these characters is, or the first other one; else the size. find_first_of() makes a call a byte.
+template <char... kThese>
+std::size_t FindOneOf(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::find_if(text, [](char c) { return ((c == kThese) || ...); }) -
+                                  text.begin());
+}
+template <char... kThese>
+std::size_t FindNoneOf(std::string_view text) {
+  return static_cast<std::size_t>(std::ranges::find_if(text, [](char c) { return ((c != kThese) && ...); }) -
+                                  text.begin());
+}
+
 std::size_t EndOfTag(std::string_view html);
 Tag ReadTag(std::string_view inside);
 std::optional<Attribute> NextAttribute(std::string_view* rest);
@@ -104,7 +116,7 @@ void HtmlReader::TakeTag() {
   }
   if (tag.closes || tags_ == 0) return;
   --tags_;
-  out_.marks += "tag:" + tag.name + '\n';
+  ((out_.marks += "tag:") += tag.name) += '\n';
   TakeAttributes(tag);
   if (tag.name == "script" || tag.name == "style") SkipElement(tag.name);
 }
@@ -125,7 +137,9 @@ void HtmlReader::TakeAttributes(const Tag& tag) {
       out_.marks += "hides:" + tag.name + '\n';
     }
     if (attribute->value.size() > kValueBytesMax) continue;
-    out_.marks += tag.name + '.' + attribute->name + '=' + mail::LowerAscii(attribute->value) + '\n';
+    (((out_.marks += tag.name) += '.') += attribute->name) += '=';
+    for (const char c : attribute->value) out_.marks += mail::LowerAscii(c);
+    out_.marks += '\n';
   }
 }
 
@@ -162,28 +176,27 @@ Tag ReadTag(std::string_view inside) {
     tag.closes = true;
     inside.remove_prefix(1);
   }
-  const std::size_t end = std::min(inside.find_first_of(" \t\r\n/"), inside.size());
+  const std::size_t end = FindOneOf<' ', '\t', '\r', '\n', '/'>(inside);
   tag.name = mail::LowerAscii(inside.substr(0, std::min(end, kNameBytesMax)));
   tag.attributes = inside.substr(end);
   return tag;
 }
 
 std::optional<Attribute> NextAttribute(std::string_view* rest) {
-  const std::size_t begin = rest->find_first_not_of(" \t\r\n/=\"'");
-  if (begin == std::string_view::npos) return std::nullopt;
-  rest->remove_prefix(begin);
-  const std::size_t name_end = std::min(rest->find_first_of(" \t\r\n/="), rest->size());
+  rest->remove_prefix(FindNoneOf<' ', '\t', '\r', '\n', '/', '=', '"', '\''>(*rest));
+  if (rest->empty()) return std::nullopt;
+  const std::size_t name_end = FindOneOf<' ', '\t', '\r', '\n', '/', '='>(*rest);
   Attribute attribute = {mail::LowerAscii(rest->substr(0, std::min(name_end, kNameBytesMax))), {}};
   rest->remove_prefix(name_end);
-  const std::size_t value = rest->find_first_not_of(" \t\r\n");
-  if (value == std::string_view::npos || (*rest)[value] != '=') return attribute;
+  const std::size_t value = FindNoneOf<' ', '\t', '\r', '\n'>(*rest);
+  if (value == rest->size() || (*rest)[value] != '=') return attribute;
   rest->remove_prefix(value + 1);
-  const std::size_t start = std::min(rest->find_first_not_of(" \t\r\n"), rest->size());
-  rest->remove_prefix(start);
+  rest->remove_prefix(FindNoneOf<' ', '\t', '\r', '\n'>(*rest));
   const char quote = rest->empty() ? '\0' : rest->front();
   const bool is_quoted = quote == '"' || quote == '\'';
   if (is_quoted) rest->remove_prefix(1);
-  const std::size_t end = std::min(is_quoted ? rest->find(quote) : rest->find_first_of(" \t\r\n"), rest->size());
+  const std::size_t end =
+      std::min(is_quoted ? rest->find(quote) : FindOneOf<' ', '\t', '\r', '\n'>(*rest), rest->size());
   attribute.value = rest->substr(0, end);
   rest->remove_prefix(std::min(end + (is_quoted ? 1 : 0), rest->size()));
   return attribute;

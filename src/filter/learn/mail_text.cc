@@ -13,6 +13,7 @@ namespace filter::learn {
 namespace {
 
 constexpr std::size_t kFileNameBytesMax = 64;
+constexpr std::size_t kUsualFields = 40;
 
 // Walks over the parts of a mail. Boundaries are looked for as the lines come, so that a cut mail gives what it has.
 class PartWalk {
@@ -75,16 +76,23 @@ void PartWalk::Run() {
 }
 
 mail::MimePart PartWalk::TakeHeader(bool is_mail) {
-  const std::string_view header = rest_.substr(0, mail::HeaderSize(rest_));
-  rest_.remove_prefix(header.size());
-  mail::HeaderReader reader(header);
-  while (is_mail && out_.fields.size() < limits_.fields_max) {
-    auto field = reader.Next();
-    if (!field) break;
-    out_.fields.push_back(*field);
+  mail::HeaderReader reader(rest_);
+  if (is_mail) out_.fields.reserve(kUsualFields);
+  std::size_t content_begin = rest_.size();
+  std::size_t content_end = 0;
+  while (const auto field = reader.Next()) {
+    if (is_mail && out_.fields.size() < limits_.fields_max) out_.fields.push_back(*field);
+    if (!mail::StartsWithIgnoreCase(field->name, "content-")) continue;
+    content_begin = std::min<std::size_t>(content_begin, field->offset);
+    content_end = reader.position();
   }
   mail::MimePart part;
-  mail::ReadContentFields(header, mail::DefaultType::kTextPlain, {}, part);
+  if (content_begin < content_end) {
+    const std::string_view content = rest_.substr(content_begin, content_end - content_begin);
+    mail::ReadContentFields(content, mail::DefaultType::kTextPlain, {}, part);
+  }
+  rest_.remove_prefix(reader.position());
+  rest_.remove_prefix(mail::HeaderSize(rest_));  // The empty line.
   return part;
 }
 
@@ -116,20 +124,15 @@ void PartWalk::TakeBody(const mail::MimePart& part, std::string_view body) {
   mail::PartTextDecoder decoder(part);
   std::string text = decoder.Add(body);
   text += decoder.Finish();
-  out_.text.reserve(out_.text.size() + text.size() + 1);
   if (part.subtype == "html") {
+    out_.text.reserve(out_.text.size() + text.size() + 1);
     ReadHtml(text, limits_.tags_max, &out_);
+  } else if (out_.text.empty()) {
+    out_.text = std::move(text);
   } else {
     out_.text += text;
   }
   out_.text += '\n';
-  // Most mail has one part, whose text is not copied again.
-  if (out_.source.empty()) {
-    out_.source = std::move(text);
-  } else {
-    out_.source += text;
-  }
-  out_.source += '\n';
 }
 
 void MarkPart(const mail::MimePart& part, std::string* marks) {

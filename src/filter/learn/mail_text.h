@@ -12,8 +12,7 @@ namespace filter::learn {
 
 struct MailText {
   std::vector<mail::HeaderField> fields;  // Of the mail itself; views into it.
-  std::string source;  // The text parts in order, transfer encoding and charset undone, HTML as it is written.
-  std::string text;    // What a reader sees of them, in UTF-8 where the mail is what it says.
+  std::string text;    // What a reader sees of its text parts, in UTF-8 where the mail is what it says.
   std::string hidden;  // What is there, but not to be seen: in a colour of its background, of size 0 ...
   std::string links;   // Where links and pictures lead to, one a line.
   std::string marks;   // What it is built of, one word a line: "part:text/html", "tag:font", "font.color=red".

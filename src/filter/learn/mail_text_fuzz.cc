@@ -4,6 +4,8 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "filter/learn/features.h"
+#include "filter/learn/general_model.h"
 #include "filter/learn/mail_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -16,5 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const mail::HeaderField& field : text.fields) {
     CHECK(field.raw.data() >= message.data() && field.raw.data() + field.raw.size() <= message.data() + size);
   }
+  const filter::learn::Features features = filter::learn::FindFeatures(text, {}, "alice", 1).all;
+  CHECK(features.begins.back() == features.hashes.size());
+  const filter::learn::GeneralFeatures general = filter::learn::FindGeneralFeatures(text);
+  CHECK(general.subject_end <= general.text_end && general.text_end <= general.hashes.size());
   return 0;
 }

@@ -12,9 +12,7 @@ namespace {
 using base::Errc;
 using base::Error;
 
-constexpr std::string_view kMagic = "PHlearn";  // A byte with the version follows, and one with the kind.
-constexpr std::uint8_t kVersion = 2;
-constexpr std::size_t kHeadBytes = kMagic.size() + 2;
+constexpr std::size_t kHeadBytes = kModelMagic.size() + 2;
 constexpr std::size_t kChecksumBytes = sizeof(std::uint32_t);
 constexpr int kLevel = 1;  // Higher ones take several times as long, for a few percent.
 
@@ -25,9 +23,9 @@ Error Damaged() {
 }  // namespace
 
 std::string Pack(const PackedModel& model) {
-  std::string packed(kMagic);
+  std::string packed(kModelMagic);
   base::Encoder out(packed);
-  out.U8(kVersion);
+  out.U8(model.version);
   out.U8(static_cast<std::uint8_t>(model.kind));
   packed.resize(kHeadBytes + ZSTD_compressBound(model.content.size()));
   const std::size_t size = ZSTD_compress(packed.data() + kHeadBytes, packed.size() - kHeadBytes, model.content.data(),
@@ -39,22 +37,25 @@ std::string Pack(const PackedModel& model) {
 }
 
 base::Result<PackedModel> Unpack(std::string_view packed) {
-  if (packed.size() < kHeadBytes + kChecksumBytes || !packed.starts_with(kMagic)) return Damaged();
+  if (packed.size() < kHeadBytes + kChecksumBytes || !packed.starts_with(kModelMagic)) return Damaged();
   // First: what follows may look otherwise by then.
-  if (const auto version = static_cast<std::uint8_t>(packed[kMagic.size()]); version != kVersion) {
+  const auto version = static_cast<std::uint8_t>(packed[kModelMagic.size()]);
+  if (version < kModelVersionMin || version > kModelVersion) {
     return Error(Errc::kUnsupported, "another version of the program wrote what the classifier had learned (format " +
-                                         std::to_string(version) + ", this one reads " + std::to_string(kVersion) +
+                                         std::to_string(version) + ", this one reads " +
+                                         std::to_string(kModelVersionMin) + " to " + std::to_string(kModelVersion) +
                                          ")");
   }
   const std::string_view body = packed.substr(0, packed.size() - kChecksumBytes);
   if (base::Crc32c(base::AsBytes(body)) != NumberOf(packed)) return Damaged();
-  const auto kind = static_cast<std::uint8_t>(packed[kMagic.size() + 1]);
+  const auto kind = static_cast<std::uint8_t>(packed[kModelMagic.size() + 1]);
   if (kind > static_cast<std::uint8_t>(PackedModel::Kind::kChanges)) return Damaged();
   const std::string_view frame = body.substr(kHeadBytes);
   // Its two errors are greater than any size.
   const unsigned long long size = ZSTD_getFrameContentSize(frame.data(), frame.size());
   if (size > kModelContentBytesMax) return Damaged();
-  PackedModel model{.kind = static_cast<PackedModel::Kind>(kind), .content = std::string(size, '\0')};
+  PackedModel model{
+      .kind = static_cast<PackedModel::Kind>(kind), .content = std::string(size, '\0'), .version = version};
   const std::size_t got = ZSTD_decompress(model.content.data(), model.content.size(), frame.data(), frame.size());
   if (ZSTD_isError(got) != 0 || got != size) return Damaged();
   return model;

@@ -11,10 +11,15 @@
 
 namespace filter::learn {
 
+inline constexpr std::string_view kModelMagic = "PHlearn";  // A byte with the version follows, and one with the kind.
+inline constexpr std::uint8_t kModelVersion = 3;
+inline constexpr std::uint8_t kModelVersionMin = 2;  // That is still read.
+
 struct PackedModel {
   enum class Kind : std::uint8_t { kWhole = 0, kChanges = 1 };
   Kind kind = Kind::kWhole;
   std::string content;
+  std::uint8_t version = kModelVersion;  // Of the content.
 };
 
 // More is no model.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <utility>
 
 namespace filter::learn {
 namespace {
@@ -10,6 +11,7 @@ namespace {
 // Mails are like each other from the first share of common words on, and surely so from the second.
 constexpr double kLikeFrom = 0.5;
 constexpr double kSurelyLikeFrom = 0.8;
+static_assert(kLikeFrom >= 0.5, "Outline::MayBeLike() passes over less");
 // As many others as an operator counts for.
 constexpr double kOperatorsVoices = 2;
 // Users are heard once each; so many are enough to know.
@@ -32,9 +34,8 @@ double Echo::Spam() const {
 Echo Reports::Hear(const ReportedMail& asked) const {
   Echo echo;
   std::vector<std::uint32_t> heard;
-  // From the newest to the oldest.
-  for (std::size_t back = 1; back <= reports_.size(); ++back) {
-    const Report& report = reports_[(next_ + reports_.size() - back) % reports_.size()];
+  for (const std::size_t at : FindNear(asked.sketch)) {
+    const Report& report = reports_[at];
     const double weight = Weight(asked, report.of);
     if (weight == 0) continue;
     const bool is_own = report.of.user == asked.user;
@@ -79,7 +80,7 @@ void Reports::Add(const ReportedMail& mail, bool is_spam, const Echo& echo) {
   // One against one says nothing of either.
   if (echo.others_spam + echo.others_good >= kClearlyLike && std::abs(spam - good) >= kClearlyLike) {
     added.standing = standing_of(is_spam);
-    for (std::size_t at = 0; at < reports_.size(); ++at) {
+    for (const std::size_t at : FindNear(mail.sketch)) {
       Report& report = reports_[at];
       const Standing standing = standing_of(report.is_spam);
       if (report.standing == standing || Weight(mail, report.of) < kClearlyLike) continue;
@@ -87,11 +88,7 @@ void Reports::Add(const ReportedMail& mail, bool is_spam, const Echo& echo) {
       changed_.Mark(at);
     }
   }
-  if (next_ == reports_.size()) {
-    reports_.push_back(added);
-  } else {
-    reports_[next_] = added;
-  }
+  Put(next_, added);
   changed_.Mark(next_);
   next_ = (next_ + 1) % kMax;
 }
@@ -129,16 +126,35 @@ bool Reports::Read(base::Decoder* in) {
     report.is_spam = (word & 1) != 0;
     report.standing = static_cast<Standing>(word >> 1);
     std::memcpy(report.of.sketch.data(), sketch.data(), kSketchBuckets);
-    if (at == reports_.size()) {
-      reports_.push_back(report);
-    } else {
-      reports_[at] = report;
-    }
+    Put(at, report);
     at_least = at + 1;
   }
   // Behind the last one, or, when the ring is full, anywhere.
   const bool is_full = reports_.size() == kMax;
   return in->ok() && (is_full ? next_ < kMax : next_ == reports_.size());
+}
+
+std::vector<std::size_t> Reports::FindNear(const Sketch& sketch) const {
+  const Outline outline(sketch);
+  std::vector<std::size_t> near;
+  for (const auto& [begin, end] : {std::pair<std::size_t, std::size_t>(0, next_), {next_, outlines_.size()}}) {
+    const Outline* const outlines = outlines_.data();
+    for (std::size_t at = end; at > begin; --at) {
+      if (outline.MayBeLike(outlines[at - 1])) [[unlikely]]
+        near.push_back(at - 1);
+    }
+  }
+  return near;
+}
+
+void Reports::Put(std::size_t at, const Report& report) {
+  if (at == reports_.size()) {
+    reports_.push_back(report);
+    outlines_.emplace_back(report.of.sketch);
+  } else {
+    reports_[at] = report;
+    outlines_[at] = Outline(report.of.sketch);
+  }
 }
 
 }  // namespace filter::learn

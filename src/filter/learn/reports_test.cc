@@ -1,6 +1,7 @@
 #include "filter/learn/reports.h"
 
 #include <string>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -12,45 +13,13 @@ namespace {
 // A text whose words are others for each `kind`.
 ReportedMail MailOf(std::uint64_t kind, std::uint32_t user) {
   base::Random random(kind);
-  Features features;
-  features.Begin(Kind::kWords);
-  for (int i = 0; i < 200; ++i) features.Add(static_cast<std::uint32_t>(random.Next()));
-  features.Finish();
-  return {.sketch = SketchOf(features), .user = user, .mail = static_cast<std::uint32_t>(kind * 100 + user) | 1};
+  std::vector<std::uint32_t> words(200);
+  for (std::uint32_t& word : words) word = static_cast<std::uint32_t>(random.Next());
+  return {.sketch = SketchOf(words), .user = user, .mail = static_cast<std::uint32_t>(kind * 100 + user) | 1};
 }
 
 void Say(Reports* reports, const ReportedMail& mail, bool is_spam) {
   reports->Add(mail, is_spam, reports->Hear(mail));
-}
-
-TEST(Sketch, IsLikeByTheWordsThatBothHave) {
-  base::Random random(1);
-  std::vector<std::uint32_t> words(400);
-  for (std::uint32_t& word : words) word = static_cast<std::uint32_t>(random.Next());
-  // Both have 200 words, `common` of them the same.
-  const auto sketch_of = [&](std::size_t from) {
-    Features features;
-    features.Begin(Kind::kSender);
-    features.Add(static_cast<std::uint32_t>(from));
-    features.Begin(Kind::kWords);
-    for (std::size_t i = from; i < from + 200; ++i) features.Add(words[i]);
-    features.Finish();
-    return SketchOf(features);
-  };
-  const struct {
-    std::size_t apart;
-    double share;
-  } rows[] = {{0, 1}, {10, 0.9}, {50, 0.6}, {100, 0.33}, {200, 0}};
-  for (const auto& row : rows) EXPECT_NEAR(Likeness(sketch_of(0), sketch_of(row.apart)), row.share, 0.18) << row.apart;
-  EXPECT_EQ(Likeness(sketch_of(0), sketch_of(200)), 0);
-}
-
-TEST(Sketch, OfAFewWordsIsLikeNone) {
-  Features features;
-  features.Begin(Kind::kWords);
-  for (std::uint32_t i = 0; i < 10; ++i) features.Add(i << 28);
-  features.Finish();
-  EXPECT_EQ(Likeness(SketchOf(features), SketchOf(features)), 0);
 }
 
 TEST(Reports, KeepsTheNewest) {

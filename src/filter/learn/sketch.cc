@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <span>
 
 namespace filter::learn {
 namespace {
@@ -12,26 +11,14 @@ constexpr unsigned kSameMin = 10;  // Buckets that agree.
 
 }  // namespace
 
-Sketch SketchOf(const Features& tokens) {
+Sketch SketchOf(std::span<const std::uint32_t> words) {
   constexpr int kShift = 32 - 6;  // 64 buckets.
   constexpr std::uint32_t kNone = std::numeric_limits<std::uint32_t>::max();
   std::array<std::uint32_t, kSketchBuckets> least;
   least.fill(kNone);
-  const std::span<const std::uint32_t> hashes = tokens.hashes();
-  std::size_t words = 0;
-  std::size_t at = 0;
-  for (const Features::Run& run : tokens.runs()) {
-    if (run.kind == Kind::kWords) {
-      words += run.end - at;
-      for (; at < run.end; ++at) {
-        std::uint32_t& bucket = least[hashes[at] >> kShift];
-        bucket = std::min(bucket, hashes[at]);
-      }
-    }
-    at = run.end;
-  }
+  for (const std::uint32_t word : words) least[word >> kShift] = std::min(least[word >> kShift], word);
   Sketch sketch = {};
-  if (words < kWordsMin) return sketch;
+  if (words.size() < kWordsMin) return sketch;
   // The lower bits: the upper ones are small in every least hash.
   for (std::size_t i = 0; i < kSketchBuckets; ++i) {
     if (least[i] != kNone) sketch[i] = static_cast<std::uint8_t>(1 + least[i] % 255);
@@ -47,6 +34,13 @@ double Likeness(const Sketch& a, const Sketch& b) {
     either = static_cast<std::uint8_t>(either + ((a[i] | b[i]) != 0 ? 1 : 0));
   }
   return same < kSameMin ? 0 : static_cast<double>(same) / either;
+}
+
+Outline::Outline(const Sketch& sketch) {
+  for (const std::uint8_t byte : sketch) {
+    low_ = low_ << 1 | (byte & 1);
+    high_ = high_ << 1 | (byte >> 1 & 1);
+  }
 }
 
 }  // namespace filter::learn
