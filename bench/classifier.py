@@ -12,15 +12,19 @@ Each mail is judged, and then taught with its label. Both see the same mails in 
 Usage: classifier.py [CASE ...]
 """
 
+import dataclasses
 import os
 import random
+import statistics
 import subprocess
 import sys
+from collections.abc import Callable
 
 import bogofilter
 import mail_corpus
 from bench_lib import ROOT, WORK, Results
-from classifier_measures import means, ratio_intervals
+from classifier_measures import Run, means, ratio_intervals
+from mail_corpus import Mail
 
 # Nothing is tuned on these orders.
 SEEDS = (1, 2, 3)
@@ -31,25 +35,27 @@ WRONG_LABELS_BAR = 2
 MAILS_A_SECOND_BAR = 10_000
 PROGRAM = os.path.join(ROOT, "build/release/bench/classifier_scores")
 
-
-def label(mail):
-    return "spam" if mail.is_spam else "good"
+Teach = Callable[[list[Mail], int], bogofilter.Lines]  # Of the mails in their order, and its seed.
 
 
-def taught_all(mails, _seed):
-    return [(label(mail), mail.path) for mail in mails]
+def label(is_spam: bool) -> str:
+    return "spam" if is_spam else "good"
 
 
-def taught_a_tenth(mails, _seed):
-    return [(label(mail) if number % 10 == 0 else "none", mail.path) for number, mail in enumerate(mails)]
+def taught_all(mails: list[Mail], _seed: int) -> bogofilter.Lines:
+    return [(label(mail.is_spam), mail.path) for mail in mails]
 
 
-def taught_some_wrong(mails, seed):
+def taught_a_tenth(mails: list[Mail], _seed: int) -> bogofilter.Lines:
+    return [(label(mail.is_spam) if number % 10 == 0 else "none", mail.path) for number, mail in enumerate(mails)]
+
+
+def taught_some_wrong(mails: list[Mail], seed: int) -> bogofilter.Lines:
     rng = random.Random(seed)
-    return [(("good" if mail.is_spam else "spam") if rng.random() < WRONG_LABELS else label(mail), mail.path) for mail in mails]
+    return [(label(mail.is_spam != (rng.random() < WRONG_LABELS)), mail.path) for mail in mails]
 
 
-def our_scores(lines):
+def our_scores(lines: bogofilter.Lines) -> tuple[list[float], float]:
     """(scores, mails a second of processor time)."""
     text = "".join(f"{taught} {path}\n" for taught, path in lines)
     done = subprocess.run([PROGRAM, "empty"], input=text, capture_output=True, text=True, check=True)
@@ -57,53 +63,67 @@ def our_scores(lines):
     return [float(score) for score in scores], len(lines) / float(seconds.split()[1])
 
 
-def run(orders, teach):
-    """([(our scores, labels)], [(bogofilter's, labels)], [names], mails a second)."""
-    ours, theirs, names, speeds = [], [], [], []
+@dataclasses.dataclass
+class Runs:
+    """Of one case: what both filters said, a run for each order."""
+
+    ours: list[Run]
+    theirs: list[Run]
+    names: list[list[str]]
+    mails_a_second: float
+
+
+def run(orders: list[list[Mail]], teach: Teach) -> Runs:
+    ours, theirs, speeds = [], [], []
     for seed, mails in zip(SEEDS, orders):
         lines = teach(mails, seed)
         labels = [mail.is_spam for mail in mails]
         scores, speed = our_scores(lines)
         ours.append((scores, labels))
         theirs.append((bogofilter.scores(lines), labels))
-        names.append([mail.name for mail in mails])
         speeds.append(speed)
-    return ours, theirs, names, max(speeds)
+    return Runs(ours, theirs, [[mail.name for mail in mails] for mails in orders], statistics.median(speeds))
 
 
-def compare(results, case, orders, teach=taught_all):
-    ours, theirs, names, speed = run(orders, teach)
-    for metric, our, their, (low, high) in zip(MEASURES, means(ours), means(theirs), ratio_intervals(ours, theirs, names)):
+def compare(results: Results, case: str, runs: Runs, against: tuple[str, list[Run]], bar: float) -> None:
+    peer, theirs = against
+    for metric, our, their, (low, high) in zip(MEASURES, means(runs.ours), means(theirs), ratio_intervals(runs.ours, theirs, runs.names)):
         ratio = our / their if their else float("inf")
-        results.add(case, metric, our, "%", "bogofilter", their, ratio, BAR, ratio <= BAR, len(orders))
-        print(f"{'':<28} 95 % of the ratio: {low:.2f} to {high:.2f}")
-    return means(ours), speed
+        results.add(case, metric, our, "%", peer, their, ratio, bar, ratio <= bar, len(theirs), interval=[low, high])
+        print(f"{'':<28} {our:.4f} % against {their:.4f} %; 95 % of the ratio: {low:.2f} to {high:.2f}")
 
 
-def with_wrong_labels(results, orders, clean):
-    ours, theirs, _, _ = run(orders, taught_some_wrong)
-    for metric, our, right, their in zip(MEASURES, means(ours), clean, means(theirs)):
-        ratio = our / right if right else float("inf")
-        results.add("wrong labels", metric, our, "%", "right labels", right, ratio, WRONG_LABELS_BAR, ratio <= WRONG_LABELS_BAR, len(orders))
-        print(f"{'':<28} bogofilter with the same labels: {their:.3f} %")
+def against_bogofilter(results: Results, case: str, orders: list[list[Mail]], teach: Teach = taught_all) -> Runs:
+    runs = run(orders, teach)
+    compare(results, case, runs, ("bogofilter", runs.theirs), BAR)
+    return runs
 
 
-def main():
+def with_wrong_labels(results: Results, orders: list[list[Mail]], clean: Runs) -> None:
+    runs = run(orders, taught_some_wrong)
+    compare(results, "wrong labels", runs, ("right labels", clean.ours), WRONG_LABELS_BAR)
+    for metric, their in zip(MEASURES, means(runs.theirs)):
+        print(f"{'':<28} bogofilter with the same labels, {metric}: {their:.4f} %")
+
+
+def main() -> None:
     cases = sys.argv[1:] or ["shuffled", "bare", "tenth", "by date", "wrong labels"]
     mail_corpus.install()
     mails = mail_corpus.read_mails(os.path.join(WORK, "corpus/whole"))
     orders = [mail_corpus.shuffled(mails, seed) for seed in SEEDS]
     results = Results("classifier")
     if "shuffled" in cases or "wrong labels" in cases:
-        clean, speed = compare(results, "shuffled", orders)
-        results.add("shuffled", "mails judged and learned", speed, "mails/s", bar=MAILS_A_SECOND_BAR, holds=speed >= MAILS_A_SECOND_BAR, runs=len(orders))
+        clean = against_bogofilter(results, "shuffled", orders)
+        speed = clean.mails_a_second
+        results.add("shuffled", "mails judged and learned", speed, "mails/s", bar=MAILS_A_SECOND_BAR, holds=speed >= MAILS_A_SECOND_BAR,
+                    runs=len(orders))
     if "bare" in cases:
         bare = mail_corpus.read_mails(os.path.join(WORK, "corpus/bare"), bare=True)
-        compare(results, "bare", [mail_corpus.shuffled(bare, seed) for seed in SEEDS])
+        against_bogofilter(results, "bare", [mail_corpus.shuffled(bare, seed) for seed in SEEDS])
     if "tenth" in cases:
-        compare(results, "tenth", orders, taught_a_tenth)
+        against_bogofilter(results, "tenth", orders, taught_a_tenth)
     if "by date" in cases:
-        compare(results, "by date", [mail_corpus.by_date(mails)])
+        against_bogofilter(results, "by date", [mail_corpus.by_date(mails)])
     if "wrong labels" in cases:
         with_wrong_labels(results, orders, clean)
 
