@@ -37,9 +37,10 @@ constexpr std::uint64_t kMailsToHold = 200;
 struct Thoughts {
   Sums kinds = {};   // By the site and by the general model.
   double usual = 0;  // What is said of any mail here.
+  double unfamiliar = 0;
   double own = 0;
 
-  double OfAll() const { return Total(kinds) + usual; }
+  double OfAll() const { return Total(kinds) + usual + unfamiliar; }
 };
 
 }  // namespace
@@ -213,10 +214,12 @@ Thoughts Classifier::State::Think(const Mail& mail) const {
     for (std::size_t kind = 0; kind < kKinds; ++kind) thoughts.kinds[kind] += voice * sums[kind];
   };
   const double heard = SiteVoice();
-  if (heard > 0) add(site.Score(mail.features.all), heard);
+  if (heard > 0) {
+    const SiteLearner::Judgement judgement = site.Judge(mail.features.all, LabelOdds());
+    add(judgement.kinds, heard);
+    thoughts.unfamiliar = heard * judgement.unfamiliar;
+  }
   thoughts.usual = (1 - heard) * std::clamp(LabelOdds(), -kBaseRateMax, kBaseRateMax);
-  // People tell of spam more than of good mail. The learner takes that for how mail is, and would suspect all of it.
-  thoughts.usual -= heard * std::max(0.0, LabelOdds());
   if (const double voice = GeneralVoice(); voice > 0) {
     add(general_model->Score(mail.general), voice);
     thoughts.usual += voice * general_model->offset();
@@ -230,12 +233,13 @@ Opinion Classifier::State::ToOpinion(const Thoughts& thoughts) const {
   Opinion opinion = {.score = thoughts.OfAll() + thoughts.own,
                      .reasons = {},
                      .worst = may_hold ? mail::Class::kHeld : mail::Class::kSuspect};
-  opinion.reasons.reserve(kKinds + 2);
+  opinion.reasons.reserve(kKinds + 3);
   const auto add = [&opinion](std::string_view name, double weight) {
     if (weight != 0) opinion.reasons.push_back({.name = std::string(name), .weight = weight, .detail = {}});
   };
   for (std::size_t kind = 0; kind < kKinds; ++kind) add(ToString(static_cast<Kind>(kind)), thoughts.kinds[kind]);
   add("usual", thoughts.usual);
+  add("unfamiliar", thoughts.unfamiliar);
   add("own_labels", thoughts.own);
   std::ranges::sort(opinion.reasons, std::greater(),
                     [](const mail::Reason& reason) { return std::abs(reason.weight); });

@@ -133,7 +133,7 @@ TEST(Classifier, HearsWhoInsists) {
   const auto newsletter = [&random] {
     return "List-Id: <shop.test>\r\n" + MakeMail(&random, true) + "Your weekly letter of the garden shop\r\n";
   };
-  ASSERT_GT(ScoreOf(classifier, newsletter()), 3);
+  ASSERT_GT(ScoreOf(classifier, newsletter()), 2);
   for (int i = 0; i < 5; ++i) classifier.Learn({.message = newsletter(), .user = {}}, false);
   EXPECT_LT(ScoreOf(classifier, newsletter()), 0);
   EXPECT_GT(ScoreOf(classifier, MakeMail(&random, true)), 0);
@@ -377,8 +377,8 @@ TEST(Classifier, GoesOnWithWhatVersion2HasLearned) {
   const std::string of_bob = MakeMail(&random, false);
   EXPECT_GT(ScoreOf(*read, of_bob, "bob"), ScoreOf(*read, of_bob) + 3);
   for (int i = 0; i < 20; ++i) {
-    EXPECT_GT(ScoreOf(*read, MakeMail(&random, true)), 1);
-    EXPECT_LT(ScoreOf(*read, MakeMail(&random, false)), -1);
+    EXPECT_GT(ScoreOf(*read, MakeMail(&random, true)), 0);
+    EXPECT_LT(ScoreOf(*read, MakeMail(&random, false)), -2);
   }
 
   // What is learned now is kept behind the old values, until the next whole.

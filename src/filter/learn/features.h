@@ -58,7 +58,7 @@ inline constexpr std::array<GroupRule, kGroups> kGroupRules = {{
     {Side::kBody, Kind::kStructure, 1.1, 150},
     {Side::kBody, Kind::kStructure, 1.0, 200},
     {Side::kBody, Kind::kLinks, 1.0, 300},
-    {Side::kBody, Kind::kStructure, 0.8, 200},
+    {Side::kBody, Kind::kStructure, 0.6, 200},
 }};
 
 // Each hash is there once. 16 KiB at most, 3 KiB as a rule.

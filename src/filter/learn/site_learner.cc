@@ -16,6 +16,11 @@ constexpr double kLogOddsPerScore = 0.8;
 // A side that would change its score of a kept mail by less is left alone.
 constexpr double kChangeMin = 0.05;
 
+// Log-odds in favour of a mail of which nothing was ever seen. The good mails that read most like spam are the first
+// ones of a sender: so much for its header. And so much for each log-odd by which labels of spam outnumber the others.
+constexpr double kUnseenHeader = 3.5;
+constexpr double kUnseenPerLabelOdds = 2.5;
+
 constexpr double kBalanceRate = 0.005;
 
 constexpr std::size_t kExamplesMax = 1024;
@@ -41,14 +46,21 @@ std::size_t SideOf(std::size_t group) {
 
 }  // namespace
 
-Sums SiteLearner::Score(const Features& features) const {
+SiteLearner::Judgement SiteLearner::Judge(const Features& features, double label_odds) const {
   const Reading reading = Weigh(features);
-  Sums sums = {};
+  Judgement judgement;
+  BySide unseen = {};  // Shares, 0 to 1.
   for (std::size_t group = 0; group < kGroups; ++group) {
-    sums[static_cast<std::size_t>(kGroupRules[group].kind)] +=
-        kLogOddsPerScore * Voices()[SideOf(group)] * reading.scales[group] * reading.sums[group].weight;
+    const double scale = reading.scales[group];
+    judgement.kinds[static_cast<std::size_t>(kGroupRules[group].kind)] +=
+        kLogOddsPerScore * Voices()[SideOf(group)] * scale * reading.sums[group].weight;
+    unseen[SideOf(group)] += scale * scale * reading.sums[group].unseen;
   }
-  return sums;
+  // People tell of spam more than of good mail. Then what all mail has was seen mostly in spam, and speaks for it; but
+  // it is good mail of which much was never seen.
+  judgement.unfamiliar = -kUnseenPerLabelOdds * std::max(0.0, label_odds) * (unseen[0] + unseen[1]) / 2;
+  judgement.unfamiliar -= kUnseenHeader * unseen[static_cast<std::size_t>(Side::kHeader)];
+  return judgement;
 }
 
 void SiteLearner::Learn(const Features& features, Label label, double experience) {

@@ -24,8 +24,13 @@ class SiteLearner {
   // Counts are whole: a label that is trusted less is not counted.
   static constexpr double kTrustToCount = 0.5;
 
-  // Log-odds that the mail is spam, for a learner that has seen enough of both sorts.
-  Sums Score(const Features& features) const;
+  // Log-odds that the mail is spam, for a learner that has seen enough of both sorts: the sum of all.
+  struct Judgement {
+    Sums kinds = {};
+    double unfamiliar = 0;  // For what it has never seen. At most 0.
+  };
+  // `label_odds`: the log-odds that a label says spam.
+  Judgement Judge(const Features& features, double label_odds) const;
 
   struct Label {
     bool is_spam = false;
@@ -70,7 +75,7 @@ class SiteLearner {
   void SetAdded(Example* example, std::size_t group, double added);
 
   Weights weights_;
-  double to_body_ = 0;             // -1 to 1: how much of its voice the header has lost to the body.
+  double to_body_ = -0.1;          // -1 to 1: how much of its voice the header has lost to the body.
   std::vector<Example> examples_;  // A ring, once it is full.
   std::size_t oldest_ = 0;
   base::Random random_{1};

@@ -21,6 +21,8 @@ constexpr float kMailsToTell = 3.3;
 constexpr float kUnseen = 5;
 // With each mail that is counted. All cells have faded after some 65,000.
 constexpr std::size_t kCellsToFade = 16;
+// What a weight of version 2 is worth: its scores stay as high as they were, though half of the features are new.
+constexpr float kVersion2Factor = 1.6;
 
 float SumOfLanes(__m128 four) {
   return (four[0] + four[1]) + (four[2] + four[3]);
@@ -43,6 +45,7 @@ Weights::Sum Weights::SumOf(Hashes hashes) const {
   };
   __m128 weights = _mm_setzero_ps();
   __m128 emphases = _mm_setzero_ps();
+  __m128 unseen = _mm_setzero_ps();
   for (std::size_t at = 0; at < hashes.size(); at += 4) {
     const __m128 first = _mm_castsi128_ps(_mm_set_epi64x(load(at + 1), load(at)));
     const __m128 second = _mm_castsi128_ps(_mm_set_epi64x(load(at + 3), load(at + 2)));
@@ -51,14 +54,16 @@ Weights::Sum Weights::SumOf(Hashes hashes) const {
     const __m128 spam = _mm_cvtepi32_ps(_mm_srli_epi32(counts, 16));
     const __m128 lean = (good * per_good - spam * per_spam) / (good * per_good + spam * per_spam + kMailsToTell);
     const __m128 seen = (1 + kOneSided * lean * lean) / _mm_sqrt_ps(_mm_sqrt_ps(1 + (good + spam) * (1 / kRareMails)));
-    const __m128 any = _mm_blendv_ps(seen, _mm_set1_ps(kUnseen), _mm_cmpeq_ps(good + spam, _mm_setzero_ps()));
+    const __m128 is_unseen = _mm_cmpeq_ps(good + spam, _mm_setzero_ps());
+    const __m128 any = _mm_blendv_ps(seen, _mm_set1_ps(kUnseen), is_unseen);
     const __m128i is_there =
         _mm_cmplt_epi32(_mm_setr_epi32(0, 1, 2, 3), _mm_set1_epi32(static_cast<int>(hashes.size() - at)));
     const __m128 emphasis = _mm_and_ps(any, _mm_castsi128_ps(is_there));
     weights += emphasis * _mm_shuffle_ps(first, second, _MM_SHUFFLE(2, 0, 2, 0));
     emphases += emphasis;
+    unseen += _mm_and_ps(emphasis, is_unseen);
   }
-  return {.weight = SumOfLanes(weights), .emphasis = SumOfLanes(emphases)};
+  return {.weight = SumOfLanes(weights), .emphasis = SumOfLanes(emphases), .unseen = SumOfLanes(unseen)};
 }
 
 void Weights::Add(Hashes hashes, double change) {
@@ -110,7 +115,7 @@ void Weights::Write(base::Encoder* out, Written which) const {
 }
 
 bool Weights::Read(base::Decoder* in) {
-  return ReadWeights(in) && ReadCounts(in);
+  return ReadWeights(in, 1) && ReadCounts(in);
 }
 
 // Words have the hashes that they had, so their weights and counts go on. The rest has no use here.
@@ -120,7 +125,7 @@ bool Weights::ReadVersion2(base::Decoder* in) {
   in->Varint();
   if (!ReadCells<std::uint16_t>(in, kCells, [](std::size_t, std::uint16_t) { return true; })) return false;
   in->Varint();
-  return Read(in);
+  return ReadWeights(in, kVersion2Factor) && ReadCounts(in);
 }
 
 void Weights::ForgetChanges() {
@@ -128,9 +133,12 @@ void Weights::ForgetChanges() {
   changed_counts_.Clear();
 }
 
-bool Weights::ReadWeights(base::Decoder* in) {
-  return ReadCells<std::uint16_t>(
-      in, kCells, [this](std::size_t at, std::uint16_t kept) { return Restore(kept, &cells_[at].weight); });
+bool Weights::ReadWeights(base::Decoder* in, float factor) {
+  return ReadCells<std::uint16_t>(in, kCells, [&](std::size_t at, std::uint16_t kept) {
+    const bool is_weight = Restore(kept, &cells_[at].weight);
+    cells_[at].weight *= factor;
+    return is_weight;
+  });
 }
 
 bool Weights::ReadCounts(base::Decoder* in) {

@@ -21,6 +21,7 @@ class Weights {
   struct Sum {
     double weight = 0;  // Each times its emphasis.
     double emphasis = 0;
+    double unseen = 0;  // The emphasis of features that no counted mail has had.
   };
   // The table is larger than the processor's near caches: ask for the cells of a whole mail before summing them.
   void Prefetch(Hashes hashes) const;
@@ -49,7 +50,7 @@ class Weights {
   };
 
   void Fade();
-  bool ReadWeights(base::Decoder* in);
+  bool ReadWeights(base::Decoder* in, float factor);
   bool ReadCounts(base::Decoder* in);
 
   Table<Cell> cells_ = Table<Cell>(kCells);
