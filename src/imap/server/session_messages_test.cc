@@ -275,6 +275,30 @@ TEST(Session, ManySmallPartsAreReadInLargePieces) {
   EXPECT_THAT(client.Do("SEARCH BODY \"few words\""), StartsWith("* SEARCH 1 2\r\n"));
 }
 
+TEST(Session, TellsWhatASearchOfManyMailsFindsInTheirOrder) {
+  TestBed bed;
+  TestClient& client = bed.ConnectAndSelect();
+  for (const std::string_view mail :
+       {"Subject: a\r\n\r\nNothing.\r\n", "Subject: b\r\n\r\nThe NEEDLE.\r\n",
+        "Content-Transfer-Encoding: base64\r\n\r\nbmVlZGxl\r\n",
+        "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: image/png\r\n\r\nneedle\r\n--b--\r\n"}) {
+    ASSERT_THAT(client.Append("INBOX", std::string(mail)), HasSubstr("t OK"));
+  }
+  client.Do("NOOP");
+  constexpr int kDoublings = 9;
+  for (int i = 0; i < kDoublings; ++i) {
+    ASSERT_THAT(client.Do("COPY 1:* INBOX"), HasSubstr("t OK"));
+    client.Do("NOOP");
+  }
+  std::string with = "* SEARCH";
+  std::string without = "* SEARCH";
+  for (int number = 1; number <= 4 << kDoublings; ++number) {
+    (number % 4 == 2 || number % 4 == 3 ? with : without) += " " + std::to_string(number);
+  }
+  EXPECT_THAT(client.Do("SEARCH BODY needle"), StartsWith(with + "\r\n"));
+  EXPECT_THAT(client.Do("SEARCH NOT TEXT needle"), StartsWith(without + "\r\n"));
+}
+
 // ---- STORE, COPY, EXPUNGE ----
 
 TEST(Session, StoresFlags) {
