@@ -17,8 +17,8 @@ CTEST := ctest --output-on-failure --no-tests=error
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test build bench model plots format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
-        install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-package configure-asan configure-tsan
+.PHONY: help run cluster test build dev bench model plots format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
+        install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-asan configure-tsan
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -37,6 +37,9 @@ test: install-test build peers ## install what is missing, build, run all tests
 
 build: install-build configure-release ## build everything into build/release
 	@$(BUILD) build/release -j $(JOBS)
+
+dev: install-test configure-dev ## build everything into build/dev, each file alone: slow once, then a change takes seconds
+	@$(BUILD) build/dev -j $(JOBS)
 
 bench: install-bench build peers ## run all benchmarks; ends with the bars that do not hold
 	@scripts/bench.sh
@@ -122,6 +125,8 @@ configure-release:
 	@test -f build/release/build.ninja || $(CONFIGURE) -S . -B build/release
 configure: ## let CMake look at all files anew, as after "redefinition" of a name that two files have for themselves
 	@$(CONFIGURE) -S . -B build/release
+configure-dev:
+	@test -f build/dev/build.ninja || $(CONFIGURE) -S . -B build/dev -DPOSTHORN_UNITY=OFF
 configure-package:
 	@test -f build/package/build.ninja || $(CONFIGURE) -S . -B build/package -DPOSTHORN_OPTIMISE_ALL=ON
 configure-asan:

@@ -189,11 +189,11 @@ async::Task<void> Search::FindAddresses() {
   }
 }
 
-// A few hosts at a time, all families of each.
 async::Task<void> Fill(async::Task<Result<DnsAnswer>> question, Result<DnsAnswer>* answer) {
   *answer = co_await std::move(question);
 }
 
+// A few hosts at a time, all families of each.
 async::Task<Pool> Search::AskPool(std::span<const Candidate> candidates) {
   const std::span<const DnsType> types = AddressTypes(options_->ip_versions);
   Pool pool;
