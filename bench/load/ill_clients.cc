@@ -27,7 +27,7 @@ enum class Manner : std::uint8_t { kSilent, kStopsHalfWay, kTalksNonsense, kHang
 
 // Longer than any server waits for a client.
 constexpr seconds kForever{3600};
-// Before a client comes again, and between two lines of nonsense.
+// Before a client comes, on average, and between two lines of nonsense.
 constexpr seconds kPause{1};
 constexpr std::size_t kNonsenseBytes = 500;
 
@@ -86,6 +86,9 @@ class IllClients {
     const std::string address = fmt::format("127.2.{}.{}", client / 250, client % 250 + 1);
     async::SteadyTimer pause(co_await asio::this_coro::executor);
     for (base::Random random(number);;) {
+      // They do not know of each other.
+      pause.expires_after(std::chrono::microseconds(random.Below(2 * std::chrono::microseconds(kPause).count())));
+      co_await pause.async_wait(async::use_task);
       auto connection = co_await net::Connect(
           {.ip = "127.0.0.1", .port = arguments_.port, .source_ip = address, .timeout = seconds(30)}, &sweep_);
       if (connection) {
@@ -95,8 +98,6 @@ class IllClients {
       } else {
         failed_ += 1;
       }
-      pause.expires_after(kPause);
-      co_await pause.async_wait(async::use_task);
     }
   }
 

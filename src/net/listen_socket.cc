@@ -22,7 +22,8 @@ std::string ToText(const ListenAddress& address) {
 
 namespace {
 
-constexpr int kBacklog = 1024;
+// As many as the system allows (net.core.somaxconn, mostly 4,096). Who finds the queue full tries again a second later.
+constexpr int kBacklog = 65535;
 
 struct SocketAddress {
   sockaddr_storage raw{};
