@@ -250,6 +250,8 @@ void MailQueue::EndClaim(const Claim& claim, bool comes_again) {
   // With the mail went its items.
   if (mail == nullptr) return;
   const ItemId item = mail->recipients()[claim.recipients.front()].item;
+  // The state of another node has taken the place of the one in which it was claimed.
+  if (item == kNoItem || !state_->scheduler.IsClaimed(item)) return;
   // The clock may have been set back since the scheduler was told of it.
   state_->scheduler.Advance(state_->clock->WallNow());
   // Asked anew: an operator may have held the recipients meanwhile.
@@ -265,7 +267,7 @@ void MailQueue::EndClaim(const Claim& claim, bool comes_again) {
 void MailQueue::Report(const Claim& claim, Reach reach, const std::string& reason) {
   const MailState* mail = state_->FindMail(claim.id);
   // Removed by an operator meanwhile, and perhaps the destination with it.
-  if (mail == nullptr) return;
+  if (mail == nullptr || mail->recipients()[claim.recipients.front()].item == kNoItem) return;
   const StringId destination = state_->scheduler.DestinationOf(mail->recipients()[claim.recipients.front()].item);
   state_->scheduler.Report(destination, reach, Tidy(reason), state_->clock->WallNow());
   state_->Poke();

@@ -149,6 +149,7 @@ void MailQueue::BeginReplay(replog::PartitionId, replog::Index) {
 }
 
 bool MailQueue::BeginSnapshot(replog::PartitionId id, replog::Index reached) {
+  state_->Empty(id);
   state_->Find(id)->set_reached(reached);
   return true;
 }

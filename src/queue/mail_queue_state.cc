@@ -212,6 +212,15 @@ void MailQueue::State::Unschedule(const MailState& mail) {
   for (const ItemId item : items) RemoveItem(item);
 }
 
+void MailQueue::State::Empty(replog::PartitionId id) {
+  const MailTable& mails = Find(id)->mails();
+  for (const MailState* mail = mails.Next({}); mail != nullptr; mail = mails.Next(mail->index())) {
+    CountOut(*mail);
+    Unschedule(*mail);
+  }
+  partitions_[id.value() - replog::kFirstQueuePartition.value()] = std::make_unique<QueuePartition>(&strings);
+}
+
 void MailQueue::State::RemoveItem(ItemId item) {
   const StringId destination = scheduler.DestinationOf(item);
   scheduler.Remove(item);

@@ -78,6 +78,8 @@ class MailQueue::State {
   bool IsTooOld(const MailState& mail, ItemId item) const;
   // Of a mail that goes.
   void Unschedule(const MailState& mail);
+  // Forgets all of a partition, and releases nothing: another state takes its place.
+  void Empty(replog::PartitionId id);
   // Somebody may have work now, or sooner than thought.
   void Poke();
   // Claims the next due item of a lane. Nothing: there is none now, and the timer is armed for the next.

@@ -52,6 +52,12 @@ class AccountCache {
       if (const auto found = known.accounts.find(address); found != known.accounts.end()) known.accounts.erase(found);
     });
   }
+  void Clear() {
+    known_.With([](Known& known) {
+      known.removals += 1;
+      known.accounts.clear();
+    });
+  }
 
  private:
   struct Hash {

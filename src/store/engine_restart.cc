@@ -77,6 +77,7 @@ void MailStore::Engine::BeginReplay(replog::PartitionId partition, replog::Index
 bool MailStore::Engine::BeginSnapshot(replog::PartitionId partition, replog::Index reached) {
   Held& held = held_[partition];
   held.snapshot = reached;
+  snapshot_marks_.Forget(partition);
   // The mark, not the applied index: moves of bodies that came between this index and the snapshot are in the snapshot
   // and no longer in the log. The index has them if it has the mark, which was written after them.
   if (held.row.snapshot_index >= reached.value()) return false;
@@ -103,8 +104,13 @@ async::Task<base::Result<>> MailStore::Engine::EndSnapshot() {
     return std::string();
   };
   CO_RETURN_IF_ERROR(co_await queue_.Run(std::move(end)));
-  // While the node runs, a copy got its first state from another node: there is nothing to compare it with.
-  if (recovered_) held_.clear();
+  if (!recovered_) co_return base::Result<>();
+  // While the node runs, a copy got its state from another node: no apply has told memory what is otherwise now.
+  held_.clear();
+  accounts_.Clear();
+  ledger_.Clear();
+  names_.Clear();
+  memory_.Clear();
   co_return base::Result<>();
 }
 

@@ -121,6 +121,10 @@ void MailboxMemory::Forget(MailboxId mailbox) {
   }
 }
 
+void MailboxMemory::Clear() {
+  for (auto place = places_.begin(); place != places_.end();) Forget((place++)->first);
+}
+
 // ---- Other threads ----
 
 std::optional<MailboxMemory::State> MailboxMemory::FindState(MailboxId mailbox) const {

@@ -55,6 +55,7 @@ class MailboxMemory {
 
   void Visible(MailboxNews news);
   void Forget(MailboxId mailbox);
+  void Clear();
 
   // From any thread: how far a mailbox that is here has come, as of what has become visible.
   struct State {

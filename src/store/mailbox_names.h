@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "base/guarded.h"
 #include "base/hash_victim.h"
@@ -56,6 +57,13 @@ class MailboxNames {
       known.changes += 1;
       const auto names = known.accounts.find(account);
       return names == known.accounts.end() ? Names() : known.Take(names);
+    });
+  }
+  void Clear() {
+    known_.With([](Known& known) {
+      known.changes += 1;
+      known.count = 0;
+      return std::exchange(known.accounts, {});
     });
   }
 

@@ -36,6 +36,14 @@ void QuotaLedger::Arrived(const Effects::Arrival& arrival) {
   GiveBack(AccountId(IdOf(arrival.partition, arrival.account)), arrival.usage);
 }
 
+void QuotaLedger::Clear() {
+  books_.With([](Books& books) {
+    books.evictions += 1;
+    books.full_accounts = 0;
+    books.accounts.clear();
+  });
+}
+
 std::uint64_t QuotaLedger::evictions() const {
   return books_.With([](const Books& books) { return books.evictions; });
 }

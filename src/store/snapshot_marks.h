@@ -29,6 +29,8 @@ class SnapshotMarks {
     Snapshots& snapshots = partitions_[partition];
     snapshots.in_force = std::exchange(snapshots.written, {});
   }
+  // The snapshot in force was written by another node.
+  void Forget(replog::PartitionId partition) { partitions_.erase(partition); }
 
  private:
   struct Snapshots {
