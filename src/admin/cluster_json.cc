@@ -114,6 +114,7 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
                    {"map_index", map.applied().value()},
                    {"map_changes_members", map.members().IsJoint()},
                    {"serves_clients", member.Home().value_or(member.self()).value()},
+                   {"has_one_copy", counts.lacks_second},
                    {"needs_restart", member.copies() == nullptr},
                    {"nodes", std::move(nodes)}};
   if (member.copies() != nullptr) {

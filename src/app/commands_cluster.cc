@@ -79,6 +79,10 @@ void PrintWarnings(const Invocation& invocation, const json::object& status) {
   if (const std::string failure = TextOf(status, "failure"); !failure.empty()) {
     invocation.out() << "warning: this node is silent in the cluster: " << Printable(failure) << '\n';
   }
+  if (FlagOf(status, "has_one_copy")) {
+    invocation.out() << "warning: only the node that serves has all mail: no other one is in step. With "
+                        "cluster.copies_min = 2 new mail is refused meanwhile\n";
+  }
   if (FlagOf(status, "needs_restart")) {
     invocation.out() << "warning: this node keeps no copies of the others' mail, and they none of its own, until it is "
                         "restarted\n";

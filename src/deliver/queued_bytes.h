@@ -14,7 +14,7 @@ namespace deliver {
 
 // Whether this node still answers for a mail of the queue. In a cluster another one may have taken its place, and would
 // send the mail too.
-using ConfirmMail = std::function<async::Task<base::Result<>>(queue::QueueId)>;
+using ConfirmMail = std::function<async::Task<base::Result<>>(const queue::Claim*)>;
 
 // Thread: the queue's, which is borrowed. Keeps no bytes: the reader says how many it wants in memory.
 class QueuedBytes final : public smtp::MailBytes {
@@ -35,7 +35,7 @@ class QueuedBytes final : public smtp::MailBytes {
   async::Task<base::Result<std::string>> Sign(smtp::LeavingMail* mail) override {
     return signer_ == nullptr ? MailBytes::Sign(mail) : signer_->Sign(whole_, mail);
   }
-  async::Task<base::Result<>> MayEnd() override { return *confirm_ ? (*confirm_)(claim_.id) : MailBytes::MayEnd(); }
+  async::Task<base::Result<>> MayEnd() override { return *confirm_ ? (*confirm_)(whole_) : MailBytes::MayEnd(); }
 
  private:
   async::Task<base::Result<std::string>> ReadWithFields(std::uint64_t offset, std::uint64_t size) {

@@ -44,7 +44,7 @@ struct RemoteCourierWorld {
   MailSigner* signer = nullptr;      // Null: all mail goes as it is.
   Forwarding* forwarding = nullptr;  // Null: with the sender that it has.
   // Asked before the final dot of each mail (ConfirmMail). May be empty.
-  std::function<async::Task<base::Result<>>(queue::QueueId)> confirm{};
+  std::function<async::Task<base::Result<>>(const queue::Claim*)> confirm{};
 };
 
 // One attempt: a connection that is idle, else the next hop's addresses in their order until one of them has decided on

@@ -1,5 +1,6 @@
 #include "node/cluster.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -85,6 +86,26 @@ bool PassOn(Node::Parts* parts, const std::string& protocol, int descriptor, con
   return true;
 }
 
+bool LacksSecondCopy(const Node::Parts& parts) {
+  return parts.replicas != nullptr && parts.replicas->LacksSecondCopy();
+}
+
+double CountSilentNodes(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  if (member == nullptr) return 0;
+  const auto is_silent = [member](const auto& row) {
+    return row.first != member->self() && !member->FactsOf(row.first).is_linked;
+  };
+  return static_cast<double>(std::ranges::count_if(member->map().map().nodes, is_silent));
+}
+
+void AddClusterMetrics(Node::Parts* parts) {
+  parts->metrics.AddCallback("posthorn_cluster_one_copy", "1 while mail has no second copy though it should.",
+                             [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });
+  parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
+                             [parts] { return CountSilentNodes(*parts); });
+}
+
 }  // namespace
 
 fs::path RaftEnginePath() {
@@ -117,6 +138,7 @@ void MakeCluster(Node::Parts* parts) {
       .lost_after = config.cluster_lost_after};
   AddHosting(parts, &world);
   parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
+  AddClusterMetrics(parts);
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
   std::error_code error;
   const bool may_have_part = !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
@@ -130,6 +152,15 @@ base::Result<> OpenCluster(Node::Parts* parts) {
        .session = [parts](std::unique_ptr<net::Connection> c) { return parts->cluster->Serve(std::move(c)); },
        .refusal_line = [](net::Refusal) { return std::string(); },
        .is_for_nodes = true});
+}
+
+std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
+  std::vector<std::string> warnings;
+  if (LacksSecondCopy(parts)) {
+    warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
+                                   parts.config.cluster_copies_min > 1 ? "gets 451" : "lies on this node only"));
+  }
+  return warnings;
 }
 
 }  // namespace node

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "node/node.h"
@@ -18,5 +19,7 @@ std::string ClusterMemoryPath(const NodeConfig& config);
 void MakeCluster(Node::Parts* parts);
 // Opens `cluster.listen`.
 base::Result<> OpenCluster(Node::Parts* parts);
+// What an operator has to see to, a sentence each.
+std::vector<std::string> ClusterWarnings(const Node::Parts& parts);
 
 }  // namespace node

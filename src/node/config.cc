@@ -401,6 +401,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.served_within <= std::chrono::days(365), "queue.served_within", "must be at most 31536000");
   must(config.cluster_lost_after.count() > 0 && config.cluster_lost_after <= std::chrono::days(365),
        "cluster.lost_after", "must be 1 to 31536000");
+  must(config.cluster_copies_min == 1 || config.cluster_copies_min == 2, "cluster.copies_min", "must be 1 or 2");
   check("dns.servers", CheckDnsServers(config));
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
        "asks no dns.servers; give one of the two");

@@ -130,6 +130,8 @@ struct NodeConfig {
   std::vector<std::string> cluster_addresses;  // Empty: those of cluster_listen.
   std::string cluster_zone;
   std::chrono::seconds cluster_lost_after{600};
+  std::uint64_t cluster_copies_min = 1;
+  std::vector<std::string> cluster_own_keys;
   std::uint64_t connections_max = 10'000;
   std::uint64_t connections_per_client_max = 1'000;
   bool limits_by_load = true;

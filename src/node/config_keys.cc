@@ -425,6 +425,10 @@ std::vector<ConfigKey> ClusterKeys() {
        "What fails together with this node, such as its rack or room. Copies of mail are to lie in different zones."},
       {"cluster.lost_after", &C::cluster_lost_after, Unit::kSeconds,
        "How long another node may be silent before it loses its vote to one that has none."},
+      {"cluster.copies_min", &C::cluster_copies_min, Unit::kCount,
+       "What a cluster of two nodes does while the second is missing. 1: it takes mail with one copy, and warns. 2: "
+       "new mail gets 451.",
+       kReload},
   };
 }
 

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -19,6 +20,7 @@
 #include "node/cluster.h"
 #include "node/kept_state.h"
 #include "node/node_parts.h"
+#include "node/sent_once.h"
 #include "queue/snapshot_bodies.h"
 #include "raft/core.h"
 #include "replog/replica_log.h"
@@ -96,14 +98,6 @@ async::Task<void> EndSessions(Node::Parts* parts, std::chrono::milliseconds grac
   co_await parts->listeners->CloseSessions();
 }
 
-async::Task<base::Result<>> ConfirmMail(Node::Parts* parts, queue::QueueId id) {
-  if (!parts->cluster->IsHosting()) co_return base::Result<>();
-  CO_RETURN_IF_ERROR(co_await parts->replicas->Confirm(id.partition));
-  // The lead may have gone and come back since the attempt began.
-  if (!parts->queue->Contains(id)) co_return base::Error(base::Errc::kNotFound, "the mail has left the queue");
-  co_return parts->replicas->Admit();
-}
-
 cluster::member::Hosting HostingOf(Node::Parts* parts) {
   cluster::member::Hosting hosting{
       .replicas = parts->replicas.get(),
@@ -111,7 +105,10 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .begin_service = [parts] { return BeginService(parts); },
       .raise_ids = [parts] { return RaiseIds(parts); },
       .end_attempts = [parts] { return parts->outgoing->Drain(); },
-      .end_sessions = [parts](std::chrono::milliseconds grace) { return EndSessions(parts, grace); }};
+      .end_sessions = [parts](std::chrono::milliseconds grace) { return EndSessions(parts, grace); },
+      .count_attempts = [parts] { return parts->queue->Status().recipients_claimed; },
+      .attempts = [parts](replog::PartitionId partition,
+                          replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
   const replog::LogOptions options;
   for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);
   for (std::uint32_t n = 0; n < options.queue_partitions; ++n) {
@@ -150,7 +147,10 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
   parts->replicas = std::make_unique<cluster::replica::Replicas>(
       parts->executor(), self, std::move(core),
       cluster::replica::ReplicasOptions{.driver = {.disk_ticks_max = kPatienceTicks, .spreads_leads = false},
-                                        .change_bodies = ChangeBodies});
+                                        .change_bodies = ChangeBodies,
+                                        .outlives_lead = IsOutcome,
+                                        .pass_on = std::bind_front(PassOutcomeOn, parts)});
+  parts->replicas->SetCopiesMin(static_cast<std::uint32_t>(parts->config.cluster_copies_min));
   co_return base::Result<>();
 }
 
@@ -158,11 +158,6 @@ void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world) {
   if (parts->replicas != nullptr) world->hosting = HostingOf(parts);
   world->make_hosting = [parts] { return MakeHosting(parts); };
   world->begin_hosting = [parts] { return BeginHosting(parts); };
-}
-
-std::function<async::Task<base::Result<>>(queue::QueueId)> ConfirmerOf(Node::Parts* parts) {
-  if (parts->replicas == nullptr && parts->config.cluster_listen.empty()) return nullptr;
-  return [parts](queue::QueueId id) { return ConfirmMail(parts, id); };
 }
 
 }  // namespace node

@@ -2,13 +2,10 @@
 // them. docs/decisions/0066-one-node-serves.md
 #pragma once
 
-#include <functional>
-
 #include "async/asio.h"
 #include "base/result.h"
 #include "cluster/member/cluster.h"
 #include "node/node.h"
-#include "queue/mail_queue.h"
 
 namespace node {
 
@@ -18,8 +15,5 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts);
 
 // What the node's part in the cluster calls.
 void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world);
-
-// For deliver::RemoteCourierWorld::confirm. Empty for a node that cannot come into a cluster.
-std::function<async::Task<base::Result<>>(queue::QueueId)> ConfirmerOf(Node::Parts* parts);
 
 }  // namespace node

@@ -55,7 +55,7 @@ class Outgoing {
     std::unique_ptr<net::Resolver> resolver;  // Owned from here on. Null: that of MakeResolver.
     deliver::MailSigner* signer = nullptr;
     deliver::Forwarding* forwarding = nullptr;
-    std::function<async::Task<base::Result<>>(queue::QueueId)> confirm{};  // As in deliver::RemoteCourierWorld.
+    std::function<async::Task<base::Result<>>(const queue::Claim*)> confirm{};  // As in deliver::RemoteCourierWorld.
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
   static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);

@@ -17,12 +17,12 @@
 #include "node/cluster.h"
 #include "node/filter_rules.h"
 #include "node/forwarding.h"
-#include "node/hosting.h"
 #include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
 #include "node/outgoing_resolver.h"
 #include "node/routes.h"
+#include "node/sent_once.h"
 #include "node/serving.h"
 #include "node/session_metrics.h"
 #include "node/settings.h"
@@ -290,6 +290,7 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
+  for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (routing::Problem& warning : co_await FindWarnings(parts)) {
     warnings.push_back({std::move(warning.where), std::move(warning.text)});
   }

@@ -84,6 +84,10 @@ constexpr std::tuple kOfParts{
             [](Node::Parts* parts, const auto& settings) { parts->forwarding->SetSettings(settings); }},
     Setting{DmarcReportSettingsOf,
             [](Node::Parts* parts, const auto& settings) { parts->dmarc_reports->SetSettings(settings); }},
+    Setting{[](const NodeConfig& config) { return static_cast<std::uint32_t>(config.cluster_copies_min); },
+            [](Node::Parts* parts, std::uint32_t copies) {
+              if (parts->replicas != nullptr) parts->replicas->SetCopiesMin(copies);
+            }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{IsQueuePageForLoopbackOnly,
             [](Node::Parts* parts, bool is_so) { parts->queue_pages->SetForLoopbackOnly(is_so); }},

@@ -58,6 +58,8 @@ class StartList {
   Meeting Meet(const Greeting& greeting);
   // Each frame says how many writes of its sender were durable when it left.
   void Hear(VolumeId from, std::uint64_t written);
+  // Of a volume of this node that has no list of its own: it has come so far in this start.
+  void NoteOwn(VolumeId volume, std::uint64_t written) { Note(volume, {starts_.back(), written}); }
 
   VolumeId volume() const { return volume_; }
   const std::vector<Start>& starts() const { return starts_; }

@@ -6,8 +6,9 @@ namespace replog {
 namespace {
 
 // What the snapshot `written` makes unneeded.
-void AddReleases(Partition* partition, std::vector<mffs::Location>* places) {
+void AddReleases(Partition* partition, const MovedPlaces& moved, std::vector<mffs::Location>* places) {
   const Snapshot& written = *partition->written;
+  for (const mffs::Location& place : written.replaces) places->push_back(moved.Resolve(place));
   if (!partition->in_force.end.IsNowhere()) places->push_back(partition->in_force.end);
   const std::vector<mffs::Location> pieces = PiecesOnlyOf(partition->in_force, written);
   places->insert(places->end(), pieces.begin(), pieces.end());
@@ -53,7 +54,7 @@ mffs::RecordOwner::CheckpointState Checkpoints::Take() {
     const Snapshot& snapshot = install ? *partition->written : partition->in_force;
     state.scan_after =
         install ? NeededAfterInstall(partition, state.scan_after) : partition->NeededAfter(state.scan_after);
-    if (install) AddReleases(partition, &releases_);
+    if (install) AddReleases(partition, context_->moved, &releases_);
     partition->installing = install;
     context_->snapshot_wanted(partition);
     state.partitions.push_back({.partition = partition->id,
@@ -92,6 +93,7 @@ void Checkpoints::Install(Partition* partition) {
     partition->moves_first += 1;
   }
   partition->in_force = std::move(*partition->written);
+  partition->in_force.replaces = std::vector<mffs::Location>();
   partition->written.reset();
   context_->MachineOf(partition->id)->SnapshotInForce(partition->id, partition->in_force.reached);
   if (context_->IsReplicated(partition->id)) {

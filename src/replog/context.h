@@ -58,6 +58,7 @@ struct Context {
   // The tail of a partition grew: it may be due for a snapshot. nullptr: no partition in particular.
   std::function<void(const Partition*)> snapshot_wanted = [](const Partition*) {};
   bool space_refused = false;  // The volume had no room for an entry: what can be released is wanted now.
+  bool makes_room = false;     // Snapshots are being written because a limit was passed.
 
   std::string guest_state;  // As found. Kept as it is while there is no guest.
 
@@ -83,6 +84,9 @@ struct Context {
     const std::uint64_t capacity = volume->Status().space.capacity_bytes;
     options.releasable_bytes_max = std::clamp(options.releasable_bytes_max, capacity / 64, capacity / 16);
     return options;
+  }
+  bool HasLongTails() const {
+    return tails.entries > options.tail_entries_max || tails.releasable_bytes > options.releasable_bytes_max;
   }
   void RefreshLsnFloor() { lsn_floor = volume->Status().durable_lsn; }
 };

@@ -24,6 +24,8 @@ struct Snapshot {
   std::uint64_t bytes = 0;
   mffs::Lsn after;                // Its records lie behind this LSN.
   std::uint64_t moves_until = 0;  // It shows the moves with a smaller number.
+  // Of one that comes from another node: records of the state before it, which go when it comes into force.
+  std::vector<mffs::Location> replaces;
 };
 
 // The pieces of `snapshot` that `other` does not have too.

@@ -80,6 +80,12 @@ class ReplicaLog {
   // Errors: kNotFound (a snapshot has taken its place), kCorrupt, kIo.
   async::Task<base::Result<StoredEntry>> Read(PartitionId partition, Index index);
 
+  RoomWanted room_wanted() const {
+    const bool is_far_over = context_->tails.releasable_bytes > 4 * context_->options.releasable_bytes_max;
+    if (context_->space_refused || is_far_over) return RoomWanted::kNow;
+    return context_->makes_room || context_->HasLongTails() ? RoomWanted::kSoon : RoomWanted::kNo;
+  }
+
   // --- For a member whose log begins later than that of the others ---
   // The pieces of the snapshot in force that the state machine wrote. One that is read after the next snapshot came is
   // gone.
@@ -87,7 +93,11 @@ class ReplicaLog {
   // Puts the snapshots in force that are written.
   async::Task<base::Result<>> Checkpoint() { return context_->volume->Checkpoint(); }
   async::Task<base::Result<std::string>> ReadPiece(mffs::Location place);
-  // Only where nothing was written yet.
+  // The mails in parts that its applied entries have brought, and that are still here.
+  std::vector<BodyId> LargeMailsOf(PartitionId partition) {
+    return context_->part_bodies.Of(partition, Of(partition)->applied);
+  }
+  // While no snapshot of it is on its way.
   std::unique_ptr<StateInstall> Install(PartitionId partition, ChangeBodies change_bodies) {
     return std::make_unique<StateInstall>(context_, partition, std::move(change_bodies));
   }
@@ -99,6 +109,8 @@ class ReplicaLog {
   // What Log::PutBack() says.
   void SetPutBack(std::vector<PartitionId> partitions) { context_->put_back = std::move(partitions); }
 
+  // A mail in parts of that name is here, or is being written.
+  bool Knows(BodyId id) const { return context_->open_bodies->Contains(id) || context_->part_bodies.Contains(id); }
   // None of its records was given up.
   bool HasMail(const BodyRef& body) const;
   // For a mail in parts that a later entry has given up before a member got it: its name and size, and no bytes.

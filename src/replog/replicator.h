@@ -21,6 +21,13 @@ inline constexpr PartitionId kNotesPartition{kFirstQueuePartition.value() - 1};
 // When a proposer gets its answer.
 enum class Until : std::uint8_t { kCommitted, kApplied };
 
+// How much the log needs the room that snapshots would give back.
+enum class RoomWanted : std::uint8_t {
+  kNo,
+  kSoon,  // It is over a limit.
+  kNow,   // Four times over it, or the volume has refused an entry.
+};
+
 // Knows how a state machine names mails in a piece of its snapshot, and gives the piece with the places of each mail as
 // they were changed: those of one node mean nothing to another.
 using BodyChange = std::function<void(BodyRef&)>;
@@ -41,7 +48,8 @@ class Replicator {
   // Whether this node takes new mail and hands out what waits. Errors: kReadOnly (another node does, or none now).
   virtual base::Result<> Admit() const = 0;
 
-  // Whether the entries up to `applied` can go soon: not while another member still needs them.
+  // Whether the entries up to `applied` can go soon: not while another member still needs them, unless their room is
+  // wanted (ReplicaLog::room_wanted).
   virtual bool MayCut(PartitionId partition, Index applied) = 0;
   // A snapshot that reaches `index` is about to count, and then the entries before it can go. What the group has to
   // know of that index is durable when this returns. Errors: kBusy (not now).

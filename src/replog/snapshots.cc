@@ -163,8 +163,7 @@ std::uint64_t Snapshots::BytesToRepeat(const Partition& partition) const {
 }
 
 bool Snapshots::SharedLimitReached() const {
-  return context_->space_refused || context_->tails.entries > context_->options.tail_entries_max ||
-         context_->tails.releasable_bytes > context_->options.releasable_bytes_max;
+  return context_->space_refused || context_->HasLongTails();
 }
 
 double Snapshots::FreedForEachByte(const Partition& partition) const {
@@ -257,6 +256,7 @@ async::Task<base::Result<>> Snapshots::WriteAllDue() {
   bool written = false;
   bool urgent = SharedLimitReached();
   failed_.clear();
+  context_->makes_room = urgent;
   while (Partition* partition = context_->stopping ? nullptr : NextDue()) {
     urgent = urgent || IsDue(*partition);
     base::Result<> one = co_await Write(partition);
@@ -270,7 +270,7 @@ async::Task<base::Result<>> Snapshots::WriteAllDue() {
     failed_.push_back(partition);
     result = std::move(one);
   }
-  context_->space_refused = false;
+  context_->space_refused = context_->makes_room = false;
   // Else the next checkpoint that comes anyway is soon enough.
   const bool is_soon = !urgent && WorkCovered() < context_->options.replay_entries_max / 4;
   if (!written || is_soon) co_return result;
@@ -282,6 +282,7 @@ async::Task<base::Result<>> Snapshots::Write(Partition* partition) {
   CHECK(!busy_);
   // An earlier one that no checkpoint has put in force yet is as good.
   if (partition->written != nullptr) co_return base::Result<>();
+  if (partition->writing != nullptr) co_return base::Error(base::Errc::kBusy, "its state is coming from another node");
   struct Busy {
     Snapshots* snapshots;
     Partition* partition;

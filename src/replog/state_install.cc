@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/check.h"
 #include "replog/body_state.h"
@@ -11,8 +12,6 @@ namespace replog {
 namespace {
 
 constexpr std::size_t kBodiesPerPiece = (256u << 10) / 8;
-// Lower than that of any entry that follows.
-constexpr Epoch kBefore{1};
 
 bool IsInParts(BodyId id) {
   return (id.value() & kPartsBodyBit) != 0;
@@ -33,9 +32,27 @@ std::string HeadOf(BodyId id, const Body& body) {
 
 }  // namespace
 
+// Looks at the state that is here, and writes nothing.
+class StateInstall::Finder final : public SnapshotWriter {
+ public:
+  explicit Finder(StateInstall* install) : install_(install) {}
+
+  async::Task<base::Result<>> Write(std::string piece) override {
+    // A long queue gives all its pieces without a wait.
+    co_await asio::post(install_->context_->executor, async::use_task);
+    co_return install_->FindMailsIn(piece);
+  }
+  void Keep(std::size_t number) override { kept_.push_back(number); }
+  const std::vector<std::size_t>& kept() const { return kept_; }
+
+ private:
+  StateInstall* install_;
+  std::vector<std::size_t> kept_;
+};
+
 StateInstall::StateInstall(Context* context, PartitionId partition, ChangeBodies change_bodies)
     : context_(context), partition_(context->partitions.Find(partition)), change_bodies_(std::move(change_bodies)) {
-  CHECK(partition_ != nullptr && partition_->never_used() && partition_->writing == nullptr);
+  CHECK(partition_ != nullptr && partition_->writing == nullptr && partition_->written == nullptr);
   context_->RefreshLsnFloor();
   // With this a checkpoint lets the next start find what was written so far.
   partition_->writing = std::make_unique<Snapshot>();
@@ -45,7 +62,8 @@ StateInstall::StateInstall(Context* context, PartitionId partition, ChangeBodies
 StateInstall::~StateInstall() {
   if (is_done_) return;
   for (const auto& [id, mail] : mails_) {
-    for (const mffs::Location& place : mail.extents) context_->volume->Release(context_->moved.Resolve(place));
+    if (mail.was_here) continue;
+    for (const mffs::Location& place : mail.body.extents) context_->volume->Release(context_->moved.Resolve(place));
     if (IsInParts(id)) context_->part_bodies.Erase(id);
   }
   if (partition_->writing == nullptr) return;
@@ -53,8 +71,33 @@ StateInstall::~StateInstall() {
   partition_->writing.reset();
 }
 
+async::Task<base::Result<>> StateInstall::Begin() {
+  if (partition_->never_used()) co_return base::Result<>();
+  for (const ReplicaEntryPtr& entry : context_->replicas[partition_->id].open) {
+    // A small one is named by its index, which may be another mail's in the new state.
+    const BodyRef& body = entry->pending.body;
+    if (IsInParts(body.id)) mails_.try_emplace(body.id, Mail{.body = body, .was_here = true, .is_kept = false});
+  }
+  Finder finder(this);
+  CO_RETURN_IF_ERROR(co_await context_->MachineOf(partition_->id)->WriteSnapshot(partition_->id, &finder));
+  for (const std::size_t number : finder.kept()) {
+    ASSIGN_OR_CO_RETURN(const mffs::Record record,
+                        co_await context_->volume->Read(partition_->in_force.pieces[number].location));
+    CO_RETURN_IF_ERROR(FindMailsIn(record.body));
+  }
+  co_return base::Result<>();
+}
+
+base::Result<> StateInstall::FindMailsIn(std::string_view piece) {
+  RETURN_IF_ERROR(change_bodies_(partition_->id, piece, [this](BodyRef& body) {
+    if (!body.empty()) mails_.try_emplace(body.id, Mail{.body = body, .was_here = true, .is_kept = false});
+  }));
+  return {};
+}
+
 async::Task<base::Result<>> StateInstall::AddMail(BodyId id, mffs::Stream stream, Body body) {
-  if (body.size_bytes() == 0 || mails_.contains(id)) co_return base::Result<>();
+  if (mails_.contains(id)) co_return base::Result<>();
+  if (body.size_bytes() == 0) co_return base::Error(base::Errc::kBusy, "a mail that was here has gone meanwhile");
   BodyRef mail{.id = id, .size_bytes = body.size_bytes(), .extents = {}, .extent_bytes = {}};
   if (IsInParts(id)) {
     const BodyRef places = Proposals::PlacesOf(body);
@@ -76,21 +119,24 @@ async::Task<base::Result<>> StateInstall::AddMail(BodyId id, mffs::Stream stream
     mail.extents = {place};
     mail.extent_bytes = {static_cast<std::uint32_t>(body.size_bytes())};
   }
-  mails_.emplace(id, std::move(mail));
+  mails_.emplace(id, Mail{.body = std::move(mail)});
   co_return base::Result<>();
 }
 
 async::Task<base::Result<>> StateInstall::AddPiece(std::string piece) {
-  ASSIGN_OR_CO_RETURN(std::string changed, change_bodies_(partition_->id, piece, [this](BodyRef& body) {
-                        const auto found = mails_.find(body.id);
-                        if (found != mails_.end()) {
-                          for (mffs::Location& place : found->second.extents) place = context_->moved.Resolve(place);
-                          body = found->second;
-                        } else {
-                          // An entry that follows gives it up.
-                          std::ranges::fill(body.extents, mffs::Location());
-                        }
-                      }));
+  const auto place_here = [this](BodyRef& body) {
+    const auto found = mails_.find(body.id);
+    if (found == mails_.end()) {
+      // An entry that follows gives it up.
+      std::ranges::fill(body.extents, mffs::Location());
+      return;
+    }
+    Mail& mail = found->second;
+    mail.is_kept = true;
+    for (mffs::Location& place : mail.body.extents) place = context_->moved.Resolve(place);
+    body = mail.body;
+  };
+  ASSIGN_OR_CO_RETURN(std::string changed, change_bodies_(partition_->id, piece, place_here));
   co_return co_await Put(PieceKind::kStateMachine, std::move(changed));
 }
 
@@ -98,7 +144,7 @@ async::Task<base::Result<>> StateInstall::Put(PieceKind kind, std::string piece)
   const std::uint64_t bytes = piece.size();
   const mffs::RecordKey key{.type = static_cast<std::uint8_t>(RecordType::kSnapshotPiece),
                             .partition = partition_->id.value(),
-                            .epoch = kBefore.value(),
+                            .epoch = kEpoch.value(),
                             .index = partition_->writing->pieces.size()};
   ASSIGN_OR_CO_RETURN(const mffs::Location place,
                       co_await context_->volume->AppendCopy(mffs::Stream::kMeta, key, EncodePieceHead(kind),
@@ -108,40 +154,71 @@ async::Task<base::Result<>> StateInstall::Put(PieceKind kind, std::string piece)
   co_return base::Result<>();
 }
 
-async::Task<base::Result<>> StateInstall::Finish(Index reached) {
+async::Task<base::Result<>> StateInstall::PutLargeMails() {
   std::string list;
   base::Encoder e(list);
   for (const auto& [id, mail] : mails_) {
-    if (!IsInParts(id)) continue;
-    context_->part_bodies.Put(id, {partition_->id, reached});
+    if (!IsInParts(id) || !mail.is_kept) continue;
     e.U64(id.value());
     if (list.size() < kBodiesPerPiece * 8) continue;
     CO_RETURN_IF_ERROR(co_await Put(PieceKind::kPartBodies, std::exchange(list, std::string())));
   }
   if (!list.empty()) CO_RETURN_IF_ERROR(co_await Put(PieceKind::kPartBodies, std::exchange(list, std::string())));
+  co_return base::Result<>();
+}
 
+async::Task<base::Result<>> StateInstall::Finish(Index reached) {
+  CHECK(reached > partition_->applied);
+  CO_RETURN_IF_ERROR(co_await PutLargeMails());
   Snapshot& snapshot = *partition_->writing;
   snapshot.reached = reached;
-  snapshot.epoch = kBefore;
+  snapshot.epoch = kEpoch;
   snapshot.moves_until = partition_->moves_first;
-  const SnapshotEnd end{.reached = reached, .epoch = kBefore, .bytes = snapshot.bytes, .pieces = snapshot.pieces};
+  const SnapshotEnd end{.reached = reached, .epoch = kEpoch, .bytes = snapshot.bytes, .pieces = snapshot.pieces};
   const mffs::RecordKey key{.type = static_cast<std::uint8_t>(RecordType::kSnapshotEnd),
                             .partition = partition_->id.value(),
-                            .epoch = kBefore.value(),
+                            .epoch = kEpoch.value(),
                             .index = reached.value()};
   ASSIGN_OR_CO_RETURN(snapshot.end, co_await context_->volume->AppendCopy(mffs::Stream::kMeta, key, end.EncodeHead(),
                                                                           end.EncodeBody(), mffs::Need::kState));
+  ReplaceOlderState(reached);
+  CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
+  ForgetOlderMails(reached);
+  co_return co_await Load();
+}
+
+// Nothing is released before the checkpoint: until then a start finds the older state and its log.
+void StateInstall::ReplaceOlderState(Index reached) {
+  std::vector<mffs::Location>& replaced = partition_->writing->replaces;
+  for (const auto& [id, mail] : mails_) {
+    if (!mail.is_kept) replaced.insert(replaced.end(), mail.body.extents.begin(), mail.body.extents.end());
+  }
+  for (auto& open = context_->replicas[partition_->id].open; !open.empty(); open.pop_back()) {
+    replaced.push_back(partition_->tail.Find(open.back()->pending.index)->location);
+    partition_->tail.DropLast();
+  }
+  std::erase_if(replaced, [](const mffs::Location& place) { return place.IsNowhere(); });
   partition_->written = std::move(partition_->writing);
-  partition_->epoch = std::max(partition_->epoch, kBefore);
+  partition_->epoch = std::max(partition_->epoch, kEpoch);
   partition_->next = reached.Next();
   partition_->commit.Durable(kSelf, reached);
   partition_->committed = reached;
   partition_->applied = reached;
-  partition_->applied_epoch = kBefore;
+  partition_->applied_epoch = kEpoch;
   partition_->last_told = reached;
   is_done_ = true;
-  CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
-  co_return co_await Load();
+}
+
+void StateInstall::ForgetOlderMails(Index reached) {
+  for (const auto& [id, mail] : mails_) {
+    if (mail.is_kept) {
+      if (IsInParts(id)) context_->part_bodies.Put(id, {partition_->id, reached});
+      continue;
+    }
+    for (const mffs::Location& place : mail.body.extents) context_->cache.Drop(context_->moved.Resolve(place));
+    if (IsInParts(id)) context_->part_bodies.Erase(id);
+  }
+  std::erase_if(mails_, [](const auto& row) { return !row.second.is_kept; });
 }
 
 async::Task<base::Result<>> StateInstall::Load() {
@@ -162,9 +239,10 @@ async::Task<base::Result<>> StateInstall::Load() {
 void StateInstall::TellMoves() {
   std::vector<StateMachine::BodyMove> moves;
   for (const auto& [id, mail] : mails_) {
-    for (std::uint32_t part = 0; part < mail.extents.size(); ++part) {
-      const mffs::Location now = context_->moved.Resolve(mail.extents[part]);
-      if (now != mail.extents[part]) moves.push_back({.body = id, .part = part, .from = mail.extents[part], .to = now});
+    const std::vector<mffs::Location>& places = mail.body.extents;
+    for (std::uint32_t part = 0; part < places.size(); ++part) {
+      const mffs::Location now = context_->moved.Resolve(places[part]);
+      if (now != places[part]) moves.push_back({.body = id, .part = part, .from = places[part], .to = now});
     }
   }
   if (!moves.empty()) context_->MachineOf(partition_->id)->BodiesMoved(partition_->id, std::move(moves));

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import pathlib
 import random
 import shutil
 import signal
@@ -10,6 +11,7 @@ import smtplib
 import subprocess
 import tempfile
 import unittest
+import urllib.request
 
 from posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
 from remote_server import RemoteServer
@@ -37,10 +39,10 @@ class ClusterTest(unittest.TestCase):
     def make_nodes(self, count, **keys):
         return [self.make_node(number, **keys) for number in range(1, count + 1)]
 
-    def make_node(self, number, **keys):
+    def make_node(self, number, volume_size="512MiB", **keys):
         folder = os.path.join(self.folder, str(number))
         shutil.rmtree(folder, ignore_errors=True)
-        node = ClusterNode(number, folder, self.ports, volume_size="512MiB", network=self.network, **keys)
+        node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
         self.addCleanup(lambda: node.process is None or node.kill())
         node.start()
         return node
@@ -96,6 +98,17 @@ class ClusterTest(unittest.TestCase):
             return found
         wait_until(is_read, "the mailbox", PATIENCE)
         return found[0]
+
+    @staticmethod
+    def page(node, path):
+        with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}{path}") as answer:
+            return answer.read().decode()
+
+    @staticmethod
+    def edit(node, old, new):
+        """Of its configuration."""
+        config = pathlib.Path(node.config)
+        config.write_text(config.read_text().replace(old, new))
 
     @staticmethod
     @contextlib.contextmanager
@@ -219,6 +232,71 @@ class ClusterTest(unittest.TestCase):
         self.refuses(second, "no other node", "drain", "2")
         self.assert_kept(ledger, second)
 
+    def test_of_two_nodes_one_alone_warns_and_takes_mail_only_if_it_may(self):
+        first, second = nodes = self.make_nodes(2, more="copies_min = 1")
+        form(nodes)
+        wait_until(lambda: not first.ask("status")["has_one_copy"], "two copies", PATIENCE)
+        self.send(first, ALICE, "on both")
+        with self.frozen(second):
+            self.send(first, ALICE, "on one")
+            self.assertIn("no other one is in step", first.run("cluster", "status").stdout)
+            self.assertIn("lies on this node only", first.run("status").stdout)
+            self.assertIn("posthorn_cluster_one_copy 1", self.page(first, "/metrics"))
+            self.edit(first, "copies_min = 1", "copies_min = 2")
+            first.run("reload")
+            with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test") as client:
+                client.ehlo()
+                self.assertEqual(client.mail("you@example.org")[0], 451)
+        self.send(first, ALICE, "on both again")
+        wait_until(lambda: "posthorn_cluster_one_copy 0" in self.page(first, "/metrics"), "the end of the alarm", PATIENCE)
+
+        # All that was acknowledged without an alarm is on the second.
+        self.send(first, ALICE, "last")
+        first.kill()
+        wait_until(lambda: not second.ask("status")["serves_clients"], "that it is missed", PATIENCE)
+        second.ask("force", "--yes")
+        self.assertEqual(set(self.inbox(second)), {"on both", "on one", "on both again", "last"})
+
+    def test_a_node_that_was_away_for_long_or_set_back_catches_up_by_itself(self):
+        nodes = self.make_nodes(3, volume_size="128MiB")
+        home = form(nodes)
+        away, other = self.without(nodes, home)
+        self.send(home, ALICE, "before")
+        settle(nodes)
+        away.kill()
+        volume = os.path.join(away.folder, "volume.mffs")
+        subprocess.run(["cp", "--sparse=always", volume, volume + ".older"], check=True)
+        # More comes and goes than a volume holds.
+        client, _ = open_inbox(home, ALICE)
+        client.create("Brief")
+        client.select("Brief")
+        brief = message("brief", body=("x" * 998 + "\r\n") * 240).encode()
+        for _ in range(30):
+            for _ in range(20):
+                answer = client.append("Brief", "(\\Deleted)", None, brief)
+                self.assertEqual(answer[0], "OK", answer)
+            client.expunge()
+        close(client)
+        self.send(home, ALICE, "meanwhile")
+        away.start()
+        settle(nodes)
+
+        # With nobody there to tell it.
+        for node in nodes:
+            node.kill()
+        os.replace(volume + ".older", volume)
+        away.start()
+        wait_until(lambda: "cluster_volume_set_back" in away.log(), "that it notices", PATIENCE)
+        home.start()
+        other.start()
+        settle(nodes)
+        self.assertEqual([node.number for node in nodes if "cluster_volume_set_back" in node.log()], [away.number])
+        self.assertNotIn("replica_lost", away.log())
+        for node in (home, other):
+            away.ask("drain", str(node.number))
+        self.assertIs(settle(nodes), away)
+        self.assertEqual(set(self.inbox(away)), {"before", "meanwhile"})
+
     def test_the_last_node_is_forced_to_go_on_and_gives_no_id_twice(self):
         first, second, last = nodes = self.make_nodes(3)
         form(nodes)
@@ -293,6 +371,21 @@ class ClusterTest(unittest.TestCase):
             wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
             # On a machine that stands still for seconds a node is taken for dead.
             self.assertIn(remote.taken("two@remote.test") - 1, range(1 + logged("cluster_service_ended") - unplanned))
+
+    def test_an_answer_that_comes_after_a_hand_over_is_recorded_by_the_successor(self):
+        with RemoteServer() as remote:
+            nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
+                                    more=f'[deliver]\nroutes = ["remote.test smtp:127.0.0.1:{remote.port}"]')
+            home = form(nodes)
+            remote.holds_answers = True
+            self.send(home, "slow@remote.test", "for a slow server")
+            wait_until(lambda: remote.ended, "the whole mail", PATIENCE)
+            home.ask("drain", str(home.number))
+            heir = settle(nodes)
+            wait_until(lambda: "still sending" in heir.log() or remote.ended > 1, "the heir's attempt", PATIENCE)
+            remote.holds_answers = False
+            wait_until(lambda: not heir.run("queue", "list", "--json").stdout, "an empty queue", 30)
+            self.assertEqual(remote.ended, 1)
 
     def test_commands_and_clients_are_answered_at_any_node(self):
         nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',

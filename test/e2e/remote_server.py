@@ -54,6 +54,8 @@ class RemoteServer:
         self.takes_8bit = takes_8bit
         self.holds_data = False  # While it is set, DATA gets no answer.
         self.held = 0  # Connections that wait for it.
+        self.holds_answers = False  # While it is set, the last byte of a mail gets no answer.
+        self.ended = 0  # Mails of which that byte has come.
         self.mails = []  # Taken, in order.
         self.unanswered = []  # The same of mail that was taken and whose 250 was cut off.
         self.connections = 0
@@ -238,6 +240,9 @@ class _Dialogue:
         while (line := await self.reader.readuntil(b"\r\n")) != b".\r\n":
             lines.append(line[1:] if line.startswith(b".") else line)
         text = b"".join(lines)
+        self.server.ended += 1
+        while self.server.holds_answers:
+            await asyncio.sleep(0.02)
         if self.server.pause:
             await asyncio.sleep(self.server.pause)
         mail = Taken(self.sender, self.recipients, text, time.monotonic())

@@ -30,6 +30,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     case 'c':
       Check(DecodeCounts(in), DecodeCounts);
       break;
+    case 'l':
+      Check(DecodeLateEntry(in), DecodeLateEntry);
+      break;
     case 'o':
       Check(DecodeOutcome(in), DecodeOutcome);
       break;

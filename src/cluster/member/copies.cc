@@ -117,7 +117,10 @@ NodeId Copies::LeaderOf(PartitionId partition) const {
 
 bool Copies::ReachesMajority() const {
   const std::vector<MemberId> voters = replicas_->MembersOf(kFirstPartition).voters;
-  const auto reached = std::ranges::count_if(voters, [this](MemberId id) { return replicas_->Reaches(id.node); });
+  const auto reached = std::ranges::count_if(voters, [this](MemberId id) {
+    // A member that this node was before its volume was set back never speaks again.
+    return id.node == self_ ? id == replicas_->SelfOf(kFirstPartition) : replicas_->Reaches(id.node);
+  });
   return 2 * static_cast<std::size_t>(reached) > voters.size();
 }
 

@@ -36,6 +36,9 @@ struct Hosting {
   std::function<async::Task<void>()> end_attempts;
   // Ends all sessions. Those that bring mail may go on for so long.
   std::function<async::Task<void>(std::chrono::milliseconds grace)> end_sessions;
+  // To how many recipients mail of the queue is on its way from here; and whether of this mail.
+  std::function<std::uint64_t()> count_attempts;
+  std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
 };
 
 // What Copies needs of the member that it belongs to.

@@ -26,6 +26,7 @@ constexpr std::size_t kAtWorkMax = 130;
 
 CopyCounts Copies::Count() const {
   CopyCounts counts{.all = hosting_->partitions.size()};
+  counts.lacks_second = replicas_->LacksSecondCopy();
   const std::vector<Host> hosts = peers_->Hosts();
   for (const PartitionId partition : hosting_->partitions) {
     if (replicas_->SelfOf(partition) != MemberId()) counts.here += 1;

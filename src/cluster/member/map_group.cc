@@ -245,9 +245,11 @@ void MapGroup::TakeSnapshot() {
   const MapCopy& copy = journal_->memory().copy;
   const LogEntry* const newest = copy.Find(applied_);
   auto members = driver_.MembersAt(kMapGroup, applied_);  // Not while they change: then later.
-  if (!is_open_ || is_snapshotting_ || newest == nullptr || !members) return;
+  // Without a new entry too: notes of volumes make the file longer.
+  if (!is_open_ || is_snapshotting_ || (newest == nullptr && applied_ != copy.snapshot.index) || !members) return;
   is_snapshotting_ = true;
-  const raft::Snapshot snapshot{.index = applied_, .term = newest->entry.term, .members = *std::move(members)};
+  const raft::Term term = newest == nullptr ? copy.snapshot.term : newest->entry.term;
+  const raft::Snapshot snapshot{.index = applied_, .term = term, .members = *std::move(members)};
   journal_->TakeSnapshot(snapshot, map::Encode(map_), [this, lives = lives_, member = copy.member, snapshot] {
     if (!*lives) return;
     is_snapshotting_ = false;

@@ -22,13 +22,9 @@ constexpr std::chrono::seconds kPulse{1};
 constexpr std::chrono::milliseconds kBetweenSteps{300};  // Of the map's group, one change after the other.
 constexpr std::chrono::seconds kChangeMax{10};
 constexpr std::chrono::milliseconds kLeaderSoon{200};  // After a refusal: who leads may just have changed.
-constexpr std::chrono::seconds kCountMax{2};
+constexpr std::chrono::seconds kLastNoteMax{2};
 constexpr std::uint64_t kInStepEntries = 64;
 constexpr std::chrono::hours kTokenLives{24};
-
-std::string Begin(Word word) {
-  return std::string(1, static_cast<char>(word));
-}
 
 map::UnixSeconds Seconds(base::WallTime now) {
   return static_cast<map::UnixSeconds>(std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count());
@@ -70,6 +66,7 @@ Task<Result<>> Member::Open() {
   const Identity& identity = journal_->memory().identity;
   ASSIGN_OR_CO_RETURN(std::unique_ptr<raft::Core> core, raft::Core::Load(world_.engine, {}));
   ASSIGN_OR_CO_RETURN(std::unique_ptr<peer::Credentials> credentials, peer::Credentials::OfNode(identity.keys));
+  if (world_.hosting.replicas != nullptr) co_await CheckMailVolume();
   // Before anybody hears of this life.
   starts_.Begin(base::SecureRandom64(), journal_->written());
   CO_RETURN_IF_ERROR(co_await journal_->AddAndWait({starts_.starts().back()}));
@@ -95,6 +92,10 @@ Task<void> Member::Withdraw() {
 Task<void> Member::Stop() {
   co_await tasks_.Stop();
   if (copies_) co_await copies_->Stop();
+  if (copies_) {
+    NoteMailVolume();
+    base::Ignore(co_await async::WithDeadline(journal_->AddAndWait({}), kLastNoteMax));  // It costs a second at most.
+  }
   if (links_) co_await links_->Stop();
   if (map_) co_await map_->Stop();
   co_await journal_->Stop();
@@ -147,6 +148,22 @@ Task<Result<>> Member::NoteVolumes() {
     if (known == durable.end() || known->second != note) records.emplace_back(NotedVolume{volume, note});
   }
   co_return co_await journal_->AddAndWait(std::move(records));
+}
+
+// The memory lies beside the volume, and knows how far that had come a second before the end at most.
+Task<void> Member::CheckMailVolume() {
+  const auto note = starts_.noted().find(MailVolume());
+  if (note == starts_.noted().end() || world_.hosting.replicas->progress().found >= note->second.written) co_return;
+  co_await world_.hosting.replicas->Renew();
+}
+
+void Member::NoteMailVolume() {
+  starts_.NoteOwn(MailVolume(), world_.hosting.replicas->progress().lasting);
+  const raft::StartNote& note = starts_.noted().at(MailVolume());
+  const auto known = journal_->memory().noted.find(MailVolume());
+  if (known == journal_->memory().noted.end() || known->second != note) {
+    journal_->Add({NotedVolume{MailVolume(), note}});
+  }
 }
 
 // What it acknowledged and whom it voted for is forgotten: its copy of the map is given up, and another one will be
@@ -221,7 +238,8 @@ void Member::SendPulse(NodeId to) {
                                         .now = world_.clock->WallNow(),
                                         .version = world_.version,
                                         .hosts = copies_ != nullptr,
-                                        .serves = copies_ ? copies_->serves() : raft::Term()}));
+                                        .serves = copies_ ? copies_->serves() : raft::Term(),
+                                        .attempts = copies_ ? world_.hosting.count_attempts() : 0}));
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -259,66 +277,18 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
       ASSIGN_OR_CO_RETURN(const Invitation invitation, DecodeInvitation(decoder.Rest()));
       co_return co_await TakeInvitation(invitation);
     }
-    case Word::kOpenCopy: {
-      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
-      const replog::PartitionId partition(decoder.U32());
-      const auto life = static_cast<std::uint32_t>(decoder.Varint());
-      if (!decoder.AtEnd()) co_return Error(Errc::kCorrupt, "the question cannot be read");
-      ASSIGN_OR_CO_RETURN(const std::uint32_t here, co_await copies_->Open(partition, life));
-      std::string answer;
-      base::Encoder(answer).Varint(here);
-      co_return answer;
-    }
+    case Word::kOpenCopy:
     case Word::kCountCopies:
+    case Word::kLateEntry:
+    case Word::kAttempt:
       if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
-      co_return Encode(CountCopiesHere());
+      co_return co_await AnswerOfCopies(static_cast<Word>(question.front()), question.substr(1));
     default:
       co_return Error(Errc::kUnsupported, "this node's version of Posthorn does not know that question");
   }
 }
 
-// --- Copies of partitions ---
-
-std::vector<Host> Member::Hosts() const {
-  std::vector<member::Host> hosts;
-  for (const auto& [id, node] : map_->map().nodes) {
-    const auto heard = heard_.find(id);
-    const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
-    const bool is_there = id == self() || (links_->IsOpen(id) && heard != heard_.end() && heard->second.pulse.hosts);
-    hosts.push_back({.id = id,
-                     .state = node.state,
-                     .zone = node.zone,
-                     .is_there = is_there,
-                     .is_lost = !is_there && world_.clock->SteadyNow() - last >= world_.lost_after});
-  }
-  return hosts;
-}
-
-CopyCounts Member::CountCopiesHere() const {
-  CopyCounts counts = copies_->Count();
-  counts.map_applied = map_->applied();
-  return counts;
-}
-
-Task<CopyCounts> Member::CountCopies() {
-  const NodeId home = Home().value_or(NodeId());
-  if (home == NodeId()) co_return CountCopiesHere();
-  const Result<std::string> answer = co_await links_->Ask(home, Begin(Word::kCountCopies), kCountMax);
-  Result<CopyCounts> counts = answer ? DecodeCounts(*answer) : Error(answer.error());
-  co_return counts ? *std::move(counts) : CountCopiesHere();
-}
-
-Task<Result<std::uint32_t>> Member::Invite(raft::MemberId guest, replog::PartitionId partition) {
-  std::string question = Begin(Word::kOpenCopy);
-  base::Encoder out(question);
-  out.U32(partition.value());
-  out.Varint(guest.life);
-  ASSIGN_OR_CO_RETURN(const std::string answer, co_await links_->Ask(guest.node, std::move(question)));
-  base::Decoder in(answer);
-  const auto life = static_cast<std::uint32_t>(in.Varint());
-  if (!in.AtEnd() || life == 0) co_return Error(Errc::kCorrupt, "the other node's answer cannot be read");
-  co_return life;
-}
+// --- Who serves ---
 
 Task<Result<>> Member::Enter(map::Entry entry) {
   ASSIGN_OR_CO_RETURN(const Outcome outcome, co_await Change(std::move(entry)));
@@ -409,6 +379,7 @@ Task<void> Member::Beat() {
     if (std::exchange(told, map_->applied()) != told || world_.clock->SteadyNow() >= next) {
       next = world_.clock->SteadyNow() + kPulse;
       for (const NodeId node : links_->open()) SendPulse(node);
+      if (copies_) NoteMailVolume();
     }
     co_await map_->WaitFor(next - world_.clock->SteadyNow());
   }

@@ -74,6 +74,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<base::Result<>> Force();
   // As the node that serves sees them; as this one does while none does. Only with copies().
   async::Task<CopyCounts> CountCopies();
+  // The node that serves, be it this one, proposes it. Errors: kBusy (none does), kClosed, kTimeout; those of that.
+  async::Task<base::Result<replog::Index>> GiveToSuccessor(replica::LateEntry entry);
+  // Whether a node that has served before, and can be asked, is still sending that mail of the queue.
+  async::Task<bool> IsAttemptedElsewhere(replog::PartitionId partition, replog::Index mail);
   // Errors: kClosed, kBusy.
   base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) { return links_->Converse(node); }
   // With which one node may join, within a day.
@@ -116,6 +120,13 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<base::Result<>> NoteVolumes();
   async::Task<void> BeginAnew();
   async::Task<base::Result<std::string>> TakeInvitation(Invitation invitation);
+
+  async::Task<base::Result<std::string>> AnswerOfCopies(Word word, std::string question);
+
+  // The name under which the memory notes how far the volume of the mail has come.
+  raft::VolumeId MailVolume() const { return raft::VolumeId(~starts_.volume().value()); }
+  async::Task<void> CheckMailVolume();
+  void NoteMailVolume();
 
   async::Task<void> Beat();
   async::Task<void> Tend();

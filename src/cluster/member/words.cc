@@ -28,6 +28,7 @@ std::string Encode(const Pulse& pulse) {
   out.Text(pulse.version);
   out.U8(pulse.hosts ? 1 : 0);
   out.Varint(pulse.serves.value());
+  out.Varint(pulse.attempts);
   return bytes;
 }
 
@@ -43,6 +44,7 @@ Result<Pulse> DecodePulse(std::string_view in) {
     pulse.hosts = decoder.U8() != 0;
     pulse.serves = raft::Term(decoder.Varint());
   }
+  if (decoder.ok() && decoder.remaining() > 0) pulse.attempts = decoder.Varint();
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }
@@ -58,6 +60,7 @@ std::string Encode(const CopyCounts& counts) {
     out.Varint(node.value());
     for (const std::uint64_t count : {copies.members, copies.in_step, copies.votes}) out.Varint(count);
   }
+  out.U8(counts.lacks_second ? 1 : 0);
   return bytes;
 }
 
@@ -72,8 +75,33 @@ Result<CopyCounts> DecodeCounts(std::string_view in) {
     NodeCopies& copies = counts.nodes[raft::NodeId(static_cast<std::uint32_t>(decoder.Varint()))];
     for (std::uint64_t* const count : {&copies.members, &copies.in_step, &copies.votes}) *count = decoder.Varint();
   }
+  if (decoder.ok() && decoder.remaining() > 0) counts.lacks_second = decoder.U8() != 0;
   if (!decoder.ok()) return Unreadable();
   return counts;
+}
+
+std::string Encode(const replica::LateEntry& entry) {
+  std::string bytes;
+  Encoder out(bytes);
+  out.U32(entry.partition.value());
+  out.U8(entry.type);
+  out.U8(static_cast<std::uint8_t>(entry.cls));
+  out.Text(entry.meta);
+  out.Text(entry.mail);
+  return bytes;
+}
+
+Result<replica::LateEntry> DecodeLateEntry(std::string_view in) {
+  Decoder decoder(in);
+  replica::LateEntry entry;
+  entry.partition = replog::PartitionId(decoder.U32());
+  entry.type = decoder.U8();
+  const std::uint8_t cls = decoder.U8();
+  entry.cls = static_cast<mail::Class>(cls);
+  entry.meta = decoder.Text();
+  entry.mail = decoder.Text();
+  if (!decoder.AtEnd() || cls >= mail::kClassCount) return Unreadable();
+  return entry;
 }
 
 std::string Encode(const Outcome& outcome) {

@@ -10,6 +10,7 @@
 #include "base/result.h"
 #include "cluster/member/map_group.h"
 #include "cluster/member/map_members.h"
+#include "cluster/replica/replicas.h"
 #include "raft/types.h"
 
 namespace cluster::member {
@@ -23,7 +24,13 @@ enum class Word : std::uint8_t {
   kInvitation = 18,   // From the map's leader: open a copy of the map.
   kOpenCopy = 19,     // From a partition's leader: open a copy of it.
   kCountCopies = 20,  // To the node that serves: how do the copies do?
+  kLateEntry = 21,    // To the node that serves: what its predecessor could not record.
+  kAttempt = 22,      // From the node that serves: is this mail of the queue still on its way from there?
 };
+
+inline std::string Begin(Word word) {
+  return std::string(1, static_cast<char>(word));
+}
 
 // How a node does. Fields that a newer version adds come behind these.
 struct Pulse {
@@ -34,6 +41,7 @@ struct Pulse {
   std::string version;
   bool hosts = false;  // It can keep copies of partitions.
   raft::Term serves;   // Clients, as the leader of all partitions, in this term of the first; zero: it does not.
+  std::uint64_t attempts = 0;  // Recipients to whom it is sending mail of the queue.
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);
@@ -55,9 +63,13 @@ struct CopyCounts {
   std::uint64_t settled = 0;  // Nothing is left to be done.
   raft::Index map_applied{};  // By the user map of that time.
   std::map<raft::NodeId, NodeCopies> nodes{};
+  bool lacks_second = false;  // As replica::Replicas::LacksSecondCopy().
 };
 std::string Encode(const CopyCounts& counts);
 base::Result<CopyCounts> DecodeCounts(std::string_view in);
+
+std::string Encode(const replica::LateEntry& entry);
+base::Result<replica::LateEntry> DecodeLateEntry(std::string_view in);
 
 std::string Encode(const Outcome& outcome);
 base::Result<Outcome> DecodeOutcome(std::string_view in);

@@ -42,19 +42,34 @@ void Copy::Forget(Index upto) {
   special.erase(special.begin(), special.upper_bound(upto));
 }
 
+bool Copy::Has(const replog::Partition& log, Index index, Term term) const {
+  return term != Term() && index.value() < log.next.value() && TermAt(index) == term;
+}
+
+const raft::Snapshot* Copy::PointIn(const replog::Partition& log) const {
+  const auto point = std::ranges::find_if(
+      note.points, [&log](const raft::Snapshot& one) { return one.index.value() >= log.in_force.reached.value(); });
+  return point == note.points.end() || point->index.value() >= log.next.value() ? nullptr : &*point;
+}
+
+Index Copy::OthersHave() const {
+  Index most;
+  for (const auto& [member, index] : have) most = std::max(most, index);
+  return most;
+}
+
 Result<raft::OpenGroup> Copy::AsRead(const replog::Partition& log) const {
   raft::OpenGroup open;
   open.group = raft::GroupId(partition.value());
   open.member = note.member;
   open.state = note.state;
   if (const Term written(log.epoch.value()); written > open.state.term) open.state = {written, {}, open.state.commit};
+  const raft::Snapshot* const begin = PointIn(log);
   // It has no members that it knows of yet: whatever lies in its log comes with them.
-  if (note.points.empty()) return open;
+  if (begin == nullptr && (note.points.empty() || log.in_force.epoch == replog::StateInstall::kEpoch)) return open;
 
   const Index last(log.next.value() - 1);
-  const auto begin = std::ranges::find_if(
-      note.points, [&log](const raft::Snapshot& point) { return point.index.value() >= log.in_force.reached.value(); });
-  if (begin == note.points.end() || begin->index > last) {
+  if (begin == nullptr) {
     return Error(Errc::kCorrupt, "the log ends at entry " + std::to_string(last.value()) +
                                      ", and this node had acknowledged later ones");
   }

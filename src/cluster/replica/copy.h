@@ -34,6 +34,13 @@ struct Awaited {
   Waiter waiter;
 };
 
+// Until a member beside the only voter has the entry at `index`.
+struct Unshared {
+  raft::Index index;
+  std::uint32_t since_tick = 0;
+  Waiter waiter;
+};
+
 // A packet of committed entries that this member had asked for.
 struct Fetched {
   raft::Packet packet;
@@ -51,6 +58,7 @@ struct Copy {
   raft::Members members;
   std::uint64_t life = 0;    // Another one after each Open: what was begun before it counts no longer.
   std::uint32_t writes = 0;  // Under way.
+  bool is_renamed = false;   // It is closed, and will be opened as another member.
 
   // Of all entries in the log, oldest first.
   std::vector<raft::TermRun> terms;
@@ -74,6 +82,14 @@ struct Copy {
   raft::Index applied_lately;
   raft::Index applied_before;
 
+  // While this member votes alone.
+  std::vector<Unshared> unshared;
+  raft::Index overdue;         // The others have not taken it in time.
+  raft::Index answered_alone;  // The last one that was answered without them.
+
+  // Nodes whose members catch up from this one, and the tick of the last sign of that.
+  std::map<raft::NodeId, std::uint32_t> fetching;
+
   std::optional<raft::FetchSnapshot> fetch;  // Entries are being brought here that the leader's engine has given up.
   std::deque<Fetched> fetched;
   bool is_its_turn = false;  // To fetch.
@@ -89,6 +105,15 @@ struct Copy {
   void Replace(raft::Index first, const std::vector<raft::Entry>& entries);
   // The log begins behind `upto` now.
   void Forget(raft::Index upto);
+  // Whether that entry is in the log, and of that term.
+  bool Has(const replog::Partition& log, raft::Index index, raft::Term term) const;
+  // From which the engine can go on with this log. Null: the copy is new, or has a state from another node and not yet
+  // the entries behind it.
+  const raft::Snapshot* PointIn(const replog::Partition& log) const;
+  // It leads, and needs nobody else for a majority.
+  bool VotesAlone() const { return lead.is_ours && members.voters.size() == 1 && members.outgoing.size() <= 1; }
+  // The most that another member has.
+  raft::Index OthersHave() const;
   // As the engine opens it. Errors: kCorrupt (its log and the note do not fit).
   base::Result<raft::OpenGroup> AsRead(const replog::Partition& log) const;
 };

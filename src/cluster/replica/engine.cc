@@ -64,6 +64,8 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   CHECK(draft.type != 0);
   if (log_ == nullptr || is_stopping_) co_return Error(Errc::kClosed, "this node takes no changes now");
   if (const Copy* const copy = Find(partition); copy == nullptr || !copy->lead.is_ours) co_return NotLed();
+  const bool is_new_mail = draft.need == mffs::Need::kNew && draft.body.size_bytes() > 0;
+  if (is_new_mail) CO_RETURN_IF_ERROR(AdmitMail());
   CO_RETURN_IF_ERROR(co_await log_->replicas().Admit(&draft));
   Copy* const copy = Find(partition);
   if (copy == nullptr || !copy->lead.is_ours || is_stopping_) co_return NotLed();
@@ -74,7 +76,14 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   copy->queued.push_back(entry);
   queued_.insert(partition);
   PlanRun();
-  co_return co_await entry->pending.waiter->Wait();
+  Result<replog::Committed> committed = co_await entry->pending.waiter->Wait();
+  const Copy* const after = Find(partition);
+  if (!committed.has_value() || after == nullptr || !after->VotesAlone()) co_return committed;
+  Result<> shared = co_await AwaitSecond(partition, Index(committed->index.value()));
+  // Other changes go on: what has become of a mail that was sent must be recorded.
+  const bool may_be_alone = copies_min_ < 2 || !is_new_mail;
+  if (shared.has_value() || (may_be_alone && shared.error().code() == Errc::kTimeout)) co_return committed;
+  co_return std::move(shared).error();
 }
 
 Task<Result<>> Replicas::Engine::Change(PartitionId partition, std::vector<raft::MemberChange> changes) {
@@ -102,7 +111,7 @@ void Replicas::Engine::Stand(PartitionId partition) {
   PlanRun();
 }
 
-Health Replicas::Engine::HealthOf(PartitionId partition, raft::MemberId member) {
+Health Replicas::Engine::HealthOf(PartitionId partition, raft::MemberId member) const {
   const Copy* const copy = Find(partition);
   if (copy != nullptr && member == copy->note.member) return Health::kInStep;
   if (copy == nullptr || !Reaches(member.node) || !copy->heard.contains(member)) return Health::kSilent;
@@ -171,9 +180,7 @@ void Replicas::Engine::CarryOut(raft::Actions* actions) {
   for (const raft::ReadAnswer& answer : actions->reads) Answer(answer);
   for (const raft::FetchSnapshot& fetch : actions->fetches) Fetch(fetch);
   for (const GroupId group : actions->stale_snapshots) {
-    Copy* const copy = Find(PartitionId(group.value()));
-    if (copy == nullptr || std::exchange(copy->is_taking_point, true)) continue;
-    tasks_.Spawn(TakeNewerPoint(copy->partition));
+    if (Copy* const copy = Find(PartitionId(group.value()))) PlanNewerPoint(copy);
   }
 }
 
@@ -206,7 +213,7 @@ void Replicas::Engine::HandOut(const raft::Proposed& proposed) {
 
 // --- What goes to others ---
 
-Neighbour* Replicas::Engine::NeighbourAt(NodeId node) {
+Neighbour* Replicas::Engine::NeighbourAt(NodeId node) const {
   for (auto one = neighbours_.rbegin(); one != neighbours_.rend(); ++one) {
     if ((*one)->link()->peer() == node) return one->get();
   }
@@ -330,6 +337,7 @@ void Replicas::Engine::RefuseAll(Copy* copy, const Error& why) {
   for (const std::vector<Awaited>& all : {copy->changes, copy->reads}) {
     for (const Awaited& awaited : all) Tell(awaited.waiter, Error(why));
   }
+  for (const Unshared& unshared : std::exchange(copy->unshared, {})) Tell(unshared.waiter, Error(why));
   copy->waiting.clear();
   copy->changes.clear();
   copy->reads.clear();
@@ -354,6 +362,7 @@ void Replicas::Engine::Tick() {
     const Index applied(log_->replicas().Of(partition)->applied.value());
     copy.applied_before = std::exchange(copy.applied_lately, applied);
   }
+  WatchSecond();
   bringing_.clear();
   BeginFetches();
   changed_.NotifyAll();
@@ -438,25 +447,45 @@ Task<void> Replicas::Engine::AwaitRoom(GroupId group) {
 
 void Replicas::Engine::Take(NodeId from, std::vector<raft::Packet> packets) {
   if (is_stopping_) return;
-  for (const raft::Packet& packet : packets) {
-    const raft::Message& message = packet.message;
+  std::vector<raft::Packet> screened;
+  screened.reserve(packets.size());
+  for (raft::Packet& packet : packets) {
     Copy* const copy = Find(PartitionId(packet.group.value()));
-    if (copy == nullptr) continue;
-    copy->heard.insert(message.from);
-    if (message.type != raft::Message::Type::kAppendAnswer) continue;
-    if (message.is_refusal) {
-      copy->refusing.insert(message.from);
-      continue;
-    }
-    copy->refusing.erase(message.from);
-    Index& have = copy->have[message.from];
-    have = std::max(have, message.index);
+    if (copy != nullptr && Screen(copy, &packet.message)) screened.push_back(std::move(packet));
   }
-  // Entries come by another way, which brings their mail.
-  std::erase_if(packets,
-                [](const raft::Packet& packet) { return packet.message.type == raft::Message::Type::kAppend; });
-  driver_.Receive(from, packets);
+  driver_.Receive(from, screened);
   PlanRun();
+}
+
+bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
+  using Type = raft::Message::Type;
+  // Entries come by another way, which brings their mail.
+  if (message->to != copy->note.member || message->type == Type::kAppend) return false;
+  copy->heard.insert(message->from);
+  if (message->type == Type::kAppendAnswer) {
+    if (message->is_refusal) {
+      copy->refusing.insert(message->from);
+    } else if (message->term == copy->lead.term) {  // An answer of an older term may speak of other entries.
+      copy->refusing.erase(message->from);
+      Index& have = copy->have[message->from];
+      have = std::max(have, message->index);
+      copy->fetching.erase(message->from.node);
+      if (!copy->unshared.empty()) SettleUnshared(copy);
+    }
+    return true;
+  }
+  const replog::Partition& log = LogOf(*copy);
+  // A heartbeat calls nothing committed that this member has not acknowledged.
+  if (message->type == Type::kHeartbeat && message->commit.value() >= log.next.value()) {
+    tasks_.Spawn(OpenRenamed(RenameAll()));
+    return false;
+  }
+  if (copy->note.points.empty() || copy->PointIn(log) != nullptr) return true;
+  // The engine takes this log for empty. All that the member has acknowledged lies before its last point.
+  if (message->type == Type::kHeartbeat) message->commit = Index();
+  const raft::Snapshot& last = copy->note.points.back();
+  const bool asks_for_vote = message->type == Type::kVote || message->type == Type::kPreVote;
+  return !asks_for_vote || std::pair(message->log_term, message->index) >= std::pair(last.term, last.index);
 }
 
 }  // namespace cluster::replica

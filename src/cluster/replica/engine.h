@@ -31,12 +31,19 @@ class Replicas::Engine final : private NeighbourUser {
   void HandOver(replog::PartitionId partition, raft::NodeId to);
   void Stand(replog::PartitionId partition);
   async::Task<base::Result<>> GoOnAlone(replog::PartitionId partition, std::uint64_t gap);
+  async::Task<void> Renew();
+  Progress progress() const;
   async::Task<void> AwaitNews(std::chrono::milliseconds most) { return news_.WaitFor(most); }
-  bool Reaches(raft::NodeId node) { return node == node_ || NeighbourAt(node) != nullptr; }
-  Health HealthOf(replog::PartitionId partition, raft::MemberId member);
+  bool Reaches(raft::NodeId node) const { return node == node_ || NeighbourAt(node) != nullptr; }
+  Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,
                                                        replog::Until until);
+
+  void SetCopiesMin(std::uint32_t copies) { copies_min_ = copies; }
+  bool LacksSecondCopy() const { return lacks_second_; }
+  // Errors: kBusy.
+  base::Result<> AdmitMail() const;
 
   bool MayCut(replog::PartitionId partition, replog::Index applied) const;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index);
@@ -51,11 +58,14 @@ class Replicas::Engine final : private NeighbourUser {
   const Copy* Find(replog::PartitionId partition) const;
   const std::map<replog::PartitionId, Copy>& copies() const { return copies_; }
   Notes* notes() { return &notes_; }
+  const ReplicasOptions& options() const { return options_; }
+  replog::Log* log() const { return log_; }
 
  private:
   // In a state that is being sent.
   struct Position {
     raft::Index reached;       // By the state.
+    raft::Term next_term;      // Of the entry behind it; 0: none is committed.
     std::uint64_t number = 0;  // Of the item that comes next.
   };
 
@@ -77,6 +87,20 @@ class Replicas::Engine final : private NeighbourUser {
   void RefuseAll(Copy* copy, const base::Error& why);
   void Tell(Waiter waiter, base::Result<> result);
 
+  // False: the engine must not see it.
+  bool Screen(Copy* copy, raft::Message* message);
+
+  // --- Where one member votes alone (engine_second.cc) ---
+  // Errors: kTimeout (no other member has it, nor will soon), kClosed.
+  async::Task<base::Result<>> AwaitSecond(replog::PartitionId partition, raft::Index index);
+  void SettleUnshared(Copy* copy);
+  void WatchSecond();
+  void TellOfSecond(bool is_lacking);
+
+  // --- A volume that has lost its past (engine_renew.cc) ---
+  std::vector<replog::PartitionId> RenameAll();
+  async::Task<void> OpenRenamed(std::vector<replog::PartitionId> partitions);
+
   // --- The log (engine_log.cc) ---
   base::Result<> Open(Copy* copy);
   // As after a restart of this member alone.
@@ -90,7 +114,10 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<base::Result<>> Save(replog::PartitionId partition, Note note);
   async::Task<base::Result<>> WriteFirst(replog::PartitionId partition);
   async::Task<base::Result<>> TakePoint(replog::PartitionId partition);
+  void PlanNewerPoint(Copy* copy);
   async::Task<void> TakeNewerPoint(replog::PartitionId partition);
+  // Whether a snapshot up to `index` is to wait for another member.
+  bool IsNeeded(const Copy& copy, replog::Index index) const;
 
   // --- Entries that the leader's engine has given up (engine_fetch.cc) ---
   void Fetch(const raft::FetchSnapshot& fetch);
@@ -101,14 +128,21 @@ class Replicas::Engine final : private NeighbourUser {
   void Take(raft::NodeId from, const EntriesWanted& wanted) override;
   async::Task<void> CatchUp(replog::PartitionId partition);
   async::Task<base::Result<>> WriteFetched(replog::PartitionId partition, Fetched fetched);
+  // Durable when it returns.
+  async::Task<base::Result<>> NoteGoal(Copy* copy);
+  void TellAllHave();
+
+  // --- The state before those entries (engine_state.cc) ---
   async::Task<base::Result<>> InstallItems(replog::PartitionId partition, Fetched fetched);
-  async::Task<base::Result<>> FinishInstall(replog::PartitionId partition, replog::Index reached);
-  async::Task<void> SendState(replog::PartitionId partition, raft::NodeId to);
-  async::Task<base::Result<>> SendPieces(replog::PartitionId partition, raft::NodeId to);
+  async::Task<base::Result<>> BeginInstall(Copy* copy, raft::Index reached, raft::Term next_term);
+  async::Task<base::Result<>> FinishInstall(Copy* copy, replog::Index reached);
+  // Returns when the partition has no snapshot but the one in force.
+  async::Task<base::Result<>> AwaitSnapshot(replog::PartitionId partition);
+  async::Task<void> SendState(raft::NodeId to, EntriesWanted wanted);
+  async::Task<base::Result<>> SendPieces(raft::NodeId to, EntriesWanted wanted);
   // False: the link has ended.
   async::Task<bool> SendItems(replog::PartitionId partition, raft::NodeId to, Position* position,
                               std::vector<Sender::Load> items);
-  void TellAllHave();
 
   // --- Takers ---
   bool Has(raft::GroupId group, raft::Index index, raft::Term term) const override;
@@ -119,7 +153,8 @@ class Replicas::Engine final : private NeighbourUser {
   void Take(raft::NodeId from, std::span<const AllHave> news) override;
 
   Copy* Find(replog::PartitionId partition);
-  Neighbour* NeighbourAt(raft::NodeId node);
+  Neighbour* NeighbourAt(raft::NodeId node) const;
+  const replog::Partition& LogOf(const Copy& copy) const { return *log_->replicas().Of(copy.partition); }
 
   const async::Executor executor_;
   const raft::NodeId node_;
@@ -137,6 +172,10 @@ class Replicas::Engine final : private NeighbourUser {
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
   std::uint32_t ticks_ = 0;
+  std::uint32_t copies_min_ = 1;
+  std::uint32_t second_missed_ticks_ = 0;
+  bool goes_on_alone_ = false;   // Answers wait for no second member.
+  bool lacks_second_ = false;    // That, or not all that was answered meanwhile has come there.
   bool is_loading_ = false;      // A state machine takes over a state: one at a time, as at a start.
   bool wants_to_fetch_ = false;  // Some copy may wait for its turn.
   bool run_is_planned_ = false;

@@ -4,8 +4,6 @@
 #include <utility>
 
 #include "async/one_shot.h"
-#include "base/bytes.h"
-#include "base/log.h"
 #include "cluster/replica/engine.h"
 
 namespace cluster::replica {
@@ -24,7 +22,6 @@ namespace {
 
 constexpr std::uint64_t kEntriesAPacket = 32;
 constexpr std::uint64_t kEntriesAnAnswer = 8192;
-constexpr std::uint64_t kStatePacketBytes = 1u << 20;
 // Partitions at a time: each has some packets in memory, on both nodes.
 constexpr std::ptrdiff_t kFetchesMax = 16;
 constexpr std::uint32_t kAskAgainTicks = 20;
@@ -55,9 +52,11 @@ void Replicas::Engine::BeginFetches() {
     if (room-- <= 0) return;
     copy.is_its_turn = true;
     copy.fetch_ticks = 0;
-    if (log_->replicas().Of(partition)->applied.value() < copy.fetch->snapshot.index.value()) {
-      AskForEntries(copy);
-    } else {
+    const replog::Partition& log = LogOf(copy);
+    const std::uint64_t goal = copy.fetch->snapshot.index.value();
+    // Of a goal that lies before the state here its leader learns so, and offers a newer one.
+    if (log.applied.value() < goal || goal < log.in_force.reached.value()) AskForEntries(copy);
+    if (log.applied.value() >= goal) {
       // All came the last time, but for the point from which the engine goes on.
       copy.is_catching_up = true;
       tasks_.Spawn(CatchUp(partition));
@@ -67,10 +66,14 @@ void Replicas::Engine::BeginFetches() {
 }
 
 void Replicas::Engine::AskForEntries(const Copy& copy) {
-  const replog::Partition& log = *log_->replicas().Of(copy.partition);
-  if (Neighbour* const from = NeighbourAt(copy.fetch->from.node)) {
-    from->Send({.group = copy.fetch->group, .after = Index(log.applied.value()), .upto = copy.fetch->snapshot.index});
-  }
+  Neighbour* const from = NeighbourAt(copy.fetch->from.node);
+  if (from == nullptr) return;
+  EntriesWanted wanted{.group = copy.fetch->group,
+                       .after = Index(LogOf(copy).applied.value()),
+                       .upto = copy.fetch->snapshot.index,
+                       .large_mails = log_->replicas().LargeMailsOf(copy.partition)};
+  std::ranges::sort(wanted.large_mails);
+  from->Send(wanted);
 }
 
 void Replicas::Engine::GoOnFetching(Copy* copy) {
@@ -97,6 +100,10 @@ Task<void> Replicas::Engine::CatchUp(PartitionId partition) {
   driver_.Close(GroupId(partition.value()));
   Find(partition)->life = ++last_life_;
   const raft::Snapshot goal = Find(partition)->fetch->snapshot;
+  // Its own log has come so far meanwhile, and what it has acknowledged behind that must stay.
+  if (Find(partition)->Has(LogOf(*Find(partition)), goal.index, goal.term)) {
+    log_->replicas().Apply(partition, replog::Index(goal.index.value()));
+  }
   const auto applied = [this, partition] { return Index(log_->replicas().Of(partition)->applied.value()); };
   while (applied() < goal.index && Find(partition)->fetch_ticks <= kGiveUpTicks) {
     Copy* const copy = Find(partition);
@@ -121,11 +128,8 @@ Task<void> Replicas::Engine::CatchUp(PartitionId partition) {
   Copy* const copy = Find(partition);
   const Index before(log_->replicas().Of(partition)->in_force.reached.value());
   const bool has_all = applied() >= goal.index && (goal.index == before || copy->TermAt(goal.index) == goal.term);
-  std::vector<raft::Snapshot>& points = copy->note.points;
-  if (has_all && (points.empty() || points.back().index < goal.index)) {
-    points.push_back(goal);
-    const Result<> saved = co_await Save(partition, copy->note);
-    if (!saved.has_value()) co_return GiveUp(partition, saved.error().message());
+  if (const Result<> noted = has_all ? co_await NoteGoal(copy) : Result<>(); !noted.has_value()) {
+    co_return GiveUp(partition, noted.error().message());
   }
   copy->fetch.reset();
   copy->fetched.clear();
@@ -135,16 +139,30 @@ Task<void> Replicas::Engine::CatchUp(PartitionId partition) {
   BeginFetches();
 }
 
+Task<Result<>> Replicas::Engine::NoteGoal(Copy* copy) {
+  std::vector<raft::Snapshot>& points = copy->note.points;
+  const raft::Snapshot& goal = copy->fetch->snapshot;
+  const auto place = std::ranges::lower_bound(points, goal.index, {}, &raft::Snapshot::index);
+  if (place != points.end() && place->index == goal.index) co_return Result<>();
+  points.insert(place, goal);
+  const Index begin(LogOf(*copy).in_force.reached.value());
+  while (points.size() > 1 && points.front().index < begin) points.erase(points.begin());
+  co_return co_await Save(copy->partition, copy->note);
+}
+
 Task<Result<>> Replicas::Engine::WriteFetched(PartitionId partition, Fetched fetched) {
   Copy* const copy = Find(partition);
   const raft::Message& message = fetched.packet.message;
   if (message.context[0] == static_cast<std::uint8_t>(Brings::kState)) {
-    co_return co_await InstallItems(partition, std::move(fetched));
+    Result<> installed = co_await InstallItems(partition, std::move(fetched));
+    if (!installed.has_value()) copy->install.reset();
+    co_return installed;
   }
   const Index applied(log_->replicas().Of(partition)->applied.value());
   const Index last(message.index.value() + message.entries.size());
   if (last <= applied) co_return Result<>();
   if (message.index > applied) co_return Result<>();  // Some before it were lost: they are asked for again.
+  copy->install.reset();
 
   // What is here already stays, up to the first one that is another.
   std::size_t at = applied.value() - message.index.value();
@@ -186,13 +204,15 @@ void Replicas::Engine::Take(NodeId from, const EntriesWanted& wanted) {
   Neighbour* const to = NeighbourAt(from);
   if (copy == nullptr || to == nullptr || is_stopping_) return;
   const replog::Partition& log = *log_->replicas().Of(partition);
+  if (wanted.after >= wanted.upto) return PlanNewerPoint(copy);
+  copy->fetching[from] = ticks_;
   const Index upto =
       std::min({wanted.upto, Index(log.applied.value()), Index(wanted.after.value() + kEntriesAnAnswer)});
   KeepBehind(copy, std::max(wanted.after, Index(log.in_force.reached.value())));
-  // A member that has begun with entries can take no state, so none must be about to end them.
+  // A new member would get all mail that has come and gone since, for nothing.
   const bool may_be_cut = wanted.after == Index() && (log.writing != nullptr || log.written != nullptr);
   if (may_be_cut || wanted.after.value() < log.in_force.reached.value()) {
-    if (sending_.emplace(partition, from).second) tasks_.Spawn(SendState(partition, from));
+    if (sending_.emplace(partition, from).second) tasks_.Spawn(SendState(from, wanted));
     return;
   }
   for (Index index = wanted.after; index < upto;) {
@@ -223,123 +243,6 @@ void Replicas::Engine::KeepBehind(Copy* copy, Index index) {
   copy->all_have = index;
   const AllHave news{.group = GroupId(copy->partition.value()), .index = index};
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(std::span(&news, 1));
-}
-
-// --- The state before the log ---
-
-Task<void> Replicas::Engine::SendState(PartitionId partition, NodeId to) {
-  Result<> sent = Error(Errc::kUnsupported, "this node cannot send the state before its log");
-  if (options_.change_bodies) sent = co_await SendPieces(partition, to);
-  sending_.erase({partition, to});
-  // A newer snapshot has taken its place, or the link has ended: the other node asks again.
-  if (sent.has_value()) co_return;
-  base::LogWarning("replica_state_not_sent", {{"partition", partition.value()},
-                                              {"node", to.value()},
-                                              {"error", sent.error().message()},
-                                              {"note", "that node asks again"}});
-}
-
-Task<Result<>> Replicas::Engine::SendPieces(PartitionId partition, NodeId to) {
-  const replog::Partition* const log = log_->replicas().Of(partition);
-  // A snapshot that is on its way would end the entries behind the one that is sent.
-  while (log->writing != nullptr) co_await changed_.Wait();
-  if (log->written != nullptr) CO_RETURN_IF_ERROR(co_await log_->replicas().Checkpoint());
-  const Index reached(log->in_force.reached.value());
-  if (reached == Index()) co_return Result<>();
-  Position position{.reached = reached};
-  for (const mffs::Location place : log_->replicas().StateOf(partition)) {
-    ASSIGN_OR_CO_RETURN(std::string piece, co_await log_->replicas().ReadPiece(place));
-    std::vector<replog::BodyRef> mails;
-    CO_RETURN_IF_ERROR(options_.change_bodies(partition, piece, [&](replog::BodyRef& mail) { mails.push_back(mail); }));
-    std::vector<Sender::Load> items;
-    std::uint64_t bytes = 0;
-    for (replog::BodyRef& mail : mails) {
-      // What is gone was given up by an entry that follows.
-      if (mail.empty() || !log_->replicas().HasMail(mail)) continue;
-      bytes += mail.size_bytes;
-      items.push_back({.text = {.type = static_cast<std::uint8_t>(StateItem::kMail),
-                                .stream = mffs::Stream::kMailbox,
-                                .body = mail.id,
-                                .mail_bytes = mail.size_bytes},
-                       .body = std::move(mail)});
-      if (bytes < kStatePacketBytes) continue;
-      bytes = 0;
-      if (!co_await SendItems(partition, to, &position, std::exchange(items, {}))) co_return Result<>();
-    }
-    items.push_back({.text = {.type = static_cast<std::uint8_t>(StateItem::kPiece), .meta = std::move(piece)}});
-    if (!co_await SendItems(partition, to, &position, std::move(items))) co_return Result<>();
-  }
-  std::string end;
-  base::Encoder(end).U64(reached.value());
-  std::vector<Sender::Load> last;
-  last.push_back({.text = {.type = static_cast<std::uint8_t>(StateItem::kEnd), .meta = std::move(end)}});
-  co_await SendItems(partition, to, &position, std::move(last));
-  co_return Result<>();
-}
-
-Task<bool> Replicas::Engine::SendItems(PartitionId partition, NodeId to, Position* position,
-                                       std::vector<Sender::Load> items) {
-  const GroupId group(partition.value());
-  while (NeighbourAt(to) != nullptr && NeighbourAt(to)->WaitingOf(group) > 2) co_await changed_.Wait();
-  Neighbour* const neighbour = NeighbourAt(to);
-  if (neighbour == nullptr) co_return false;
-  raft::Packet packet{.group = group, .message = {}};
-  packet.message.context = {static_cast<std::uint8_t>(Brings::kState)};
-  packet.message.index = Index(position->number);
-  packet.message.commit = position->reached;
-  packet.message.entries.resize(items.size());
-  position->number += items.size();
-  neighbour->Send(std::move(packet), std::move(items));
-  co_return true;
-}
-
-Task<Result<>> Replicas::Engine::InstallItems(PartitionId partition, Fetched fetched) {
-  Copy* const copy = Find(partition);
-  const std::uint64_t number = fetched.packet.message.index.value();
-  // It was asked for twice.
-  if (fetched.packet.message.commit.value() <= log_->replicas().Of(partition)->applied.value()) co_return Result<>();
-  if (number == 0) {
-    copy->install.reset();
-    if (!options_.change_bodies || !log_->replicas().Of(partition)->never_used()) {
-      co_return Error(Errc::kUnsupported, "this copy is older than the logs of the others");
-    }
-    copy->install = log_->replicas().Install(partition, options_.change_bodies);
-    copy->install_next = 0;
-  }
-  // Something before it found no room here: the state is asked for again.
-  if (copy->install == nullptr || number != copy->install_next) co_return Result<>();
-  copy->install_next += fetched.entries.size();
-  for (const ReplicaEntryPtr& item : fetched.entries) {
-    if (item == nullptr) co_return Error(Errc::kCorrupt, "a part of the state came without what it says");
-    replog::Draft& draft = item->pending.draft;
-    switch (static_cast<StateItem>(draft.type)) {
-      case StateItem::kMail:
-        CO_RETURN_IF_ERROR(co_await copy->install->AddMail(item->pending.body.id, draft.stream, std::move(draft.body)));
-        break;
-      case StateItem::kPiece:
-        CO_RETURN_IF_ERROR(co_await copy->install->AddPiece(std::move(draft.meta)));
-        break;
-      case StateItem::kEnd: {
-        base::Decoder in(draft.meta);
-        const replog::Index reached(in.U64());
-        if (!in.AtEnd()) co_return Error(Errc::kCorrupt, "the end of the state cannot be read");
-        CO_RETURN_IF_ERROR(co_await FinishInstall(partition, reached));
-        copy->install.reset();
-        AskForEntries(*copy);
-        co_return Result<>();
-      }
-    }
-  }
-  co_return Result<>();
-}
-
-Task<Result<>> Replicas::Engine::FinishInstall(PartitionId partition, replog::Index reached) {
-  while (is_loading_) co_await changed_.Wait();
-  is_loading_ = true;
-  Result<> finished = co_await Find(partition)->install->Finish(reached);
-  is_loading_ = false;
-  changed_.NotifyAll();
-  co_return finished;
 }
 
 // --- What all have ---

@@ -26,6 +26,7 @@ constexpr raft::Term kFirstTerm{1};
 constexpr std::uint64_t kEntriesKept = 200'000;
 constexpr std::uint64_t kNearlyAll = 4096;
 constexpr std::uint32_t kCutTicks = 50;
+constexpr std::uint32_t kFetchingTicks = 50;  // So long a member counts as catching up after a sign of it.
 
 }  // namespace
 
@@ -82,7 +83,12 @@ Task<void> Replicas::Engine::Stop() {
 }
 
 Result<> Replicas::Engine::Open(Copy* copy) {
-  ASSIGN_OR_RETURN(raft::OpenGroup open, copy->AsRead(*log_->replicas().Of(copy->partition)));
+  const replog::Partition& log = LogOf(*copy);
+  ASSIGN_OR_RETURN(raft::OpenGroup open, copy->AsRead(log));
+  if (copy->PointIn(log) != nullptr) {
+    // Of a state that did not come into force.
+    std::erase_if(copy->note.points, [&log](const auto& point) { return point.index.value() >= log.next.value(); });
+  }
   copy->note.state.term = std::max(copy->note.state.term, open.state.term);
   copy->note.state.vote = open.state.vote;
   // The engine says nothing of what lies before the point from which it goes on: that is committed.
@@ -142,10 +148,12 @@ Task<Result<>> Replicas::Engine::Join(PartitionId partition, raft::MemberId self
 }
 
 Task<Result<>> Replicas::Engine::GoOnAlone(PartitionId partition, std::uint64_t gap) {
-  const auto is_at_work = [](const Copy* copy) { return copy != nullptr && (copy->writes > 0 || copy->fetch); };
+  const auto is_at_work = [](const Copy* copy) {
+    return copy != nullptr && (copy->writes > 0 || copy->fetch || copy->is_renamed);
+  };
   while (is_at_work(Find(partition))) co_await changed_.Wait();
   Copy* const copy = Find(partition);
-  if (copy == nullptr || copy->note.points.empty()) {
+  if (copy == nullptr || copy->PointIn(LogOf(*copy)) == nullptr) {
     co_return Error(Errc::kNotFound, "this node has no whole copy of partition " + std::to_string(partition.value()));
   }
   driver_.Close(GroupId(partition.value()));
@@ -284,6 +292,10 @@ Task<Result<>> Replicas::Engine::TakePoint(PartitionId partition) {
   co_return co_await Save(partition, copy->note);
 }
 
+void Replicas::Engine::PlanNewerPoint(Copy* copy) {
+  if (!std::exchange(copy->is_taking_point, true)) tasks_.Spawn(TakeNewerPoint(copy->partition));
+}
+
 Task<void> Replicas::Engine::TakeNewerPoint(PartitionId partition) {
   const Result<> taken = co_await TakePoint(partition);
   Copy* const copy = Find(partition);
@@ -295,27 +307,52 @@ Task<void> Replicas::Engine::TakeNewerPoint(PartitionId partition) {
   PlanRun();
 }
 
+bool Replicas::Engine::IsNeeded(const Copy& copy, replog::Index index) const {
+  const raft::Members& members = copy.members;
+  if (members.voters.size() + members.learners.size() + members.outgoing.size() <= 1) return false;
+  const std::uint64_t kept = index.value() - std::min(index.value(), copy.all_have.value());
+  if (kept == 0 || kept > kEntriesKept) return false;
+  if (log_->replicas().room_wanted() == replog::RoomWanted::kNo) return true;
+  // Only for those who will have it in a moment. The others get the state instead of the entries.
+  return copy.lead.is_ours && std::ranges::any_of(copy.have, [&](const auto& row) {
+           return row.second.value() < index.value() && HealthOf(copy.partition, row.first) == Health::kInStep;
+         });
+}
+
 bool Replicas::Engine::MayCut(PartitionId partition, replog::Index applied) const {
   const Copy* const copy = Find(partition);
-  if (copy == nullptr || copy->members.All().size() <= 1) return true;
-  const std::uint64_t kept = applied.value() - std::min(applied.value(), copy->all_have.value());
+  if (copy == nullptr) return true;
+  if (copy->is_catching_up || copy->PointIn(LogOf(*copy)) == nullptr) return false;
+  switch (log_->replicas().room_wanted()) {
+    case replog::RoomWanted::kNow:
+      return true;
+    case replog::RoomWanted::kSoon:
+      // A member that is catching up would have to begin anew, and might never come to an end.
+      return std::ranges::none_of(copy->fetching, [this](const auto& row) {
+        return ticks_ - row.second < kFetchingTicks && Reaches(row.first);
+      });
+    case replog::RoomWanted::kNo:
+      break;
+  }
   // Else the snapshot would be written, wait in vain, and hold up those of all other partitions meanwhile.
-  const bool all_follow = kept <= kNearlyAll && copy->all_have >= copy->applied_before;
-  return all_follow || kept > kEntriesKept;
+  const bool all_follow =
+      applied.value() <= copy->all_have.value() + kNearlyAll && copy->all_have >= copy->applied_before;
+  return all_follow || !IsNeeded(*copy, applied);
 }
 
 Task<Result<>> Replicas::Engine::BeforeSnapshot(PartitionId partition, replog::Index index) {
   const std::uint32_t until = ticks_ + kCutTicks;
-  for (const Copy* copy = Find(partition); copy != nullptr; copy = Find(partition)) {
-    const std::uint64_t kept = index.value() - std::min(index.value(), copy->all_have.value());
-    if (kept == 0 || kept > kEntriesKept || copy->members.All().size() <= 1) break;
+  while (Find(partition) != nullptr && IsNeeded(*Find(partition), index)) {
     if (is_stopping_ || ticks_ > until) {
       co_return Error(Errc::kBusy, "another node still needs entries that this snapshot would end");
     }
     co_await changed_.Wait();
   }
   const Copy* const copy = Find(partition);
-  if (copy == nullptr || copy->note.points.empty()) co_return Result<>();
+  if (copy == nullptr) co_return Result<>();
+  if (copy->is_catching_up || copy->PointIn(LogOf(*copy)) == nullptr) {
+    co_return Error(Errc::kBusy, "this copy is catching up");
+  }
   if (copy->note.points.back().index.value() >= index.value()) co_return Result<>();
   co_return co_await TakePoint(partition);
 }

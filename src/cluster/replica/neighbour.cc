@@ -1,5 +1,6 @@
 #include "cluster/replica/neighbour.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/bytes.h"
@@ -70,6 +71,14 @@ void Neighbour::Send(raft::Packet packet, std::vector<Sender::Load> loads) {
 void Neighbour::Send(const EntriesWanted& wanted) {
   std::string bytes;
   base::Encoder e(bytes);
+  if (!wanted.large_mails.empty()) {
+    e.U32(wanted.group.value());
+    for (std::size_t i = 0; i < wanted.large_mails.size() && bytes.size() < kPostBytes; ++i) {
+      e.U64(wanted.large_mails[i].value());
+    }
+    Post(Kind::kLargeMails, bytes);
+    bytes.clear();
+  }
   e.U32(wanted.group.value());
   e.U64(wanted.after.value());
   e.U64(wanted.upto.value());
@@ -131,10 +140,18 @@ Result<> Neighbour::Read(Kind kind, std::string_view bytes) {
       user_->Take(link_->peer(), std::move(packets));
       return {};
     }
+    case Kind::kLargeMails:
+      next_wanted_ = {.group = raft::GroupId(d.U32()), .after = {}, .upto = {}};
+      while (d.ok() && d.remaining() >= sizeof(std::uint64_t)) next_wanted_.large_mails.emplace_back(d.U64());
+      if (d.AtEnd() && std::ranges::is_sorted(next_wanted_.large_mails)) return {};
+      next_wanted_ = {};
+      break;
     case Kind::kWanted: {
-      const EntriesWanted wanted{
+      EntriesWanted before = std::exchange(next_wanted_, {});
+      EntriesWanted wanted{
           .group = raft::GroupId(d.U32()), .after = raft::Index(d.U64()), .upto = raft::Index(d.U64())};
       if (!d.AtEnd()) break;
+      if (before.group == wanted.group) wanted.large_mails = std::move(before.large_mails);
       user_->Take(link_->peer(), wanted);
       return {};
     }

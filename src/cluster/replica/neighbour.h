@@ -21,6 +21,8 @@ struct EntriesWanted {
   raft::GroupId group;
   raft::Index after;
   raft::Index upto;
+  // Of the mails in parts that it has, as many as a message takes. Ascending.
+  std::vector<replog::BodyId> large_mails{};
 };
 // The leader tells: all members have the entries up to there.
 struct AllHave {
@@ -64,7 +66,7 @@ class Neighbour {
 
  private:
   static constexpr std::size_t kLanes = 4;
-  enum class Kind : std::uint8_t { kAlive = 1, kPackets, kWanted, kAllHave };
+  enum class Kind : std::uint8_t { kAlive = 1, kPackets, kWanted, kAllHave, kLargeMails };
 
   void Post(Kind kind, std::string_view bytes);
   bool TakeMessage(std::string_view bytes);
@@ -79,6 +81,7 @@ class Neighbour {
   std::array<std::unique_ptr<Sender>, kLanes> senders_;
   std::map<peer::ChannelId, std::unique_ptr<Receiver>> receivers_;
   std::set<peer::ChannelId> unknown_;  // Opened there, and nothing has come yet.
+  EntriesWanted next_wanted_;          // Its large mails come just before it.
   std::uint32_t silent_ticks_ = 0;
   std::uint32_t quiet_ticks_ = 0;  // Nothing was said to it.
   async::TaskGroup tasks_;

@@ -92,7 +92,10 @@ Task<Result<>> Receiver::ReceiveEntry(std::size_t at, Packet* packet) {
   pending.draft.need = mffs::Need::kAccepted;
   pending.draft.meta = std::move(text.meta);
   pending.body.id = IsState(message) ? text.body : replog::BodyId();
-  if (has_mail) {
+  if (has_mail && IsState(message) && log_->replicas().Knows(text.body)) {
+    // Its sender could not know. No mail can be here twice.
+    CO_RETURN_IF_ERROR(co_await Skip(text.mail_bytes));
+  } else if (has_mail) {
     ASSIGN_OR_CO_RETURN(pending.draft.body, co_await ReceiveMail(&text, packet));
   } else if (text.state == EntryText::State::kWithoutMail) {
     std::vector<replog::Extent> parts;

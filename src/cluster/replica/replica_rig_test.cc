@@ -230,7 +230,9 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
   site->replicas = std::make_unique<Replicas>(
       context_.get_executor(), site->id, std::move(core),
       ReplicasOptions{.driver = {}, .change_bodies = machines_.make ? machines_.change_bodies : Keeper::ChangeBodies});
-  replog::LogOptions options{.mailbox_partitions = 4, .queue_partitions = 2, .replicator = site->replicas.get()};
+  // Removed mail may take as little room as the log allows: a 64th of the volume.
+  replog::LogOptions options{
+      .mailbox_partitions = 4, .queue_partitions = 2, .releasable_bytes_max = 0, .replicator = site->replicas.get()};
   auto log = std::make_unique<replog::Log>(context_.get_executor(), site->volume.get(), site->pool.get(),
                                            &site->coordinator, options);
   if (machines_.make) {

@@ -1,5 +1,6 @@
 #include "cluster/replica/replicas.h"
 
+#include <string_view>
 #include <utility>
 
 #include "cluster/replica/engine.h"
@@ -39,6 +40,19 @@ void Replicas::Stand(PartitionId partition) {
 }
 Task<Result<>> Replicas::GoOnAlone(PartitionId partition, std::uint64_t gap) {
   return engine_->GoOnAlone(partition, gap);
+}
+Task<void> Replicas::Renew() {
+  return engine_->Renew();
+}
+Progress Replicas::progress() const {
+  return engine_->progress();
+}
+
+void Replicas::SetCopiesMin(std::uint32_t copies) {
+  engine_->SetCopiesMin(copies);
+}
+bool Replicas::LacksSecondCopy() const {
+  return engine_->LacksSecondCopy();
 }
 
 Task<void> Replicas::AwaitNews(std::chrono::milliseconds most) {
@@ -91,10 +105,47 @@ void Replicas::Tick() {
 }
 
 Task<Result<replog::Committed>> Replicas::Propose(PartitionId partition, replog::Draft draft, replog::Until until) {
+  const auto& outlives_lead = engine_->options().outlives_lead;
+  const bool is_small = draft.body.size_bytes() <= replog::BodyWriter::kPartBytes;
+  if (is_small && outlives_lead && outlives_lead(partition, draft.type)) {
+    return ProposeOrPassOn(partition, std::move(draft), until);
+  }
   return engine_->Propose(partition, std::move(draft), until);
 }
+
+Task<Result<replog::Committed>> Replicas::ProposeOrPassOn(PartitionId partition, replog::Draft draft,
+                                                          replog::Until until) {
+  LateEntry late{.partition = partition, .type = draft.type, .cls = draft.cls, .meta = draft.meta, .mail = {}};
+  for (const std::string_view piece : draft.body.in_memory()) late.mail += piece;
+  Result<replog::Committed> committed = co_await engine_->Propose(partition, std::move(draft), until);
+  if (committed.has_value() || (serves_ && LeadOf(partition).is_ours)) co_return committed;
+  ASSIGN_OR_CO_RETURN(const replog::Index index, co_await engine_->options().pass_on(std::move(late)));
+  co_return replog::Committed{.epoch = {}, .index = index, .body = {}, .applied = {}};
+}
+
+Task<Result<replog::Index>> Replicas::ProposeLate(LateEntry entry) {
+  const auto& outlives_lead = engine_->options().outlives_lead;
+  if (!outlives_lead || !outlives_lead(entry.partition, entry.type)) {
+    co_return base::Error(base::Errc::kInvalid, "such an entry is taken from no other node");
+  }
+  replog::Draft draft;
+  draft.type = entry.type;
+  draft.cls = entry.cls;
+  draft.stream = mffs::Stream::kTransit;
+  draft.need = mffs::Need::kAccepted;
+  draft.meta = std::move(entry.meta);
+  if (!entry.mail.empty()) {
+    replog::BodyWriter writer(engine_->log(), draft.stream, draft.need);
+    CO_RETURN_IF_ERROR(co_await writer.Write(entry.mail));
+    ASSIGN_OR_CO_RETURN(draft.body, co_await writer.Finish());
+  }
+  ASSIGN_OR_CO_RETURN(const replog::Committed committed,
+                      co_await engine_->Propose(entry.partition, std::move(draft), replog::Until::kApplied));
+  co_return committed.index;
+}
+
 Result<> Replicas::Admit() const {
-  if (serves_) return {};
+  if (serves_) return engine_->AdmitMail();
   return base::Error(base::Errc::kReadOnly,
                      "another node of the cluster serves clients and takes mail now; see `posthorn cluster status`");
 }

@@ -3,8 +3,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "async/asio.h"
@@ -31,11 +33,30 @@ enum class Health : std::uint8_t {
   kInStep,  // It has all, but for what is on its way.
 };
 
+// An entry that this node could not commit because its lead has gone, as another node can propose it.
+struct LateEntry {
+  replog::PartitionId partition;
+  std::uint8_t type = 0;
+  mail::Class cls = mail::Class::kNormal;
+  std::string meta;
+  std::string mail;  // A small one, or none.
+};
+
+// Numbers that grow with all that the copies of a node acknowledge, and with their votes.
+struct Progress {
+  std::uint64_t lasting = 0;  // Every later start finds as much, unless the volume has lost it.
+  std::uint64_t found = 0;    // With the entries that are not known to be committed.
+};
+
 struct ReplicasOptions {
   raft::DriverOptions driver;
   // queue::ChangeBodies and store::ChangeBodies, by the kind of the partition. Without it a member can only join a
   // partition whose log is whole.
   replog::ChangeBodies change_bodies;
+  // Entries of such a type tell of what has happened outside, and are true whoever leads. `pass_on` gets those that
+  // come too late here, and gives the index that they have got from the successor. Both may be empty.
+  std::function<bool(replog::PartitionId partition, std::uint8_t type)> outlives_lead{};
+  std::function<async::Task<base::Result<replog::Index>>(LateEntry entry)> pass_on{};
 };
 
 // The seam between the log and a cluster. Queue and store propose to their Log as on a node alone; the entry, with its
@@ -46,7 +67,8 @@ struct ReplicasOptions {
 // Stop() before Log::Stop(). Thread: the log's shard. Borrows log and links, which outlive Stop() and LinkClosed().
 //
 // Durability: an answer to Propose() means that the entry and all parts of its mail are durable on a majority of the
-// voters. A follower acknowledges nothing sooner.
+// voters. A follower acknowledges nothing sooner. Where one member votes alone the answer waits for another one too,
+// unless that has been missed for 2 s (docs/decisions/0073-two-nodes.md).
 class Replicas final : public replog::Replicator {
  public:
   Replicas(async::Executor executor, raft::NodeId node, std::unique_ptr<raft::Core> core, ReplicasOptions options = {});
@@ -75,10 +97,21 @@ class Replicas final : public replog::Replicator {
   // next entry comes `gap` behind them. May be done again. Errors: kNotFound (there is no whole copy here); after any
   // other the copy is closed until a restart.
   async::Task<base::Result<>> GoOnAlone(replog::PartitionId partition, std::uint64_t gap);
+  // The volume has lost what this node had acknowledged, or its votes: each copy becomes a member that its group never
+  // had, with the log that is left. Their leaders find that out, and let them learn.
+  async::Task<void> Renew();
+  Progress progress() const;
 
   // Of one node at a time the log admits new mail and the queue gives its claims: of the one that leads all partitions
   // and serves the clients. False at first.
   void SetServes(bool serves) { serves_ = serves; }
+  bool serves() const { return serves_; }
+  // 2: new mail is refused while it could lie on this node only. 1 at first.
+  void SetCopiesMin(std::uint32_t copies);
+  // Whether mail is taken, or was, that no other node has though one should; or is refused for that.
+  bool LacksSecondCopy() const;
+  // On the leader, for another node. Errors: as Propose().
+  async::Task<base::Result<replog::Index>> ProposeLate(LateEntry entry);
 
   Lead LeadOf(replog::PartitionId partition) const;
   // Returns when some lead has changed or a link has ended, or when the time is over.
@@ -122,6 +155,9 @@ class Replicas final : public replog::Replicator {
 
  private:
   class Engine;
+  async::Task<base::Result<replog::Committed>> ProposeOrPassOn(replog::PartitionId partition, replog::Draft draft,
+                                                               replog::Until until);
+
   const std::unique_ptr<Engine> engine_;
   bool serves_ = false;
 };

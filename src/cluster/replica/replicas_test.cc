@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "base/random.h"
@@ -20,6 +21,7 @@ using replog::PartitionId;
 constexpr PartitionId kBox{1};
 constexpr PartitionId kQueue{replog::kFirstQueuePartition};
 constexpr std::size_t kLarge = 700'000;  // In parts.
+constexpr std::size_t kLargestSmall = replog::BodyWriter::kPartBytes;
 
 class ReplicasTest : public raft::WithEngine {
  protected:
@@ -45,6 +47,23 @@ class ReplicasTest : public raft::WithEngine {
     ASSERT_TRUE(read.has_value()) << "node " << node << ", entry " << index.value() << ": " << read.error().message();
     EXPECT_TRUE(*read == mail) << "node " << node << " has other bytes in entry " << index.value();
   }
+  static void RemoveNow(ClusterRig& rig, Index index) {
+    const OutcomePtr removed = rig.Remove(rig.AwaitLeader(kBox), kBox, index);
+    ASSERT_TRUE(rig.RunUntil([&] { return removed->IsDone(); }));
+    ASSERT_TRUE(removed->IsGood()) << removed->result->error().message();
+  }
+  // Mail comes and goes until the leader's log begins behind all that it has now.
+  static void OutrunAbsent(ClusterRig& rig) {
+    const replog::Partition* const log = rig.at(rig.AwaitLeader(kBox)).log->replicas().Of(kBox);
+    const Index now = log->applied;
+    for (int n = 0; n < 20 && log->in_force.reached <= now; ++n) RemoveNow(rig, PutNow(rig, kBox, "brief", kBrief));
+    ASSERT_GT(log->in_force.reached, now);
+  }
+  static std::uint64_t LiveBytes(ClusterRig& rig, std::uint32_t node) {
+    return rig.at(node).volume->Status().space.live_bytes;
+  }
+
+  static inline const std::string kBrief = MailText(0, kLargestSmall);
 };
 
 TEST_F(ReplicasTest, BringsMailOfAllSizesToAllMembers) {
@@ -252,6 +271,279 @@ TEST_F(ReplicasTest, TheLastMemberGoesOnAloneBehindAGapAndOthersJoinIt) {
   }
 }
 
+// --- A member that was away for long ---
+
+TEST_F(ReplicasTest, AMemberThatIsAwayDoesNotFillTheVolumesOfTheOthers) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  const std::uint32_t away = leader % 3 + 1;
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  rig.CutPower(away);
+  // One that waits for the member, which has gone just now, must not hold the others up.
+  PutNow(rig, kBox, "first", "x");
+  rig.TakeSnapshot(leader, kBox);
+  for (int n = 0; n < 40; ++n) RemoveNow(rig, PutNow(rig, kBox, "brief", kBrief));
+  for (const std::uint32_t node : {leader, away % 3 + 1}) EXPECT_LT(LiveBytes(rig, node), 8 * kBrief.size());
+}
+
+// A group of three with mail of all kinds, of which a follower misses more than the others keep.
+class Absence : public ReplicasTest {
+ protected:
+  void Begin(std::uint64_t seed) {
+    rig_.emplace(3, seed, [] { return MakeCore(); });
+    rig().Found(kBox, {1, 2, 3});
+    mails_.clear();
+    const std::vector<Index> in_snapshot = PutEach();
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+    leader_ = rig().AwaitLeader(kBox);
+    away_ = leader_ % 3 + 1;
+    rig().TakeSnapshot(away_, kBox);
+    ASSERT_TRUE(rig().RunUntil([&] { return LogOf(away_).in_force.reached >= in_snapshot.back(); }));
+    const std::vector<Index> in_log = PutEach();
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+    rig().CutPower(away_);
+    for (const Index gone : {in_snapshot[0], in_snapshot[1], in_log[0], in_log[1]}) {
+      RemoveNow(rig(), gone);
+      mails_.erase(gone);
+    }
+    PutEach();
+    OutrunAbsent(rig());
+  }
+  // Two small ones and two large ones, in turns.
+  std::vector<Index> PutEach() {
+    std::vector<Index> indexes;
+    for (const std::size_t bytes : {std::size_t{60'000}, kLarge, std::size_t{70'000}, kLarge}) {
+      const std::string mail = MailText(mails_.size() + bytes, bytes);
+      mails_[indexes.emplace_back(PutNow(rig(), kBox, "kept", mail))] = mail;
+    }
+    return indexes;
+  }
+  void ExpectAllAndNoMore() {
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox) && HasMembers(); }));
+    EXPECT_EQ(rig().at(away_).keeper->states[kBox].kept.size(), mails_.size());
+    for (const auto& [index, mail] : mails_) ExpectMail(rig(), away_, index, mail);
+    ASSERT_TRUE(rig().RunUntil([&] {
+      rig().TakeSnapshot(away_, kBox);
+      return LogOf(away_).in_force.reached == LogOf(away_).applied;
+    }));
+    std::uint64_t bytes = 0;
+    for (const auto& [index, mail] : mails_) bytes += mail.size();
+    EXPECT_LT(LiveBytes(rig(), away_), bytes + 50'000) << "mail that is gone keeps its room";
+  }
+  bool HasMembers() { return !rig().at(away_).replicas->MembersOf(kBox).voters.empty(); }
+  const replog::Partition& LogOf(std::uint32_t node) { return *rig().at(node).log->replicas().Of(kBox); }
+  ClusterRig& rig() { return *rig_; }
+
+  std::optional<ClusterRig> rig_;
+  std::map<Index, std::string> mails_;
+  std::uint32_t leader_ = 0;
+  std::uint32_t away_ = 0;
+};
+
+TEST_F(Absence, TheMemberGetsTheStateWithOnlyTheMailsThatItLacks) {
+  Begin(1);
+  rig().Start(away_);
+  const raft::MemberId member = rig().at(away_).replicas->SelfOf(kBox);
+  ExpectAllAndNoMore();
+  EXPECT_EQ(rig().at(away_).replicas->SelfOf(kBox), member);
+  EXPECT_LT(rig().at(away_).volume->Status().bytes_written, 4 * kLarge) << "it lacked two large mails of four";
+  rig().CutPower(away_);
+  rig().Start(away_);
+  ExpectAllAndNoMore();
+}
+
+TEST_F(Absence, TheMemberCatchesUpAndMakesAMajorityWhenAnotherOneHasDied) {
+  Begin(2);
+  rig().CutPower(away_ % 3 + 1);
+  rig().Start(away_);
+  mails_[PutNow(rig(), kBox, "after", "x")] = "x";
+  rig().Start(away_ % 3 + 1);
+  ExpectAllAndNoMore();
+}
+
+TEST_F(Absence, TheMemberCatchesUpWhereverItsPowerIsCut) {
+  Begin(3);
+  // Each try begins with what the one before it has left.
+  for (std::uint64_t operations = 0;; ++operations) {
+    SCOPED_TRACE(operations);
+    ASSERT_LT(operations, 200u);
+    rig().Start(away_);
+    rig().at(away_).device->CutPowerAfter(operations);
+    const auto is_cut = [&] { return rig().at(away_).device->PowerWasCut(); };
+    ASSERT_TRUE(rig().RunUntil([&] { return is_cut() || (rig().AreEqual(kBox) && HasMembers()); }));
+    const bool has_all = !is_cut();
+    rig().CutPower(away_);
+    if (has_all) break;
+  }
+  rig().Start(away_);
+  ExpectAllAndNoMore();
+}
+
+// It has the state and not the entries behind it, so its engine knows nothing of its log.
+TEST_F(Absence, AMemberThatHasOnlyTheStateVotesForNobodyWhoLacksWhatItHadAcknowledged) {
+  rig_.emplace(3, 4, [] { return MakeCore(); });
+  rig().Found(kBox, {1, 2, 3});
+  leader_ = rig().AwaitLeader(kBox);
+  away_ = leader_ % 3 + 1;
+  const std::uint32_t third = away_ % 3 + 1;
+  ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+  rig().CutPower(third);
+  const mffs::SimImage without_the_mail = *rig().at(third).image;
+  PutNow(rig(), kBox, "on two", "x");
+  rig().CutPower(away_);
+  rig().Start(third);
+  OutrunAbsent(rig());
+  // The point that the leader offers lies behind its snapshot.
+  PutNow(rig(), kBox, "behind the state", "x");
+  std::optional<base::Result<>> changed;
+  async::TaskGroup tasks(rig().executor(), "change");
+  const raft::MemberId guest{raft::NodeId(third), 9};
+  tasks.Spawn(rig().Change(leader_, kBox, {{raft::MemberChange::Kind::kLearner, guest}}, &changed));
+  ASSERT_TRUE(rig().RunUntil([&] { return changed.has_value(); }));
+  rig().Run(tasks.Stop());
+  const Index state = LogOf(leader_).in_force.reached;
+  for (std::uint64_t operations = 0; !rig().at(away_).is_up() || LogOf(away_).in_force.reached < state; ++operations) {
+    ASSERT_LT(operations, 200u);
+    if (!rig().at(away_).is_up()) rig().Start(away_);
+    rig().at(away_).device->CutPowerAfter(operations);
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().at(away_).device->PowerWasCut(); }));
+    rig().CutPower(away_);
+    rig().Start(away_);
+  }
+  rig().CutPower(leader_);
+  ASSERT_FALSE(HasMembers());
+  rig().CutPower(third);
+  rig().at(third).image = without_the_mail;
+  rig().Start(third);
+  for (int step = 0; step < 100; ++step) {
+    rig().Step();
+    ASSERT_EQ(rig().at(third).replicas->LeadOf(kBox).leader, raft::MemberId());
+  }
+}
+
+// --- A volume that was set back ---
+
+TEST_F(ReplicasTest, AMemberThatHasForgottenWhatItAcknowledgedBecomesAnotherOne) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  const std::uint32_t node = leader % 3 + 1;
+  const Index first = PutNow(rig, kBox, "first", "x");
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  rig.CutPower(node);
+  const mffs::SimImage older = *rig.at(node).image;
+  rig.Start(node);
+  const raft::MemberId before = rig.at(node).replicas->SelfOf(kBox);
+  const Index second = PutNow(rig, kBox, "second", "y");
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  const Progress reached = rig.at(node).replicas->progress();
+  rig.CutPower(node);
+  rig.Start(node);
+  EXPECT_GE(rig.at(node).replicas->progress().found, reached.lasting);
+
+  rig.CutPower(node);
+  rig.at(node).image = older;
+  rig.Start(node);
+  EXPECT_LT(rig.at(node).replicas->progress().found, reached.lasting);
+  // Nobody has told it: it hears it from the leader.
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.at(node).replicas->SelfOf(kBox) != before; }));
+  const raft::MemberId after = rig.at(node).replicas->SelfOf(kBox);
+  ASSERT_EQ(after.node, before.node);
+  std::optional<base::Result<>> changed;
+  async::TaskGroup tasks(rig.executor(), "change");
+  tasks.Spawn(rig.Change(leader, kBox, {{raft::MemberChange::Kind::kLearner, after}}, &changed));
+  ASSERT_TRUE(rig.RunUntil([&] { return changed.has_value() && rig.AreEqual(kBox); }));
+  rig.Run(tasks.Stop());
+  ExpectMail(rig, node, first, "x");
+  ExpectMail(rig, node, second, "y");
+}
+
+// --- Two nodes ---
+
+class TwoNodes : public ReplicasTest {
+ protected:
+  void SetUp() override {
+    ReplicasTest::SetUp();
+    if (IsSkipped()) return;
+    rig_.emplace(2, 1, [] { return MakeCore(); });
+    rig().Found(kBox, {1});
+    rig().Found(kQueue, {1});
+    for (const PartitionId partition : {kBox, kQueue}) PutNow(rig(), partition, "first", "x");
+    EXPECT_FALSE(first().LacksSecondCopy()) << "a node without another one misses nobody";
+    for (const PartitionId partition : {kBox, kQueue}) LetJoin(rig(), partition, 2);
+    first().SetServes(true);
+    AwaitBoth();
+  }
+  void AwaitBoth() {
+    for (int step = 0; step < 5; ++step) rig().Step();
+    ASSERT_TRUE(rig().RunUntil([&] { return !first().LacksSecondCopy(); }));
+  }
+  int StepsUntilDone(const OutcomePtr& put) {
+    int steps = 0;
+    for (; steps < 100 && !put->IsDone(); ++steps) rig().Step();
+    return steps;
+  }
+  ClusterRig& rig() { return *rig_; }
+  Replicas& first() { return *rig().at(1).replicas; }
+
+  std::optional<ClusterRig> rig_;
+};
+
+TEST_F(TwoNodes, TheAnswerWaitsForBothDisks) {
+  rig().at(2).device->HoldSyncs(true);
+  const OutcomePtr put = rig().Put(1, kBox, "held", "x");
+  for (int step = 0; step < 15; ++step) rig().Step();
+  EXPECT_FALSE(put->IsDone());
+  rig().at(2).device->HoldSyncs(false);
+  EXPECT_LE(StepsUntilDone(put), 2);
+  EXPECT_TRUE(put->IsGood());
+  EXPECT_EQ(put->copies, 2u);
+  EXPECT_FALSE(first().LacksSecondCopy());
+}
+
+TEST_F(TwoNodes, AfterTwoSecondsWithoutTheSecondMailGoesOnWithAnAlarmUntilThatHasAll) {
+  rig().at(2).device->HoldSyncs(true);
+  const OutcomePtr put = rig().Put(1, kBox, "waits", "x");
+  EXPECT_NEAR(StepsUntilDone(put), 20, 1);
+  EXPECT_TRUE(put->IsGood());
+  EXPECT_TRUE(first().LacksSecondCopy());
+  const OutcomePtr next = rig().Put(1, kQueue, "does not wait", "x");
+  EXPECT_LE(StepsUntilDone(next), 1);
+  EXPECT_TRUE(next->IsGood());
+  for (int step = 0; step < 30; ++step) rig().Step();
+  EXPECT_TRUE(first().LacksSecondCopy());
+
+  rig().at(2).device->HoldSyncs(false);
+  AwaitBoth();
+  EXPECT_EQ(rig().at(2).log->replicas().Of(kQueue)->next, rig().at(1).log->replicas().Of(kQueue)->next);
+  rig().at(2).device->HoldSyncs(true);
+  EXPECT_GT(StepsUntilDone(rig().Put(1, kBox, "waits again", "x")), 15);
+  rig().at(2).device->HoldSyncs(false);
+}
+
+TEST_F(TwoNodes, WithTwoCopiesAtLeastMailIsRefusedMeanwhileAndOtherChangesGoOn) {
+  first().SetCopiesMin(2);
+  const Index kept = PutNow(rig(), kBox, "kept", "x");
+  rig().CutPower(2);
+  const OutcomePtr under_way = rig().Put(1, kBox, "under way", "x");
+  StepsUntilDone(under_way);
+  EXPECT_FALSE(under_way->IsGood());
+  EXPECT_TRUE(first().LacksSecondCopy());
+  EXPECT_EQ(first().Admit().error().code(), base::Errc::kBusy);
+  const std::size_t mails = rig().at(1).keeper->states[kBox].kept.size();
+  const OutcomePtr refused = rig().Put(1, kBox, "refused", "x");
+  StepsUntilDone(refused);
+  EXPECT_FALSE(refused->IsGood());
+  EXPECT_EQ(rig().at(1).keeper->states[kBox].kept.size(), mails);
+  RemoveNow(rig(), kept);
+
+  rig().Start(2);
+  AwaitBoth();
+  EXPECT_TRUE(first().Admit().has_value());
+  PutNow(rig(), kBox, "taken again", "x");
+}
+
 // By seed: nodes lose their power and their links, leads change and logs are cut while mail comes and goes.
 class Trouble {
  public:
@@ -275,6 +567,20 @@ class Trouble {
   }
   ClusterRig& rig() { return rig_; }
 
+  std::string Describe() {
+    std::string text;
+    for (const PartitionId partition : {kBox, kQueue}) {
+      for (std::uint32_t node = 1; node <= 3; ++node) {
+        const replog::Partition& log = *rig_.at(node).log->replicas().Of(partition);
+        text += fmt::format("node {}: snapshot {}, applied {}, next {}, leader {}, voters {}\n", node,
+                            log.in_force.reached.value(), log.applied.value(), log.next.value(),
+                            rig_.at(node).replicas->LeadOf(partition).leader.node.value(),
+                            rig_.at(node).replicas->MembersOf(partition).voters.size());
+      }
+    }
+    return text;
+  }
+
   // What was answered is there, on all nodes. Returns how much that is.
   std::size_t Check() {
     std::size_t answered = 0;
@@ -297,6 +603,7 @@ class Trouble {
     const std::uint32_t leader = rig_.LeaderOf(partition);
     if (leader == 0) return;
     std::string mail = MailText(random_.Next(), random_.OneIn(12) ? kLarge : random_.Below(9'000));
+    if (random_.OneIn(2)) Churn(leader, partition);
     puts_.emplace_back(partition, rig_.Put(leader, partition, std::to_string(puts_.size()), mail), mail);
     const auto& [from, put, text] = puts_[random_.Below(puts_.size())];
     if (random_.OneIn(5) && put->IsGood() && from == partition) {
@@ -306,26 +613,36 @@ class Trouble {
     if (random_.OneIn(20)) rig_.at(leader).replicas->HandOver(partition, raft::NodeId(leader % 3 + 1));
     if (random_.OneIn(10)) rig_.TakeSnapshot(leader, partition);
   }
+  // Mail that goes at once, and wants its room back: logs are cut under members that are away.
+  void Churn(std::uint32_t leader, PartitionId partition) {
+    std::erase_if(brief_[partition], [&](const OutcomePtr& put) {
+      if (put->IsGood()) rig_.Remove(leader, partition, (**put->result).index);
+      return put->IsDone();
+    });
+    brief_[partition].push_back(rig_.Put(leader, partition, "brief", std::string(kLargestSmall, 'b')));
+  }
   void Harm() {
     const auto node = static_cast<std::uint32_t>(1 + random_.Below(3));
     const std::uint32_t other = node % 3 + 1;
     if (random_.OneIn(30)) rig_.Cut(node, other);
     if (random_.OneIn(5) && rig_.at(node).is_up() && rig_.at(other).is_up()) rig_.Mend(node, other);
     if (random_.OneIn(30) && rig_.at(node).is_up()) rig_.CutPower(node);
-    if (random_.OneIn(5) && !rig_.at(node).is_up()) rig_.Start(node);
+    if (random_.OneIn(node == 3 ? 10 : 5) && !rig_.at(node).is_up()) rig_.Start(node);
   }
 
   base::Random random_;
   ClusterRig rig_;
   std::vector<std::tuple<PartitionId, OutcomePtr, std::string>> puts_;
   std::set<std::pair<PartitionId, Index>> removed_;
+  std::map<PartitionId, std::vector<OutcomePtr>> brief_;
 };
 
-// POSTHORN_SEED=N takes another seed than those of each build.
+// POSTHORN_SEED=N takes another seed than those of each build, and POSTHORN_SEEDS=COUNT so many from there on.
 TEST_F(ReplicasTest, KeepsAllThatWasAnsweredWhateverFails) {
   const char* const only = std::getenv("POSTHORN_SEED");
   const std::uint64_t first = only == nullptr ? 1 : std::stoull(only);
-  const std::uint64_t last = only == nullptr ? 4 : first;
+  const char* const count = std::getenv("POSTHORN_SEEDS");
+  const std::uint64_t last = first - 1 + (count != nullptr ? std::stoull(count) : only == nullptr ? 4 : 1);
   std::size_t answered = 0;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     SCOPED_TRACE("POSTHORN_SEED=" + std::to_string(seed));
@@ -335,7 +652,7 @@ TEST_F(ReplicasTest, KeepsAllThatWasAnsweredWhateverFails) {
     ClusterRig& rig = trouble.rig();
     PutNow(rig, kBox, "last", "x");
     PutNow(rig, kQueue, "last", "x");
-    ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox) && rig.AreEqual(kQueue); }));
+    ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox) && rig.AreEqual(kQueue); })) << trouble.Describe();
     answered += trouble.Check();
   }
   EXPECT_GT(answered, 25 * (last - first + 1));

@@ -293,6 +293,80 @@ TEST_F(MailCopies, ADeletedMailboxIsEmptiedByWhoeverServes) {
   EXPECT_TRUE(Await([&] { return !has_mail(second) && !has_mail(third); }));
 }
 
+TEST_F(MailCopies, ANodeThatMissedMoreThanWasKeptGetsTheStateAndRemembersNothingOfItsOwn) {
+  constexpr const char* kBob = "bob@example.test";
+  for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1, 2, 3});
+  const std::uint32_t away = Serve();
+  for (const char* const name : {kAlice, kBob}) Do(StoreOf(away).CreateAccount(name, {.password_hash = "*"}));
+  const store::AccountId bob_before = Do(StoreOf(away).FindAccount(kBob)).id;
+  const std::string large = MailText(9, 700'000);
+  Do(DeliverText(&StoreOf(away), kAlice, large, 1));
+  Do(DeliverText(&StoreOf(away), kAlice, "goes", 2));
+  mail::Envelope envelope;
+  envelope.sender = "sender@example.test";
+  envelope.recipients.push_back({.address = "bob@example.org"});
+  const queue::QueueId stays = Do(queue::EnqueueText(&QueueOf(away), envelope, "stays"));
+  const queue::QueueId goes = Do(queue::EnqueueText(&QueueOf(away), envelope, "goes"));
+  const store::MailboxId inbox = Inbox(away).id;
+  Do(StoreOf(away).FindMailboxWithUids(Do(StoreOf(away).FindAccount(kAlice)).id, "INBOX"));
+  async::TaskGroup workers(rig().executor(), "workers");
+  std::optional<queue::Claim> claim;
+  workers.Spawn(Take(&QueueOf(away), &claim));
+  ASSERT_TRUE(Await([&] { return claim.has_value() && HaveAllApplied(); }));
+  rig().Run(workers.Stop());
+
+  const std::array others{away % 3 + 1, (away + 1) % 3 + 1};
+  for (const std::uint32_t other : others) rig().Cut(away, other);
+  rig().at(away).replicas->SetServes(false);
+  ASSERT_TRUE(Await([&] {
+    return std::ranges::none_of(AllPartitions(),
+                                [&](PartitionId one) { return rig().at(away).replicas->LeadOf(one).is_ours; });
+  }));
+  const std::uint32_t home = Serve();
+  Do(StoreOf(home).RemoveAccount(kBob));
+  Do(StoreOf(home).Expunge(inbox, {2}, false));
+  Do(DeliverText(&StoreOf(home), kAlice, "new", 3));
+  Do(QueueOf(home).Remove(claim->id == stays ? goes : stays));
+  // Mail comes and goes until its room is wanted.
+  const auto is_cut = [&](PartitionId partition) {
+    const auto log = [&](std::uint32_t node) { return rig().at(node).log->replicas().Of(partition); };
+    return log(home)->in_force.reached > log(away)->applied;
+  };
+  const std::string brief = MailText(1, 200'000);
+  for (const char* const name : {kAlice, kBob}) {
+    if (name == kBob) Do(StoreOf(home).CreateAccount(kBob, {.password_hash = "*"}));
+    const store::MailboxId mailbox = Do(StoreOf(home).FindMailbox(Do(StoreOf(home).FindAccount(name)).id, "INBOX")).id;
+    for (int n = 0; n < 20 && !is_cut(StoreOf(home).PartitionOf(name)); ++n) {
+      Do(AppendText(&StoreOf(home), mailbox, brief));
+      Do(StoreOf(home).Expunge(mailbox, {Do(StoreOf(home).ListMessages(mailbox, 1, UINT32_MAX, 100)).back().uid},
+                               false));
+    }
+    ASSERT_TRUE(is_cut(StoreOf(home).PartitionOf(name)));
+  }
+  for (int n = 0; n < 20 && !is_cut(stays.partition); ++n) {
+    Do(QueueOf(home).Remove(Do(queue::EnqueueText(&QueueOf(home), envelope, brief))));
+  }
+  ASSERT_TRUE(is_cut(stays.partition));
+
+  for (const std::uint32_t other : others) rig().Mend(away, other);
+  const auto is_in_step = [&](PartitionId partition) {
+    const raft::MemberId member = rig().at(away).replicas->SelfOf(partition);
+    return rig().at(home).replicas->HealthOf(partition, member) == Health::kInStep &&
+           rig().at(away).replicas->LeadOf(partition).leader.node == NodeId(home);
+  };
+  ASSERT_TRUE(Await([&] { return HaveAllApplied() && std::ranges::all_of(AllPartitions(), is_in_step); }));
+  ExpectEqualStates();
+  QueueOf(away).GiveBack(*claim);
+  EXPECT_EQ(QueueOf(away).Status().mails, 1u);
+  EXPECT_EQ(QueueOf(away).Status().recipients_waiting, 1u);
+  EXPECT_EQ(Do(QueueOf(away).ReadBody(claim->id, 0, 100)), claim->id == stays ? "stays" : "goes");
+  EXPECT_EQ(Do(StoreOf(away).ReadMessage(inbox, 1, 0, 1u << 20)), large);
+  EXPECT_EQ(Inbox(away).uid_next, Inbox(home).uid_next);
+  ASSERT_EQ(Messages(away).size(), 2u);
+  EXPECT_EQ(Messages(away).back().uid, 3u);
+  EXPECT_NE(StoreOf(away).FindCachedAccount(kBob).value_or(store::AccountId()), bob_before);
+}
+
 TEST_F(MailCopies, ANodeThatComesLaterGetsMailboxesAndQueueAsTheyAre) {
   for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1});
   const std::uint32_t first = Serve();
