@@ -41,12 +41,14 @@ posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posth
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(admin COLD DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   Boost::json)
-# The queue page's scripts and style are files of their own, and parts of the program.
+# The pages' scripts and styles are files of their own, and parts of the program.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-  admin/queue_page.js admin/queue_controls.js admin/queue_page.css)
+  admin/queue_page.js admin/queue_controls.js admin/queue_page.css admin/cluster_page.js admin/cluster_page.css)
 file(READ admin/queue_page.js QUEUE_PAGE_SCRIPT)
 file(READ admin/queue_controls.js QUEUE_CONTROLS_SCRIPT)
 file(READ admin/queue_page.css QUEUE_PAGE_STYLE)
+file(READ admin/cluster_page.js CLUSTER_PAGE_SCRIPT)
+file(READ admin/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/queue_assets.cc.in admin/queue_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/queue_assets.cc)
 posthorn_module(node COLD DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage

@@ -8,6 +8,7 @@
 #include <boost/json/array.hpp>
 
 #include "admin/cluster_json.h"
+#include "admin/cluster_warnings.h"
 #include "admin/json_values.h"
 #include "admin/passed_commands.h"
 
@@ -27,6 +28,12 @@ constexpr std::size_t kTokenBytesMax = 200;
 // 0: none was named.
 Result<std::uint32_t> NodeOf(const Arguments& arguments) {
   return arguments.Count("node", 0, std::numeric_limits<std::int32_t>::max());
+}
+
+json::array TextsJson(const std::vector<std::string>& texts) {
+  json::array array;
+  for (const std::string& text : texts) array.push_back(JsonText(text));
+  return array;
 }
 
 // The node that serves clients leads all partitions that it has.
@@ -68,6 +75,7 @@ void ClusterCommands::AddTo(CommandTable* table) {
   add_state("cluster.undrain", State::kActive);
   add_state("cluster.remove", State::kRemoved);
   add("cluster.force", Effect::kChanges, &ClusterCommands::Force);
+  add("cluster.share", Effect::kChanges, &ClusterCommands::Share);
   add("cluster.map", Effect::kReads, &ClusterCommands::Map);
   add("cluster.plan", Effect::kReads, &ClusterCommands::Plan);
   PassCommandsOn(table, cluster_);
@@ -108,12 +116,26 @@ ClusterCommands::Answer ClusterCommands::Join(Arguments arguments) {
 
 ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  if (member->copies() == nullptr) co_return StatusJson(*member, {});
   const raft::Index known = member->map().applied();
-  cluster::member::CopyCounts counts = co_await member->CountCopies();
+  cluster::member::CopyCounts counts;
+  if (member->copies() != nullptr) counts = co_await member->CountCopies();
   // That node may not have heard yet what is to be done.
   if (counts.map_applied < known) counts.settled = 0;
-  co_return StatusJson(*member, counts);
+  json::object status = StatusJson(*member, counts);
+  for (json::value& row : status.at("nodes").as_array()) {
+    const raft::NodeId node(row.at("node").to_number<std::uint32_t>());
+    row.as_object()["config_differs"] = TextsJson(config_.differences_of(node));
+  }
+  std::vector<std::string> warnings = WarningsOf(status);
+  for (std::string& trouble : config_.troubles()) warnings.push_back(std::move(trouble));
+  status["warnings"] = TextsJson(warnings);
+  co_return status;
+}
+
+ClusterCommands::Answer ClusterCommands::Share(Arguments) {
+  CO_RETURN_IF_ERROR(Member());
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> changed, co_await config_.share());
+  co_return json::object{{"changed", TextsJson(changed)}};
 }
 
 ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments arguments) {

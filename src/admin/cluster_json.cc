@@ -52,6 +52,14 @@ json::object NodeJson(NodeId id, const cluster::map::Node& node) {
           {"state", ToString(node.state)}};
 }
 
+json::object LoadJson(const cluster::member::Load& load) {
+  return {{"busy_percent", load.busy_percent},
+          {"changes_per_second", load.changes_per_second},
+          {"connections", load.connections},
+          {"volume_used_bytes", load.volume_used_bytes},
+          {"volume_bytes", load.volume_bytes}};
+}
+
 // How it takes part in what keeps the map.
 std::string_view PartIn(const raft::Members& members, NodeId node) {
   const auto is_on = [node](raft::MemberId member) { return member.node == node; };
@@ -93,14 +101,13 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
     const bool is_self = id == member.self();
     const cluster::member::NodeFacts facts = member.FactsOf(id);
     row["is_this_node"] = is_self;
-    row["is_linked"] = is_self || facts.is_linked;
+    row["is_linked"] = facts.is_linked;
     row["map"] = PartIn(map.members(), id);
     row["leads_map"] = id == map.leader().node;
     if (!is_self) row["silent_seconds"] = facts.silent_for.count();
-    if (!is_self && facts.pulse) {
-      row["version"] = JsonText(facts.pulse->version);
-      row["clock_behind_milliseconds"] = facts.clock_ahead.count();
-    }
+    if (facts.pulse) row["version"] = JsonText(facts.pulse->version);
+    if (!is_self && facts.pulse) row["clock_behind_milliseconds"] = facts.clock_ahead.count();
+    if (facts.is_linked && facts.pulse && facts.pulse->load.volume_bytes > 0) row["load"] = LoadJson(facts.pulse->load);
     if (!facts.trouble.empty()) row["trouble"] = JsonText(facts.trouble);
     if (const auto copies = counts.nodes.find(id); copies != counts.nodes.end()) {
       row["copies"] = copies->second.in_step;

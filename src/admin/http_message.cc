@@ -1,6 +1,7 @@
 #include "admin/http_message.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -24,6 +25,17 @@ bool IsUnreserved(char c) {
 
 HttpAnswer PlainTextAnswer(unsigned status, std::string_view text) {
   return {.status = status, .content_type = "text/plain; charset=utf-8", .body = std::string(text)};
+}
+
+HttpAnswer BrowserPage(std::string content_type, std::string body) {
+  return {.status = 200,
+          .content_type = std::move(content_type),
+          .body = std::move(body),
+          .fields =
+              "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
+              "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'\r\n"
+              "Cross-Origin-Resource-Policy: same-origin\r\n"
+              "Referrer-Policy: no-referrer\r\n"};
 }
 
 std::string_view CookieIn(std::string_view field, std::string_view name) {

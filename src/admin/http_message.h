@@ -29,6 +29,9 @@ struct HttpAnswer {
 };
 
 HttpAnswer PlainTextAnswer(unsigned status, std::string_view text);
+// For a browser, which may take nothing from elsewhere and run no inline script or style for it, and shows it in no
+// other site's frame.
+HttpAnswer BrowserPage(std::string content_type, std::string body);
 
 // The value of one cookie in a field Cookie (RFC 6265 §4.2.1); empty: there is none.
 std::string_view CookieIn(std::string_view field, std::string_view name);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/cluster_pages.h"
 #include "admin/queue_pages.h"
 
 namespace admin {
@@ -15,6 +16,7 @@ constexpr std::string_view kIndex =
     "/readyz   200 while mail is accepted and mailboxes are served, else 503 and why\n";
 constexpr std::string_view kIndexOfQueue =
     "/queue    the mail that is not yet delivered, and why, for a browser (docs/cli.md, \"The queue\")\n";
+constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their copies and their load, for a browser\n";
 
 }  // namespace
 
@@ -30,18 +32,21 @@ async::Task<HttpAnswer> HttpPages::Answer(HttpRequest request) const {
     co_return answer;
   }
   if (path == "/") {
-    co_return PlainTextAnswer(200, std::string(kIndex) + std::string(queue_ != nullptr ? kIndexOfQueue : ""));
+    co_return PlainTextAnswer(200, fmt::format("{}{}{}", kIndex, queue_ != nullptr ? kIndexOfQueue : "",
+                                               cluster_ != nullptr ? kIndexOfCluster : ""));
   }
   if (path == "/metrics") {
     co_return HttpAnswer{.status = 200, .content_type = std::string(kOpenMetrics), .body = metrics_->Render()};
   }
   if (path == "/healthz") co_return PlainTextAnswer(200, "ok\n");
   if (path == "/readyz") co_return Ready();
+  if (ClusterPages::Has(path)) co_return co_await cluster_->Answer(std::move(request));
   co_return co_await queue_->Answer(std::move(request));
 }
 
 std::string_view HttpPages::MethodsOf(std::string_view path) const {
   if (path == "/" || path == "/metrics" || path == "/healthz" || path == "/readyz") return "GET, HEAD";
+  if (cluster_ != nullptr && ClusterPages::Has(path)) return "GET, HEAD";
   return queue_ != nullptr ? QueuePages::MethodsOf(path) : "";
 }
 

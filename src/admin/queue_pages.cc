@@ -41,20 +41,6 @@ const Asset* FindAsset(std::string_view path) {
   return found == std::end(kAssets) ? nullptr : found;
 }
 
-// Nothing from elsewhere, no inline script or style, in no other site's frame.
-constexpr std::string_view kSecurityFields =
-    "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
-    "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'\r\n"
-    "Cross-Origin-Resource-Policy: same-origin\r\n"
-    "Referrer-Policy: no-referrer\r\n";
-
-HttpAnswer Page(std::string content_type, std::string body) {
-  return {.status = 200,
-          .content_type = std::move(content_type),
-          .body = std::move(body),
-          .fields = std::string(kSecurityFields)};
-}
-
 // Host without its port: "[::1]:80" is "[::1]".
 std::string_view WithoutPort(std::string_view host) {
   const std::size_t colon = host.rfind(':');
@@ -85,19 +71,22 @@ std::string_view QueuePages::MethodsOf(std::string_view path) {
   return path == kPagePath || path == kDataPath || FindAsset(path) != nullptr ? "GET, HEAD" : "";
 }
 
-Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
+std::optional<HttpAnswer> QueuePages::Refusal(const HttpRequest& request) const {
   if (options_.is_for_loopback_only && !request.is_from_loopback) {
-    co_return PlainTextAnswer(403,
-                              "The queue is shown on the node's own machine only, unless http.queue_clients in the "
-                              "configuration is \"all\".\n");
+    return PlainTextAnswer(403,
+                           "This page is shown on the node's own machine only, unless http.queue_clients in the "
+                           "configuration is \"all\".\n");
   }
-  if (!IsOurName(request.host)) {
-    co_return PlainTextAnswer(421, "Ask for this page under the node's own name or address.\n");
-  }
+  if (IsOurName(request.host)) return std::nullopt;
+  return PlainTextAnswer(421, "Ask for this page under the node's own name or address.\n");
+}
+
+Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
+  if (std::optional<HttpAnswer> refusal = Refusal(request)) co_return *std::move(refusal);
   const std::string_view path = PathOf(request.target);
   if (QueueControls::Has(path)) co_return co_await controls_->Answer(std::move(request));
   if (const Asset* const asset = FindAsset(path)) {
-    co_return Page(std::string(asset->content_type), std::string(*asset->content));
+    co_return BrowserPage(std::string(asset->content_type), std::string(*asset->content));
   }
   auto view = QueueView::Parse(request.target);
   if (!view) co_return PlainTextAnswer(400, view.error().message() + "\n");
@@ -119,8 +108,8 @@ Task<HttpAnswer> QueuePages::AnswerWithData(HttpRequest request, QueueView view)
     data["access"] = *std::move(access);
     if (data.contains("mail")) co_await AddSubject(queue_, *view.mail, &data.at("mail").as_object());
   }
-  if (PathOf(request.target) == kPagePath) co_return Page("text/html; charset=utf-8", QueueHtml(data, view));
-  co_return Page("application/json", json::serialize(data));
+  if (PathOf(request.target) == kPagePath) co_return BrowserPage("text/html; charset=utf-8", QueueHtml(data, view));
+  co_return BrowserPage("application/json", json::serialize(data));
 }
 
 Task<json::object> QueuePages::DataOf(QueueView view) {

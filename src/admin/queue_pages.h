@@ -47,6 +47,8 @@ class QueuePages {
   // The methods that a path takes, as in a field Allow; empty: it is none of these pages.
   static std::string_view MethodsOf(std::string_view path);
   async::Task<HttpAnswer> Answer(HttpRequest request);
+  // Nothing: whoever asks so may see the pages.
+  std::optional<HttpAnswer> Refusal(const HttpRequest& request) const;
 
   // As in QueuePagesOptions.
   void SetForLoopbackOnly(bool is_for_loopback_only) { options_.is_for_loopback_only = is_for_loopback_only; }

@@ -23,7 +23,6 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr std::uint64_t kClockOffMilliseconds = 5000;  // Then retries and dates go wrong.
 constexpr std::chrono::milliseconds kBetweenQuestions{200};
 
 std::vector<std::uint64_t> NumbersOf(const json::object& object, std::string_view name) {
@@ -76,27 +75,8 @@ void PrintService(const Invocation& invocation, const json::object& status) {
 }
 
 void PrintWarnings(const Invocation& invocation, const json::object& status) {
-  if (const std::string failure = TextOf(status, "failure"); !failure.empty()) {
-    invocation.out() << "warning: this node is silent in the cluster: " << Printable(failure) << '\n';
-  }
-  if (FlagOf(status, "has_one_copy")) {
-    invocation.out() << "warning: only the node that serves has all mail: no other one is in step. With "
-                        "cluster.copies_min = 2 new mail is refused meanwhile\n";
-  }
-  if (FlagOf(status, "needs_restart")) {
-    invocation.out() << "warning: this node keeps no copies of the others' mail, and they none of its own, until it is "
-                        "restarted\n";
-  }
-  if (NumberOf(status, "map_leader") == 0) {
-    invocation.out() << "warning: nobody leads the user map: a majority of the nodes that vote must run and reach each "
-                        "other. Mail flows on; the map cannot change\n";
-  }
-  for (const json::object& node : RowsOf(status, "nodes")) {
-    const json::value* const behind = node.if_contains("clock_behind_milliseconds");
-    if (behind == nullptr || !behind->is_int64()) continue;
-    if (static_cast<std::uint64_t>(std::abs(behind->get_int64())) < kClockOffMilliseconds) continue;
-    invocation.out() << fmt::format("warning: the clocks of node {} and this one differ by {} s; run an NTP client\n",
-                                    NumberOf(node, "node"), std::abs(behind->get_int64()) / 1000);
+  for (const std::string& warning : TextsOf(status, "warnings")) {
+    invocation.out() << "warning: " << Printable(warning) << '\n';
   }
 }
 
@@ -188,6 +168,9 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   map->footer("Examples:\n  posthorn cluster map\n  posthorn cluster map --json");
   CLI::App* const plan = group->add_subcommand("plan", "Show what would be moved to spread mail and load");
   plan->footer("Examples:\n  posthorn cluster plan\n  posthorn cluster plan --json");
+  CLI::App* const share = group->add_subcommand("share", "Let all nodes go by this one's configuration");
+  share->footer("Example:\n  posthorn cluster share\nWhat changes in its files, `posthorn reload` shares by itself.");
+  invocation->SetAction(share, [this] { return Share(); });
   invocation->SetAction(init, [this] { return Init(); });
   invocation->SetAction(token, [this] { return Token(); });
   invocation->SetAction(join, [this] { return Join(); });
@@ -283,6 +266,13 @@ int ClusterSubcommands::Status() {
     PrintNodes(*invocation_, status);
     PrintService(*invocation_, status);
     PrintWarnings(*invocation_, status);
+  });
+}
+
+int ClusterSubcommands::Share() {
+  return Run(*invocation_, "cluster.share", {}, [this](const json::object& shared) {
+    for (const std::string& key : TextsOf(shared, "changed")) invocation_->out() << Printable(key) << " has changed\n";
+    invocation_->out() << "all nodes go by this one's configuration\n";
   });
 }
 

@@ -22,6 +22,7 @@ class ClusterSubcommands {
   int Token();
   int Join();
   int Status();
+  int Share();
   int Map();
   int Plan();
   int Drain();

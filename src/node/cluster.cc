@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #include "net/loopback_pair.h"
 #include "node/hosting.h"
 #include "node/node_parts.h"
+#include "node/settings.h"
 #include "node/version.h"
 #include "replog/log.h"
 
@@ -93,10 +95,13 @@ bool LacksSecondCopy(const Node::Parts& parts) {
 double CountSilentNodes(const Node::Parts& parts) {
   const cluster::member::Member* const member = parts.cluster->member();
   if (member == nullptr) return 0;
-  const auto is_silent = [member](const auto& row) {
-    return row.first != member->self() && !member->FactsOf(row.first).is_linked;
-  };
+  const auto is_silent = [member](const auto& row) { return !member->FactsOf(row.first).is_linked; };
   return static_cast<double>(std::ranges::count_if(member->map().map().nodes, is_silent));
+}
+
+std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  return member == nullptr ? std::vector<std::string>() : parts.shared_config->DifferencesOf(member->self());
 }
 
 void AddClusterMetrics(Node::Parts* parts) {
@@ -104,6 +109,9 @@ void AddClusterMetrics(Node::Parts* parts) {
                              [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });
   parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
                              [parts] { return CountSilentNodes(*parts); });
+  parts->metrics.AddCallback("posthorn_cluster_config_differences",
+                             "Keys of which this node's files say something else than the cluster goes by.",
+                             [parts] { return static_cast<double>(OwnDifferences(*parts).size()); });
 }
 
 }  // namespace
@@ -142,7 +150,18 @@ void MakeCluster(Node::Parts* parts) {
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
   std::error_code error;
   const bool may_have_part = !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
-  if (may_have_part) parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
+  if (!may_have_part) return;
+  parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
+  parts->shared_config = std::make_unique<SharedConfig>(
+      SharedConfig::World{.executor = parts->executor(),
+                          .cluster = parts->cluster.get(),
+                          .worker = &parts->file_worker,
+                          .put_in_force = std::bind_front(PutInForce, parts),
+                          .check =
+                              [parts](const NodeConfig& next) {
+                                return parts->reloader.Check(CompareConfigs(parts->config, next).effective);
+                              }},
+      config);
 }
 
 base::Result<> OpenCluster(Node::Parts* parts) {
@@ -160,7 +179,23 @@ std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
     warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
                                    parts.config.cluster_copies_min > 1 ? "gets 451" : "lies on this node only"));
   }
+  if (const std::vector<std::string> keys = OwnDifferences(parts); !keys.empty()) {
+    warnings.push_back(
+        fmt::format("this node's files say something else of {} than the cluster goes by; make them the "
+                    "same and reload, or `posthorn cluster share` if these are right",
+                    fmt::join(keys, ", ")));
+  }
+  if (parts.shared_config != nullptr) {
+    for (std::string& trouble : parts.shared_config->Troubles()) warnings.push_back(std::move(trouble));
+  }
   return warnings;
+}
+
+admin::ClusterConfig ClusterConfigOf(Node::Parts* parts) {
+  // They are called only for a node that is in a cluster.
+  return {.differences_of = [parts](raft::NodeId node) { return parts->shared_config->DifferencesOf(node); },
+          .troubles = [parts] { return parts->shared_config->Troubles(); },
+          .share = [parts] { return parts->shared_config->ShareAll(); }};
 }
 
 }  // namespace node

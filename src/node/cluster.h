@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/cluster_commands.h"
 #include "base/result.h"
 #include "node/node.h"
 
@@ -21,5 +22,6 @@ void MakeCluster(Node::Parts* parts);
 base::Result<> OpenCluster(Node::Parts* parts);
 // What an operator has to see to, a sentence each.
 std::vector<std::string> ClusterWarnings(const Node::Parts& parts);
+admin::ClusterConfig ClusterConfigOf(Node::Parts* parts);
 
 }  // namespace node

@@ -24,6 +24,7 @@
 #include "node/config_hint.h"
 #include "node/config_text.h"
 #include "node/mailname.h"
+#include "node/shared_keys.h"
 #include "routing/networks.h"
 #include "store/quota.h"
 
@@ -402,6 +403,10 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.cluster_lost_after.count() > 0 && config.cluster_lost_after <= std::chrono::days(365),
        "cluster.lost_after", "must be 1 to 31536000");
   must(config.cluster_copies_min == 1 || config.cluster_copies_min == 2, "cluster.copies_min", "must be 1 or 2");
+  for (const std::string& key : config.cluster_own_keys) {
+    must(IsSharedItem(key), "cluster.own_keys",
+         fmt::format("\"{}\" is no key that nodes share; see docs/cluster.md", key));
+  }
   check("dns.servers", CheckDnsServers(config));
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
        "asks no dns.servers; give one of the two");

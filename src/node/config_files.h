@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/config.h"
@@ -15,5 +16,7 @@ struct NamedFile {
 
 // In the order of the configuration's keys; without the empty ones.
 std::vector<NamedFile> FilesOf(const NodeConfig& config);
+// The same, to be changed: the key, and where its path stands in `config`.
+std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config);
 
 }  // namespace node

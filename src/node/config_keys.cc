@@ -429,6 +429,10 @@ std::vector<ConfigKey> ClusterKeys() {
        "What a cluster of two nodes does while the second is missing. 1: it takes mail with one copy, and warns. 2: "
        "new mail gets 451.",
        kReload},
+      {"cluster.own_keys", &C::cluster_own_keys, Unit::kNone,
+       "Keys that the nodes of a cluster share, and for which this one goes by its own file all the same: "
+       "`\"tls.certificate\"`.",
+       kReload},
   };
 }
 

@@ -19,6 +19,7 @@
 #include "cluster/member/memory_file.h"
 #include "node/cluster.h"
 #include "node/kept_state.h"
+#include "node/load_meter.h"
 #include "node/node_parts.h"
 #include "node/sent_once.h"
 #include "queue/snapshot_bodies.h"
@@ -67,6 +68,7 @@ base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeI
 // Another node may have served before: what it has changed is read anew, before the first client comes and the queue
 // gives its first claim.
 async::Task<base::Result<>> BeginService(Node::Parts* parts) {
+  co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
   CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
   CO_RETURN_IF_ERROR(co_await LoadKeptState(parts));
@@ -109,6 +111,7 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .count_attempts = [parts] { return parts->queue->Status().recipients_claimed; },
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
+  hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
   const replog::LogOptions options;
   for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);
   for (std::uint32_t n = 0; n < options.queue_partitions; ++n) {

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include "base/log.h"
@@ -74,17 +72,15 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await LogStartWarnings(parts.get());
   co_await parts->cluster->Start();
   StartServices(parts.get());
+  if (parts->shared_config) parts->shared_config->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }
 
 async::Task<base::Result<ConfigChanges>> Node::Reload(NodeConfig next) {
-  ConfigChanges changes = CompareConfigs(parts_->config, next);
-  CO_RETURN_IF_ERROR(co_await parts_->reloader.Run(changes.effective));
-  co_await parts_->session_threads.Update();
-  parts_->config = changes.effective;
-  co_await parts_->queue->RouteAnew();
-  base::LogInfo("reloaded", {{"changed", fmt::format("{}", fmt::join(changes.applied, ","))}});
+  SharedConfig* const shared = parts_->shared_config.get();
+  ASSIGN_OR_CO_RETURN(ConfigChanges changes,
+                      co_await (shared ? shared->Reload(std::move(next)) : PutInForce(parts_.get(), std::move(next))));
   for (const std::string_view key : changes.need_restart) {
     base::LogWarning("reload_needs_restart",
                      {{"key", key}, {"do", "restart the node; until then the old value holds"}});
@@ -293,6 +289,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->shared_config) co_await parts->shared_config->Stop();
   if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;
   if (parts->log_runs) parts->store->BeginStop();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/cluster_commands.h"
+#include "admin/cluster_pages.h"
 #include "admin/commands.h"
 #include "admin/control_server.h"
 #include "admin/http_pages.h"
@@ -45,6 +46,7 @@
 #include "node/outgoing.h"
 #include "node/reloader.h"
 #include "node/session_threads.h"
+#include "node/shared_config.h"
 #include "node/start_progress.h"
 #include "node/store_directory.h"
 #include "node/volume_file.h"
@@ -119,6 +121,7 @@ struct Node::Parts : SessionWorld {
   imap::RecentTracker recent;
 
   std::unique_ptr<cluster::member::Cluster> cluster;
+  std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.
 
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
@@ -126,6 +129,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::ControlServer> control;
   std::unique_ptr<admin::QueueControls> queue_controls;
   std::unique_ptr<admin::QueuePages> queue_pages;
+  std::unique_ptr<admin::ClusterPages> cluster_pages;
   std::unique_ptr<admin::HttpPages> pages;
   std::unique_ptr<admin::HttpServer> http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,

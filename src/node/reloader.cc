@@ -57,6 +57,13 @@ async::Task<base::Result<>> Reloader::Run(NodeConfig effective) {
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> Reloader::Check(NodeConfig effective) {
+  auto prepared = co_await worker_->Run([this, effective = std::move(effective)] { return PrepareAll(effective); });
+  CO_RETURN_IF_ERROR(prepared);
+  CO_RETURN_IF_ERROR(*prepared);
+  co_return base::Result<>();
+}
+
 base::Result<std::vector<Reloader::Apply>> Reloader::PrepareAll(const NodeConfig& effective) const {
   std::vector<Apply> prepared;
   for (const Part& part : parts_) {

@@ -41,6 +41,8 @@ class Reloader {
 
   // Errors: those of the first part that fails; then nothing has changed. One call at a time.
   async::Task<base::Result<>> Run(NodeConfig effective);
+  // The same without a change.
+  async::Task<base::Result<>> Check(NodeConfig effective);
 
  private:
   struct Part {

@@ -355,7 +355,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                           .teacher = parts->teacher.get(),
                                           .before_release = std::move(before_release)});
   AddVolumeGrowth(parts);
-  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get());
+  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
   if (parts->known_senders) {
@@ -378,8 +378,10 @@ base::Result<> OpenPages(Node::Parts* parts) {
       admin::QueuePagesOptions{.is_for_loopback_only = IsQueuePageForLoopbackOnly(parts->config),
                                .hostname = parts->config.HostName(),
                                .load = [parts] { return parts->load_watch->Warning(); }});
+  parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
+                                                               parts->world.clock, parts->config.HostName());
   parts->pages = std::make_unique<admin::HttpPages>(
-      &parts->metrics, [parts] { return WhyNotReady(*parts); }, parts->queue_pages.get());
+      &parts->metrics, [parts] { return WhyNotReady(*parts); }, parts->queue_pages.get(), parts->cluster_pages.get());
   parts->http = std::make_unique<admin::HttpServer>(parts->pages.get(), parts->world.clock, admin::HttpServerOptions{});
   return parts->listeners->Open(
       {.protocol = "http",

@@ -4,6 +4,10 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/log.h"
 #include "node/forwarding.h"
 #include "node/known_senders.h"
 #include "node/mail_filter.h"
@@ -108,6 +112,16 @@ bool AreSame(const Settings& settings, const NodeConfig& a, const NodeConfig& b)
 void ChangeSettings(Node::Parts* parts, const NodeConfig& config) {
   SetSessionSettings(parts, config);
   PutAll(kOfParts, parts, config);
+}
+
+async::Task<base::Result<ConfigChanges>> PutInForce(Node::Parts* parts, NodeConfig next) {
+  ConfigChanges changes = CompareConfigs(parts->config, next);
+  CO_RETURN_IF_ERROR(co_await parts->reloader.Run(changes.effective));
+  co_await parts->session_threads.Update();
+  parts->config = changes.effective;
+  co_await parts->queue->RouteAnew();
+  base::LogInfo("reloaded", {{"changed", fmt::format("{}", fmt::join(changes.applied, ","))}});
+  co_return changes;
 }
 
 void SetSessionSettings(Node::Parts* parts, const NodeConfig& config) {

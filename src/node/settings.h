@@ -23,6 +23,8 @@ void SetSessionSettings(Node::Parts* parts, const NodeConfig& config);
 // Puts all of it in force in the parts of a node: what a reload changes without reading another file. A start does the
 // same, so a key that is left out here has no effect at all. On the shard.
 void ChangeSettings(Node::Parts* parts, const NodeConfig& config);
+// All that a reload changes, the files too. Errors: as Reloader::Run().
+async::Task<base::Result<ConfigChanges>> PutInForce(Node::Parts* parts, NodeConfig next);
 // Whether ChangeSettings does the same for both.
 bool HaveSameSettings(const NodeConfig& a, const NodeConfig& b);
 

@@ -13,6 +13,7 @@ import tempfile
 import unittest
 import urllib.request
 
+from browser import Browser
 from posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
 from remote_server import RemoteServer
 from run_tests import run_tests, skip
@@ -412,6 +413,85 @@ class ClusterTest(unittest.TestCase):
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("passes its clients on", one.run("status").stdout)
+
+    def test_the_configuration_is_changed_once_and_holds_after_a_take_over(self):
+        aliases = pathlib.Path(self.folder, "aliases")
+        aliases.write_text("info: alice\n")
+        first = self.make_node(1, mail=f'alias_files = ["{aliases}"]')
+        second, third = self.make_node(2), self.make_node(3)
+        self.assertIs(form([first, second, third]), first)
+
+        def differences(node):
+            return {row["node"]: row["config_differs"] for row in node.ask("status")["nodes"] if row["config_differs"]}
+
+        def answer_to(node, recipient):
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
+                client.ehlo()
+                client.mail("you@example.org")
+                return client.rcpt(recipient)[0]
+
+        lacking = {2: ["mail.alias_files"], 3: ["mail.alias_files"]}
+        wait_until(lambda: differences(first) == lacking, "that the others differ", PATIENCE)
+        wait_until(lambda: "cluster_config_differs" in third.log(), "that it says so", PATIENCE)
+        self.assertIn("mail.alias_files", third.run("status").stdout)
+
+        # What changes at one node goes to all. What merely differs there does not.
+        self.edit(second, "[mail]", '[mail]\ndomain_aliases = ["second.test = example.test"]')
+        self.assertIn("mail.domain_aliases has changed", second.run("reload").stdout)
+        wait_until(lambda: answer_to(first, "info@second.test") == 250, "the new domain", PATIENCE)
+        aliases.write_text("info alice\n")
+        self.assertIn(str(aliases), first.run("reload", check=False).stderr)
+
+        # One that was down meanwhile serves by it at once, and its start takes nothing back.
+        third.kill()
+        aliases.write_text("sales: bob\n")
+        first.run("reload")
+        third.start()
+        first.kill()
+        aliases.unlink()
+        second.ask("drain", "2")
+        self.assertIs(settle([second, third]), third)
+        self.assertEqual([answer_to(third, name) for name in ("sales@second.test", "info@example.test")], [250, 550])
+
+        # A change between two starts is one too.
+        second.stop()
+        self.edit(second, "second.test", "other.test")
+        second.start()
+        wait_until(lambda: differences(second).get(2) == ["mail.alias_files"], "that it is shared", PATIENCE)
+        settle([second, third])
+        wait_until(lambda: answer_to(third, "sales@other.test") == 250, "the other domain", PATIENCE)
+
+        self.assertEqual(third.ask("share")["changed"], ["mail.alias_files", "mail.domain_aliases"])
+        self.assertEqual(answer_to(third, "sales@example.test"), 550)
+        self.assertEqual(os.listdir(os.path.join(third.folder, "cluster-config")), [])
+
+    def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
+        nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
+        self.assertIn("in no cluster", self.page(nodes[0], "/cluster"))
+        home = form(nodes)
+        watched, victim = self.without(nodes, home)
+        self.start_clients([home])
+        with Browser() as browser:
+            browser.window(width=1280, height=520)
+            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
+            browser.wait_for("#live", "live", PATIENCE)
+            self.assertIn("serves", browser.text(f"#node-{home.number}"))
+            self.assertIn("<b>room</b>", browser.text("#node-1"))
+            browser.wait_for(f"#node-{victim.number}", "260 of 260", PATIENCE)
+            wait_until(lambda: browser.text('#node-1 [data-name="changes/s"]') != "0", "a load", PATIENCE)
+            browser.picture("cluster")
+            victim.kill()
+            self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
+            home.run("reload")
+            browser.wait_for(f"#node-{victim.number}", "silent for", PATIENCE)
+            browser.wait_for("#warnings", "mail.relay_domains", PATIENCE)
+            browser.picture("cluster-silent")
+            browser.window(width=375, height=700, scheme="dark", phone=True)
+            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
+            self.assertLessEqual(browser.evaluate("document.documentElement.scrollWidth"), 375)
+            browser.picture("cluster-phone")
+            watched.kill()
+            browser.wait_for("#trouble", "does not answer", PATIENCE)
 
     def test_who_must_not_join_is_told_why(self):
         first, second = self.make_nodes(2)

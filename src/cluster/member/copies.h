@@ -39,6 +39,7 @@ struct Hosting {
   // To how many recipients mail of the queue is on its way from here; and whether of this mail.
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
+  std::function<Load()> load;
 };
 
 // What Copies needs of the member that it belongs to.

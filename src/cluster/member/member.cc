@@ -23,6 +23,7 @@ constexpr std::chrono::milliseconds kBetweenSteps{300};  // Of the map's group, 
 constexpr std::chrono::seconds kChangeMax{10};
 constexpr std::chrono::milliseconds kLeaderSoon{200};  // After a refusal: who leads may just have changed.
 constexpr std::chrono::seconds kLastNoteMax{2};
+constexpr std::chrono::seconds kMapComesMax{2};
 constexpr std::uint64_t kInStepEntries = 64;
 constexpr std::chrono::hours kTokenLives{24};
 
@@ -229,17 +230,21 @@ void Member::Post(NodeId to, std::string message) {
   links_->Post(to, bytes + message);
 }
 
+Pulse Member::OwnPulse() const {
+  return {.map_life = map_->self().life,
+          .map_applied = map_->applied(),
+          .now = world_.clock->WallNow(),
+          .version = world_.version,
+          .hosts = copies_ != nullptr,
+          .serves = copies_ ? copies_->serves() : raft::Term(),
+          .attempts = copies_ ? world_.hosting.count_attempts() : 0,
+          .load = copies_ ? world_.hosting.load() : Load()};
+}
+
 void Member::SendPulse(NodeId to) {
   std::string bytes = Begin(Word::kPulse);
   base::Encoder(bytes).Varint(journal_->written());
-  links_->Post(to, bytes + Encode(Pulse{.map_life = map_->self().life,
-                                        .map_applied = map_->applied(),
-                                        .busy_percent = 0,
-                                        .now = world_.clock->WallNow(),
-                                        .version = world_.version,
-                                        .hosts = copies_ != nullptr,
-                                        .serves = copies_ ? copies_->serves() : raft::Term(),
-                                        .attempts = copies_ ? world_.hosting.count_attempts() : 0}));
+  links_->Post(to, bytes + Encode(OwnPulse()));
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -357,6 +362,25 @@ Task<Result<Outcome>> Member::Change(map::Entry entry) {
                   "see `posthorn cluster status`. Nothing was changed");
 }
 
+Task<Result<>> Member::Set(map::Set setting) {
+  CO_RETURN_IF_ERROR(co_await Enter(setting));
+  const auto is_so = [&] {
+    const auto found = map_->map().settings.find(setting.name);
+    return found == map_->map().settings.end() ? setting.value.empty() : found->second == setting.value;
+  };
+  const base::SteadyTime end = world_.clock->SteadyNow() + kMapComesMax;
+  while (!is_so() && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kLeaderSoon);
+  co_return is_so() ? Result<>() : Error(Errc::kTimeout, "this node's user map does not show the change; try again");
+}
+
+Task<void> Member::AwaitNewestMap() {
+  const auto is_ahead = [this](const auto& row) {
+    return links_->IsOpen(row.first) && row.second.pulse.map_applied > map_->applied();
+  };
+  const base::SteadyTime end = world_.clock->SteadyNow() + kMapComesMax;
+  while (std::ranges::any_of(heard_, is_ahead) && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kLeaderSoon);
+}
+
 Task<Result<peer::JoinToken>> Member::MakeToken() {
   ASSIGN_OR_CO_RETURN(peer::JoinToken token, peer::JoinToken::Make(journal_->memory().identity.keys.authority));
   const map::UnixSeconds now = Seconds(world_.clock->WallNow());
@@ -420,6 +444,7 @@ Task<void> Member::Describe() {
 }
 
 NodeFacts Member::FactsOf(NodeId node) const {
+  if (node == self()) return {.is_linked = true, .trouble = {}, .pulse = OwnPulse()};
   NodeFacts facts{.is_linked = links_->IsOpen(node), .trouble = links_->TroubleWith(node), .pulse = {}};
   const auto heard = heard_.find(node);
   const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;

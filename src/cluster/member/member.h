@@ -65,8 +65,15 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // At whatever node: the leader is asked. Errors: what the map says of the entry; kBusy (nobody leads; nothing has
   // happened), kTimeout, kClosed (it may have happened).
   async::Task<base::Result<Outcome>> Change(map::Entry entry);
-  // The same for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node would
-  // be left to serve).
+  // The same for a setting. Returns when the map here shows it, and so all that was changed before. Errors, beside
+  // those: kTimeout (another node has changed it again).
+  async::Task<base::Result<>> Set(map::Set setting);
+  // Returns when the map here may have changed, or the time is over.
+  async::Task<void> AwaitMap(std::chrono::milliseconds most) { return map_->WaitFor(most); }
+  // Returns when the map here is as new as that of each node that is linked; after 2 s at the latest.
+  async::Task<void> AwaitNewestMap();
+  // As Change() for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node
+  // would be left to serve).
   async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
   // All other nodes are lost for good: this one goes on alone, with what it has. Returns when that is decided; it
   // serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (this node lacks copies),
@@ -131,6 +138,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Beat();
   async::Task<void> Tend();
   void FollowMap();
+  Pulse OwnPulse() const;
   void SendPulse(raft::NodeId to);
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);

@@ -23,12 +23,16 @@ std::string Encode(const Pulse& pulse) {
   Encoder out(bytes);
   out.Varint(pulse.map_life);
   out.Varint(pulse.map_applied.value());
-  out.Varint(pulse.busy_percent);
+  out.Varint(pulse.load.busy_percent);
   out.I64(base::MicrosOf(pulse.now));
   out.Text(pulse.version);
   out.U8(pulse.hosts ? 1 : 0);
   out.Varint(pulse.serves.value());
-  out.Varint(pulse.attempts);
+  const Load& load = pulse.load;
+  for (const std::uint64_t number :
+       {pulse.attempts, load.changes_per_second, load.connections, load.volume_used_bytes, load.volume_bytes}) {
+    out.Varint(number);
+  }
   return bytes;
 }
 
@@ -37,14 +41,18 @@ Result<Pulse> DecodePulse(std::string_view in) {
   Pulse pulse;
   pulse.map_life = static_cast<std::uint32_t>(decoder.Varint());
   pulse.map_applied = raft::Index(decoder.Varint());
-  pulse.busy_percent = static_cast<std::uint32_t>(decoder.Varint());
+  pulse.load.busy_percent = static_cast<std::uint32_t>(decoder.Varint());
   pulse.now = base::WallTimeOf(decoder.I64());
   pulse.version = decoder.Text();
   if (decoder.ok() && decoder.remaining() > 0) {
     pulse.hosts = decoder.U8() != 0;
     pulse.serves = raft::Term(decoder.Varint());
   }
-  if (decoder.ok() && decoder.remaining() > 0) pulse.attempts = decoder.Varint();
+  Load& load = pulse.load;
+  for (std::uint64_t* const number :
+       {&pulse.attempts, &load.changes_per_second, &load.connections, &load.volume_used_bytes, &load.volume_bytes}) {
+    if (decoder.ok() && decoder.remaining() > 0) *number = decoder.Varint();
+  }
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

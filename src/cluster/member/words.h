@@ -32,16 +32,26 @@ inline std::string Begin(Word word) {
   return std::string(1, static_cast<char>(word));
 }
 
+// Of about the last second.
+struct Load {
+  std::uint32_t busy_percent = 0;  // Of all processors of its machine.
+  std::uint64_t changes_per_second = 0;
+  std::uint64_t connections = 0;
+  std::uint64_t volume_used_bytes = 0;
+  std::uint64_t volume_bytes = 0;  // 0: the node tells no load.
+  friend bool operator==(const Load&, const Load&) = default;
+};
+
 // How a node does. Fields that a newer version adds come behind these.
 struct Pulse {
   std::uint32_t map_life = 0;  // Of its member of the map's group; 0: none.
   raft::Index map_applied;
-  std::uint32_t busy_percent = 0;
   base::WallTime now{};
   std::string version;
   bool hosts = false;  // It can keep copies of partitions.
   raft::Term serves;   // Clients, as the leader of all partitions, in this term of the first; zero: it does not.
   std::uint64_t attempts = 0;  // Recipients to whom it is sending mail of the queue.
+  Load load{};
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);
