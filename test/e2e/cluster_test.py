@@ -282,9 +282,10 @@ class ClusterTest(unittest.TestCase):
         away.start()
         settle(nodes)
 
-        # With nobody there to tell it.
-        for node in nodes:
-            node.kill()
+        # With nobody there to tell it. Killed, it might have no note yet of this last second.
+        away.stop()
+        home.kill()
+        other.kill()
         os.replace(volume + ".older", volume)
         away.start()
         wait_until(lambda: "cluster_volume_set_back" in away.log(), "that it notices", PATIENCE)

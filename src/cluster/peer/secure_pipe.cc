@@ -168,10 +168,12 @@ void SecurePipe::Send(std::string_view text) {
 
 std::string SecurePipe::TakeUnsent() {
   BIO* const memory = SSL_get_wbio(ssl_.get());
-  char* data = nullptr;
-  const long size = BIO_get_mem_data(memory, &data);
-  std::string bytes(data, static_cast<std::size_t>(size));
-  CHECK(BIO_reset(memory) == 1);
+  std::string bytes;
+  // BIO_reset would fill all of its room with zeros.
+  bytes.resize_and_overwrite(BIO_ctrl_pending(memory), [memory](char* data, std::size_t room) {
+    std::size_t size = 0;
+    return BIO_read_ex(memory, data, room, &size) == 1 ? size : 0;
+  });
   return bytes;
 }
 

@@ -56,8 +56,8 @@ Task<Result<>> SecureStream::Read() {
 
 Task<Result<bool>> SecureStream::Write() {
   std::string frames;
-  // Small ones share a system call.
-  while (frames.size() < kFrameBytesMax / 2 && multiplexer_.NextFrame(frames)) {
+  // They share a system call.
+  while (frames.size() < 3 * kFrameBytesMax && multiplexer_.NextFrame(frames)) {
   }
   if (frames.empty()) co_return false;
   pipe_.Send(frames);

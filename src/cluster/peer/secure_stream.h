@@ -43,7 +43,7 @@ class SecureStream {
   SecurePipe pipe_;
   Multiplexer multiplexer_;
   std::deque<Event> came_;
-  std::array<char, 16 * 1024> buffer_;
+  std::array<char, 64 * 1024> buffer_;
 };
 
 }  // namespace cluster::peer

@@ -86,4 +86,10 @@ Result<raft::OpenGroup> Copy::AsRead(const replog::Partition& log) const {
   return open;
 }
 
+bool Copy::MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const {
+  // A packet that tells no more than the one before asks how far the member is. One that is removed gets no heartbeat.
+  return told != raft::Index() && commit > told && !refusing.contains(member) &&
+         special.upper_bound(told) == special.end();
+}
+
 }  // namespace cluster::replica

@@ -75,8 +75,9 @@ struct Copy {
 
   // What the other members have, as they told this one, and what all have, as their leader told.
   std::map<raft::MemberId, raft::Index> have;
-  std::set<raft::MemberId> heard;     // Since the link to their node was opened.
-  std::set<raft::MemberId> refusing;  // The last entries that they were sent did not fit to their logs.
+  std::set<raft::MemberId> heard;                     // Since the link to their node was opened.
+  std::set<raft::MemberId> refusing;                  // The last entries that they were sent did not fit to their logs.
+  std::map<raft::MemberId, raft::Index> told_commit;  // By the last packet of entries that was meant for each.
   raft::Index all_have;
   // How far this copy had come at the last look, and at the one before it. Who has less than that is behind.
   raft::Index applied_lately;
@@ -112,6 +113,9 @@ struct Copy {
   const raft::Snapshot* PointIn(const replog::Partition& log) const;
   // It leads, and needs nobody else for a majority.
   bool VotesAlone() const { return lead.is_ours && members.voters.size() == 1 && members.outgoing.size() <= 1; }
+  // Whether that member need not be told now that the entries behind `told` are committed, up to `commit`. The next
+  // entries or the next heartbeat say it too, and a packet of its own would double the packets of each mail.
+  bool MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const;
   // The most that another member has.
   raft::Index OthersHave() const;
   // As the engine opens it. Errors: kCorrupt (its log and the note do not fit).

@@ -245,6 +245,8 @@ void Replicas::Engine::SendEntries(Neighbour* to, Copy* copy, raft::Packet packe
   // The engine looks for where the two logs agree, with each heartbeat anew. Mail would be read and sent for nothing.
   const raft::MemberId member = packet.message.to;
   if (copy->refusing.contains(member) && packet.message.index > copy->have[member]) all.clear();
+  const Index told = std::exchange(copy->told_commit[member], packet.message.commit);
+  if (all.empty() && copy->MayHearLater(member, told, packet.message.commit)) return;
   std::size_t at = 0;
   do {
     raft::Packet piece = packet;
@@ -301,6 +303,7 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   const Lead lead{.term = change.term, .leader = change.leader, .is_ours = change.is_ours};
   if (lead == copy->lead) return;
   if (lead.leader != copy->lead.leader) copy->have.clear();
+  copy->told_commit.clear();
   copy->lead = lead;
   copy->ticks_without_lead = 0;
   news_.NotifyAll();

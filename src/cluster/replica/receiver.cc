@@ -30,6 +30,7 @@ bool IsState(const raft::Message& message) {
 }  // namespace
 
 void Receiver::Add(std::string_view bytes) {
+  came_.erase(0, std::exchange(taken_, 0));
   came_ += bytes;
   changed_.NotifyAll();
 }
@@ -118,11 +119,12 @@ Task<Result<replog::Body>> Receiver::ReceiveMail(const EntryText* text, Packet* 
   Result<> written;
   std::uint64_t left = text->mail_bytes;
   while (left > 0 && written.has_value()) {
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await Read(std::min<std::uint64_t>(left, kPieceBytes)));
+    if (!HasBytes()) CO_RETURN_IF_ERROR(co_await AwaitBytes());
+    const std::string piece(Take(std::min<std::uint64_t>(left, kPieceBytes)));
     left -= piece.size();
     written = co_await writer.Write(piece);
   }
-  CO_RETURN_IF_ERROR(co_await Skip(left));
+  if (left > 0) CO_RETURN_IF_ERROR(co_await Skip(left));
   Result<replog::Body> body = replog::Body();
   if (written.has_value()) body = co_await writer.Finish();
   if (!written.has_value()) body = std::move(written).error();
@@ -139,8 +141,8 @@ Task<Result<replog::Body>> Receiver::ReceiveMail(const EntryText* text, Packet* 
 
 Task<Result<>> Receiver::Skip(std::uint64_t bytes) {
   while (bytes > 0) {
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await Read(std::min<std::uint64_t>(bytes, kPieceBytes)));
-    bytes -= piece.size();
+    if (!HasBytes()) CO_RETURN_IF_ERROR(co_await AwaitBytes());
+    bytes -= Take(bytes).size();
   }
   co_return Result<>();
 }
@@ -157,22 +159,26 @@ Task<Result<std::string>> Receiver::ReadBlock() {
       has_size = true;
       continue;
     }
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await Read(wanted - block.size()));
-    block += piece;
+    if (!HasBytes()) CO_RETURN_IF_ERROR(co_await AwaitBytes());
+    block += Take(wanted - block.size());
   }
   co_return block;
 }
 
-Task<Result<std::string>> Receiver::Read(std::size_t bytes_max) {
-  while (came_.empty()) {
+Task<Result<>> Receiver::AwaitBytes() {
+  while (!HasBytes()) {
     if (is_closed_) co_return Error(Errc::kClosed, "the other node has ended this");
     co_await changed_.Wait();
   }
+  co_return Result<>();
+}
+
+std::string_view Receiver::Take(std::size_t bytes_max) {
   if (is_fetched_) takers_->FetchedBytesCome(link_->peer());
-  std::string piece = came_.substr(0, bytes_max);
-  came_.erase(0, piece.size());
+  const std::string_view piece = std::string_view(came_).substr(taken_, bytes_max);
+  taken_ += piece.size();
   link_->Consumed(channel_, piece.size());
-  co_return piece;
+  return piece;
 }
 
 }  // namespace cluster::replica

@@ -53,8 +53,10 @@ class Receiver {
   async::Task<base::Result<replog::Body>> ReceiveMail(const EntryText* text, Packet* packet);
   async::Task<base::Result<>> Skip(std::uint64_t bytes);
   async::Task<base::Result<std::string>> ReadBlock();
-  // Some bytes, at most so many.
-  async::Task<base::Result<std::string>> Read(std::size_t bytes_max);
+  bool HasBytes() const { return taken_ < came_.size(); }
+  async::Task<base::Result<>> AwaitBytes();
+  // At most so many, of those that are here. They are valid until more come.
+  std::string_view Take(std::size_t bytes_max);
 
   peer::Link* const link_;
   const peer::ChannelId channel_;
@@ -62,6 +64,7 @@ class Receiver {
   Takers* const takers_;
   async::Notifier changed_;
   std::string came_;
+  std::size_t taken_ = 0;    // Of those.
   bool is_fetched_ = false;  // The packet that comes now.
   bool is_closed_ = false;
 };

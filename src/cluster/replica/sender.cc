@@ -19,6 +19,7 @@ namespace {
 // Of mail that waits in memory for one lane.
 constexpr std::uint64_t kHeldBytesMax = 4u << 20;
 constexpr std::uint64_t kReadBytes = 256u << 10;
+constexpr std::size_t kGatheredBytes = 32u << 10;
 // More packets than that are of no use: the group sends them again when the node has caught up.
 constexpr std::size_t kParcelsMax = 4096;
 
@@ -64,6 +65,7 @@ Task<void> Sender::Run() {
     const Result<> sent = co_await Send(std::move(parcel));
     held_bytes_ -= held;
     if (sent.has_value()) continue;
+    gathered_.clear();
     if (!link_->IsOpen()) break;
     // The mail could not be read to its end. The receiver drops what came of it, and the group sends it again.
     if (channel_) link_->Reset(*std::exchange(channel_, std::nullopt));
@@ -78,27 +80,39 @@ Task<Result<>> Sender::Send(Parcel parcel) {
   }
   std::string block;
   Encode(parcel.packet, block);
-  CO_RETURN_IF_ERROR(co_await SendBlock(std::move(block)));
-  for (Load& load : parcel.loads) CO_RETURN_IF_ERROR(co_await SendLoad(std::move(load)));
-  if (!parcel.loads.empty()) co_return Result<>();
+  GatherBlock(block);
   const raft::Message& message = parcel.packet.message;
-  for (std::size_t i = 0; i < message.entries.size(); ++i) {
-    if (message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
-    Load load = co_await Prepare(PartitionId(parcel.packet.group.value()), replog::Index(message.index.value() + 1 + i),
-                                 message.entries[i].term, std::move(parcel.entries[i]));
-    const bool is_gone = load.text.state == EntryText::State::kGone;
-    CO_RETURN_IF_ERROR(co_await SendLoad(std::move(load)));
-    if (is_gone) break;
+  const bool has_loads = !parcel.loads.empty();
+  for (std::size_t i = 0; i < (has_loads ? parcel.loads.size() : message.entries.size()); ++i) {
+    if (!has_loads && message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
+    const PartitionId partition(parcel.packet.group.value());
+    const replog::Index index(message.index.value() + 1 + i);
+    std::optional<Load> load = has_loads
+                                   ? std::move(parcel.loads[i])
+                                   : InMemory(partition, index, message.entries[i].term, std::move(parcel.entries[i]));
+    if (!load) {
+      CO_RETURN_IF_ERROR(co_await SendGathered());
+      load = co_await Read(partition, index, message.entries[i].term);
+    }
+    Gather(*load);
+    const bool has_parts = load->text.state == EntryText::State::kWhole && !load->body.empty();
+    if (has_parts || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
+    if (has_parts) CO_RETURN_IF_ERROR(co_await SendParts(std::move(load->body)));
+    if (!has_loads && load->text.state == EntryText::State::kGone) break;
   }
+  if (parcels_.empty() || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
   co_return Result<>();
 }
 
-Task<Sender::Load> Sender::Prepare(PartitionId partition, replog::Index index, raft::Term term, HeldEntry held) {
+std::optional<Sender::Load> Sender::InMemory(PartitionId partition, replog::Index index, raft::Term term,
+                                             HeldEntry held) {
   if (held.get() == nullptr) held = HeldEntry(log_->replicas().Find(partition, index));
-  const auto is_it = [term](const replog::ReplicaEntryPtr& entry) {
-    return entry != nullptr && !entry->pending.head.empty() && entry->pending.term.value() == term.value();
-  };
-  if (is_it(held.get())) co_return FromMemory(std::move(held));
+  const replog::ReplicaEntry* const entry = held.get().get();
+  if (entry == nullptr || entry->pending.head.empty() || entry->pending.term.value() != term.value()) return {};
+  return FromMemory(std::move(held));
+}
+
+Task<Sender::Load> Sender::Read(PartitionId partition, replog::Index index, raft::Term term) {
   Result<replog::StoredEntry> stored = co_await log_->replicas().Read(partition, index);
   if (stored.has_value() && stored->term.value() == term.value()) co_return FromDisk(*std::move(stored));
   // Replaced or released since the engine spoke of it: it will ask again.
@@ -153,14 +167,25 @@ void Sender::LookForMail(const std::vector<replog::Extent>& parts, Load* load) {
   for (const replog::Extent& part : parts) load->text.parts.push_back({.bytes = part.bytes, .checksum = part.checksum});
 }
 
-Task<Result<>> Sender::SendLoad(Load load) {
-  CO_RETURN_IF_ERROR(co_await SendBlock(Encode(load.text)));
-  if (load.text.state != EntryText::State::kWhole) co_return Result<>();
-  if (!load.body.empty()) co_return co_await SendParts(std::move(load.body));
-  if (load.held.get() == nullptr) co_return co_await link_->Write(*channel_, load.mail);
+void Sender::GatherBlock(std::string_view block) {
+  base::Encoder(gathered_).U32(static_cast<std::uint32_t>(block.size()));
+  gathered_ += block;
+}
+
+void Sender::Gather(const Load& load) {
+  GatherBlock(Encode(load.text));
+  if (load.text.state != EntryText::State::kWhole || !load.body.empty()) return;
+  gathered_ += load.mail;
+  if (load.held.get() == nullptr) return;
   const replog::BodyPieces::Views mail = load.held.get()->pending.draft.body.in_memory();
-  for (const std::string_view piece : mail) CO_RETURN_IF_ERROR(co_await link_->Write(*channel_, piece));
-  co_return Result<>();
+  for (const std::string_view piece : mail) gathered_ += piece;
+}
+
+Task<Result<>> Sender::SendGathered() {
+  const Result<> written = co_await link_->Write(*channel_, gathered_);
+  gathered_.clear();
+  if (gathered_.capacity() > 4 * kGatheredBytes) gathered_.shrink_to_fit();
+  co_return written;
 }
 
 Task<Result<>> Sender::SendParts(replog::BodyRef body) {
@@ -171,13 +196,6 @@ Task<Result<>> Sender::SendParts(replog::BodyRef body) {
     CO_RETURN_IF_ERROR(co_await link_->Write(*channel_, piece));
   }
   co_return Result<>();
-}
-
-Task<Result<>> Sender::SendBlock(std::string block) {
-  std::string framed;
-  base::Encoder(framed).U32(static_cast<std::uint32_t>(block.size()));
-  framed += block;
-  co_return co_await link_->Write(*channel_, framed);
 }
 
 }  // namespace cluster::replica

@@ -3,6 +3,8 @@
 
 #include <deque>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/notifier.h"
@@ -68,19 +70,23 @@ class Sender {
   };
 
   async::Task<base::Result<>> Send(Parcel parcel);
-  async::Task<Load> Prepare(replog::PartitionId partition, replog::Index index, raft::Term term, HeldEntry held);
+  std::optional<Load> InMemory(replog::PartitionId partition, replog::Index index, raft::Term term, HeldEntry held);
+  async::Task<Load> Read(replog::PartitionId partition, replog::Index index, raft::Term term);
   Load FromMemory(HeldEntry held);
   Load FromDisk(replog::StoredEntry stored);
   void LookForMail(const std::vector<replog::Extent>& parts, Load* load);
-  async::Task<base::Result<>> SendLoad(Load load);
+  void GatherBlock(std::string_view block);
+  // But for a mail that lies in parts.
+  void Gather(const Load& load);
+  async::Task<base::Result<>> SendGathered();
   async::Task<base::Result<>> SendParts(replog::BodyRef body);
-  async::Task<base::Result<>> SendBlock(std::string block);
 
   peer::Link* const link_;
   replog::Log* const log_;
   async::Notifier changed_;
   std::optional<peer::ChannelId> channel_;
   std::deque<Parcel> parcels_;
+  std::string gathered_;  // Of several parcels, for one write.
   std::uint64_t held_bytes_ = 0;
   std::size_t with_loads_ = 0;
   bool is_closed_ = false;

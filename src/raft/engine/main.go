@@ -7,6 +7,7 @@ import "C"
 
 import (
 	"math/rand"
+	"runtime/debug"
 	"sync"
 	"unsafe"
 
@@ -23,6 +24,9 @@ var (
 )
 
 func main() {}
+
+// Little stays alive here and much passes through, so by default the collector would run after each 4 MB.
+func init() { debug.SetGCPercent(400) }
 
 //export posthorn_raft_layout
 func posthorn_raft_layout() C.uint32_t { return layout }
