@@ -20,6 +20,7 @@ class NodeProcess:
         with open(self.config, "w") as file:
             file.write(config)
         self.log_path = os.path.join(folder, "log")
+        self.program = [POSTHORN]
         self.process = None
         self.ports = {}
 
@@ -38,7 +39,7 @@ class NodeProcess:
         """Starts the node and returns the seconds until it said that it is ready."""
         began = time.monotonic()
         log = open(self.log_path, "ab")
-        self.process = subprocess.Popen([POSTHORN, "serve", "--config", self.config], stdout=subprocess.PIPE, stderr=log,
+        self.process = subprocess.Popen([*self.program, "serve", "--config", self.config], stdout=subprocess.PIPE, stderr=log,
                                         stdin=subprocess.DEVNULL)
         log.close()
         self.ports = {}
@@ -81,6 +82,6 @@ class NodeProcess:
 
     def run(self, *arguments, stdin=None, check=True):
         """A subcommand of the program against this node."""
-        return subprocess.run([POSTHORN, "--config", self.config, *arguments], input=stdin, capture_output=True, text=True,
+        return subprocess.run([*self.program, "--config", self.config, *arguments], input=stdin, capture_output=True, text=True,
                               check=check, timeout=60)
 

@@ -1,5 +1,6 @@
 #include "admin/cluster_warnings.h"
 
+#include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
@@ -8,18 +9,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cluster/member/copy_steps.h"
+
 namespace admin {
 
 namespace json = boost::json;
 
 namespace {
 
-constexpr std::int64_t kClockOffMilliseconds = 5000;  // Then retries and dates go wrong.
-
 void AddWarningsOfNode(const json::object& node, std::vector<std::string>* warnings) {
   const auto number = node.at("node").to_number<std::uint32_t>();
   const json::value* const behind = node.if_contains("clock_behind_milliseconds");
-  if (behind != nullptr && std::abs(behind->as_int64()) >= kClockOffMilliseconds) {
+  if (behind != nullptr && std::chrono::milliseconds(std::abs(behind->as_int64())) >= cluster::member::kClockOff) {
     warnings->push_back(fmt::format("the clocks of node {} and this one differ by {} s; run an NTP client", number,
                                     std::abs(behind->as_int64()) / 1000));
   }

@@ -1,4 +1,9 @@
-"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told."""
+"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told.
+
+Two tests run only on request:
+  OLDER_POSTHORN=PROGRAM   a cluster of that program, with its engine beside it, is upgraded node by node
+  FAKETIME_LIBRARY=FILE    libfaketimeMT.so.1 of Debian's libfaketime, for a node whose clock is wrong
+"""
 
 import contextlib
 import json
@@ -25,6 +30,8 @@ from cluster_nodes import ANY_PORTS, ClusterNode, form, map_voters, settle
 ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
 PATIENCE = 120
 ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
+OLDER = os.environ.get("OLDER_POSTHORN")
+FAKETIME = os.environ.get("FAKETIME_LIBRARY")
 
 
 class ClusterTest(unittest.TestCase):
@@ -40,11 +47,12 @@ class ClusterTest(unittest.TestCase):
     def make_nodes(self, count, **keys):
         return [self.make_node(number, **keys) for number in range(1, count + 1)]
 
-    def make_node(self, number, volume_size="512MiB", **keys):
+    def make_node(self, number, volume_size="512MiB", program=(POSTHORN,), **keys):
         folder = os.path.join(self.folder, str(number))
         shutil.rmtree(folder, ignore_errors=True)
         node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
         self.addCleanup(lambda: node.process is None or node.kill())
+        node.program = program
         node.start()
         return node
 
@@ -493,6 +501,49 @@ class ClusterTest(unittest.TestCase):
             browser.picture("cluster-phone")
             watched.kill()
             browser.wait_for("#trouble", "does not answer", PATIENCE)
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_nodes_are_upgraded_one_at_a_time_while_clients_go_on(self):
+        nodes = self.make_nodes(3, program=[OLDER])
+        form(nodes)
+        ledger = self.start_clients(nodes)
+
+        def restart(node, program):
+            ledger.nodes = self.without(nodes, node)
+            node.stop()
+            ledger.await_progress()
+            node.program = [program]
+            node.start()
+            ledger.nodes = nodes
+            ledger.await_progress()
+            return settle(nodes)
+
+        newer = self.without(nodes, settle(nodes))[0]
+        home = restart(newer, POSTHORN)
+        # It serves beside older ones, and an older one after it.
+        for node in self.without(nodes, newer):
+            home.ask("drain", str(node.number))
+        self.assertIs(settle(nodes), newer)
+        ledger.await_progress()
+        for node in self.without(nodes, newer):
+            newer.ask("undrain", str(node.number))
+        self.assertIsNot(restart(newer, POSTHORN), newer)
+        for node in self.without(nodes, newer):
+            home = restart(node, POSTHORN)
+        self.assert_kept(ledger, home)
+        self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
+
+    @unittest.skipUnless(FAKETIME, "FAKETIME_LIBRARY names no library")
+    def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
+        late = self.make_node(1, program=["env", f"LD_PRELOAD={FAKETIME}", "FAKETIME=-60", "DONT_FAKE_MONOTONIC=1", POSTHORN])
+        nodes = [late, self.make_node(2), self.make_node(3)]
+        form(nodes)
+        wait_until(lambda: settle(nodes) is not late, "that it hands over", PATIENCE)
+        self.assertIn("the clocks of node 1 and this one differ", nodes[1].run("cluster", "status").stdout)
+        nodes[1].ask("drain", "2")
+        self.assertIs(settle(nodes), nodes[2])
+        nodes[2].stop()
+        self.send(late, ALICE, "goes on")
 
     def test_who_must_not_join_is_told_why(self):
         first, second = self.make_nodes(2)

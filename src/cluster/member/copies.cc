@@ -68,7 +68,7 @@ Task<void> Copies::Run() {
     if (is_resigning_ || !replicas_->LeadOf(kFirstPartition).is_ours) continue;
     const std::vector<Host> hosts = peers_->Hosts();
     const bool is_to_leave =
-        std::ranges::any_of(hosts, [this](const Host& host) { return host.id == self_ && !host.IsActive(); });
+        std::ranges::any_of(hosts, [&](const Host& host) { return host.id == self_ && !IsFitToServe(host, hosts); });
     const NodeId heir = is_to_leave || CountLacking() > 0 ? ChooseHeir(hosts, true) : NodeId();
     is_resigning_ = heir != NodeId();
     if (is_resigning_) tasks_.Spawn(Resign(heir));
@@ -124,15 +124,16 @@ bool Copies::ReachesMajority() const {
   return 2 * static_cast<std::size_t>(reached) > voters.size();
 }
 
-// One after the other, or they would split the votes. Nodes that are to leave come last.
+// One after the other, or they would split the votes. Nodes that are not fit to serve come last.
 void Copies::StandForFirst() {
   if (is_stopping_) return;
   const std::vector<MemberId> voters = replicas_->MembersOf(kFirstPartition).voters;
-  std::vector<Host> hosts = peers_->Hosts();
+  const std::vector<Host> all = peers_->Hosts();
+  std::vector<Host> hosts = all;
   std::erase_if(hosts, [&](const Host& host) {
     return !host.is_there || std::ranges::find(voters, host.id, &MemberId::node) == voters.end();
   });
-  std::ranges::sort(hosts, {}, [](const Host& host) { return std::pair(!host.IsActive(), host.id); });
+  std::ranges::sort(hosts, {}, [&all](const Host& host) { return std::pair(!IsFitToServe(host, all), host.id); });
   const auto rank = std::ranges::find(hosts, self_, &Host::id) - hosts.begin();
   if (leaderless_ticks_ >= rank * kTicksBetweenCandidates) replicas_->Stand(kFirstPartition);
 }
@@ -201,11 +202,13 @@ Task<void> Copies::Force() {
 // --- Handing over ---
 
 // The next one by number, so that nodes which cannot serve do not give it to each other for ever.
-NodeId Copies::ChooseHeir(const std::vector<Host>& hosts, bool must_be_active) const {
+NodeId Copies::ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) const {
   if (!replicas_->LeadOf(kFirstPartition).is_ours) return {};
   std::vector<NodeId> heirs;
   for (const Host& host : hosts) {
-    if (host.id != self_ && host.is_there && (host.IsActive() || !must_be_active)) heirs.push_back(host.id);
+    if (host.id != self_ && host.is_there && (!must_be_fit || IsFitToServe(host, hosts))) {
+      heirs.push_back(host.id);
+    }
   }
   std::ranges::rotate(heirs, std::ranges::upper_bound(heirs, self_));
   for (const PartitionId partition : hosting_->partitions) {

@@ -102,7 +102,7 @@ class Copies {
 
   // --- Handing over ---
   // Zero: nobody could lead all that this node leads.
-  raft::NodeId ChooseHeir(const std::vector<Host>& hosts, bool must_be_active) const;
+  raft::NodeId ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) const;
   async::Task<void> Resign(raft::NodeId heir);
   async::Task<void> EndWork();
   async::Task<void> HandOver(raft::NodeId heir);

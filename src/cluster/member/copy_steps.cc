@@ -89,6 +89,21 @@ std::vector<MemberChange> ChangesOf(const CopyView& view) {
 
 }  // namespace
 
+bool HasWrongClock(const Host& host, std::span<const Host> hosts) {
+  std::size_t others = 0;
+  std::size_t off = 0;
+  for (const Host& other : hosts) {
+    if (other.id == host.id || !other.is_there) continue;
+    others += 1;
+    if (std::chrono::abs(other.clock_ahead - host.clock_ahead) >= kClockOff) off += 1;
+  }
+  return others >= 2 && 2 * off > others;
+}
+
+bool IsFitToServe(const Host& host, std::span<const Host> hosts) {
+  return host.IsActive() && !HasWrongClock(host, hosts);
+}
+
 std::vector<NodeId> ChooseKeepers(const std::vector<NodeId>& placed, std::span<const Host> hosts, NodeId self) {
   std::vector<NodeId> keepers;
   const auto add = [&](const std::function<bool(const Host&)>& may) {

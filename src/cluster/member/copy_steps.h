@@ -2,6 +2,7 @@
 // docs/decisions/0067-every-node-has-all-mail.md
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <span>
@@ -22,12 +23,21 @@ struct Host {
   raft::NodeId id;
   map::Node::State state = map::Node::State::kActive;
   std::string zone{};
-  bool is_there = true;  // It is linked and keeps copies, or it is this node.
-  bool is_lost = false;  // Silent for so long that another should vote in its place.
+  bool is_there = true;                      // It is linked and keeps copies, or it is this node.
+  bool is_lost = false;                      // Silent for so long that another should vote in its place.
+  std::chrono::milliseconds clock_ahead{0};  // This node's clock, of that one's.
 
   bool IsActive() const { return state == map::Node::State::kActive; }
   bool IsRemoved() const { return state == map::Node::State::kRemoved; }
 };
+
+// Retries, dates and the age of delivery ids go wrong from here on.
+inline constexpr std::chrono::seconds kClockOff{5};
+
+// Whether its clock is so far off those of most other nodes that are there. Of two nodes nobody can tell.
+bool HasWrongClock(const Host& host, std::span<const Host> hosts);
+// One that is not fit serves only while no other can.
+bool IsFitToServe(const Host& host, std::span<const Host> hosts);
 
 // The nodes that the user map should name for all partitions, ascending. Who is named and well stays. Who is drained or
 // lost stays until another can take its place. `self` leads.

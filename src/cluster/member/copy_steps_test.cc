@@ -94,6 +94,27 @@ TEST(CopySteps, EachNodeGetsACopyAndOneOrThreeVote) {
   }
 }
 
+TEST(CopySteps, ANodeWhoseClockIsOffThoseOfMostOthersIsNotFitToServe) {
+  const struct {
+    std::vector<int> seconds;
+    Numbers unfit;
+    std::uint32_t away = 0;
+  } rows[] = {{{0, 4, 0}, {}},           {{0, 5, 0}, {2}},    {{0, -60, -61}, {1}},     {{0, 60}, {}},
+              {{0, 60, 120}, {1, 2, 3}}, {{0, 60, 0}, {}, 3}, {{0, 0, 0, 9, 9}, {4, 5}}};
+  for (const auto& row : rows) {
+    TestPartition partition(static_cast<std::uint32_t>(row.seconds.size()));
+    for (Host& host : partition.hosts) {
+      host.clock_ahead = std::chrono::seconds(row.seconds[host.id.value() - 1]);
+      host.is_there = host.id.value() != row.away;
+    }
+    Numbers unfit;
+    for (const Host& host : partition.hosts) {
+      if (!IsFitToServe(host, partition.hosts)) unfit.push_back(host.id.value());
+    }
+    EXPECT_EQ(unfit, row.unfit) << testing::PrintToString(row.seconds);
+  }
+}
+
 TEST(CopySteps, NobodyVotesWhoIsNotInStep) {
   TestPartition partition(3);
   partition.slow = {NodeId(3)};

@@ -55,7 +55,8 @@ std::vector<Host> Member::Hosts() const {
                      .state = node.state,
                      .zone = node.zone,
                      .is_there = is_there,
-                     .is_lost = !is_there && world_.clock->SteadyNow() - last >= world_.lost_after});
+                     .is_lost = !is_there && world_.clock->SteadyNow() - last >= world_.lost_after,
+                     .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead});
   }
   return hosts;
 }
