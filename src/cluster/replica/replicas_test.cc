@@ -98,6 +98,30 @@ TEST_F(ReplicasTest, AnswersOnlyWhatAMajorityHasOnItsDisks) {
   rig.at((leader + 1) % 3 + 1).device->HoldSyncs(false);
 }
 
+async::Task<void> Confirm(Replicas* replicas, std::optional<bool>* is_confirmed) {
+  *is_confirmed = (co_await replicas->Confirm(kBox)).has_value();
+}
+
+bool IsConfirmed(ClusterRig& rig, std::uint32_t node) {
+  std::optional<bool> is_confirmed;
+  async::TaskGroup tasks(rig.executor(), "confirmation");
+  tasks.Spawn(Confirm(rig.at(node).replicas.get(), &is_confirmed));
+  CHECK(rig.RunUntil([&] { return is_confirmed.has_value(); }));
+  rig.Run(tasks.Stop());
+  return *is_confirmed;
+}
+
+TEST_F(ReplicasTest, ALeaderIsConfirmedOnlyWhileAMajorityFollowsIt) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  rig.CutPower(leader % 3 + 1);
+  EXPECT_TRUE(IsConfirmed(rig, leader));
+  rig.CutPower((leader + 1) % 3 + 1);
+  ASSERT_TRUE(rig.at(leader).replicas->LeadOf(kBox).is_ours);
+  EXPECT_FALSE(IsConfirmed(rig, leader));
+}
+
 TEST_F(ReplicasTest, ReplacesADeadLeaderAndLosesNothing) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});
