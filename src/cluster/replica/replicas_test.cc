@@ -589,6 +589,13 @@ class Trouble {
     }
     for (std::uint32_t node = 1; node <= 3; ++node) rig_.Mend(node, node % 3 + 1);
   }
+  bool IsOver(PartitionId partition) {
+    // AreEqual leaves out a member that has a state from another node, and not yet the entries behind it.
+    const auto is_member = [&](std::uint32_t node) {
+      return !rig_.at(node).replicas->MembersOf(partition).voters.empty();
+    };
+    return is_member(1) && is_member(2) && is_member(3) && rig_.AreEqual(partition);
+  }
   ClusterRig& rig() { return rig_; }
 
   std::string Describe() {
@@ -676,7 +683,7 @@ TEST_F(ReplicasTest, KeepsAllThatWasAnsweredWhateverFails) {
     ClusterRig& rig = trouble.rig();
     PutNow(rig, kBox, "last", "x");
     PutNow(rig, kQueue, "last", "x");
-    ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox) && rig.AreEqual(kQueue); })) << trouble.Describe();
+    ASSERT_TRUE(rig.RunUntil([&] { return trouble.IsOver(kBox) && trouble.IsOver(kQueue); })) << trouble.Describe();
     answered += trouble.Check();
   }
   EXPECT_GT(answered, 25 * (last - first + 1));
