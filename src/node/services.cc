@@ -17,12 +17,12 @@
 #include "node/cluster.h"
 #include "node/filter_rules.h"
 #include "node/forwarding.h"
-#include "node/hosting.h"
 #include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
 #include "node/outgoing_resolver.h"
 #include "node/routes.h"
+#include "node/sent_once.h"
 #include "node/serving.h"
 #include "node/session_metrics.h"
 #include "node/settings.h"
@@ -291,6 +291,7 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
+  for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (routing::Problem& warning : co_await FindWarnings(parts)) {
     warnings.push_back({std::move(warning.where), std::move(warning.text)});
   }
@@ -355,7 +356,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                           .teacher = parts->teacher.get(),
                                           .before_release = std::move(before_release)});
   AddVolumeGrowth(parts);
-  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get());
+  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
   if (parts->known_senders) {
@@ -378,8 +379,10 @@ base::Result<> OpenPages(Node::Parts* parts) {
       admin::QueuePagesOptions{.is_for_loopback_only = IsQueuePageForLoopbackOnly(parts->config),
                                .hostname = parts->config.HostName(),
                                .load = [parts] { return parts->load_watch->Warning(); }});
+  parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
+                                                               parts->world.clock, parts->config.HostName());
   parts->pages = std::make_unique<admin::HttpPages>(
-      &parts->metrics, [parts] { return WhyNotReady(*parts); }, parts->queue_pages.get());
+      &parts->metrics, [parts] { return WhyNotReady(*parts); }, parts->queue_pages.get(), parts->cluster_pages.get());
   parts->http = std::make_unique<admin::HttpServer>(parts->pages.get(), parts->world.clock, admin::HttpServerOptions{});
   return parts->listeners->Open(
       {.protocol = "http",

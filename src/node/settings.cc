@@ -4,6 +4,10 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/log.h"
 #include "node/forwarding.h"
 #include "node/mail_filter.h"
 #include "routing/networks.h"
@@ -80,6 +84,10 @@ constexpr std::tuple kOfParts{
             [](Node::Parts* parts, const auto& settings) { parts->forwarding->SetSettings(settings); }},
     Setting{DmarcReportSettingsOf,
             [](Node::Parts* parts, const auto& settings) { parts->dmarc_reports->SetSettings(settings); }},
+    Setting{[](const NodeConfig& config) { return static_cast<std::uint32_t>(config.cluster_copies_min); },
+            [](Node::Parts* parts, std::uint32_t copies) {
+              if (parts->replicas != nullptr) parts->replicas->SetCopiesMin(copies);
+            }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{IsQueuePageForLoopbackOnly,
             [](Node::Parts* parts, bool is_so) { parts->queue_pages->SetForLoopbackOnly(is_so); }},
@@ -100,6 +108,16 @@ bool AreSame(const Settings& settings, const NodeConfig& a, const NodeConfig& b)
 void ChangeSettings(Node::Parts* parts, const NodeConfig& config) {
   SetSessionSettings(parts, config);
   PutAll(kOfParts, parts, config);
+}
+
+async::Task<base::Result<ConfigChanges>> PutInForce(Node::Parts* parts, NodeConfig next) {
+  ConfigChanges changes = CompareConfigs(parts->config, next);
+  CO_RETURN_IF_ERROR(co_await parts->reloader.Run(changes.effective));
+  co_await parts->session_threads.Update();
+  parts->config = changes.effective;
+  co_await parts->queue->RouteAnew();
+  base::LogInfo("reloaded", {{"changed", fmt::format("{}", fmt::join(changes.applied, ","))}});
+  co_return changes;
 }
 
 void SetSessionSettings(Node::Parts* parts, const NodeConfig& config) {

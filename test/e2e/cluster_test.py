@@ -1,8 +1,14 @@
-"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told."""
+"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told.
+
+Two tests run only on request:
+  OLDER_POSTHORN=PROGRAM   a cluster of that program, with its engine beside it, is upgraded node by node
+  FAKETIME_LIBRARY=FILE    libfaketimeMT.so.1 of Debian's libfaketime, for a node whose clock is wrong
+"""
 
 import contextlib
 import json
 import os
+import pathlib
 import random
 import shutil
 import signal
@@ -10,7 +16,9 @@ import smtplib
 import subprocess
 import tempfile
 import unittest
+import urllib.request
 
+from browser import Browser
 from posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
 from remote_server import RemoteServer
 from run_tests import run_tests, skip
@@ -22,6 +30,8 @@ from cluster_nodes import ANY_PORTS, ClusterNode, form, map_voters, settle
 ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
 PATIENCE = 120
 ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
+OLDER = os.environ.get("OLDER_POSTHORN")
+FAKETIME = os.environ.get("FAKETIME_LIBRARY")
 
 
 class ClusterTest(unittest.TestCase):
@@ -37,11 +47,12 @@ class ClusterTest(unittest.TestCase):
     def make_nodes(self, count, **keys):
         return [self.make_node(number, **keys) for number in range(1, count + 1)]
 
-    def make_node(self, number, **keys):
+    def make_node(self, number, volume_size="512MiB", program=(POSTHORN,), **keys):
         folder = os.path.join(self.folder, str(number))
         shutil.rmtree(folder, ignore_errors=True)
-        node = ClusterNode(number, folder, self.ports, volume_size="512MiB", network=self.network, **keys)
+        node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
         self.addCleanup(lambda: node.process is None or node.kill())
+        node.program = program
         node.start()
         return node
 
@@ -96,6 +107,17 @@ class ClusterTest(unittest.TestCase):
             return found
         wait_until(is_read, "the mailbox", PATIENCE)
         return found[0]
+
+    @staticmethod
+    def page(node, path):
+        with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}{path}") as answer:
+            return answer.read().decode()
+
+    @staticmethod
+    def edit(node, old, new):
+        """Of its configuration."""
+        config = pathlib.Path(node.config)
+        config.write_text(config.read_text().replace(old, new))
 
     @staticmethod
     @contextlib.contextmanager
@@ -219,6 +241,72 @@ class ClusterTest(unittest.TestCase):
         self.refuses(second, "no other node", "drain", "2")
         self.assert_kept(ledger, second)
 
+    def test_of_two_nodes_one_alone_warns_and_takes_mail_only_if_it_may(self):
+        first, second = nodes = self.make_nodes(2, more="copies_min = 1")
+        form(nodes)
+        wait_until(lambda: not first.ask("status")["has_one_copy"], "two copies", PATIENCE)
+        self.send(first, ALICE, "on both")
+        with self.frozen(second):
+            self.send(first, ALICE, "on one")
+            self.assertIn("no other one is in step", first.run("cluster", "status").stdout)
+            self.assertIn("lies on this node only", first.run("status").stdout)
+            self.assertIn("posthorn_cluster_one_copy 1", self.page(first, "/metrics"))
+            self.edit(first, "copies_min = 1", "copies_min = 2")
+            first.run("reload")
+            with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test") as client:
+                client.ehlo()
+                self.assertEqual(client.mail("you@example.org")[0], 451)
+        self.send(first, ALICE, "on both again")
+        wait_until(lambda: "posthorn_cluster_one_copy 0" in self.page(first, "/metrics"), "the end of the alarm", PATIENCE)
+
+        # All that was acknowledged without an alarm is on the second.
+        self.send(first, ALICE, "last")
+        first.kill()
+        wait_until(lambda: not second.ask("status")["serves_clients"], "that it is missed", PATIENCE)
+        second.ask("force", "--yes")
+        self.assertEqual(set(self.inbox(second)), {"on both", "on one", "on both again", "last"})
+
+    def test_a_node_that_was_away_for_long_or_set_back_catches_up_by_itself(self):
+        nodes = self.make_nodes(3, volume_size="128MiB")
+        home = form(nodes)
+        away, other = self.without(nodes, home)
+        self.send(home, ALICE, "before")
+        settle(nodes)
+        away.kill()
+        volume = os.path.join(away.folder, "volume.mffs")
+        subprocess.run(["cp", "--sparse=always", volume, volume + ".older"], check=True)
+        # More comes and goes than a volume holds.
+        client, _ = open_inbox(home, ALICE)
+        client.create("Brief")
+        client.select("Brief")
+        brief = message("brief", body=("x" * 998 + "\r\n") * 240).encode()
+        for _ in range(30):
+            for _ in range(20):
+                answer = client.append("Brief", "(\\Deleted)", None, brief)
+                self.assertEqual(answer[0], "OK", answer)
+            client.expunge()
+        close(client)
+        self.send(home, ALICE, "meanwhile")
+        away.start()
+        settle(nodes)
+
+        # With nobody there to tell it. Killed, it might have no note yet of this last second.
+        away.stop()
+        home.kill()
+        other.kill()
+        os.replace(volume + ".older", volume)
+        away.start()
+        wait_until(lambda: "cluster_volume_set_back" in away.log(), "that it notices", PATIENCE)
+        home.start()
+        other.start()
+        settle(nodes)
+        self.assertEqual([node.number for node in nodes if "cluster_volume_set_back" in node.log()], [away.number])
+        self.assertNotIn("replica_lost", away.log())
+        for node in (home, other):
+            away.ask("drain", str(node.number))
+        self.assertIs(settle(nodes), away)
+        self.assertEqual(set(self.inbox(away)), {"before", "meanwhile"})
+
     def test_the_last_node_is_forced_to_go_on_and_gives_no_id_twice(self):
         first, second, last = nodes = self.make_nodes(3)
         form(nodes)
@@ -294,6 +382,21 @@ class ClusterTest(unittest.TestCase):
             # On a machine that stands still for seconds a node is taken for dead.
             self.assertIn(remote.taken("two@remote.test") - 1, range(1 + logged("cluster_service_ended") - unplanned))
 
+    def test_an_answer_that_comes_after_a_hand_over_is_recorded_by_the_successor(self):
+        with RemoteServer() as remote:
+            nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
+                                    more=f'[deliver]\nroutes = ["remote.test smtp:127.0.0.1:{remote.port}"]')
+            home = form(nodes)
+            remote.holds_answers = True
+            self.send(home, "slow@remote.test", "for a slow server")
+            wait_until(lambda: remote.ended, "the whole mail", PATIENCE)
+            home.ask("drain", str(home.number))
+            heir = settle(nodes)
+            wait_until(lambda: "still sending" in heir.log() or remote.ended > 1, "the heir's attempt", PATIENCE)
+            remote.holds_answers = False
+            wait_until(lambda: not heir.run("queue", "list", "--json").stdout, "an empty queue", 30)
+            self.assertEqual(remote.ended, 1)
+
     def test_commands_and_clients_are_answered_at_any_node(self):
         nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
                                 more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.9:1"]')
@@ -319,6 +422,128 @@ class ClusterTest(unittest.TestCase):
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("passes its clients on", one.run("status").stdout)
+
+    def test_the_configuration_is_changed_once_and_holds_after_a_take_over(self):
+        aliases = pathlib.Path(self.folder, "aliases")
+        aliases.write_text("info: alice\n")
+        first = self.make_node(1, mail=f'alias_files = ["{aliases}"]')
+        second, third = self.make_node(2), self.make_node(3)
+        self.assertIs(form([first, second, third]), first)
+
+        def differences(node):
+            return {row["node"]: row["config_differs"] for row in node.ask("status")["nodes"] if row["config_differs"]}
+
+        def answer_to(node, recipient):
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
+                client.ehlo()
+                client.mail("you@example.org")
+                return client.rcpt(recipient)[0]
+
+        lacking = {2: ["mail.alias_files"], 3: ["mail.alias_files"]}
+        wait_until(lambda: differences(first) == lacking, "that the others differ", PATIENCE)
+        wait_until(lambda: "cluster_config_differs" in third.log(), "that it says so", PATIENCE)
+        self.assertIn("mail.alias_files", third.run("status").stdout)
+
+        # What changes at one node goes to all. What merely differs there does not.
+        self.edit(second, "[mail]", '[mail]\ndomain_aliases = ["second.test = example.test"]')
+        self.assertIn("mail.domain_aliases has changed", second.run("reload").stdout)
+        wait_until(lambda: answer_to(first, "info@second.test") == 250, "the new domain", PATIENCE)
+        aliases.write_text("info alice\n")
+        self.assertIn(str(aliases), first.run("reload", check=False).stderr)
+
+        # One that was down meanwhile serves by it at once, and its start takes nothing back.
+        third.kill()
+        aliases.write_text("sales: bob\n")
+        first.run("reload")
+        third.start()
+        first.kill()
+        aliases.unlink()
+        second.ask("drain", "2")
+        self.assertIs(settle([second, third]), third)
+        self.assertEqual([answer_to(third, name) for name in ("sales@second.test", "info@example.test")], [250, 550])
+
+        # A change between two starts is one too.
+        second.stop()
+        self.edit(second, "second.test", "other.test")
+        second.start()
+        wait_until(lambda: differences(second).get(2) == ["mail.alias_files"], "that it is shared", PATIENCE)
+        settle([second, third])
+        wait_until(lambda: answer_to(third, "sales@other.test") == 250, "the other domain", PATIENCE)
+
+        self.assertEqual(third.ask("share")["changed"], ["mail.alias_files", "mail.domain_aliases"])
+        self.assertEqual(answer_to(third, "sales@example.test"), 550)
+        self.assertEqual(os.listdir(os.path.join(third.folder, "cluster-config")), [])
+
+    def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
+        nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
+        self.assertIn("in no cluster", self.page(nodes[0], "/cluster"))
+        home = form(nodes)
+        watched, victim = self.without(nodes, home)
+        self.start_clients([home])
+        with Browser() as browser:
+            browser.window(width=1280, height=520)
+            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
+            browser.wait_for("#live", "live", PATIENCE)
+            self.assertIn("serves", browser.text(f"#node-{home.number}"))
+            self.assertIn("<b>room</b>", browser.text("#node-1"))
+            browser.wait_for(f"#node-{victim.number}", "260 of 260", PATIENCE)
+            wait_until(lambda: browser.text('#node-1 [data-name="changes/s"]') != "0", "a load", PATIENCE)
+            browser.picture("cluster")
+            victim.kill()
+            self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
+            home.run("reload")
+            browser.wait_for(f"#node-{victim.number}", "silent for", PATIENCE)
+            browser.wait_for("#warnings", "mail.relay_domains", PATIENCE)
+            browser.picture("cluster-silent")
+            browser.window(width=375, height=700, scheme="dark", phone=True)
+            browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
+            self.assertLessEqual(browser.evaluate("document.documentElement.scrollWidth"), 375)
+            browser.picture("cluster-phone")
+            watched.kill()
+            browser.wait_for("#trouble", "does not answer", PATIENCE)
+
+    @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+    def test_nodes_are_upgraded_one_at_a_time_while_clients_go_on(self):
+        nodes = self.make_nodes(3, program=[OLDER])
+        form(nodes)
+        ledger = self.start_clients(nodes)
+
+        def restart(node, program):
+            ledger.nodes = self.without(nodes, node)
+            node.stop()
+            ledger.await_progress()
+            node.program = [program]
+            node.start()
+            ledger.nodes = nodes
+            ledger.await_progress()
+            return settle(nodes)
+
+        newer = self.without(nodes, settle(nodes))[0]
+        home = restart(newer, POSTHORN)
+        # It serves beside older ones, and an older one after it.
+        for node in self.without(nodes, newer):
+            home.ask("drain", str(node.number))
+        self.assertIs(settle(nodes), newer)
+        ledger.await_progress()
+        for node in self.without(nodes, newer):
+            newer.ask("undrain", str(node.number))
+        self.assertIsNot(restart(newer, POSTHORN), newer)
+        for node in self.without(nodes, newer):
+            home = restart(node, POSTHORN)
+        self.assert_kept(ledger, home)
+        self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
+
+    @unittest.skipUnless(FAKETIME, "FAKETIME_LIBRARY names no library")
+    def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
+        late = self.make_node(1, program=["env", f"LD_PRELOAD={FAKETIME}", "FAKETIME=-60", "DONT_FAKE_MONOTONIC=1", POSTHORN])
+        nodes = [late, self.make_node(2), self.make_node(3)]
+        form(nodes)
+        wait_until(lambda: settle(nodes) is not late, "that it hands over", PATIENCE)
+        self.assertIn("the clocks of node 1 and this one differ", nodes[1].run("cluster", "status").stdout)
+        nodes[1].ask("drain", "2")
+        self.assertIs(settle(nodes), nodes[2])
+        nodes[2].stop()
+        self.send(late, ALICE, "goes on")
 
     def test_who_must_not_join_is_told_why(self):
         first, second = self.make_nodes(2)

@@ -36,6 +36,10 @@ struct Hosting {
   std::function<async::Task<void>()> end_attempts;
   // Ends all sessions. Those that bring mail may go on for so long.
   std::function<async::Task<void>(std::chrono::milliseconds grace)> end_sessions;
+  // To how many recipients mail of the queue is on its way from here; and whether of this mail.
+  std::function<std::uint64_t()> count_attempts;
+  std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
+  std::function<Load()> load;
 };
 
 // What Copies needs of the member that it belongs to.
@@ -98,7 +102,7 @@ class Copies {
 
   // --- Handing over ---
   // Zero: nobody could lead all that this node leads.
-  raft::NodeId ChooseHeir(const std::vector<Host>& hosts, bool must_be_active) const;
+  raft::NodeId ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) const;
   async::Task<void> Resign(raft::NodeId heir);
   async::Task<void> EndWork();
   async::Task<void> HandOver(raft::NodeId heir);

@@ -65,8 +65,15 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // At whatever node: the leader is asked. Errors: what the map says of the entry; kBusy (nobody leads; nothing has
   // happened), kTimeout, kClosed (it may have happened).
   async::Task<base::Result<Outcome>> Change(map::Entry entry);
-  // The same for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node would
-  // be left to serve).
+  // The same for a setting. Returns when the map here shows it, and so all that was changed before. Errors, beside
+  // those: kTimeout (another node has changed it again).
+  async::Task<base::Result<>> Set(map::Set setting);
+  // Returns when the map here may have changed, or the time is over.
+  async::Task<void> AwaitMap(std::chrono::milliseconds most) { return map_->WaitFor(most); }
+  // Returns when the map here is as new as that of each node that is linked; after 2 s at the latest.
+  async::Task<void> AwaitNewestMap();
+  // As Change() for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node
+  // would be left to serve).
   async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
   // All other nodes are lost for good: this one goes on alone, with what it has. Returns when that is decided; it
   // serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (this node lacks copies),
@@ -74,6 +81,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<base::Result<>> Force();
   // As the node that serves sees them; as this one does while none does. Only with copies().
   async::Task<CopyCounts> CountCopies();
+  // The node that serves, be it this one, proposes it. Errors: kBusy (none does), kClosed, kTimeout; those of that.
+  async::Task<base::Result<replog::Index>> GiveToSuccessor(replica::LateEntry entry);
+  // Whether a node that has served before, and can be asked, is still sending that mail of the queue.
+  async::Task<bool> IsAttemptedElsewhere(replog::PartitionId partition, replog::Index mail);
   // Errors: kClosed, kBusy.
   base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) { return links_->Converse(node); }
   // With which one node may join, within a day.
@@ -117,9 +128,17 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> BeginAnew();
   async::Task<base::Result<std::string>> TakeInvitation(Invitation invitation);
 
+  async::Task<base::Result<std::string>> AnswerOfCopies(Word word, std::string question);
+
+  // The name under which the memory notes how far the volume of the mail has come.
+  raft::VolumeId MailVolume() const { return raft::VolumeId(~starts_.volume().value()); }
+  async::Task<void> CheckMailVolume();
+  void NoteMailVolume();
+
   async::Task<void> Beat();
   async::Task<void> Tend();
   void FollowMap();
+  Pulse OwnPulse() const;
   void SendPulse(raft::NodeId to);
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);

@@ -23,11 +23,16 @@ std::string Encode(const Pulse& pulse) {
   Encoder out(bytes);
   out.Varint(pulse.map_life);
   out.Varint(pulse.map_applied.value());
-  out.Varint(pulse.busy_percent);
+  out.Varint(pulse.load.busy_percent);
   out.I64(base::MicrosOf(pulse.now));
   out.Text(pulse.version);
   out.U8(pulse.hosts ? 1 : 0);
   out.Varint(pulse.serves.value());
+  const Load& load = pulse.load;
+  for (const std::uint64_t number :
+       {pulse.attempts, load.changes_per_second, load.connections, load.volume_used_bytes, load.volume_bytes}) {
+    out.Varint(number);
+  }
   return bytes;
 }
 
@@ -36,12 +41,17 @@ Result<Pulse> DecodePulse(std::string_view in) {
   Pulse pulse;
   pulse.map_life = static_cast<std::uint32_t>(decoder.Varint());
   pulse.map_applied = raft::Index(decoder.Varint());
-  pulse.busy_percent = static_cast<std::uint32_t>(decoder.Varint());
+  pulse.load.busy_percent = static_cast<std::uint32_t>(decoder.Varint());
   pulse.now = base::WallTimeOf(decoder.I64());
   pulse.version = decoder.Text();
   if (decoder.ok() && decoder.remaining() > 0) {
     pulse.hosts = decoder.U8() != 0;
     pulse.serves = raft::Term(decoder.Varint());
+  }
+  Load& load = pulse.load;
+  for (std::uint64_t* const number :
+       {&pulse.attempts, &load.changes_per_second, &load.connections, &load.volume_used_bytes, &load.volume_bytes}) {
+    if (decoder.ok() && decoder.remaining() > 0) *number = decoder.Varint();
   }
   if (!decoder.ok()) return Unreadable();
   return pulse;
@@ -58,6 +68,7 @@ std::string Encode(const CopyCounts& counts) {
     out.Varint(node.value());
     for (const std::uint64_t count : {copies.members, copies.in_step, copies.votes}) out.Varint(count);
   }
+  out.U8(counts.lacks_second ? 1 : 0);
   return bytes;
 }
 
@@ -72,8 +83,33 @@ Result<CopyCounts> DecodeCounts(std::string_view in) {
     NodeCopies& copies = counts.nodes[raft::NodeId(static_cast<std::uint32_t>(decoder.Varint()))];
     for (std::uint64_t* const count : {&copies.members, &copies.in_step, &copies.votes}) *count = decoder.Varint();
   }
+  if (decoder.ok() && decoder.remaining() > 0) counts.lacks_second = decoder.U8() != 0;
   if (!decoder.ok()) return Unreadable();
   return counts;
+}
+
+std::string Encode(const replica::LateEntry& entry) {
+  std::string bytes;
+  Encoder out(bytes);
+  out.U32(entry.partition.value());
+  out.U8(entry.type);
+  out.U8(static_cast<std::uint8_t>(entry.cls));
+  out.Text(entry.meta);
+  out.Text(entry.mail);
+  return bytes;
+}
+
+Result<replica::LateEntry> DecodeLateEntry(std::string_view in) {
+  Decoder decoder(in);
+  replica::LateEntry entry;
+  entry.partition = replog::PartitionId(decoder.U32());
+  entry.type = decoder.U8();
+  const std::uint8_t cls = decoder.U8();
+  entry.cls = static_cast<mail::Class>(cls);
+  entry.meta = decoder.Text();
+  entry.mail = decoder.Text();
+  if (!decoder.AtEnd() || cls >= mail::kClassCount) return Unreadable();
+  return entry;
 }
 
 std::string Encode(const Outcome& outcome) {

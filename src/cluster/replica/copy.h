@@ -34,6 +34,13 @@ struct Awaited {
   Waiter waiter;
 };
 
+// Until a member beside the only voter has the entry at `index`.
+struct Unshared {
+  raft::Index index;
+  std::uint32_t since_tick = 0;
+  Waiter waiter;
+};
+
 // A packet of committed entries that this member had asked for.
 struct Fetched {
   raft::Packet packet;
@@ -51,6 +58,7 @@ struct Copy {
   raft::Members members;
   std::uint64_t life = 0;    // Another one after each Open: what was begun before it counts no longer.
   std::uint32_t writes = 0;  // Under way.
+  bool is_renamed = false;   // It is closed, and will be opened as another member.
 
   // Of all entries in the log, oldest first.
   std::vector<raft::TermRun> terms;
@@ -67,12 +75,21 @@ struct Copy {
 
   // What the other members have, as they told this one, and what all have, as their leader told.
   std::map<raft::MemberId, raft::Index> have;
-  std::set<raft::MemberId> heard;     // Since the link to their node was opened.
-  std::set<raft::MemberId> refusing;  // The last entries that they were sent did not fit to their logs.
+  std::set<raft::MemberId> heard;                     // Since the link to their node was opened.
+  std::set<raft::MemberId> refusing;                  // The last entries that they were sent did not fit to their logs.
+  std::map<raft::MemberId, raft::Index> told_commit;  // By the last packet of entries that was meant for each.
   raft::Index all_have;
   // How far this copy had come at the last look, and at the one before it. Who has less than that is behind.
   raft::Index applied_lately;
   raft::Index applied_before;
+
+  // While this member votes alone.
+  std::vector<Unshared> unshared;
+  raft::Index overdue;         // The others have not taken it in time.
+  raft::Index answered_alone;  // The last one that was answered without them.
+
+  // Nodes whose members catch up from this one, and the tick of the last sign of that.
+  std::map<raft::NodeId, std::uint32_t> fetching;
 
   std::optional<raft::FetchSnapshot> fetch;  // Entries are being brought here that the leader's engine has given up.
   std::deque<Fetched> fetched;
@@ -89,6 +106,18 @@ struct Copy {
   void Replace(raft::Index first, const std::vector<raft::Entry>& entries);
   // The log begins behind `upto` now.
   void Forget(raft::Index upto);
+  // Whether that entry is in the log, and of that term.
+  bool Has(const replog::Partition& log, raft::Index index, raft::Term term) const;
+  // From which the engine can go on with this log. Null: the copy is new, or has a state from another node and not yet
+  // the entries behind it.
+  const raft::Snapshot* PointIn(const replog::Partition& log) const;
+  // It leads, and needs nobody else for a majority.
+  bool VotesAlone() const { return lead.is_ours && members.voters.size() == 1 && members.outgoing.size() <= 1; }
+  // Whether that member need not be told now that the entries behind `told` are committed, up to `commit`. The next
+  // entries or the next heartbeat say it too, and a packet of its own would double the packets of each mail.
+  bool MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const;
+  // The most that another member has.
+  raft::Index OthersHave() const;
   // As the engine opens it. Errors: kCorrupt (its log and the note do not fit).
   base::Result<raft::OpenGroup> AsRead(const replog::Partition& log) const;
 };
