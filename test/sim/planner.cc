@@ -88,6 +88,8 @@ void Planner::Guide(GroupId group, Node& leader) {
   for (const MemberId id : members.All()) seen_.emplace(group, id);
   if (members.IsJoint()) return;
   CollectRemoved(group, members);
+  // Who was elected during the change that removes it leads for a moment.
+  if (!leader.members().contains(group)) return;
   if (wanted_) return DoWhatIsWanted(group, leader, members);
   if (members.learners.empty() || (members.voters.size() == 1 && members.learners.size() == 1)) {
     AddLearner(group, leader, members);
