@@ -14,7 +14,7 @@ from posthorn_node import POSTHORN, ROOT, Node
 from run_tests import run_tests
 
 MAILS_MAX = 2000
-SIZES = ("96MiB", "160MiB", "256MiB", "320MiB")
+SIZES = ("96MiB", "160MiB", "448MiB", "512MiB")  # The load may fill the first two. The third has room for all of it.
 
 
 class DiskGrowTest(unittest.TestCase):
@@ -50,6 +50,7 @@ class DiskGrowTest(unittest.TestCase):
         # A kill while it grows leaves the old size or the new one.
         self.under_load(lambda: self.grow_and_kill(SIZES[3]))
         self.node.start()
+        self.node.run("queue", "flush")  # What found no room would wait a minute for its next attempt.
         crash_test.drain(self.node)
         crash_test.check(self.ledger, crash_test.read_all(self.node.ports["imap"]), "after it grew")
         self.assertEqual(self.node.stop(), 0)
