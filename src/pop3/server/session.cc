@@ -31,6 +31,8 @@ Task<void> Session::Run() {
     next = co_await HandleLine(*std::move(line));
     if (next == Next::kGoOn) next = co_await FlushIfMuch();
   }
+  // RFC 1939 §6: who has the answer to QUIT may come again at once, to a session on another thread.
+  drop_.reset();
   base::Ignore(co_await Flush());  // A client that does not read its last reply has left already.
   co_await connection_->Shutdown();
   LogEnd();

@@ -318,6 +318,16 @@ TEST_F(Pop3Session, ShowsTheMaildropAsItWasAtLogin) {
   EXPECT_EQ(MailsOf(kAlice), 2u);
 }
 
+TEST_F(Pop3Session, FreesTheMaildropBeforeItAnswersQuit) {
+  Client first = Connect({.buffer_bytes_max = 3, .piece_bytes_max = 1});
+  Talk(first, "S: +OK...\nC: USER alice@example.test\nS: +OK...\nC: PASS posthorn\nS: +OK...");
+  Send(first, "QUIT\r\n");
+  char begin = 0;
+  ASSERT_TRUE(RunTask(context(), first.connection->Read(std::span(&begin, 1))).has_value());
+  ASSERT_EQ(begin, '+');
+  LoggedIn(kAlice);
+}
+
 TEST_F(Pop3Session, LetsOneSessionIntoAMaildrop) {
   Client first = LoggedIn(kAlice);
   Client second = Connect();
