@@ -118,8 +118,13 @@ TEST_F(QueueControlsTest, TheSubjectOfAMailIsForThoseWhoHaveAKey) {
   look.target = "/queue?id=" + id.ToString();
   EXPECT_THAT(Ask(look).body, HasSubstr("<bdi>Gr\xc3\xbc\xc3\x9f"
                                         "e &lt;b&gt;</bdi>"));
-  look.cookie.clear();
-  EXPECT_THAT(Ask(look).body, testing::Not(HasSubstr("subject")));
+  HttpRequest list = look;
+  list.target = "/queue";
+  for (int time = 0; time < 2; ++time) EXPECT_THAT(Ask(list).body, HasSubstr("e &lt;b&gt;</bdi></p>"));
+  for (HttpRequest without_key : {look, list}) {
+    without_key.cookie.clear();
+    EXPECT_THAT(Ask(without_key).body, testing::Not(HasSubstr("subject")));
+  }
 }
 
 TEST_F(QueueControlsTest, WhatThePageShowsIsWhatItsCriteriaChange) {

@@ -193,12 +193,14 @@ std::string MailRow(const json::object& mail) {
   if (const std::string verdict = Verdict(mail); !verdict.empty() && Text(mail, "class") == "held") {
     recipients += fmt::format(R"(<li class="note" data-name="verdict">{}</li>)", verdict);
   }
+  std::string from = Foreign("&lt;" + Text(mail, "sender") + "&gt;");
+  if (mail.contains("subject")) from += fmt::format(R"(<p class="subject">{}</p>)", Foreign(Text(mail, "subject")));
   return fmt::format(
       R"(<tr><th scope="row"><a href="/queue?id={0}">{0}</a></th><td class="number" data-name="age">{1}</td>)"
       R"(<td class="number" data-name="size">{2}</td><td data-name="class">{3}</td>)"
       R"(<td class="from" data-name="sender">{4}</td><td class="to"><ul class="recipients">{5}</ul></td></tr>)",
       id, Duration(Number(mail, "age_seconds")), ReadableBytes(static_cast<std::uint64_t>(Number(mail, "bytes"))),
-      Text(mail, "class"), Foreign("&lt;" + Text(mail, "sender") + "&gt;"), recipients);
+      Text(mail, "class"), from, recipients);
 }
 
 // What stands in the place of a list without mails.

@@ -212,7 +212,8 @@
     }
     return make("tr", {}, rowHead(make("a", { href: `/queue?id=${mail.id}` }, mail.id)),
       numberCell("age", duration(mail.age_seconds)), numberCell("size", size(mail.bytes)),
-      cell("class", mail.class), make("td", { class: "from", "data-name": "sender" }, foreign(`<${mail.sender}>`)),
+      cell("class", mail.class), make("td", { class: "from", "data-name": "sender" }, foreign(`<${mail.sender}>`),
+        mail.subject ? make("p", { class: "subject" }, foreign(mail.subject)) : null),
       make("td", { class: "to" }, make("ul", { class: "recipients" }, items), may_change ? mailButtons(mail) : null));
   }
 

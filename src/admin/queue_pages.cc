@@ -13,7 +13,6 @@
 #include "admin/queue_commands.h"
 #include "admin/queue_html.h"
 #include "admin/queue_json.h"
-#include "admin/queue_subject.h"
 #include "admin/queue_walk.h"
 #include "admin/status_command.h"
 
@@ -64,7 +63,8 @@ QueuePages::QueuePages(async::Executor executor, queue::MailQueue* queue, const 
       clock_(clock),
       controls_(controls),
       options_(std::move(options)),
-      tallies_(std::move(executor), queue, clock) {}
+      tallies_(std::move(executor), queue, clock),
+      subjects_(queue) {}
 
 std::string_view QueuePages::MethodsOf(std::string_view path) {
   if (QueueControls::Has(path)) return "POST";
@@ -107,6 +107,7 @@ Task<HttpAnswer> QueuePages::AnswerWithData(HttpRequest request, QueueView view)
   if (auto access = controls_->AccessOf(request)) {
     data["access"] = *std::move(access);
     if (data.contains("mail")) co_await AddSubject(queue_, *view.mail, &data.at("mail").as_object());
+    if (data.contains("mails")) co_await subjects_.AddTo(&data.at("mails").as_array());
   }
   if (PathOf(request.target) == kPagePath) co_return BrowserPage("text/html; charset=utf-8", QueueHtml(data, view));
   co_return BrowserPage("application/json", json::serialize(data));

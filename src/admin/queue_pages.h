@@ -11,6 +11,7 @@
 
 #include "admin/http_message.h"
 #include "admin/queue_controls.h"
+#include "admin/queue_subject.h"
 #include "admin/queue_tally_cache.h"
 #include "admin/queue_view.h"
 #include "async/asio.h"
@@ -64,6 +65,7 @@ class QueuePages {
   QueueControls* controls_;
   QueuePagesOptions options_;
   QueueTallyCache tallies_;
+  ListedSubjects subjects_;
   std::uint32_t answers_ = 0;
 };
 
