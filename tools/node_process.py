@@ -42,6 +42,11 @@ class NodeProcess:
         self.process = subprocess.Popen([*self.program, "serve", "--config", self.config], stdout=subprocess.PIPE, stderr=log,
                                         stdin=subprocess.DEVNULL)
         log.close()
+        self.await_welcome(seconds)
+        return time.monotonic() - began
+
+    def await_welcome(self, seconds=30):
+        """Learns the ports from what the node prints when it is ready."""
         self.ports = {}
         for line in iter(self.process.stdout.readline, b""):
             match = re.match(rb"  (\w+)\s+[\d.]+:(\d+)$", line.rstrip())
@@ -52,7 +57,6 @@ class NodeProcess:
         if not self.ports:
             self.process.wait(seconds)
             raise AssertionError(f"the node did not start:\n{self.log()}")
-        return time.monotonic() - began
 
     def stop(self, seconds=30):
         """SIGTERM, and the exit code."""

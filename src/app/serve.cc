@@ -52,6 +52,7 @@ struct ServeRun {
   bool is_reloading = false;
   async::Notifier reload_ended{shard->executor()};
   int exit_code = 0;
+  bool starts_anew = false;
 };
 
 void Fail(ServeRun* run, const std::string& sentence, int exit_code = kExitFailed) {
@@ -136,8 +137,8 @@ async::Task<base::Result<node::ConfigChanges>> ReloadNode(ServeRun* run) {
   co_return reloaded;
 }
 
-// What was under way when the disk fell silent is in doubt, and only a start finds out: so the node ends, and whoever
-// keeps it running starts it.
+// What was under way when the disk fell silent is in doubt, and only a start finds out: so the node ends, and is
+// started anew.
 void OnDiskIsBack(ServeRun* run) {
   run->disk_is_back = true;
   if (run->signals != nullptr) run->signals->cancel();
@@ -196,8 +197,12 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   spool.BeginStop();
   const auto stopped = co_await (*node)->Stop();
   co_await spool.Stop();
-  if (run->disk_is_back) {
+  if (run->disk_is_back && run->notifier.is_heard()) {
+    // Only systemd can give it root's rights again, for its ports and its disk.
     Fail(run, "the disk did not answer for a while and answers again: the node ends to be started anew");
+  } else if (run->disk_is_back) {
+    base::LogInfo("starting_anew", {{"why", "the disk did not answer for a while and answers again"}});
+    run->starts_anew = true;
   } else if (!stopped) {
     Fail(run, "stopped, but " + stopped.error().message());
   }
@@ -206,9 +211,8 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   run->shard->Abort();
 }
 
-}  // namespace
-
-int Serve(const std::string& config_path) {
+// The exit code. Nothing: the node is to be started anew.
+std::optional<int> ServeOnce(const std::string& config_path) {
   const base::SystemClock clock;
   async::Shard shard("core");
   ServeRun run{.config_path = config_path, .shard = &shard, .clock = &clock};
@@ -242,7 +246,15 @@ int Serve(const std::string& config_path) {
                    if (error) std::rethrow_exception(error);
                  });
   shard.RunHere();
-  return run.exit_code;
+  return run.starts_anew ? std::nullopt : std::optional(run.exit_code);
+}
+
+}  // namespace
+
+int Serve(const std::string& config_path) {
+  for (;;) {
+    if (const std::optional<int> exit_code = ServeOnce(config_path)) return *exit_code;
+  }
 }
 
 }  // namespace app

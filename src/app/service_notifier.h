@@ -28,6 +28,9 @@ class ServiceNotifier {
   ServiceNotifier(const ServiceNotifier&) = delete;
   ServiceNotifier& operator=(const ServiceNotifier&) = delete;
 
+  // Whether systemd runs this process as a service.
+  bool is_heard() const { return !options_.socket.empty(); }
+
   // One line for `systemctl status`.
   void Status(std::string_view text);
   void Ready(std::string_view status);

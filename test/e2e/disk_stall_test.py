@@ -1,8 +1,8 @@
 """A disk that stops answering: the file system below the volume's loop device is frozen.
 
 While it stands, whoever does not need it is answered as always, and mail under way gets its 250 when it is back. If it stands longer than a
-write may take, mail gets 451; the node ends when the disk is back, and takes mail again once it is started, as systemd does. Needs root and
-loop devices, else it is skipped (exit code 77).
+write may take, mail gets 451; when the disk is back the node starts anew, by itself or through systemd. Needs root and loop devices,
+else it is skipped (exit code 77).
 
 The freeze ends with this test, whatever kills it.
 """
@@ -28,6 +28,7 @@ from run_tests import run_tests, skip
 ALICE = "alice@example.test"
 STALL_SECONDS = 15
 ANSWER_MAX = 0.05
+HICCUP_MAX = 2            # Of a single answer: other tests run beside this one. A node that waits for the disk takes longer.
 WRITE_MAX_SECONDS = 100   # Two tries of at most 45 s each, and some more.
 AGAIN_MAX_SECONDS = 30
 SUPERVISOR_PAUSE = 2      # RestartSec of the package's unit.
@@ -115,6 +116,7 @@ class Asker:
     def __init__(self, node):
         self.node = node
         self.longest = {}
+        self.slowest = 0
         self.smtp = smtplib.SMTP("127.0.0.1", node.ports["smtp"])
         self.imap = self.login()
 
@@ -128,6 +130,9 @@ class Asker:
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
             assert client.ehlo()[0] == 250
 
+    def mail(self):
+        assert b"Subject: before" in self.imap.fetch("1", "(BODY.PEEK[])")[1][0][1]
+
     def health(self):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}/healthz") as page:
             assert page.status == 200
@@ -135,13 +140,14 @@ class Asker:
     def ask_all(self):
         for what, question in (("greeting", self.greeting), ("SMTP NOOP", self.smtp.noop), ("IMAP NOOP", self.imap.noop),
                                ("login", lambda: self.login().logout()), ("list of mails", lambda: self.imap.fetch("1:*", "(UID FLAGS RFC822.SIZE)")),
-                               ("/healthz", self.health)):
+                               ("a mail", self.mail), ("/healthz", self.health)):
             times = []
             while len(times) < 10 and min(times, default=1) > ANSWER_MAX:
                 began = time.monotonic()
                 question()
                 times.append(time.monotonic() - began)
             self.longest[what] = max(self.longest.get(what, 0), min(times))
+            self.slowest = max(self.slowest, *times)
 
 
 class DiskStallTest(unittest.TestCase):
@@ -155,13 +161,19 @@ class DiskStallTest(unittest.TestCase):
         disk = stack.enter_context(mounted(os.path.join(below, "disk.image"), 300 << 20, os.path.join(self.folder, "disk")))
         self.freezer = Freezer(below)
         stack.callback(self.freezer.end)
-        self.node = Node(volume=f'path = "{disk}/volume.mffs"', volume_size="192MiB", segment_size="4MiB")
-        stack.callback(self.node.__exit__)
-        self.node.start()
-        self.assertEqual(Delivery(self.node.ports["smtp"], "before").result(30), 250)
+        self.stack, self.disk = stack, disk
+        self.node = self.start_node("volume.mffs")
 
-    def subjects(self):
-        client = imaplib.IMAP4("127.0.0.1", self.node.ports["imap"])
+    def start_node(self, volume, *environment):
+        node = Node(volume=f'path = "{self.disk}/{volume}"', volume_size="112MiB", segment_size="2MiB")
+        node.program = ["env", *environment, *node.program]
+        self.stack.callback(node.__exit__)
+        node.start()
+        self.assertEqual(Delivery(node.ports["smtp"], "before").result(30), 250)
+        return node
+
+    def subjects(self, node=None):
+        client = imaplib.IMAP4("127.0.0.1", (node or self.node).ports["imap"])
         client.login(ALICE, "posthorn")
         client.select("INBOX")
         _, found = client.fetch("1:*", "(BODY.PEEK[HEADER.FIELDS (SUBJECT)])")
@@ -178,7 +190,7 @@ class DiskStallTest(unittest.TestCase):
     def test_nobody_waits_for_a_disk_that_he_does_not_need(self):
         asker, mails = Asker(self.node), []
         asker.ask_all()  # Passwords and mailboxes are in memory now.
-        asker.longest.clear()
+        asker.longest, asker.slowest = {}, 0
         with self.freezer.frozen():
             end = time.monotonic() + STALL_SECONDS
             while time.monotonic() < end:
@@ -191,25 +203,30 @@ class DiskStallTest(unittest.TestCase):
         self.assertEqual([mail.result(30) for mail in mails], [250] * len(mails))
         self.assertEqual(sorted(self.subjects()), sorted(["before", *(mail.subject for mail in mails)]))
         self.assertEqual({what: took for what, took in asker.longest.items() if took > ANSWER_MAX}, {})
+        self.assertLess(asker.slowest, HICCUP_MAX)
         self.assertEqual(self.ready()[0], 200)
 
     def test_after_a_long_stand_the_node_takes_mail_again_by_itself(self):
+        service = self.start_node("service.mffs", f"NOTIFY_SOCKET={self.folder}/notify")
         with self.freezer.frozen():
-            waiting = Delivery(self.node.ports["smtp"], "refused")
-            self.assertEqual(waiting.result(WRITE_MAX_SECONDS), 451)
+            waiting = [Delivery(node.ports["smtp"], "refused") for node in (self.node, service)]
+            self.assertEqual([mail.result(WRITE_MAX_SECONDS) for mail in waiting], [451, 451])
             status, why = self.ready()
             self.assertEqual(status, 503, why)
             self.assertIn("read-only", why)
             self.assertIsNone(self.node.process.poll(), "the node serves what it has while the disk stands")
         back = time.monotonic()
-        self.assertEqual(self.node.process.wait(AGAIN_MAX_SECONDS), 1, "systemd starts what fails")
-        self.node.process.stdout.close()
+        wait_until(lambda: " starting_anew " in self.node.log(), "the node starts anew", AGAIN_MAX_SECONDS)
+        self.node.await_welcome()
+        self.assertEqual(service.process.wait(AGAIN_MAX_SECONDS), 1, "systemd starts what fails")
+        service.process.stdout.close()
         time.sleep(SUPERVISOR_PAUSE)
-        self.node.start()
-        self.assertEqual(Delivery(self.node.ports["smtp"], "after").result(AGAIN_MAX_SECONDS), 250)
-        self.assertLess(time.monotonic() - back, AGAIN_MAX_SECONDS)
-        wait_until(lambda: "after" in self.subjects(), "the mail")
-        self.assertIn("before", self.subjects())
+        service.start()
+        for node in (self.node, service):
+            self.assertEqual(Delivery(node.ports["smtp"], "after").result(AGAIN_MAX_SECONDS), 250)
+            self.assertLess(time.monotonic() - back, AGAIN_MAX_SECONDS)
+            self.assertLessEqual({"before", "after"}, set(self.subjects(node)))
+        self.assertEqual(self.node.stop(), 0)
 
 
 if __name__ == "__main__":
