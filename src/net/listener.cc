@@ -41,7 +41,7 @@ bool ConcernsOneConnection(int code) {
   }
 }
 
-// An accept(2) that finds nobody has made a socket and a file by then, which takes five times as long as to ask.
+// An accept(2) that finds nobody has made a socket and a file by then, which takes longer than to ask.
 bool HasWaiting(int listener) {
   pollfd asked{.fd = listener, .events = POLLIN, .revents = 0};
   return ::poll(&asked, 1, 0) > 0;

@@ -18,7 +18,7 @@ constexpr std::uint64_t kGroupBytes = 1u << 20;
 constexpr std::uint64_t kItemBytes = 256;  // What an entry takes besides its meta.
 constexpr std::size_t kSpareTextBytes = 1u << 20;
 constexpr std::chrono::milliseconds kBetweenTries{200};
-// Entries gather only while more than 200 a second keep coming. Who asks then waits for 256 at most: some 4 ms.
+// Entries gather only while more than 200 a second keep coming. Who asks then waits for 256 at most.
 constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
 constexpr std::chrono::milliseconds kGatheringMax{50};
@@ -63,10 +63,7 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
 }
 
 bool ApplyQueue::MayGather() {
-  const base::SteadyTime now = std::chrono::steady_clock::now();
-  const bool is_calm = calm_.earliest() <= now;
-  calm_.Went(now);
-  return !is_calm && pending_->items.size() < kGatheredMax;
+  return !calm_.GoesInTime(std::chrono::steady_clock::now()) && pending_->items.size() < kGatheredMax;
 }
 
 void ApplyQueue::AddWork(Work work, std::uint64_t bytes, Done done) {

@@ -29,8 +29,7 @@ void Company::SessionEnds() {
 
 bool Company::MustWait() {
   const base::SteadyTime now = clock_->SteadyNow();
-  const bool is_calm = pace_.earliest() <= now;
-  pace_.Went(now);
+  const bool is_calm = pace_.GoesInTime(now);
   if (waiting_ == 0) {
     if (is_calm || Wanted() < kCompanyMin || now < pauses_until_) return false;
     timer_.expires_after(kWaitForCompanyMax);
