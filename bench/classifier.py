@@ -26,7 +26,7 @@ from bench_lib import ROOT, WORK, Results
 from classifier_measures import Run, means, ratio_intervals
 from mail_corpus import Mail
 
-# Nothing is tuned on these orders.
+# Tuning uses other orders: docs/benchmarks.md says which.
 SEEDS = (1, 2, 3)
 MEASURES = ("1-AUC", "spam missed at 0.1 % fp")
 BAR = 0.6

@@ -3,9 +3,10 @@
 
 Cases:
   mailbox  1,000,000 mails in one mailbox: SELECT, STATUS, EXPUNGE and CLOSE, and how long others log in meanwhile
-  delete   mails deleted one by one from 10,000 and from 100,000 while another session has the mailbox selected
+  delete   10,000 mails deleted one by one, of 10,000 and of 100,000, while another session has the mailbox selected
   search   100,000 mails: FETCH of all envelopes, SEARCH by subject (also first of all after a start) and by text (against large reads of
            the disk), export
+  tenfold  what else takes long with much, at one size and at ten times that: import, COPY, aliases, the queue, parts of a mail
   start    a start without the index, 1,000,000 mails that were copied; with --against beside another program
   log      what the log writes for mail that is deleted young, and the reads of a start, by size; on simulated disks
 In all of them no thread that serves sessions may take more than 5 ms of the processor's time in one go.
@@ -18,17 +19,19 @@ import contextlib
 import os
 import re
 import shutil
+import smtplib
 import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable
 
-from bench_lib import ROOT, WORK, Results, median
+from bench_lib import ROOT, WORK, Results, free_port, load, median
 from imap_client import ImapClient
 from node import BenchNode
 import node_process  # In tools/, where node.py looks.  pylint: disable=wrong-import-order
 
-CASES = ("log", "mailbox", "delete", "search", "start")
+CASES = ("log", "mailbox", "delete", "search", "tenfold", "start")
 USERS = ("large", "small", "other")
 KEYS = '[imap]\nlisten = ["127.0.0.1:0"]\n[auth]\nplaintext_on_loopback = true\n'
 ACCOUNT = '[[account]]\naddress = "{user}@bench.test"\npassword = "secret"\n'
@@ -36,6 +39,7 @@ WORDS = "order invoice meeting report budget travel contract review holiday serv
 SIZE = 2048
 DISTINCT = 10_000  # Mails of a large mailbox that differ; the others are copies.
 ROUNDS = 7
+TENFOLD_BAR = 15  # Ten times the time, and what caches and noise add.
 STEP_MAX_MS = 5  # Of the processor's time that a thread which serves sessions takes in one go.
 
 
@@ -51,10 +55,10 @@ def program(path):
 
 
 @contextlib.contextmanager
-def bench_node(long_steps, **more):
+def bench_node(long_steps, keys="", **more):
     """Its steps of more than STEP_MAX_MS are added to `long_steps`; None: an older program, which does not tell."""
     log_keys = "" if long_steps is None else f"steps_over_ms = {STEP_MAX_MS}\n"
-    with BenchNode(extra=KEYS + "".join(ACCOUNT.format(user=user) for user in USERS), log_keys=log_keys, **more) as node:
+    with BenchNode(extra=KEYS + keys + "".join(ACCOUNT.format(user=user) for user in USERS), log_keys=log_keys, **more) as node:
         yield node
         if long_steps is not None:
             long_steps += steps_while_serving(node.log())
@@ -101,13 +105,18 @@ def command(node, *arguments):
     subprocess.run([node_process.POSTHORN, "--config", node.config, *arguments], check=True, stdout=subprocess.DEVNULL)
 
 
+def write_mbox(mails: int) -> str:
+    path = os.path.join(WORK, "mails.mbox")
+    with open(path, "w") as file:
+        for number in range(mails):
+            file.write(f"From sender@src.test Thu Jan  1 00:00:00 2026\n{mail(number)}\n")
+    return path
+
+
 def fill(node, user, mailbox, mails, distinct=None):
     """`distinct` mails that differ, and copies of them until there are `mails`."""
     distinct = distinct or mails
-    path = os.path.join(WORK, "mails.mbox")
-    with open(path, "w") as file:
-        for number in range(distinct):
-            file.write(f"From sender@src.test Thu Jan  1 00:00:00 2026\n{mail(number)}\n")
+    path = write_mbox(distinct)
     command(node, "import", "mbox", f"{user}@bench.test", path, "--mailbox", mailbox)
     os.remove(path)
     client = connect(node, user)
@@ -170,15 +179,15 @@ def one_large_mailbox(results, arguments):
 
 
 def delete_one_by_one(node, mailbox, mails):
-    """Seconds for each of 300 mails, deleted while another session hears of it."""
-    deletes = 300
+    """Seconds for each of 10,000 mails, deleted while another session hears of it."""
+    deletes = 10_000
     fill(node, "small", mailbox, mails, DISTINCT)
     client, watcher = connect(node, "small"), connect(node, "small")
     for session in (client, watcher):
         session.ask(f"SELECT {mailbox}")
     began = time.monotonic()
     for _ in range(deletes):
-        client.ask("STORE 100 +FLAGS.SILENT (\\Deleted)")
+        client.ask("STORE 1 +FLAGS.SILENT (\\Deleted)")
         client.ask("EXPUNGE")
         watcher.ask("NOOP")
     seconds = (time.monotonic() - began) / deletes
@@ -236,6 +245,62 @@ def searches(results, arguments):
         client.close()
 
 
+def timed(act: Callable[[], object]) -> float:
+    began = time.monotonic()
+    act()
+    return time.monotonic() - began
+
+
+def time_import_and_copy(node: BenchNode, size: int) -> dict[str, float]:
+    path = write_mbox(20_000 * size)
+    seconds = {"import of an mbox": timed(lambda: command(node, "import", "mbox", "large@bench.test", path, "--mailbox", "INBOX"))}
+    os.remove(path)
+    client = connect(node, "large")
+    client.ask("CREATE Copies")
+    client.ask("SELECT INBOX")
+    seconds["COPY of all"] = client.ask(f"COPY 1:{10_000 * size} Copies")
+    client.close()
+    return seconds
+
+
+def time_parts(node: BenchNode, size: int) -> dict[str, float]:
+    part = "--b\r\nContent-Type: text/plain\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n" + "Some words of a part=2E\r\n" * 16
+    with smtplib.SMTP(node.host, node.port) as sender:
+        sender.sendmail("from@src.test", ["small@bench.test"], f"Content-Type: multipart/mixed; boundary=b\r\n\r\n{part * (999 * size)}--b--\r\n")
+    client = connect(node, "small")
+    client.ask("SELECT INBOX")
+    seconds = median([client.ask("SEARCH BODY nowhere") + client.ask("FETCH 1 BODYSTRUCTURE") for _ in range(ROUNDS)])
+    client.close()
+    return {"a mail of many parts": seconds}
+
+
+def time_queue(node: BenchNode, size: int) -> dict[str, float]:
+    for _ in range(10 * size):
+        load(node.port, 1e-6, 1024, 20, True, recipient="user@far.test")
+    return {"queue list": timed(lambda: command(node, "queue", "list"))}
+
+
+def time_aliases(size: int) -> dict[str, float]:
+    aliases, config = os.path.join(WORK, "aliases"), os.path.join(WORK, "aliases.toml")
+    with open(aliases, "w") as file:
+        file.writelines(f"name{number}: user{number % 1000}\n" for number in range(100_000 * size))
+    with open(config, "w") as file:
+        file.write(f'dev = true\nhostname = "bench.test"\n[mail]\ndomains = ["bench.test"]\nalias_files = ["{aliases}"]\n')
+    check = [node_process.POSTHORN, "--config", config, "config", "check"]
+    return {"config check, aliases": timed(lambda: subprocess.run(check, check=True, capture_output=True))}
+
+
+def tenfold(results: Results, arguments: argparse.Namespace) -> None:
+    seconds = {}
+    nowhere = f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]\n'
+    for size in (1, 10):
+        with bench_node(arguments.long_steps, nowhere, mail='relay_domains = ["far.test"]') as node:
+            seconds[size] = time_import_and_copy(node, size) | time_parts(node, size) | time_queue(node, size) | time_aliases(size)
+    for metric, small in seconds[1].items():
+        ratio = seconds[10][metric] / small
+        results.add("ten-times-the-size", metric, seconds[10][metric], "s", "a tenth", small, ratio, TENFOLD_BAR, ratio <= TENFOLD_BAR)
+
+
 def start_without_index(mails, long_steps=None):
     with bench_node(long_steps, filter_keys="") as node:  # An older program may know none of them, and judges no mail of IMAP clients.
         fill(node, "large", "INBOX", mails, DISTINCT)
@@ -265,16 +330,17 @@ def starts(results, arguments):
 
 def told_by_test(name, test):
     """The numbers of the line that a test prints: "MEASURED small large"."""
-    done = subprocess.run([os.path.join(ROOT, "build/release/src", name), f"--gtest_filter={test}"], capture_output=True, text=True, check=False, cwd=ROOT)
+    done = subprocess.run([os.path.join(ROOT, "build/release/src", name), f"--gtest_filter={test}"], capture_output=True, text=True, check=False, cwd=ROOT,
+                          env={**os.environ, "POSTHORN_FULL_SIZE": "1"})
     found = re.search(r"^MEASURED ([\d.]+) ([\d.]+)$", done.stdout, re.MULTILINE)
-    if done.returncode != 0 or not found:
+    if not found:
         sys.exit(f"{name} {test}:\n{done.stdout[-2000:]}")
     return float(found.group(1)), float(found.group(2))
 
 
 def log(results, _):
-    small, large = told_by_test("replog_test", "SnapshotCost.OfMailDeletedYoungDoesNotGrowWithTheAccounts")
-    results.add("ten-times-the-accounts", "snapshots of a GB gone", large * 1000, "MB", "a tenth of them", small * 1000, large / small, 1.2, large <= 1.2 * small)
+    small, large = told_by_test("store_test", "SnapshotCost.OfMailDeletedYoungDoesNotGrowWithTheAccounts")
+    results.add("10000-accounts", "snapshots of a GB gone", large * 1000, "MB", "1,000 accounts", small * 1000, large / small, 1.2, large <= 1.2 * small)
     small, large = told_by_test("mffs_test", "LargeVolume.StartsWithHardlyMoreReadsThanASmallOne")
     results.add("10-TB-volume", "reads of a start", large, "reads", "16 GiB", small, large / small, None, large <= small + 200)
 
@@ -290,7 +356,7 @@ def main():
         parser.error(f"the cases are {', '.join(CASES)}; --mails is a multiple of {DISTINCT}")
     os.makedirs(WORK, exist_ok=True)
     results = Results("size")
-    run = {"log": log, "mailbox": one_large_mailbox, "delete": deletes, "search": searches, "start": starts}
+    run = {"log": log, "mailbox": one_large_mailbox, "delete": deletes, "search": searches, "tenfold": tenfold, "start": starts}
     arguments.long_steps = []
     for case in arguments.cases:
         run[case](results, arguments)

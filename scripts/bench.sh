@@ -18,6 +18,8 @@ all=$(programs | awk '!seen[$1]++')
 names=("$@")
 [ $# -gt 0 ] || mapfile -t names < <(cut -d' ' -f1 <<<"$all")
 
+names=("${names[@]//-/_}")  # bench-filter-place is filter_place.py.
+
 mkdir -p bench-results
 failed=()
 for name in "${names[@]}"; do
