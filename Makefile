@@ -17,7 +17,7 @@ CTEST := ctest --output-on-failure --no-tests=error
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test build dev bench model plots format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
+.PHONY: help run cluster test build dev bench model plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
         install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-asan configure-tsan
 
 help: ## list the targets
@@ -53,6 +53,9 @@ model: install-bench build ## train the general model of the spam classifier ane
 plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-results/)
 	@tools/plot.py
 
+docs: build ## write the keys of the configuration into docs/configuration.md
+	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
+
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
 
@@ -82,10 +85,10 @@ asan: install-test configure-asan ## run the unit and node tests under AddressSa
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
 TSAN_TESTS = async_test mffs_test replog_test gateway_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
-tsan: install-test configure-tsan ## run the tests of async, mffs, replog and gateway, and a node with session threads, under ThreadSanitizer
-	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test
+tsan: install-test configure-tsan ## run the tests of async, mffs, replog and gateway, and the program with four session threads under load, under ThreadSanitizer
+	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn
 	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
-	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^whole_node_test$$'
+	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads)$$'
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose

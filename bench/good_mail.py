@@ -40,7 +40,7 @@ def judge(files):
     with open(config, "w") as file:
         file.write('hostname = "mx.bench.test"\n[mail]\ndomains = ["bench.test"]\n')
     for begin in range(0, len(files), AT_ONCE):
-        command = [POSTHORN, "--config", config, "filter", "check", "--json", *files[begin:begin + AT_ONCE]]
+        command = [POSTHORN, "--config", config, "filter", "check", "--alone", "--json", *files[begin:begin + AT_ONCE]]
         for line in subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines():
             yield json.loads(line)
 

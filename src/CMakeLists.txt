@@ -70,5 +70,8 @@ list(REMOVE_ITEM hot posthorn_raft posthorn_cluster_map posthorn_cluster_peer po
 list(TRANSFORM hot REPLACE "(.+)" "$<TARGET_FILE:\\1>")
 list(JOIN hot " " hot)
 target_link_options(posthorn PRIVATE "SHELL:-Wl,--whole-archive ${hot} -Wl,--no-whole-archive")
-# Shared libraries keep their own copies of such functions, which are optimised: spdlog took those of our commands.
-target_link_options(posthorn PRIVATE LINKER:--exclude-libs,ALL)
+# Shared libraries keep their own copies of such functions, which are optimised: spdlog took those of our commands. But a sanitizer
+# is a library too, and they must have its malloc.
+if(NOT POSTHORN_SANITIZE)
+  target_link_options(posthorn PRIVATE LINKER:--exclude-libs,ALL)
+endif()

@@ -74,17 +74,19 @@ void AddPause(const RecipientStatus& recipient, const queue::MailQueue& mail_que
   }
 }
 
-void AddVerdict(const std::string& line, json::object* out) {
-  const auto verdict = mail::ReadVerdict(line);
-  if (!verdict) return;
+json::object VerdictJson(const mail::Verdict& verdict) {
   json::array reasons;
-  for (const mail::Reason& reason : verdict->reasons) {
+  for (const mail::Reason& reason : verdict.reasons) {
     json::object& row = reasons.emplace_back(json::object()).get_object();
     row["name"] = JsonText(reason.name);
     row["weight"] = reason.weight;
     if (!reason.detail.empty()) row["detail"] = JsonText(reason.detail);
   }
-  (*out)["verdict"] = {{"score", verdict->score}, {"class", ToString(verdict->cls)}, {"reasons", std::move(reasons)}};
+  return {{"score", verdict.score}, {"class", ToString(verdict.cls)}, {"reasons", std::move(reasons)}};
+}
+
+void AddVerdict(const std::string& line, json::object* out) {
+  if (const auto verdict = mail::ReadVerdict(line)) (*out)["verdict"] = VerdictJson(*verdict);
 }
 
 json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& selection,

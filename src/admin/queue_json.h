@@ -8,11 +8,14 @@
 #include "admin/queue_selection.h"
 #include "admin/queue_tally.h"
 #include "base/clock.h"
+#include "mail/verdict.h"
 #include "queue/mail_queue.h"
 
 namespace admin {
 
-// Adds "verdict" (score, class, reasons), as mail::ReadVerdict() takes it. Without one it adds nothing.
+// "score", "class", "reasons".
+boost::json::object VerdictJson(const mail::Verdict& verdict);
+// Adds that as "verdict", of a line as mail::ReadVerdict() takes it. Without one it adds nothing.
 void AddVerdict(const std::string& line, boost::json::object* out);
 
 // In a line of a list. A mail may have a thousand recipients: they are counted by state, and the first few that are in

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -153,7 +154,14 @@ std::optional<std::set<std::string>> ConfigSubcommands::AskForAccounts() const {
 void ConfigSubcommands::CheckAccounts(const node::NodeConfig& config, std::vector<Problem>* problems,
                                       std::vector<Problem>* warnings) const {
   const auto accounts = AskForAccounts();
-  if (!accounts) return;
+  if (!accounts) {
+    // A node that has never run has no accounts.
+    std::error_code unknown;
+    if (!invocation_->is_json() && std::filesystem::exists(config.VolumePath(), unknown)) {
+      invocation_->Warn("note: the node does not answer, so domains and aliases were not compared with its accounts\n");
+    }
+    return;
+  }
   const auto exists = [&](const std::string& account) {
     const std::string domain = account.substr(account.rfind('@') + 1);
     return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0;

@@ -11,10 +11,11 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "admin/queue_json.h"
+#include "app/commands_pages.h"
 #include "app/commands_text.h"
 #include "async/run_to_end.h"
 #include "async/worker_pool.h"
-#include "filter/saved_mail.h"
 #include "mail/charset.h"
 #include "mail/line_ends.h"
 #include "mail/unwrapped_mail.h"
@@ -30,6 +31,8 @@ using base::Error;
 using base::Result;
 
 namespace {
+
+constexpr std::size_t kNameBytesMax = 255;
 
 // As it came over the wire: files mostly have the line ends of their system.
 std::string WithCrlf(std::string bytes) {
@@ -63,14 +66,16 @@ json::string Utf8(const std::string& text) {
   return json::string(mail::ToUtf8(Printable(text), {}));
 }
 
-json::object ToJson(const std::string& file, const mail::Verdict& verdict) {
+// Each reason has a detail, be it empty.
+json::object ToJson(const std::string& file, const json::object& verdict) {
   json::array reasons;
-  for (const mail::Reason& reason : verdict.reasons) {
-    reasons.push_back(json::object{{"name", reason.name}, {"weight", reason.weight}, {"detail", Utf8(reason.detail)}});
+  for (json::object& reason : RowsOf(verdict, "reasons")) {
+    reason["detail"] = Utf8(TextOf(reason, "detail"));
+    reasons.push_back(std::move(reason));
   }
   return {{"file", Utf8(file)},
-          {"score", verdict.score},
-          {"class", ToString(verdict.cls)},
+          {"score", verdict.at("score")},
+          {"class", verdict.at("class")},
           {"reasons", std::move(reasons)}};
 }
 
@@ -90,8 +95,12 @@ FilterSubcommands::FilterSubcommands(CLI::App* root, Invocation* invocation) : i
       ->type_name("NAME");
   check->add_option("--from", sender_, "Envelope sender (default: by the field Return-Path)")->type_name("ADDRESS");
   check->add_flag("--dns", asks_dns_, "Ask the DNS too, as the node does when a mail comes in");
+  check->add_option("--to", recipient_, "Recipient, so that what this user has taught the node counts")
+      ->type_name("ADDRESS");
+  check->add_flag("--alone", is_alone_, "Leave the running node out: to try a configuration that it does not have");
   check->footer(
-      "Settings are those of the configuration's [filter], if there is one.\n"
+      "The running node judges, by its settings and by what it has learned. Without one the settings are those of\n"
+      "the configuration's [filter], if there is one.\n"
       "Examples:\n  posthorn filter check mail.eml\n  posthorn filter check --json --dns spam/*.eml\n"
       "  posthorn queue cat 80000001-2a | posthorn filter check -\n"
       "Exit codes: 0 all were judged, 1 a file could not be read.");
@@ -124,13 +133,17 @@ int FilterSubcommands::Check() {
   if (!own) return invocation_->Fail(own.error());
   // The seed only says where things lie in memory.
   const filter::Rules rules = node::FilterKeysOf(*config).Rules(
-      {.classifier = std::make_shared<filter::learn::Classifier>(1), .own_rules = *own});
+      {.classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(1)), .own_rules = *own});
   return *async::RunToEnd(
       &shard, CheckFiles({.executor = shard.executor(), .clock = &clock, .resolver = resolver.get()}, rules));
 }
 
 async::Task<Result<int>> FilterSubcommands::CheckFiles(filter::Filter::World world, filter::Rules rules) {
   int exit_code = kExitOk;
+  std::optional<admin::ControlClient> node;
+  if (!is_alone_) {
+    if (auto connected = invocation_->ConnectToNode()) node.emplace(*std::move(connected));
+  }
   for (const std::string& file : files_) {
     const auto bytes = ReadMail(file, invocation_->terminal().in);
     if (!bytes) {
@@ -141,29 +154,53 @@ async::Task<Result<int>> FilterSubcommands::CheckFiles(filter::Filter::World wor
     if (!client_.empty()) saved.client_ip = client_;
     if (!helo_.empty()) saved.helo = helo_;
     if (!sender_.empty()) saved.sender = sender_;
+    if (node) {
+      const Result<json::object> verdict = AskNode(&*node, saved);
+      if (verdict) {
+        Tell(file, saved, *verdict, true);
+        continue;
+      }
+      if (verdict.error().code() != Errc::kUnsupported) co_return invocation_->Fail(verdict.error());
+      node.reset();
+    }
     filter::Filter filter(world, rules);
     const mail::Verdict verdict = co_await Judge(
         &filter,
         {.client_ip = saved.client_ip, .helo = saved.helo, .account = {}, .sender = saved.sender, .recipients = {}},
         saved.text);
-    Tell(file, saved.client_ip, verdict);
+    Tell(file, saved, admin::VerdictJson(verdict), false);
   }
   co_return exit_code;
 }
 
-void FilterSubcommands::Tell(const std::string& file, const std::string& client_ip,
-                             const mail::Verdict& verdict) const {
+Result<json::object> FilterSubcommands::AskNode(admin::ControlClient* node, const filter::SavedMail& mail) const {
+  // They may come from the mail, and be any bytes.
+  const auto name = [](const std::string& text) { return Utf8(text.substr(0, kNameBytesMax)); };
+  return node->CallWithBody("filter.check",
+                            {{"client", name(mail.client_ip)},
+                             {"helo", name(mail.helo)},
+                             {"from", name(mail.sender)},
+                             {"to", name(recipient_)},
+                             {"dns", asks_dns_}},
+                            {std::string(mail.text)});
+}
+
+void FilterSubcommands::Tell(const std::string& file, const filter::SavedMail& mail, const json::object& verdict,
+                             bool is_of_node) const {
   if (invocation_->is_json()) {
     invocation_->PrintJson(ToJson(file, verdict));
     return;
   }
   std::ostream& out = invocation_->out();
-  out << fmt::format("{}: {}, {:.1f} points\n", Printable(file), ToString(verdict.cls), verdict.score);
-  for (const mail::Reason& reason : verdict.reasons) {
-    out << fmt::format("  {:<20} {:>5.1f}  {}\n", reason.name, reason.weight, Printable(reason.detail));
+  out << fmt::format("{}: {}, {:.1f} points\n", Printable(file), TextOf(verdict, "class"),
+                     verdict.at("score").to_number<double>());
+  for (const json::object& reason : RowsOf(verdict, "reasons")) {
+    out << fmt::format("  {:<20} {:>5.1f}  {}\n", TextOf(reason, "name"), reason.at("weight").to_number<double>(),
+                       Printable(TextOf(reason, "detail")));
   }
-  if (client_ip.empty()) out << "  not known: the client's address; give it with --client\n";
+  if (mail.client_ip.empty()) out << "  not known: the client's address; give it with --client\n";
   if (!asks_dns_) out << "  not asked: the DNS; --dns asks it\n";
+  if (!is_of_node) out << "  not asked: a node, so nothing counts that it has learned\n";
 }
 
 }  // namespace app

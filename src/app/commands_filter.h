@@ -11,28 +11,33 @@
 #include "app/commands_invocation.h"
 #include "base/result.h"
 #include "filter/filter.h"
+#include "filter/saved_mail.h"
 #include "node/config.h"
 
 namespace app {
 
-// `check` needs no node. Holds what the options are parsed into. Owned by RunCommandLine.
+// `check` asks the node, and does without one. Holds what the options are parsed into. Owned by RunCommandLine.
 class FilterSubcommands {
  public:
   FilterSubcommands(CLI::App* root, Invocation* invocation);
 
  private:
   int Check();
-  // The exit code.
+  // The exit code. Without a node, or if its filter is off, the mails are judged here, by `world` and `rules`.
   async::Task<base::Result<int>> CheckFiles(filter::Filter::World world, filter::Rules rules);
   base::Result<node::NodeConfig> Config() const;
-  void Tell(const std::string& file, const std::string& client_ip, const mail::Verdict& verdict) const;
+  base::Result<boost::json::object> AskNode(admin::ControlClient* node, const filter::SavedMail& mail) const;
+  void Tell(const std::string& file, const filter::SavedMail& mail, const boost::json::object& verdict,
+            bool is_of_node) const;
 
   Invocation* invocation_;
   std::vector<std::string> files_;
   std::string client_;
   std::string helo_;
   std::string sender_;
+  std::string recipient_;
   bool asks_dns_ = false;
+  bool is_alone_ = false;
   std::unique_ptr<FilterReplaySubcommand> replay_;
 };
 

@@ -67,8 +67,8 @@ std::string PortsText(const node::NodeConfig& config) {
   std::string text;
   const std::pair<const char*, std::vector<const std::vector<std::string>*>> services[] = {
       {"smtp", {&config.smtp_listen}},
-      {"submission", {&config.submissions_listen, &config.submission_listen}},
-      {"imap", {&config.imaps_listen, &config.imap_listen}}};
+      {"submission", {&config.submission_listen_tls, &config.submission_listen}},
+      {"imap", {&config.imap_listen_tls, &config.imap_listen}}};
   for (const auto& [name, lists] : services) {
     text += fmt::format("{}{}", text.empty() ? "" : ", ", name);
     for (const auto* list : lists) {
@@ -337,8 +337,8 @@ bool SetupSubcommand::GetsMailToRoot() const {
 
 void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
   const std::string host = config.HostName();
-  const MailProgramPort imap = PortOf(config.imaps_listen, config.imap_listen);
-  const MailProgramPort submission = PortOf(config.submissions_listen, config.submission_listen);
+  const MailProgramPort imap = PortOf(config.imap_listen_tls, config.imap_listen);
+  const MailProgramPort submission = PortOf(config.submission_listen_tls, config.submission_listen);
   if (invocation_->is_json()) {
     invocation_->PrintJson({{"config", invocation_->ConfigPath()},
                             {"login", account_},

@@ -79,7 +79,7 @@ std::optional<SetupAnswers> ReadAnswers(std::string_view text) {
   if (!config || config->postmaster.empty()) return std::nullopt;
   SetupAnswers answers{.account = config->postmaster,
                        .hostname = config->hostname,
-                       .volume_bytes = config->volume_bytes,
+                       .volume_bytes = config->volume_size,
                        .certificate = config->tls_certificate,
                        .key = config->tls_key};
   answers.has_ipv6 = std::ranges::count(config->smtp_listen, "[::]:25") > 0;

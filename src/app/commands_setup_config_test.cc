@@ -30,10 +30,10 @@ TEST(ComposeConfig, ServesTheAccountsDomainToEverybody) {
   EXPECT_EQ(config->hostname, "mx.example.test");
   EXPECT_THAT(config->domains, ElementsAre("example.test"));
   EXPECT_EQ(config->postmaster, "alice@example.test");
-  EXPECT_EQ(config->volume_bytes, 40ull << 30);
+  EXPECT_EQ(config->volume_size, 40ull << 30);
   EXPECT_THAT(config->smtp_listen, ElementsAre("0.0.0.0:25", "[::]:25"));
-  EXPECT_THAT(config->submissions_listen, ElementsAre("0.0.0.0:465", "[::]:465"));
-  EXPECT_THAT(config->imaps_listen, ElementsAre("0.0.0.0:993", "[::]:993"));
+  EXPECT_THAT(config->submission_listen_tls, ElementsAre("0.0.0.0:465", "[::]:465"));
+  EXPECT_THAT(config->imap_listen_tls, ElementsAre("0.0.0.0:993", "[::]:993"));
 }
 
 TEST(ComposeConfig, NamesNoAddressThatTheMachineLacks) {
@@ -42,7 +42,7 @@ TEST(ComposeConfig, NamesNoAddressThatTheMachineLacks) {
   const auto config = node::ParseConfig(ComposeConfig(answers), "test");
   ASSERT_TRUE(config.has_value()) << config.error().message();
   for (const auto* listen :
-       {&config->smtp_listen, &config->submission_listen, &config->submissions_listen, &config->imaps_listen}) {
+       {&config->smtp_listen, &config->submission_listen, &config->submission_listen_tls, &config->imap_listen_tls}) {
     ASSERT_EQ(listen->size(), 1u);
     EXPECT_TRUE(listen->front().starts_with("0.0.0.0:"));
   }

@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "node/config.h"
+#include "node/config_page.h"
 #include "node/version.h"
 
 namespace app {

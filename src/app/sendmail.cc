@@ -169,10 +169,10 @@ int Submit(const Invocation& invocation, const SendmailOptions& options, const n
     const bool nobody = mail.error().code() == base::Errc::kNotFound;
     return Fail(invocation, nobody ? kExUsage : kExDataErr, mail.error().message());
   }
-  if (mail->message.size() > config.message_bytes_max) {
+  if (mail->message.size() > config.mail_size_max) {
     return Fail(invocation, kExDataErr,
                 fmt::format("the mail is larger than this server accepts: {} bytes, at most {}", mail->message.size(),
-                            config.message_bytes_max));
+                            config.mail_size_max));
   }
   const auto address = node::LocalSmtpAddress(config);
   if (!address) return Fail(invocation, kExConfig, address.error().message());

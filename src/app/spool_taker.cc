@@ -26,7 +26,7 @@ SpoolTaker::SpoolTaker(async::Executor executor, const base::Clock* clock, const
       folder_(config.SpoolFolder()),
       node_(node::LocalSmtpAddress(config)),
       hostname_(config.HostName()),
-      file_bytes_max_(config.message_bytes_max + kEnvelopeBytes),
+      file_bytes_max_(config.mail_size_max + kEnvelopeBytes),
       lifetime_(config.queue_lifetime),
       tasks_(executor, "spool"),
       pool_({.name = "spool", .threads = 1}) {}

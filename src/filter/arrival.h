@@ -22,6 +22,8 @@ struct Arrival {
   std::string_view id{};                     // Of the mail.
   bool is_queued = false;                    // It was accepted: no client is there any more.
   const std::vector<mail::Reason>* found = nullptr;  // What was found in it before that; null: nothing.
+  bool is_trial = false;  // Somebody only wants to know its verdict: nothing is learned from it.
+  bool may_ask_dns = true;
 };
 
 }  // namespace filter

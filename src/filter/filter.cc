@@ -64,7 +64,7 @@ class RunningInspection final : public Inspection {
         guests_(std::move(guests)),
         id_(guests_ == nullptr ? "" : arrival.id),
         is_queued_(arrival.is_queued),
-        is_judged_anew_(is_queued_ && arrival.cls != mail::Class::kUnjudged),
+        is_judged_anew_(arrival.is_trial || (is_queued_ && arrival.cls != mail::Class::kUnjudged)),
         is_put_off_(arrival.cls == mail::Class::kUnjudged && !is_queued_) {
     awaits_client_ = IsInFront(*rules_, inquiry_->mail().client_ip);
     if (!awaits_client_) BeginInquiry();
@@ -311,12 +311,13 @@ bool Filter::IsPutOff(const Arrival& arrival) {
 
 std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   if (!LooksAt(arrival)) return nullptr;
+  net::Resolver* const resolver = arrival.may_ask_dns ? world_.resolver : nullptr;
   const Inquiry::World world{
-      .asking = &asking_, .clock = world_.clock, .resolver = world_.resolver, .metrics = &world_.metrics};
+      .asking = &asking_, .clock = world_.clock, .resolver = resolver, .metrics = &world_.metrics};
   auto inquiry = std::make_shared<Inquiry>(world_.executor, world, rules_, MailOf(arrival, world_.clock->WallNow()));
   if (arrival.found != nullptr) inquiry->mail().known.reasons = *arrival.found;
   const bool is_put_off = arrival.cls == mail::Class::kUnjudged && !arrival.is_queued;
-  if (world_.resolver != nullptr && !is_put_off) {
+  if (resolver != nullptr && !is_put_off) {
     inquiry->mail().signatures = std::make_unique<sender::DkimVerifier>(&keys_);
   }
   // Other filters see what comes from outside, while its client waits. Of a user's mail they would make more than the

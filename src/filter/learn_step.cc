@@ -41,7 +41,7 @@ async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* fi
   // What one user calls spam does not count for a mail to several.
   std::string user;
   if (mail->recipients.size() == 1) user = account_of_ ? account_of_(mail->recipients[0]) : mail->recipients[0];
-  const learn::Opinion opinion = OpinionOf({.message = mail->text, .user = user, .facts = facts});
+  const learn::Opinion opinion = classifier_->Judge({.message = mail->text, .user = user, .facts = facts});
   if (const double reported = kPointsReported * opinion.reported; reported >= 0.5) {
     findings->Add(
         kReported, reported,
@@ -54,11 +54,6 @@ async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* fi
   const double odds = std::exp(opinion.score);
   findings->Add(points > 0 ? kLikeSpam : kGood, points,
                 fmt::format("{:.0f} % of mail like this is spam", 100 * odds / (1 + odds)));
-}
-
-learn::Opinion LearnStep::OpinionOf(const learn::Sample& sample) const {
-  const auto hold = lock_->ToRead();
-  return classifier_->Judge(sample);
 }
 
 }  // namespace filter

@@ -7,8 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/read_write_lock.h"
-#include "filter/learn/classifier.h"
+#include "filter/learn_shared.h"
 #include "filter/step.h"
 
 namespace filter {
@@ -18,20 +17,16 @@ using AccountOf = std::function<std::string(const std::string& recipient)>;
 
 class LearnStep final : public Step {
  public:
-  // Without `account_of` a recipient's address is that of their account. `lock`: as in Teacher::World.
-  explicit LearnStep(std::shared_ptr<const learn::Classifier> classifier, AccountOf account_of = {},
-                     std::shared_ptr<const base::ReadWriteLock> lock = std::make_shared<base::ReadWriteLock>())
-      : classifier_(std::move(classifier)), account_of_(std::move(account_of)), lock_(std::move(lock)) {}
+  // Without `account_of` a recipient's address is that of their account.
+  explicit LearnStep(std::shared_ptr<const SharedClassifier> classifier, AccountOf account_of = {})
+      : classifier_(std::move(classifier)), account_of_(std::move(account_of)) {}
   std::string_view name() const override { return "learn"; }
   Phase phase() const override { return Phase::kLast; }
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:
-  learn::Opinion OpinionOf(const learn::Sample& sample) const;
-
-  std::shared_ptr<const learn::Classifier> classifier_;
+  std::shared_ptr<const SharedClassifier> classifier_;
   AccountOf account_of_;
-  std::shared_ptr<const base::ReadWriteLock> lock_;
 };
 
 // Whether a reason of this name comes from here.

@@ -22,14 +22,16 @@ TEST(LearnStep, GivesPointsByTheOddsWithinLimits) {
 }
 
 TEST(LearnStep, KnowsAgainWhatItWasTaught) {
-  const auto classifier = std::make_shared<learn::Classifier>(1, learn::Classifier::Start::kEmpty);
+  const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1, learn::Classifier::Start::kEmpty));
   const Mail spam = OrderlyMail("", "Cheap watches, cheap pills, buy now and win a prize\r\n");
   const Mail good = OrderlyMail("", "The minutes of our meeting on Friday are in the folder\r\n");
   EXPECT_EQ(Names(Look(LearnStep(classifier), spam)), "") << "nobody has taught it anything";
-  for (int i = 0; i < 50; ++i) {
-    classifier->Learn({.message = spam.text, .user = "alice@example.test"}, true);
-    classifier->Learn({.message = good.text, .user = "alice@example.test"}, false);
-  }
+  classifier->With([&](learn::Classifier& taught) {
+    for (int i = 0; i < 50; ++i) {
+      taught.Learn({.message = spam.text, .user = "alice@example.test"}, true);
+      taught.Learn({.message = good.text, .user = "alice@example.test"}, false);
+    }
+  });
   EXPECT_EQ(Names(Look(LearnStep(classifier), spam)), "looks_like_spam");
   EXPECT_EQ(Names(Look(LearnStep(classifier), good)), "looks_good");
 }
@@ -38,12 +40,13 @@ TEST(LearnStep, TakesTheNextMailOfACampaignForSpam) {
   const std::string words =
       "Dear customer, the parcel with your new garden chairs waits at our depot since Monday because nobody has paid "
       "the small customs fee yet. Please confirm address and card within two days.\r\n";
-  const auto classifier = std::make_shared<learn::Classifier>(1);
+  const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1));
   const LearnStep step(classifier, [](const std::string& recipient) {
     return recipient == "alice@example.test" ? std::string("boss@example.test") : recipient;
   });
   Mail mail = OrderlyMail("", words + "Your number is 1\r\n");
-  classifier->Teach({.message = mail.text, .user = "boss@example.test"}, true);
+  classifier->With(
+      [&](learn::Classifier& taught) { taught.Teach({.message = mail.text, .user = "boss@example.test"}, true); });
   mail = OrderlyMail("X-Number: 2\r\n", words + "Your number is 2\r\n");
   const Findings findings = Look(step, mail);
   ASSERT_FALSE(findings.reasons.empty());

@@ -45,10 +45,7 @@ Teacher::Teacher(World world, Pace pace)
 
 async::Task<void> Teacher::Load() {
   auto kept = co_await keeper_.Load();
-  if (kept) {
-    const auto hold = world_.lock->ToChange();
-    std::swap(*world_.classifier, *kept);
-  }
+  if (kept) world_.classifier->With([&kept](learn::Classifier& classifier) { std::swap(classifier, *kept); });
 }
 
 void Teacher::Start() {
@@ -112,11 +109,12 @@ async::Task<learn::Lesson> Teacher::Learn(std::string bytes, Label label, std::s
   const std::vector<std::string_view> facts(mail.facts.begin(), mail.facts.end());
   const learn::Sample sample{.message = mail.text, .user = account, .facts = facts};
   while (is_being_read_) co_await changed_.Wait();
-  if (label == Label::kNotSpam && !mail.was_suspect && world_.classifier->TaughtOf(sample) != true) {
+  if (label == Label::kNotSpam && !mail.was_suspect && classifier().TaughtOf(sample) != true) {
     co_return learn::Lesson{.is_new = false, .trust = 0, .before = {}};
   }
   const bool is_spam = label == Label::kSpam;
-  learn::Lesson lesson = Teach(sample, is_spam);
+  learn::Lesson lesson =
+      world_.classifier->With([&](learn::Classifier& classifier) { return classifier.Teach(sample, is_spam); });
   if (!lesson.is_new) co_return lesson;
   Count(is_spam ? world_.metrics.spam : world_.metrics.good);
   if (world_.on_lesson) world_.on_lesson(bytes, is_spam);
@@ -125,11 +123,6 @@ async::Task<learn::Lesson> Teacher::Learn(std::string bytes, Label label, std::s
   lessons_ += 1;
   changed_.NotifyAll();
   co_return lesson;
-}
-
-learn::Lesson Teacher::Teach(const learn::Sample& sample, bool is_spam) {
-  const auto hold = world_.lock->ToChange();
-  return world_.classifier->Teach(sample, is_spam);
 }
 
 base::SteadyTime Teacher::SaveIsDue() const {
@@ -162,8 +155,8 @@ async::Task<base::Result<>> Teacher::Save() {
   is_saving_ = true;
   is_being_read_ = true;
   const std::uint64_t lessons = lessons_;
-  auto value = co_await world_.worker->Run([this] { return keeper_.Make(*world_.classifier); });
-  if (value) world_.classifier->ForgetChanges();
+  auto value = co_await world_.worker->Run([this] { return keeper_.Make(classifier()); });
+  if (value) world_.classifier->With([](learn::Classifier& classifier) { classifier.ForgetChanges(); });
   is_being_read_ = false;
   changed_.NotifyAll();
   base::Result<> saved;

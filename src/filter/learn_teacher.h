@@ -15,10 +15,9 @@
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "base/metrics.h"
-#include "base/read_write_lock.h"
-#include "filter/learn/classifier.h"
 #include "filter/learn_keeper.h"
 #include "filter/learn_labels.h"
+#include "filter/learn_shared.h"
 #include "store/mail_store.h"
 
 namespace filter {
@@ -46,9 +45,7 @@ class Teacher final : public Labels {
     store::MailStore* store = nullptr;
     const base::Clock* clock = nullptr;
     async::WorkerPool* worker = nullptr;
-    learn::Classifier* classifier = nullptr;
-    // Held while the classifier changes: other threads judge by it. Owners: this, and their steps.
-    std::shared_ptr<base::ReadWriteLock> lock = std::make_shared<base::ReadWriteLock>();
+    SharedClassifier* classifier = nullptr;
     // Hears each new label with its mail, as it is kept: for others who learn from people. May be empty.
     std::function<void(std::string_view bytes, bool is_spam)> on_lesson{};
     TeacherMetrics metrics{};
@@ -73,7 +70,7 @@ class Teacher final : public Labels {
   // Errors: of the store.
   async::Task<base::Result<>> Save();
 
-  const learn::Classifier& classifier() const { return *world_.classifier; }
+  const learn::Classifier& classifier() const { return world_.classifier->ForTeacher(); }
   std::size_t waiting() const { return mails_waiting_; }
 
  private:
@@ -83,7 +80,6 @@ class Teacher final : public Labels {
   // How many of them were new.
   async::Task<std::uint32_t> LearnAll(const LabelledMails* mails);
   async::Task<void> SaveNowAndThen();
-  learn::Lesson Teach(const learn::Sample& sample, bool is_spam);
   base::SteadyTime SaveIsDue() const;
   bool has_unsaved() const { return lessons_ != lessons_saved_; }
 

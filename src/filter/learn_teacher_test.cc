@@ -76,13 +76,17 @@ class School {
 
   store::TestNode& node() { return node_; }
   Teacher& teacher() { return *teacher_; }
-  learn::Classifier& classifier() { return *classifier_; }
+  const learn::Classifier& classifier() const { return classifier_->ForTeacher(); }
+  // The teacher does not hear of it.
+  void TeachAside(const learn::Sample& sample, bool is_spam) {
+    classifier_->With([&](learn::Classifier& classifier) { classifier.Teach(sample, is_spam); });
+  }
   std::uint64_t spam() const { return spam_.value(); }
   std::uint64_t good() const { return good_.value(); }
 
  private:
   void Open() {
-    classifier_ = std::make_unique<learn::Classifier>(1);
+    classifier_ = std::make_unique<SharedClassifier>(learn::Classifier(1));
     teacher_ = std::make_unique<Teacher>(
         Teacher::World{.executor = node_.executor(),
                        .store = &node_.store(),
@@ -103,7 +107,7 @@ class School {
   base::Counter missed_;
   base::Counter saved_bytes_;
   store::AccountId account_;
-  std::unique_ptr<learn::Classifier> classifier_;
+  std::unique_ptr<SharedClassifier> classifier_;
   std::unique_ptr<Teacher> teacher_;
 };
 
@@ -204,7 +208,7 @@ TEST(Teacher, AClickCostsALittleAndNotTheWholeModel) {
   for (int i = 0; i < 300; ++i) {
     std::string text = "Subject: " + std::to_string(random.Next()) + "\r\n\r\n";
     for (int word = 0; word < 300; ++word) text += "w" + std::to_string(random.Below(1'000'000)) + " ";
-    school.classifier().Teach({.message = text, .user = "bob"}, i % 2 == 0);
+    school.TeachAside({.message = text, .user = "bob"}, i % 2 == 0);
   }
   school.Say(school.Deliver(Campaign(0), Label::kSpam));
   ASSERT_TRUE(school.node().Run(school.teacher().Save()).has_value());

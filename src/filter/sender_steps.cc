@@ -73,6 +73,11 @@ bool DkimStep::MayWait(const Mail& mail) const {
 async::Task<void> DkimStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
   if (mail->signatures == nullptr) co_return;
   findings->signatures = co_await mail->signatures->Finish(resolver, mail->received);
+  // A chain is worth what its sealers are, and anybody can seal. So it has no points; the classifier learns what it
+  // says.
+  const sender::ArcResult& arc = findings->signatures->arc;
+  if (arc.state == sender::ArcResult::State::kPass)
+    findings->Add("arc_pass", 0, "handed on by " + arc.sets.back().domain);
 }
 
 bool DmarcStep::MayWait(const Mail& mail) const {

@@ -8,6 +8,7 @@
 
 #include "filter/filter.h"
 #include "filter/header_step.h"
+#include "filter/sender/arc_sealer.h"
 #include "filter/sender/signature_testing.h"
 #include "filter/testing.h"
 #include "mail/header.h"
@@ -87,6 +88,25 @@ TEST_F(SenderStepsTest, ClientsOfOurOwnNetworkAreNotAskedFor) {
   const Judgement judgement = Judge("127.0.0.1", "ann@x.test", "ann@x.test");
   EXPECT_EQ(Names(judgement), "own_domain");
   EXPECT_THAT(judgement.fields, Not(HasSubstr("spf=")));
+}
+
+TEST_F(SenderStepsTest, AChainOfSealsThatHoldsIsAReasonWithoutPoints) {
+  sender::SignatureRig rig;
+  dns_.Add("arc._domainkey.list.test", net::DnsType::kTxt, net::EncodeTxt(sender::TestRsaKey().RecordText()));
+  std::string mail = "From: ann@y.test\r\n\r\nbody\r\n";
+  const auto sealer = sender::ArcSealer::Make(rig.Signer(sender::TestRsaKey(), "list.test", "arc"));
+  mail.insert(0, sealer->Seal(mail.substr(0, mail::HeaderSize(mail)), sender::DigestOfBody(mail),
+                              {.results = "list.test; spf=pass smtp.mailfrom=ann@y.test"}, clock_.WallNow()));
+  Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_},
+                {.steps = {std::make_shared<DkimStep>()}});
+  for (const auto& [more, reasons] : {std::pair("", "arc_pass"), std::pair("changed\r\n", "")}) {
+    const auto inspection = filter.Inspect({.client_ip = "192.0.2.8"});
+    inspection->Add(mail + more);
+    const Judgement judgement = async::RunTask(context_, inspection->End());
+    EXPECT_EQ(Names(judgement), reasons);
+    EXPECT_EQ(judgement.verdict.score, 0);
+  }
+  async::RunTask(context_, filter.Stop());
 }
 
 TEST_F(SenderStepsTest, MailOfAServerInFrontOfUsIsJudgedByWhoBroughtItThere) {

@@ -53,19 +53,21 @@ struct Reader {
     return {};
   }
   base::Result<> operator()(std::string NodeConfig::* member) const {
-    // A number that may be a word instead.
     const auto number = node.value_exact<std::int64_t>();
-    if (number && key.unit == ConfigKey::Unit::kCount) {
+    if (number && key.form == ConfigKey::Form::kNumberOrWord) {
       config.*member = std::to_string(*number);
       return {};
     }
     const auto value = node.value_exact<std::string>();
     if (!value) return Bad(key.name, "must be a text in quotes");
+    if (!key.words.empty() && std::ranges::find(key.words, *value) == key.words.end()) {
+      return Bad(key.name, fmt::format("\"{}\" is not one of {}", *value, fmt::join(key.words, ", ")));
+    }
     config.*member = *value;
     return {};
   }
   base::Result<> operator()(std::uint64_t NodeConfig::* member) const {
-    if (const auto text = node.value_exact<std::string>(); text && key.unit == ConfigKey::Unit::kBytes) {
+    if (const auto text = node.value_exact<std::string>(); text && key.form == ConfigKey::Form::kSize) {
       auto bytes = ParseBytes(mail::AsSeen(*text));
       if (!bytes) return Bad(key.name, bytes.error().message());
       config.*member = *bytes;
@@ -73,7 +75,7 @@ struct Reader {
     }
     const auto value = node.value_exact<std::int64_t>();
     if (!value || *value < 0) {
-      return MustBe(key.unit == ConfigKey::Unit::kBytes ? "a size such as \"64MiB\"" : "a whole number");
+      return MustBe(key.form == ConfigKey::Form::kSize ? "a size such as \"64MiB\"" : "a whole number");
     }
     config.*member = static_cast<std::uint64_t>(*value);
     return {};
@@ -193,11 +195,6 @@ void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& 
       findings.Add(path, Bad(path, "there is no such key; " + HintAtKey(path)));
     }
   }
-}
-
-base::Result<> OneOf(std::string_view key, const std::string& value, std::initializer_list<std::string_view> allowed) {
-  if (std::ranges::find(allowed, value) != allowed.end()) return {};
-  return Bad(key, fmt::format("\"{}\" is not one of {}", value, fmt::join(allowed, ", ")));
 }
 
 base::Result<> CanonicalizeDomains(std::string_view key, std::vector<std::string>& domains) {
@@ -328,23 +325,13 @@ void Check(NodeConfig& config, Findings& findings) {
   const auto must = [&](bool holds, std::string_view key, std::string_view what) {
     if (!holds) findings.Add(key, Bad(key, what));
   };
-  check("log.level", OneOf("log.level", config.log_level, {"debug", "info", "warning", "error"}));
-  check("volume.io", OneOf("volume.io", config.volume_io, {"auto", "io_uring", "threads"}));
-  check("volume.zero_fill", OneOf("volume.zero_fill", config.volume_zero_fill, {"auto", "write"}));
-  check("smtp.bare_line_ends", OneOf("smtp.bare_line_ends", config.smtp_line_ends, {"refuse", "normalize"}));
-  check("callout.without_answer", OneOf("callout.without_answer", config.callout_without_answer, {"refuse", "accept"}));
   must(config.callout_deadline.count() > 0 && config.callout_deadline.count() <= 60, "callout.deadline",
        "must be 1 to 60");
-  check("auth.scram", OneOf("auth.scram", config.auth_scram, {"auto", "on", "off"}));
   check("auth.shared_networks", CheckNetworks("auth.shared_networks", config.auth_shared_networks));
-  check("smtp.path", OneOf("smtp.path", config.smtp_path, {"auto", "queue"}));
-  check("quota.when_full", OneOf("quota.when_full", config.quota_when_full, {"tempfail", "reject"}));
   check("quota.warn_at", CheckWarnAt(config));
   must(config.filter_suspect_at > 0, "filter.suspect_at",
        "must be at least 1; filter.enabled = false lets all mail through");
   must(config.filter_held_at >= config.filter_suspect_at, "filter.held_at", "must not be less than filter.suspect_at");
-  check("filter.after_commit",
-        OneOf("filter.after_commit", config.filter_after_commit, {"never", "under_load", "always"}));
   check("filter.dns_lists", CheckDnsLists(config));
   must(config.filter_digest == "off" || deliver::held::ParseTimeOfDay(config.filter_digest), "filter.digest",
        "must be a time of day, as \"07:00\", or \"off\"");
@@ -363,7 +350,6 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.filter_milters.size() <= 8, "filter.milters", "takes 8 at most");
   must(config.filter_others_wait.count() > 0 && config.filter_others_wait.count() <= 240, "filter.others_wait",
        "must be 1 to 240: clients wait ten minutes at most (RFC 5321 §4.5.3.2.6)");
-  check("http.queue_clients", OneOf("http.queue_clients", config.http_queue_clients, {"loopback", "all"}));
   check("hostname", CanonicalizeHostname(config));
   check("mail.domains", CanonicalizeDomains("mail.domains", config.domains));
   check("mail.relay_domains", CanonicalizeDomains("mail.relay_domains", config.relay_domains));
@@ -376,24 +362,23 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.recipients_max >= 100, "mail.recipients_max", "must be at least 100 (RFC 5321 §4.5.3.1.8)");
   // queue::MailQueueOptions::recipients_max: more would not fit into the queue's log entries and snapshots.
   must(config.recipients_max <= 1000, "mail.recipients_max", "must be at most 1000");
-  must(config.message_bytes_max >= 64u << 10, "mail.size_max", "must be at least 64KiB (RFC 5321 §4.5.3.1.7)");
-  must(config.volume_segment_bytes % (1u << 20) == 0, "volume.segment_size", "must be a multiple of 1MiB, or 0");
+  must(config.mail_size_max >= 64u << 10, "mail.size_max", "must be at least 64KiB (RFC 5321 §4.5.3.1.7)");
+  must(config.volume_segment_size % (1u << 20) == 0, "volume.segment_size", "must be a multiple of 1MiB, or 0");
   // Of other keys 0 means "any number"; with these nobody would be served, or the node would not start.
   must(config.hops_max > 0, "mail.hops_max", "must be at least 1");
   constexpr std::uint64_t kConnectionsMax = 1'000'000;
-  must(config.connections_max > 0 && config.connections_max <= kConnectionsMax, "limits.connections",
+  must(config.limits_connections > 0 && config.limits_connections <= kConnectionsMax, "limits.connections",
        "must be 1 to 1000000");
-  must(config.connections_per_client_max > 0 && config.connections_per_client_max <= kConnectionsMax,
+  must(config.limits_connections_per_client > 0 && config.limits_connections_per_client <= kConnectionsMax,
        "limits.connections_per_client", "must be 1 to 1000000");
   check("session_threads", CheckSessionThreads(config.session_threads));
   must(config.hashing_threads > 0 && config.hashing_threads <= 256, "auth.hashing_threads", "must be 1 to 256");
-  must(config.buffer_bytes >= 1u << 20, "memory.mail_buffers", "must be at least 1MiB");
-  must(config.buffer_bytes <= 1ull << 40, "memory.mail_buffers", "must be at most 1TiB");
+  must(config.memory_mail_buffers >= 1u << 20, "memory.mail_buffers", "must be at least 1MiB");
+  must(config.memory_mail_buffers <= 1ull << 40, "memory.mail_buffers", "must be at most 1TiB");
   must(config.ControlSocketPath().size() < sizeof(sockaddr_un::sun_path),
        config.control_socket.empty() ? "data_folder" : "control_socket",
        fmt::format("the path of the control socket, \"{}\", must have at most {} bytes", config.ControlSocketPath(),
                    sizeof(sockaddr_un::sun_path) - 1));
-  check("deliver.ip_versions", OneOf("deliver.ip_versions", config.ip_versions, {"any", "ipv4", "ipv6"}));
   check("deliver.source_addresses", CheckSourceAddresses(config));
   must(config.mx_port > 0 && config.mx_port <= 65'535, "deliver.mx_port", "must be a port: 1 to 65535");
   must(config.deliver_workers <= 20'000, "deliver.workers", "must be at most 20000");
@@ -466,6 +451,16 @@ std::string NodeConfig::DomainOfNames() const {
   if (!domains.empty()) return domains.front();
   const std::string mailname = ReadMailname();
   return mailname.empty() ? HostName() : mailname;
+}
+
+std::string FormatBytes(std::uint64_t bytes) {
+  constexpr std::string_view kUnits[] = {"", "KiB", "MiB", "GiB", "TiB"};
+  std::size_t unit = 0;
+  while (bytes != 0 && bytes % 1024 == 0 && unit + 1 < std::size(kUnits)) {
+    bytes /= 1024;
+    ++unit;
+  }
+  return fmt::format("{}{}", bytes, kUnits[unit]);
 }
 
 base::Result<std::uint64_t> ParseBytes(std::string_view text) {

@@ -46,26 +46,26 @@ struct NodeConfig {
   std::uint64_t log_steps_over_ms = 0;
 
   std::string volume_path;  // Empty: volume.mffs in data_folder.
-  std::uint64_t volume_bytes = 16ull << 30;
-  std::uint64_t volume_segment_bytes = 0;  // By the size of the volume.
+  std::uint64_t volume_size = 16ull << 30;
+  std::uint64_t volume_segment_size = 0;  // By the size of the volume.
   std::string volume_io = "auto";
   std::uint64_t volume_scrub_days = 14;  // 0: only by `posthorn mffs scrub`.
   std::string volume_zero_fill = "auto";
   std::uint64_t volume_bytes_per_second = 0;  // 0: as fast as the disk is.
 
   std::uint64_t history_keep_days = 14;  // 0: no history.
-  std::uint64_t history_bytes_max = 0;   // 0: a tenth of the volume.
+  std::uint64_t history_space_max = 0;   // 0: a tenth of the volume.
 
-  std::uint64_t buffer_bytes = 128ull << 20;
-  std::uint64_t index_bytes = 64ull << 20;
-  std::uint64_t mailboxes_bytes = 128ull << 20;
+  std::uint64_t memory_mail_buffers = 128ull << 20;
+  std::uint64_t memory_index = 64ull << 20;
+  std::uint64_t memory_mailboxes = 128ull << 20;
   std::string session_threads = "auto";  // Or a number, at most kSessionThreadsMax.
 
   std::vector<std::string> domains;
   std::vector<std::string> auto_create_accounts;
   std::string postmaster;
   std::string recipient_delimiter = "+";
-  std::uint64_t message_bytes_max = 50ull << 20;
+  std::uint64_t mail_size_max = 50ull << 20;
   std::uint64_t recipients_max = 1000;
   std::uint64_t hops_max = 100;
 
@@ -118,12 +118,12 @@ struct NodeConfig {
 
   std::vector<std::string> smtp_listen;
   std::vector<std::string> submission_listen;
-  std::vector<std::string> submissions_listen;
+  std::vector<std::string> submission_listen_tls;
   std::vector<std::string> pop3_listen;
-  std::vector<std::string> pop3s_listen;
+  std::vector<std::string> pop3_listen_tls;
   std::string pop3_uidl_format{pop3::UidlFormat::kDefault};
   std::vector<std::string> imap_listen;
-  std::vector<std::string> imaps_listen;
+  std::vector<std::string> imap_listen_tls;
   std::vector<std::string> http_listen;
   std::string http_queue_clients{"loopback"};
   std::vector<std::string> cluster_listen;
@@ -132,12 +132,12 @@ struct NodeConfig {
   std::chrono::seconds cluster_lost_after{600};
   std::uint64_t cluster_copies_min = 1;
   std::vector<std::string> cluster_own_keys;
-  std::uint64_t connections_max = 10'000;
-  std::uint64_t connections_per_client_max = 1'000;
+  std::uint64_t limits_connections = 10'000;
+  std::uint64_t limits_connections_per_client = 1'000;
   bool limits_by_load = true;
   std::chrono::seconds smtp_command_timeout{300};
   std::chrono::seconds smtp_data_timeout{180};
-  std::string smtp_line_ends = "refuse";
+  std::string smtp_bare_line_ends = "refuse";
   std::vector<std::string> smtp_normalize_clients;
   std::string smtp_path = "auto";
   std::uint64_t deliver_workers = 8;
@@ -163,7 +163,7 @@ struct NodeConfig {
 
   std::string tls_certificate;  // Empty: a self-signed one in data_folder, made when missing.
   std::string tls_key;
-  bool plaintext_auth_on_loopback = false;
+  bool auth_plaintext_on_loopback = false;
   std::uint64_t hashing_threads = 1;
   std::chrono::seconds auth_cache_ttl{600};
   std::string auth_scram = "auto";
@@ -182,27 +182,23 @@ struct NodeConfig {
   std::string DomainOfNames() const;
 };
 
-// One key of the file. `Read` and `Default` work through a pointer to the member.
+// One key of the file. Its member has its name, with or without that of its table.
 struct ConfigKey {
   using Member = std::variant<bool NodeConfig::*, std::string NodeConfig::*, std::uint64_t NodeConfig::*,
                               std::chrono::seconds NodeConfig::*, std::vector<std::string> NodeConfig::*,
                               std::vector<std::uint64_t> NodeConfig::*>;
-  enum class Unit : std::uint8_t { kNone, kBytes, kSeconds, kCount };
-  enum class TakesEffect : std::uint8_t { kRestart, kReload };  // kReload: at SIGHUP too (app/reloader.h).
+  // How its value is written, where the member's type does not tell: "64MiB"; 4 or "auto".
+  enum class Form : std::uint8_t { kOfItsType, kSize, kNumberOrWord };
+  enum class TakesEffect : std::uint8_t { kRestart, kReload };  // kReload: at SIGHUP too (reloader.h).
 
   std::string_view name;  // "smtp.listen".
   Member member;
-  Unit unit = Unit::kNone;
   std::string_view meaning;
   TakesEffect takes_effect = TakesEffect::kRestart;
+  Form form = Form::kOfItsType;
+  std::vector<std::string_view> words{};  // Of a text: all that it may be. Empty: any.
 };
 const std::vector<ConfigKey>& ConfigKeys();
-
-// "list of texts", and the value when nothing is set: "[]".
-std::string KindOf(const ConfigKey& key);
-std::string DefaultOf(const ConfigKey& key);
-// The row of docs/configuration.md: "| `smtp.listen` | list | `[]` | meaning |".
-std::string DescribeKey(const ConfigKey& key);
 
 // The file as it is. Errors: one sentence with the path.
 base::Result<std::string> ReadConfigText(const std::string& path);

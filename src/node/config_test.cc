@@ -1,11 +1,14 @@
 #include "node/config.h"
 
+#include <cstdlib>
 #include <fstream>
 #include <iterator>
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "node/config_page.h"
 
 namespace node {
 namespace {
@@ -38,7 +41,7 @@ TEST(Config, ReadsEveryKindOfValue) {
   ASSERT_TRUE(config) << config.error().message();
   EXPECT_EQ(config->hostname, "mx.example.test");
   EXPECT_EQ(config->domains, std::vector<std::string>{"example.test"});
-  EXPECT_EQ(config->message_bytes_max, 10u << 20);
+  EXPECT_EQ(config->mail_size_max, 10u << 20);
   EXPECT_EQ(config->smtp_command_timeout, std::chrono::seconds(30));
   EXPECT_EQ(config->quota_bytes, 2ull << 30);
   EXPECT_EQ(config->quota_warn_at, (std::vector<std::uint64_t>{80, 95}));
@@ -66,7 +69,7 @@ TEST(Config, IsReadAsPeopleTypeAndSaveIt) {
     ASSERT_TRUE(config) << config.error().message();
     EXPECT_EQ(config->hostname, "mx.example.test");
     EXPECT_EQ(config->domains, (std::vector<std::string>{"example.test", "example.org"}));
-    EXPECT_EQ(config->message_bytes_max, 10u << 20);
+    EXPECT_EQ(config->mail_size_max, 10u << 20);
     EXPECT_EQ(config->postmaster, "ann@example.test");
   }
   const auto kept = ParseConfig("[[next_hop]]\nhop = \"smtp:r.test\"\npassword = \"a\u00a0\u201cb\u201d \"", "test");
@@ -163,11 +166,14 @@ TEST(Config, TakesANumberOfSessionThreadsOrNone) {
 }
 
 TEST(Config, IsDocumentedKeyByKey) {
-  const std::string page = ReadFile("docs/configuration.md");
-  for (const ConfigKey& key : ConfigKeys()) {
-    EXPECT_NE(page.find(DescribeKey(key)), std::string::npos) << "docs/configuration.md lacks the row\n"
-                                                              << DescribeKey(key);
-  }
+  const std::string path = "docs/configuration.md";
+  const std::string page = ReadFile(path);
+  const std::size_t begin = page.find("### Before all tables");
+  const std::size_t end = page.find("## Tables that may repeat");
+  ASSERT_LT(begin, end);
+  const std::string wanted = page.substr(0, begin) + KeyTables() + page.substr(end);
+  if (std::getenv("POSTHORN_WRITE_DOCS") != nullptr) std::ofstream(path) << wanted;
+  EXPECT_TRUE(ReadFile(path) == wanted) << path << " differs from config_keys.cc: run `make docs`";
 }
 
 TEST(Config, IsNotWaitedForAtAPipe) {

@@ -81,8 +81,8 @@ void WarnOfListeners(const NodeConfig& config, std::vector<Problem>* warnings) {
         {"smtp.listen", 0,
          "no other machine reaches it: mail from other servers does not come in; listen on \"[::]:25\""});
   }
-  const bool is_read = config.domains.empty() || IsReached({&config.imap_listen, &config.imaps_listen,
-                                                            &config.pop3_listen, &config.pop3s_listen});
+  const bool is_read = config.domains.empty() || IsReached({&config.imap_listen, &config.imap_listen_tls,
+                                                            &config.pop3_listen, &config.pop3_listen_tls});
   if (!is_read) {
     warnings->push_back({"imap.listen_tls", 0,
                          "no other machine reaches IMAP or POP3: nobody can read mail there; listen on \"[::]:993\""});
@@ -95,10 +95,10 @@ void WarnOfVolumeSize(const NodeConfig& config, std::vector<Problem>* warnings) 
   // A block device is used whole.
   if (!std::filesystem::is_regular_file(path, unknown)) return;
   const std::uint64_t bytes = std::filesystem::file_size(path, unknown);
-  if (unknown || bytes >= config.volume_bytes) return;  // One that has grown is larger than its key.
+  if (unknown || bytes >= config.volume_size) return;  // One that has grown is larger than its key.
   warnings->push_back({"volume.size", 0,
                        fmt::format("{} has {}, and no restart changes that: `posthorn mffs grow {}` makes it larger",
-                                   path, FormatBytes(bytes), FormatBytes(config.volume_bytes))});
+                                   path, FormatBytes(bytes), FormatBytes(config.volume_size))});
 }
 
 // With a lease, or from the machine that failed, it may come later.
@@ -171,18 +171,18 @@ void WarnOfNameInCertificate(const NodeConfig& config, std::vector<Problem>* war
 // Whether mffs::Volume::Format takes the sizes. Asked before the space is reserved.
 base::Result<> CheckNewVolume(const NodeConfig& config) {
   const auto invalid = [](std::string sentence) { return base::Error(base::Errc::kInvalid, std::move(sentence)); };
-  const bool is_chosen = config.volume_segment_bytes != 0;  // Else of a small volume they are the smallest.
-  const std::uint64_t segment_bytes = is_chosen ? config.volume_segment_bytes : mffs::kMiB;
+  const bool is_chosen = config.volume_segment_size != 0;  // Else of a small volume they are the smallest.
+  const std::uint64_t segment_bytes = is_chosen ? config.volume_segment_size : mffs::kMiB;
   if (segment_bytes > mffs::kSegmentBytesMax) {
     return invalid("volume.segment_size: must be at most " + FormatBytes(mffs::kSegmentBytesMax));
   }
   const mffs::Geometry geometry =
-      mffs::Geometry{.segment_bytes = static_cast<std::uint32_t>(segment_bytes)}.On(config.volume_bytes);
+      mffs::Geometry{.segment_bytes = static_cast<std::uint32_t>(segment_bytes)}.On(config.volume_size);
   if (geometry.segment_count >= mffs::kSegmentsMin) return {};
   return invalid(
       fmt::format("volume.size: {} have room for {} segments of {}, and a volume needs at least {}: make it "
                   "larger{}",
-                  FormatBytes(config.volume_bytes), geometry.segment_count, FormatBytes(segment_bytes),
+                  FormatBytes(config.volume_size), geometry.segment_count, FormatBytes(segment_bytes),
                   mffs::kSegmentsMin, is_chosen ? ", or volume.segment_size smaller" : ""));
 }
 
@@ -228,7 +228,7 @@ base::Result<> CheckFirstStart(const NodeConfig& config) {
     return base::Error(base::Errc::kInvalid,
                        fmt::format("no domain is served yet, and the first start would take {} of the disk for good: "
                                    "run `posthorn setup you@your-domain`, or set mail.domains and volume.size",
-                                   FormatBytes(config.volume_bytes)));
+                                   FormatBytes(config.volume_size)));
   }
   // A node that has had a volume makes none: its disk is not mounted yet, and has the size that it has.
   if (std::filesystem::exists(config.IndexFolder(), unknown)) return {};

@@ -38,9 +38,9 @@ void AddMailPrograms(const NodeConfig& config, const std::string& domain, std::v
     const char* name;
     const std::vector<std::string>* listen;
   } services[] = {
-      {"_submissions", &config.submissions_listen, "_submission", &config.submission_listen},
-      {"_imaps", &config.imaps_listen, "_imap", &config.imap_listen},
-      {"_pop3s", &config.pop3s_listen, "_pop3", &config.pop3_listen},
+      {"_submissions", &config.submission_listen_tls, "_submission", &config.submission_listen},
+      {"_imaps", &config.imap_listen_tls, "_imap", &config.imap_listen},
+      {"_pop3s", &config.pop3_listen_tls, "_pop3", &config.pop3_listen},
   };
   for (const auto& service : services) {
     const auto tls_port = PublicPort(*service.tls_listen);

@@ -103,8 +103,8 @@ base::Result<net::ListenAddress> LocalSmtpAddress(const NodeConfig& config) {
 }
 
 net::ConnectionLimitOptions ConnectionLimitsOf(const NodeConfig& config) {
-  return {.connections_max = static_cast<std::uint32_t>(config.connections_max),
-          .connections_per_client_max = static_cast<std::uint32_t>(config.connections_per_client_max)};
+  return {.connections_max = static_cast<std::uint32_t>(config.limits_connections),
+          .connections_per_client_max = static_cast<std::uint32_t>(config.limits_connections_per_client)};
 }
 
 Listeners::Listeners(async::Executor executor, const base::Clock* clock, const NodeConfig& config,

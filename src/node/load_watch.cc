@@ -15,7 +15,8 @@ namespace {
 
 using smtp::Scarce;
 
-constexpr std::array kAllScarce{Scarce::kDisk, Scarce::kProcessor, Scarce::kMemory, Scarce::kConnections};
+constexpr std::array kAllScarce{Scarce::kDisk, Scarce::kProcessor, Scarce::kMemory, Scarce::kConnections,
+                                Scarce::kWorkers};
 
 // Whoever is ready to go on waits so long for the processor when it has too much to do.
 constexpr std::chrono::duration<double> kTurnLateMost = std::chrono::milliseconds(250);
@@ -35,6 +36,8 @@ std::string_view WhatToDo(Scarce what) {
       return "raise memory.mail_buffers";
     case Scarce::kConnections:
       return "raise limits.connections, and LimitNOFILE of the service if that is lower";
+    case Scarce::kWorkers:
+      return "raise deliver.workers, and see in `posthorn queue list --by sender` who sends so much";
   }
   return "";
 }
@@ -81,10 +84,12 @@ async::Task<void> LoadWatch::Watch() {
 
 void LoadWatch::Look(double processor) {
   const std::chrono::duration<double> within = world_.queue->served_within();
-  world_.admission->Tick({.processor = processor,
-                          .memory = world_.memory() / kMemoryMost,
-                          .connections = world_.connections(),
-                          .suspect_wait = world_.queue->WaitOf(mail::Class::kSuspect) / within});
+  world_.admission->Tick(
+      {.processor = processor,
+       .memory = world_.memory() / kMemoryMost,
+       .connections = world_.connections(),
+       .suspect_wait = world_.queue->WaitOf(mail::Class::kSuspect) / within,
+       .backlog = world_.has_workers() ? world_.queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0)});
   const bool is_busy = world_.admission->is_busy();
   if (std::exchange(is_queue_told_, is_busy) != is_busy) world_.queue->SetOverloaded(is_busy);
   for (const std::string& client : world_.admission->TakeStrangers()) {

@@ -32,6 +32,8 @@ class LoadWatch {
     // In use, as a part of what may be.
     std::function<double()> memory;
     std::function<double()> connections;
+    // False: the operator has stopped deliveries, and wants the queue to grow.
+    std::function<bool()> has_workers;
     // What the filter remembers of a client, from -2 (good) to 4 (bad).
     std::function<double(const std::string& client_ip)> reputation;
     base::MetricsRegistry* metrics = nullptr;

@@ -43,10 +43,7 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
 }
 
 FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
-  return {.classifier = parts->classifier,
-          .classifier_lock = parts->classifier_lock,
-          .own_rules = parts->filter_rules,
-          .account_of = AccountsOf(parts)};
+  return {.classifier = parts->classifier, .own_rules = parts->filter_rules, .account_of = AccountsOf(parts)};
 }
 
 Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
@@ -109,8 +106,8 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
     if (list) rules.steps.push_back(std::make_shared<filter::DnsListStep>(*std::move(list)));
   }
   if (knowledge.classifier != nullptr) {
-    rules.steps.push_back(std::make_shared<filter::LearnStep>(
-        std::move(knowledge.classifier), std::move(knowledge.account_of), std::move(knowledge.classifier_lock)));
+    rules.steps.push_back(
+        std::make_shared<filter::LearnStep>(std::move(knowledge.classifier), std::move(knowledge.account_of)));
   }
   return rules;
 }
@@ -137,7 +134,7 @@ void MakeJudge(Node::Parts* parts) {
     parts->judge = parts->smtp_services.judge = parts->world.judge.get();
     return;
   }
-  parts->classifier = std::make_shared<filter::learn::Classifier>(base::SecureRandom64());
+  parts->classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(base::SecureRandom64()));
   MakeKnownSenders(parts);
   parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
   Judges* const judges = AddJudges(parts, parts->executor());
@@ -152,7 +149,6 @@ void MakeJudge(Node::Parts* parts) {
                                                                .clock = parts->world.clock,
                                                                .worker = &parts->file_worker,
                                                                .classifier = parts->classifier.get(),
-                                                               .lock = parts->classifier_lock,
                                                                .on_lesson = on_lesson,
                                                                .metrics = filter::AddTeacherMetrics(&parts->metrics)});
   parts->imap_services.labels = parts->teacher.get();

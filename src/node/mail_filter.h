@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "filter/filter.h"
-#include "filter/learn/classifier.h"
+#include "filter/learn_shared.h"
 #include "filter/learn_step.h"
 #include "filter/rules/rule_set.h"
 #include "node/config.h"
@@ -18,9 +18,8 @@ namespace node {
 
 // What the filter's steps know beside the configuration. Any of it may be missing.
 struct FilterKnowledge {
-  std::shared_ptr<const filter::learn::Classifier> classifier{};  // What it has learned outlives a reload.
-  std::shared_ptr<const base::ReadWriteLock> classifier_lock = std::make_shared<base::ReadWriteLock>();
-  std::shared_ptr<const filter::rules::RuleSet> own_rules{};  // The operator's.
+  std::shared_ptr<const filter::SharedClassifier> classifier{};  // What it has learned outlives a reload.
+  std::shared_ptr<const filter::rules::RuleSet> own_rules{};     // The operator's.
   filter::AccountOf account_of{};
 };
 

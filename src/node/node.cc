@@ -190,7 +190,7 @@ void LogStart(const Node::Parts& parts, const StartTimes& times) {
 queue::MailQueueOptions QueueOptions(const NodeConfig& config) {
   queue::MailQueueOptions options;
   options.retry = RetryOf(config);
-  options.delay_told_after = config.delay_notice_after;
+  options.delay_notice_after = config.delay_notice_after;
   options.served_within = config.served_within;
   options.lane_of = [](const std::string& destination) {
     return deliver::IsRemoteDestination(destination) ? queue::Lane::kRemote : queue::Lane::kLocal;
@@ -201,8 +201,8 @@ queue::MailQueueOptions QueueOptions(const NodeConfig& config) {
 async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) {
   replog::Stopwatch watch;
   const NodeConfig& config = parts->config;
-  parts->buffers = std::make_unique<mffs::BufferPool>(parts->executor(),
-                                                      mffs::BufferPool::Options{.budget_bytes = config.buffer_bytes});
+  parts->buffers = std::make_unique<mffs::BufferPool>(
+      parts->executor(), mffs::BufferPool::Options{.budget_bytes = config.memory_mail_buffers});
   parts->coordinator = std::make_unique<replog::LocalCoordinator>(parts->executor(), &parts->file_worker,
                                                                   config.data_folder + "/epochs");
   CO_RETURN_IF_ERROR(co_await parts->coordinator->Load());
@@ -218,8 +218,8 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
                                              parts->coordinator.get(), std::move(log_options));
   store::MailStoreOptions store_options;
   store_options.index_folder = config.IndexFolder();
-  store_options.index_memory_bytes = config.index_bytes;
-  store_options.mailbox_memory_bytes = config.mailboxes_bytes;
+  store_options.index_memory_bytes = config.memory_index;
+  store_options.mailbox_memory_bytes = config.memory_mailboxes;
   store_options.quota = QuotaRuleOf(config);
   ASSIGN_OR_CO_RETURN(parts->store, store::MailStore::Open(parts->executor(), parts->log.get(), parts->world.clock,
                                                            std::move(store_options)));

@@ -106,10 +106,9 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<LostDomains> lost_domains;
   smtp::SubmissionLimit submission_limit;
   smtp::LogLimit log_limit;
-  std::shared_ptr<filter::learn::Classifier> classifier;       // Of the filter.
+  std::shared_ptr<filter::SharedClassifier> classifier;        // Of the filter.
   std::shared_ptr<const filter::rules::RuleSet> filter_rules;  // The operator's own; null: there are none.
   std::unique_ptr<filter::Teacher> teacher;                    // Of the classifier; null: a test has its own judge.
-  std::shared_ptr<base::ReadWriteLock> classifier_lock = std::make_shared<base::ReadWriteLock>();
   filter::FilterMetrics filter_metrics;
   filter::Judge* judge = nullptr;  // Of mail in the queue: the first of `judges`, or a test's own.
   // What is known of senders. Null: a test has its own judge.

@@ -1,8 +1,5 @@
 #include "node/reloader.h"
 
-#include <fstream>
-#include <iterator>
-#include <sstream>
 #include <string>
 
 #include <gmock/gmock.h>
@@ -74,31 +71,6 @@ TEST_F(ReloaderTest, AppliesNothingWhenOnePartFails) {
   ASSERT_FALSE(reloaded);
   EXPECT_EQ(reloaded.error().message(), "aliases: line 3 is no alias");
   EXPECT_THAT(events_, ElementsAre("prepare certificate", "prepare aliases"));
-}
-
-// The first cells of the table in a section of a page.
-std::string KeysIn(const std::string& page, const std::string& title) {
-  const std::size_t begin = page.find("## " + title + "\n");
-  EXPECT_NE(begin, std::string::npos) << title;
-  std::istringstream section(page.substr(begin, page.find("\n## ", begin + 1) - begin));
-  std::string keys;
-  for (std::string line; std::getline(section, line);) {
-    if (line.starts_with("| ")) keys += line.substr(0, line.find(" |"));
-  }
-  return keys;
-}
-
-TEST(Reloader, ThePageOfTheConfigurationListsWhatAReloadChanges) {
-  std::ifstream file("docs/configuration.md");
-  const std::string page((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  const std::string reload = KeysIn(page, "What a reload changes");
-  const std::string restart = KeysIn(page, "What needs a restart");
-  for (const ConfigKey& key : ConfigKeys()) {
-    const std::string name = "`" + std::string(key.name) + "`";
-    const bool reloads = key.takes_effect == ConfigKey::TakesEffect::kReload;
-    EXPECT_EQ(reload.contains(name), reloads) << name;
-    EXPECT_EQ(restart.contains(name), !reloads) << name;
-  }
 }
 
 }  // namespace

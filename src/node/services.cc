@@ -15,6 +15,7 @@
 #include "mail/address.h"
 #include "node/address_sources.h"
 #include "node/cluster.h"
+#include "node/filter_check.h"
 #include "node/filter_rules.h"
 #include "node/forwarding.h"
 #include "node/known_senders.h"
@@ -89,7 +90,7 @@ void SearchLostDomains(Node::Parts* parts) {
 // Connections take a descriptor each, and the volume, the index and mail for others need some too.
 double ConnectionsMost(const NodeConfig& config) {
   constexpr double kPartForConnections = 0.9;
-  const auto most = static_cast<double>(config.connections_max);
+  const auto most = static_cast<double>(config.limits_connections);
   rlimit descriptors{};
   if (::getrlimit(RLIMIT_NOFILE, &descriptors) != 0) return most;
   return std::min(most, kPartForConnections * static_cast<double>(descriptors.rlim_cur));
@@ -120,6 +121,7 @@ void MakeAdmission(Node::Parts* parts) {
                        .queue = parts->queue.get(),
                        .memory = [parts] { return MemoryInUse(*parts); },
                        .connections = [parts] { return ConnectionsInUse(parts); },
+                       .has_workers = [parts] { return parts->config.deliver_workers > 0; },
                        .reputation =
                            [parts](const std::string& client_ip) {
                              return parts->known_senders ? parts->known_senders->PointsOf(client_ip) : 0;
@@ -169,7 +171,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
                                 return RunSmtp(std::move(connection), &world.submission_settings, &world.smtp_services);
                               },
                           .refusal_line = refusal_line},
-                         parts->config.submissions_listen);
+                         parts->config.submission_listen_tls);
 }
 
 async::Task<void> RunPop3(std::unique_ptr<net::Connection> connection, const SessionWorld* world) {
@@ -199,7 +201,7 @@ base::Result<> OpenPop3(Node::Parts* parts) {
              return RunPop3(std::move(c), &parts->session_threads.Here());
            },
        .refusal_line = [](net::Refusal) { return std::string("-ERR [SYS/TEMP] Too many connections\r\n"); }},
-      parts->config.pop3s_listen);
+      parts->config.pop3_listen_tls);
 }
 
 base::Result<> OpenImap(Node::Parts* parts) {
@@ -218,7 +220,7 @@ base::Result<> OpenImap(Node::Parts* parts) {
                                 return RunImap(std::move(c), &parts->session_threads.Here());
                               },
                           .refusal_line = [](net::Refusal) { return std::string("* BYE Too many connections\r\n"); }},
-                         parts->config.imaps_listen);
+                         parts->config.imap_listen_tls);
 }
 
 // Why mail is not accepted now; nothing when it is.
@@ -343,7 +345,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                           .volume_id = parts->volume->id(),
                                           .domains = &parts->config.domains,
                                           .uidl_format = parts->pop3_settings.uidl_format,
-                                          .message_bytes_max = &parts->config.message_bytes_max,
+                                          .message_bytes_max = &parts->config.mail_size_max,
                                           .recipient_delimiter = &parts->config.recipient_delimiter,
                                           .is_bypassed = std::bind_front(IsBypassed, parts),
                                           .reload = std::move(reload),
@@ -356,6 +358,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                           .teacher = parts->teacher.get(),
                                           .before_release = std::move(before_release)});
   AddVolumeGrowth(parts);
+  AddFilterCheck(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());

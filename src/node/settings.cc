@@ -48,12 +48,12 @@ constexpr std::tuple kOfSessions{
               parts->submission_settings = parts->smtp_settings;
               parts->submission_settings.submission = true;
             }},
-    Setting{[](const NodeConfig& config) { return config.plaintext_auth_on_loopback; },
+    Setting{[](const NodeConfig& config) { return config.auth_plaintext_on_loopback; },
             [](Node::Parts* parts, bool is_allowed) {
               parts->pop3_settings.plaintext_auth_on_loopback = is_allowed;
               parts->imap_settings.plaintext_auth_on_loopback = is_allowed;
             }},
-    Setting{[](const NodeConfig& config) { return config.message_bytes_max; },
+    Setting{[](const NodeConfig& config) { return config.mail_size_max; },
             [](Node::Parts* parts, std::uint64_t bytes) { parts->imap_settings.message_bytes_max = bytes; }},
 };
 
@@ -133,7 +133,7 @@ queue::RetrySchedule RetryOf(const NodeConfig& config) {
 }
 
 history::KeepingLimits KeepingOf(const NodeConfig& config) {
-  return {.keep = std::chrono::days(config.history_keep_days), .space_max = config.history_bytes_max};
+  return {.keep = std::chrono::days(config.history_keep_days), .space_max = config.history_space_max};
 }
 
 auth::LoginRules LoginRulesOf(const NodeConfig& config) {
@@ -188,14 +188,14 @@ smtp::Settings SmtpSettings(const NodeConfig& config) {
   settings.hostname = config.HostName();
   settings.domain_of_names = config.DomainOfNames();
   settings.auto_create_domains.insert(config.auto_create_accounts.begin(), config.auto_create_accounts.end());
-  settings.message_bytes_max = config.message_bytes_max;
+  settings.message_bytes_max = config.mail_size_max;
   settings.recipients_max = static_cast<std::uint32_t>(config.recipients_max);
   settings.hops_max = static_cast<std::uint32_t>(config.hops_max);
   settings.command_timeout = config.smtp_command_timeout;
   settings.data_timeout = config.smtp_data_timeout;
-  settings.line_ends = config.smtp_line_ends == "normalize" ? smtp::LineEnds::kNormalize : smtp::LineEnds::kRefuse;
+  settings.line_ends = config.smtp_bare_line_ends == "normalize" ? smtp::LineEnds::kNormalize : smtp::LineEnds::kRefuse;
   settings.normalize_clients.insert(config.smtp_normalize_clients.begin(), config.smtp_normalize_clients.end());
-  settings.plaintext_auth_on_loopback = config.plaintext_auth_on_loopback;
+  settings.plaintext_auth_on_loopback = config.auth_plaintext_on_loopback;
   settings.path = config.smtp_path == "queue" ? smtp::Path::kQueue : smtp::Path::kAuto;
   settings.check_sender = config.submission_check_sender;
   settings.check_from = config.submission_check_from;

@@ -43,7 +43,7 @@ base::Result<> CheckIsFirstStart(const NodeConfig& config) {
 
 // Reserves the space under the unfinished name. True: it is on the disk as zeroes.
 base::Result<bool> MakeFile(const std::string& path, const NodeConfig& config) {
-  const std::uint64_t bytes = config.volume_bytes;
+  const std::uint64_t bytes = config.volume_size;
   // What is left of a start that was cut off may have been made for another size.
   std::error_code missing;
   if (std::filesystem::file_size(path, missing) > bytes && !missing) std::filesystem::resize_file(path, bytes, missing);
@@ -102,7 +102,7 @@ base::Result<OpenedVolumeFile> OpenVolumeFile(async::Executor executor, const No
 async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig* config) {
   if (!file->is_new) co_return base::Result<>();
   auto formatted = co_await mffs::Volume::Format(
-      file->device.get(), {.segment_bytes = static_cast<std::uint32_t>(config->volume_segment_bytes)});
+      file->device.get(), {.segment_bytes = static_cast<std::uint32_t>(config->volume_segment_size)});
   if (formatted) formatted = mffs::NameFile(file->path, config->VolumePath());
   if (!formatted) {
     DeleteNewFile(*file);

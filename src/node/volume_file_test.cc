@@ -31,8 +31,8 @@ class VolumeFileTest : public testing::Test {
     CHECK(::mkdtemp(folder_.data()) != nullptr);
     config_.data_folder = folder_;
     config_.volume_path = folder_ + "/volume.mffs";
-    config_.volume_bytes = 20 * kMiB;
-    config_.volume_segment_bytes = kMiB;
+    config_.volume_size = 20 * kMiB;
+    config_.volume_segment_size = kMiB;
   }
   ~VolumeFileTest() override { std::filesystem::remove_all(folder_); }
 
@@ -97,7 +97,7 @@ TEST_F(VolumeFileTest, AVolumeThatHasGoneIsNotMadeAnew) {
 }
 
 TEST_F(VolumeFileTest, ANewFileThatCannotBeFormattedIsDeleted) {
-  config_.volume_bytes = 8 * kMiB;  // Too small for 16 segments.
+  config_.volume_size = 8 * kMiB;  // Too small for 16 segments.
   auto opened = OpenVolumeFile(context_.get_executor(), config_);
   ASSERT_TRUE(opened) << opened.error().message();
   EXPECT_TRUE(UnfinishedExists());
@@ -109,7 +109,7 @@ TEST_F(VolumeFileTest, ANewFileThatCannotBeFormattedIsDeleted) {
   EXPECT_FALSE(UnfinishedExists());
   // With a better configuration the next start succeeds.
   opened->device.reset();
-  config_.volume_bytes = 20 * kMiB;
+  config_.volume_size = 20 * kMiB;
   Open();
   Close();
 }
@@ -130,12 +130,12 @@ TEST_F(VolumeFileTest, ANewFileThatCannotBeOpenedIsDeleted) {
 TEST_F(VolumeFileTest, AStartThatIsCutOffBeforeTheFormatIsTakenUpByTheNext) {
   for (const std::uint64_t bytes : {20 * kMiB, 24 * kMiB, 16 * kMiB}) {
     SCOPED_TRACE(bytes);
-    config_.volume_bytes = bytes;
+    config_.volume_size = bytes;
     ASSERT_TRUE(OpenVolumeFile(context_.get_executor(), config_));
     EXPECT_FALSE(FileExists());
     EXPECT_TRUE(UnfinishedExists());
   }
-  config_.volume_bytes = 20 * kMiB;
+  config_.volume_size = 20 * kMiB;
   Open();
   EXPECT_TRUE(FileExists());
   EXPECT_FALSE(UnfinishedExists());
@@ -168,7 +168,7 @@ TEST_F(VolumeFileTest, AFileThatAppearsMeanwhileIsKept) {
 TEST_F(VolumeFileTest, AnExistingFileIsKeptWhateverIsInIt) {
   Open();
   Close();
-  config_.volume_segment_bytes = 64 * kMiB;  // Would not fit.
+  config_.volume_segment_size = 64 * kMiB;  // Would not fit.
   auto opened = OpenVolumeFile(context_.get_executor(), config_);
   ASSERT_TRUE(opened);
   EXPECT_TRUE(async::RunTask(context_, FormatIfNew(&*opened, &config_)));

@@ -291,8 +291,8 @@ std::optional<DestinationStatus> MailQueue::Destination(const std::string& desti
   return status;
 }
 
-void MailQueue::SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_told_after) {
-  state_->SetRetry(retry, delay_told_after);
+void MailQueue::SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after) {
+  state_->SetRetry(retry, delay_notice_after);
 }
 
 void MailQueue::SetServedWithin(std::chrono::seconds served_within) {

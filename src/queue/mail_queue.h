@@ -137,7 +137,7 @@ struct MailQueueOptions {
   DestinationLimits destinations;
   // Mail of this age is claimed once though its destination is paused, so that its sender is told of the delay. 0:
   // never.
-  std::chrono::seconds delay_told_after{4 * 3600};
+  std::chrono::seconds delay_notice_after{4 * 3600};
   // A mail that is due and can be served is served within this time, whatever its class, as long as the mail that comes
   // leaves the workers a quarter of their time.
   std::chrono::seconds served_within{4 * 3600};
@@ -222,8 +222,8 @@ class MailQueue final : public replog::StateMachine {
   // Of one; nothing: no mail waits for it.
   std::optional<DestinationStatus> Destination(const std::string& destination) const;
   // What waits keeps the time of its next attempt and goes by these from then on; what is older than they allow is due
-  // at once, to be given up or told of. Of `delay_told_after` see MailQueueOptions.
-  void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_told_after);
+  // at once, to be given up or told of. Of `delay_notice_after` see MailQueueOptions.
+  void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after);
   // See MailQueueOptions.
   void SetServedWithin(std::chrono::seconds served_within);
   // While the node has more to do than it can, mail that may wait takes little of it (Scheduler::SetOverloaded).

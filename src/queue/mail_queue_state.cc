@@ -38,12 +38,12 @@ MailQueue::State::State(async::Executor executor, replog::Log* in_log, const bas
   }
 }
 
-void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_told_after) {
+void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after) {
   options.retry = retry;
   longest_retry_.delay_min = std::max(longest_retry_.delay_min, retry.delay_min);
   longest_retry_.delay_max = std::max(longest_retry_.delay_max, retry.delay_max);
   longest_retry_.jitter_percent = std::max(longest_retry_.jitter_percent, retry.jitter_percent);
-  options.delay_told_after = delay_told_after;
+  options.delay_notice_after = delay_notice_after;
   const std::vector<Age> before = std::exchange(ages_, {});
   SetAges();
   for (Age& age : ages_) {
@@ -60,7 +60,7 @@ void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds
 
 void MailQueue::State::SetAges() {
   ages_.clear();
-  if (options.delay_told_after.count() > 0) ages_.push_back({.age = options.delay_told_after});
+  if (options.delay_notice_after.count() > 0) ages_.push_back({.age = options.delay_notice_after});
   ages_.push_back({.age = options.retry.give_up_after});
   for (Age& age : ages_) age.reached_by.resize(log->queue_partition_count());
 }

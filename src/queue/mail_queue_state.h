@@ -27,7 +27,7 @@ class MailQueue::State {
   replog::Log* const log;
   const base::Clock* const clock;
   const Router router;
-  MailQueueOptions options;  // `retry` and `delay_told_after` change by SetRetry().
+  MailQueueOptions options;  // `retry` and `delay_notice_after` change by SetRetry().
   SharedStrings strings;
   Scheduler scheduler;
   base::Random random;
@@ -47,7 +47,7 @@ class MailQueue::State {
   std::uint32_t partition_count() const { return static_cast<std::uint32_t>(partitions_.size()); }
   replog::PartitionId PartitionFor(mail::Class cls);
 
-  void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_told_after);
+  void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after);
 
   // Around every change of a mail, so that totals and schedule follow.
   void CountOut(const MailState& mail);

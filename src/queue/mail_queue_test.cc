@@ -291,7 +291,8 @@ TEST_F(MailQueueTest, WhatWaitsGoesByANewScheduleFromItsNextAttemptOn) {
   Finish(Take(), Outcome::kRetryLater);
   const base::WallTime planned = queue().Show(id)->recipients[0].next_attempt;
   EXPECT_EQ(planned, clock_.WallNow() + seconds(60));
-  queue().SetRetry({.delay_min = seconds(5), .delay_max = seconds(5), .jitter_percent = 0}, options_.delay_told_after);
+  queue().SetRetry({.delay_min = seconds(5), .delay_max = seconds(5), .jitter_percent = 0},
+                   options_.delay_notice_after);
   EXPECT_EQ(queue().Show(id)->recipients[0].next_attempt, planned);
   ExpectNothingDue();
   clock_.Advance(seconds(60));
@@ -306,7 +307,7 @@ TEST_F(MailQueueTest, WhatIsOlderThanANewLifetimeIsDueAndGivenUp) {
   Finish(Take(), Outcome::kRetryLater);
   Finish(Take(), Outcome::kRetryLater);
   ExpectNothingDue();
-  queue().SetRetry({.give_up_after = hours(1), .jitter_percent = 0}, options_.delay_told_after);
+  queue().SetRetry({.give_up_after = hours(1), .jitter_percent = 0}, options_.delay_notice_after);
   const Claim claim = Take();
   EXPECT_EQ(claim.id, old);
   Finish(claim, Outcome::kRetryLater);
@@ -314,7 +315,7 @@ TEST_F(MailQueueTest, WhatIsOlderThanANewLifetimeIsDueAndGivenUp) {
   ExpectNothingDue();
   EXPECT_EQ(queue().Show(young)->recipients[0].state, RecipientState::kWaiting);
   // The same again, as from every reload, has nobody come before his time, nor has a change of the other age.
-  queue().SetRetry({.give_up_after = hours(1), .jitter_percent = 0}, options_.delay_told_after);
+  queue().SetRetry({.give_up_after = hours(1), .jitter_percent = 0}, options_.delay_notice_after);
   ExpectNothingDue();
   clock_.Advance(std::chrono::minutes(50));
   Finish(Take(), Outcome::kRetryLater);

@@ -11,7 +11,7 @@ import threading
 
 import unittest
 
-from posthorn_node import POSTHORN, ROOT, Node, message, wait_until
+from posthorn_node import POSTHORN, ROOT, Node, free_port, message, wait_until
 from run_tests import run_tests
 
 ALICE = "alice@example.test"
@@ -73,9 +73,14 @@ class BackupTest(unittest.TestCase):
                 shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
 
     def test_what_was_acknowledged_before_a_backup_is_there_once_after_a_restore(self):
+        self.node.change_config("[deliver]", f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]')
+        self.node.change_config("[mail]", '[mail]\nrelay_domains = ["far.test"]')
         self.node.start()
         load = Load(self.node.ports["smtp"])
         load.start()
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+            client.sendmail("ann@x.test", ["carol@far.test"], message("waits"))
+        queued = self.posthorn("queue", "list")["id"]
         wait_until(lambda: len(load.sent) > 200, "200 mails")
         with imaplib.IMAP4("127.0.0.1", self.node.ports["imap"]) as client:
             client.login(ALICE, "posthorn")
@@ -99,6 +104,8 @@ class BackupTest(unittest.TestCase):
         self.assertEqual({subject: after[subject] for subject in acknowledged},
                          {subject: before[subject] for subject in acknowledged})
         self.assertTrue(after["mail 0"][2])
+        self.assertEqual(self.posthorn("queue", "list")["id"], queued)
+        self.assertIn("Subject: waits", self.node.run("queue", "cat", queued).stdout)
 
         # What came after the backup is gone; its ids are not given again.
         gone = {before[subject][:2] for subject in set(before) - set(after)}

@@ -196,6 +196,38 @@ class BadStatesTest(unittest.TestCase):
         with Node(mail='relay_domains = ["behind.test"]', auth="[callout]\nrelay_domains = true") as node:
             self.assertNotIn("addresses_unchecked", node.log())
 
+    def said_everywhere(self, event, words):
+        """By the start, `status` and `config check`."""
+        wait_until(lambda: any(f" warning {event} " in line and words in line for line in self.node.log().splitlines()), event)
+        for command in (["status"], ["config", "check"]):
+            self.assertIn(words, " ".join(self.node.run(*command, check=False).stdout.split()), command)
+
+    def test_a_typo_in_the_domain_is_said_and_bounces_nothing(self):
+        self.node.start()
+        self.node.run("user", "add", "carol@example.test", "--password-stdin", stdin="posthorn\n")
+        self.assertEqual(self.node.stop(), 0)
+        with open(self.node.config) as file:
+            text = file.read()
+        with open(self.node.config, "w") as file:
+            file.write(text.replace("example.test", "exmaple.test"))
+        self.assertIn("were not compared with its accounts", self.node.run("config", "check").stderr)
+        self.node.start()
+        self.addCleanup(self.node.stop)
+        self.said_everywhere("domain_not_served", "example.test is not served")
+        with self.assertRaises(smtplib.SMTPRecipientsRefused) as refused:
+            self.send()
+        self.assertEqual(refused.exception.recipients[ALICE][0], 451)
+
+    def test_mail_that_leads_nowhere_is_said(self):
+        aliases = os.path.join(self.node.folder, "aliases")
+        with open(aliases, "w") as file:
+            file.write("info: nobody\n")
+        self.node.change_config(f'postmaster = "{ALICE}"', f'postmaster = "gone@example.test"\nalias_files = ["{aliases}"]')
+        self.node.start()
+        self.addCleanup(self.node.stop)
+        self.said_everywhere("postmaster_missing", "gone@example.test")
+        self.said_everywhere("configured_in_vain", "nobody@example.test")
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)

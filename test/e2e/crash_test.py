@@ -82,13 +82,13 @@ def start_senders(node, ledger, stop, choice):
     return senders
 
 
-def read_all(port):
+def read_all(port, mailbox="INBOX"):
     """account -> {number: [digest of each copy]}."""
     found = {}
     for account in ACCOUNTS:
         client = imaplib.IMAP4("127.0.0.1", port)
         client.login(account, "posthorn")
-        client.select("INBOX", readonly=True)
+        client.select(mailbox, readonly=True)
         copies = found.setdefault(account, {})
         _, data = client.uid("FETCH", "1:*", "(BODY.PEEK[])")
         for part in data:

@@ -2,6 +2,7 @@
 keys from a file."""
 
 import base64
+import json
 import os
 import re
 import shutil
@@ -9,7 +10,9 @@ import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import PEERS, ROOT
+from outgoing_mail import submit
+from posthorn_node import PEERS, ROOT, Node, wait_until
+from remote_server import RemoteServer
 from run_tests import run_tests
 
 TOOL = os.environ.get("DKIM_TOOL", os.path.join(ROOT, "build/release/test/dkim_tool"))
@@ -166,6 +169,19 @@ class DkimPeersTest(unittest.TestCase):
                         if forms.startswith("relaxed") or peer.verify(theirs + mail, self.records) == "pass":
                             self.assertRegex(told, rf"^dkim pass {DOMAIN} {selector} ", theirs)
                         self.assertRegex(self.verified(theirs + mail + b"x\r\n")[0], r"^dkim fail ")
+
+    def test_all_of_them_verify_what_a_node_sends(self):
+        with RemoteServer() as remote, Node(deliver=f'routes = ["* smtp:127.0.0.1:{remote.port}"]') as node:
+            key = json.loads(node.run("--json", "dkim", "add", "example.test", "--now").stdout)
+            submit(node, ["who@far.test"], "From: alice@example.test\r\nSubject: out\r\n\r\nA  mail \r\n.with a dot\r\n\r\n")
+            wait_until(lambda: remote.mails, "the mail")
+        records = os.path.join(self.folder, "node-records")
+        with open(records, "w", encoding="ascii") as file:
+            file.write(f"{key['record_name']} {key['record']}\n")
+        mail = remote.mails[0].text
+        for peer in (OpenDkim(self.folder), Dkimpy(self.folder), MailDkim(self.folder)):
+            self.assertEqual(peer.verify(mail, records), "pass", peer)
+            self.assertNotEqual(peer.verify(mail + b"more\r\n", records), "pass", peer)
 
     def test_opendkim(self):
         self.check_signatures(OpenDkim(self.folder))

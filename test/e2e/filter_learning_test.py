@@ -58,6 +58,26 @@ class User:
 
 
 class FilterLearning(unittest.TestCase):
+    def test_a_saved_mail_is_checked_by_what_the_node_has_learned(self):
+        with Node() as node, User(node) as alice:
+            send(node, parcel(1))
+            wait_until(lambda: "parcel 1" in mails(node, "INBOX"), "it has come")
+            alice.do("INBOX", "parcel 1", "MOVE", "Junk")
+            wait_until(lambda: learned(node, "spam") == 1, "the click was learned")
+
+            def reasons(*options):
+                verdict = json.loads(node.run("filter", "check", "--json", *options, "-", stdin=parcel(2)).stdout)
+                self.assertAlmostEqual(verdict["score"], sum(reason["weight"] for reason in verdict["reasons"]))
+                return [reason["name"] for reason in verdict["reasons"]]
+            self.assertIn("reported", reasons("--to", ALICE))
+            self.assertIn("reported", reasons("--to", ALICE, "--dns"))
+            self.assertNotIn("reported", reasons("--to", BOB))
+            self.assertNotIn("reported", reasons("--to", ALICE, "--alone"))
+            self.assertNotIn("not asked: a node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
+            node.change_config("dev = true", "dev = true\nfilter.enabled = false")
+            node.run("reload")
+            self.assertIn("not asked: a node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
+
     def test_the_next_mail_of_a_campaign_goes_where_the_user_moved_the_first(self):
         with Node() as node, User(node) as alice:
             send(node, parcel(1))

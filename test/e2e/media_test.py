@@ -9,6 +9,7 @@ Usage: media_test.py [--rounds N] [--seed S]
 
 import argparse
 import contextlib
+import json
 import os
 import random
 import shutil
@@ -153,6 +154,20 @@ def on_devices(folder, options):
         with loop_device(os.path.join(folder, "raw.image"), IMAGE_BYTES) as device:
             run(POSTHORN, "mffs", "format", device, "--segment-size", "4MiB", "--force")
             life(f"raw device, {io}", f'path = "{device}"\nio = "{io}"', options.seed, options.rounds)
+    grow_on_device(os.path.join(folder, "growing.image"))
+
+
+def grow_on_device(image):
+    """The device becomes longer under a running node, as an LVM volume does."""
+    with loop_device(image, IMAGE_BYTES) as device:
+        run(POSTHORN, "mffs", "format", device, "--segment-size", "4MiB", "--force")
+        with Node(volume=f'path = "{device}"') as node:
+            os.truncate(image, 2 * IMAGE_BYTES)
+            run("losetup", "--set-capacity", device)
+            grown = json.loads(node.run("mffs", "grow", "--json").stdout)
+        if grown["bytes"] - grown["bytes_before"] != IMAGE_BYTES:
+            raise AssertionError(f"the volume on a device has not grown as that has: {grown}")
+        run(POSTHORN, "mffs", "check", device)
 
 
 def main():

@@ -66,6 +66,8 @@ class Node(NodeProcess):
         values = {"folder": folder, "volume_size": volume_size, "segment_size": segment_size, "domain": domain}
         for section in ("top", "volume", "mail", "smtp", "queue", "deliver", "auth"):
             values[section] = sections.get(section, "")
+        if "POSTHORN_SESSION_THREADS" in os.environ and "session_threads" not in values["top"]:
+            values["top"] += f"\nsession_threads = {os.environ['POSTHORN_SESSION_THREADS']}"
         super().__init__(folder, CONFIG.format(**values))
 
     def change_config(self, old, new):

@@ -23,11 +23,11 @@ node::NodeConfig ConfigFor(const fs::path& folder) {
   config.hostname = "mx.example.test";
   config.data_folder = (folder / "data").string();
   config.control_socket = (folder / "control.sock").string();
-  config.buffer_bytes = 32u << 20;
-  config.index_bytes = 8u << 20;
+  config.memory_mail_buffers = 32u << 20;
+  config.memory_index = 8u << 20;
   config.domains = {"example.test"};
   config.smtp_listen = config.pop3_listen = config.imap_listen = config.http_listen = {"127.0.0.1:0"};
-  config.plaintext_auth_on_loopback = true;
+  config.auth_plaintext_on_loopback = true;
   return config;
 }
 

@@ -237,7 +237,7 @@ TEST_F(NodeSessionThreads, NewsReachThoseWhoIdleOnEachThread) {
 
 TEST_F(NodeSessionThreads, AReloadIsInForceOnAllOfThem) {
   NodeConfig next = rig_.OnShard([this] { return rig_.parts().config; });
-  next.message_bytes_max = 1'000;
+  next.mail_size_max = 1'000;
   ASSERT_TRUE(rig_.Run(rig_.parts().reloader.Run(next)).has_value());
   rig_.Run(rig_.parts().session_threads.Update());
   for (int i = 0; i < 12; ++i) {

@@ -18,7 +18,11 @@ constexpr double kWidth = 0.2;
 // Of all places for connections, how many are taken before strangers are refused. Those who are known are never refused
 // for want of places: the last ones are kept for them.
 constexpr double kConnectionsBegin = 0.6;
-constexpr double kPressureOfConnectionsMost = kRefusedFrom[static_cast<std::size_t>(Standing::kKnown)];
+constexpr double kPressureBelowKnown = kRefusedFrom[static_cast<std::size_t>(Standing::kKnown)];
+
+// The same for mail that waits for workers: a burst is worked off sooner, and others try again after about so long.
+constexpr std::chrono::duration<double> kBacklogBegin = std::chrono::minutes(5);
+constexpr std::chrono::duration<double> kBacklogMost = std::chrono::minutes(15);
 
 constexpr microseconds kBusyFrom = milliseconds(20);
 constexpr std::uint64_t kBusyFromTimesAlone = 3;
@@ -39,6 +43,10 @@ constexpr int kTicksOfWaiting = 5;
 constexpr seconds kPatienceLeast{10};
 constexpr std::size_t kStrangersMost = 100;
 constexpr std::uint32_t kTicksToCompare = 50;
+
+double PressureBelowKnown(double part) {
+  return kPressureBelowKnown * std::clamp(part, 0.0, 1.0);
+}
 
 void Count(base::Counter* counter) {
   if (counter != nullptr) counter->Add();
@@ -65,7 +73,7 @@ class Waiter {
 }  // namespace
 
 std::string_view ToString(Scarce what) {
-  constexpr std::array<std::string_view, kScarceCount> kNames{"disk", "processor", "memory", "connections"};
+  constexpr std::array<std::string_view, kScarceCount> kNames{"disk", "processor", "memory", "connections", "workers"};
   return kNames[static_cast<std::size_t>(what)];
 }
 
@@ -102,7 +110,7 @@ seconds Admission::PatienceWith(std::string_view client_ip, seconds usual) {
   const Standing standing =
       clients_.With([&](Clients& clients) { return clients.memory.StandingOf(client_ip, Now()); });
   if (standing >= Standing::kKnown) return usual;
-  const double left = std::max(0.0, 1 - pressure / kPressureOfConnectionsMost);
+  const double left = std::max(0.0, 1 - pressure / kPressureBelowKnown);
   return kPatienceLeast +
          seconds(static_cast<std::int64_t>(static_cast<double>((usual - kPatienceLeast).count()) * left));
 }
@@ -202,9 +210,10 @@ void Admission::Tick(const LoadReadings& readings) {
   disk_.Tick(load / kOverloadedFrom);
   processor_.Tick(readings.processor);
   memory_.Tick(readings.memory);
-  const double connections = kPressureOfConnectionsMost *
-                             std::clamp((readings.connections - kConnectionsBegin) / (1 - kConnectionsBegin), 0.0, 1.0);
-  const std::array<double, kScarceCount> now{disk_.value(), processor_.value(), memory_.value(), connections};
+  const std::array<double, kScarceCount> now{
+      disk_.value(), processor_.value(), memory_.value(),
+      PressureBelowKnown((readings.connections - kConnectionsBegin) / (1 - kConnectionsBegin)),
+      PressureBelowKnown((readings.backlog - kBacklogBegin) / (kBacklogMost - kBacklogBegin))};
   for (std::size_t i = 0; i < kScarceCount; ++i) pressures_[i].store(is_on ? now[i] : 0, kRelaxed);
 
   storing_limit_.store(is_on ? limit_.value() : StoringLimit::kMost, kRelaxed);
@@ -213,7 +222,7 @@ void Admission::Tick(const LoadReadings& readings) {
   const double at_greeting =
       std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kConnections)});
   at_greeting_.store(at_greeting, kRelaxed);
-  at_sender_.store(std::max(at_greeting, pressure(Scarce::kDisk)), kRelaxed);
+  at_sender_.store(std::max({at_greeting, pressure(Scarce::kDisk), pressure(Scarce::kWorkers)}), kRelaxed);
   if (++ticks_ % kTicksToCompare != 0 || at_sender_.load(kRelaxed) == 0) return;
   clients_.With([this](Clients& clients) { clients.memory.Compare(Now()); });
 }

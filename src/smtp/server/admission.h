@@ -24,8 +24,8 @@
 namespace smtp {
 
 // What can run short.
-enum class Scarce : std::uint8_t { kDisk, kProcessor, kMemory, kConnections };
-inline constexpr std::size_t kScarceCount = 4;
+enum class Scarce : std::uint8_t { kDisk, kProcessor, kMemory, kConnections, kWorkers };
+inline constexpr std::size_t kScarceCount = 5;
 std::string_view ToString(Scarce what);
 
 // What the node measures each Pressure::kTick: what is in use, as a part of what may be.
@@ -35,6 +35,8 @@ struct LoadReadings {
   double connections = 0;
   // How long suspect mail in the queue has waited, as a part of the time within which it is to be served.
   double suspect_wait = 0;
+  // How long normal mail waits in the queue for a worker that puts it into mailboxes.
+  std::chrono::microseconds backlog{0};
 };
 
 // A mail that is about to be stored.
@@ -53,9 +55,10 @@ struct AdmissionMetrics {
 };
 
 // Nobody is refused on a node that has time for all. Where it has not, clients are refused in the order of Standing:
-// as early as possible where processor, memory or places for connections lack; before DATA where the disk does. Of
-// mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the disk
-// has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused then.
+// as early as possible where processor, memory or places for connections lack; before DATA where the disk or workers
+// do. Of mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the
+// disk has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused
+// then.
 //
 // How long mail waits for the disk is measured here, by how long it takes to be stored. From 20 ms on average on, or
 // three times what a mail takes for which nothing else is in the way, what may wait is also stored a few at a time,

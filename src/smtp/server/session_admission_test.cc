@@ -57,6 +57,19 @@ TEST_F(SessionAdmissionTest, AStrangersMailGets450BeforeItsBytes) {
   EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test>"), StartsWith("250"));
 }
 
+TEST_F(SessionAdmissionTest, AStrangersMailGets450WhileTheQueueIsFarBehind) {
+  Tick({.backlog = 15min});
+  TestClient& client = bed_.Connect();
+  EXPECT_THAT(client.Ask("EHLO client.remote.test"), StartsWith("250"));
+  EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test>"), StartsWith("450 4.3.2"));
+  Tick({.backlog = 4min});
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_THAT(client.SendMail({kAlice}, "Subject: s\r\n\r\nhello\r\n"), StartsWith("250"));
+  }
+  Tick({.backlog = 24h});
+  EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test>"), StartsWith("250")) << "it is known by now";
+}
+
 class Suspicious final : public filter::Judge {
  public:
   mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kSuspect; }

@@ -1,0 +1,71 @@
+"""Places for connections run short at a real node: whom it puts off, and where the operator sees that."""
+
+import re
+import smtplib
+import socket
+import time
+import unittest
+import urllib.request
+
+from posthorn_node import Node, message, wait_until
+from run_tests import run_tests
+
+PLACES = 40
+KNOWN = ("127.0.0.2", 0)
+
+
+def metric(node, row):
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/metrics", timeout=10) as page:
+        return float(re.search(rf"^{re.escape(row)} (\S+)$", page.read().decode(), re.MULTILINE)[1])
+
+
+class OverloadTest(unittest.TestCase):
+    def setUp(self):
+        self.node = self.enterContext(Node(top=f"limits.connections = {PLACES}"))
+
+    def connect(self, source):
+        return smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], source_address=source, timeout=120)
+
+    def send_known(self):
+        with self.connect(KNOWN) as client:
+            client.sendmail("you@example.org", ["alice@example.test"], message("good"))
+
+    def test_strangers_make_room_and_the_operator_is_told(self):
+        node = self.node
+        for _ in range(3):
+            self.send_known()
+        others = [self.enterContext(socket.create_connection(("127.0.0.1", node.ports["smtp"]), source_address=KNOWN)) for _ in range(PLACES - 4)]
+        wait_until(lambda: metric(node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
+
+        with self.assertRaises(smtplib.SMTPConnectError) as refused:
+            self.connect(("127.0.0.4", 0))
+        self.assertEqual(refused.exception.smtp_code, 421)
+        self.assertEqual(metric(node, 'posthorn_overload_refusals_total{at="greeting"}'), 1)
+        self.send_known()
+        advice = "raise limits.connections"
+        self.assertIn(advice, " ".join(node.run("status").stdout.split()))
+        wait_until(lambda: re.search(f" warning overload .*{advice}", node.log()), "the line of the log")
+
+        for other in others:
+            other.close()
+        wait_until(lambda: advice not in " ".join(node.run("status").stdout.split()), "the warning ends")
+        self.connect(("127.0.0.4", 0)).quit()
+
+    def test_silent_strangers_are_waited_for_less_long(self):
+        self.node.change_config("[smtp]", "[smtp]\ncommand_timeout = 40")
+        self.node.run("reload")
+        for _ in range(3):
+            self.send_known()
+        stranger = self.connect(("127.0.0.3", 0))
+        self.addCleanup(stranger.close)
+        known = [self.enterContext(self.connect(KNOWN)) for _ in range(PLACES - 4)]
+        wait_until(lambda: metric(self.node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
+        stranger.noop()
+        began = time.monotonic()
+        self.assertEqual(stranger.getreply()[0], 421)
+        self.assertLess(time.monotonic() - began, 30)
+        self.assertEqual(known[-1].noop()[0], 250)
+
+
+if __name__ == "__main__":
+    run_tests()
