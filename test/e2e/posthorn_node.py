@@ -67,7 +67,7 @@ class Node(NodeProcess):
         for section in ("top", "volume", "mail", "smtp", "queue", "deliver", "auth"):
             values[section] = sections.get(section, "")
         if "POSTHORN_SESSION_THREADS" in os.environ and "session_threads" not in values["top"]:
-            values["top"] += f"\nsession_threads = {os.environ['POSTHORN_SESSION_THREADS']}"
+            values["top"] = f"session_threads = {os.environ['POSTHORN_SESSION_THREADS']}\n{values['top']}"
         super().__init__(folder, CONFIG.format(**values))
 
     def change_config(self, old, new):
