@@ -9,10 +9,11 @@ namespace {
 constexpr std::chrono::milliseconds kBetweenCalmMails{1};
 constexpr std::uint32_t kCalmMailsAtOnce = 100;
 constexpr std::chrono::milliseconds kWaitForCompanyMax{2};
-// One session in so many waits. As many may be at the disk, and the others keep the thread at work.
-constexpr std::size_t kSessionsForOneThatWaits = 3;
-constexpr std::size_t kCompanyMin = 3;
-constexpr std::size_t kCompanyMax = 8;  // More gain next to nothing.
+// One session in so many waits; the others are at the disk, or keep the thread at work. With a third, or with three
+// quarters, a mail takes more of the processor's time.
+constexpr std::size_t kSessionsForOneThatWaits = 2;
+constexpr std::size_t kCompanyMin = 4;
+constexpr std::size_t kCompanyMax = 12;  // More gain next to nothing.
 // Sessions may be many, and idle but for one, which would wait with each of its mails.
 constexpr std::uint32_t kWaitsInVainMax = 3;
 constexpr std::chrono::milliseconds kPauseOfCompany{200};

@@ -51,14 +51,14 @@ TEST_F(CompanyTest, NoMailWaitsWhileAThousandASecondCome) {
 }
 
 TEST_F(CompanyTest, NoMailOfFewSessionsWaits) {
-  BeginSessions(9);
+  BeginSessions(8);
   company_.SessionEnds();
   CompleteMails(1000);
   EXPECT_EQ(gone_, 1000);
 }
 
-TEST_F(CompanyTest, UnderLoadMailsOfAThirdOfTheSessionsGoTogether) {
-  BeginSessions(12);
+TEST_F(CompanyTest, UnderLoadMailsOfHalfOfTheSessionsGoTogether) {
+  BeginSessions(8);
   UseUpCalm();
   for (int round = 0; round < 3; ++round) {
     for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
@@ -70,12 +70,11 @@ TEST_F(CompanyTest, UnderLoadMailsOfAThirdOfTheSessionsGoTogether) {
 }
 
 TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
-  BeginSessions(12);
+  BeginSessions(10);
   UseUpCalm();
-  for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
+  for (int i = 0; i < 4; ++i) ASSERT_TRUE(company_.MustWait());
   company_.SessionEnds();
-  EXPECT_TRUE(company_.MustWait()) << "the three have gone, and this one is the first of the next";
-  EXPECT_TRUE(company_.MustWait());
+  for (int i = 0; i < 3; ++i) EXPECT_TRUE(company_.MustWait()) << "the four have gone, and these are the next";
   EXPECT_FALSE(company_.MustWait());
 }
 
