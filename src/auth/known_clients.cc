@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <charconv>
 #include <cstdint>
-#include <cstdio>
 #include <fstream>
 #include <optional>
 #include <string_view>
@@ -14,6 +13,7 @@
 
 #include "base/bounded_table.h"
 #include "base/log.h"
+#include "base/replace_file.h"
 
 namespace auth {
 namespace {
@@ -74,13 +74,9 @@ base::Result<> KnownClientsFile::Add(const KnownClient& client) {
 }
 
 base::Result<> KnownClientsFile::Replace(const std::vector<KnownClient>& clients) {
-  const std::string draft = path_ + ".new";
-  std::ofstream file(draft, std::ios::binary | std::ios::trunc);
-  file << kFirstLine << '\n';
-  for (const KnownClient& client : clients) file << Line(client);
-  file.close();
-  if (!file) return base::ErrnoError("write " + draft, errno);
-  if (::rename(draft.c_str(), path_.c_str()) != 0) return base::ErrnoError("rename " + draft, errno);
+  std::string text = std::string(kFirstLine) + '\n';
+  for (const KnownClient& client : clients) text += Line(client);
+  RETURN_IF_ERROR(base::ReplaceFile(path_, text, {.is_durable = false}));
   lines_ = clients.size();
   return {};
 }

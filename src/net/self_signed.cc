@@ -1,25 +1,20 @@
 #include "net/self_signed.h"
 
-#include <cerrno>
 #include <memory>
 #include <string_view>
 
-#include <fcntl.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/descriptor.h"
 #include "base/random.h"
-#include "base/write_all.h"
+#include "base/replace_file.h"
 
 namespace net {
 namespace {
 
-using base::ErrnoError;
 using base::Result;
 
 using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
@@ -74,25 +69,6 @@ std::string Contents(BIO* memory) {
   return {data, static_cast<std::size_t>(size)};
 }
 
-Result<> WriteDurably(int fd, std::string_view text, const std::string& path) {
-  const int failed = base::WriteAll(fd, text);
-  if (failed != 0) return ErrnoError("cannot write " + path, failed);
-  if (::fsync(fd) != 0) return ErrnoError("cannot write " + path, errno);
-  return {};
-}
-
-Result<> WriteAtomically(const std::string& path, std::string_view text, ::mode_t mode) {
-  const std::string draft = path + ".new";
-  ::unlink(draft.c_str());  // Left by a start that was cut off; its mode may be another.
-  const int fd = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (fd < 0) return ErrnoError("cannot create " + draft, errno);
-  const Result<> written = WriteDurably(fd, text, draft);
-  ::close(fd);
-  RETURN_IF_ERROR(written);
-  if (::rename(draft.c_str(), path.c_str()) != 0) return ErrnoError("cannot rename " + draft, errno);
-  return {};
-}
-
 }  // namespace
 
 Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostname, std::chrono::days lifetime) {
@@ -110,9 +86,8 @@ Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostn
 
   const TlsFiles files = FilesIn(dir);
   // The certificate last: a start cut off between the two makes both anew.
-  RETURN_IF_ERROR(WriteAtomically(files.key, Contents(key_text.get()), 0600));
-  RETURN_IF_ERROR(WriteAtomically(files.certificate, Contents(certificate_text.get()), 0644));
-  RETURN_IF_ERROR(base::SyncFolderOf(files.certificate));
+  RETURN_IF_ERROR(base::ReplaceFile(files.key, Contents(key_text.get())));
+  RETURN_IF_ERROR(base::ReplaceFile(files.certificate, Contents(certificate_text.get()), {.mode = 0644}));
   return files;
 }
 

@@ -1,22 +1,19 @@
 #include "node/shared_keys.h"
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <filesystem>
 #include <span>
 #include <utility>
 #include <variant>
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "base/bytes.h"
-#include "base/descriptor.h"
 #include "base/format.h"
 #include "base/hex.h"
-#include "base/write_all.h"
+#include "base/replace_file.h"
 #include "cluster/member/large_setting.h"
 #include "mail/digest.h"
 #include "node/config_files.h"
@@ -114,18 +111,6 @@ Result<std::string> ReadSharedFile(const std::string& key, const std::string& pa
                                          path, ItemOf(key)));
 }
 
-Result<> WriteSharedFile(const std::string& path, std::string_view bytes) {
-  const std::string fresh = path + ".new";
-  const base::Descriptor file(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (file.get() < 0) return base::ErrnoError("make " + fresh, errno);
-  if (const int failed = base::WriteAll(file.get(), bytes); failed != 0) {
-    return base::ErrnoError("write " + fresh, failed);
-  }
-  // No flush: each start writes them anew.
-  if (::rename(fresh.c_str(), path.c_str()) != 0) return base::ErrnoError("rename " + fresh, errno);
-  return {};
-}
-
 }  // namespace
 
 bool IsSharedItem(std::string_view name) {
@@ -187,7 +172,10 @@ Result<> WriteSharedFiles(const SharedKeys& shared, const std::string& folder) {
   std::error_code error;
   std::filesystem::create_directory(folder, error);
   if (error) return base::ErrnoError("make the folder " + folder, error.value());
-  for (const auto& [digest, bytes] : shared.files) RETURN_IF_ERROR(WriteSharedFile(folder + "/" + digest, bytes));
+  for (const auto& [digest, bytes] : shared.files) {
+    // Each start writes them anew.
+    RETURN_IF_ERROR(base::ReplaceFile(folder + "/" + digest, bytes, {.is_durable = false}));
+  }
   return {};
 }
 

@@ -9,9 +9,8 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
-#include "base/descriptor.h"
 #include "base/random.h"
-#include "base/write_all.h"
+#include "base/replace_file.h"
 
 namespace replog {
 namespace {
@@ -20,24 +19,6 @@ constexpr std::string_view kMagic = "PHEPOCH2\n";
 constexpr std::string_view kMagicWithoutEnds = "PHEPOCH1\n";
 
 // Blocking: on the worker.
-base::Result<> WriteAndSync(const std::string& path, std::string_view text) {
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (fd < 0) return base::ErrnoError("create " + path, errno);
-  base::Result<> result;
-  const int failed = base::WriteAll(fd, text);
-  if (failed != 0) result = base::ErrnoError("write " + path, failed);
-  if (result.has_value() && ::fsync(fd) != 0) result = base::ErrnoError("sync " + path, errno);
-  ::close(fd);
-  return result;
-}
-
-base::Result<> ReplaceFile(const std::string& path, const std::string& text) {
-  const std::string fresh = path + ".new";
-  RETURN_IF_ERROR(WriteAndSync(fresh, text));
-  if (::rename(fresh.c_str(), path.c_str()) != 0) return base::ErrnoError("rename " + fresh, errno);
-  return base::SyncFolderOf(path);
-}
-
 base::Result<std::string> ReadWholeFile(const std::string& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0 && errno == ENOENT) return std::string();
@@ -154,7 +135,7 @@ async::Task<base::Result<>> LocalCoordinator::MakeDurable(std::uint64_t version)
     writing_ = true;
     const std::uint64_t now = version_;
     const base::Result<base::Result<>> ran =
-        co_await worker_->Run([path = path_, text = EncodeEpochs(epochs_)] { return ReplaceFile(path, text); });
+        co_await worker_->Run([path = path_, text = EncodeEpochs(epochs_)] { return base::ReplaceFile(path, text); });
     writing_ = false;
     written_.NotifyAll();
     CO_RETURN_IF_ERROR(ran);
