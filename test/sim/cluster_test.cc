@@ -3,12 +3,15 @@
 #include "sim/cluster.h"
 
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <exception>
 #include <filesystem>
 #include <string>
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include "base/random.h"
 
@@ -18,15 +21,36 @@ namespace {
 constexpr std::uint64_t kSeeds = 500;
 constexpr std::uint64_t kMapSeeds = 100;
 
+std::string last_words;  // Name the seed that is being run.
+
+void SayLastWords(int signal) {
+  [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, last_words.data(), last_words.size());
+  std::raise(signal);
+}
+
 class SimulatedCluster : public testing::Test {
  protected:
+  // Before the engine is loaded: Go keeps the faults of its own code, and passes the others on.
+  static void SetUpTestSuite() {
+    struct sigaction action{};
+    action.sa_handler = SayLastWords;
+    action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
+    for (const int signal : {SIGABRT, SIGSEGV}) ::sigaction(signal, &action, nullptr);
+  }
   void SetUp() override {
     if (!std::filesystem::exists(POSTHORN_RAFT_ENGINE)) {
       GTEST_SKIP() << "the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again";
     }
   }
-  static Outcome Run(std::uint64_t seed, Plant plant = Plant::kNone) {
-    return Cluster(seed, plant, POSTHORN_RAFT_ENGINE).Run({});
+  // However a run fails, its seed is not lost.
+  static Outcome Run(std::uint64_t seed, Plant plant = Plant::kNone, Guide guide = Guide::kChance) {
+    last_words = "the last run had POSTHORN_SEED=" + std::to_string(seed) + "\n";
+    const RunLength length = guide == Guide::kUserMap ? RunLength{.peace_max = Ms(60'000)} : RunLength{};
+    try {
+      return Cluster(seed, plant, POSTHORN_RAFT_ENGINE, guide).Run(length);
+    } catch (const std::exception& thrown) {
+      return {.failure = std::string("the simulation itself has failed: ") + thrown.what()};
+    }
   }
 };
 
@@ -96,8 +120,7 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   std::uint64_t moved = 0;
   std::uint64_t failures = 0;
   for (std::uint64_t seed = 0; seeds.Next(seed) && failures < 5; ++runs) {
-    Cluster cluster(seed, Plant::kNone, POSTHORN_RAFT_ENGINE, Guide::kUserMap);
-    const Outcome outcome = cluster.Run({.peace_max = Ms(60'000)});
+    const Outcome outcome = Run(seed, Plant::kNone, Guide::kUserMap);
     moved += outcome.groups_moved;
     if (outcome.failure.empty()) continue;
     ++failures;
@@ -107,10 +130,18 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
 }
 
+// In these runs a member is offered a second snapshot before it has begun to write the first.
+TEST_F(SimulatedCluster, AMemberTakesTwoSnapshotsInARow) {
+  for (const std::uint64_t seed : {107463395584942u, 241292411883573u}) {
+    EXPECT_EQ(Run(seed, Plant::kNone, Guide::kUserMap).failure, "") << "POSTHORN_SEED=" << seed;
+  }
+}
+
 TEST_F(SimulatedCluster, ASeedGivesTheSameRunAgain) {
-  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const Outcome first = Run(seed);
-    const Outcome second = Run(seed);
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const Guide guide = seed <= 5 ? Guide::kChance : Guide::kUserMap;
+    const Outcome first = Run(seed, Plant::kNone, guide);
+    const Outcome second = Run(seed, Plant::kNone, guide);
     EXPECT_EQ(first.digest, second.digest) << "seed " << seed;
     EXPECT_EQ(first.committed, second.committed) << "seed " << seed;
   }

@@ -202,7 +202,8 @@ void Node::Write(raft::NeedWrite step) {
       .group = step.group, .member = member->id, .step = {}, .payloads = {}, .installed = {}, .snapshot = {}};
   if (step.install) {
     write.installed = member->offered.at(step.install->index);
-    member->offered.clear();
+    // A newer one may be on its way already.
+    member->offered.erase(member->offered.begin(), member->offered.upper_bound(step.install->index));
     member->log = Log(step.install->index);
   }
   for (std::size_t i = 0; i < step.entries.size(); ++i) {
