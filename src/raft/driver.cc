@@ -177,6 +177,9 @@ void Driver::OfferSnapshot(GroupId group, Member& member, const Message& message
 void Driver::SnapshotFetched(GroupId group) {
   Member* const member = Find(group);
   if (member == nullptr || !member->offer) return;
+  // The engine takes the snapshot's members at once. An older change of them that waits for the write would follow.
+  member->offer_waits = member->writing.has_value();
+  if (member->offer_waits) return;
   orders_.emplace_back(StepMessage{group, *std::exchange(member->offer, std::nullopt)});
 }
 
@@ -200,6 +203,7 @@ void Driver::Written(GroupId group) {
   member->write_ticks = 0;
   for (Message& message : std::exchange(member->held, {})) Send(group, std::move(message));
   orders_.emplace_back(ConfirmWrite{group});
+  if (member->offer_waits) SnapshotFetched(group);
 }
 
 Result<Members> Driver::MembersAt(GroupId group, Index index) const {

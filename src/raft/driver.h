@@ -103,6 +103,7 @@ class Driver {
     std::uint32_t leaderless_terms = 0;                          // In a row.
     std::vector<std::pair<std::uint64_t, std::uint64_t>> reads;  // (round, token), in the order of the rounds.
     std::optional<Message> offer;                                // Of a snapshot that is being fetched.
+    bool offer_waits = false;                                    // It is here, and waits for the end of the write.
 
     bool Leads() const { return role == RoleChanged::Role::kLeader; }
   };

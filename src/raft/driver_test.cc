@@ -408,5 +408,33 @@ TEST_F(DriverTest, ANewMemberGetsASnapshotThatNamesIt) {
   EXPECT_EQ(nodes_[2].all.commits.back().index, newest.index.Next());
 }
 
+TEST_F(DriverTest, AChangeOfMembersThatIsBeingWrittenDoesNotCountBehindANewerSnapshot) {
+  Found({On(1), On(2), On(3)});
+  Driver& driver = *nodes_[2].driver;
+  const auto hear = [&](Message message) {
+    message.from = On(1);
+    message.to = On(2);
+    message.term = Term(2);
+    driver.Receive(NodeId(1), std::vector{Packet{kGroup, std::move(message)}});
+    Run(2);
+  };
+  nodes_[1].driver.reset();
+  const Entry change{.kind = Entry::Kind::kMembers, .term = Term(2), .changes = {{MemberChange::Kind::kRemove, On(3)}}};
+  hear({.type = Message::Type::kAppend,
+        .log_term = Term(1),
+        .index = Index(1),
+        .commit = Index(2),
+        .entries = {change}});
+  ASSERT_TRUE(nodes_[2].is_writing);
+  const Members later{.voters = {On(1), On(2), On(3)}};
+  hear({.type = Message::Type::kSnapshot, .snapshot = Snapshot{Index(9), Term(2), later}});
+  driver.SnapshotFetched(kGroup);
+  Settle();
+  hear({.type = Message::Type::kStandNow});
+  Forget();
+  Settle();
+  EXPECT_EQ(Sent(2, Message::Type::kVote), 2U) << "it does not ask all who vote by the snapshot";
+}
+
 }  // namespace
 }  // namespace raft

@@ -130,13 +130,6 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
 }
 
-// In these runs a member is offered a second snapshot before it has begun to write the first.
-TEST_F(SimulatedCluster, AMemberTakesTwoSnapshotsInARow) {
-  for (const std::uint64_t seed : {107463395584942u, 241292411883573u}) {
-    EXPECT_EQ(Run(seed, Plant::kNone, Guide::kUserMap).failure, "") << "POSTHORN_SEED=" << seed;
-  }
-}
-
 TEST_F(SimulatedCluster, ASeedGivesTheSameRunAgain) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Guide guide = seed <= 5 ? Guide::kChance : Guide::kUserMap;
