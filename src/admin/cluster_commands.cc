@@ -126,9 +126,7 @@ ClusterCommands::Answer ClusterCommands::Status(Arguments) {
     const raft::NodeId node(row.at("node").to_number<std::uint32_t>());
     row.as_object()["config_differs"] = TextsJson(config_.differences_of(node));
   }
-  std::vector<std::string> warnings = WarningsOf(status);
-  for (std::string& trouble : config_.troubles()) warnings.push_back(std::move(trouble));
-  status["warnings"] = TextsJson(warnings);
+  status["warnings"] = TextsJson(WarningsOf(*member, counts, config_));
   co_return status;
 }
 

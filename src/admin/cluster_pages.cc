@@ -4,7 +4,8 @@
 
 #include "admin/cluster_html.h"
 #include "admin/json_values.h"
-#include "admin/queue_assets.h"
+#include "admin/page_assets.h"
+#include "admin/scoped_count.h"
 
 namespace admin {
 namespace {
@@ -30,12 +31,7 @@ async::Task<HttpAnswer> ClusterPages::Answer(HttpRequest request) {
   if (answers_ >= kClusterAnswersMax) {
     co_return PlainTextAnswer(503, "Others are looking at the cluster; try again in a moment.\n");
   }
-  struct Counted {
-    std::uint32_t* count;
-    explicit Counted(std::uint32_t* answers) : count(answers) { *count += 1; }
-    ~Counted() { *count -= 1; }
-  };
-  const Counted counted(&answers_);
+  const ScopedCount counted(&answers_);
   const base::Result<boost::json::object> status = co_await commands_->Status(Arguments({}));
   co_return BrowserPage("text/html; charset=utf-8", ClusterHtml(status, hostname_, JsonTime(clock_->WallNow())));
 }

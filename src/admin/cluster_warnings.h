@@ -4,11 +4,13 @@
 #include <string>
 #include <vector>
 
-#include <boost/json/object.hpp>
+#include "admin/cluster_commands.h"
+#include "cluster/member/member.h"
 
 namespace admin {
 
-// Of the answer to cluster.status, a sentence each.
-std::vector<std::string> WarningsOf(const boost::json::object& status);
+// A sentence each. `counts`: of the node that serves.
+std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                                    const ClusterConfig& config);
 
 }  // namespace admin

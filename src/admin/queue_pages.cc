@@ -9,12 +9,13 @@
 #include <boost/json/serialize.hpp>
 
 #include "admin/json_values.h"
-#include "admin/queue_assets.h"
+#include "admin/page_assets.h"
 #include "admin/queue_commands.h"
 #include "admin/queue_html.h"
 #include "admin/queue_json.h"
 #include "admin/queue_subject.h"
 #include "admin/queue_walk.h"
+#include "admin/scoped_count.h"
 #include "admin/status_command.h"
 
 namespace admin {
@@ -93,12 +94,7 @@ Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
   if (answers_ >= options_.answers_max) {
     co_return PlainTextAnswer(503, "Others are looking at the queue; try again in a moment.\n");
   }
-  struct Counted {
-    std::uint32_t* count;
-    explicit Counted(std::uint32_t* answers) : count(answers) { *count += 1; }
-    ~Counted() { *count -= 1; }
-  };
-  const Counted counted(&answers_);
+  const ScopedCount counted(&answers_);
   co_return co_await AnswerWithData(std::move(request), *std::move(view));
 }
 
