@@ -153,14 +153,14 @@ void MakeCluster(Node::Parts* parts) {
   if (!may_have_part) return;
   parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
   parts->shared_config = std::make_unique<SharedConfig>(
-      SharedConfig::World{.executor = parts->executor(),
-                          .cluster = parts->cluster.get(),
-                          .worker = &parts->file_worker,
-                          .put_in_force = std::bind_front(PutInForce, parts),
-                          .check =
-                              [parts](const NodeConfig& next) {
-                                return parts->reloader.Check(CompareConfigs(parts->config, next).effective);
-                              }},
+      SharedConfigWorld{.executor = parts->executor(),
+                        .cluster = parts->cluster.get(),
+                        .worker = &parts->file_worker,
+                        .put_in_force = std::bind_front(PutInForce, parts),
+                        .check =
+                            [parts](const NodeConfig& next) {
+                              return parts->reloader.Check(CompareConfigs(parts->config, next).effective);
+                            }},
       config);
 }
 

@@ -40,11 +40,6 @@ base::Result<queue::OutcomeEntry> OutcomeOf(const cluster::replica::LateEntry& e
   return std::move(both.outcome);
 }
 
-bool MayPass(const base::Error& error) {
-  return error.code() == base::Errc::kBusy || error.code() == base::Errc::kClosed ||
-         error.code() == base::Errc::kTimeout;
-}
-
 }  // namespace
 
 std::function<async::Task<base::Result<>>(const queue::Claim*)> ConfirmerOf(Node::Parts* parts) {
@@ -78,7 +73,8 @@ async::Task<base::Result<replog::Index>> PassOutcomeOn(Node::Parts* parts, clust
     if (given) {
       base::LogInfo("outcome_passed_on", {{"queue_id", queue::QueueId{entry.partition, outcome.mail}.ToString()}});
     }
-    if (given || !MayPass(given.error()) || parts->is_stopping || parts->world.clock->SteadyNow() > end)
+    if (given || !cluster::member::MayPass(given.error()) || parts->is_stopping ||
+        parts->world.clock->SteadyNow() > end)
       co_return given;
     co_await async::Sleep(kBetweenOffers);
   }

@@ -34,6 +34,12 @@ struct NodeFacts {
   std::chrono::milliseconds clock_ahead{0};  // Of this node's, as far as a message's way lets tell.
 };
 
+// Of what is asked of a Member: nobody leads or serves now, or the link there has ended. A later try may succeed.
+inline bool MayPass(const base::Error& error) {
+  return error.code() == base::Errc::kBusy || error.code() == base::Errc::kClosed ||
+         error.code() == base::Errc::kTimeout;
+}
+
 // It holds the node's identity, keeps a link to each other node, and follows the user map, for whose group it votes and
 // stands if that needs it. No mail waits for any of this.
 //

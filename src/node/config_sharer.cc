@@ -1,0 +1,117 @@
+#include "node/config_sharer.h"
+
+#include <algorithm>
+#include <sstream>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/format.h"
+#include "base/random.h"
+#include "cluster/member/large_setting.h"
+
+namespace node {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+// Settings of the user map: docs/format/cluster-config.md.
+constexpr std::string_view kSeenSetting = "secret.config_seen/";
+constexpr std::string_view kTurnSetting = "secret.config_turn/";
+
+std::string SettingOf(std::string_view kind, raft::NodeId node) {
+  return fmt::format("{}{}", kind, node.value());
+}
+
+std::map<std::string, std::string> DigestsOf(const SharedKeys& keys) {
+  std::map<std::string, std::string> digests;
+  for (const auto& [name, lines] : keys.items) digests[name] = DigestOf(lines);
+  return digests;
+}
+
+std::string AsLines(const std::map<std::string, std::string>& digests) {
+  std::string lines;
+  for (const auto& [name, digest] : digests) base::AppendFormat(&lines, "{} {}\n", name, digest);
+  return lines;
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::string>>> ConfigSharer::Share(NodeConfig config, SharedKeys keys, bool is_all) {
+  const raft::NodeId self = member()->self();
+  // Only a map that shows this has all that any node has shared before.
+  const std::string turn = SettingOf(kTurnSetting, self);
+  CO_RETURN_IF_ERROR(co_await member()->Set({.name = turn, .value = base::RandomHex(8)}));
+  Result<SharedKeys> shared = taker_->ReadMap();
+  if (!shared && is_all && shared.error().code() == Errc::kCorrupt) shared = SharedKeys();
+  CO_RETURN_IF_ERROR(shared);
+  if (shared->items.empty() && !is_all && member()->Home().has_value()) co_return std::vector<std::string>();
+  const std::vector<std::string> news = NewsIn(keys, *shared, is_all);
+  if (!news.empty() || taker_->VersionInMap().empty()) {
+    // With the node's own files, so that an error names them. What the node has started with is as good as it is.
+    SharedKeys others = *shared;
+    for (const std::string& name : news) others.items.erase(name);
+    others.items.erase(taker_->left_out());
+    if (!shared->items.empty() || keys != before_->keys)
+      CO_RETURN_IF_ERROR(co_await taker_->Check(std::move(config), std::move(others)));
+    for (const std::string& name : news) shared->Take(keys, name);
+    CO_RETURN_IF_ERROR(co_await Write(*shared));
+  }
+  if (const Digests seen = DigestsOf(keys); seen != SeenBy(self)) {
+    CO_RETURN_IF_ERROR(co_await member()->Set({.name = SettingOf(kSeenSetting, self), .value = AsLines(seen)}));
+  }
+  co_return news;
+}
+
+std::vector<std::string> ConfigSharer::NewsIn(const SharedKeys& own, const SharedKeys& shared, bool is_all) const {
+  Digests before = SeenBy(member()->self());
+  if (before.empty() && before_->keys) before = DigestsOf(*before_->keys);
+  std::vector<std::string> news;
+  for (const auto& [name, lines] : own.items) {
+    const auto in_map = shared.items.find(name);
+    const bool has_changed = before.contains(name) && before.at(name) != DigestOf(lines);
+    if (in_map == shared.items.end() || (in_map->second != lines && (is_all || has_changed))) news.push_back(name);
+  }
+  return news;
+}
+
+Task<Result<>> ConfigSharer::Write(SharedKeys shared) {
+  const std::string bytes = Encode(shared);
+  if (bytes.size() > cluster::member::kLargeSettingBytesMax) {
+    co_return Error(Errc::kLimit,
+                    "the files that nodes share have more than 3 MiB; name the key of the largest in "
+                    "cluster.own_keys, and give each node that file");
+  }
+  const cluster::map::UserMap& map = member()->map().map();
+  std::vector<cluster::map::Set> entries =
+      cluster::member::WriteLargeSetting(map, kSharedKeysSetting, bytes, member()->self(), base::RandomHex(8));
+  // Of nodes that were removed.
+  for (const auto& [name, value] : map.settings) {
+    for (const std::string_view kind : {kSeenSetting, kTurnSetting}) {
+      const auto is_its = [&](const auto& node) { return name == SettingOf(kind, node.first); };
+      if (name.starts_with(kind) && std::ranges::none_of(map.nodes, is_its))
+        entries.push_back({.name = name, .value = {}});
+    }
+  }
+  for (cluster::map::Set& entry : entries) {
+    ASSIGN_OR_CO_RETURN(const cluster::member::Outcome outcome, co_await member()->Change(std::move(entry)));
+    CO_RETURN_IF_ERROR(outcome.done);
+  }
+  co_return co_await member()->Set({.name = SettingOf(kTurnSetting, member()->self()), .value = {}});
+}
+
+ConfigSharer::Digests ConfigSharer::SeenBy(raft::NodeId node) const {
+  Digests digests;
+  const auto& settings = member()->map().map().settings;
+  const auto seen = settings.find(SettingOf(kSeenSetting, node));
+  std::istringstream lines(seen == settings.end() ? "" : seen->second);
+  for (std::string name, digest; lines >> name >> digest;) digests[name] = digest;
+  return digests;
+}
+
+}  // namespace node

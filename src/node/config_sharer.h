@@ -1,0 +1,41 @@
+// ConfigSharer: writes what has changed in this node's files into the user map.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "node/config_taker.h"
+
+namespace node {
+
+// Thread: the node's shard, while the node is in a cluster. One call of Share() at a time. Borrows all that it is
+// given.
+class ConfigSharer {
+ public:
+  // Of items, by their names.
+  using Digests = std::map<std::string, std::string>;
+
+  // `before`: what the files said when they were put in force.
+  ConfigSharer(cluster::member::Cluster* cluster, const OwnConfig* before, ConfigTaker* taker)
+      : cluster_(cluster), before_(before), taker_(taker) {}
+
+  // `keys`: those of `config`. `is_all`: also those that merely differ. Returns the items that it has changed. Errors:
+  // they do not fit to the others, or the map cannot be changed.
+  async::Task<base::Result<std::vector<std::string>>> Share(NodeConfig config, SharedKeys keys, bool is_all);
+  // What that node's files said when it shared last.
+  Digests SeenBy(raft::NodeId node) const;
+
+ private:
+  std::vector<std::string> NewsIn(const SharedKeys& own, const SharedKeys& shared, bool is_all) const;
+  async::Task<base::Result<>> Write(SharedKeys shared);
+  cluster::member::Member* member() const { return cluster_->member(); }
+
+  cluster::member::Cluster* const cluster_;
+  const OwnConfig* const before_;
+  ConfigTaker* const taker_;
+};
+
+}  // namespace node
