@@ -81,26 +81,40 @@ Task<Result<>> Sender::Send(Parcel parcel) {
   std::string block;
   Encode(parcel.packet, block);
   GatherBlock(block);
-  const raft::Message& message = parcel.packet.message;
-  const bool has_loads = !parcel.loads.empty();
-  for (std::size_t i = 0; i < (has_loads ? parcel.loads.size() : message.entries.size()); ++i) {
-    if (!has_loads && message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
-    const PartitionId partition(parcel.packet.group.value());
+  if (parcel.loads.empty()) CO_RETURN_IF_ERROR(co_await SendEntries(&parcel));
+  for (Load& load : parcel.loads) {
+    Gather(load);
+    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(std::move(load)));
+  }
+  if (parcels_.empty() || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
+  co_return Result<>();
+}
+
+Task<Result<>> Sender::SendEntries(Parcel* parcel) {
+  const raft::Message& message = parcel->packet.message;
+  const PartitionId partition(parcel->packet.group.value());
+  for (std::size_t i = 0; i < message.entries.size(); ++i) {
+    if (message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
     const replog::Index index(message.index.value() + 1 + i);
-    std::optional<Load> load = has_loads
-                                   ? std::move(parcel.loads[i])
-                                   : InMemory(partition, index, message.entries[i].term, std::move(parcel.entries[i]));
+    std::optional<Load> load = InMemory(partition, index, message.entries[i].term, std::move(parcel->entries[i]));
     if (!load) {
       CO_RETURN_IF_ERROR(co_await SendGathered());
       load = co_await Read(partition, index, message.entries[i].term);
     }
     Gather(*load);
-    const bool has_parts = load->text.state == EntryText::State::kWhole && !load->body.empty();
-    if (has_parts || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
-    if (has_parts) CO_RETURN_IF_ERROR(co_await SendParts(std::move(load->body)));
-    if (!has_loads && load->text.state == EntryText::State::kGone) break;
+    if (load->text.state == EntryText::State::kGone) break;
+    if (IsDue(*load)) CO_RETURN_IF_ERROR(co_await SendWithParts(*std::move(load)));
   }
-  if (parcels_.empty() || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
+  co_return Result<>();
+}
+
+bool Sender::IsDue(const Load& load) const {
+  return load.HasParts() || gathered_.size() >= kGatheredBytes;
+}
+
+Task<Result<>> Sender::SendWithParts(Load load) {
+  CO_RETURN_IF_ERROR(co_await SendGathered());
+  if (load.HasParts()) CO_RETURN_IF_ERROR(co_await SendParts(std::move(load.body)));
   co_return Result<>();
 }
 

@@ -53,6 +53,7 @@ class Sender {
     HeldEntry held{};        // Has the mail, or
     std::string mail{};      // this has it, or
     replog::BodyRef body{};  // it lies there.
+    bool HasParts() const { return text.state == EntryText::State::kWhole && !body.empty(); }
   };
   void Put(raft::Packet packet, std::vector<Load> loads);
   // Packets of that kind: for those who have many to send and can wait.
@@ -70,6 +71,11 @@ class Sender {
   };
 
   async::Task<base::Result<>> Send(Parcel parcel);
+  async::Task<base::Result<>> SendEntries(Parcel* parcel);
+  // Whether it must be sent before more is gathered.
+  bool IsDue(const Load& load) const;
+  // What is gathered, and the parts of its mail.
+  async::Task<base::Result<>> SendWithParts(Load load);
   std::optional<Load> InMemory(replog::PartitionId partition, replog::Index index, raft::Term term, HeldEntry held);
   async::Task<Load> Read(replog::PartitionId partition, replog::Index index, raft::Term term);
   Load FromMemory(HeldEntry held);
