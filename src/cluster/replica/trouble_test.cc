@@ -1,0 +1,136 @@
+// All that was answered stays, whatever fails by seed.
+#include <cstdlib>
+#include <set>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "base/random.h"
+#include "cluster/replica/replicas_testing.h"
+
+namespace cluster::replica {
+namespace {
+
+// By seed: nodes lose their power and their links, leads change and logs are cut while mail comes and goes.
+class Trouble {
+ public:
+  Trouble(std::uint64_t seed, std::function<std::unique_ptr<raft::Core>()> cores)
+      : random_(seed), rig_(3, seed, std::move(cores)) {
+    for (const PartitionId partition : {kBox, kQueue}) rig_.Found(partition, {1, 2, 3});
+  }
+
+  void Go(int steps) {
+    for (int step = 0; step < steps; ++step) {
+      Work(random_.OneIn(2) ? kBox : kQueue);
+      Harm();
+      rig_.Step();
+    }
+  }
+  void End() {
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      if (!rig_.at(node).is_up()) rig_.Start(node);
+    }
+    for (std::uint32_t node = 1; node <= 3; ++node) rig_.Mend(node, node % 3 + 1);
+  }
+  bool IsOver(PartitionId partition) {
+    // AreEqual leaves out a member that has a state from another node, and not yet the entries behind it.
+    const auto is_member = [&](std::uint32_t node) {
+      return !rig_.at(node).replicas->MembersOf(partition).voters.empty();
+    };
+    return is_member(1) && is_member(2) && is_member(3) && rig_.AreEqual(partition);
+  }
+  ClusterRig& rig() { return rig_; }
+
+  std::string Describe() {
+    std::string text;
+    for (const PartitionId partition : {kBox, kQueue}) {
+      for (std::uint32_t node = 1; node <= 3; ++node) {
+        const replog::Partition& log = *rig_.at(node).log->replicas().Of(partition);
+        text += fmt::format("node {}: snapshot {}, applied {}, next {}, leader {}, voters {}\n", node,
+                            log.in_force.reached.value(), log.applied.value(), log.next.value(),
+                            rig_.at(node).replicas->LeadOf(partition).leader.node.value(),
+                            rig_.at(node).replicas->MembersOf(partition).voters.size());
+      }
+    }
+    return text;
+  }
+
+  // What was answered is there, on all nodes. Returns how much that is.
+  std::size_t Check() {
+    std::size_t answered = 0;
+    for (const auto& [partition, put, mail] : puts_) {
+      if (!put->IsGood()) continue;
+      answered += 1;
+      EXPECT_GE(put->copies, 2u);
+      const Index index = (**put->result).index;
+      for (std::uint32_t node = 1; node <= 3 && !removed_.contains({partition, index}); ++node) {
+        const auto read = rig_.Read(node, partition, index);
+        EXPECT_TRUE(read.has_value()) << "node " << node << ": " << read.error().message();
+        EXPECT_TRUE(!read.has_value() || *read == mail) << "node " << node << " has other bytes";
+      }
+    }
+    return answered;
+  }
+
+ private:
+  void Work(PartitionId partition) {
+    const std::uint32_t leader = rig_.LeaderOf(partition);
+    if (leader == 0) return;
+    std::string mail = MailText(random_.Next(), random_.OneIn(12) ? kLarge : random_.Below(9'000));
+    if (random_.OneIn(2)) Churn(leader, partition);
+    puts_.emplace_back(partition, rig_.Put(leader, partition, std::to_string(puts_.size()), mail), mail);
+    const auto& [from, put, text] = puts_[random_.Below(puts_.size())];
+    if (random_.OneIn(5) && put->IsGood() && from == partition) {
+      removed_.insert({partition, (**put->result).index});
+      rig_.Remove(leader, partition, (**put->result).index);
+    }
+    if (random_.OneIn(20)) rig_.at(leader).replicas->HandOver(partition, raft::NodeId(leader % 3 + 1));
+    if (random_.OneIn(10)) rig_.TakeSnapshot(leader, partition);
+  }
+  // Mail that goes at once, and wants its room back: logs are cut under members that are away.
+  void Churn(std::uint32_t leader, PartitionId partition) {
+    std::erase_if(brief_[partition], [&](const OutcomePtr& put) {
+      if (put->IsGood()) rig_.Remove(leader, partition, (**put->result).index);
+      return put->IsDone();
+    });
+    brief_[partition].push_back(rig_.Put(leader, partition, "brief", std::string(kLargestSmall, 'b')));
+  }
+  void Harm() {
+    const auto node = static_cast<std::uint32_t>(1 + random_.Below(3));
+    const std::uint32_t other = node % 3 + 1;
+    if (random_.OneIn(30)) rig_.Cut(node, other);
+    if (random_.OneIn(5) && rig_.at(node).is_up() && rig_.at(other).is_up()) rig_.Mend(node, other);
+    if (random_.OneIn(30) && rig_.at(node).is_up()) rig_.CutPower(node);
+    if (random_.OneIn(node == 3 ? 10 : 5) && !rig_.at(node).is_up()) rig_.Start(node);
+  }
+
+  base::Random random_;
+  ClusterRig rig_;
+  std::vector<std::tuple<PartitionId, OutcomePtr, std::string>> puts_;
+  std::set<std::pair<PartitionId, Index>> removed_;
+  std::map<PartitionId, std::vector<OutcomePtr>> brief_;
+};
+
+// POSTHORN_SEED=N takes another seed than those of each build, and POSTHORN_SEEDS=COUNT so many from there on.
+TEST_F(ReplicasTest, KeepsAllThatWasAnsweredWhateverFails) {
+  const char* const only = std::getenv("POSTHORN_SEED");
+  const std::uint64_t first = only == nullptr ? 1 : std::stoull(only);
+  const char* const count = std::getenv("POSTHORN_SEEDS");
+  const std::uint64_t last = first - 1 + (count != nullptr ? std::stoull(count) : only == nullptr ? 4 : 1);
+  std::size_t answered = 0;
+  for (std::uint64_t seed = first; seed <= last; ++seed) {
+    SCOPED_TRACE("POSTHORN_SEED=" + std::to_string(seed));
+    Trouble trouble(seed, [] { return MakeCore(); });
+    trouble.Go(100);
+    trouble.End();
+    ClusterRig& rig = trouble.rig();
+    PutNow(rig, kBox, "last", "x");
+    PutNow(rig, kQueue, "last", "x");
+    ASSERT_TRUE(rig.RunUntil([&] { return trouble.IsOver(kBox) && trouble.IsOver(kQueue); })) << trouble.Describe();
+    answered += trouble.Check();
+  }
+  EXPECT_GT(answered, 25 * (last - first + 1));
+}
+
+}  // namespace
+}  // namespace cluster::replica

@@ -1,0 +1,91 @@
+// Of two nodes one votes alone, and its answers wait for the other.
+#include "cluster/replica/replicas_testing.h"
+
+namespace cluster::replica {
+namespace {
+
+class TwoNodes : public ReplicasTest {
+ protected:
+  void SetUp() override {
+    ReplicasTest::SetUp();
+    if (IsSkipped()) return;
+    rig_.emplace(2, 1, [] { return MakeCore(); });
+    rig().Found(kBox, {1});
+    rig().Found(kQueue, {1});
+    for (const PartitionId partition : {kBox, kQueue}) PutNow(rig(), partition, "first", "x");
+    EXPECT_FALSE(first().LacksSecondCopy()) << "a node without another one misses nobody";
+    for (const PartitionId partition : {kBox, kQueue}) LetJoin(rig(), partition, 2);
+    first().SetServes(true);
+    AwaitBoth();
+  }
+  void AwaitBoth() {
+    for (int step = 0; step < 5; ++step) rig().Step();
+    ASSERT_TRUE(rig().RunUntil([&] { return !first().LacksSecondCopy(); }));
+  }
+  int StepsUntilDone(const OutcomePtr& put) {
+    int steps = 0;
+    for (; steps < 100 && !put->IsDone(); ++steps) rig().Step();
+    return steps;
+  }
+  ClusterRig& rig() { return *rig_; }
+  Replicas& first() { return *rig().at(1).replicas; }
+
+  std::optional<ClusterRig> rig_;
+};
+
+TEST_F(TwoNodes, TheAnswerWaitsForBothDisks) {
+  rig().at(2).device->HoldSyncs(true);
+  const OutcomePtr put = rig().Put(1, kBox, "held", "x");
+  for (int step = 0; step < 15; ++step) rig().Step();
+  EXPECT_FALSE(put->IsDone());
+  rig().at(2).device->HoldSyncs(false);
+  EXPECT_LE(StepsUntilDone(put), 2);
+  EXPECT_TRUE(put->IsGood());
+  EXPECT_EQ(put->copies, 2u);
+  EXPECT_FALSE(first().LacksSecondCopy());
+}
+
+TEST_F(TwoNodes, AfterTwoSecondsWithoutTheSecondMailGoesOnWithAnAlarmUntilThatHasAll) {
+  rig().at(2).device->HoldSyncs(true);
+  const OutcomePtr put = rig().Put(1, kBox, "waits", "x");
+  EXPECT_NEAR(StepsUntilDone(put), 20, 1);
+  EXPECT_TRUE(put->IsGood());
+  EXPECT_TRUE(first().LacksSecondCopy());
+  const OutcomePtr next = rig().Put(1, kQueue, "does not wait", "x");
+  EXPECT_LE(StepsUntilDone(next), 1);
+  EXPECT_TRUE(next->IsGood());
+  for (int step = 0; step < 30; ++step) rig().Step();
+  EXPECT_TRUE(first().LacksSecondCopy());
+
+  rig().at(2).device->HoldSyncs(false);
+  AwaitBoth();
+  EXPECT_EQ(rig().at(2).log->replicas().Of(kQueue)->next, rig().at(1).log->replicas().Of(kQueue)->next);
+  rig().at(2).device->HoldSyncs(true);
+  EXPECT_GT(StepsUntilDone(rig().Put(1, kBox, "waits again", "x")), 15);
+  rig().at(2).device->HoldSyncs(false);
+}
+
+TEST_F(TwoNodes, WithTwoCopiesAtLeastMailIsRefusedMeanwhileAndOtherChangesGoOn) {
+  first().SetCopiesMin(2);
+  const Index kept = PutNow(rig(), kBox, "kept", "x");
+  rig().CutPower(2);
+  const OutcomePtr under_way = rig().Put(1, kBox, "under way", "x");
+  StepsUntilDone(under_way);
+  EXPECT_FALSE(under_way->IsGood());
+  EXPECT_TRUE(first().LacksSecondCopy());
+  EXPECT_EQ(first().Admit().error().code(), base::Errc::kBusy);
+  const std::size_t mails = rig().at(1).keeper->states[kBox].kept.size();
+  const OutcomePtr refused = rig().Put(1, kBox, "refused", "x");
+  StepsUntilDone(refused);
+  EXPECT_FALSE(refused->IsGood());
+  EXPECT_EQ(rig().at(1).keeper->states[kBox].kept.size(), mails);
+  RemoveNow(rig(), kept);
+
+  rig().Start(2);
+  AwaitBoth();
+  EXPECT_TRUE(first().Admit().has_value());
+  PutNow(rig(), kBox, "taken again", "x");
+}
+
+}  // namespace
+}  // namespace cluster::replica
