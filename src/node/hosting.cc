@@ -18,6 +18,7 @@
 #include "base/descriptor.h"
 #include "cluster/member/memory_file.h"
 #include "node/cluster.h"
+#include "node/entry_versions.h"
 #include "node/kept_state.h"
 #include "node/load_meter.h"
 #include "node/node_parts.h"
@@ -152,7 +153,8 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
       cluster::replica::ReplicasOptions{.driver = {.disk_ticks_max = kPatienceTicks, .spreads_leads = false},
                                         .change_bodies = ChangeBodies,
                                         .outlives_lead = IsOutcome,
-                                        .pass_on = std::bind_front(PassOutcomeOn, parts)});
+                                        .pass_on = std::bind_front(PassOutcomeOn, parts),
+                                        .version_of = VersionOfEntry});
   parts->replicas->SetCopiesMin(static_cast<std::uint32_t>(parts->config.cluster_copies_min));
   co_return base::Result<>();
 }

@@ -12,6 +12,18 @@ namespace {
 
 constexpr std::uint32_t kAppendsPerFloor = 256;
 
+// Those that mail can take now, or when cleaning has packed all that is live (docs/format/mffs.md, "Space").
+std::uint64_t BytesInSpareSegments(const mffs::SpaceStatus& space) {
+  constexpr std::uint64_t kLeftAlone = 7;
+  constexpr std::uint64_t kOpen = mffs::kStreamCount;
+  const std::uint64_t segment_bytes = space.capacity_bytes / space.segments;
+  // Cleaning leaves a segment alone that is so full.
+  const std::uint64_t packed_bytes = segment_bytes * 95 / 100 - BodyWriter::kPartBytes;
+  const std::uint64_t taken = std::min(space.segments, space.live_bytes / packed_bytes + kOpen);
+  const std::uint64_t free = std::max(space.free_segments, space.segments - taken);
+  return (free - std::min(free, kLeftAlone)) * segment_bytes;
+}
+
 bool IsInRecord(const BodyRef& body) {
   return !body.empty() && (body.id.value() & kPartsBodyBit) == 0;
 }
@@ -58,6 +70,24 @@ std::vector<FoundReplica> ReplicaLog::TakeFound() {
                    .is_damaged = replica.is_damaged});
   }
   return all;
+}
+
+std::uint64_t ReplicaLog::MeasureRoom(mffs::Need need) {
+  const mffs::VolumeStatus status = context_->volume->Status();
+  if (status.read_only || context_->latched.has_value()) return 0;
+  const auto admits = [&](std::uint64_t bytes) {
+    return context_->volume->Admit(mffs::Stream::kMailbox, bytes, need).has_value();
+  };
+  if (admits(mffs::kBodyBytesMax)) {
+    // The volume judges as of one record, which takes one segment at most. Half is left for what else is written.
+    std::uint64_t bytes = BytesInSpareSegments(status.space) / 2;
+    while (!admits(bytes)) bytes /= 2;
+    return std::max<std::uint64_t>(bytes, mffs::kBodyBytesMax);
+  }
+  // The leader will send nothing that the volume could refuse.
+  context_->space_refused = true;
+  context_->snapshot_wanted(nullptr);
+  return 0;
 }
 
 // --- Writing ---
@@ -197,11 +227,14 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
                        .cls = draft.cls,
                        .meta = draft.meta,
                        .body = pending.body};
+  const std::uint64_t counted = PartitionTable::IsQueue(partition->id) ? 0 : 1;
+  entries_given_ += counted;
   if (!pending.waiter.has_value() || pending.until == Until::kCommitted) {
-    machine->Apply(view, [](const base::Result<std::string>&) {});
+    machine->Apply(view, [this, counted](const base::Result<std::string>&) { entries_applied_ += counted; });
     return Answer(executor, entry, std::move(committed));
   }
-  machine->Apply(view, [executor, entry, committed](base::Result<std::string> result) mutable {
+  machine->Apply(view, [this, counted, executor, entry, committed](base::Result<std::string> result) mutable {
+    entries_applied_ += counted;
     if (!result.has_value()) return Answer(executor, entry, std::move(result).error());
     committed.applied = *std::move(result);
     Answer(executor, entry, std::move(committed));

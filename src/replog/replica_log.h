@@ -86,6 +86,13 @@ class ReplicaLog {
     return context_->makes_room || context_->HasLongTails() ? RoomWanted::kSoon : RoomWanted::kNo;
   }
 
+  // Bytes of mail that the volume can be counted on to take: about half of its room. Where there is none, snapshots
+  // are asked for to make some.
+  std::uint64_t MeasureRoom(mffs::Need need);
+  // Of the mailboxes' state machine, which applies in their order and in its own time. Queues apply at once.
+  std::uint64_t entries_given() const { return entries_given_; }
+  std::uint64_t entries_applied() const { return entries_applied_; }
+
   // --- For a member whose log begins later than that of the others ---
   // The pieces of the snapshot in force that the state machine wrote. One that is read after the next snapshot came is
   // gone.
@@ -143,6 +150,8 @@ class ReplicaLog {
   Context* context_;
   Proposals* proposals_;
   std::size_t writes_ = 0;
+  std::uint64_t entries_given_ = 0;
+  std::uint64_t entries_applied_ = 0;
   std::uint32_t appends_since_floor_ = 0;
   async::Notifier ended_;
 };

@@ -20,7 +20,8 @@ using UnixSeconds = std::uint64_t;
 inline constexpr std::uint32_t kFirstQueuePartition = 1u << 31;
 inline constexpr std::uint32_t kQueuePartitionsOfNode = 4;
 
-// Raised with each new kind of entry and each new field. A node writes none that is newer than UserMap::Version().
+// Raised with each new kind of entry and each new field, of the map or of a partition (node/entry_versions.cc). A node
+// writes none that is newer than UserMap::Version().
 inline constexpr std::uint32_t kNewestVersion = 1;
 
 struct Limits {

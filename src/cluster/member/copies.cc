@@ -92,6 +92,8 @@ void Copies::FollowLeads() {
   if (begun_in_ != raft::Term() && (!may_serve || first.term != begun_in_)) EndService();
 
   const map::UserMap& map = peers_->UserMapNow();
+  // A map that is old tells a version that is too low at worst. One that is empty knows of nobody.
+  if (!map.nodes.empty()) replicas_->SetVersion(map.Version());
   if (!map.settings.contains(kForcedSetting)) {
     if (forcing_ == Forcing::kDone) forcing_ = Forcing::kNo;
   } else if (forcing_ != Forcing::kDone) {

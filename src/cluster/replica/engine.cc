@@ -46,6 +46,7 @@ Replicas::Engine::Engine(async::Executor executor, NodeId node, std::unique_ptr<
       driver_(node, *core_, options_.driver),
       changed_(executor),
       news_(executor),
+      ticked_(executor),
       tasks_(executor, "replicas") {}
 
 Copy* Replicas::Engine::Find(PartitionId partition) {
@@ -64,8 +65,11 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   CHECK(draft.type != 0);
   if (log_ == nullptr || is_stopping_) co_return Error(Errc::kClosed, "this node takes no changes now");
   if (const Copy* const copy = Find(partition); copy == nullptr || !copy->lead.is_ours) co_return NotLed();
-  const bool is_new_mail = draft.need == mffs::Need::kNew && draft.body.size_bytes() > 0;
+  CO_RETURN_IF_ERROR(CheckVersion(partition, draft));
+  const std::uint64_t mail_bytes = draft.body.size_bytes();
+  const bool is_new_mail = draft.need == mffs::Need::kNew && mail_bytes > 0;
   if (is_new_mail) CO_RETURN_IF_ERROR(AdmitMail());
+  if (Judge(partition, draft) != Intake::Verdict::kTake) CO_RETURN_IF_ERROR(co_await AwaitIntake(partition, &draft));
   CO_RETURN_IF_ERROR(co_await log_->replicas().Admit(&draft));
   Copy* const copy = Find(partition);
   if (copy == nullptr || !copy->lead.is_ours || is_stopping_) co_return NotLed();
@@ -76,7 +80,9 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   copy->queued.push_back(entry);
   queued_.insert(partition);
   PlanRun();
+  intake_.Proposed(mail_bytes);
   Result<replog::Committed> committed = co_await entry->pending.waiter->Wait();
+  intake_.Answered(mail_bytes);
   const Copy* const after = Find(partition);
   if (!committed.has_value() || after == nullptr || !after->VotesAlone()) co_return committed;
   Result<> shared = co_await AwaitSecond(partition, Index(committed->index.value()));
@@ -366,6 +372,9 @@ void Replicas::Engine::Tick() {
     copy.applied_before = std::exchange(copy.applied_lately, applied);
   }
   WatchSecond();
+  TellCapacity();
+  WatchIntake();
+  ticked_.NotifyAll();
   bringing_.clear();
   BeginFetches();
   changed_.NotifyAll();
@@ -383,6 +392,7 @@ void Replicas::Engine::LinkOpened(peer::Link* link) {
     std::erase_if(copy.heard, [link](raft::MemberId member) { return member.node == link->peer(); });
   }
   driver_.PeerSilent(link->peer());
+  intake_.Hear(link->peer(), {});
 }
 
 void Replicas::Engine::FallSilent() {
@@ -397,6 +407,7 @@ Task<void> Replicas::Engine::LinkClosed(peer::Link* link) {
   neighbours_.erase(found);
   if (NeighbourAt(link->peer()) == nullptr && log_ != nullptr) {
     driver_.PeerClosed(link->peer());
+    intake_.Forget(link->peer());
     PlanRun();
     news_.NotifyAll();
   }

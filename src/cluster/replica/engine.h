@@ -10,6 +10,7 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "cluster/replica/copy.h"
+#include "cluster/replica/intake.h"
 #include "cluster/replica/neighbour.h"
 #include "cluster/replica/notes.h"
 #include "cluster/replica/replicas.h"
@@ -42,7 +43,8 @@ class Replicas::Engine final : private NeighbourUser {
 
   void SetCopiesMin(std::uint32_t copies) { copies_min_ = copies; }
   bool LacksSecondCopy() const { return lacks_second_; }
-  // Errors: kBusy.
+  void SetVersion(std::uint32_t version) { version_ = version; }
+  // Errors: kBusy, kNoSpace.
   base::Result<> AdmitMail() const;
 
   bool MayCut(replog::PartitionId partition, replog::Index applied) const;
@@ -90,7 +92,19 @@ class Replicas::Engine final : private NeighbourUser {
   // False: the engine must not see it.
   bool Screen(Copy* copy, raft::Message* message);
 
+  // --- What is let in (engine_intake.cc) ---
+  // Errors: kBusy.
+  base::Result<> CheckVersion(replog::PartitionId partition, const replog::Draft& draft) const;
+  Intake::Verdict Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const;
+  Intake::Verdict Judge(replog::PartitionId partition, const replog::Draft& draft) const;
+  // Errors: kNoSpace, kBusy.
+  async::Task<base::Result<>> AwaitIntake(replog::PartitionId partition, const replog::Draft* draft);
+  void TellCapacity();
+  void WatchIntake();
+
   // --- Where one member votes alone (engine_second.cc) ---
+  // Errors: kBusy.
+  base::Result<> AdmitWithoutSecond() const;
   // Errors: kTimeout (no other member has it, nor will soon), kClosed.
   async::Task<base::Result<>> AwaitSecond(replog::PartitionId partition, raft::Index index);
   void SettleUnshared(Copy* copy);
@@ -151,6 +165,7 @@ class Replicas::Engine final : private NeighbourUser {
   void FetchedBytesCome(raft::NodeId from) override { bringing_.insert(from); }
   void Take(raft::NodeId from, std::vector<raft::Packet> packets) override;
   void Take(raft::NodeId from, std::span<const AllHave> news) override;
+  void Take(raft::NodeId from, Capacity capacity) override { intake_.Hear(from, capacity); }
 
   Copy* Find(replog::PartitionId partition);
   Neighbour* NeighbourAt(raft::NodeId node) const;
@@ -169,6 +184,11 @@ class Replicas::Engine final : private NeighbourUser {
   std::set<std::pair<replog::PartitionId, raft::NodeId>> sending_;  // States that are on their way.
   std::set<raft::NodeId> bringing_;                                 // What was fetched, since the last tick.
   std::map<std::uint64_t, Waiter> confirming_;
+  Intake intake_;
+  ApplyLag lag_;
+  Intake::Verdict refuses_for_ = Intake::Verdict::kTake;  // Of all new mail.
+  std::uint32_t held_ticks_ = 0;                          // In a row, in which it had to wait.
+  std::uint32_t version_ = 1;
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
   std::uint32_t ticks_ = 0;
@@ -184,6 +204,7 @@ class Replicas::Engine final : private NeighbourUser {
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what was posted.
   async::Notifier changed_;                                           // Something was applied, written or heard.
   async::Notifier news_;                                              // Of leads and links.
+  async::Notifier ticked_;
   async::TaskGroup tasks_;
 };
 

@@ -77,6 +77,7 @@ Task<void> Replicas::Engine::Stop() {
   for (auto& [partition, copy] : copies_) RefuseAll(&copy, why);
   for (const auto& [token, waiter] : std::exchange(confirming_, {})) Tell(waiter, Error(why));
   changed_.NotifyAll();
+  ticked_.NotifyAll();
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) co_await neighbour->Stop();
   co_await tasks_.Stop();
   for (auto& [partition, copy] : copies_) copy.install.reset();

@@ -25,7 +25,7 @@ Error OneCopy(Errc code) {
 
 }  // namespace
 
-Result<> Replicas::Engine::AdmitMail() const {
+Result<> Replicas::Engine::AdmitWithoutSecond() const {
   if (copies_min_ > 1 && goes_on_alone_) return OneCopy(Errc::kBusy);
   return {};
 }

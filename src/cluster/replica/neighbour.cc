@@ -19,7 +19,6 @@ namespace {
 constexpr std::uint32_t kSilentTicks = 10;
 // Its clients lose their connections if it serves them, so a node that is busy for a moment must not count as dead.
 constexpr std::uint32_t kDeadTicks = 20;
-constexpr std::uint32_t kQuietTicks = 2;
 // A message is cut before it comes near to what a link takes.
 constexpr std::size_t kPostBytes = 256 * 1024;
 
@@ -42,7 +41,6 @@ Task<void> Neighbour::Stop() {
 // --- What goes there ---
 
 void Neighbour::Post(Kind kind, std::string_view bytes) {
-  quiet_ticks_ = 0;
   std::string message{Replicas::kMessageMark, static_cast<char>(kind)};
   message += bytes;
   // Where there is no room the group says it again.
@@ -95,9 +93,16 @@ void Neighbour::Send(std::span<const AllHave> news) {
   Post(Kind::kAllHave, bytes);
 }
 
+void Neighbour::Send(const Capacity& capacity) {
+  std::string bytes;
+  base::Encoder e(bytes);
+  e.U64(capacity.new_bytes);
+  e.U64(capacity.accepted_bytes);
+  e.U8(capacity.applies_late ? 1 : 0);
+  Post(Kind::kAlive, bytes);
+}
+
 bool Neighbour::Tick() {
-  // A link without a word ends, and groups that sleep say none.
-  if (++quiet_ticks_ >= kQuietTicks) Post(Kind::kAlive, {});
   if (++silent_ticks_ == kDeadTicks) link_->Close();
   return silent_ticks_ == kSilentTicks;
 }
@@ -133,8 +138,12 @@ bool Neighbour::TakeMessage(std::string_view bytes) {
 Result<> Neighbour::Read(Kind kind, std::string_view bytes) {
   base::Decoder d(bytes);
   switch (kind) {
-    case Kind::kAlive:
+    case Kind::kAlive: {
+      // An older program says less, a newer one may say more.
+      const Capacity capacity{.new_bytes = d.U64(), .accepted_bytes = d.U64(), .applies_late = d.U8() != 0};
+      if (d.ok()) user_->Take(link_->peer(), capacity);
       return {};
+    }
     case Kind::kPackets: {
       ASSIGN_OR_RETURN(std::vector<raft::Packet> packets, DecodePackets(bytes));
       user_->Take(link_->peer(), std::move(packets));

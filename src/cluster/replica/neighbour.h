@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "async/task_group.h"
+#include "cluster/replica/intake.h"
 #include "cluster/replica/receiver.h"
 #include "cluster/replica/sender.h"
 
@@ -35,6 +36,7 @@ class NeighbourUser : public Takers {
   virtual void Take(raft::NodeId from, std::vector<raft::Packet> packets) = 0;
   virtual void Take(raft::NodeId from, const EntriesWanted& wanted) = 0;
   virtual void Take(raft::NodeId from, std::span<const AllHave> news) = 0;
+  virtual void Take(raft::NodeId from, Capacity capacity) = 0;
   using Takers::Take;
 };
 
@@ -55,6 +57,8 @@ class Neighbour {
   std::size_t WaitingOf(raft::GroupId group) const { return senders_[group.value() % kLanes]->waiting(); }
   void Send(const EntriesWanted& wanted);
   void Send(std::span<const AllHave> news);
+  // Several times a second: a link without a word ends, and groups that sleep say none.
+  void Send(const Capacity& capacity);
 
   // False: the event is somebody else's.
   bool Take(peer::Event& event);
@@ -83,7 +87,6 @@ class Neighbour {
   std::set<peer::ChannelId> unknown_;  // Opened there, and nothing has come yet.
   EntriesWanted next_wanted_;          // Its large mails come just before it.
   std::uint32_t silent_ticks_ = 0;
-  std::uint32_t quiet_ticks_ = 0;  // Nothing was said to it.
   async::TaskGroup tasks_;
 };
 

@@ -45,6 +45,7 @@ class Keeper final : public replog::StateMachine {
  public:
   static constexpr std::uint8_t kPut = 1;
   static constexpr std::uint8_t kRemove = 2;
+  static constexpr const char* kNameOfVersion2 = "newer";  // An entry that the cluster's first version does not know.
   struct Kept {
     std::string name;
     replog::BodyRef body;
@@ -68,11 +69,16 @@ class Keeper final : public replog::StateMachine {
   async::Task<base::Result<>> EndSnapshot(replog::PartitionId) override { co_return base::Result<>(); }
   async::Task<base::Result<>> Recovered() override { co_return base::Result<>(); }
 
+  // Meanwhile it says of no entry that it is applied.
+  void Hold(bool holds);
+
   std::map<replog::PartitionId, State> states;
 
  private:
   replog::Log* log_;
   Digests* digests_;
+  bool holds_ = false;
+  std::vector<std::function<void(base::Result<std::string>)>> held_;
 };
 
 // What the log of one node drives, made anew with each life.

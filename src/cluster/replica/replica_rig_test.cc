@@ -35,6 +35,15 @@ std::unique_ptr<peer::Credentials> CredentialsOf(raft::NodeId node) {
                                      .authority = TestAuthority().certificate()});
 }
 
+ReplicasOptions OptionsFor(const MachineKind& machines) {
+  // Their threads take real time, in which any number of the rig's ticks may pass.
+  if (machines.make) return {.driver = {}, .change_bodies = machines.change_bodies, .apply_ticks_max = UINT32_MAX};
+  const auto version_of = [](PartitionId, std::uint8_t, std::string_view meta) {
+    return meta == Keeper::kNameOfVersion2 ? 2u : 1u;
+  };
+  return {.driver = {}, .change_bodies = Keeper::ChangeBodies, .version_of = version_of};
+}
+
 }  // namespace
 
 // --- Keeper ---
@@ -60,7 +69,13 @@ void Keeper::Apply(const replog::EntryView& entry, std::function<void(Result<std
     log_->ReleaseBody(entry.partition, found->second.body);
     state.kept.erase(found);
   }
+  if (holds_) return held_.push_back(std::move(done));
   done("applied");
+}
+
+void Keeper::Hold(bool holds) {
+  holds_ = holds;
+  for (const auto& done : std::exchange(held_, {})) done("applied");
 }
 
 void Keeper::BodiesMoved(PartitionId partition, std::vector<BodyMove> moves) {
@@ -227,9 +242,8 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
   ASSIGN_OR_CO_RETURN(site->volume, co_await mffs::Volume::Open(site->device.get(), &clock_, {}));
   std::unique_ptr<raft::Core> core = cores_();
   core->SeedElections(seed_);
-  site->replicas = std::make_unique<Replicas>(
-      context_.get_executor(), site->id, std::move(core),
-      ReplicasOptions{.driver = {}, .change_bodies = machines_.make ? machines_.change_bodies : Keeper::ChangeBodies});
+  site->replicas =
+      std::make_unique<Replicas>(context_.get_executor(), site->id, std::move(core), OptionsFor(machines_));
   // Removed mail may take as little room as the log allows: a 64th of the volume.
   replog::LogOptions options{
       .mailbox_partitions = 4, .queue_partitions = 2, .releasable_bytes_max = 0, .replicator = site->replicas.get()};

@@ -51,6 +51,9 @@ Progress Replicas::progress() const {
 void Replicas::SetCopiesMin(std::uint32_t copies) {
   engine_->SetCopiesMin(copies);
 }
+void Replicas::SetVersion(std::uint32_t version) {
+  engine_->SetVersion(version);
+}
 bool Replicas::LacksSecondCopy() const {
   return engine_->LacksSecondCopy();
 }

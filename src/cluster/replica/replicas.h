@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "async/asio.h"
@@ -57,6 +58,10 @@ struct ReplicasOptions {
   // come too late here, and gives the index that they have got from the successor. Both may be empty.
   std::function<bool(replog::PartitionId partition, std::uint8_t type)> outlives_lead{};
   std::function<async::Task<base::Result<replog::Index>>(LateEntry entry)> pass_on{};
+  // The first version of the cluster (Replicas::SetVersion) whose programs know such an entry. Empty: all know all.
+  std::function<std::uint32_t(replog::PartitionId partition, std::uint8_t type, std::string_view meta)> version_of{};
+  // An entry that has waited so long for its state machine: mail waits unless most voters are quicker.
+  std::uint32_t apply_ticks_max = 10;
 };
 
 // The seam between the log and a cluster. Queue and store propose to their Log as on a node alone; the entry, with its
@@ -68,7 +73,8 @@ struct ReplicasOptions {
 //
 // Durability: an answer to Propose() means that the entry and all parts of its mail are durable on a majority of the
 // voters. A follower acknowledges nothing sooner. Where one member votes alone the answer waits for another one too,
-// unless that has been missed for 2 s (docs/decisions/0073-two-nodes.md).
+// unless that has been missed for 2 s (docs/decisions/0073-two-nodes.md). Mail is proposed only if a majority has room
+// for it and keeps up (0082).
 class Replicas final : public replog::Replicator {
  public:
   Replicas(async::Executor executor, raft::NodeId node, std::unique_ptr<raft::Core> core, ReplicasOptions options = {});
@@ -108,6 +114,8 @@ class Replicas final : public replog::Replicator {
   bool serves() const { return serves_; }
   // 2: new mail is refused while it could lie on this node only. 1 at first.
   void SetCopiesMin(std::uint32_t copies);
+  // That all nodes know. Entries of a later one are refused. 1 at first.
+  void SetVersion(std::uint32_t version);
   // Whether mail is taken, or was, that no other node has though one should; or is refused for that.
   bool LacksSecondCopy() const;
   // On the leader, for another node. Errors: as Propose().

@@ -1,0 +1,94 @@
+// What Replicas::Engine lets into a log: no entry that a member would not understand, and no mail that most voters
+// could not store, or would apply late. docs/decisions/0082-intake.md, 0083-versions-of-entries.md
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "cluster/replica/engine.h"
+
+namespace cluster::replica {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using Verdict = Intake::Verdict;
+
+namespace {
+
+constexpr std::uint32_t kCapacityTicks = 2;
+
+// So long mail waits. Then it is refused. Room is told anew within moments, and cleaning may have made some.
+std::uint32_t TicksMax(Verdict verdict) {
+  return verdict == Verdict::kNoRoom ? 10 : 100;
+}
+
+Error RefusalFor(Verdict verdict) {
+  if (verdict == Verdict::kNoRoom) {
+    return {Errc::kNoSpace, "too many nodes of the cluster have no room on their volumes; see their `posthorn status`"};
+  }
+  return {Errc::kBusy, "the indexes of too many nodes of the cluster do not keep up; see their `posthorn status`"};
+}
+
+}  // namespace
+
+Result<> Replicas::Engine::CheckVersion(replog::PartitionId partition, const replog::Draft& draft) const {
+  if (!options_.version_of || options_.version_of(partition, draft.type, draft.meta) <= version_) return {};
+  return Error(Errc::kBusy, "not all nodes of the cluster know such a change yet; upgrade the others");
+}
+
+Result<> Replicas::Engine::AdmitMail() const {
+  RETURN_IF_ERROR(AdmitWithoutSecond());
+  if (refuses_for_ == Verdict::kTake) return {};
+  return RefusalFor(refuses_for_);
+}
+
+Verdict Replicas::Engine::Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const {
+  // Who votes alone is stopped by no other node.
+  return copy.VotesAlone() ? Verdict::kTake : intake_.Judge(copy.members.voters, need, bytes);
+}
+
+Verdict Replicas::Engine::Judge(replog::PartitionId partition, const replog::Draft& draft) const {
+  const Copy* const copy = Find(partition);
+  if (copy == nullptr || !copy->lead.is_ours || draft.body.size_bytes() == 0) return Verdict::kTake;
+  const Verdict verdict = Judge(*copy, draft.need, draft.body.size_bytes());
+  // A notice comes with the outcome of an attempt, which must be recorded, and it is no work for an index.
+  const bool is_notice = draft.need != mffs::Need::kNew && partition >= replog::kFirstQueuePartition;
+  return verdict == Verdict::kLate && is_notice ? Verdict::kTake : verdict;
+}
+
+Task<Result<>> Replicas::Engine::AwaitIntake(replog::PartitionId partition, const replog::Draft* draft) {
+  const std::uint32_t since = ticks_;
+  while (!is_stopping_) {
+    const Verdict verdict = Judge(partition, *draft);
+    if (verdict == Verdict::kTake) break;
+    if (verdict == refuses_for_ || ticks_ - since >= TicksMax(verdict)) co_return RefusalFor(verdict);
+    co_await ticked_.Wait();
+  }
+  co_return Result<>();
+}
+
+void Replicas::Engine::TellCapacity() {
+  replog::ReplicaLog& log = log_->replicas();
+  const bool applies_late = lag_.Look(log.entries_given(), log.entries_applied()) >= options_.apply_ticks_max;
+  // The log looks at this node's own room, for each mail.
+  intake_.Hear(node_, {.applies_late = applies_late});
+  if (ticks_ % kCapacityTicks != 0 || neighbours_.empty()) return;
+  const Capacity capacity{.new_bytes = log.MeasureRoom(mffs::Need::kNew),
+                          .accepted_bytes = log.MeasureRoom(mffs::Need::kAccepted),
+                          .applies_late = applies_late};
+  for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(capacity);
+}
+
+// So that clients are refused before they send their mail, and the operator hears of it once.
+void Replicas::Engine::WatchIntake() {
+  const auto led = std::ranges::find_if(copies_, [](const auto& row) { return row.second.lead.is_ours; });
+  Verdict verdict = led == copies_.end() ? Verdict::kTake : Judge(led->second, mffs::Need::kNew, 1);
+  held_ticks_ = verdict == Verdict::kTake ? 0 : held_ticks_ + 1;
+  if (held_ticks_ < TicksMax(verdict)) verdict = Verdict::kTake;
+  if (std::exchange(refuses_for_, verdict) == verdict) return;
+  if (verdict == Verdict::kTake) return base::LogInfo("cluster_mail_taken_again", {});
+  base::LogError("cluster_mail_refused", {{"why", RefusalFor(verdict).message()}});
+}
+
+}  // namespace cluster::replica

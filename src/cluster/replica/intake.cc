@@ -1,0 +1,37 @@
+#include "cluster/replica/intake.h"
+
+namespace cluster::replica {
+namespace {
+
+constexpr std::size_t kMarksMax = 600;  // Later entries count as younger than they are.
+
+}  // namespace
+
+Intake::Verdict Intake::Judge(std::span<const raft::MemberId> voters, mffs::Need need, std::uint64_t bytes) const {
+  std::size_t there = 0;
+  std::size_t roomy = 0;
+  std::size_t ready = 0;
+  for (const raft::MemberId voter : voters) {
+    const auto found = nodes_.find(voter.node);
+    if (found == nodes_.end()) continue;
+    there += 1;
+    const auto& [capacity, answered_bytes] = found->second;
+    const std::uint64_t room = need == mffs::Need::kNew ? capacity.new_bytes : capacity.accepted_bytes;
+    if (proposed_bytes_ - answered_bytes + bytes > room) continue;
+    roomy += 1;
+    if (!capacity.applies_late) ready += 1;
+  }
+  const std::size_t majority = voters.size() / 2 + 1;
+  if (ready >= majority || there < majority) return Verdict::kTake;
+  return roomy >= majority ? Verdict::kLate : Verdict::kNoRoom;
+}
+
+std::uint32_t ApplyLag::Look(std::uint64_t given, std::uint64_t applied) {
+  ticks_ += 1;
+  const bool is_news = marks_.empty() || marks_.back().given < given;
+  if (is_news && marks_.size() < kMarksMax) marks_.push_back({.tick = ticks_, .given = given});
+  while (!marks_.empty() && marks_.front().given <= applied) marks_.pop_front();
+  return marks_.empty() ? 0 : ticks_ - marks_.front().tick;
+}
+
+}  // namespace cluster::replica

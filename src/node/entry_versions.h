@@ -1,0 +1,15 @@
+// Which programs know which entries of mailboxes and queues. docs/decisions/0083-versions-of-entries.md
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "replog/types.h"
+
+namespace node {
+
+// The first version of a cluster (cluster::map::UserMap::Version) whose programs all know such an entry. Above the
+// newest: no program has said that it does.
+std::uint32_t VersionOfEntry(replog::PartitionId partition, std::uint8_t type, std::string_view meta);
+
+}  // namespace node
