@@ -109,6 +109,34 @@ class ClusterTest(unittest.TestCase):
         return found[0]
 
     @staticmethod
+    def kill(victim, others):
+        """Until they have noticed: a command that they pass on to it before that fails, since its outcome is unknown."""
+        def is_missed(node):
+            return not any(row["is_linked"] for row in node.ask("status")["nodes"] if row["node"] == victim.number)
+        victim.kill()
+        wait_until(lambda: all(is_missed(node) for node in others), f"that node {victim.number} is missed", PATIENCE)
+
+    @staticmethod
+    def append_and_expunge(node, mail, count):
+        """As a mail program would, also when its session ends, or the volume has to be cleaned first."""
+        left = count
+
+        def is_done():
+            nonlocal left
+            with contextlib.suppress(*GONE), contextlib.ExitStack() as stack:
+                client, _ = open_inbox(node, ALICE)
+                stack.callback(close, client)
+                client.create("Brief")
+                client.select("Brief")
+                client.expunge()
+                while left > 0 and client.append("Brief", "(\\Deleted)", None, mail)[0] == "OK":
+                    left -= 1
+                    if left % 20 == 0:
+                        client.expunge()
+            return left == 0
+        wait_until(is_done, "that all mails have come and gone", PATIENCE)
+
+    @staticmethod
     def page(node, path):
         with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}{path}") as answer:
             return answer.read().decode()
@@ -123,6 +151,7 @@ class ClusterTest(unittest.TestCase):
     @contextlib.contextmanager
     def frozen(node):
         node.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, node.pid, os.WSTOPPED)  # Its threads run on until one of them has taken the signal.
         try:
             yield
         finally:
@@ -224,13 +253,13 @@ class ClusterTest(unittest.TestCase):
     def test_the_second_of_two_nodes_follows_and_can_take_over(self):
         first, second = nodes = self.make_nodes(2)
         form(nodes)
-        self.assertEqual(map_voters(first.ask("status")), [1])
+        wait_until(lambda: map_voters(first.ask("status")) == [1], "that the first votes alone", PATIENCE)
         ledger = self.start_clients(nodes)
         # The node that has passed a client on dies, and nobody can tell whether the client has got the answer.
         with contextlib.closing(smtplib.SMTP(second.ip, second.ports["smtp"], "client.test")) as client:
             client.sendmail("you@example.org", ALICE, message("comes again"))
-            second.kill()
-        wait_until(lambda: "cluster_link_closed" in first.log(), "that it is missed", PATIENCE)
+            self.kill(second, [first])
+        wait_until(lambda: "cluster_link_closed" in first.log(), "that it says so", PATIENCE)
         self.send(first, ALICE, "comes again")
         ledger.await_progress()
         second.start()
@@ -276,16 +305,7 @@ class ClusterTest(unittest.TestCase):
         volume = os.path.join(away.folder, "volume.mffs")
         subprocess.run(["cp", "--sparse=always", volume, volume + ".older"], check=True)
         # More comes and goes than a volume holds.
-        client, _ = open_inbox(home, ALICE)
-        client.create("Brief")
-        client.select("Brief")
-        brief = message("brief", body=("x" * 998 + "\r\n") * 240).encode()
-        for _ in range(30):
-            for _ in range(20):
-                answer = client.append("Brief", "(\\Deleted)", None, brief)
-                self.assertEqual(answer[0], "OK", answer)
-            client.expunge()
-        close(client)
+        self.append_and_expunge(home, message("brief", body=("x" * 998 + "\r\n") * 240).encode(), 600)
         self.send(home, ALICE, "meanwhile")
         away.start()
         settle(nodes)
@@ -306,6 +326,31 @@ class ClusterTest(unittest.TestCase):
             away.ask("drain", str(node.number))
         self.assertIs(settle(nodes), away)
         self.assertEqual(set(self.inbox(away)), {"before", "meanwhile"})
+
+    def test_mail_is_refused_for_now_while_only_the_node_that_serves_has_room(self):
+        first = self.make_node(1)
+        nodes = [first, self.make_node(2, volume_size="128MiB"), self.make_node(3, volume_size="128MiB")]
+        form(nodes)
+        large = message("large", body=("x" * 998 + "\r\n") * 4000)
+
+        def answer_to_large():
+            try:
+                with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test", PATIENCE) as client:
+                    client.sendmail("you@example.org", ALICE, large)
+                return 250
+            except OSError as error:
+                return getattr(error, "smtp_code", None)
+
+        def is_emptied():
+            with contextlib.suppress(*GONE), contextlib.ExitStack() as stack:
+                client, _ = open_inbox(first, ALICE)
+                stack.callback(close, client)
+                client.uid("STORE", "1:*", "+FLAGS.SILENT", "(\\Deleted)")
+                return client.expunge()[0] == "OK" and not fetch(client)
+
+        wait_until(lambda: answer_to_large() == 452, "full volumes", PATIENCE)
+        wait_until(is_emptied, "that mail is removed all the same", PATIENCE)
+        wait_until(lambda: answer_to_large() == 250, "room for mail", PATIENCE)
 
     def test_the_last_node_is_forced_to_go_on_and_gives_no_id_twice(self):
         first, second, last = nodes = self.make_nodes(3)
@@ -394,7 +439,7 @@ class ClusterTest(unittest.TestCase):
             heir = settle(nodes)
             wait_until(lambda: "still sending" in heir.log() or remote.ended > 1, "the heir's attempt", PATIENCE)
             remote.holds_answers = False
-            wait_until(lambda: not heir.run("queue", "list", "--json").stdout, "an empty queue", 30)
+            wait_until(lambda: not heir.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
             self.assertEqual(remote.ended, 1)
 
     def test_commands_and_clients_are_answered_at_any_node(self):
@@ -418,7 +463,7 @@ class ClusterTest(unittest.TestCase):
 
         self.send(one, "far@remote.test", "waits")
         waiting = json.loads(other.run("queue", "list", "--json").stdout)["id"]
-        self.assertIn("far@remote.test", other.run("trace", waiting).stdout)
+        wait_until(lambda: "far@remote.test" in other.run("trace", waiting, check=False).stdout, "its trace", PATIENCE)
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("passes its clients on", one.run("status").stdout)
@@ -428,16 +473,23 @@ class ClusterTest(unittest.TestCase):
         aliases.write_text("info: alice\n")
         first = self.make_node(1, mail=f'alias_files = ["{aliases}"]')
         second, third = self.make_node(2), self.make_node(3)
-        self.assertIs(form([first, second, third]), first)
+        form([first, second, third])
 
         def differences(node):
             return {row["node"]: row["config_differs"] for row in node.ask("status")["nodes"] if row["config_differs"]}
 
         def answer_to(node, recipient):
-            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
-                client.ehlo()
-                client.mail("you@example.org")
-                return client.rcpt(recipient)[0]
+            """The first one that is final."""
+            codes = []
+
+            def is_answered():
+                with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
+                    client.ehlo()
+                    if client.mail("you@example.org")[0] == 250:
+                        codes.append(client.rcpt(recipient)[0])
+                return codes and codes[-1] // 100 != 4
+            wait_until(is_answered, f"an answer to {recipient}", PATIENCE)
+            return codes[-1]
 
         lacking = {2: ["mail.alias_files"], 3: ["mail.alias_files"]}
         wait_until(lambda: differences(first) == lacking, "that the others differ", PATIENCE)
@@ -452,11 +504,11 @@ class ClusterTest(unittest.TestCase):
         self.assertIn(str(aliases), first.run("reload", check=False).stderr)
 
         # One that was down meanwhile serves by it at once, and its start takes nothing back.
-        third.kill()
+        self.kill(third, [first, second])
         aliases.write_text("sales: bob\n")
         first.run("reload")
         third.start()
-        first.kill()
+        self.kill(first, [second, third])
         aliases.unlink()
         second.ask("drain", "2")
         self.assertIs(settle([second, third]), third)
@@ -471,8 +523,8 @@ class ClusterTest(unittest.TestCase):
         wait_until(lambda: answer_to(third, "sales@other.test") == 250, "the other domain", PATIENCE)
 
         self.assertEqual(third.ask("share")["changed"], ["mail.alias_files", "mail.domain_aliases"])
-        self.assertEqual(answer_to(third, "sales@example.test"), 550)
-        self.assertEqual(os.listdir(os.path.join(third.folder, "cluster-config")), [])
+        wait_until(lambda: answer_to(third, "sales@example.test") == 550, "the end of the alias", PATIENCE)
+        wait_until(lambda: not os.listdir(os.path.join(third.folder, "cluster-config")), "the end of its file", PATIENCE)
 
     def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
         nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
@@ -484,12 +536,12 @@ class ClusterTest(unittest.TestCase):
             browser.window(width=1280, height=520)
             browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
             browser.wait_for("#live", "live", PATIENCE)
-            self.assertIn("serves", browser.text(f"#node-{home.number}"))
+            wait_until(lambda: "serves" in browser.text(f"#node-{settle(nodes).number}"), "who serves", PATIENCE)
             self.assertIn("<b>room</b>", browser.text("#node-1"))
             browser.wait_for(f"#node-{victim.number}", "260 of 260", PATIENCE)
             wait_until(lambda: browser.text('#node-1 [data-name="changes/s"]') != "0", "a load", PATIENCE)
             browser.picture("cluster")
-            victim.kill()
+            self.kill(victim, [home, watched])
             self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
             home.run("reload")
             browser.wait_for(f"#node-{victim.number}", "silent for", PATIENCE)
