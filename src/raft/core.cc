@@ -1,6 +1,9 @@
 #include "raft/core.h"
 
+#include <algorithm>
+
 #include <dlfcn.h>
+#include <sys/prctl.h>
 
 #include "base/check.h"
 #include "raft/wire.h"
@@ -15,6 +18,17 @@ namespace {
 
 constexpr std::uint32_t kLayout = 1;  // src/raft/engine/main.go has the other one.
 constexpr std::size_t kAnswerSize = 64 * 1024;
+
+// Never closed: its threads outlive every Core. One of them naps for 20 us at a time while the engine is in use, and
+// would be woken thousands of times a second. They inherit how late their timers may be.
+void* OpenObject(const std::filesystem::path& object) {
+  constexpr unsigned long kSlackNanoseconds = 1'000'000;
+  const int before = prctl(PR_GET_TIMERSLACK);
+  prctl(PR_SET_TIMERSLACK, kSlackNanoseconds);
+  void* const handle = dlopen(object.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+  prctl(PR_SET_TIMERSLACK, static_cast<unsigned long>(std::max(before, 0)));
+  return handle;
+}
 
 template <class Function>
 bool Find(void* object, const char* name, Function*& function) {
@@ -34,8 +48,7 @@ struct Core::Calls {
 };
 
 Result<std::unique_ptr<Core>> Core::Load(const std::filesystem::path& object, CoreOptions options) {
-  // Never closed: its threads outlive every Core.
-  void* const handle = dlopen(object.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
+  void* const handle = OpenObject(object);
   if (handle == nullptr) return Error(Errc::kNotFound, std::string("load the Raft engine: ") + dlerror());
   auto calls = std::make_unique<Calls>();
   const bool has_all =
