@@ -201,14 +201,13 @@ void Multiplexer::SendData(Channels::iterator channel, std::string& out) {
   auto& [id, state] = *channel;
   const std::size_t size = std::min({state.unsent.size(), state.credit, kPayloadBytesMax - 1});
   const bool is_new = new_.erase(id) > 0;
-  std::string payload;
-  if (is_new) payload.push_back(static_cast<char>(state.kind));
-  payload.append(state.unsent, 0, size);
-  state.unsent.erase(0, size);
   state.credit -= size;
   in_flight_ += size;
-  state.has_ended = state.wants_end && state.unsent.empty();
+  state.has_ended = state.wants_end && size == state.unsent.size();
+  if (is_new) state.unsent.insert(0, 1, static_cast<char>(state.kind));
+  const std::string_view payload = std::string_view(state.unsent).substr(0, size + (is_new ? 1 : 0));
   Encode({.kind = FrameKind::kData, .opens = is_new, .ends = state.has_ended, .channel = id, .payload = payload}, out);
+  state.unsent.erase(0, payload.size());
   Refresh(channel);
   RemoveIfDone(channel);
 }

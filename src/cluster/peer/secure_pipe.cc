@@ -19,6 +19,7 @@ using base::Result;
 namespace {
 
 constexpr std::string_view kNodeName = "node ";
+constexpr std::size_t kRecordsRoomBytes = 256;  // What TLS adds to a few records.
 
 std::shared_ptr<SSL_CTX> NewSettings() {
   SSL_CTX* const settings = SSL_CTX_new(TLS_method());
@@ -26,9 +27,27 @@ std::shared_ptr<SSL_CTX> NewSettings() {
   CHECK(SSL_CTX_set_min_proto_version(settings, TLS1_3_VERSION) == 1);
   SSL_CTX_set_session_cache_mode(settings, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(settings, 0);  // Each connection shows its certificates.
-  SSL_CTX_set_mode(settings, SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_verify(settings, SSL_VERIFY_PEER, nullptr);
   return {settings, SSL_CTX_free};
+}
+
+// OpenSSL writes to the end of a string. A BIO of its own memory would fill that with zeros first, and be copied again.
+BIO* NewAppender(std::string* out) {
+  static const BIO_METHOD* const method = [] {
+    BIO_METHOD* const made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "string");
+    CHECK(made != nullptr);
+    BIO_meth_set_write(made, [](BIO* bio, const char* bytes, int size) {
+      static_cast<std::string*>(BIO_get_data(bio))->append(bytes, static_cast<std::size_t>(size));
+      return size;
+    });
+    BIO_meth_set_ctrl(made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
+    return made;
+  }();
+  BIO* const bio = BIO_new(method);
+  CHECK(bio != nullptr);
+  BIO_set_data(bio, out);
+  BIO_set_init(bio, 1);
+  return bio;
 }
 
 std::string ReasonOfLastFailure() {
@@ -106,7 +125,7 @@ int Credentials::VerifyByFingerprint(X509_STORE_CTX* chain, void* credentials) {
 SecurePipe::SecurePipe(const Credentials& credentials, Side side)
     : ssl_(SSL_new(credentials.settings_.get()), SSL_free) {
   CHECK(ssl_ != nullptr);
-  SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), NewAppender(&unsent_));
   if (side == Side::kAccepted) {
     SSL_set_accept_state(ssl_.get());
     return;
@@ -140,15 +159,16 @@ Result<> SecurePipe::Receive(std::string_view bytes, std::string& text) {
   CHECK(BIO_write(SSL_get_rbio(ssl_.get()), bytes.data(), static_cast<int>(bytes.size())) ==
         static_cast<int>(bytes.size()));
   if (!is_open_) RETURN_IF_ERROR(Shake());
-  std::array<char, 16 * 1024> piece;
   while (is_open_) {
     ERR_clear_error();
-    std::size_t size = 0;
-    const int outcome = SSL_read_ex(ssl_.get(), piece.data(), piece.size(), &size);
-    if (outcome == 1) {
-      text.append(piece.data(), size);
-      continue;
-    }
+    int outcome = 0;
+    const std::size_t before = text.size();
+    text.resize_and_overwrite(before + SSL3_RT_MAX_PLAIN_LENGTH, [&](char* data, std::size_t) {
+      std::size_t size = 0;
+      outcome = SSL_read_ex(ssl_.get(), data + before, SSL3_RT_MAX_PLAIN_LENGTH, &size);
+      return before + (outcome == 1 ? size : 0);
+    });
+    if (outcome == 1) continue;
     const int error = SSL_get_error(ssl_.get(), outcome);
     if (error == SSL_ERROR_WANT_READ) break;
     if (error == SSL_ERROR_ZERO_RETURN) return Error(Errc::kClosed, "the other node has ended the stream");
@@ -161,20 +181,14 @@ void SecurePipe::Send(std::string_view text) {
   CHECK(is_open_);
   ERR_clear_error();
   std::size_t size = 0;
+  unsent_.reserve(unsent_.size() + text.size() + kRecordsRoomBytes);
   // Memory takes all of it.
   while (!text.empty() && SSL_write_ex(ssl_.get(), text.data(), text.size(), &size) == 1) text.remove_prefix(size);
   ERR_clear_error();
 }
 
 std::string SecurePipe::TakeUnsent() {
-  BIO* const memory = SSL_get_wbio(ssl_.get());
-  std::string bytes;
-  // BIO_reset would fill all of its room with zeros.
-  bytes.resize_and_overwrite(BIO_ctrl_pending(memory), [memory](char* data, std::size_t room) {
-    std::size_t size = 0;
-    return BIO_read_ex(memory, data, room, &size) == 1 ? size : 0;
-  });
-  return bytes;
+  return std::exchange(unsent_, {});
 }
 
 }  // namespace cluster::peer

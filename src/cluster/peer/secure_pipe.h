@@ -57,6 +57,7 @@ class SecurePipe {
   base::Result<> Shake();
   base::Error Failure() const;
 
+  std::string unsent_;  // Before `ssl_`, which writes to it.
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
   bool is_open_ = false;
   raft::NodeId peer_;

@@ -46,21 +46,21 @@ Task<Result<Introduction>> SecureStream::Hear() {
 
 Task<Result<>> SecureStream::Read() {
   ASSIGN_OR_CO_RETURN(const std::size_t size, co_await connection_->Read(buffer_));
-  std::string text;
-  CO_RETURN_IF_ERROR(pipe_.Receive(std::string_view(buffer_.data(), size), text));
+  text_.clear();
+  CO_RETURN_IF_ERROR(pipe_.Receive(std::string_view(buffer_.data(), size), text_));
   std::vector<Event> events;
-  CO_RETURN_IF_ERROR(multiplexer_.Receive(text, events));
+  CO_RETURN_IF_ERROR(multiplexer_.Receive(text_, events));
   came_.insert(came_.end(), std::make_move_iterator(events.begin()), std::make_move_iterator(events.end()));
   co_return Result<>();
 }
 
 Task<Result<bool>> SecureStream::Write() {
-  std::string frames;
+  text_.clear();
   // They share a system call.
-  while (frames.size() < 3 * kFrameBytesMax && multiplexer_.NextFrame(frames)) {
+  while (text_.size() < 3 * kFrameBytesMax && multiplexer_.NextFrame(text_)) {
   }
-  if (frames.empty()) co_return false;
-  pipe_.Send(frames);
+  if (text_.empty()) co_return false;
+  pipe_.Send(text_);
   const std::string bytes = pipe_.TakeUnsent();
   CO_RETURN_IF_ERROR(co_await connection_->Write(bytes));
   co_return true;

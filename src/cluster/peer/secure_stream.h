@@ -43,6 +43,7 @@ class SecureStream {
   SecurePipe pipe_;
   Multiplexer multiplexer_;
   std::deque<Event> came_;
+  std::string text_;  // Of one Read() or Write(), until that waits. It keeps its memory.
   std::array<char, 64 * 1024> buffer_;
 };
 
