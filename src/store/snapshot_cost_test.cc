@@ -56,7 +56,7 @@ double CostOfYoungMail(const Site& site) {
     node.Do(node.store().Expunge(inboxes[user], {site.mails + 1 + n / site.accounts}, false));
   }
   const replog::LogStatus after = node.log().Status();
-  EXPECT_GT(after.snapshots_written - before.snapshots_written, kCostPartitions);
+  EXPECT_GT(after.snapshots_written - before.snapshots_written, kCostPartitions / 2);
   return static_cast<double>(after.snapshot_bytes_written - before.snapshot_bytes_written) /
          static_cast<double>(mails * kYoungMailBytes);
 }

@@ -34,7 +34,8 @@ class OverloadTest(unittest.TestCase):
         node = self.node
         for _ in range(3):
             self.send_known()
-        others = [self.enterContext(socket.create_connection(("127.0.0.1", node.ports["smtp"]), source_address=KNOWN)) for _ in range(PLACES - 4)]
+        address = ("127.0.0.1", node.ports["smtp"])
+        others = [self.enterContext(socket.create_connection(address, source_address=KNOWN)) for _ in range(PLACES - 4)]
         wait_until(lambda: metric(node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
 
         with self.assertRaises(smtplib.SMTPConnectError) as refused:

@@ -1,5 +1,5 @@
-"""The program with four threads for sessions, under all kinds of load at once: nothing is lost or doubled. `make tsan` runs it with a program
-that tells of races."""
+"""The program with four threads for sessions, under all kinds of load at once: nothing is lost or doubled. `make tsan` runs it with
+a program that tells of races."""
 
 import imaplib
 import itertools
