@@ -193,16 +193,19 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   run->signals = &signals;
   co_await HandleSignals(run, &signals);
   run->signals = nullptr;
+  // Only systemd can give it root's rights again, for its ports and its disk.
+  run->starts_anew = run->disk_is_back && !run->notifier.is_heard();
+  signals.async_wait([run](boost::system::error_code is_cancelled, int signal) {
+    if (!is_cancelled && signal != SIGHUP) run->starts_anew = false;
+  });
   run->notifier.Stopping();
   spool.BeginStop();
   const auto stopped = co_await (*node)->Stop();
   co_await spool.Stop();
-  if (run->disk_is_back && run->notifier.is_heard()) {
-    // Only systemd can give it root's rights again, for its ports and its disk.
-    Fail(run, "the disk did not answer for a while and answers again: the node ends to be started anew");
-  } else if (run->disk_is_back) {
+  if (run->starts_anew) {
     base::LogInfo("starting_anew", {{"why", "the disk did not answer for a while and answers again"}});
-    run->starts_anew = true;
+  } else if (run->disk_is_back) {
+    Fail(run, "the disk did not answer for a while and answers again: the node ends to be started anew");
   } else if (!stopped) {
     Fail(run, "stopped, but " + stopped.error().message());
   }

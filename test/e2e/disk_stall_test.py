@@ -165,7 +165,7 @@ class DiskStallTest(unittest.TestCase):
         self.node = self.start_node("volume.mffs")
 
     def start_node(self, volume, *environment):
-        node = Node(volume=f'path = "{self.disk}/{volume}"', volume_size="112MiB", segment_size="2MiB")
+        node = Node(volume=f'path = "{self.disk}/{volume}"', volume_size="72MiB", segment_size="1MiB")
         node.program = ["env", *environment, *node.program]
         self.stack.callback(node.__exit__)
         node.start()
@@ -208,9 +208,11 @@ class DiskStallTest(unittest.TestCase):
 
     def test_after_a_long_stand_the_node_takes_mail_again_by_itself(self):
         service = self.start_node("service.mffs", f"NOTIFY_SOCKET={self.folder}/notify")
+        stopped = self.start_node("stopped.mffs")
         with self.freezer.frozen():
-            waiting = [Delivery(node.ports["smtp"], "refused") for node in (self.node, service)]
-            self.assertEqual([mail.result(WRITE_MAX_SECONDS) for mail in waiting], [451, 451])
+            waiting = [Delivery(node.ports["smtp"], "refused") for node in (self.node, service, stopped)]
+            self.assertEqual([mail.result(WRITE_MAX_SECONDS) for mail in waiting], [451] * 3)
+            stopped.process.terminate()
             status, why = self.ready()
             self.assertEqual(status, 503, why)
             self.assertIn("read-only", why)
@@ -227,6 +229,8 @@ class DiskStallTest(unittest.TestCase):
             self.assertLess(time.monotonic() - back, AGAIN_MAX_SECONDS)
             self.assertLessEqual({"before", "after"}, set(self.subjects(node)))
         self.assertEqual(self.node.stop(), 0)
+        stopped.process.wait(AGAIN_MAX_SECONDS)
+        self.assertNotIn("starting_anew", stopped.log())
 
 
 if __name__ == "__main__":
