@@ -38,9 +38,8 @@ MailboxId AddFullInbox(TestNode* node, const std::string& address, std::uint32_t
   return inbox;
 }
 
-// Bytes of snapshots for each byte of mail that comes to the accounts in turn and is deleted at once: an eighth of the
-// volume.
-double CostOfYoungMail(const Site& site) {
+// Bytes of snapshots for each byte of mail that comes to the accounts in turn and is deleted at once.
+double CostOfYoungMail(const Site& site, std::uint64_t young_bytes) {
   TestNodeOptions options{.device_bytes = site.volume_bytes, .mailbox_partitions = kCostPartitions};
   options.log.releasable_bytes_max = 1u << 20;  // As on real volumes, their size decides.
   TestNode node(options);
@@ -49,14 +48,14 @@ double CostOfYoungMail(const Site& site) {
     inboxes.push_back(AddFullInbox(&node, AddressOfUser(i), site.mails));
   for (std::uint32_t i = 0; i < kCostPartitions; ++i) node.Do(node.log().SnapshotNow(replog::PartitionId(i)));
   const replog::LogStatus before = node.log().Status();
-  const auto mails = static_cast<std::uint32_t>(site.volume_bytes / 8 / kYoungMailBytes);
+  const auto mails = static_cast<std::uint32_t>(young_bytes / kYoungMailBytes);
   for (std::uint32_t n = 0; n < mails; ++n) {
     const std::uint32_t user = n % site.accounts;
     node.Deliver(AddressOfUser(user), "Subject: young\r\n\r\n" + std::string(kYoungMailBytes, 'm'));
     node.Do(node.store().Expunge(inboxes[user], {site.mails + 1 + n / site.accounts}, false));
   }
   const replog::LogStatus after = node.log().Status();
-  EXPECT_GT(after.snapshots_written - before.snapshots_written, kCostPartitions / 2);
+  EXPECT_GT(after.snapshots_written - before.snapshots_written, kCostPartitions);
   return static_cast<double>(after.snapshot_bytes_written - before.snapshot_bytes_written) /
          static_cast<double>(mails * kYoungMailBytes);
 }
@@ -66,8 +65,10 @@ TEST(SnapshotCost, OfMailDeletedYoungDoesNotGrowWithTheAccounts) {
   const bool is_full = std::getenv("POSTHORN_FULL_SIZE") != nullptr;
   const Site site = is_full ? Site{1000, 1000, 512u << 20} : Site{100, 50, 64u << 20};
   base::SetLogSink([](std::string_view) {});
-  const double small = CostOfYoungMail(site);
-  const double large = CostOfYoungMail(site.TenTimes());
+  // The same for both: the log has limits that do not grow with the volume, and a tenth would not reach them.
+  const std::uint64_t young_bytes = site.TenTimes().volume_bytes / 8;
+  const double small = CostOfYoungMail(site, young_bytes);
+  const double large = CostOfYoungMail(site.TenTimes(), young_bytes);
   base::SetLogSink(nullptr);
   std::printf("MEASURED %.3f %.3f\n", small, large);
   EXPECT_LE(large, 1.2 * small);
