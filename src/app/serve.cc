@@ -15,7 +15,6 @@
 #include "app/service_notifier.h"
 #include "app/spool_folder.h"
 #include "app/spool_taker.h"
-#include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/journal.h"
 #include "base/log.h"
@@ -26,6 +25,7 @@
 #include "node/node.h"
 #include "node/reloader.h"
 #include "node/routes.h"
+#include "node/task_lock.h"
 
 namespace app {
 namespace {
@@ -49,8 +49,7 @@ struct ServeRun {
   Signals* signals = nullptr;  // While it runs.
   // The disk was silent for so long that the volume became read-only, and answers again.
   bool disk_is_back = false;
-  bool is_reloading = false;
-  async::Notifier reload_ended{shard->executor()};
+  node::TaskLock reloading{shard->executor()};
   int exit_code = 0;
   bool starts_anew = false;
 };
@@ -122,8 +121,7 @@ async::Task<base::Result<node::ConfigChanges>> ReadConfigAgain(ServeRun* run) {
 
 // For SIGHUP and for the command `reload`, one at a time: what was read last is in force at the end.
 async::Task<base::Result<node::ConfigChanges>> ReloadNode(ServeRun* run) {
-  while (run->is_reloading) co_await run->reload_ended.Wait();
-  run->is_reloading = true;
+  const node::TaskLock::Held held = co_await run->reloading.Take();
   run->notifier.Reloading();
   auto reloaded = co_await ReadConfigAgain(run);
   if (!reloaded) {
@@ -132,8 +130,6 @@ async::Task<base::Result<node::ConfigChanges>> ReloadNode(ServeRun* run) {
                     {"do", "mend the file and reload again; the configuration in force has not changed"}});
   }
   run->notifier.Ready(reloaded ? "Serving" : "Serving with the old configuration: " + reloaded.error().message());
-  run->is_reloading = false;
-  run->reload_ended.NotifyAll();
   co_return reloaded;
 }
 
