@@ -16,6 +16,7 @@ Usage: size.py [--against PROGRAM] [--mails 1000000] [CASE ...]
 
 import argparse
 import contextlib
+import math
 import os
 import re
 import shutil
@@ -39,6 +40,7 @@ WORDS = "order invoice meeting report budget travel contract review holiday serv
 SIZE = 2048
 DISTINCT = 10_000  # Mails of a large mailbox that differ; the others are copies.
 ROUNDS = 7
+SNAPSHOTS_BAR = 1.2
 TENFOLD_BAR = 15  # Ten times the time, and what caches and noise add.
 STEP_MAX_MS = 5  # Of the processor's time that a thread which serves sessions takes in one go.
 
@@ -328,19 +330,21 @@ def starts(results, arguments):
     results.add(case, "start without the index", seconds, "s", os.path.basename(arguments.against), before, seconds / before, 0.5, seconds / before <= 0.5)
 
 
-def told_by_test(name, test):
-    """The numbers of the line that a test prints: "MEASURED small large"."""
+def told_by_test(name, test, ratio_max=math.inf):
+    """The numbers of the line that a test prints: "MEASURED small large". The test may fail for a ratio over `ratio_max`, and for nothing else."""
     done = subprocess.run([os.path.join(ROOT, "build/release/src", name), f"--gtest_filter={test}"], capture_output=True, text=True, check=False, cwd=ROOT,
                           env={**os.environ, "POSTHORN_FULL_SIZE": "1"})
     found = re.search(r"^MEASURED ([\d.]+) ([\d.]+)$", done.stdout, re.MULTILINE)
-    if not found:
+    misses_only = found and float(found.group(2)) > ratio_max * float(found.group(1)) and done.stdout.count(": Failure\n") == 1
+    if not found or (done.returncode != 0 and not misses_only):
         sys.exit(f"{name} {test}:\n{done.stdout[-2000:]}")
     return float(found.group(1)), float(found.group(2))
 
 
 def log(results, _):
-    small, large = told_by_test("store_test", "SnapshotCost.OfMailDeletedYoungDoesNotGrowWithTheAccounts")
-    results.add("10000-accounts", "snapshots of a GB gone", large * 1000, "MB", "1,000 accounts", small * 1000, large / small, 1.2, large <= 1.2 * small)
+    small, large = told_by_test("store_test", "SnapshotCost.OfMailDeletedYoungDoesNotGrowWithTheAccounts", SNAPSHOTS_BAR)
+    results.add("10000-accounts", "snapshots of a GB gone", large * 1000, "MB", "1,000 accounts", small * 1000, large / small, SNAPSHOTS_BAR,
+                large <= SNAPSHOTS_BAR * small)
     small, large = told_by_test("mffs_test", "LargeVolume.StartsWithHardlyMoreReadsThanASmallOne")
     results.add("10-TB-volume", "reads of a start", large, "reads", "16 GiB", small, large / small, None, large <= small + 200)
 
