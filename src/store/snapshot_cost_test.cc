@@ -65,7 +65,7 @@ TEST(SnapshotCost, OfMailDeletedYoungDoesNotGrowWithTheAccounts) {
   const bool is_full = std::getenv("POSTHORN_FULL_SIZE") != nullptr;
   const Site site = is_full ? Site{1000, 1000, 512u << 20} : Site{100, 50, 64u << 20};
   base::SetLogSink([](std::string_view) {});
-  // The same for both: the log has limits that do not grow with the volume, and a tenth would not reach them.
+  // The same for both, and enough for more snapshots than there are partitions.
   const std::uint64_t young_bytes = site.TenTimes().volume_bytes / 8;
   const double small = CostOfYoungMail(site, young_bytes);
   const double large = CostOfYoungMail(site.TenTimes(), young_bytes);
