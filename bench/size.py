@@ -8,7 +8,7 @@ Cases:
            the disk), export
   tenfold  what else takes long with much, at one size and at ten times that: import, COPY, aliases, the queue, parts of a mail
   start    a start without the index, 1,000,000 mails that were copied; with --against beside another program
-  log      what the log writes for mail that is deleted young, and the reads of a start, by size; on simulated disks, for a quarter of an hour
+  log      what the log writes for mail that is deleted young, and the reads of a start, by size; on simulated disks, for ten minutes
 In all of them no thread that serves sessions may take more than 5 ms of the processor's time in one go.
 
 Usage: size.py [--against PROGRAM] [--mails 1000000] [CASE ...]

@@ -91,7 +91,7 @@ std::string MeaningOfEntry(const mffs::RecordKey& key, std::string_view head_byt
   return text + fmt::format("; committed up to {} when written", head->committed.value());
 }
 
-// How much of a snapshot's piece lies before the first site value in it. The rows are in the order of their keys.
+// How much of a snapshot's piece lies before the first site value in it.
 std::size_t BytesBeforeSiteValue(std::string_view piece) {
   base::Decoder in(piece);
   in.U8();

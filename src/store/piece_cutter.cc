@@ -1,14 +1,30 @@
 #include "store/piece_cutter.h"
 
 #include "base/bytes.h"
+#include "store/keys.h"
 
 namespace store {
+namespace {
+
+bool ComesBefore(std::string_view key, std::string_view other) {
+  const bool is_first = IsAmongFirstRows(key);
+  return is_first == IsAmongFirstRows(other) ? key < other : is_first;
+}
+
+}  // namespace
+
+bool IsAmongFirstRows(std::string_view key) {
+  constexpr std::size_t kAt = kMailboxKindOffset - kKindOffset;
+  if (key.size() <= kAt || key[0] != static_cast<char>(RowKind::kMailbox)) return false;
+  const auto kind = static_cast<MailboxRowKind>(key[kAt]);
+  return kind == MailboxRowKind::kMessage || kind == MailboxRowKind::kKeywords;
+}
 
 PieceCutter::PieceCutter(const PieceMarks* before)
     : before_(before), changed_(before->empty() ? kSnapshotPieceBytes : kChangedPieceBytes) {}
 
 void PieceCutter::Add(std::string_view key, std::string_view value) {
-  const auto has_begun = [&] { return next_ < before_->size() && key >= (*before_)[next_].first_key; };
+  const auto has_begun = [&] { return next_ < before_->size() && !ComesBefore(key, (*before_)[next_].first_key); };
   if (has_begun()) {
     EndStretch();
     while (has_begun()) ++next_;  // Those between have lost all their rows.

@@ -31,7 +31,12 @@ struct CutPiece {
   std::size_t number = 0;  // this one.
 };
 
-// Thread: one. Pure: rows go in by Add() in the order of their keys, pieces come out by Take(). Borrows `before`.
+// Snapshots have the rows of messages first, with those of the keywords that they name, then all others; each run in
+// the order of its keys. A mail that comes and goes changes a few small rows of its mailbox, which would else lie in a
+// piece with hundreds of messages. `key` is without the partition.
+bool IsAmongFirstRows(std::string_view key);
+
+// Thread: one. Pure: rows go in by Add() in that order, pieces come out by Take(). Borrows `before`.
 //
 // Where a piece of the snapshot before began, a new one begins: so a change stays within its own piece, and costs what
 // lies between two of these places and not the whole state. Memory: two pieces.

@@ -26,7 +26,7 @@ SnapshotRows::SnapshotRows(rocksdb::DB* db, replog::PartitionId partition, const
       before_(std::move(before)),
       cutter_(&before_),
       snapshot_(db->GetSnapshot()),
-      next_key_(RowKey(partition).text()) {}
+      next_key_(RowKey(partition, RowKind::kMailbox).text()) {}
 
 SnapshotRows::~SnapshotRows() {
   db_->ReleaseSnapshot(snapshot_);
@@ -48,22 +48,46 @@ base::Result<> SnapshotRows::ReadRows() {
   rocksdb::ReadOptions options;
   options.snapshot = snapshot_;
   options.fill_cache = false;
-  const std::string prefix = RowKey(partition_).text();
   const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options));
-  if (watermarks_.empty()) ReadWatermarks(*rows);
-  for (rows->Seek(next_key_); rows->Valid() && rows->key().starts_with(prefix); rows->Next()) {
-    const std::string_view key = rows->key().ToStringView();
-    const std::string_view value = rows->value().ToStringView();
-    if (IsLeftOut(key, value)) continue;
-    cutter_.Add(key.substr(prefix.size()), value);
-    if (!cutter_.has_piece()) continue;
-    next_key_ = std::string(key) + '\0';
-    return {};
-  }
+  if (!has_messages_) ReadMessages(*rows);
+  if (rows->status().ok() && !cutter_.has_piece()) ReadOthers(*rows);
   if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  if (cutter_.has_piece()) return {};
   cutter_.End();
   ended_ = true;
   return {};
+}
+
+void SnapshotRows::ReadMessages(rocksdb::Iterator& rows) {
+  const std::string prefix = RowKey(partition_, RowKind::kMailbox).text();
+  for (rows.Seek(next_key_); rows.Valid() && rows.key().starts_with(prefix); rows.Next()) {
+    const std::string_view key = rows.key().ToStringView();
+    if (IsAmongFirstRows(key.substr(kKindOffset)) && Add(key, rows.value().ToStringView())) return;
+  }
+  has_messages_ = true;
+  next_key_ = RowKey(partition_).text();
+}
+
+void SnapshotRows::ReadOthers(rocksdb::Iterator& rows) {
+  const std::string prefix = RowKey(partition_).text();
+  if (watermarks_.empty()) ReadWatermarks(rows);
+  if (rows.status().ok()) rows.Seek(next_key_);
+  while (rows.Valid() && rows.key().starts_with(prefix)) {
+    const std::string_view key = rows.key().ToStringView();
+    const std::string_view value = rows.value().ToStringView();
+    if (IsAmongFirstRows(key.substr(kKindOffset))) {
+      rows.Seek(EndOfPrefix(std::string(key.substr(0, kMailboxFieldsOffset))));
+      continue;
+    }
+    if (!IsLeftOut(key, value) && Add(key, value)) return;
+    rows.Next();
+  }
+}
+
+bool SnapshotRows::Add(std::string_view key, std::string_view value) {
+  cutter_.Add(key.substr(kKindOffset), value);
+  if (cutter_.has_piece()) next_key_ = std::string(key) + '\0';
+  return cutter_.has_piece();
 }
 
 void SnapshotRows::ReadWatermarks(rocksdb::Iterator& rows) {
@@ -134,7 +158,7 @@ base::Result<> SnapshotLoader::Load(Changeset& changes, std::string_view piece) 
   return changes.Flush();
 }
 
-// Rows come in the order of their keys.
+// Rows come in one or two runs, each in the order of its keys.
 void SnapshotLoader::Put(Changeset& changes, const RowKey& key, std::string_view value) {
   if (put_bytes_ >= kPutBytesMax) {
     if (file_ == nullptr) file_ = std::make_unique<RowFile>(&changes.db());
@@ -143,7 +167,7 @@ void SnapshotLoader::Put(Changeset& changes, const RowKey& key, std::string_view
     if (!put.ok() && !put.IsInvalidArgument()) return changes.Fail(ToError(put, "write to the index"));
     base::Ignore(IngestFile(changes));  // What fails is kept in `changes`.
     if (put.ok()) return;
-    // Not in order, as no snapshot should be.
+    // The second run begins.
     put_bytes_ = 0;
   }
   put_bytes_ += key.text().size() + value.size();

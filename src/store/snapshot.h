@@ -48,6 +48,11 @@ class SnapshotRows {
  private:
   // Until there is a piece.
   base::Result<> ReadRows();
+  // From `next_key_` on, until there is a piece or none of that kind is left.
+  void ReadMessages(rocksdb::Iterator& rows);
+  void ReadOthers(rocksdb::Iterator& rows);
+  // True: there is a piece.
+  bool Add(std::string_view key, std::string_view value);
   void ReadWatermarks(rocksdb::Iterator& rows);
   bool IsLeftOut(std::string_view key, std::string_view value);
 
@@ -59,6 +64,7 @@ class SnapshotRows {
   std::vector<std::size_t> kept_;
   const rocksdb::Snapshot* snapshot_;
   std::string next_key_;
+  bool has_messages_ = false;  // All of them were read.
   bool ended_ = false;
   std::unordered_map<std::uint32_t, Watermark> watermarks_;
 };

@@ -1,6 +1,7 @@
 // Snapshots of mailbox partitions write what has changed, and give the whole state back.
 #include <gtest/gtest.h>
 
+#include "store/piece_cutter.h"
 #include "store/testing.h"
 
 namespace store {
@@ -44,6 +45,9 @@ TEST(SnapshotOfMailboxes, KeepsThePiecesThatHaveNotChanged) {
   for (int i = 0; i < 30; ++i) {
     CopyAll(node, sender, node.AddAccount("user" + std::to_string(i) + "@example.test"), 10);
   }
+  // What the first one after a start can keep is not known.
+  node.Restart(TestIndex::kDeleted);
+  node.Deliver("user7@example.test", "Subject: one more\r\n\r\nhello\r\n");
   const std::uint64_t all = SnapshotBytes(node);
   ASSERT_GT(all, 1u << 20);
   node.Deliver("user7@example.test", "Subject: one more\r\n\r\nhello\r\n");
@@ -54,10 +58,24 @@ TEST(SnapshotOfMailboxes, KeepsThePiecesThatHaveNotChanged) {
   const std::uint32_t digest = DigestOf(node);
   node.Restart(TestIndex::kDeleted);
   EXPECT_EQ(DigestOf(node), digest);
-  // What the first one after a start can keep is not known.
-  node.Deliver("user7@example.test", "Subject: one more\r\n\r\nhello\r\n");
-  EXPECT_GT(SnapshotBytes(node), all / 2);
-  EXPECT_LT(SnapshotBytes(node), all / 4);
+}
+
+TEST(SnapshotOfMailboxes, WritesNoMessagesAgainForMailThatCameAndWent) {
+  TestNode node(OnePartition());
+  const Account sender = node.AddAccount("sender@example.test");
+  for (int i = 0; i < 100; ++i) node.Deliver("sender@example.test", "Subject: s\r\n\r\nhello\r\n");
+  std::vector<Account> users;
+  for (int i = 0; i < 30; ++i) {
+    users.push_back(node.AddAccount("user" + std::to_string(i) + "@example.test"));
+    CopyAll(node, sender, users.back(), 10);
+  }
+  SnapshotBytes(node);
+  for (const Account& user : users) {
+    node.Deliver(user.address, "Subject: young\r\n\r\nhello\r\n");
+    node.Do(node.store().Expunge(node.Do(node.store().FindMailbox(user.id, "INBOX")).id, {1001}, false));
+  }
+  // The piece in which the messages end, and the other rows.
+  EXPECT_LT(SnapshotBytes(node), kSnapshotPieceBytes + PieceCutter::kKeptBytesMin);
 }
 
 TEST(SnapshotOfMailboxes, ComesBackAfterManyThatKeptPieces) {
