@@ -1,5 +1,6 @@
 #include "net/network.h"
 
+#include <charconv>
 #include <span>
 
 #include <arpa/inet.h>
@@ -19,6 +20,14 @@ void Mask(std::span<unsigned char> address, int bits) {
 
 std::string ToText(int family, const void* address) {
   char text[INET6_ADDRSTRLEN];
+  if (family == AF_INET) {  // inet_ntop(3) takes printf for it, several times a connection.
+    char* end = text;
+    for (const unsigned char byte : std::span(static_cast<const unsigned char*>(address), 4)) {
+      end = std::to_chars(end, end + 3, byte).ptr;
+      *end++ = '.';
+    }
+    return {text, end - 1};
+  }
   return ::inet_ntop(family, address, text, sizeof text) != nullptr ? text : "";
 }
 

@@ -23,6 +23,9 @@ constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
 constexpr std::chrono::milliseconds kGatheringMax{50};
 constexpr std::size_t kGatheredMax = 256;
+// A tenth of a millisecond or two. The kernel would let a whole group keep the core from a thread that clients wait
+// for.
+constexpr std::size_t kEntriesBeforeGivingWay = 10;
 
 // RocksDB ends this by itself when there is space again: it looks each five seconds. It calls it "incomplete" where it
 // could take more writes but has no memory for them.
@@ -63,7 +66,7 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
 }
 
 bool ApplyQueue::MayGather() {
-  return !calm_.GoesInTime(std::chrono::steady_clock::now()) && pending_->items.size() < kGatheredMax;
+  return !calm_.GoesInTime(std::chrono::steady_clock::now());
 }
 
 void ApplyQueue::AddWork(Work work, std::uint64_t bytes, Done done) {
@@ -82,9 +85,10 @@ async::Task<base::Result<std::string>> ApplyQueue::Run(Work work) {
 void ApplyQueue::Added(std::uint64_t bytes, bool is_due) {
   pending_->bytes += bytes;
   backlog_bytes_.fetch_add(bytes, std::memory_order_relaxed);
+  if (is_due || pending_->bytes >= kGroupBytes) AwaitUpTo(handed_over_ + 1);
   if (pending_->bytes >= kGroupBytes) {
     HandOver();
-  } else if (is_due) {
+  } else if (is_due || pending_->items.size() >= kGatheredMax) {
     MakeDue();
   } else if (pending_->items.size() == 1) {
     gathering_.expires_after(kGatheringMax);
@@ -96,12 +100,18 @@ void ApplyQueue::Added(std::uint64_t bytes, bool is_due) {
 
 void ApplyQueue::MakeDue() {
   pending_->is_due = true;
+  AwaitUpTo(handed_over_);
   HandOverSoon();
+}
+
+void ApplyQueue::AwaitUpTo(std::uint64_t group) {
+  if (awaited_.load(std::memory_order_relaxed) < group) awaited_.store(group, std::memory_order_relaxed);
 }
 
 void ApplyQueue::BlockUntilRoom() {
   if (has_room()) return;
   if (!pending_->items.empty()) HandOver();
+  AwaitUpTo(handed_over_);
   for (std::uint64_t bytes_now = backlog_bytes_.load(); bytes_now > options_.backlog_bytes_max / 2;
        bytes_now = backlog_bytes_.load()) {
     backlog_bytes_.wait(bytes_now);
@@ -138,6 +148,7 @@ void ApplyQueue::Process(Group& group) {
     item.entry.meta = std::string_view(group.text).substr(item.meta_offset, item.meta_bytes);
     if (!item.work) {
       group.results.push_back(ApplyEntry(changes_, item.entry));
+      if (group.results.size() % kEntriesBeforeGivingWay == 0) GiveWay(group);
       continue;
     }
     const auto flushed = changes_.Flush();
@@ -155,6 +166,12 @@ void ApplyQueue::Process(Group& group) {
   }
   backlog_bytes_.fetch_sub(group.bytes);
   backlog_bytes_.notify_all();
+}
+
+void ApplyQueue::GiveWay(const Group& group) {
+  if (awaited_.load(std::memory_order_relaxed) >= group.number) return;
+  base::Ignore(changes_.Flush());  // What fails is kept in `changes_`.
+  std::this_thread::yield();
 }
 
 // Nothing of the batch was written, and nothing else is until it is: so nothing is missing when it goes on.
@@ -232,6 +249,7 @@ async::Task<base::Result<>> ApplyQueue::Applied(replog::PartitionId partition) {
 }
 
 async::Task<base::Result<>> ApplyQueue::Visible(std::uint64_t group) {
+  AwaitUpTo(group);
   if (group > handed_over_) MakeDue();
   while (finished_ < group) {
     if (awaits_space_) co_return base::Error(*failure_);

@@ -36,7 +36,9 @@ class Gate {
 
 // Wake-ups cost more than copies: while a group is at the worker, what comes gathers in the next one; each group is one
 // wake-up of the worker, one batch (entries that read other rows than the batch remembers cut it), and one post back to
-// the shard. Under load entries that nobody waits for gather for up to 50 ms, or until somebody does.
+// the shard. Under load entries that nobody waits for gather for up to 50 ms, or until somebody does. Such a
+// group is applied in small batches, between which the worker leaves its core to others; until somebody waits for it,
+// or the next one is due.
 //
 // Thread: the shard, except where said. Borrows index and gate. Order is kept: entries, calls and their results come in
 // the order of Add and Call. Destruction waits for the group at the worker; what is not visible then comes again from
@@ -118,6 +120,7 @@ class ApplyQueue {
   bool MayGather();
   void Added(std::uint64_t bytes, bool is_due);
   void MakeDue();
+  void AwaitUpTo(std::uint64_t group);
   async::Task<base::Result<>> Visible(std::uint64_t group);
   // Or a later one, if another partition shares its place.
   std::uint64_t LastGroupOf(replog::PartitionId partition) const {
@@ -126,6 +129,7 @@ class ApplyQueue {
   void HandOver();
   void HandOverSoon();
   void Process(Group& group);                      // On the worker.
+  void GiveWay(const Group& group);                // On the worker.
   bool AwaitSpace(const rocksdb::Status& status);  // On the worker.
   void OnFull(base::Error error);
   void Finish(std::unique_ptr<Group> group);
@@ -141,7 +145,8 @@ class ApplyQueue {
   std::unique_ptr<Group> spare_;   // A finished group, for its memory.
   std::uint64_t handed_over_ = 0;  // Number of the last group.
   std::uint64_t finished_ = 0;
-  std::atomic<std::uint64_t> shown_{0};  // As finished_, behind `visible_`; stays where it is when the index fails.
+  std::atomic<std::uint64_t> awaited_{0};  // The last group that is in a hurry.
+  std::atomic<std::uint64_t> shown_{0};    // As finished_, behind `visible_`; stays where it is when the index fails.
   std::array<std::atomic<std::uint64_t>, 1024> last_groups_{};  // By partition: the last one with an entry of it.
   bool hand_over_posted_ = false;
   base::Pace calm_;               // Of entries that nobody waits for.

@@ -14,9 +14,10 @@ constexpr std::chrono::milliseconds kWaitForCompanyMax{2};
 constexpr std::size_t kSessionsForOneThatWaits = 2;
 constexpr std::size_t kCompanyMin = 4;
 constexpr std::size_t kCompanyMax = 12;  // More gain next to nothing.
-// Sessions may be many, and idle but for one, which would wait with each of its mails.
-constexpr std::uint32_t kWaitsInVainMax = 3;
-constexpr std::chrono::milliseconds kPauseOfCompany{200};
+// Sessions may be many, and idle but for one, which would wait with each of its mails. A few waits in vain say nothing:
+// clients stand still for some milliseconds now and then.
+constexpr std::uint32_t kWaitsInVainMax = 8;
+constexpr std::chrono::milliseconds kPauseOfCompany{500};
 
 }  // namespace
 

@@ -78,18 +78,18 @@ TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
   EXPECT_FALSE(company_.MustWait());
 }
 
-TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterThreeOfThemNoneWaitsForAWhile) {
+TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterEightOfThemNoneWaitsForAWhile) {
   BeginSessions(100);
   UseUpCalm();
-  for (int i = 0; i < 3; ++i) {
+  for (int i = 0; i < 8; ++i) {
     CompleteMails(1);
     EXPECT_EQ(gone_, i);
     async::RunTask(context_, mails_.Join());
     EXPECT_EQ(gone_, i + 1);
   }
   CompleteMails(50);
-  EXPECT_EQ(gone_, 53);
-  clock_.Advance(std::chrono::milliseconds(200));
+  EXPECT_EQ(gone_, 58);
+  clock_.Advance(std::chrono::milliseconds(500));
   UseUpCalm();
   EXPECT_TRUE(company_.MustWait());
 }
