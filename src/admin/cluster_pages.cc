@@ -5,7 +5,7 @@
 #include "admin/cluster_html.h"
 #include "admin/json_values.h"
 #include "admin/page_assets.h"
-#include "admin/scoped_count.h"
+#include "base/scoped_count.h"
 
 namespace admin {
 namespace {
@@ -31,7 +31,7 @@ async::Task<HttpAnswer> ClusterPages::Answer(HttpRequest request) {
   if (answers_ >= kClusterAnswersMax) {
     co_return PlainTextAnswer(503, "Others are looking at the cluster; try again in a moment.\n");
   }
-  const ScopedCount counted(&answers_);
+  const base::ScopedCount counted(&answers_);
   const base::Result<boost::json::object> status = co_await commands_->Status(Arguments({}));
   co_return BrowserPage("text/html; charset=utf-8", ClusterHtml(status, hostname_, JsonTime(clock_->WallNow())));
 }

@@ -14,8 +14,8 @@
 #include "admin/queue_html.h"
 #include "admin/queue_json.h"
 #include "admin/queue_walk.h"
-#include "admin/scoped_count.h"
 #include "admin/status_command.h"
+#include "base/scoped_count.h"
 
 namespace admin {
 
@@ -94,7 +94,7 @@ Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
   if (answers_ >= options_.answers_max) {
     co_return PlainTextAnswer(503, "Others are looking at the queue; try again in a moment.\n");
   }
-  const ScopedCount counted(&answers_);
+  const base::ScopedCount counted(&answers_);
   co_return co_await AnswerWithData(std::move(request), *std::move(view));
 }
 

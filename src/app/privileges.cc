@@ -1,5 +1,6 @@
 #include "app/privileges.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <memory>
 #include <vector>
@@ -22,6 +23,7 @@ namespace {
 
 constexpr std::size_t kRecordBytesMax = 1u << 20;  // Of an entry of the user database.
 constexpr int kFoldersDeepMax = 32;
+constexpr std::uint64_t kReservedDescriptorsMax = 1u << 20;
 
 // Calls `get` with a buffer that grows until the entry fits.
 template <class Record, class Get>
@@ -151,6 +153,14 @@ void RaiseLimits() {
   }
   RaiseToHard(RLIMIT_NOFILE, "RLIMIT_NOFILE");
   RaiseToHard(RLIMIT_MEMLOCK, "RLIMIT_MEMLOCK");
+}
+
+void ReserveDescriptors(std::uint64_t count) {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  const auto last = std::min<std::uint64_t>({count, limit.rlim_cur, kReservedDescriptorsMax}) - 1;
+  const int descriptor = ::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, static_cast<int>(last));
+  if (descriptor >= 0) ::close(descriptor);
 }
 
 base::Result<> ForbidNewPrivileges() {

@@ -1,6 +1,7 @@
 // Privileges: what a node that root started gives up, and to whom. docs/operations.md, "Whom the node runs as"
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ base::Result<std::optional<RunAs>> WhomToBecome(const node::NodeConfig& config);
 
 // As many descriptors and as much locked memory as this process may have (root: as much locked memory as it likes).
 void RaiseLimits();
+
+// The kernel doubles the table of a process's descriptors when it is full, and with more than one thread the caller
+// stands still for tens of milliseconds each time (synchronize_rcu in fs/file.c): just when a flood of connections
+// comes. So it gets its size before the first thread, for `count` or as many as the limit allows; 8 bytes each.
+void ReserveDescriptors(std::uint64_t count);
 
 // No program that this process or its threads start gains rights by a set-user-id bit. Before the first thread is made:
 // each thread has its own flag and inherits it. Errors: kIo.

@@ -23,6 +23,17 @@ uid_t OwnerOf(const std::string& path) {
   return file.st_uid;
 }
 
+TEST(Privileges, TheTableOfDescriptorsHasItsSizeBeforeTheyAreOpened) {
+  ReserveDescriptors(1000);
+  std::ifstream status("/proc/self/status");
+  std::string word;
+  while (status >> word && word != "FDSize:") {
+  }
+  int size = 0;
+  status >> size;
+  EXPECT_GE(size, 1000);
+}
+
 TEST(Privileges, FindsUsersAndGroupsByName) {
   const auto nobody = FindUser("nobody");
   ASSERT_TRUE(nobody) << nobody.error().message();

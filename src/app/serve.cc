@@ -16,6 +16,7 @@
 #include "app/spool_folder.h"
 #include "app/spool_taker.h"
 #include "async/task_group.h"
+#include "async/task_lock.h"
 #include "base/journal.h"
 #include "base/log.h"
 #include "node/address_sources.h"
@@ -25,7 +26,6 @@
 #include "node/node.h"
 #include "node/reloader.h"
 #include "node/routes.h"
-#include "node/task_lock.h"
 
 namespace app {
 namespace {
@@ -49,7 +49,7 @@ struct ServeRun {
   Signals* signals = nullptr;  // While it runs.
   // The disk was silent for so long that the volume became read-only, and answers again.
   bool disk_is_back = false;
-  node::TaskLock reloading{shard->executor()};
+  async::TaskLock reloading{shard->executor()};
   int exit_code = 0;
   bool starts_anew = false;
 };
@@ -121,7 +121,7 @@ async::Task<base::Result<node::ConfigChanges>> ReadConfigAgain(ServeRun* run) {
 
 // For SIGHUP and for the command `reload`, one at a time: what was read last is in force at the end.
 async::Task<base::Result<node::ConfigChanges>> ReloadNode(ServeRun* run) {
-  const node::TaskLock::Held held = co_await run->reloading.Take();
+  const async::TaskLock::Held held = co_await run->reloading.Take();
   run->notifier.Reloading();
   auto reloaded = co_await ReadConfigAgain(run);
   if (!reloaded) {
@@ -240,6 +240,8 @@ std::optional<int> ServeOnce(const std::string& config_path) {
   base::SetLogLevel(LevelOf(config->log_level));
   shard.WatchSteps(std::chrono::milliseconds(config->log_steps_over_ms));
   RaiseLimits();
+  // As many again for files, and for connections to other servers.
+  ReserveDescriptors(2 * static_cast<std::uint64_t>(config->limits_connections));
   asio::co_spawn(shard.context(), RunNode(&run, *std::move(config), *std::move(user)),
                  [](const std::exception_ptr& error) {
                    if (error) std::rethrow_exception(error);

@@ -12,6 +12,7 @@
 #include "async/deadline.h"
 #include "base/check.h"
 #include "base/log.h"
+#include "base/scoped_count.h"
 #include "net/network.h"
 
 namespace net {
@@ -162,18 +163,13 @@ void Listener::CloseSessions() {
 }
 
 Task<void> Listener::RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot) {
-  struct Counted {
-    std::atomic<std::size_t>* count;
-    explicit Counted(std::atomic<std::size_t>* c) : count(c) { count->fetch_add(1, std::memory_order_relaxed); }
-    ~Counted() { count->fetch_sub(1, std::memory_order_relaxed); }
-  };
   // It is here until the session has ended, which destroys it without letting others run in between.
   struct Listed {
     std::set<TcpConnection*>* all;
     TcpConnection* connection;
     ~Listed() { all->erase(connection); }
   };
-  const Counted counted(&session_count_);
+  const base::ScopedCount counted(&session_count_);
   std::optional<Listed> listed;
   if (options_.pass_on) {
     connections_.insert(connection.get());

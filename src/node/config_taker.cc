@@ -22,7 +22,7 @@ ConfigTaker::ConfigTaker(const SharedConfigWorld* world, const OwnConfig* own)
     : world_(world), own_(own), folder_(own->config.data_folder + "/cluster-config"), lock_(world->executor) {}
 
 Task<void> ConfigTaker::TakeNews() {
-  const TaskLock::Held held = co_await lock_.Take();
+  const async::TaskLock::Held held = co_await lock_.Take();
   const std::string version = VersionInMap();
   if (version == version_ || version.empty()) co_return;
   const Result<ConfigChanges> taken = co_await PutInForce(own_->config);
@@ -32,12 +32,12 @@ Task<void> ConfigTaker::TakeNews() {
 }
 
 Task<Result<ConfigChanges>> ConfigTaker::TakeWith(NodeConfig own) {
-  const TaskLock::Held held = co_await lock_.Take();
+  const async::TaskLock::Held held = co_await lock_.Take();
   co_return co_await PutInForce(std::move(own));
 }
 
 Task<Result<>> ConfigTaker::Check(NodeConfig own, SharedKeys shared) {
-  const TaskLock::Held held = co_await lock_.Take();
+  const async::TaskLock::Held held = co_await lock_.Take();
   ASSIGN_OR_CO_RETURN(NodeConfig next, co_await Prepare(std::move(own), std::move(shared)));
   co_return co_await world_->check(std::move(next));
 }

@@ -6,13 +6,13 @@
 #include <string>
 
 #include "async/asio.h"
+#include "async/task_lock.h"
 #include "async/worker_pool.h"
 #include "base/result.h"
 #include "cluster/member/cluster.h"
 #include "node/config.h"
 #include "node/reloader.h"
 #include "node/shared_keys.h"
-#include "node/task_lock.h"
 
 namespace node {
 
@@ -71,7 +71,7 @@ class ConfigTaker {
   std::string version_;  // Of those, in the map.
   std::string left_out_;
   std::string trouble_;
-  TaskLock lock_;
+  async::TaskLock lock_;
 };
 
 }  // namespace node

@@ -31,7 +31,7 @@ SharedConfig::SharedConfig(SharedConfigWorld world, NodeConfig own)
       tasks_(world_.executor, "shared configuration") {}
 
 Task<Result<ConfigChanges>> SharedConfig::Reload(NodeConfig own) {
-  const TaskLock::Held held = co_await sharing_.Take();
+  const async::TaskLock::Held held = co_await sharing_.Take();
   std::optional<SharedKeys> keys;
   if (member() != nullptr) {
     ASSIGN_OR_CO_RETURN(keys, co_await ReadKeys(own));
@@ -46,7 +46,7 @@ Task<Result<ConfigChanges>> SharedConfig::Reload(NodeConfig own) {
 }
 
 Task<Result<std::vector<std::string>>> SharedConfig::ShareAll() {
-  const TaskLock::Held held = co_await sharing_.Take();
+  const async::TaskLock::Held held = co_await sharing_.Take();
   ASSIGN_OR_CO_RETURN(SharedKeys keys, co_await ReadKeys(own_.config));
   ASSIGN_OR_CO_RETURN(std::vector<std::string> changed, co_await sharer_.Share(own_.config, keys, true));
   own_.keys = std::move(keys);
@@ -80,7 +80,7 @@ Task<void> SharedConfig::Follow() {
 }
 
 Task<Result<>> SharedConfig::ShareNews() {
-  const TaskLock::Held held = co_await sharing_.Take();
+  const async::TaskLock::Held held = co_await sharing_.Take();
   if (!own_.keys) {
     ASSIGN_OR_CO_RETURN(own_.keys, co_await ReadKeys(own_.config));
   }

@@ -7,10 +7,10 @@
 
 #include "async/asio.h"
 #include "async/task_group.h"
+#include "async/task_lock.h"
 #include "base/result.h"
 #include "node/config_sharer.h"
 #include "node/config_taker.h"
-#include "node/task_lock.h"
 
 namespace node {
 
@@ -50,7 +50,7 @@ class SharedConfig {
   OwnConfig own_;
   ConfigTaker taker_;
   ConfigSharer sharer_;
-  TaskLock sharing_;             // From reading the node's files until `own_` says the same.
+  async::TaskLock sharing_;      // From reading the node's files until `own_` says the same.
   bool has_shared_own_ = false;  // All news of them is in the map.
   std::string sharing_trouble_;
   std::vector<std::string> told_;  // Differences.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "async/deadline.h"
+#include "base/scoped_count.h"
 
 namespace smtp {
 namespace {
@@ -57,18 +58,6 @@ bool Draw(double part, base::Random* random) {
   constexpr std::uint64_t kParts = 1'000'000;
   return static_cast<double>(random->Below(kParts)) < part * kParts;
 }
-
-// One more waits, for as long as this lives.
-class Waiter {
- public:
-  explicit Waiter(std::atomic<std::uint32_t>* count) : count_(count) { *count_ += 1; }
-  ~Waiter() { *count_ -= 1; }
-  Waiter(const Waiter&) = delete;
-  Waiter& operator=(const Waiter&) = delete;
-
- private:
-  std::atomic<std::uint32_t>* count_;
-};
 
 }  // namespace
 
@@ -143,7 +132,7 @@ std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail,
 }
 
 async::Task<std::optional<Admission::Storing>> Admission::AwaitStoring(MailToStore mail) {
-  const Waiter waiter(&waiting_);
+  const base::ScopedCount waiter(&waiting_);
   const double refused = RefusedOf(mail);
   const bool is_refused =
       refused > 0 && clients_.With([refused](Clients& clients) { return Draw(refused, &clients.random); });

@@ -1,19 +1,19 @@
 // ScopedCount: counts one more for as long as it lives, also when its task is cancelled.
 #pragma once
 
-#include <cstdint>
+namespace base {
 
-namespace admin {
-
+// `Count` is a number, or an atomic one.
+template <class Count>
 class ScopedCount {
  public:
-  explicit ScopedCount(std::uint32_t* count) : count_(count) { *count_ += 1; }
+  explicit ScopedCount(Count* count) : count_(count) { *count_ += 1; }
   ~ScopedCount() { *count_ -= 1; }
   ScopedCount(const ScopedCount&) = delete;
   ScopedCount& operator=(const ScopedCount&) = delete;
 
  private:
-  std::uint32_t* count_;
+  Count* count_;
 };
 
-}  // namespace admin
+}  // namespace base

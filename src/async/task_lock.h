@@ -6,7 +6,7 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 
-namespace node {
+namespace async {
 
 // Thread: one shard. Outlives who holds it or waits for it. Those who wait get it in no certain order.
 class TaskLock {
@@ -20,9 +20,9 @@ class TaskLock {
   // Until it is destroyed, also by a cancellation.
   using Held = std::unique_ptr<TaskLock, Release>;
 
-  explicit TaskLock(async::Executor executor) : released_(executor) {}
+  explicit TaskLock(Executor executor) : released_(executor) {}
 
-  async::Task<Held> Take() {
+  Task<Held> Take() {
     while (is_held_) co_await released_.Wait();
     is_held_ = true;
     co_return Held(this);
@@ -30,8 +30,8 @@ class TaskLock {
   bool is_held() const { return is_held_; }
 
  private:
-  async::Notifier released_;
+  Notifier released_;
   bool is_held_ = false;
 };
 
-}  // namespace node
+}  // namespace async
