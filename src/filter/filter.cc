@@ -306,7 +306,9 @@ bool Filter::IsPutOff(const Arrival& arrival) {
   if (rules_->puts_off == PutsOff::kNone || !arrival.account.empty() || !LooksAt(arrival)) return false;
   if (rules_->puts_off == PutsOff::kAll) return true;
   if (!load_.IsBusy() || (world_.has_disk_time && !world_.has_disk_time())) return false;
-  return world_.senders == nullptr || !(world_.senders->IsGood(arrival) || world_.senders->IsSuspect(arrival));
+  if (world_.senders != nullptr && (world_.senders->IsGood(arrival) || world_.senders->IsSuspect(arrival)))
+    return false;
+  return load_.PutsOff();
 }
 
 std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {

@@ -37,5 +37,19 @@ TEST_F(LoadWatchTest, LoadEndsAWhileAfterTheLastLongWait) {
   EXPECT_FALSE(watch_.IsBusy());
 }
 
+TEST_F(LoadWatchTest, PutsOffTheFirstMailsOfABusyTimeOnly) {
+  const auto put_off = [this] {
+    for (std::uint32_t i = 0; i < LoadWatch::kWaitsInARow; ++i) MailAndWait(LoadWatch::kLongWait);
+    std::uint32_t mails = 0;
+    for (int i = 0; i < 10'000; ++i) mails += watch_.PutsOff() ? 1 : 0;
+    return mails;
+  };
+  EXPECT_EQ(put_off(), LoadWatch::kBurstMails);
+  clock_.Advance(LoadWatch::kCalmAfter / 2);
+  EXPECT_EQ(put_off(), 0u);
+  clock_.Advance(LoadWatch::kBusyFor + LoadWatch::kCalmAfter);
+  EXPECT_EQ(put_off(), LoadWatch::kBurstMails);
+}
+
 }  // namespace
 }  // namespace filter
