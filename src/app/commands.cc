@@ -20,6 +20,7 @@
 #include "app/commands_setup.h"
 #include "app/commands_status.h"
 #include "app/commands_text.h"
+#include "app/commands_tls_reports.h"
 #include "app/commands_trace.h"
 #include "app/commands_user.h"
 #include "app/man_pages.h"
@@ -81,6 +82,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   SetupSubcommand setup(&root, &invocation);
   DnsSubcommand dns(&root, &invocation);
   DkimSubcommands dkim(&root, &invocation);
+  TlsReportsSubcommand tls_reports(&root, &invocation);
   UserSubcommands users(&root, &invocation);
   QueueSubcommands queue(&root, &invocation);
   TraceSubcommand trace(&root, &invocation);

@@ -1,9 +1,6 @@
 #include "app/commands_filter_learn.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <string_view>
 #include <utility>
@@ -11,40 +8,18 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "app/mail_files.h"
 #include "filter/learn_sample.h"
 #include "mail/line_ends.h"
-#include "transfer/from_line.h"
-#include "transfer/mbox.h"
 
 namespace app {
 
 namespace json = boost::json;
-using base::Errc;
-using base::Error;
 using base::Result;
 
 namespace {
 
 constexpr std::size_t kMailsOfRequest = 100;
-constexpr std::size_t kFileBytesMax = 1u << 30;  // It is held in memory.
-constexpr std::size_t kReadBytes = 1u << 20;
-
-Result<std::string> ReadWhole(const std::string& path, std::istream& input) {
-  std::string bytes;
-  while (input) {
-    const std::size_t before = bytes.size();
-    if (before > kFileBytesMax) {
-      return Error(Errc::kInvalid,
-                   fmt::format("{} has more than {} MiB; cut it into several files", path, kFileBytesMax >> 20));
-    }
-    bytes.resize(before + kReadBytes);
-    input.read(bytes.data() + before, kReadBytes);
-    bytes.resize(before + static_cast<std::size_t>(input.gcount()));
-  }
-  if (input.bad()) return Error(Errc::kIo, path + " could not be read to its end");
-  if (bytes.empty()) return Error(Errc::kInvalid, path + " is empty");
-  return bytes;
-}
 
 // As it came over the wire, and no more of it than counts.
 std::string BeginningOf(std::string_view mail) {
@@ -56,35 +31,12 @@ std::string BeginningOf(std::string_view mail) {
   return text;
 }
 
-std::vector<std::string> MailsOfMbox(std::string_view bytes) {
-  transfer::MboxScanner scanner;
-  scanner.Add(bytes);
-  scanner.Finish();
-  std::vector<std::string> mails;
-  for (const transfer::MboxPlace& place : scanner.Take()) {
-    const transfer::MboxMail mail =
-        transfer::ParseMboxMail(bytes.substr(place.offset, place.size_bytes), transfer::MboxQuoting::kMboxrd);
-    if (!mail.is_pseudo && !mail.is_deleted && !mail.bytes.empty()) mails.push_back(BeginningOf(mail.bytes));
-  }
-  return mails;
-}
-
 }  // namespace
 
 Result<std::vector<std::string>> ReadMailsToLearn(const std::string& path, std::istream* input) {
-  std::ifstream file;
-  if (path != "-") {
-    std::error_code error;
-    if (std::filesystem::is_directory(path, error)) return Error(Errc::kInvalid, path + " is a folder; name its files");
-    file.open(path, std::ios::binary);
-    if (!file) return base::ErrnoError("read " + path, errno);
-    input = &file;
-  }
-  ASSIGN_OR_RETURN(const std::string bytes, ReadWhole(path, *input));
-  const std::string_view first_line = std::string_view(bytes).substr(0, bytes.find('\n'));
-  if (transfer::ReadFromLine(first_line).kind == transfer::FromLine::Kind::kText)
-    return std::vector{BeginningOf(bytes)};
-  return MailsOfMbox(bytes);
+  std::vector<std::string> mails;
+  RETURN_IF_ERROR(ForEachMailIn(path, input, [&mails](std::string_view mail) { mails.push_back(BeginningOf(mail)); }));
+  return mails;
 }
 
 FilterLearnSubcommand::FilterLearnSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {

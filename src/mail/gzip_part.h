@@ -1,13 +1,21 @@
 // Files that are sent compressed (RFC 1952). Pure.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
+
+#include "base/result.h"
 
 namespace mail {
 
 std::string Gzip(std::string_view content);
 // As the body of a MIME part: compressed, in lines of base64.
 std::string EncodeGzipPart(std::string_view content);
+
+// By its first bytes.
+bool IsGzip(std::string_view bytes);
+// Of hostile bytes. Errors: kInvalid (damaged, or more than `bytes_max`, a whole number of MiB).
+base::Result<std::string> Gunzip(std::string_view packed, std::size_t bytes_max);
 
 }  // namespace mail
