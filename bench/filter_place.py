@@ -3,8 +3,8 @@
 
   MTA       each mail is judged before its 250
   MDA       each is accepted first and judged from the queue
-  MUA       the server judges none: users' programs have to
-  adaptive  before the 250, and from the queue while the node has more to do than it can
+  MUA       no step but what users' labels have taught: the classifier, and what is known of senders
+  adaptive  before the 250, and from the queue in a burst of more than the node can do
 
 All get the same real mail, half of it spam, at 100 and 120 % of what the first one can deliver. The filter has learned from other mail of the same corpus. Here
 the processor is what is short, not the disk. What is measured is what came into mailboxes.
@@ -24,7 +24,7 @@ SESSIONS = 50
 PLACES = {
     "MTA": {"filter.after_commit": "never"},
     "MDA": {"filter.after_commit": "always"},
-    "MUA": {"filter.enabled": False},
+    "MUA": {"filter.after_commit": "never", "filter.steps_off": ["header", "attachment", "reverse_dns", "spf", "dkim", "dmarc"]},
     "adaptive": {"filter.after_commit": "under_load"},
 }
 BAR = 0.95
@@ -37,8 +37,7 @@ class Places:
 
     def run(self, place, **options):
         with PosthornServer(0, PLACES[place]) as server:
-            if place != "MUA":
-                teach_filter(server, self.teach)
+            teach_filter(server, self.teach)
             return load(server, self.seconds, mails=self.mails, recipients=1, spam=0.5, **options)
 
 

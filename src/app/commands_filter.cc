@@ -144,6 +144,8 @@ async::Task<Result<int>> FilterSubcommands::CheckFiles(filter::Filter::World wor
   if (!is_alone_) {
     if (auto connected = invocation_->ConnectToNode()) node.emplace(*std::move(connected));
   }
+  if (!node && !recipient_.empty())
+    invocation_->Warn("--to counts for nothing: only a running node knows its users.\n");
   for (const std::string& file : files_) {
     const auto bytes = ReadMail(file, invocation_->terminal().in);
     if (!bytes) {

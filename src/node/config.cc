@@ -1,6 +1,7 @@
 #include "node/config.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -294,6 +295,21 @@ base::Result<> CheckDnsServers(const NodeConfig& config) {
   return checked ? checked : Bad("dns.servers", checked.error().message());
 }
 
+// The others are left out by their own keys, or are what the operator and the users have said of senders.
+base::Result<> CheckStepsOff(const NodeConfig& config) {
+  constexpr std::array<std::string_view, 7> kSteps{"header", "attachment", "reverse_dns", "spf",
+                                                   "dkim",   "dmarc",      "learn"};
+  for (const std::string& step : config.filter_steps_off) {
+    if (std::ranges::find(kSteps, step) != kSteps.end()) continue;
+    return Bad("filter.steps_off", fmt::format("\"{}\" is none of {}", step, fmt::join(kSteps, ", ")));
+  }
+  const bool lacks_dmarc = std::ranges::any_of(config.filter_steps_off, [](const std::string& step) {
+    return step == "spf" || step == "dkim" || step == "dmarc";
+  });
+  if (lacks_dmarc && config.dmarc_enforce) return Bad("filter.steps_off", "dmarc.enforce needs spf, dkim and dmarc");
+  return {};
+}
+
 base::Result<> CheckDnsLists(const NodeConfig& config) {
   for (const std::string& text : config.filter_dns_lists) {
     if (const auto list = filter::DnsList::Parse(text); !list) return Bad("filter.dns_lists", list.error().message());
@@ -332,6 +348,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.filter_suspect_at > 0, "filter.suspect_at",
        "must be at least 1; filter.enabled = false lets all mail through");
   must(config.filter_held_at >= config.filter_suspect_at, "filter.held_at", "must not be less than filter.suspect_at");
+  check("filter.steps_off", CheckStepsOff(config));
   check("filter.dns_lists", CheckDnsLists(config));
   must(config.filter_digest == "off" || deliver::held::ParseTimeOfDay(config.filter_digest), "filter.digest",
        "must be a time of day, as \"07:00\", or \"off\"");

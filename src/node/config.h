@@ -98,6 +98,7 @@ struct NodeConfig {
   std::uint64_t filter_held_at = 20;
   std::chrono::seconds filter_dns_wait{5};
   std::string filter_after_commit = "under_load";
+  std::vector<std::string> filter_steps_off;
   std::vector<std::string> filter_dns_lists;
   std::string filter_rules;             // A file; empty: none.
   std::string filter_digest = "07:00";  // Local time, or "off".

@@ -205,6 +205,10 @@ std::vector<ConfigKey> FilterTableKeys() {
            "When mail is accepted first and judged from the queue: `never`, `under_load` (the processor has more to do "
            "than it can) or `always`.",
            kReload}),
+      {"filter.steps_off", &C::filter_steps_off,
+       "Steps of the filter that are left out, of `header`, `attachment`, `reverse_dns`, `spf`, `dkim`, `dmarc` and "
+       "`learn` ([filter.md](filter.md#leaving-steps-out)).",
+       kReload},
       {"filter.dns_lists", &C::filter_dns_lists,
        "DNS lists that clients are looked up in, each with its points: `\"bl.example.org 3\"`, or below 0 for a list "
        "of good senders: `\"good.example.org -2\"`.",

@@ -70,6 +70,7 @@ FilterKeys FilterKeysOf(const NodeConfig& config) {
           .dns_wait = config.filter_dns_wait,
           .puts_off = PutsOffOf(config),
           .enforces_dmarc = config.dmarc_enforce,
+          .steps_off = config.filter_steps_off,
           .dns_lists = config.filter_dns_lists,
           .guests = GuestRulesOf(config),
           .hostname = config.HostName(),
@@ -109,6 +110,7 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
     rules.steps.push_back(
         std::make_shared<filter::LearnStep>(std::move(knowledge.classifier), std::move(knowledge.account_of)));
   }
+  std::erase_if(rules.steps, [this](const auto& step) { return std::ranges::count(steps_off, step->name()) > 0; });
   return rules;
 }
 

@@ -31,6 +31,7 @@ struct FilterKeys {
   std::chrono::seconds dns_wait{};
   filter::PutsOff puts_off = filter::PutsOff::kNone;
   bool enforces_dmarc = false;
+  std::vector<std::string> steps_off;
   std::vector<std::string> dns_lists;
   filter::guests::GuestRules guests;
   std::string hostname;

@@ -73,6 +73,7 @@ class FilterLearning(unittest.TestCase):
             self.assertIn("reported", reasons("--to", ALICE, "--dns"))
             self.assertNotIn("reported", reasons("--to", BOB))
             self.assertNotIn("reported", reasons("--to", ALICE, "--alone"))
+            self.assertIn("--to counts for nothing", node.run("filter", "check", "--to", ALICE, "--alone", "-", stdin=parcel(2)).stderr)
             self.assertNotIn("not asked: a node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
             node.change_config("dev = true", "dev = true\nfilter.enabled = false")
             node.run("reload")

@@ -113,6 +113,20 @@ class Filter(unittest.TestCase):
             self.assertIn("letter", mails(node, "INBOX"))
             self.assertIsNone(mails(node, "INBOX")["letter"]["X-Posthorn-Verdict"])
 
+    def test_steps_are_left_out(self):
+        with Node() as node:
+            def reasons():
+                return {reason["name"] for reason in json.loads(node.run("filter", "check", "--json", "-", stdin=spam("letter")).stdout)["reasons"]}
+            before = reasons()
+            self.assertIn("program_attached", before)
+            node.change_config("dev = true", 'dev = true\nfilter.steps_off = ["attachment"]')
+            node.run("reload")
+            self.assertEqual(reasons(), before - {"program_attached"})
+            for wrong, why in (('["attachments"]', "is none of header, attachment"), ('["spf"]\ndmarc.enforce = true', "dmarc.enforce needs")):
+                node.change_config('["attachment"]', wrong)
+                self.assertIn(why, node.run("reload", check=False).stderr)
+                node.change_config(wrong, '["attachment"]')
+
     def test_files_are_checked_without_a_node(self):
         with Node() as node:
             path = os.path.join(node.folder, "mail.eml")
