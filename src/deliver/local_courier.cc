@@ -22,7 +22,8 @@ constexpr std::uint64_t kPieceBytes = replog::BodyWriter::kPartBytes;
 // settled mail.
 constexpr std::size_t kTargetBytesMax = 192u << 10;
 constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its prefix, at most: docs/format/store.md.
-constexpr std::size_t kCopiesAtOnce = 8;
+constexpr std::uint64_t kCopiesAtOnceMin = 8;
+constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
 
 // Copies that are made at the same time share the next write to the disk: one after the other each would wait for one
 // of its own, and all of them for whatever else is written. Large mails, mails to many and what may wait would take too
@@ -31,7 +32,8 @@ std::size_t CopiesAtOnce(const queue::Claim& claim) {
   const auto recipients = static_cast<std::uint32_t>(claim.recipients.size());
   const bool takes_much =
       claim.body.size_bytes > kPieceBytes || queue::Scheduler::IsLarge(recipients, claim.body.size_bytes);
-  return takes_much || mail::IsParked(claim.cls) ? 1 : kCopiesAtOnce;
+  if (takes_much || mail::IsParked(claim.cls)) return 1;
+  return std::clamp(kPieceBytes / (claim.body.size_bytes + 1), kCopiesAtOnceMin, kCopiesAtOnceMax);
 }
 
 // Whatever fails is ours and passes: promise 2.

@@ -140,6 +140,7 @@ class Session {
   bool IsPutOff(const MailFrom& from);
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
   MailToStore ToStore(const replog::Body& body) const;
+  bool WaitsForCompany();
   bool BeginStoring(const MailToStore& mail);
   async::Task<void> AwaitStoring(MailToStore mail);
 

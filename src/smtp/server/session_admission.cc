@@ -40,6 +40,14 @@ MailToStore Session::ToStore(const replog::Body& body) const {
   return mail;
 }
 
+// A disk that is busy gathers mail by itself, and the sessions of what may wait would count as company that never
+// comes.
+bool Session::WaitsForCompany() {
+  if (services_->company == nullptr || (services_->admission != nullptr && services_->admission->is_busy()))
+    return false;
+  return services_->company->MustWait();
+}
+
 // False: the mail has to wait for that, or is refused.
 bool Session::BeginStoring(const MailToStore& mail) {
   if (services_->admission == nullptr) return true;

@@ -200,7 +200,7 @@ async::Task<void> Session::Complete() {
     CheckRoom(body->size_bytes());
   }
   if (!body_->refusal() && !transaction_->recipients().empty()) {
-    if (services_->company != nullptr && services_->company->MustWait()) co_await services_->company->Wait();
+    if (WaitsForCompany()) co_await services_->company->Wait();
     const MailToStore mail = ToStore(*body);
     if (!BeginStoring(mail)) co_await AwaitStoring(mail);
   }
