@@ -67,6 +67,7 @@ Listener::Listener(async::Executor executor, ListenSocket socket, ConnectionLimi
       limit_(limit),
       sweep_(sweep),
       options_(std::move(options)),
+      lobby_(executor),
       accepting_(executor, options_.protocol + " listener"),
       sessions_(executor, options_.protocol + " sessions") {
   acceptor_.assign(family_, socket.Release());
@@ -86,6 +87,7 @@ void Listener::StopAccepting() {
 Task<void> Listener::Stop() {
   StopAccepting();
   co_await accepting_.Stop();
+  co_await lobby_.Stop();
   co_await sessions_.Stop();
 }
 
@@ -93,9 +95,9 @@ Task<void> Listener::AcceptLoop() {
   while (acceptor_.is_open()) {
     const auto [code] = co_await acceptor_.async_wait(asio::socket_base::wait_read, async::as_result);
     if (code) co_return;
-    Accepted last = AcceptOne();
+    Accepted last = AcceptOne(0);
     for (std::uint32_t i = 1; i < options_.accepts_per_turn && last == Accepted::kOne; ++i) {
-      last = HasWaiting(acceptor_.native_handle()) ? AcceptOne() : Accepted::kNoneLeft;
+      last = HasWaiting(acceptor_.native_handle()) ? AcceptOne(i) : Accepted::kNoneLeft;
     }
     if (last == Accepted::kError) {
       co_await async::Sleep(options_.accept_error_delay);
@@ -105,13 +107,13 @@ Task<void> Listener::AcceptLoop() {
   }
 }
 
-Listener::Accepted Listener::AcceptOne() {
+Listener::Accepted Listener::AcceptOne(std::uint32_t before) {
   sockaddr_storage address{};
   socklen_t size = sizeof address;
   const int descriptor =
       ::accept4(acceptor_.native_handle(), reinterpret_cast<sockaddr*>(&address), &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (descriptor >= 0) {
-    Admit(descriptor, ToPeerAddress(address), options_.pass_on);
+    if (auto client = Admit(descriptor, ToPeerAddress(address))) BeginOrWait(*std::move(client), before);
     return Accepted::kOne;
   }
   const int code = errno;
@@ -128,13 +130,27 @@ Listener::Accepted Listener::AcceptOne() {
   return Accepted::kError;
 }
 
-void Listener::Admit(int descriptor, PeerAddress peer, const PassOn& pass_on) {
+void Listener::Take(int descriptor, PeerAddress peer) {
+  if (auto client = Admit(descriptor, std::move(peer))) Begin(*std::move(client), nullptr);
+}
+
+std::optional<Listener::Admitted> Listener::Admit(int descriptor, PeerAddress peer) {
   auto slot = limit_->Admit(peer);
-  if (!slot.has_value()) {
-    Refuse(descriptor, peer, slot.error());
-    return;
-  }
-  if (pass_on && pass_on(descriptor, peer, &*slot)) return;
+  if (slot.has_value()) return Admitted{base::Descriptor(descriptor), std::move(peer), *std::move(slot)};
+  Refuse(descriptor, peer, slot.error());
+  return std::nullopt;
+}
+
+void Listener::BeginOrWait(Admitted client, std::uint32_t before) {
+  const bool has_time = before < Lobby::kOthersInATurn && lobby_.size() == 0;
+  if (has_time || !options_.goes_first) return Begin(std::move(client), options_.pass_on);
+  const Lobby::Row row = options_.goes_first(client.peer) ? Lobby::Row::kFirst : Lobby::Row::kOthers;
+  lobby_.Add(row, [this, client = std::move(client)]() mutable { Begin(std::move(client), options_.pass_on); });
+}
+
+void Listener::Begin(Admitted client, const PassOn& pass_on) {
+  const int descriptor = client.descriptor.Release();
+  if (pass_on && pass_on(descriptor, client.peer, &client.slot)) return;
   TcpSocket socket(executor_);
   boost::system::error_code code;
   socket.assign(family_, descriptor, code);
@@ -143,8 +159,8 @@ void Listener::Admit(int descriptor, PeerAddress peer, const PassOn& pass_on) {
     ::close(descriptor);
     return;
   }
-  auto connection = std::make_unique<TcpConnection>(std::move(socket), std::move(peer), sweep_);
-  sessions_.Spawn(RunSession(std::move(connection), *std::move(slot)));
+  auto connection = std::make_unique<TcpConnection>(std::move(socket), std::move(client.peer), sweep_);
+  sessions_.Spawn(RunSession(std::move(connection), std::move(client.slot)));
 }
 
 void Listener::Refuse(int descriptor, const PeerAddress& peer, Refusal refusal) {

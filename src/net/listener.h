@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -12,10 +13,12 @@
 
 #include "async/asio.h"
 #include "async/task_group.h"
+#include "base/descriptor.h"
 #include "net/connection.h"
 #include "net/connection_limit.h"
 #include "net/deadline_sweep.h"
 #include "net/listen_socket.h"
+#include "net/lobby.h"
 #include "net/tcp_connection.h"
 
 namespace net {
@@ -29,6 +32,8 @@ struct ListenerOptions {
   std::function<std::string(Refusal)> refusal_line = nullptr;
 
   PassOn pass_on = nullptr;  // Asked before anything is said.
+  // Asked where many come at once, and wait in a Lobby: for its row. Null: nobody waits there.
+  std::function<bool(const PeerAddress&)> goes_first = nullptr;
 
   std::string protocol;                               // For log lines: "smtp".
   TlsContext* implicit_tls = nullptr;                 // TLS from the first byte (RFC 8314); null: plain. Borrowed.
@@ -49,7 +54,7 @@ class Listener {
 
   void Start();
   // A connection that came another way is served as if it had been accepted here.
-  void Take(int descriptor, PeerAddress peer) { Admit(descriptor, std::move(peer), nullptr); }
+  void Take(int descriptor, PeerAddress peer);
   // To all sessions it looks as if their clients had gone, so they end; new ones may come. Only with
   // ListenerOptions::pass_on.
   void CloseSessions();
@@ -59,15 +64,25 @@ class Listener {
   async::Task<void> Stop();
 
   const ListenAddress& address() const { return address_; }
-  // From any thread.
-  std::size_t sessions() const { return session_count_.load(std::memory_order_relaxed); }
+  // From any thread. With those that wait in the lobby.
+  std::size_t sessions() const { return session_count_.load(std::memory_order_relaxed) + lobby_.size(); }
+  const Lobby& lobby() const { return lobby_; }
 
  private:
   enum class Accepted { kOne, kNoneLeft, kError };
+  struct Admitted {
+    base::Descriptor descriptor;
+    PeerAddress peer;
+    ConnectionLimit::Slot slot;
+  };
 
   async::Task<void> AcceptLoop();
-  Accepted AcceptOne();
-  void Admit(int descriptor, PeerAddress peer, const PassOn& pass_on);
+  // `before`: so many were accepted in this turn.
+  Accepted AcceptOne(std::uint32_t before);
+  // Nothing: it is refused, and closed.
+  std::optional<Admitted> Admit(int descriptor, PeerAddress peer);
+  void BeginOrWait(Admitted client, std::uint32_t before);
+  void Begin(Admitted client, const PassOn& pass_on);
   void Refuse(int descriptor, const PeerAddress& peer, Refusal refusal);
   async::Task<void> RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot);
 
@@ -83,6 +98,7 @@ class Listener {
   bool in_error_spell_ = false;
   std::atomic<std::size_t> session_count_{0};
   std::set<TcpConnection*> connections_;  // Of the sessions, where they may have to be closed.
+  Lobby lobby_;
   async::TaskGroup accepting_;
   async::TaskGroup sessions_;
 };

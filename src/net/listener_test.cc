@@ -52,6 +52,8 @@ Task<void> Echo(std::unique_ptr<Connection> connection) {
   }
 }
 
+constexpr const char* kKnownClient = "127.0.0.9";
+
 class ListenerTest : public testing::Test {
  protected:
   ListenerTest() : sweep_(context_.get_executor(), &clock_) {}
@@ -63,8 +65,13 @@ class ListenerTest : public testing::Test {
     limit_ = std::make_unique<ConnectionLimit>(limits);
     auto sockets = ListenSocket::Open({.ip = "127.0.0.1", .port = 0}, 1);
     ASSERT_TRUE(sockets.has_value()) << sockets.error().message();
-    ListenerOptions options{.session = Echo,
+    const auto session = [this](std::unique_ptr<Connection> connection) {
+      begun_.push_back(connection->peer().ip);
+      return Echo(std::move(connection));
+    };
+    ListenerOptions options{.session = session,
                             .refusal_line = [](Refusal) { return std::string("421 too many\r\n"); },
+                            .goes_first = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
                             .protocol = "echo",
                             .implicit_tls = implicit_tls,
                             .accept_error_delay = 1ms};
@@ -79,9 +86,20 @@ class ListenerTest : public testing::Test {
     return *std::move(connection);
   }
 
+  // While the listener's loop stands still.
+  void ConnectMeanwhile(const char* from, std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) {
+      asio::ip::tcp::socket& client =
+          clients_.emplace_back(context_, asio::ip::tcp::endpoint(asio::ip::make_address(from), 0));
+      client.connect({asio::ip::make_address("127.0.0.1"), listener_->address().port});
+    }
+  }
+
   asio::io_context context_;
   base::SystemClock clock_;
   DeadlineSweep sweep_;
+  std::vector<asio::ip::tcp::socket> clients_;
+  std::vector<std::string> begun_;  // The clients of sessions.
   std::unique_ptr<ConnectionLimit> limit_;
   std::unique_ptr<Listener> listener_;
 };
@@ -95,6 +113,37 @@ TEST_F(ListenerTest, HandsEachConnectionToASession) {
   first->TryWrite("one\n");
   EXPECT_EQ(RunTask(context_, ReadLine(first.get())), "one\n");
   EXPECT_EQ(listener_->sessions(), 2u);
+}
+
+TEST_F(ListenerTest, AKnownClientBehindManyOthersBeginsBeforeThemAndAllAreServed) {
+  Listen();
+  ConnectMeanwhile("127.0.0.1", 150);
+  ConnectMeanwhile(kKnownClient, 1);
+  while (begun_.size() < 151) context_.run_one();
+  EXPECT_LT(std::ranges::find(begun_, kKnownClient) - begun_.begin(), 30);
+  EXPECT_EQ(listener_->sessions(), 151u);
+  EXPECT_EQ(listener_->lobby().wait().count(), 0);
+}
+
+TEST_F(ListenerTest, ManyKnownClientsKeepNoStrangerOut) {
+  Listen();
+  ConnectMeanwhile(kKnownClient, 60);
+  ConnectMeanwhile("127.0.0.1", 1);
+  while (begun_.size() < 61) context_.run_one();
+  EXPECT_EQ(begun_[Lobby::kOthersInATurn + Lobby::kFirstInATurn], "127.0.0.1");
+}
+
+TEST_F(ListenerTest, ThoseWhoWaitInTheLobbyCountAndAreClosedAtTheStop) {
+  Listen();
+  ConnectMeanwhile("127.0.0.1", 60);
+  while (begun_.size() <= Lobby::kOthersInATurn) context_.run_one();
+  EXPECT_GT(listener_->lobby().size(), 0u);
+  EXPECT_GT(listener_->lobby().wait().count(), 0);
+  EXPECT_EQ(listener_->sessions(), 60u);
+  RunTask(context_, listener_->Stop());
+  EXPECT_EQ(limit_->connections(), 0u);
+  char byte = 0;
+  EXPECT_EQ(::recv(clients_.back().native_handle(), &byte, 1, 0), 0);
 }
 
 TEST_F(ListenerTest, RefusesWithALineWhatIsOverTheLimit) {

@@ -1,5 +1,6 @@
 #include "node/listeners.h"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 #include <set>
@@ -152,6 +153,7 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
   net::ListenerOptions options;
   options.session = service.session;
   options.refusal_line = service.refusal_line;
+  options.goes_first = service.goes_first;
   options.protocol = service.protocol;
   options.implicit_tls = service.implicit_tls;
   if (pass_on_ && !service.is_for_operators && !service.is_for_nodes) {
@@ -235,6 +237,14 @@ std::size_t Listeners::sessions(std::string_view protocol) const {
     }
   }
   return count;
+}
+
+std::chrono::steady_clock::duration Listeners::LobbyWait() const {
+  std::chrono::steady_clock::duration longest{};
+  for (const auto& place : places_) {
+    for (const OpenListener& open : place->open) longest = std::max(longest, open.listener->lobby().wait());
+  }
+  return longest;
 }
 
 }  // namespace node

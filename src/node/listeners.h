@@ -39,6 +39,7 @@ struct Service {
   net::TlsContext* implicit_tls = nullptr;
   std::function<async::Task<void>(std::unique_ptr<net::Connection>)> session;
   std::function<std::string(net::Refusal)> refusal_line;
+  std::function<bool(const net::PeerAddress&)> goes_first = nullptr;  // As in net::ListenerOptions.
   bool is_for_operators = false;  // It stays on the node's shard, whose parts it looks into.
   bool is_for_nodes = false;      // Of the cluster: it stays there too, and no flood of clients takes their places.
 };
@@ -78,6 +79,8 @@ class Listeners {
   // "smtp 127.0.0.1:2525", in the order of opening; with the port that the kernel chose where 0 was asked for.
   std::vector<std::pair<std::string, net::ListenAddress>> addresses() const;
   std::size_t sessions(std::string_view protocol) const;
+  // The longest of all lobbies (net::Lobby::wait).
+  std::chrono::steady_clock::duration LobbyWait() const;
 
  private:
   using Sockets = std::vector<net::ListenSocket>;

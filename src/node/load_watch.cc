@@ -20,6 +20,8 @@ constexpr std::array kAllScarce{Scarce::kDisk, Scarce::kProcessor, Scarce::kMemo
 
 // Whoever is ready to go on waits so long for the processor when it has too much to do.
 constexpr std::chrono::duration<double> kTurnLateMost = std::chrono::milliseconds(250);
+// And a client for its greeting, while sessions are kept few and quick.
+constexpr std::chrono::duration<double> kLobbyWaitMost = std::chrono::seconds(1);
 // The last tenth of the memory is for mail that is under way.
 constexpr double kMemoryMost = 0.9;
 // So long it lasts before it is told, and so long it is over.
@@ -78,18 +80,17 @@ async::Task<void> LoadWatch::Watch() {
     const base::SteadyTime before = world_.clock->SteadyNow();
     co_await async::Sleep(smtp::Pressure::kTick);
     const std::chrono::duration<double> late = world_.clock->SteadyNow() - before - smtp::Pressure::kTick;
-    Look(std::max(late / kTurnLateMost, 0.0));
+    Look(std::max(late / kTurnLateMost, world_.lobby_wait() / kLobbyWaitMost));
   }
 }
 
 void LoadWatch::Look(double processor) {
   const std::chrono::duration<double> within = world_.queue->served_within();
-  world_.admission->Tick(
-      {.processor = processor,
-       .memory = world_.memory() / kMemoryMost,
-       .connections = world_.connections(),
-       .suspect_wait = world_.queue->WaitOf(mail::Class::kSuspect) / within,
-       .backlog = world_.has_workers() ? world_.queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0)});
+  world_.admission->Tick({.processor = processor,
+                          .memory = world_.memory() / kMemoryMost,
+                          .connections = world_.connections(),
+                          .suspect_wait = world_.queue->WaitOf(mail::Class::kSuspect) / within,
+                          .backlog = world_.backlog()});
   const bool is_busy = world_.admission->is_busy();
   if (std::exchange(is_queue_told_, is_busy) != is_busy) world_.queue->SetOverloaded(is_busy);
   for (const std::string& client : world_.admission->TakeStrangers()) {

@@ -1,6 +1,7 @@
 // LoadWatch: measures how busy the node is, has what may wait make room, and tells the operator.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -32,8 +33,10 @@ class LoadWatch {
     // In use, as a part of what may be.
     std::function<double()> memory;
     std::function<double()> connections;
-    // False: the operator has stopped deliveries, and wants the queue to grow.
-    std::function<bool()> has_workers;
+    // As smtp::LoadReadings::backlog.
+    std::function<std::chrono::microseconds()> backlog;
+    // How long clients wait for their greeting.
+    std::function<std::chrono::steady_clock::duration()> lobby_wait;
     // What the filter remembers of a client, from -2 (good) to 4 (bad).
     std::function<double(const std::string& client_ip)> reputation;
     base::MetricsRegistry* metrics = nullptr;

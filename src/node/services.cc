@@ -55,6 +55,11 @@ async::Task<void> RunSmtp(std::unique_ptr<net::Connection> connection, const smt
   co_await session.Run();
 }
 
+bool GoesFirst(Node::Parts* parts, const net::PeerAddress& client) {
+  return parts->session_threads.Here().smtp_services.addresses->IsTrusted(client.ip) ||
+         parts->admission->GoesFirst(client.ip);
+}
+
 // A service with and without TLS from the first byte.
 base::Result<> OpenPlainAndTls(Node::Parts* parts, const Service& service, std::vector<std::string> tls_addresses) {
   Service over_tls = service;
@@ -111,6 +116,11 @@ double MemoryInUse(const Node::Parts& parts) {
   return static_cast<double>(used - kept) / static_cast<double>(parts.buffers->budget_bytes());
 }
 
+// An operator who has stopped deliveries wants the queue to grow.
+std::chrono::microseconds Backlog(Node::Parts* parts) {
+  return parts->config.deliver_workers > 0 ? parts->queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0);
+}
+
 void MakeAdmission(Node::Parts* parts) {
   parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics),
                                                        [parts] { return parts->volume->HasSpareTime(); });
@@ -121,7 +131,8 @@ void MakeAdmission(Node::Parts* parts) {
                        .queue = parts->queue.get(),
                        .memory = [parts] { return MemoryInUse(*parts); },
                        .connections = [parts] { return ConnectionsInUse(parts); },
-                       .has_workers = [parts] { return parts->config.deliver_workers > 0; },
+                       .backlog = [parts] { return Backlog(parts); },
+                       .lobby_wait = [parts] { return parts->listeners->LobbyWait(); },
                        .reputation =
                            [parts](const std::string& client_ip) {
                              return parts->known_senders ? parts->known_senders->PointsOf(client_ip) : 0;
@@ -161,7 +172,8 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
                                                 return RunSmtp(std::move(connection), &world.smtp_settings,
                                                                &world.smtp_services);
                                               },
-                                          .refusal_line = refusal_line}));
+                                          .refusal_line = refusal_line,
+                                          .goes_first = std::bind_front(GoesFirst, parts)}));
   return OpenPlainAndTls(parts,
                          {.protocol = "submission",
                           .addresses = parts->config.submission_listen,

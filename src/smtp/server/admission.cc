@@ -68,6 +68,12 @@ std::string_view ToString(Scarce what) {
 
 // ---- Sessions ----
 
+bool Admission::GoesFirst(std::string_view client_ip) {
+  if (!is_on_.load(kRelaxed)) return true;
+  return clients_.With([&](Clients& clients) { return clients.memory.StandingOf(client_ip, Now()); }) >=
+         Standing::kSeen;
+}
+
 bool Admission::TakesConnection(std::string_view client_ip, bool is_ours) {
   const double pressure = at_greeting_.load(kRelaxed);
   if (pressure == 0 || Takes(pressure, client_ip, is_ours)) return true;

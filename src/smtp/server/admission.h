@@ -108,6 +108,8 @@ class Admission {
 
   // ---- Sessions ask. `is_ours`: the client has logged in, or is trusted. ----
 
+  // Of many that connect at once: good mail has come from there.
+  bool GoesFirst(std::string_view client_ip);
   bool TakesConnection(std::string_view client_ip, bool is_ours);
   bool TakesSender(std::string_view client_ip, bool is_ours);
   // How long a client may be silent that may be so for `usual`: less where places lack, but not if it is known.

@@ -174,6 +174,16 @@ TEST_F(AdmissionTest, AClientThatAsksForMuchMoreThanTheOthersGoesBeforeThem) {
   EXPECT_TRUE(admission_.TakesSender("198.51.100.2", false));
 }
 
+TEST_F(AdmissionTest, ClientsFromWhichGoodMailHasComeGoFirst) {
+  Learn("192.0.2.4", mail::Class::kNormal, 1);
+  Learn("192.0.2.5", mail::Class::kSuspect, 10);
+  EXPECT_TRUE(admission_.GoesFirst("192.0.2.4"));
+  EXPECT_FALSE(admission_.GoesFirst("192.0.2.5"));
+  EXPECT_FALSE(admission_.GoesFirst(stranger_));
+  admission_.SetOn(false);
+  EXPECT_TRUE(admission_.GoesFirst(stranger_));
+}
+
 TEST_F(AdmissionTest, KeepsPlacesForClientsThatAreKnown) {
   Learn("192.0.2.4", mail::Class::kNormal, 10);
   Tick({.connections = 0.9});
