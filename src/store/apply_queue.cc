@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <thread>
 #include <utility>
 
@@ -141,19 +142,29 @@ void ApplyQueue::HandOver() {
   });
 }
 
+// Partitions know nothing of each other. One after the other, their batches go through the memtable from front to back.
+std::vector<std::size_t> ApplyQueue::OrderOf(const Group& group) {
+  std::vector<std::size_t> order(group.items.size());
+  std::iota(order.begin(), order.end(), 0);
+  if (std::ranges::any_of(group.items, [](const Item& item) { return item.work != nullptr; })) return order;
+  std::ranges::sort(order, {}, [&group](std::size_t at) { return std::pair(group.items[at].entry.partition, at); });
+  return order;
+}
+
 void ApplyQueue::Process(Group& group) {
   has_told_ = false;
-  group.results.reserve(group.items.size());
-  for (Item& item : group.items) {
+  group.results.resize(group.items.size());
+  std::size_t applied = 0;
+  for (const std::size_t at : OrderOf(group)) {
+    Item& item = group.items[at];
     item.entry.meta = std::string_view(group.text).substr(item.meta_offset, item.meta_bytes);
     if (!item.work) {
-      group.results.push_back(ApplyEntry(changes_, item.entry));
-      if (group.results.size() % kEntriesBeforeGivingWay == 0) GiveWay(group);
+      group.results[at] = ApplyEntry(changes_, item.entry);
+      if (++applied % kEntriesBeforeGivingWay == 0) GiveWay(group);
       continue;
     }
     const auto flushed = changes_.Flush();
-    group.results.push_back(flushed.has_value() ? item.work(changes_)
-                                                : base::Result<std::string>(base::Error(flushed.error())));
+    group.results[at] = flushed.has_value() ? item.work(changes_) : base::Error(flushed.error());
   }
   const auto flushed = changes_.Flush();
   group.effects = changes_.TakeEffects();

@@ -128,6 +128,7 @@ class ApplyQueue {
   }
   void HandOver();
   void HandOverSoon();
+  static std::vector<std::size_t> OrderOf(const Group& group);
   void Process(Group& group);                      // On the worker.
   void GiveWay(const Group& group);                // On the worker.
   bool AwaitSpace(const rocksdb::Status& status);  // On the worker.

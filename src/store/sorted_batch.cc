@@ -2,10 +2,30 @@
 
 #include <algorithm>
 
+#include <rocksdb/slice_transform.h>
+
 #include "base/check.h"
 #include "store/index.h"
 
 namespace store {
+namespace {
+
+// RocksDB 7.8 takes the same hints for its table of deleted ranges, which damages the memtable, and does not tell
+// what a key is for. So only the rows of batches without ranges have one.
+thread_local bool t_writes_rows_only = false;
+
+class OneHint final : public rocksdb::SliceTransform {
+ public:
+  const char* Name() const override { return "posthorn.OneHint"; }
+  bool InDomain(const rocksdb::Slice& /*key*/) const override { return t_writes_rows_only; }
+  rocksdb::Slice Transform(const rocksdb::Slice& /*key*/) const override { return {}; }
+};
+
+}  // namespace
+
+std::shared_ptr<const rocksdb::SliceTransform> SortedBatch::MakeHints() {
+  return std::make_shared<OneHint>();
+}
 
 void SortedBatch::Put(std::string_view key, std::string_view value) {
   Add(Kind::kPut, key, value);
@@ -34,7 +54,9 @@ rocksdb::Status SortedBatch::WriteTo(rocksdb::DB& db, const Retry& retry) {
   rocksdb::Status status = Build();
   if (status.ok()) {
     do {
+      t_writes_rows_only = !has_ranges_;
       status = db.Write(UnloggedWrites(), &batch_);
+      t_writes_rows_only = false;
     } while (!status.ok() && retry && retry(status));
   }
   batch_.Clear();

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,10 +13,14 @@
 
 namespace store {
 
-// A memtable remembers where its last row went: a row beside it costs a fraction of one anywhere else. Sorting is cheap
+// A memtable remembers where its last row went: a row near it costs a fraction of one anywhere else. Sorting is cheap
 // against that. Thread: the apply worker. Without the WAL.
 class SortedBatch {
  public:
+  // For Options::memtable_insert_with_hint_prefix_extractor: the search for a row's place begins where the row before
+  // went, not at the top. In a database that has it, ranges are deleted through this class only.
+  static std::shared_ptr<const rocksdb::SliceTransform> MakeHints();
+
   void Put(std::string_view key, std::string_view value);
   void Delete(std::string_view key);
   // Keys in [first, end). A batch with ranges keeps the order of its calls.
