@@ -10,7 +10,7 @@
 namespace base {
 namespace {
 
-constexpr std::chrono::milliseconds kBetweenWrites{20};
+constexpr std::chrono::milliseconds kBetweenWrites{5};
 constexpr std::uint32_t kWritesAtOnce = 200;
 
 }  // namespace

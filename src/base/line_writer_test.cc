@@ -44,7 +44,7 @@ TEST(LineWriter, WritesAllInOrderAndManyLinesInFewWrites) {
     }
   }
   EXPECT_TRUE(written == added);
-  EXPECT_LE(writes, 202 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(20));
+  EXPECT_LE(writes, 202 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(5));
 }
 
 TEST(LineWriter, TakesNoMoreThanItsLimitWhileNobodyReadsAndGoesOnAfterwards) {
