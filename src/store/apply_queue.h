@@ -40,10 +40,10 @@ class Gate {
 // group is applied in small batches, between which the worker leaves its core to others; until somebody waits for it,
 // or the next one is due.
 //
-// Thread: the shard, except where said. Borrows index and gate. Order is kept: entries, calls and their results come in
-// the order of Add and Call. Destruction waits for the group at the worker; what is not visible then comes again from
-// the log. Errors: a failure of the index latches; everything after answers it. But a full disk is waited for, once
-// WaitForSpace() was called: nobody is served meanwhile, then all goes on.
+// Thread: the shard, except where said. Borrows index and gate. Order is kept: the entries of a partition, calls and
+// all results come in the order of Add and Call. Destruction waits for the group at the worker; what is not visible
+// then comes again from the log. Errors: a failure of the index latches; everything after answers it. But a full disk
+// is waited for, once WaitForSpace() was called: nobody is served meanwhile, then all goes on.
 class ApplyQueue {
  public:
   using Done = std::function<void(base::Result<std::string>)>;
