@@ -58,6 +58,9 @@ TEST(SnapshotOfMailboxes, KeepsThePiecesThatHaveNotChanged) {
   const std::uint32_t digest = DigestOf(node);
   node.Restart(TestIndex::kDeleted);
   EXPECT_EQ(DigestOf(node), digest);
+  node.Deliver("user7@example.test", "Subject: one more\r\n\r\nhello\r\n");
+  EXPECT_GT(SnapshotBytes(node), all / 2);
+  EXPECT_LT(SnapshotBytes(node), all / 4);
 }
 
 TEST(SnapshotOfMailboxes, WritesNoMessagesAgainForMailThatCameAndWent) {
