@@ -1,5 +1,6 @@
 #include "filter/client_address.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 
@@ -40,10 +41,9 @@ constexpr std::array<Network, 8> kNotPublic = {{{0x00000000, 8},
                                                 {0xe0000000, 3}}};
 
 bool IsPublic(const asio::ip::address_v4& ip) {
-  for (const Network& network : kNotPublic) {
-    if (((ip.to_uint() ^ network.address) >> (32 - network.bits)) == 0) return false;
-  }
-  return true;
+  return std::ranges::none_of(kNotPublic, [number = ip.to_uint()](const Network& network) {
+    return ((number ^ network.address) >> (32 - network.bits)) == 0;
+  });
 }
 
 bool IsPublic(const asio::ip::address_v6& ip) {

@@ -31,6 +31,7 @@ Mail MailOf(const Arrival& arrival, base::WallTime now) {
 // Authentication-Results, with what was asked and answered; empty: nothing was.
 std::string SenderFields(const Mail& mail, const std::string& server) {
   sender::AuthenticationResults results{.server = server};
+  results.entries.reserve(4);
   const Findings& known = mail.known;
   if (known.spf) Add(*known.spf, mail.sender, &results);
   if (known.signatures) Add(known.signatures->dkim, &results);

@@ -94,7 +94,8 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
     findings->Add(kCorrespondent, kPointsOfFriends, fmt::format("the recipient has written to {}", author.address));
     findings->is_sender_known = true;
   }
-  const known::Standing standing = reputation_.Of(OriginOf(mail.client_ip, mail.helo, ProvenDomainOf(senders)), Now());
+  const std::string& domain = findings->proven_domain.emplace(ProvenDomainOf(senders));
+  const known::Standing standing = reputation_.Of(OriginOf(mail.client_ip, mail.helo, domain), Now());
   const double points = standing.Points();
   if (std::abs(points) < kPointsLeast) return;
   findings->Add(points > 0 ? kBadReputation : kGoodReputation, points,
@@ -153,9 +154,10 @@ void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double 
   }
   const bool is_spam = score >= suspect_from;
   if (!is_spam && score > suspect_from / 3) return;  // Nobody knows.
-  const Identities senders = SendersOf(mail);
+  const std::optional<std::string>& found = mail.known.proven_domain;
+  const std::string domain = found ? *found : std::string(ProvenDomainOf(SendersOf(mail)));
   const auto hold = lock_.ToChange();
-  reputation_.Learn(OriginOf(mail.client_ip, mail.helo, ProvenDomainOf(senders)), is_spam, kWeightOfVerdict, Now());
+  reputation_.Learn(OriginOf(mail.client_ip, mail.helo, domain), is_spam, kWeightOfVerdict, Now());
   Changed(Part::kReputation);
 }
 

@@ -28,7 +28,9 @@ struct Findings {
   std::optional<sender::Spf> spf{};
   std::optional<sender::MailSignatures> signatures{};
   std::optional<sender::Dmarc> dmarc{};
-  std::string refused_by{};      // The operator's rule that refuses the mail; empty: none does.
+  std::string refused_by{};  // The operator's rule that refuses the mail; empty: none does.
+  // The domain that the sender is known by; empty: none is proven. Nothing: nobody has looked.
+  std::optional<std::string> proven_domain{};
   bool is_sender_known = false;  // And good: what is not taken for spam goes first.
   bool is_bulk = false;          // Sent to many: what is not taken for spam may wait a little.
 
@@ -41,6 +43,7 @@ struct Findings {
     if (others.signatures) signatures = std::move(others.signatures);
     if (others.dmarc) dmarc = std::move(others.dmarc);
     if (!others.refused_by.empty()) refused_by = std::move(others.refused_by);
+    if (others.proven_domain) proven_domain = std::move(others.proven_domain);
     is_sender_known = is_sender_known || others.is_sender_known;
     is_bulk = is_bulk || others.is_bulk;
   }

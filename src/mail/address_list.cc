@@ -10,7 +10,7 @@ namespace mail {
 namespace {
 
 bool IsListSpecial(char c) {
-  return c != '\0' && std::string_view(",;:<>@").contains(c);
+  return c == ',' || c == ';' || c == ':' || c == '<' || c == '>' || c == '@';
 }
 bool IsWordByte(char c) {
   return !IsListSpecial(c) && !IsSpace(c) && c != '(' && c != '"';

@@ -10,34 +10,43 @@ namespace {
 constexpr std::size_t kColumnsMax = 78;     // RFC 5322 §2.1.1.
 constexpr std::size_t kWordBytesMax = 255;  // The longest domain; also keeps a line below 998.
 constexpr std::size_t kPathBytesMax = 400;
+constexpr std::size_t kUsualFieldBytes = 320;
 constexpr std::string_view kWordMarks = ".-_:[]+/=";
 
 // A header field that breaks its line before a word that would pass the last column.
 class FoldedField {
  public:
-  explicit FoldedField(std::string_view name) : text_(name) {
-    text_.push_back(':');
+  explicit FoldedField(std::string_view name) {
+    text_.reserve(kUsualFieldBytes);
+    text_.append(name).push_back(':');
     column_ = text_.size();
   }
   // Words that should stand on one line together.
   void Add(std::string_view words) {
-    if (column_ + 1 + words.size() > kColumnsMax && column_ > 1) {
+    MakeRoom(words.size());
+    text_.append(words);
+  }
+  void Add(std::string_view keyword, std::string_view word) {
+    MakeRoom(keyword.size() + 1 + word.size());
+    text_.append(keyword).append(1, ' ').append(word);
+  }
+  std::string Finish(std::string_view date) && {
+    text_.append(";\r\n\t").append(date).append("\r\n");
+    return std::move(text_);
+  }
+
+ private:
+  void MakeRoom(std::size_t bytes) {
+    if (column_ + 1 + bytes > kColumnsMax && column_ > 1) {
       text_.append("\r\n\t");
       column_ = 1;
     } else {
       text_.push_back(' ');
       ++column_;
     }
-    text_.append(words);
-    column_ += words.size();
-  }
-  void Add(std::string_view keyword, std::string_view word) { Add(std::string(keyword) + " " + std::string(word)); }
-  std::string Finish() && {
-    text_.append("\r\n");
-    return std::move(text_);
+    column_ += bytes;
   }
 
- private:
   std::string text_;
   std::size_t column_ = 0;
 };
@@ -62,11 +71,7 @@ std::string MakeReceived(const Trace& trace) {
   if (!trace.recipient.empty()) field.Add("for", "<" + SafePath(trace.recipient) + ">");
   if (!trace.tls_cipher.empty()) field.Add("tls", SafeWord(trace.tls_cipher));
   if (!trace.tls_version.empty()) field.Add("(" + SafeWord(trace.tls_version) + ")");
-  std::string text = std::move(field).Finish();
-  text.replace(text.size() - 2, 2, ";\r\n\t");
-  text.append(FormatDate(trace.time));
-  text.append("\r\n");
-  return text;
+  return std::move(field).Finish(FormatDate(trace.time));
 }
 
 std::string DeliveryPrefix(std::string_view sender, std::string_view recipient) {

@@ -19,13 +19,14 @@ namespace {
 constexpr std::size_t kReasonsMax = 16;
 constexpr std::size_t kNameBytesMax = 40;
 constexpr std::size_t kDetailBytesMax = 120;
-constexpr std::size_t kLineBytes = 78;  // RFC 5322 §2.1.1.
+constexpr std::size_t kLineBytes = 78;    // RFC 5322 §2.1.1.
+constexpr std::size_t kUsualBytes = 256;  // Of a field.
 
 // Letters, digits, '_', '-' and '.': what can stand in all three fields.
 std::string SafeName(std::string_view name) {
   std::string safe = LowerAscii(name.substr(0, kNameBytesMax));
   for (char& c : safe) {
-    if (!IsAsciiAlnum(c) && !std::string_view("_-.").contains(c)) c = '_';
+    if (!IsAsciiAlnum(c) && c != '_' && c != '-' && c != '.') c = '_';
   }
   return safe.empty() ? "unnamed" : safe;
 }
@@ -36,57 +37,52 @@ std::string SafeDetail(std::string_view detail) {
   std::string safe(detail.substr(0, kDetailBytesMax));
   for (char& c : safe) {
     if (IsBlank(c)) c = ' ';
-    if (c < ' ' || c > '~' || std::string_view("();\\").contains(c)) c = '?';
+    if (c < ' ' || c > '~' || c == '(' || c == ')' || c == ';' || c == '\\') c = '?';
   }
   safe = Trim(safe);
-  return is_cut ? safe + "..." : safe;
+  if (is_cut) safe += "...";
+  return safe;
 }
 
-// The words of a field, on lines that are as long as they may be. A word that is longer stays whole.
-class Folder {
- public:
-  explicit Folder(std::string_view name) : text_(name), column_(name.size() + 1) { text_ += ':'; }
-
-  void Add(std::string_view words) {
-    while (!words.empty()) {
-      const std::size_t end = std::min(words.find(' '), words.size());
-      // Not the nothing between two spaces: a line of spaces alone would end the header for some readers.
-      if (end > 0) AddWord(words.substr(0, end));
-      words.remove_prefix(std::min(end + 1, words.size()));
+// Appends a field: its words on lines that are as long as they may be. A word that is longer stays whole.
+void AppendFolded(std::string_view name, std::string_view words, std::string* out) {
+  out->append(name).push_back(':');
+  std::size_t column = name.size() + 1;
+  while (!words.empty()) {
+    const auto size = static_cast<std::size_t>(std::ranges::find(words, ' ') - words.begin());
+    // Not the nothing between two spaces: a line of spaces alone would end the header for some readers.
+    if (size > 0) {
+      if (column + 1 + size > kLineBytes) {
+        out->append("\r\n");
+        column = 0;
+      }
+      out->push_back(' ');
+      out->append(words.substr(0, size));
+      column += 1 + size;
     }
+    words.remove_prefix(std::min(size + 1, words.size()));
   }
-  std::string End() && { return std::move(text_) + "\r\n"; }
+  out->append("\r\n");
+}
 
- private:
-  void AddWord(std::string_view word) {
-    const bool fits = column_ + 1 + word.size() <= kLineBytes;
-    text_ += fits ? " " : "\r\n ";
-    column_ = (fits ? column_ : 0) + 1 + word.size();
-    text_ += word;
-  }
-
-  std::string text_;
-  std::size_t column_;
-};
-
-// Of the same weight in the order in which they were found. Of very many the least are one, so that all add up.
-std::vector<Reason> WeightiestFirst(const std::vector<Reason>& reasons) {
+// Of the same weight in the order in which they were found. Of very many the least are one, `others`, so that all add
+// up.
+std::vector<const Reason*> WeightiestFirst(const std::vector<Reason>& reasons, Reason* others) {
   std::vector<const Reason*> sorted;
+  sorted.reserve(reasons.size());
   for (const Reason& reason : reasons) sorted.push_back(&reason);
   std::ranges::sort(sorted, [](const Reason* a, const Reason* b) {
     const double weight_a = std::abs(a->weight);
     const double weight_b = std::abs(b->weight);
     return weight_a == weight_b ? a < b : weight_a > weight_b;
   });
-  const bool are_all_shown = sorted.size() <= kReasonsMax;
-  const std::size_t shown = are_all_shown ? sorted.size() : kReasonsMax - 1;
-  std::vector<Reason> weightiest;
-  for (std::size_t i = 0; i < shown; ++i) weightiest.push_back(*sorted[i]);
-  if (are_all_shown) return weightiest;
-  Reason others{.name = "others", .detail = fmt::format("{} more", sorted.size() - shown)};
-  for (std::size_t i = shown; i < sorted.size(); ++i) others.weight += sorted[i]->weight;
-  weightiest.push_back(std::move(others));
-  return weightiest;
+  if (sorted.size() <= kReasonsMax) return sorted;
+  constexpr std::size_t kShown = kReasonsMax - 1;
+  *others = {.name = "others", .detail = fmt::format("{} more", sorted.size() - kShown)};
+  for (std::size_t i = kShown; i < sorted.size(); ++i) others->weight += sorted[i]->weight;
+  sorted.resize(kShown);
+  sorted.push_back(others);
+  return sorted;
 }
 
 std::optional<double> ReadPoints(std::string_view text) {
@@ -115,6 +111,14 @@ std::optional<Reason> ReadReason(std::string_view text) {
 }  // namespace
 
 std::string PointsText(double points) {
+  // Nearly all are rounded already, and a whole number is written in a tenth of the time.
+  if (const double tenths = std::round(points * 10); std::abs(tenths) < 1e6 && tenths / 10 == points) {
+    const int amount = std::abs(static_cast<int>(tenths));
+    std::string text = tenths < 0 ? "-" : "";
+    text += std::to_string(amount / 10);
+    text += {'.', static_cast<char>('0' + amount % 10)};
+    return text;
+  }
   std::array<char, std::numeric_limits<double>::max_exponent10 + 8> text;
   char* const end = std::to_chars(text.data(), text.data() + text.size(), points, std::chars_format::fixed, 1).ptr;
   const std::string_view written(text.data(), end);
@@ -123,23 +127,31 @@ std::string PointsText(double points) {
 
 std::string MakeVerdictFields(const Verdict& verdict, double spam_from) {
   const bool is_spam = verdict.cls == Class::kSuspect || verdict.cls == Class::kHeld;
-  std::string text = fmt::format("{}; score {}", ToString(verdict.cls), PointsText(verdict.score));
-  std::string tests;
-  for (const Reason& reason : WeightiestFirst(verdict.reasons)) {
-    const std::string name = SafeName(reason.name);
-    const std::string detail = SafeDetail(reason.detail);
-    text +=
-        fmt::format("; {} {}{}", name, PointsText(reason.weight), detail.empty() ? "" : fmt::format(" ({})", detail));
-    tests += (tests.empty() ? "" : ", ") + name;
+  const std::string score = PointsText(verdict.score);
+  std::string ours;
+  std::string status;
+  ours.reserve(kUsualBytes);
+  status.reserve(kUsualBytes);
+  ours.append(ToString(verdict.cls)).append("; score ").append(score);
+  status.append(is_spam ? "Yes" : "No").append(", score=").append(score);
+  status.append(" required=").append(PointsText(spam_from)).append(" tests=");
+  Reason others;
+  std::string_view comma;
+  for (const Reason* const reason : WeightiestFirst(verdict.reasons, &others)) {
+    const std::string name = SafeName(reason->name);
+    ours.append("; ").append(name).append(" ").append(PointsText(reason->weight));
+    if (const std::string detail = SafeDetail(reason->detail); !detail.empty()) {
+      ours.append(" (").append(detail).append(")");
+    }
+    status.append(std::exchange(comma, ", ")).append(name);
   }
-  Folder ours(kVerdictField);
-  ours.Add(text);
-  std::string fields = std::move(ours).End();
-  if (is_spam) fields += "X-Spam-Flag: YES\r\n";
-  Folder status("X-Spam-Status");
-  status.Add(fmt::format("{}, score={} required={} tests={}", is_spam ? "Yes" : "No", PointsText(verdict.score),
-                         PointsText(spam_from), tests.empty() ? "none" : tests));
-  return fields + std::move(status).End();
+  if (verdict.reasons.empty()) status.append("none");
+  std::string fields;
+  fields.reserve(2 * kUsualBytes);
+  AppendFolded(kVerdictField, ours, &fields);
+  if (is_spam) fields.append("X-Spam-Flag: YES\r\n");
+  AppendFolded("X-Spam-Status", status, &fields);
+  return fields;
 }
 
 std::string FieldsForClass(std::string_view fields, Class cls) {

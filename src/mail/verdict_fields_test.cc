@@ -1,5 +1,6 @@
 #include "mail/verdict_fields.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -17,6 +18,16 @@ Verdict Spam() {
           .cls = Class::kSuspect,
           .reasons = {{.name = "no_date", .weight = 1, .detail = ""},
                       {.name = "spf_fail", .weight = 6.5, .detail = "example.org does not allow 192.0.2.1"}}};
+}
+
+TEST(PointsText, HasOneDecimalWhetherThePointsWereRoundedOrNot) {
+  for (int tenths = -2000; tenths <= 2000; ++tenths) {
+    ASSERT_EQ(PointsText(tenths / 10.0), fmt::format("{:.1f}", tenths / 10.0));
+    ASSERT_EQ(PointsText(tenths / 10.0 + 0.01), PointsText(tenths / 10.0));
+  }
+  EXPECT_EQ(PointsText(-0.0), "0.0");
+  EXPECT_EQ(PointsText(-0.04), "0.0");
+  EXPECT_EQ(PointsText(1e10), "10000000000.0");
 }
 
 TEST(VerdictFields, TellScoreClassAndReasonsTheWeightiestFirst) {

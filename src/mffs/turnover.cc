@@ -35,6 +35,7 @@ void Turnover::Released(std::optional<std::uint64_t> owner, Gone gone, Live live
 }
 
 bool Turnover::IsBrief(std::uint64_t owner) const {
+  if (released_ == 0) return false;
   const auto known = Find(owner);
   return known.has_value() && LivesShort(Aged(owners_[*known]));
 }

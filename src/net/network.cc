@@ -18,7 +18,9 @@ void Mask(std::span<unsigned char> address, int bits) {
   }
 }
 
-std::string ToText(int family, const void* address) {
+}  // namespace
+
+std::string IpText(int family, const void* address) {
   char text[INET6_ADDRSTRLEN];
   if (family == AF_INET) {  // inet_ntop(3) takes printf for it, several times a connection.
     char* end = text;
@@ -31,23 +33,21 @@ std::string ToText(int family, const void* address) {
   return ::inet_ntop(family, address, text, sizeof text) != nullptr ? text : "";
 }
 
-}  // namespace
-
 PeerAddress ToPeerAddress(const sockaddr_storage& address) {
   PeerAddress peer;
   if (address.ss_family == AF_INET) {
     const auto& v4 = reinterpret_cast<const sockaddr_in&>(address);
-    peer.ip = ToText(AF_INET, &v4.sin_addr);
+    peer.ip = IpText(AF_INET, &v4.sin_addr);
     peer.port = ntohs(v4.sin_port);
     peer.is_loopback = ntohl(v4.sin_addr.s_addr) >> 24 == 127;
   } else if (address.ss_family == AF_INET6) {
     const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
     peer.port = ntohs(v6.sin6_port);
     if (IN6_IS_ADDR_V4MAPPED(&v6.sin6_addr)) {
-      peer.ip = ToText(AF_INET, &v6.sin6_addr.s6_addr[12]);
+      peer.ip = IpText(AF_INET, &v6.sin6_addr.s6_addr[12]);
       peer.is_loopback = v6.sin6_addr.s6_addr[12] == 127;
     } else {
-      peer.ip = ToText(AF_INET6, &v6.sin6_addr);
+      peer.ip = IpText(AF_INET6, &v6.sin6_addr);
       peer.is_loopback = IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
     }
   }
@@ -59,11 +59,11 @@ std::string ClientNetwork(std::string_view ip, NetworkBits bits) {
   unsigned char raw[16] = {};
   if (::inet_pton(AF_INET, text.c_str(), raw) == 1) {
     Mask(std::span(raw, 4), bits.v4);
-    return ToText(AF_INET, raw) + "/" + std::to_string(bits.v4);
+    return IpText(AF_INET, raw) + "/" + std::to_string(bits.v4);
   }
   if (::inet_pton(AF_INET6, text.c_str(), raw) == 1) {
     Mask(raw, bits.v6);
-    return ToText(AF_INET6, raw) + "/" + std::to_string(bits.v6);
+    return IpText(AF_INET6, raw) + "/" + std::to_string(bits.v6);
   }
   return text;
 }

@@ -1,6 +1,7 @@
 #include "filter/sender/authentication_results.h"
 
 #include <algorithm>
+#include <initializer_list>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,7 @@ using base::Result;
 constexpr std::string_view kField = "Authentication-Results";
 constexpr std::size_t kLineBytes = 78;       // RFC 5322 §2.1.1.
 constexpr std::size_t kValueBytesMax = 320;  // Longer than any address; with quotes a line stays below 998 bytes.
+constexpr std::size_t kUsualFieldBytes = 256;
 constexpr std::size_t kSignaturesMax = 10;
 constexpr std::size_t kEntriesMax = 100;  // Of a field that is read, and of the properties of one entry.
 
@@ -36,25 +38,36 @@ bool ClaimsToBe(std::string_view body, std::string_view own);
 // Puts words into a field and breaks its lines.
 class FieldText {
  public:
-  explicit FieldText(std::string_view begin) : text_(begin), line_bytes_(begin.size()) {}
-  void Add(std::string_view word) {
-    if (line_bytes_ + 1 + word.size() > kLineBytes) return AddLine(word);
-    text_.append(" ").append(word);
-    line_bytes_ += 1 + word.size();
+  // The pieces of one word.
+  using Word = std::initializer_list<std::string_view>;
+
+  explicit FieldText(Word begin) {
+    text_.reserve(kUsualFieldBytes);
+    Append(begin);
   }
-  void AddLine(std::string_view word) {
-    text_.append("\r\n\t").append(word);
-    line_bytes_ = 1 + word.size();
+  void Add(Word word) {
+    std::size_t bytes = 0;
+    for (const std::string_view piece : word) bytes += piece.size();
+    if (line_bytes_ + 1 + bytes > kLineBytes) return AddLine(word);
+    Append({" "});
+    Append(word);
   }
-  void End(std::string_view mark) {
-    text_.append(mark);
-    line_bytes_ += mark.size();
+  void AddLine(Word word) {
+    text_.append("\r\n\t");
+    line_bytes_ = 1;
+    Append(word);
+  }
+  void Append(Word word) {
+    for (const std::string_view piece : word) {
+      text_.append(piece);
+      line_bytes_ += piece.size();
+    }
   }
   std::string Take() { return std::move(text_); }
 
  private:
   std::string text_;
-  std::size_t line_bytes_;
+  std::size_t line_bytes_ = 0;
 };
 
 }  // namespace
@@ -74,6 +87,7 @@ void Add(std::span<const DkimResult> signatures, AuthenticationResults* results)
   for (const DkimResult& signature : signatures.first(std::min(signatures.size(), kSignaturesMax))) {
     AuthenticationResults::Entry entry{.method = "dkim", .result = std::string(ToString(signature.state))};
     if (signature.state != DkimResult::State::kPass) entry.reason = signature.detail;
+    entry.properties.reserve(3);
     const std::pair<std::string_view, const std::string*> properties[] = {
         {"d", &signature.domain}, {"i", &signature.identity}, {"s", &signature.selector}};
     for (const auto& [name, value] : properties) {
@@ -85,6 +99,7 @@ void Add(std::span<const DkimResult> signatures, AuthenticationResults* results)
 
 void Add(const Dmarc& dmarc, AuthenticationResults* results) {
   AuthenticationResults::Entry entry{.method = "dmarc", .result = std::string(ToString(dmarc.state))};
+  entry.properties.reserve(2);
   if (!dmarc.domain.empty()) {
     entry.properties.push_back({.type = "header", .name = "from", .value = dmarc.domain});
   }
@@ -102,18 +117,17 @@ void Add(const ArcResult& chain, AuthenticationResults* results) {
 }
 
 std::string WriteResults(const AuthenticationResults& results) {
-  FieldText text(std::string(kField) + ": " + (IsPlain(results.server) ? results.server : Quote(results.server)) + ";");
-  if (results.entries.empty()) text.Add("none");
+  const auto written = [](const std::string& value) { return IsPlain(value) ? value : Quote(value); };
+  FieldText text({kField, ": ", written(results.server), ";"});
+  if (results.entries.empty()) text.Add({"none"});
   for (std::size_t i = 0; i < results.entries.size(); ++i) {
     const AuthenticationResults::Entry& entry = results.entries[i];
-    text.AddLine(entry.method + "=" + entry.result);
-    if (!entry.reason.empty()) text.Add("reason=" + Quote(entry.reason));
-    for (const auto& [type, name, value] : entry.properties) {
-      text.Add(type + "." + name + "=" + (IsPlain(value) ? value : Quote(value)));
-    }
-    if (i + 1 < results.entries.size()) text.End(";");
+    text.AddLine({entry.method, "=", entry.result});
+    if (!entry.reason.empty()) text.Add({"reason=", Quote(entry.reason)});
+    for (const auto& [type, name, value] : entry.properties) text.Add({type, ".", name, "=", written(value)});
+    if (i + 1 < results.entries.size()) text.Append({";"});
   }
-  text.End("\r\n");
+  text.Append({"\r\n"});
   return text.Take();
 }
 

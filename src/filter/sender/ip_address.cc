@@ -6,7 +6,7 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 
-#include "base/check.h"
+#include "net/network.h"
 
 namespace filter::sender {
 
@@ -27,9 +27,7 @@ IpAddress IpAddress::Undressed() const {
 }
 
 std::string IpAddress::ToString() const {
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  CHECK(::inet_ntop(is_v6 ? AF_INET6 : AF_INET, bytes.data(), text.data(), text.size()) != nullptr);
-  return text.data();
+  return net::IpText(is_v6 ? AF_INET6 : AF_INET, bytes.data());
 }
 
 std::string IpAddress::ToLabels() const {

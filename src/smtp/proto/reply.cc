@@ -1,12 +1,11 @@
 #include "smtp/proto/reply.h"
 
-#include "base/format.h"
-
 namespace smtp {
 namespace {
 
 void AppendLine(std::string& out, int code, char separator, std::string_view text) {
-  base::AppendFormat(&out, "{:03}{}", code, separator);
+  for (const int unit : {100, 10, 1}) out.push_back(static_cast<char>('0' + code / unit % 10));
+  out.push_back(separator);
   const std::size_t begin = out.size();
   out.append(text.substr(0, 500));  // RFC 5321 §4.5.3.1.5: a reply line has at most 512 bytes.
   for (std::size_t i = begin; i < out.size(); ++i) {
