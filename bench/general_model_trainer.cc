@@ -148,8 +148,7 @@ int main() {
   Weigh(&mails);
   const GeneralModel model = Pack(Train(mails));
   for (const Mail& mail : mails) {
-    if (mail.is_test)
-      std::cout << "score " << filter::learn::Total(model.Score(mail.features)) + model.offset() << '\n';
+    if (mail.is_test) std::cout << "score " << model.Score(mail.features) + model.offset() << '\n';
   }
   std::cout << "model " << base::EncodeBase64(model.Write()) << '\n';
 }

@@ -39,8 +39,7 @@ async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* fi
   const std::vector<std::string> found = FactsOf(mail->known);
   const std::vector<std::string_view> facts(found.begin(), found.end());
   // What one user calls spam does not count for a mail to several.
-  std::string user;
-  if (mail->recipients.size() == 1) user = account_of_ ? account_of_(mail->recipients[0]) : mail->recipients[0];
+  const std::string_view user = mail->accounts.size() == 1 ? std::string_view(mail->accounts.front()) : "";
   const learn::Opinion opinion = classifier_->Judge({.message = mail->text, .user = user, .facts = facts});
   if (const double reported = kPointsReported * opinion.reported; reported >= 0.5) {
     findings->Add(

@@ -17,7 +17,7 @@ TEST(LearnStep, GivesPointsByTheOddsWithinLimits) {
               {4.6, mail::Class::kHeld, 5.98}, {50, mail::Class::kHeld, 8},     {-1, mail::Class::kHeld, -1.3},
               {-50, mail::Class::kSuspect, -4}};
   for (const auto& row : rows) {
-    EXPECT_DOUBLE_EQ(PointsOf({.score = row.score, .reasons = {}, .worst = row.worst}), row.expected) << row.score;
+    EXPECT_DOUBLE_EQ(PointsOf({.score = row.score, .worst = row.worst}), row.expected) << row.score;
   }
 }
 
@@ -41,19 +41,18 @@ TEST(LearnStep, TakesTheNextMailOfACampaignForSpam) {
       "Dear customer, the parcel with your new garden chairs waits at our depot since Monday because nobody has paid "
       "the small customs fee yet. Please confirm address and card within two days.\r\n";
   const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1));
-  const LearnStep step(classifier, [](const std::string& recipient) {
-    return recipient == "alice@example.test" ? std::string("boss@example.test") : recipient;
-  });
+  const LearnStep step(classifier);
   Mail mail = OrderlyMail("", words + "Your number is 1\r\n");
   classifier->With(
       [&](learn::Classifier& taught) { taught.Teach({.message = mail.text, .user = "boss@example.test"}, true); });
   mail = OrderlyMail("X-Number: 2\r\n", words + "Your number is 2\r\n");
+  mail.accounts = {"boss@example.test"};
   const Findings findings = Look(step, mail);
   ASSERT_FALSE(findings.reasons.empty());
   EXPECT_EQ(findings.reasons[0].name, "reported");
   EXPECT_GT(findings.reasons[0].weight, 6);
   EXPECT_EQ(findings.reasons[0].detail, "its recipient has called mail like it spam");
-  mail.recipients = {"bob@example.test"};
+  mail.accounts = {"bob@example.test"};
   EXPECT_THAT(Names(Look(step, mail)), testing::Not(testing::HasSubstr("reported")));
 }
 

@@ -7,7 +7,7 @@
 
 #include "admin/mailbox_json.h"
 #include "admin/queue_json.h"
-#include "node/mail_filter.h"
+#include "mail/address.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -15,6 +15,14 @@ namespace {
 
 constexpr std::size_t kCheckedNameBytesMax = 1000;
 constexpr std::size_t kCheckedPieceBytes = 64u << 10;
+
+// Empty: it is nobody's here, or that of several.
+std::string AccountOf(const routing::AddressBook& addresses, const std::string& recipient) {
+  const auto address = mail::Address::Parse(recipient, mail::kStoredAddress);
+  if (!address) return {};
+  const auto destinations = addresses.Resolve(*address).destinations;
+  return destinations.size() == 1 ? destinations.front().account : std::string();
+}
 
 async::Task<base::Result<mail::Verdict>> InspectBody(filter::Inspection* inspection, admin::RequestBody* body) {
   std::string piece(kCheckedPieceBytes, '\0');
@@ -34,7 +42,7 @@ async::Task<base::Result<boost::json::object>> CheckMail(Node::Parts* parts, adm
   ASSIGN_OR_CO_RETURN(const bool asks_dns, arguments.Flag("dns"));
   CO_RETURN_IF_ERROR(admin::NumberIn(arguments.members(), admin::kBodyBytesArgument, admin::kRequestBodyBytesMax));
   filter::Arrival arrival{.client_ip = client, .helo = helo, .account = {}, .sender = from, .recipients = {}};
-  const std::string account = AccountsOf(parts)(to);
+  const std::string account = AccountOf(*parts->smtp_services.addresses, to);
   if (!to.empty()) {
     arrival.recipients = {to};
     arrival.accounts = {account};

@@ -10,9 +10,9 @@
 #include "filter/dns_steps.h"
 #include "filter/header_step.h"
 #include "filter/learn_sample.h"
+#include "filter/learn_step.h"
 #include "filter/rules_step.h"
 #include "filter/sender_steps.h"
-#include "mail/address.h"
 #include "node/known_senders.h"
 #include "routing/networks.h"
 
@@ -43,7 +43,7 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
 }
 
 FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
-  return {.classifier = parts->classifier, .own_rules = parts->filter_rules, .account_of = AccountsOf(parts)};
+  return {.classifier = parts->classifier, .own_rules = parts->filter_rules};
 }
 
 Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
@@ -107,20 +107,10 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
     if (list) rules.steps.push_back(std::make_shared<filter::DnsListStep>(*std::move(list)));
   }
   if (knowledge.classifier != nullptr) {
-    rules.steps.push_back(
-        std::make_shared<filter::LearnStep>(std::move(knowledge.classifier), std::move(knowledge.account_of)));
+    rules.steps.push_back(std::make_shared<filter::LearnStep>(std::move(knowledge.classifier)));
   }
   std::erase_if(rules.steps, [this](const auto& step) { return std::ranges::count(steps_off, step->name()) > 0; });
   return rules;
-}
-
-filter::AccountOf AccountsOf(const Node::Parts* parts) {
-  return [parts](const std::string& recipient) -> std::string {
-    const auto address = mail::Address::Parse(recipient, mail::kStoredAddress);
-    if (!address) return {};
-    const auto destinations = parts->session_threads.Here().smtp_services.addresses->Resolve(*address).destinations;
-    return destinations.size() == 1 ? destinations.front().account : std::string();
-  };
 }
 
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id) {

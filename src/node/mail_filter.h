@@ -9,7 +9,6 @@
 
 #include "filter/filter.h"
 #include "filter/learn_shared.h"
-#include "filter/learn_step.h"
 #include "filter/rules/rule_set.h"
 #include "node/config.h"
 #include "node/node_parts.h"
@@ -20,7 +19,6 @@ namespace node {
 struct FilterKnowledge {
   std::shared_ptr<const filter::SharedClassifier> classifier{};  // What it has learned outlives a reload.
   std::shared_ptr<const filter::rules::RuleSet> own_rules{};     // The operator's.
-  filter::AccountOf account_of{};
 };
 
 // What filter::Rules are made of: these hold the steps, and cannot be compared.
@@ -42,9 +40,6 @@ struct FilterKeys {
   friend bool operator==(const FilterKeys&, const FilterKeys&) = default;
 };
 FilterKeys FilterKeysOf(const NodeConfig& config);
-
-// Whose mail a recipient's is, by the tables in force on the thread that asks.
-filter::AccountOf AccountsOf(const Node::Parts* parts);
 
 // What an operator releases was good mail: the classifier learns that.
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id);

@@ -33,16 +33,6 @@ constexpr double kBaseRateMax = 1;
 // Mails of each sort after which an opinion may hold a mail.
 constexpr std::uint64_t kMailsToHold = 200;
 
-// The parts of a score, in log-odds.
-struct Thoughts {
-  Sums kinds = {};   // By the site and by the general model.
-  double usual = 0;  // What is said of any mail here.
-  double unfamiliar = 0;
-  double own = 0;
-
-  double OfAll() const { return Total(kinds) + usual + unfamiliar; }
-};
-
 }  // namespace
 
 struct Classifier::State {
@@ -60,8 +50,10 @@ struct Classifier::State {
   Mail LookClosely(const Sample& sample) const;
   Opinion Judge(const Mail& mail) const;
   Opinion Learn(const Mail& mail, bool is_spam, double trust);
-  Thoughts Think(const Mail& mail) const;
-  Opinion ToOpinion(const Thoughts& thoughts) const;
+  // Log-odds, without what its user alone has taught.
+  double ScoreForAll(const Mail& mail) const;
+  // Without what was reported.
+  Opinion OpinionOf(const Mail& mail) const;
   // 0 to 1: the voice of who needs so many mails of each sort to have seven tenths of it.
   double VoiceAfter(double mails) const;
   // The same for the site's learner, and for the general model.
@@ -192,7 +184,7 @@ Classifier::State::Mail Classifier::State::LookClosely(const Sample& sample) con
 }
 
 Opinion Classifier::State::Judge(const Mail& mail) const {
-  Opinion opinion = ToOpinion(Think(mail));
+  Opinion opinion = OpinionOf(mail);
   if (reports.size() == 0) return opinion;
   const Echo echo = reports.Hear(mail.reported);
   opinion.reported = echo.Spam();
@@ -201,49 +193,27 @@ Opinion Classifier::State::Judge(const Mail& mail) const {
 }
 
 Opinion Classifier::State::Learn(const Mail& mail, bool is_spam, double trust) {
-  Opinion before = ToOpinion(Think(mail));
+  Opinion before = OpinionOf(mail);
   if (trust > 0) site.Learn(mail.features.all, {.is_spam = is_spam, .trust = std::min(trust, 1.0)}, SiteVoice());
   if (trust >= SiteLearner::kTrustToCount) ++(is_spam ? spam_count : good_count);
-  if (!mail.features.own.empty()) own.Learn(mail.features.own, Think(mail).OfAll(), is_spam);
+  if (!mail.features.own.empty()) own.Learn(mail.features.own, ScoreForAll(mail), is_spam);
   return before;
 }
 
-Thoughts Classifier::State::Think(const Mail& mail) const {
-  Thoughts thoughts;
-  const auto add = [&thoughts](const Sums& sums, double voice) {
-    for (std::size_t kind = 0; kind < kKinds; ++kind) thoughts.kinds[kind] += voice * sums[kind];
-  };
+double Classifier::State::ScoreForAll(const Mail& mail) const {
   const double heard = SiteVoice();
-  if (heard > 0) {
-    const SiteLearner::Judgement judgement = site.Judge(mail.features.all, LabelOdds());
-    add(judgement.kinds, heard);
-    thoughts.unfamiliar = heard * judgement.unfamiliar;
-  }
-  thoughts.usual = (1 - heard) * std::clamp(LabelOdds(), -kBaseRateMax, kBaseRateMax);
+  double score = (1 - heard) * std::clamp(LabelOdds(), -kBaseRateMax, kBaseRateMax);
+  if (heard > 0) score += heard * site.Judge(mail.features.all, LabelOdds());
   if (const double voice = GeneralVoice(); voice > 0) {
-    add(general_model->Score(mail.general), voice);
-    thoughts.usual += voice * general_model->offset();
+    score += voice * (general_model->Score(mail.general) + general_model->offset());
   }
-  thoughts.own = own.Score(mail.features.own);
-  return thoughts;
+  return score;
 }
 
-Opinion Classifier::State::ToOpinion(const Thoughts& thoughts) const {
+Opinion Classifier::State::OpinionOf(const Mail& mail) const {
   const bool may_hold = std::min(good_count, spam_count) >= kMailsToHold;
-  Opinion opinion = {.score = thoughts.OfAll() + thoughts.own,
-                     .reasons = {},
-                     .worst = may_hold ? mail::Class::kHeld : mail::Class::kSuspect};
-  opinion.reasons.reserve(kKinds + 3);
-  const auto add = [&opinion](std::string_view name, double weight) {
-    if (weight != 0) opinion.reasons.push_back({.name = std::string(name), .weight = weight, .detail = {}});
-  };
-  for (std::size_t kind = 0; kind < kKinds; ++kind) add(ToString(static_cast<Kind>(kind)), thoughts.kinds[kind]);
-  add("usual", thoughts.usual);
-  add("unfamiliar", thoughts.unfamiliar);
-  add("own_labels", thoughts.own);
-  std::ranges::sort(opinion.reasons, std::greater(),
-                    [](const mail::Reason& reason) { return std::abs(reason.weight); });
-  return opinion;
+  return {.score = ScoreForAll(mail) + own.Score(mail.features.own),
+          .worst = may_hold ? mail::Class::kHeld : mail::Class::kSuspect};
 }
 
 double Classifier::State::VoiceAfter(double mails) const {

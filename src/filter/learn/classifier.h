@@ -13,11 +13,9 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/result.h"
 #include "mail/class.h"
-#include "mail/verdict.h"
 
 namespace filter::learn {
 
@@ -32,8 +30,6 @@ struct Sample {
 struct Opinion {
   // The natural logarithm of the odds that the mail is spam: 0 is even, 4.6 is 99 %, -4.6 is 1 %.
   double score = 0;
-  // By kind ("words", "sender", "links", ...). The sum of the weights is the score.
-  std::vector<mail::Reason> reasons;
   // What this opinion alone may make of the mail at worst: kHeld only when the site has taught enough, else kSuspect.
   mail::Class worst = mail::Class::kSuspect;
   // 0 to 1: how surely it is a mail like one that people have called spam lately: the user himself, or several others.

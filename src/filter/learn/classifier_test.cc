@@ -184,20 +184,6 @@ TEST(Classifier, IsTheSameForTheSameSeedAndMails) {
   EXPECT_NE(Taught(100).Write(), Taught(100, kSeed + 1).Write());
 }
 
-TEST(Classifier, GivesReasonsWhoseSumIsTheScore) {
-  const std::string user = "alice@x.test";
-  Classifier classifier = Taught(100);
-  base::Random random(4);
-  for (int i = 0; i < 20; ++i) {
-    const std::string mail = MakeMail(&random, i % 2 == 0);
-    const Opinion opinion = classifier.Learn({.message = mail, .user = user}, i % 3 == 0);
-    double sum = 0;
-    for (const mail::Reason& reason : opinion.reasons) sum += reason.weight;
-    EXPECT_NEAR(sum, opinion.score, 1e-9);
-    EXPECT_FALSE(opinion.reasons.empty());
-  }
-}
-
 TEST(Classifier, BelievesAUserAtOnceForHisMailOnly) {
   Classifier classifier = Taught(400);
   base::Random random(5);

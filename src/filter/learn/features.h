@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "filter/learn/kind.h"
 #include "filter/learn/mail_text.h"
 
 namespace filter::learn {
@@ -39,26 +38,25 @@ inline constexpr std::size_t kGroups = kMarks + 1;
 
 struct GroupRule {
   Side side;
-  Kind kind;
   double voice;           // Against the other groups of its side.
   std::size_t count_max;  // Further features of a mail are left out.
 };
 inline constexpr std::array<GroupRule, kGroups> kGroupRules = {{
-    {Side::kHeader, Kind::kSender, 0.8, 50},
-    {Side::kHeader, Kind::kSender, 1.6, 300},
-    {Side::kHeader, Kind::kSubject, 1.2, 50},
-    {Side::kHeader, Kind::kHeader, 1.0, 400},
-    {Side::kHeader, Kind::kHeader, 1.0, 200},
-    {Side::kHeader, Kind::kHeader, 1.0, 300},
-    {Side::kHeader, Kind::kSubject, 0.6, 250},
-    {Side::kHeader, Kind::kSender, 1.0, 50},
-    {Side::kHeader, Kind::kFacts, 1.0, 50},
-    {Side::kBody, Kind::kWords, 0.4, 700},
-    {Side::kBody, Kind::kWords, 1.0, 800},
-    {Side::kBody, Kind::kStructure, 1.1, 150},
-    {Side::kBody, Kind::kStructure, 1.0, 200},
-    {Side::kBody, Kind::kLinks, 1.0, 300},
-    {Side::kBody, Kind::kStructure, 0.6, 200},
+    {Side::kHeader, 0.8, 50},
+    {Side::kHeader, 1.6, 300},
+    {Side::kHeader, 1.2, 50},
+    {Side::kHeader, 1.0, 400},
+    {Side::kHeader, 1.0, 200},
+    {Side::kHeader, 1.0, 300},
+    {Side::kHeader, 0.6, 250},
+    {Side::kHeader, 1.0, 50},
+    {Side::kHeader, 1.0, 50},
+    {Side::kBody, 0.4, 700},
+    {Side::kBody, 1.0, 800},
+    {Side::kBody, 1.1, 150},
+    {Side::kBody, 1.0, 200},
+    {Side::kBody, 1.0, 300},
+    {Side::kBody, 0.6, 200},
 }};
 
 // Each hash is there once. 16 KiB at most, 3 KiB as a rule.

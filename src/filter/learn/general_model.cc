@@ -84,18 +84,10 @@ GeneralModel::GeneralModel(std::vector<std::int8_t> weights, double step, double
   CHECK(weights_.size() == std::size_t{1} << kBits);
 }
 
-Sums GeneralModel::Score(const GeneralFeatures& features) const {
-  const double scale = step_ / std::sqrt(static_cast<double>(features.hashes.size() + 1));
-  Sums sums = {};
-  std::size_t at = 0;
-  for (const auto& [kind, end] : {std::pair(Kind::kSubject, features.subject_end),
-                                  {Kind::kWords, features.text_end},
-                                  {Kind::kStructure, features.hashes.size()}}) {
-    int sum = 0;
-    for (; at < end; ++at) sum += weights_[features.hashes[at] >> (32 - kBits)];
-    sums[static_cast<std::size_t>(kind)] = scale * sum;
-  }
-  return sums;
+double GeneralModel::Score(const GeneralFeatures& features) const {
+  int sum = 0;
+  for (const std::uint32_t hash : features.hashes) sum += weights_[hash >> (32 - kBits)];
+  return step_ * sum / std::sqrt(static_cast<double>(features.hashes.size() + 1));
 }
 
 std::string GeneralModel::Write() const {
@@ -152,11 +144,9 @@ GeneralFeatures FindGeneralFeatures(const MailText& text) {
     collector.AddShares(subject, kSubject);
     break;
   }
-  out.subject_end = collector.hashes().size();
   collector.AddWords(text.text, kText, kWordsMax);
   collector.AddShares(text.text, kText);
   if (!text.hidden.empty()) collector.Add(HashText("hidden text", kMark));
-  out.text_end = collector.hashes().size();
   std::string_view marks = text.marks;
   for (std::size_t count = 0; count < kMarksMax && !marks.empty(); ++count) {
     const std::string_view mark = marks.substr(0, marks.find('\n'));

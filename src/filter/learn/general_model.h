@@ -4,14 +4,12 @@
 // hosts and numbers say nothing about the mail of others.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
-#include "filter/learn/kind.h"
 #include "filter/learn/mail_text.h"
 
 namespace filter::learn {
@@ -19,8 +17,6 @@ namespace filter::learn {
 // The features that the model knows a mail by: hashes, each once. Those of the subject, of the text, of the structure.
 struct GeneralFeatures {
   std::vector<std::uint32_t> hashes;
-  std::size_t subject_end = 0;
-  std::size_t text_end = 0;
 };
 GeneralFeatures FindGeneralFeatures(const MailText& text);
 
@@ -34,8 +30,8 @@ class GeneralModel {
   // `weights`: 2^kBits, in steps of `step` log-odds.
   GeneralModel(std::vector<std::int8_t> weights, double step, double offset);
 
-  // Log-odds; `offset` is what is to be added to the sum.
-  Sums Score(const GeneralFeatures& features) const;
+  // Log-odds; `offset` is what is to be added to them.
+  double Score(const GeneralFeatures& features) const;
   double offset() const { return offset_; }
 
   // docs/format/model.md, "The general model". Errors: kCorrupt.

@@ -20,7 +20,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const filter::learn::Features features = filter::learn::FindFeatures(text, {}, "alice", 1).all;
   CHECK(features.begins.back() == features.hashes.size());
-  const filter::learn::GeneralFeatures general = filter::learn::FindGeneralFeatures(text);
-  CHECK(general.subject_end <= general.text_end && general.text_end <= general.hashes.size());
+  CHECK(!filter::learn::FindGeneralFeatures(text).hashes.empty());  // The shares of a text are there for any.
   return 0;
 }

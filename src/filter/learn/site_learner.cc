@@ -46,21 +46,19 @@ std::size_t SideOf(std::size_t group) {
 
 }  // namespace
 
-SiteLearner::Judgement SiteLearner::Judge(const Features& features, double label_odds) const {
+double SiteLearner::Judge(const Features& features, double label_odds) const {
   const Reading reading = Weigh(features);
-  Judgement judgement;
+  const BySide voices = Voices();
+  const double learned = kLogOddsPerScore * (voices[0] * reading.scores[0] + voices[1] * reading.scores[1]);
   BySide unseen = {};  // Shares, 0 to 1.
   for (std::size_t group = 0; group < kGroups; ++group) {
-    const double scale = reading.scales[group];
-    judgement.kinds[static_cast<std::size_t>(kGroupRules[group].kind)] +=
-        kLogOddsPerScore * Voices()[SideOf(group)] * scale * reading.sums[group].weight;
-    unseen[SideOf(group)] += scale * scale * reading.sums[group].unseen;
+    unseen[SideOf(group)] += reading.scales[group] * reading.scales[group] * reading.sums[group].unseen;
   }
   // People tell of spam more than of good mail. Then what all mail has was seen mostly in spam, and speaks for it; but
   // it is good mail of which much was never seen.
-  judgement.unfamiliar = -kUnseenPerLabelOdds * std::max(0.0, label_odds) * (unseen[0] + unseen[1]) / 2;
-  judgement.unfamiliar -= kUnseenHeader * unseen[static_cast<std::size_t>(Side::kHeader)];
-  return judgement;
+  const double unfamiliar = kUnseenPerLabelOdds * std::max(0.0, label_odds) * (unseen[0] + unseen[1]) / 2 +
+                            kUnseenHeader * unseen[static_cast<std::size_t>(Side::kHeader)];
+  return learned - unfamiliar;
 }
 
 void SiteLearner::Learn(const Features& features, Label label, double experience) {

@@ -24,13 +24,9 @@ class SiteLearner {
   // Counts are whole: a label that is trusted less is not counted.
   static constexpr double kTrustToCount = 0.5;
 
-  // Log-odds that the mail is spam, for a learner that has seen enough of both sorts: the sum of all.
-  struct Judgement {
-    Sums kinds = {};
-    double unfamiliar = 0;  // For what it has never seen. At most 0.
-  };
-  // `label_odds`: the log-odds that a label says spam.
-  Judgement Judge(const Features& features, double label_odds) const;
+  // Log-odds that the mail is spam, for a learner that has seen enough of both sorts. `label_odds`: the log-odds that a
+  // label says spam.
+  double Judge(const Features& features, double label_odds) const;
 
   struct Label {
     bool is_spam = false;
