@@ -1,8 +1,5 @@
 #include "app/commands_filter.h"
 
-#include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -14,6 +11,7 @@
 #include "admin/queue_json.h"
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
+#include "app/mail_files.h"
 #include "async/run_to_end.h"
 #include "async/worker_pool.h"
 #include "mail/charset.h"
@@ -44,13 +42,7 @@ std::string WithCrlf(std::string bytes) {
 }
 
 Result<std::string> ReadMail(const std::string& path, std::istream* input) {
-  if (path == "-") return WithCrlf(std::string(std::istreambuf_iterator<char>(*input), {}));
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error)) return Error(Errc::kInvalid, path + " is a folder; name its files");
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return base::ErrnoError("read " + path, errno);
-  std::string bytes(std::istreambuf_iterator<char>(file), {});
-  if (file.bad()) return Error(Errc::kIo, path + " could not be read to its end");
+  ASSIGN_OR_RETURN(std::string bytes, ReadMailFile(path, input));
   return WithCrlf(std::move(bytes));
 }
 

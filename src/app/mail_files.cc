@@ -18,7 +18,7 @@ using base::Result;
 namespace {
 
 constexpr std::size_t kFileBytesMax = 1u << 30;
-constexpr std::size_t kReadBytes = 1u << 20;
+constexpr std::size_t kReadBytes = 64u << 10;
 
 Result<std::string> ReadWhole(const std::string& path, std::istream& input) {
   std::string bytes;
@@ -33,7 +33,6 @@ Result<std::string> ReadWhole(const std::string& path, std::istream& input) {
     bytes.resize(before + static_cast<std::size_t>(input.gcount()));
   }
   if (input.bad()) return Error(Errc::kIo, path + " could not be read to its end");
-  if (bytes.empty()) return Error(Errc::kInvalid, path + " is empty");
   return bytes;
 }
 
@@ -50,17 +49,19 @@ void ForEachMailOfMbox(std::string_view bytes, const std::function<void(std::str
 
 }  // namespace
 
+Result<std::string> ReadMailFile(const std::string& path, std::istream* input) {
+  if (path == "-") return ReadWhole(path, *input);
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error)) return Error(Errc::kInvalid, path + " is a folder; name its files");
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return base::ErrnoError("read " + path, errno);
+  return ReadWhole(path, file);
+}
+
 Result<> ForEachMailIn(const std::string& path, std::istream* input,
                        const std::function<void(std::string_view mail)>& visit) {
-  std::ifstream file;
-  if (path != "-") {
-    std::error_code error;
-    if (std::filesystem::is_directory(path, error)) return Error(Errc::kInvalid, path + " is a folder; name its files");
-    file.open(path, std::ios::binary);
-    if (!file) return base::ErrnoError("read " + path, errno);
-    input = &file;
-  }
-  ASSIGN_OR_RETURN(const std::string bytes, ReadWhole(path, *input));
+  ASSIGN_OR_RETURN(const std::string bytes, ReadMailFile(path, input));
+  if (bytes.empty()) return Error(Errc::kInvalid, path + " is empty");
   const std::string_view first_line = std::string_view(bytes).substr(0, bytes.find('\n'));
   if (transfer::ReadFromLine(first_line).kind == transfer::FromLine::Kind::kText) {
     visit(bytes);

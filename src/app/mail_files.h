@@ -10,8 +10,10 @@
 
 namespace app {
 
-// Hands `visit` each mail of an mbox, or any other file whole. The path "-" means `input`. The file is held in memory,
-// 1 GiB at most. Errors: kNotFound, kInvalid, kIo.
+// All of the file, 1 GiB at most. The path "-" means `input`. Errors: kNotFound, kInvalid, kIo.
+base::Result<std::string> ReadMailFile(const std::string& path, std::istream* input);
+
+// Hands `visit` each mail of an mbox, or any other file whole. Errors: the same; an empty file is one.
 base::Result<> ForEachMailIn(const std::string& path, std::istream* input,
                              const std::function<void(std::string_view mail)>& visit);
 

@@ -55,7 +55,6 @@ void Teacher::Start() {
 
 async::Task<void> Teacher::Stop() {
   co_await tasks_.Stop();
-  is_saving_ = false;
   is_being_read_ = false;
   if (!has_unsaved()) co_return;
   if (const auto saved = co_await Save(); !saved) {
@@ -150,9 +149,8 @@ async::Task<void> Teacher::SaveNowAndThen() {
 }
 
 async::Task<base::Result<>> Teacher::Save() {
-  while (is_saving_) co_await changed_.Wait();
+  const async::TaskLock::Held turn = co_await saving_.Take();
   if (!has_unsaved()) co_return base::Result<>();
-  is_saving_ = true;
   is_being_read_ = true;
   const std::uint64_t lessons = lessons_;
   auto value = co_await world_.worker->Run([this] { return keeper_.Make(classifier()); });
@@ -172,7 +170,6 @@ async::Task<base::Result<>> Teacher::Save() {
   } else {
     saved = std::move(value).error();
   }
-  is_saving_ = false;
   changed_.NotifyAll();
   co_return saved;
 }

@@ -12,6 +12,7 @@
 
 #include "async/notifier.h"
 #include "async/task_group.h"
+#include "async/task_lock.h"
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "base/metrics.h"
@@ -92,9 +93,9 @@ class Teacher final : public Labels {
   std::uint64_t lessons_saved_ = 0;
   base::SteadyTime first_unsaved_{};
   base::SteadyTime last_lesson_{};
-  bool is_saving_ = false;
   bool is_being_read_ = false;  // By a worker: nobody may learn.
   async::Notifier changed_;     // Any of the above.
+  async::TaskLock saving_{world_.executor};
   async::TaskGroup tasks_;
 };
 

@@ -3,12 +3,12 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <gtest/gtest.h>
-#include <zlib.h>
 
 #include "base/base64.h"
 #include "deliver/tls_policy/policy_testing.h"
 #include "deliver/tls_policy/report_mail.h"
 #include "deliver/tls_policy/report_sender.h"
+#include "mail/gzip_part.h"
 
 namespace deliver::tls_policy {
 namespace {
@@ -28,18 +28,7 @@ TlsSessionEnd End(std::string_view failure, const std::string& ip = "192.0.2.1")
 }
 
 std::string Gunzip(const std::string& packed) {
-  std::string text(100'000, '\0');
-  z_stream stream{};
-  inflateInit2(&stream, MAX_WBITS + 16);
-  std::string in = packed;
-  stream.next_in = reinterpret_cast<Bytef*>(in.data());
-  stream.avail_in = static_cast<uInt>(in.size());
-  stream.next_out = reinterpret_cast<Bytef*>(text.data());
-  stream.avail_out = static_cast<uInt>(text.size());
-  EXPECT_EQ(inflate(&stream, Z_FINISH), Z_STREAM_END);
-  text.resize(stream.total_out);
-  inflateEnd(&stream);
-  return text;
+  return mail::Gunzip(packed, 1u << 20).value_or("no gzip");
 }
 
 TEST(TlsReports, SayWhatTheRfcAsksFor) {
