@@ -24,15 +24,19 @@ constexpr std::size_t kTargetBytesMax = 192u << 10;
 constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its prefix, at most: docs/format/store.md.
 constexpr std::uint64_t kCopiesAtOnceMin = 8;
 constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
+constexpr std::uint64_t kParkedBytesAtOnce = 48u << 10;  // Of the copies of a mail that may wait.
 
 // Copies that are made at the same time share the next write to the disk: one after the other each would wait for one
-// of its own, and all of them for whatever else is written. Large mails, mails to many and what may wait would take too
-// much of each write.
+// of its own, and all of them for whatever else is written. Large mails and mails to many would take too much of each
+// write.
 std::size_t CopiesAtOnce(const queue::Claim& claim) {
   const auto recipients = static_cast<std::uint32_t>(claim.recipients.size());
   const bool takes_much =
       claim.body.size_bytes > kPieceBytes || queue::Scheduler::IsLarge(recipients, claim.body.size_bytes);
-  if (takes_much || mail::IsParked(claim.cls)) return 1;
+  if (takes_much) return 1;
+  if (mail::IsParked(claim.cls)) {
+    return std::clamp<std::uint64_t>(kParkedBytesAtOnce / (claim.body.size_bytes + 1), 1, kCopiesAtOnceMax);
+  }
   return std::clamp(kPieceBytes / (claim.body.size_bytes + 1), kCopiesAtOnceMin, kCopiesAtOnceMax);
 }
 

@@ -29,8 +29,8 @@ struct LocalCourierOptions {
 };
 
 // Recipients of one mailbox partition share one entry and its bytes, as many as it has room for; no partition waits for
-// another's success. Small mails go to eight partitions at once, large ones, those to many and what may wait to one
-// after the other. An account that has no room refuses its own copy only. An address without an account is looked up in
+// another's success. Small mails go to several partitions at once, large ones and those to many to one after the other.
+// An account that has no room refuses its own copy only. An address without an account is looked up in
 // the tables again; where nobody is found, mail that is older than the domain's being served here waits for the account
 // to be made.
 //

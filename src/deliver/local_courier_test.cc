@@ -316,11 +316,18 @@ TEST_F(MovedDomainTest, MailWaitsForAccountsThatAreNotMadeYet) {
 
 // One after the other each copy would wait for a write of its own, and for all that others write meanwhile.
 TEST_F(LocalCourierTest, TheCopiesOfASmallMailShareAWrite) {
-  for (const mail::Class cls : {mail::Class::kNormal, mail::Class::kBulk}) {
+  struct Case {
+    mail::Class cls;
+    std::size_t bytes;
+    std::size_t copies_at_once;
+  };
+  for (const auto [cls, bytes, copies_at_once] :
+       {Case{mail::Class::kNormal, 30'000, 2}, Case{mail::Class::kBulk, 4'000, 2},
+        Case{mail::Class::kBulk, 30'000, 1}}) {
     mail::Envelope envelope{.id = "m1", .sender = "", .recipients = {{.address = std::string(kAlice)}}};
     envelope.recipients.push_back({.address = std::string(kBob)});
     envelope.cls = cls;
-    bed_.node().Do(queue::EnqueueText(bed_.queue(), envelope, "Subject: s\r\n\r\nhello\r\n"));
+    bed_.node().Do(queue::EnqueueText(bed_.queue(), envelope, "Subject: s\r\n\r\n" + std::string(bytes, 'x') + "\r\n"));
     queue::Claim claim = bed_.NextClaim();
     bed_.node().device().HoldSyncs(true);
     std::vector<queue::RecipientOutcome> outcomes;
@@ -329,8 +336,8 @@ TEST_F(LocalCourierTest, TheCopiesOfASmallMailShareAWrite) {
     bed_.node().context().restart();
     while (bed_.node().device().held() == 0) bed_.node().context().run_one();
     bed_.node().context().poll();
-    EXPECT_EQ(bed_.node().log().Status().proposals_pending, cls == mail::Class::kBulk ? 1u : 2u)
-        << "what may wait takes little of each write";
+    EXPECT_EQ(bed_.node().log().Status().proposals_pending, copies_at_once)
+        << "what may wait takes little of each write: " << bytes;
     bed_.node().device().HoldSyncs(false);
     bed_.node().Run(delivery.Join());
     EXPECT_THAT(outcomes, SizeIs(2));

@@ -63,6 +63,7 @@ class MailStore::Engine {
   // Where mail goes that is expected to be removed soon; where other mail goes.
   mffs::Stream StreamOf(MailboxId mailbox) const;
   mffs::Stream StreamOfInboxes(std::span<const AccountId> accounts) const;
+  MailboxNames& names() { return names_; }
   ChangeWaiters& waiters() { return waiters_; }
   std::uint64_t accounts_without_scram_keys() const { return without_scram_keys_.load(std::memory_order_relaxed); }
   ApplyQueue& queue() { return queue_; }

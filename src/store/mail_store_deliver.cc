@@ -92,9 +92,11 @@ std::vector<std::size_t> RefusedTargets(const std::vector<std::uint32_t>& refuse
 }
 
 // The number of the account's mailbox for junk, which is made if there is none; 0: it may have no further mailbox.
-async::Task<base::Result<std::uint32_t>> JunkOf(MailStore* store, AccountId account) {
+async::Task<base::Result<std::uint32_t>> JunkOf(MailStore* store, MailboxNames* known, AccountId account) {
+  if (const std::optional<MailboxId> junk = known->FindJunk(account)) co_return NumberOf(*junk);
   base::Result<> made;
   for (const bool is_last : {false, true}) {
+    const std::uint64_t changes = known->changes();
     ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await store->ListMailboxes(account));
     auto junk = std::ranges::find(mailboxes, SpecialUse::kJunk, &Mailbox::use);
     std::string name;
@@ -104,7 +106,10 @@ async::Task<base::Result<std::uint32_t>> JunkOf(MailStore* store, AccountId acco
       name = std::ranges::find(names, SpecialUse::kJunk, &SpecialName::first)->second;
       junk = std::ranges::find(mailboxes, name, &Mailbox::name);
     }
-    if (junk != mailboxes.end() && junk->exists) co_return NumberOf(junk->id);
+    if (junk != mailboxes.end() && junk->exists) {
+      known->KeepJunk(account, junk->id, changes);
+      co_return NumberOf(junk->id);
+    }
     if (is_last) break;
     made = co_await store->CreateMailbox(account, name);
   }
@@ -152,7 +157,7 @@ async::Task<base::Result<Delivered>> MailStore::DeliverAs(Delivery delivery, std
     }
     std::uint32_t mailbox = 0;
     if (is_junk) {
-      ASSIGN_OR_CO_RETURN(mailbox, co_await JunkOf(this, *account));
+      ASSIGN_OR_CO_RETURN(mailbox, co_await JunkOf(this, &engine_->names(), *account));
     }
     entry.targets.push_back({.account = NumberOf(*account),
                              .delivery_id = origin.has_value() ? mail::DeliveryId::None() : target.delivery_id,

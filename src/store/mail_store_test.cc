@@ -88,6 +88,16 @@ TEST(MailStore, JunkGoesToTheMailboxForItWhateverThatIsCalledAndIsMadeIfThereIsN
   EXPECT_EQ(mails_in("INBOX"), 0u);
 }
 
+TEST(MailStore, FurtherJunkIsTakenWithoutAskingTheIndex) {
+  TestNode node;
+  const AccountId alice = node.AddAccount(kAlice).id;
+  DeliverJunk(node);
+  node.store().HoldWorkers(true);
+  DeliverJunk(node);
+  node.store().HoldWorkers(false);
+  EXPECT_EQ(node.Do(node.store().FindMailbox(alice, "Junk")).messages, 2u);
+}
+
 TEST(MailStore, JunkOfAnAccountThatMayHaveNoFurtherMailboxGoesToTheInbox) {
   TestNodeOptions options;
   options.store.special_mailboxes = false;

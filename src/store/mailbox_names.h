@@ -1,4 +1,4 @@
-// MailboxNames: which mailbox a name means, known without asking RocksDB.
+// MailboxNames: which mailbox a name means, and which one is for junk, known without asking RocksDB.
 #pragma once
 
 #include <cstddef>
@@ -32,8 +32,14 @@ class MailboxNames {
     return known_.With([&](const Known& known) -> std::optional<NamedMailbox> {
       const auto names = known.accounts.find(account);
       if (names == known.accounts.end()) return std::nullopt;
-      const auto named = names->second.find(name);
-      return named == names->second.end() ? std::nullopt : std::optional(named->second);
+      const auto named = names->second.by_name.find(name);
+      return named == names->second.by_name.end() ? std::nullopt : std::optional(named->second);
+    });
+  }
+  std::optional<MailboxId> FindJunk(AccountId account) const {
+    return known_.With([account](const Known& known) {
+      const auto names = known.accounts.find(account);
+      return names == known.accounts.end() ? std::nullopt : names->second.junk;
     });
   }
 
@@ -42,13 +48,10 @@ class MailboxNames {
     return known_.With([](const Known& known) { return known.changes; });
   }
   void Keep(AccountId account, const std::string& name, const NamedMailbox& named, std::uint64_t changes_before) {
-    known_.With([&](Known& known) {
-      if (changes_before != known.changes) return Names();
-      Names forgotten;  // What is forgotten costs a look-up.
-      if (known.count >= names_max_) forgotten = known.Take(known.victim.Find(known.accounts));
-      if (known.accounts[account].insert_or_assign(name, named).second) known.count += 1;
-      return forgotten;
-    });
+    Change(account, changes_before, [&](Names* names) { names->by_name.insert_or_assign(name, named); });
+  }
+  void KeepJunk(AccountId account, MailboxId junk, std::uint64_t changes_before) {
+    Change(account, changes_before, [junk](Names* names) { names->junk = junk; });
   }
 
   // The account has made, renamed or removed a mailbox, or changed a subscription.
@@ -68,7 +71,12 @@ class MailboxNames {
   }
 
  private:
-  using Names = std::unordered_map<std::string, NamedMailbox>;
+  struct Names {
+    std::unordered_map<std::string, NamedMailbox> by_name;
+    std::optional<MailboxId> junk;
+
+    std::size_t size() const { return by_name.size() + (junk.has_value() ? 1 : 0); }
+  };
   struct Known {
     std::unordered_map<AccountId, Names> accounts;  // Each has some.
     std::size_t count = 0;                          // Of all names.
@@ -84,6 +92,20 @@ class MailboxNames {
       return names;
     }
   };
+
+  template <class Add>
+  void Change(AccountId account, std::uint64_t changes_before, Add add) {
+    known_.With([&](Known& known) {
+      if (changes_before != known.changes) return Names();
+      Names forgotten;  // What is forgotten costs a look-up.
+      if (known.count >= names_max_) forgotten = known.Take(known.victim.Find(known.accounts));
+      Names& names = known.accounts[account];
+      known.count -= names.size();
+      add(&names);
+      known.count += names.size();
+      return forgotten;
+    });
+  }
 
   std::size_t names_max_;
   mutable base::Guarded<Known> known_;

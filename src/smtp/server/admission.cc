@@ -31,7 +31,10 @@ constexpr double kOverloadedFrom = 10;  // Times as much.
 constexpr int kSilentTicksMost = 10;
 // From half of its time on the queue gives suspect mail as much as normal mail: before that none comes in any more.
 constexpr double kSuspectWait = 0.25;
+constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
+// So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
+constexpr std::uint32_t kPlacesInAnyWrite = 4;
 constexpr std::uint32_t kWaitingMost = 500;
 constexpr double kMemoryForWaiting = 0.7;
 constexpr milliseconds kStep{50};
@@ -124,7 +127,10 @@ std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mai
 }
 
 double Admission::RefusedOf(const MailToStore& mail) const {
-  return mail.cls == mail::Class::kSuspect && mail.is_for_queue ? at_suspect_mail_.load(kRelaxed) : 0;
+  if (mail.cls != mail::Class::kSuspect || !mail.is_for_queue) return 0;
+  // One that takes the disk as long as a hundred others is refused at a hundredth of their backlog.
+  const double weight = std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
+  return std::clamp(4 * (weight * suspect_wait_.load(kRelaxed) - kSuspectWait), 0.0, 1.0);
 }
 
 std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail, bool has_waited) {
@@ -132,7 +138,8 @@ std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail,
   const std::uint32_t taken = places_taken_.load(kRelaxed);
   // A large mail goes alone if it must. More than the limit for a moment, when two come at once, does no harm.
   if (taken > 0 && taken + (has_waited ? 1 : places) > storing_limit_.load(kRelaxed)) return std::nullopt;
-  if (!MayWrite()) return std::nullopt;
+  const bool goes_along = mail.bytes <= kPlaceBytes && taken < kPlacesInAnyWrite;
+  if (!goes_along && !MayWrite()) return std::nullopt;
   places_taken_.fetch_add(static_cast<std::uint32_t>(places), kRelaxed);
   return Storing(this, static_cast<std::uint32_t>(places), false);
 }
@@ -213,7 +220,7 @@ void Admission::Tick(const LoadReadings& readings) {
 
   storing_limit_.store(is_on ? limit_.value() : StoringLimit::kMost, kRelaxed);
   lacks_memory_.store(readings.memory > kMemoryForWaiting, kRelaxed);
-  at_suspect_mail_.store(is_on ? std::clamp(4 * (readings.suspect_wait - kSuspectWait), 0.0, 1.0) : 0, kRelaxed);
+  suspect_wait_.store(is_on ? readings.suspect_wait : 0, kRelaxed);
   const double at_greeting =
       std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kConnections)});
   at_greeting_.store(at_greeting, kRelaxed);

@@ -42,8 +42,9 @@ struct LoadReadings {
 // A mail that is about to be stored.
 struct MailToStore {
   mail::Class cls = mail::Class::kNormal;
-  std::uint64_t bytes = 0;    // That are not on the disk yet.
-  bool is_for_queue = false;  // Else for mailboxes, where nothing more has to be done for it.
+  std::uint64_t bytes = 0;         // That are not on the disk yet.
+  bool is_for_queue = false;       // Else for mailboxes, where nothing more has to be done for it.
+  std::uint64_t copies_bytes = 0;  // That are written when it leaves the queue, at most.
 };
 
 // Null where nobody counts.
@@ -58,7 +59,7 @@ struct AdmissionMetrics {
 // as early as possible where processor, memory or places for connections lack; before DATA where the disk or workers
 // do. Of mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the
 // disk has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused
-// then.
+// then. Only a few small ones at a time go along with any write.
 //
 // How long mail waits for the disk is measured here, by how long it takes to be stored. From 20 ms on average on, or
 // three times what a mail takes for which nothing else is in the way, what may wait is also stored a few at a time,
@@ -178,8 +179,8 @@ class Admission {
   std::array<std::atomic<double>, kScarceCount> pressures_{};
   std::atomic<double> at_greeting_{0};  // The greatest of those that count there.
   std::atomic<double> at_sender_{0};
-  std::atomic<double> at_suspect_mail_{0};  // For the queue, which has too much of it.
-  std::atomic<bool> lacks_memory_{false};   // So nothing waits with a mail in its hands.
+  std::atomic<double> suspect_wait_{0};    // As in LoadReadings.
+  std::atomic<bool> lacks_memory_{false};  // So nothing waits with a mail in its hands.
 
   // What is being stored, and how long that took since the last tick.
   std::atomic<std::uint32_t> storing_{0};

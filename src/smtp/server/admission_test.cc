@@ -224,8 +224,8 @@ TEST_F(AdmissionTest, WhatMayWaitIsStoredOnlyWhenTheDiskHasNothingElseToDo) {
   has_spare_time_ = false;
   EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kNormal}).has_value());
   EXPECT_FALSE(admission_.is_busy()) << "nothing has had to wait";
-  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect}).has_value());
-  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kBulk}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 9000}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kBulk, .bytes = 9000}).has_value());
   EXPECT_TRUE(admission_.is_busy());
   asio::io_context context;
   async::SteadyTimer later(context.get_executor(), 10ms);
@@ -234,6 +234,15 @@ TEST_F(AdmissionTest, WhatMayWaitIsStoredOnlyWhenTheDiskHasNothingElseToDo) {
   EXPECT_TRUE(has_spare_time_);
   Tick({}, 10);
   EXPECT_FALSE(admission_.is_busy());
+}
+
+TEST_F(AdmissionTest, FourSmallMailsThatMayWaitGoAlongWithAnyWrite) {
+  has_spare_time_ = false;
+  std::vector<std::optional<Admission::Storing>> small;
+  do {
+    small.push_back(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 8000}));
+  } while (small.back().has_value());
+  EXPECT_EQ(small.size() - 1, 4u);
 }
 
 TEST_F(AdmissionTest, ACourierWaitsForSpareTimeButNotForEver) {
@@ -295,6 +304,15 @@ TEST_F(AdmissionTest, SuspectMailIsRefusedWhenTheQueueCannotServeItInTime) {
   EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kSuspect}).has_value()) << "it goes straight to Junk";
   Tick({.suspect_wait = 0.25});
   EXPECT_TRUE(admission_.BeginStoring(kQueuedSuspect).has_value());
+}
+
+TEST_F(AdmissionTest, SuspectMailThatMakesMuchWorkIsRefusedLongBeforeOther) {
+  constexpr MailToStore kToMany{.cls = mail::Class::kSuspect, .is_for_queue = true, .copies_bytes = 8u << 20};
+  EXPECT_TRUE(admission_.BeginStoring(kToMany).has_value()) << "nothing waits in the queue";
+  Tick({.suspect_wait = 0.01});
+  EXPECT_TRUE(admission_.BeginStoring(kQueuedSuspect).has_value());
+  asio::io_context context;
+  EXPECT_FALSE(async::RunTask(context, admission_.AwaitStoring(kToMany)).has_value());
 }
 
 TEST_F(AdmissionTest, KnowsAfterAStartWhomTheFilterRemembers) {
