@@ -11,7 +11,8 @@
 
 namespace base {
 
-// A line goes out at once. Where more than 200 a second keep coming they gather for 5 ms, and take one write together.
+// A line goes out at once. Where more than 200 a second keep coming they gather for 5 ms, and take one write together;
+// with a megabyte a second, for 20 ms.
 //
 // Thread: any. Destruction waits until all that was taken is written. Memory: twice `waiting_bytes_max`.
 class LineWriter {

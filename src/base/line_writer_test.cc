@@ -47,6 +47,23 @@ TEST(LineWriter, WritesAllInOrderAndManyLinesInFewWrites) {
   EXPECT_LE(writes, 202 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(5));
 }
 
+TEST(LineWriter, WritesAFloodFiftyTimesASecond) {
+  const std::string many(16u << 10, 'x');
+  std::counting_semaphore<> has_written{0};
+  LineWriter writer([&](std::string_view) { has_written.release(); }, 1u << 20);
+  const auto time_of = [&](int writes) {
+    const auto began = std::chrono::steady_clock::now();
+    for (int i = 0; i < writes; ++i) {
+      EXPECT_TRUE(writer.Add(many));
+      has_written.acquire();
+    }
+    return std::chrono::steady_clock::now() - began;
+  };
+  while (time_of(1) < std::chrono::milliseconds(15) || time_of(1) < std::chrono::milliseconds(15)) {
+  }
+  EXPECT_GE(time_of(11), std::chrono::milliseconds(200));
+}
+
 TEST(LineWriter, TakesNoMoreThanItsLimitWhileNobodyReadsAndGoesOnAfterwards) {
   std::counting_semaphore<> has_begun{0};
   std::counting_semaphore<> may_end{0};

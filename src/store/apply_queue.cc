@@ -19,11 +19,11 @@ constexpr std::uint64_t kGroupBytes = 1u << 20;
 constexpr std::uint64_t kItemBytes = 256;  // What an entry takes besides its meta.
 constexpr std::size_t kSpareTextBytes = 1u << 20;
 constexpr std::chrono::milliseconds kBetweenTries{200};
-// Entries gather only while more than 200 a second keep coming. Who asks then waits for 256 at most.
+// Entries gather only while more than 200 a second keep coming. Who asks then waits for 512 at most.
 constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
-constexpr std::chrono::milliseconds kGatheringMax{50};
-constexpr std::size_t kGatheredMax = 256;
+constexpr std::chrono::milliseconds kGatheringMax{100};
+constexpr std::size_t kGatheredMax = 512;
 // A tenth of a millisecond or two. The kernel would let a whole group keep the core from a thread that clients wait
 // for.
 constexpr std::size_t kEntriesBeforeGivingWay = 10;

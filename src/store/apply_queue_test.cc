@@ -54,7 +54,7 @@ TEST_F(ApplyQueueTest, ManyEntriesThatNobodyWaitsForGoInFewGroupsAndTheLastOnesB
   // The first ones, those that are full, and those whose time has come.
   const auto by_time =
       static_cast<std::uint64_t>((std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(4));
-  EXPECT_LE(groups_, 200 + 20'000 / 256 + by_time + 1);
+  EXPECT_LE(groups_, 200 + 20'000 / 512 + by_time + 1);
 }
 
 TEST_F(ApplyQueueTest, WhoAsksNeedNotWaitForTheEndOfTheGathering) {

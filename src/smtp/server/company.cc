@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kBetweenCalmMails{1};
 constexpr std::uint32_t kCalmMailsAtOnce = 100;
-constexpr std::chrono::milliseconds kWaitForCompanyMax{2};
+constexpr std::chrono::milliseconds kWaitForCompanyMax{5};
 // One session in so many waits; the others are at the disk, or keep the thread at work. With a third, or with three
 // quarters, a mail takes more of the processor's time.
 constexpr std::size_t kSessionsForOneThatWaits = 2;
@@ -16,8 +16,9 @@ constexpr std::size_t kCompanyMin = 4;
 constexpr std::size_t kCompanyMax = 12;  // More gain next to nothing.
 // Sessions may be many, and idle but for one, which would wait with each of its mails. A few waits in vain say nothing:
 // clients stand still for some milliseconds now and then.
-constexpr std::uint32_t kWaitsInVainMax = 8;
+constexpr std::uint32_t kWaitsInVainMax = 4;
 constexpr std::chrono::milliseconds kPauseOfCompany{500};
+constexpr std::chrono::milliseconds kCrowdedFor{50};  // After enough mails have come together.
 
 }  // namespace
 
@@ -54,6 +55,7 @@ std::size_t Company::Wanted() const {
 void Company::LetGo() {
   waiting_ = 0;
   waits_in_vain_ = 0;
+  crowded_until_ = clock_->SteadyNow() + kCrowdedFor;
   timer_.cancel();
 }
 

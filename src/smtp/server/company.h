@@ -15,7 +15,7 @@ namespace smtp {
 // two mails for a write, which takes a fifth of a mail's processor time. Only sessions know that more is about to come,
 // and that the thread has other work meanwhile. docs/decisions/0081-fewer-wake-ups.md
 //
-// Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 2 ms.
+// Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 5 ms.
 //
 // Thread: one shard; each has its own. Borrows the clock.
 class Company {
@@ -29,6 +29,10 @@ class Company {
   bool MustWait();
   async::Task<void> Wait();
 
+  // Whether a session lets the others that are ready go on before it sends its reply. Then the replies of a turn leave
+  // one after the other: the kernel's code for that stays in the caches, and a client of many is woken once.
+  bool GathersReplies() const { return clock_->SteadyNow() < crowded_until_; }
+
  private:
   std::size_t Wanted() const;
   void LetGo();
@@ -36,6 +40,7 @@ class Company {
   const base::Clock* clock_;
   base::Pace pace_;
   base::SteadyTime pauses_until_;  // Nobody waits before.
+  base::SteadyTime crowded_until_;
   std::size_t sessions_ = 0;
   std::size_t waiting_ = 0;
   std::uint32_t waits_in_vain_ = 0;  // In a row.

@@ -69,6 +69,17 @@ TEST_F(CompanyTest, UnderLoadMailsOfHalfOfTheSessionsGoTogether) {
   EXPECT_EQ(gone_, 4);
 }
 
+TEST_F(CompanyTest, RepliesGatherOnlyWhileMailsFindCompany) {
+  BeginSessions(8);
+  UseUpCalm();
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
+  EXPECT_FALSE(company_.GathersReplies());
+  ASSERT_FALSE(company_.MustWait());
+  EXPECT_TRUE(company_.GathersReplies());
+  clock_.Advance(std::chrono::milliseconds(50));
+  EXPECT_FALSE(company_.GathersReplies());
+}
+
 TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
   BeginSessions(10);
   UseUpCalm();
@@ -78,17 +89,17 @@ TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
   EXPECT_FALSE(company_.MustWait());
 }
 
-TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterEightOfThemNoneWaitsForAWhile) {
+TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterFourOfThemNoneWaitsForAWhile) {
   BeginSessions(100);
   UseUpCalm();
-  for (int i = 0; i < 8; ++i) {
+  for (int i = 0; i < 4; ++i) {
     CompleteMails(1);
     EXPECT_EQ(gone_, i);
     async::RunTask(context_, mails_.Join());
     EXPECT_EQ(gone_, i + 1);
   }
   CompleteMails(50);
-  EXPECT_EQ(gone_, 58);
+  EXPECT_EQ(gone_, 54);
   clock_.Advance(std::chrono::milliseconds(500));
   UseUpCalm();
   EXPECT_TRUE(company_.MustWait());

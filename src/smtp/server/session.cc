@@ -36,6 +36,7 @@ async::Task<void> Session::Run() {
   }
   Reply(220, settings_->hostname + " ESMTP Posthorn");
   for (;;) {
+    if (GathersReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
     base::Result<> flushed;
     if (!TryFlush()) flushed = co_await Flush();
     if (flushed) flushed = co_await Fill(PatienceFor(settings_->command_timeout));

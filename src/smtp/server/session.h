@@ -141,6 +141,7 @@ class Session {
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
   MailToStore ToStore(const replog::Body& body) const;
   bool WaitsForCompany();
+  bool GathersReplies() const;
   bool BeginStoring(const MailToStore& mail);
   async::Task<void> AwaitStoring(MailToStore mail);
 

@@ -37,6 +37,7 @@ std::chrono::seconds Session::PatienceFor(std::chrono::seconds usual) const {
 MailToStore Session::ToStore(const replog::Body& body) const {
   MailToStore mail{.cls = transaction_->cls(), .is_for_queue = !takes_direct_path() || !body_->is_for_mailbox()};
   for (const std::string_view piece : body.in_memory()) mail.bytes += piece.size();
+  if (mail.is_for_queue) mail.copies_bytes = body.size_bytes() * transaction_->recipients().size();
   return mail;
 }
 
@@ -46,6 +47,10 @@ bool Session::WaitsForCompany() {
   if (services_->company == nullptr || (services_->admission != nullptr && services_->admission->is_busy()))
     return false;
   return services_->company->MustWait();
+}
+
+bool Session::GathersReplies() const {
+  return !out_.empty() && services_->company != nullptr && services_->company->GathersReplies();
 }
 
 // False: the mail has to wait for that, or is refused.

@@ -101,7 +101,10 @@ async::Task<base::Result<>> Session::ReceiveData() {
     co_return base::Result<>();
   }
   Reply(354, "End data with <CR><LF>.<CR><LF>");
-  if (input_.buffered().empty() && !TryFlush()) CO_RETURN_IF_ERROR(co_await Flush());
+  if (input_.buffered().empty()) {
+    if (GathersReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
+    if (!TryFlush()) CO_RETURN_IF_ERROR(co_await Flush());
+  }
   for (bool at_end = false; !at_end;) {
     std::span<char> space = body_->Space();
     if (space.empty()) {
