@@ -238,6 +238,26 @@ TEST_F(LogSpace, ReplayIsShortAfterACrashToo) {
   EXPECT_TRUE(last.machine->partitions[PartitionId(1)].replayed.empty());
 }
 
+TEST_F(LogSpace, ShortTailsOfManyPartitionsAreNotWorthASnapshotEach) {
+  RigOptions options = Options();
+  options.log.mailbox_partitions = 100;
+  options.log.snapshot_after_bytes = 8u << 20;
+  options.log.replay_entries_max = 1900;
+  MapCoordinator coordinator;
+  LogRig rig(options, &coordinator);
+  ASSERT_TRUE(rig.Open().has_value());
+  const auto put_into_each = [&rig](int entries) {
+    for (int i = 0; i < 100 * entries; ++i) {
+      ASSERT_TRUE(rig.Put(PartitionId(i % 100), std::string(900, 'm') + std::to_string(i), "mail").has_value());
+    }
+  };
+  put_into_each(20);
+  EXPECT_GT(rig.log->Status().tail_entries, options.log.replay_entries_max);
+  EXPECT_EQ(rig.log->Status().snapshots_written, 0u);
+  put_into_each(5);
+  EXPECT_GT(rig.log->Status().snapshots_written, 0u);
+}
+
 // A large state, every part of which changes: writing it again costs more than its entries did, and is done all the
 // same before they are too many for a start.
 TEST_F(LogSpace, OnePartitionsTailIsBounded) {

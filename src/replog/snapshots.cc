@@ -12,6 +12,9 @@ namespace {
 
 // A tail shorter than this is not worth a snapshot's records.
 constexpr std::uint64_t kTailBytesMin = 16u << 10;
+// However little it holds, a snapshot takes a millisecond and two writes: as long as a start takes for some hundred
+// entries. So where a long replay is spread over more partitions than this, their tails may grow further.
+constexpr std::uint64_t kTailsToCutMax = 80;
 // What a partition makes every start read of the log, at least; less when it is idle, since then one snapshot is enough
 // for long. Many busy ones would be written all the time, each with a checkpoint.
 constexpr std::uint64_t kAgeMinLsns = 20'000;
@@ -155,6 +158,7 @@ bool Snapshots::HasManyNotes(const Partition& partition) const {
 
 bool Snapshots::PaysOff(const Partition& partition) const {
   return partition.written == nullptr && partition.applied != partition.in_force.reached &&
+         partition.tail.work() >= context_->options.replay_entries_max / kTailsToCutMax &&
          partition.tail.replay_bytes() >= std::max(kTailBytesMin, BytesToRepeat(partition));
 }
 
