@@ -1,6 +1,7 @@
 # posthorn_module(FOLDER DEPS targets...): src/FOLDER/*.cc is the library posthorn_FOLDER (slashes become underscores),
 # src/FOLDER/*_test.cc the test binary FOLDER_test, src/FOLDER/*_fuzz.cc one libFuzzer binary a file (POSTHORN_SANITIZE=address).
-# TEST_DEPS are linked to the tests only. COLD: no mail waits for it, so it is not optimised (cmake/precompiled_headers.cmake).
+# TEST_DEPS are linked to the tests only. COLD: no mail waits for it, so it is not optimised (cmake/precompiled_headers.cmake);
+# but its HOT_FILES are.
 # TIMED: the tests limit how long something may take, or run for minutes, so they are optimised; other tests are not. LABEL is the ctest label, "unit" unless given.
 # All libFuzzer binaries together are the target `fuzzers`; other builds know their files (for clang-tidy) without building them.
 if(POSTHORN_SANITIZE STREQUAL "address")
@@ -8,7 +9,7 @@ if(POSTHORN_SANITIZE STREQUAL "address")
 endif()
 
 function(posthorn_module folder)
-  cmake_parse_arguments(ARG "TIMED;COLD" "LABEL" "DEPS;TEST_DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "TIMED;COLD" "LABEL" "DEPS;TEST_DEPS;HOT_FILES" ${ARGN})
   string(REPLACE "/" "_" name ${folder})
   if(POSTHORN_SANITIZE AND NOT folder IN_LIST POSTHORN_OPTIMISED_WITH_SANITIZER)
     set(ARG_COLD TRUE)
@@ -27,6 +28,11 @@ function(posthorn_module folder)
 
   if(sources)
     add_library(posthorn_${name} STATIC ${sources})
+    foreach(file IN LISTS ARG_HOT_FILES)
+      list(REMOVE_ITEM sources ${dir}/${file})
+      set_source_files_properties(${dir}/${file} PROPERTIES
+        COMPILE_OPTIONS $<$<CONFIG:RelWithDebInfo>:-O2> SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+    endforeach()
     posthorn_compile_in_pieces(posthorn_${name} ${sources})
     target_include_directories(posthorn_${name} PUBLIC ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(posthorn_${name} PUBLIC ${ARG_DEPS})
@@ -34,6 +40,7 @@ function(posthorn_module folder)
       posthorn_precompile(posthorn_${name} cold)
     else()
       posthorn_precompile(posthorn_${name} hot)
+      target_compile_options(posthorn_${name} PRIVATE ${posthorn_flags_profile})
       set_property(GLOBAL APPEND PROPERTY POSTHORN_HOT posthorn_${name})
     endif()
   else()

@@ -51,7 +51,7 @@ file(READ admin/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/page_assets.cc.in admin/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/page_assets.cc)
-posthorn_module(node COLD DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
+posthorn_module(node COLD HOT_FILES session_starts.cc DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.

@@ -6,14 +6,13 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include "admin/node_metrics.h"
 #include "async/hop.h"
 #include "base/log.h"
-#include "imap/server/session.h"
 #include "mail/address.h"
 #include "node/address_sources.h"
+#include "node/admission.h"
 #include "node/cluster.h"
 #include "node/filter_check.h"
 #include "node/filter_rules.h"
@@ -26,12 +25,11 @@
 #include "node/sent_once.h"
 #include "node/serving.h"
 #include "node/session_metrics.h"
+#include "node/session_starts.h"
 #include "node/settings.h"
 #include "node/start_warnings.h"
 #include "node/version.h"
 #include "node/volume_growth.h"
-#include "pop3/server/session.h"
-#include "smtp/server/session.h"
 
 namespace node {
 
@@ -47,17 +45,6 @@ deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts) {
                                            NoticeAddressOf(*parts, std::move(address)));
     });
   };
-}
-
-async::Task<void> RunSmtp(std::unique_ptr<net::Connection> connection, const smtp::Settings* settings,
-                          const smtp::Services* services) {
-  smtp::Session session(std::move(connection), settings, services);
-  co_await session.Run();
-}
-
-bool GoesFirst(Node::Parts* parts, const net::PeerAddress& client) {
-  return parts->session_threads.Here().smtp_services.addresses->IsTrusted(client.ip) ||
-         parts->admission->GoesFirst(client.ip);
 }
 
 // A service with and without TLS from the first byte.
@@ -92,54 +79,6 @@ void SearchLostDomains(Node::Parts* parts) {
   parts->lost_domains->Search(parts->config.domains);
 }
 
-// Connections take a descriptor each, and the volume, the index and mail for others need some too.
-double ConnectionsMost(const NodeConfig& config) {
-  constexpr double kPartForConnections = 0.9;
-  const auto most = static_cast<double>(config.limits_connections);
-  rlimit descriptors{};
-  if (::getrlimit(RLIMIT_NOFILE, &descriptors) != 0) return most;
-  return std::min(most, kPartForConnections * static_cast<double>(descriptors.rlim_cur));
-}
-
-// Of the places that the users' connections leave to other servers, which many users with open mail programs may keep
-// few: that is no flood.
-double ConnectionsInUse(Node::Parts* parts) {
-  const auto smtp = static_cast<double>(parts->listeners->sessions("smtp"));
-  const double others = std::max(0.0, parts->listeners->connections() - smtp);
-  return smtp / std::max(1.0, ConnectionsMost(parts->config) - others);
-}
-
-// Without the mail that is kept only because it may be asked for.
-double MemoryInUse(const Node::Parts& parts) {
-  const std::uint64_t used = parts.buffers->used_bytes();
-  const std::uint64_t kept = std::min(parts.log->Status().body_cache_bytes, used);
-  return static_cast<double>(used - kept) / static_cast<double>(parts.buffers->budget_bytes());
-}
-
-// An operator who has stopped deliveries wants the queue to grow.
-std::chrono::microseconds Backlog(Node::Parts* parts) {
-  return parts->config.deliver_workers > 0 ? parts->queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0);
-}
-
-void MakeAdmission(Node::Parts* parts) {
-  parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics),
-                                                       [parts] { return parts->volume->HasSpareTime(); });
-  parts->load_watch = std::make_unique<LoadWatch>(
-      LoadWatch::World{.executor = parts->executor(),
-                       .clock = parts->world.clock,
-                       .admission = parts->admission.get(),
-                       .queue = parts->queue.get(),
-                       .memory = [parts] { return MemoryInUse(*parts); },
-                       .connections = [parts] { return ConnectionsInUse(parts); },
-                       .backlog = [parts] { return Backlog(parts); },
-                       .lobby_wait = [parts] { return parts->listeners->LobbyWait(); },
-                       .reputation =
-                           [parts](const std::string& client_ip) {
-                             return parts->known_senders ? parts->known_senders->PointsOf(client_ip) : 0;
-                           },
-                       .metrics = &parts->metrics});
-}
-
 base::Result<> OpenSmtp(Node::Parts* parts) {
   parts->reloader.Add("addresses", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(auto addresses, ReadAddresses(effective, false));
@@ -164,36 +103,18 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
   const auto refusal_line = [](net::Refusal) {
     return std::string("421 4.7.0 Too many connections, try again later\r\n");
   };
-  RETURN_IF_ERROR(parts->listeners->Open({.protocol = "smtp",
-                                          .addresses = parts->config.smtp_listen,
-                                          .session =
-                                              [parts](std::unique_ptr<net::Connection> connection) {
-                                                const SessionWorld& world = parts->session_threads.Here();
-                                                return RunSmtp(std::move(connection), &world.smtp_settings,
-                                                               &world.smtp_services);
-                                              },
-                                          .refusal_line = refusal_line,
-                                          .goes_first = std::bind_front(GoesFirst, parts)}));
+  RETURN_IF_ERROR(
+      parts->listeners->Open({.protocol = "smtp",
+                              .addresses = parts->config.smtp_listen,
+                              .session = StartOfSmtp(&parts->session_threads),
+                              .refusal_line = refusal_line,
+                              .goes_first = WhoGoesFirst(&parts->session_threads, parts->admission.get())}));
   return OpenPlainAndTls(parts,
                          {.protocol = "submission",
                           .addresses = parts->config.submission_listen,
-                          .session =
-                              [parts](std::unique_ptr<net::Connection> connection) {
-                                const SessionWorld& world = parts->session_threads.Here();
-                                return RunSmtp(std::move(connection), &world.submission_settings, &world.smtp_services);
-                              },
+                          .session = StartOfSubmission(&parts->session_threads),
                           .refusal_line = refusal_line},
                          parts->config.submission_listen_tls);
-}
-
-async::Task<void> RunPop3(std::unique_ptr<net::Connection> connection, const SessionWorld* world) {
-  pop3::Session session(std::move(connection), &world->pop3_settings, &world->pop3_services);
-  co_await session.Run();
-}
-
-async::Task<void> RunImap(std::unique_ptr<net::Connection> connection, const SessionWorld* world) {
-  imap::Session session(std::move(connection), &world->imap_settings, &world->imap_services);
-  co_await session.Run();
 }
 
 base::Result<> OpenPop3(Node::Parts* parts) {
@@ -208,10 +129,7 @@ base::Result<> OpenPop3(Node::Parts* parts) {
       parts,
       {.protocol = "pop3",
        .addresses = parts->config.pop3_listen,
-       .session =
-           [parts](std::unique_ptr<net::Connection> c) {
-             return RunPop3(std::move(c), &parts->session_threads.Here());
-           },
+       .session = StartOfPop3(&parts->session_threads),
        .refusal_line = [](net::Refusal) { return std::string("-ERR [SYS/TEMP] Too many connections\r\n"); }},
       parts->config.pop3_listen_tls);
 }
@@ -227,10 +145,7 @@ base::Result<> OpenImap(Node::Parts* parts) {
   return OpenPlainAndTls(parts,
                          {.protocol = "imap",
                           .addresses = parts->config.imap_listen,
-                          .session =
-                              [parts](std::unique_ptr<net::Connection> c) {
-                                return RunImap(std::move(c), &parts->session_threads.Here());
-                              },
+                          .session = StartOfImap(&parts->session_threads),
                           .refusal_line = [](net::Refusal) { return std::string("* BYE Too many connections\r\n"); }},
                          parts->config.imap_listen_tls);
 }

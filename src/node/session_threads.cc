@@ -67,9 +67,4 @@ void SessionThreads::Stop() {
   }
 }
 
-const SessionWorld& SessionThreads::Here() const {
-  const auto here = std::ranges::find_if(threads_, [](const auto& thread) { return thread->shard.IsCurrent(); });
-  return here != threads_.end() ? (*here)->world : *own_;
-}
-
 }  // namespace node

@@ -39,7 +39,12 @@ class SessionThreads {
   void Stop();
 
   // Of the thread that asks, for the sessions there. Stays where it is.
-  const SessionWorld& Here() const;
+  const SessionWorld& Here() const {
+    for (const auto& thread : threads_) {
+      if (thread->shard.IsCurrent()) return thread->world;
+    }
+    return *own_;
+  }
 
  private:
   struct Thread {
