@@ -4,6 +4,7 @@ project(posthorn VERSION 0.1.0 LANGUAGES C CXX)
 
 include(cmake/toolchain_check.cmake)
 include(cmake/options.cmake)
+include(cmake/profile.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/unity_groups.cmake)
 include(cmake/precompiled_headers.cmake)

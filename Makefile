@@ -17,8 +17,8 @@ CTEST := ctest --output-on-failure --no-tests=error
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test build dev bench model plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
-        install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-asan configure-tsan
+.PHONY: help run cluster test build dev bench model profile plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
+        install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -49,6 +49,10 @@ bench-%: install-bench build peers ## run one benchmark: bench/NAME
 
 model: install-bench build ## train the general model of the spam classifier anew: src/filter/learn/general_model_data.cc
 	@tools/train_model.py
+
+profile: install-bench build peers configure-count ## count anew how often each branch is taken under load: cmake/posthorn.profdata (needs root)
+	@$(BUILD) build/count -j $(JOBS) --target posthorn raft_engine
+	@POSTHORN=$(CURDIR)/build/count/src/posthorn tools/train_profile.py
 
 plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-results/)
 	@tools/plot.py
@@ -129,9 +133,11 @@ configure-release:
 configure: ## let CMake look at all files anew, as after "redefinition" of a name that two files have for themselves
 	@$(CONFIGURE) -S . -B build/release
 configure-dev:
-	@test -f build/dev/build.ninja || $(CONFIGURE) -S . -B build/dev -DPOSTHORN_UNITY=OFF
+	@test -f build/dev/build.ninja || $(CONFIGURE) -S . -B build/dev -DPOSTHORN_UNITY=OFF -DPOSTHORN_PROFILE=off
 configure-package:
 	@test -f build/package/build.ninja || $(CONFIGURE) -S . -B build/package -DPOSTHORN_OPTIMISE_ALL=ON
+configure-count:
+	@test -f build/count/build.ninja || $(CONFIGURE) -S . -B build/count -DPOSTHORN_PROFILE=count
 configure-asan:
 	@test -f build/asan/build.ninja || $(CONFIGURE) -S . -B build/asan -DPOSTHORN_SANITIZE=address
 configure-tsan:

@@ -25,10 +25,13 @@ mapfile -t files < <(sed -n "s|^#include \"$root/\(.*\)\"$|\1|p" "$source")
 mapfile -t changed < <(git -C "$root" --no-optional-locks status --porcelain --no-renames -- "${files[@]}" 2>/dev/null | cut -c4-)
 ((${#changed[@]} > 0 && ${#changed[@]} <= apart_max && ${#changed[@]} < ${#files[@]})) || exec ccache "$@"
 
-# compile NAME PATTERN-OPTION: the piece's files that are among the changed ones (-F) or are not (-vF).
+# compile NAME PATTERN-OPTION: the piece's files that are among the changed ones (-F) or are not (-vF). They keep the piece's
+# name, by which the profile knows their functions (cmake/profile.cmake).
 compile() {
-  grep "$2" -f <(printf '/%s"\n' "${changed[@]}") "$source" >"$source.$1.cxx"
-  ccache "${command[@]}" -MF "$dependencies.$1" -o "$object.$1" -c "$source.$1.cxx"
+  local part=${source%/*}/$1/${source##*/}
+  mkdir -p "${part%/*}"
+  grep "$2" -f <(printf '/%s"\n' "${changed[@]}") "$source" >"$part"
+  ccache "${command[@]}" -MF "$dependencies.$1" -o "$object.$1" -c "$part"
 }
 compile rest -vF 2>/dev/null &
 rest=$!
@@ -39,4 +42,4 @@ fi
 # The rest may lack an include that only a changed file has.
 wait $rest || exec ccache "$@"
 ld.lld-19 -r -o "$object" "$object.changed" "$object.rest"
-sed 's|[^ ]*\.cxx\.[a-z]*\.cxx||' "$dependencies.changed" "$dependencies.rest" >"$dependencies"
+sed 's|[^ ]*/Unity/[a-z]*/[^ ]*\.cxx||' "$dependencies.changed" "$dependencies.rest" >"$dependencies"

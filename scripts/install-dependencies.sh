@@ -10,7 +10,7 @@ packages() {
   cat <<'TABLE'
 build  clang-19              the compiler (g++ 12 miscompiles coroutines)
 build  lld-19                the linker
-build  llvm-19               symbols in crash and sanitizer reports
+build  llvm-19               symbols in crash and sanitizer reports; make profile
 build  libclang-rt-19-dev    sanitizers and libFuzzer
 build  cmake                 the build
 build  ninja-build           the build

@@ -27,3 +27,7 @@ function(house_program_test name)
 endfunction()
 house_program_test(man)
 house_program_test(systemd)
+
+if(POSTHORN_PROFILE STREQUAL "use" AND NOT POSTHORN_SANITIZE)
+  house_program_test(profile)
+endif()

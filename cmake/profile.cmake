@@ -1,0 +1,24 @@
+# The compiler lays out and inlines what handles mail by how often each branch was taken under load. Those counts are
+# cmake/posthorn.profdata, which `make profile` writes (docs/decisions/0084-profile.md). A function that has changed since, or that
+# is not in it, is compiled as without a profile.
+set(POSTHORN_PROFILE use CACHE STRING "use: compile by the profile; count: the program writes counts for a new one; off")
+set_property(CACHE POSTHORN_PROFILE PROPERTY STRINGS use count off)
+
+# Functions of anonymous namespaces are known by the name of their piece, without the folder of this checkout.
+set(posthorn_profile_names "SHELL:-mllvm -static-func-full-module-prefix=false")
+if(POSTHORN_SANITIZE OR POSTHORN_PROFILE STREQUAL "off")
+  set(posthorn_flags_profile "")
+elseif(POSTHORN_PROFILE STREQUAL "count")
+  set(posthorn_flags_profile -fprofile-generate ${posthorn_profile_names})
+  add_link_options(-fprofile-generate)
+else()
+  # Under a name that changes with it, so that a new one has all compiled anew.
+  file(MD5 ${CMAKE_SOURCE_DIR}/cmake/posthorn.profdata digest)
+  configure_file(${CMAKE_SOURCE_DIR}/cmake/posthorn.profdata ${CMAKE_BINARY_DIR}/${digest}.profdata COPYONLY)
+  set(posthorn_flags_profile -fprofile-use=${CMAKE_BINARY_DIR}/${digest}.profdata ${posthorn_profile_names}
+    -Wno-backend-plugin -Wno-profile-instr-unprofiled -Wno-profile-instr-out-of-date
+    # What did not run under that load may be all that runs under another: it is not made small at the cost of speed.
+    "SHELL:-mllvm -pgso=false"
+    -ffunction-sections -fsplit-machine-functions -fno-plt)
+  add_link_options(LINKER:-z,keep-text-section-prefix)
+endif()
