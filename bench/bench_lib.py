@@ -73,6 +73,11 @@ def free_port():
         return probe.getsockname()[1]
 
 
+def settle_disk():
+    """What the run before has left in the page cache is written now, and not during the next one."""
+    os.sync()
+
+
 def median(values):
     return statistics.median(values)
 

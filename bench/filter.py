@@ -21,7 +21,7 @@ import time
 import urllib.request
 
 import good_mail
-from bench_lib import ROOT, WORK, Results, cpu_seconds, load, median, spread
+from bench_lib import ROOT, WORK, Results, cpu_seconds, load, median, settle_disk, spread
 from filtering_peer import filtering_postfix
 from node import FILTER_OFF, BenchNode
 from peers import SESSIONS
@@ -112,6 +112,7 @@ def compare_cost(results, arguments):
             sys.exit(f"Rspamd does not check SPF, DKIM and DMARC: it has asked for {set(dns.asked)}")
         on, off, peers = [], [], []
         for number in range(arguments.pairs):
+            settle_disk()
             off.append(run(FILTER_OFF, dns, arguments.seconds))
             on.append(run("", dns, arguments.seconds, lessons))
             peers.append(peer.run(arguments.seconds, 4096, False, sender=SENDER, file=MAIL))

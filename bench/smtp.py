@@ -13,7 +13,7 @@ import os
 import sys
 import time
 
-from bench_lib import WORK, Results, cpu_seconds, load, median, spread
+from bench_lib import WORK, Results, cpu_seconds, load, median, settle_disk, spread
 from node import BenchNode
 from peers import SESSIONS, Postfix, Sink
 
@@ -47,6 +47,7 @@ def measure(results, case, seconds, pairs):
     with Sink() as sink, Postfix() as postfix:
         figures = {"posthorn": [], "cpu": [], sink.name: [], postfix.name: []}
         for number in range(pairs):
+            settle_disk()
             with BenchNode(path) as node:
                 rate, cpu = run_posthorn(node, seconds, size, kept)
             figures["posthorn"].append(rate)
