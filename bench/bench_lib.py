@@ -78,6 +78,12 @@ def settle_disk():
     os.sync()
 
 
+def stolen_seconds() -> float:
+    """How long a core of this virtual machine was ready while its host did other work, since the start; the mean of all cores."""
+    with open("/proc/stat", encoding="ascii") as file:
+        return int(file.readline().split()[8]) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
+
+
 def median(values):
     return statistics.median(values)
 

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from bench_lib import ROOT, WORK
+from bench_lib import ROOT, WORK, stolen_seconds
 
 MAIL_LOAD = os.environ.get("MAIL_LOAD", os.path.join(ROOT, "build/release/bench/load/mail_load"))
 LEDGER = os.path.join(WORK, "ledger.csv")
@@ -46,13 +46,15 @@ def percentile(values, percent):
 class Run:
     """All mails of a run that lasted so many seconds."""
 
-    def __init__(self, mails, seconds, load_seconds, in_mailboxes, written_bytes):
-        """`in_mailboxes`: how many copies the server says it has put into mailboxes. `written_bytes`: to its disk."""
+    def __init__(self, mails, seconds, load_seconds, in_mailboxes, written_bytes, stolen=0.0):
+        """`in_mailboxes`: how many copies the server says it has put into mailboxes. `written_bytes`: to its disk.
+        `stolen`: the part of the time for which the machine's host took the cores away."""
         self.mails = mails
         self.seconds = seconds
         self.load_us = load_seconds / max(1, len(mails)) * 1e6  # Processor time that the load took for a mail.
         self.in_mailboxes = in_mailboxes
         self.written_bytes = written_bytes
+        self.stolen = stolen
         self.began = min((mail.due for mail in mails), default=0)
 
     def accepted(self, is_spam=None):
@@ -117,7 +119,7 @@ class Run:
         return {"offered": len(self.mails) / self.seconds, "accepted": self.accepted_rate(), "delivered": self.delivered_rate(), "good_offered": len(good), "good_accepted": len(self.accepted(False)),
                 "good_p50": percentile(right, 50), "good_p99": percentile(right, 99), "suspect_p99": percentile(suspect, 99), "suspect_max": max(suspect, default=0.0),
                 "lost": self.lost(), "untimed": self.untimed(), "refusals": self.refusals(), "spam_in_inbox": self.spam_in_inbox(), "load_us": self.load_us,
-                "series": {"good": self.by_second(False), "spam": self.by_second(True)}}
+                "stolen": self.stolen, "series": {"good": self.by_second(False), "spam": self.by_second(True)}}
 
 
 def read_ledger(path=LEDGER):
@@ -150,7 +152,9 @@ def load(server, seconds, beside=(), **options):
     os.makedirs(WORK, exist_ok=True)
     written_before = server.written_bytes()
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    stolen_before = stolen_seconds()
     done = subprocess.run(command_of(server, seconds, **options), capture_output=True, text=True, check=False)
+    stolen = (stolen_seconds() - stolen_before) / seconds
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     if done.returncode != 0:
         sys.exit(f"mail_load failed: {done.stderr[:500]}")
@@ -169,4 +173,4 @@ def load(server, seconds, beside=(), **options):
     if "mails" in options:  # There is no oracle: they are what the filter has made of them.
         for mail in mails.values():
             mail.looks_like_spam = mail.in_junk > 0
-    return Run(list(mails.values()), seconds, after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, in_mailboxes, written)
+    return Run(list(mails.values()), seconds, after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, in_mailboxes, written, stolen)

@@ -94,6 +94,8 @@ class Overload:
               f" suspect at most {result['suspect_max']:.1f} s; lost {result['lost']}; load {result['load_us']:.0f} us/mail", flush=True)
         if result["refusals"]:
             print("    not accepted: " + ", ".join(f"{count:,} at {where}" for where, count in sorted(result["refusals"].items())), flush=True)
+        if result.get("stolen", 0) >= 0.02:
+            print(f"    the host of this machine took {result['stolen']:.0%} of the cores' time, which makes delays much longer", flush=True)
         if result["untimed"]:
             print(f"    {result['untimed']:,} accepted mails are missing in the delays: the node's log does not tell when they came", flush=True)
         if self.limit and result["why_unlimited"]:
