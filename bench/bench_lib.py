@@ -73,7 +73,7 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def settle_disk():
+def settle_disk() -> None:
     """What the run before has left in the page cache is written now, and not during the next one."""
     os.sync()
 

@@ -26,7 +26,7 @@ import shutil
 import subprocess
 import sys
 
-from bench_lib import ROOT, WORK, Results, median, spread
+from bench_lib import ROOT, WORK, Results, median, settle_disk, spread
 
 FOLDER = os.path.join(WORK, "mffs")
 VOLUME = os.path.join(FOLDER, "volume")
@@ -83,7 +83,7 @@ def run_engine(engine, size, writers, seconds, *more):
     os.makedirs(PEER_FOLDER)
     answer = run_load(["--engine", engine, "--folder", PEER_FOLDER, "--seconds", str(seconds), "--warm-up", str(WARM_UP), *common])
     shutil.rmtree(PEER_FOLDER)
-    os.sync()  # What it leaves to write is not the next one's to bear.
+    settle_disk()
     return answer
 
 
