@@ -46,7 +46,7 @@ def percentile(values, percent):
 class Run:
     """All mails of a run that lasted so many seconds."""
 
-    def __init__(self, mails, seconds, load_seconds, in_mailboxes, written_bytes, stolen=0.0):
+    def __init__(self, mails, seconds, load_seconds, in_mailboxes, written_bytes, stolen):
         """`in_mailboxes`: how many copies the server says it has put into mailboxes. `written_bytes`: to its disk.
         `stolen`: the part of the time for which the machine's host took the cores away."""
         self.mails = mails
@@ -152,9 +152,9 @@ def load(server, seconds, beside=(), **options):
     os.makedirs(WORK, exist_ok=True)
     written_before = server.written_bytes()
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    stolen_before = stolen_seconds()
+    began, stolen_before = time.monotonic(), stolen_seconds()
     done = subprocess.run(command_of(server, seconds, **options), capture_output=True, text=True, check=False)
-    stolen = (stolen_seconds() - stolen_before) / seconds
+    stolen = (stolen_seconds() - stolen_before) / (time.monotonic() - began)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     if done.returncode != 0:
         sys.exit(f"mail_load failed: {done.stderr[:500]}")
