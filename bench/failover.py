@@ -16,10 +16,8 @@ Usage: failover.py [--rounds 20] [--accounts 8] [--real-passwords] [CASE ...]
 import argparse
 import contextlib
 import ctypes
-import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import time
@@ -29,12 +27,11 @@ from bench_lib import ROOT, WORK, Results
 from load_run import percentile
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
-from cluster_ledger import PASSWORD, Ledger
-from cluster_nodes import ANY_PORTS, ClusterNode, form, settle
+from cluster_ledger import Ledger
+from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, form, settle
 
 BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000}
 PAUSE = 0.025
-CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1"  # Of PASSWORD.
 NETWORK = "10.77.0"
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)
@@ -100,16 +97,12 @@ def make_nodes(stack: contextlib.ExitStack, is_wired: bool) -> list[ClusterNode]
     return nodes
 
 
-def add_account(node: ClusterNode, account: str, has_real_password: bool) -> None:
-    if has_real_password:
-        node.run("user", "add", account, "--password-stdin", stdin=PASSWORD + "\n")
+def add_accounts(node: ClusterNode, accounts: Sequence[str], have_real_passwords: bool) -> None:
+    if not have_real_passwords:
+        node.add_accounts(accounts)
         return
-    with socket.socket(socket.AF_UNIX) as control:
-        control.connect(os.path.join(node.folder, "control.sock"))
-        request = {"command": "user.restore", "address": account, "password_hash": CHEAP_HASH}
-        control.sendall(json.dumps(request).encode() + b"\n")
-        if not (answer := json.loads(control.makefile().readline()))["ok"]:
-            sys.exit(f"{account} was not made: {answer['error']}")
+    for account in accounts:
+        node.run("user", "add", account, "--password-stdin", stdin=PASSWORD + "\n")
 
 
 def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
@@ -145,8 +138,7 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
     with contextlib.ExitStack() as stack:
         nodes = make_nodes(stack, is_wired=case == "cut")
         accounts = [f"user{number}@example.test" for number in range(arguments.accounts)]
-        for account in accounts:
-            add_account(nodes[0], account, arguments.real_passwords)
+        add_accounts(nodes[0], accounts, arguments.real_passwords)
         form(nodes)
         ledger = Ledger(nodes, accounts, PAUSE)
         ledger.start()

@@ -29,7 +29,7 @@ posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net posthorn_mail Boost::json)
 posthorn_module(deliver/held COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
-posthorn_module(deliver DEPS posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_held posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
+posthorn_module(deliver DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_held posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
   posthorn_filter_sender)
 posthorn_module(smtp/server DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_queue posthorn_store posthorn_auth posthorn_routing posthorn_filter
   posthorn_deliver_held

@@ -10,9 +10,8 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
-from cluster_nodes import ClusterNode
+from cluster_nodes import PASSWORD, ClusterNode
 
-PASSWORD = "posthorn"
 PATIENCE = 30  # Seconds for one answer.
 BEFORE_ANOTHER_TRY = 0.005
 GONE = (OSError, EOFError, imaplib.IMAP4.error)  # Those of smtplib are OSErrors.

@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import time
 from collections.abc import Sequence
 from typing import Any
@@ -14,6 +15,7 @@ hostname = "node{number}.example.test"
 data_folder = "{folder}"
 [volume]
 size = "{volume_size}"
+{volume}
 [mail]
 domains = ["example.test"]
 postmaster = "alice@example.test"
@@ -48,30 +50,45 @@ password = "posthorn"
 PORTS = {"smtp": 2525, "submission": 2587, "pop3": 2110, "imap": 2143, "http": 2080, "cluster": 7770}
 ANY_PORTS = {name: 0 for name in PORTS if name != "cluster"}
 
+PASSWORD = "posthorn"
+CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1"  # Of that.
+
 Json = dict[str, Any]
 
 
 class ClusterNode(NodeProcess):
     """One of them, at the address `network`.`number`.
 
-    `ports`: other ones than those of PORTS. `mail`: more keys of [mail]. `more`: of [cluster], then other tables.
+    `ports`: other ones than those of PORTS. `volume`, `mail`: more keys of those tables. `more`: of [cluster], then other
+    tables.
     """
 
     def __init__(self, number: int, folder: str, ports: dict[str, int] | None = None, *, volume_size: str = "1GiB",
-                 network: str = "127.0.0", mail: str = "", more: str = "") -> None:
+                 network: str = "127.0.0", volume: str = "", mail: str = "", more: str = "") -> None:
         os.makedirs(folder, exist_ok=True)
         self.number = number
         self.ip = f"{network}.{number}"
         chosen = {**PORTS, **(ports or {})}
         self.cluster_address = f"{self.ip}:{chosen['cluster']}"
-        text = CONFIG.format(number=number, folder=folder, ip=self.ip, volume_size=volume_size, mail=mail, more=more,
-                             **chosen)
+        text = CONFIG.format(number=number, folder=folder, ip=self.ip, volume_size=volume_size, volume=volume,
+                             mail=mail, more=more, **chosen)
         super().__init__(folder, text + (ACCOUNTS if number == 1 else ""))
 
     def ask(self, *command: str) -> Json:
         """The answer of `posthorn cluster COMMAND`. Raises CalledProcessError."""
         answer: Json = json.loads(self.run("cluster", *command, "--json").stdout)
         return answer
+
+    def add_accounts(self, accounts: Sequence[str]) -> None:
+        """With PASSWORD, under a hash that costs next to nothing."""
+        with socket.socket(socket.AF_UNIX) as control:
+            control.connect(os.path.join(self.folder, "control.sock"))
+            answers = control.makefile()
+            for account in accounts:
+                request = {"command": "user.restore", "address": account, "password_hash": CHEAP_HASH}
+                control.sendall(json.dumps(request).encode() + b"\n")
+                if not (answer := json.loads(answers.readline()))["ok"]:
+                    raise AssertionError(f"{account} was not made: {answer['error']}")
 
     def is_member(self) -> bool:
         return os.path.exists(os.path.join(self.folder, "cluster-memory"))
@@ -87,16 +104,18 @@ def map_voters(status: Json) -> list[int]:
 
 
 def settled_server(nodes: Sequence[ClusterNode]) -> ClusterNode | None:
-    """The node that serves clients, if all of `nodes` name it, have all mail, and those vote who should. Else None."""
-    statuses = [node.ask("status") for node in nodes]
+    """The node that serves clients, if all of `nodes` name it, have all that they should, and those vote who should. Else None."""
+    statuses = []
+    for node in nodes:
+        statuses.append(status := node.ask("status"))
+        if status["partitions"]["settled"] < status["partitions"]["all"]:
+            return None
     by_number = {status["node"]: node for status, node in zip(statuses, nodes)}
     homes = {status["serves_clients"] for status in statuses}
     for status in statuses:
         every = status["partitions"]["all"]
-        has_all = {row["node"] for row in status["nodes"] if row.get("copies") == every}
-        if status["partitions"]["settled"] < every or not has_all.issuperset(by_number):
-            return None
-        if len(map_voters(status)) < (3 if len(nodes) >= 3 else 1):
+        has_all = {row["node"] for row in status["nodes"] if row.get("copies") == row.get("should_have", every)}
+        if not has_all.issuperset(by_number) or len(map_voters(status)) < (3 if len(nodes) >= 3 else 1):
             return None
     return by_number.get(homes.pop()) if len(homes) == 1 else None
 
@@ -111,7 +130,7 @@ def settle(nodes: Sequence[ClusterNode], seconds: float = 120) -> ClusterNode:
     return home
 
 
-def form(nodes: Sequence[ClusterNode]) -> ClusterNode:
+def form(nodes: Sequence[ClusterNode], seconds: float = 120) -> ClusterNode:
     """Makes running nodes one cluster, those that are not yet in it. Returns the one that serves, as settle()."""
     first, *others = nodes
     if not first.is_member():
@@ -119,4 +138,4 @@ def form(nodes: Sequence[ClusterNode]) -> ClusterNode:
     for node in others:
         if not node.is_member():
             node.join(first)
-    return settle(nodes)
+    return settle(nodes, seconds)

@@ -36,24 +36,6 @@ json::array TextsJson(const std::vector<std::string>& texts) {
   return array;
 }
 
-// The node that serves clients leads all partitions that it has.
-cluster::map::Reports ReportsOf(const cluster::member::Member& member) {
-  cluster::map::Reports reports;
-  const cluster::map::UserMap& map = member.map().map();
-  const raft::NodeId home = member.Home().value_or(member.self());
-  for (const auto& [id, node] : map.nodes) {
-    cluster::map::NodeReport& report = reports.nodes[id];
-    if (id != member.self()) report.silent_for = member.FactsOf(id).silent_for;
-  }
-  for (const auto& [id, partition] : map.partitions) {
-    cluster::map::PartitionReport& report = reports.partitions[id];
-    const bool is_at_home = std::ranges::find(partition.copies, home) != partition.copies.end();
-    if (!partition.copies.empty()) report.leader = is_at_home ? home : partition.copies.front();
-    report.copies = partition.copies;
-  }
-  return reports;
-}
-
 }  // namespace
 
 void ClusterCommands::AddTo(CommandTable* table) {
@@ -74,7 +56,7 @@ void ClusterCommands::AddTo(CommandTable* table) {
   add_state("cluster.drain", State::kDraining);
   add_state("cluster.undrain", State::kActive);
   add_state("cluster.remove", State::kRemoved);
-  add("cluster.force", Effect::kChanges, &ClusterCommands::Force);
+  add("cluster.force", Effect::kChanges, &ClusterCommands::Force, {"begin_empty"});
   add("cluster.share", Effect::kChanges, &ClusterCommands::Share);
   add("cluster.map", Effect::kReads, &ClusterCommands::Map);
   add("cluster.plan", Effect::kReads, &ClusterCommands::Plan);
@@ -148,9 +130,10 @@ ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments argumen
   co_return co_await Status(Arguments({}));
 }
 
-ClusterCommands::Answer ClusterCommands::Force(Arguments) {
+ClusterCommands::Answer ClusterCommands::Force(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  CO_RETURN_IF_ERROR(co_await member->Force());
+  ASSIGN_OR_CO_RETURN(const bool may_begin_empty, arguments.Flag("begin_empty"));
+  CO_RETURN_IF_ERROR(co_await member->Force(may_begin_empty));
   co_return co_await Status(Arguments({}));
 }
 
@@ -164,9 +147,7 @@ ClusterCommands::Answer ClusterCommands::Map(Arguments) {
 ClusterCommands::Answer ClusterCommands::Plan(Arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   json::array moves;
-  for (const cluster::map::Move& move : cluster::map::Plan(member->map().map(), ReportsOf(*member))) {
-    moves.push_back(MoveJson(move));
-  }
+  for (const cluster::map::Move& move : member->PlanMoves()) moves.push_back(MoveJson(move));
   co_return json::object{{"moves", std::move(moves)}};
 }
 

@@ -62,6 +62,7 @@ std::string RoleCell(const json::object& node, const json::object& status) {
   } else if (CountIn(node, "node") == CountIn(status, "serves_clients")) {
     chips += Chip("claimed", "serves");
   }
+  if (CountIn(node, "leads") > 0) chips += Chip("", fmt::format("leads {}", CountIn(node, "leads")));
   if (CountIn(node, "votes") > 0) chips += Chip("waiting", "votes");
   if (node.contains("votes") && CountIn(node, "votes") == 0) chips += Chip("", "follows");
   if (node.at("leads_map").as_bool()) chips += Chip("", "leads the map");
@@ -82,12 +83,12 @@ std::string LoadCells(const json::object& node) {
              CountIn(load, "changes_per_second"), CountIn(load, "connections"));
 }
 
-std::string NodesTable(const json::object& status, std::uint64_t partitions) {
+std::string NodesTable(const json::object& status) {
   std::string rows;
   for (const json::value& row : status.at("nodes").as_array()) {
     const json::object& node = row.as_object();
     const std::uint64_t copies = CountIn(node, "copies");
-    // Only a node that serves knows them.
+    const std::uint64_t partitions = CountIn(node, "should_have");
     const std::string copies_cell =
         node.contains("copies")
             ? MeterCell("in step", fmt::format("{} of {}", copies, partitions), copies, partitions, true)
@@ -103,22 +104,22 @@ std::string NodesTable(const json::object& status, std::uint64_t partitions) {
       rows);
 }
 
-std::string ClusterSummary(const json::object& status, std::uint64_t partitions) {
+std::string ClusterSummary(const json::object& status) {
   const auto fact = [](std::string_view name, const std::string& value, bool is_good) {
     return fmt::format(R"(<div><dt>{}</dt><dd{}>{}</dd></div>)", name, is_good ? "" : R"( class="bad")", value);
   };
   const json::array& nodes = status.at("nodes").as_array();
   std::size_t linked = 0;
-  std::size_t with_all = 0;
-  for (const json::value& node : nodes) {
-    linked += node.at("is_linked").as_bool() ? 1 : 0;
-    with_all += CountIn(node.as_object(), "copies") == partitions ? 1 : 0;
-  }
+  for (const json::value& node : nodes) linked += node.at("is_linked").as_bool() ? 1 : 0;
+  const json::value* const counts = status.if_contains("partitions");
+  const std::uint64_t all = counts == nullptr ? 0 : CountIn(counts->as_object(), "all");
+  const std::uint64_t safe = counts == nullptr ? 0 : CountIn(counts->as_object(), "safe");
   const std::uint64_t home = CountIn(status, "serves_clients");
-  return fmt::format(R"(<dl id="summary" class="facts">{}{}{}</dl>)",
-                     fact("clients are served by", home == 0 ? "nobody" : fmt::format("node {}", home), home != 0),
-                     fact("nodes that answer", fmt::format("{} of {}", linked, nodes.size()), linked == nodes.size()),
-                     home == 0 ? "" : fact("copies of all mail", std::to_string(with_all), with_all == nodes.size()));
+  return fmt::format(
+      R"(<dl id="summary" class="facts">{}{}{}</dl>)",
+      fact("clients are served by", home == 0 ? "nobody" : fmt::format("node {}", home), home != 0),
+      fact("nodes that answer", fmt::format("{} of {}", linked, nodes.size()), linked == nodes.size()),
+      home == 0 ? "" : fact("partitions with three copies", fmt::format("{} of {}", safe, all), safe == all));
 }
 
 std::string ClusterMain(const json::object& status) {
@@ -126,10 +127,7 @@ std::string ClusterMain(const json::object& status) {
   for (const json::value& warning : status.at("warnings").as_array()) {
     base::AppendFormat(&warnings, "<li>{}</li>", EscapeHtml(warning.as_string()));
   }
-  const json::value* const counts = status.if_contains("partitions");
-  const std::uint64_t partitions = counts == nullptr ? 0 : CountIn(counts->as_object(), "all");
-  return fmt::format(R"({}<ul id="warnings">{}</ul>{})", ClusterSummary(status, partitions), warnings,
-                     NodesTable(status, partitions));
+  return fmt::format(R"({}<ul id="warnings">{}</ul>{})", ClusterSummary(status), warnings, NodesTable(status));
 }
 
 }  // namespace

@@ -67,30 +67,6 @@ std::string_view PartIn(const raft::Members& members, NodeId node) {
   return std::ranges::any_of(members.learners, is_on) ? "follows" : "";
 }
 
-struct PutMove {
-  json::object& out;
-
-  void operator()(const cluster::map::Place& place) {
-    out["move"] = "place";
-    out["partition"] = place.partition.value();
-    out["from"] = Numbers(place.before);
-    out["to"] = Numbers(place.copies);
-  }
-  void operator()(const cluster::map::HandOver& hand_over) {
-    out["move"] = "hand_over";
-    out["partition"] = hand_over.partition.value();
-    out["to"] = Numbers({hand_over.to});
-  }
-  void operator()(const cluster::map::End& end) {
-    out["move"] = "end";
-    out["partition"] = end.partition.value();
-  }
-  void operator()(const cluster::map::Forget& forget) {
-    out["move"] = "forget";
-    out["node"] = forget.node.value();
-  }
-};
-
 }  // namespace
 
 json::object StatusJson(const cluster::member::Member& member, const cluster::member::CopyCounts& counts) {
@@ -111,7 +87,9 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
     if (!facts.trouble.empty()) row["trouble"] = JsonText(facts.trouble);
     if (const auto copies = counts.nodes.find(id); copies != counts.nodes.end()) {
       row["copies"] = copies->second.in_step;
+      row["should_have"] = copies->second.members;
       row["votes"] = copies->second.votes;
+      row["leads"] = copies->second.leads;
     }
     nodes.push_back(std::move(row));
   }
@@ -121,16 +99,19 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
                    {"map_index", map.applied().value()},
                    {"map_changes_members", map.members().IsJoint()},
                    {"serves_clients", member.Home().value_or(member.self()).value()},
+                   {"is_spread", map.map().Spreads()},
                    {"has_one_copy", counts.lacks_second},
                    {"needs_restart", member.copies() == nullptr},
                    {"nodes", std::move(nodes)}};
   if (member.copies() != nullptr) {
     const cluster::member::CopyCounts own = member.copies()->Count();
-    out["partitions"] = json::object{{"here", own.here},
-                                     {"led_here", own.led},
-                                     {"safe", counts.safe},
-                                     {"settled", counts.settled},
-                                     {"all", own.all}};
+    out["partitions"] =
+        json::object{{"here", own.here},
+                     {"led_here", own.nodes.contains(member.self()) ? own.nodes.at(member.self()).leads : 0},
+                     {"led", counts.led},
+                     {"safe", counts.safe},
+                     {"settled", counts.settled},
+                     {"all", own.all}};
   }
   if (!member.failure().empty()) out["failure"] = JsonText(member.failure());
   return out;
@@ -171,10 +152,12 @@ json::object MapJson(const UserMap& map) {
 }
 
 json::object MoveJson(const cluster::map::Move& move) {
-  json::object out;
-  std::visit(PutMove{out}, move.what);
-  out["why"] = JsonText(move.why);
-  return out;
+  const auto& place = std::get<cluster::map::Place>(move.what);
+  return {{"move", "place"},
+          {"partition", place.partition.value()},
+          {"from", Numbers(place.before)},
+          {"to", Numbers(place.copies)},
+          {"why", JsonText(move.why)}};
 }
 
 }  // namespace admin

@@ -20,6 +20,9 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
     warnings->push_back(fmt::format("the clocks of node {} and this one differ by {} s; run an NTP client",
                                     node.value(), off.count() / 1000));
   }
+  if (facts.is_linked && facts.pulse && facts.pulse->disk != cluster::member::DiskPace::kWell) {
+    warnings->push_back(fmt::format("the disk of node {} is much slower than the others; see its log", node.value()));
+  }
   const std::vector<std::string> keys = config.differences_of(node);
   if (keys.empty()) return;
   warnings->push_back(fmt::format("the files of node {} differ from the cluster's configuration in {}", node.value(),
@@ -36,6 +39,12 @@ std::vector<std::string> WarningsOf(const cluster::member::Member& member, const
     warnings.emplace_back(
         "only the node that serves has all mail: no other one is in step. With cluster.copies_min = 2 "
         "new mail is refused meanwhile");
+  }
+  if (member.Home() != raft::NodeId() && counts.led < counts.all) {
+    warnings.push_back(fmt::format(
+        "nobody leads {} partitions: their users cannot log in, and mail for them is put off. If that lasts, two of the "
+        "three nodes that have them are missing: start one, or see `posthorn cluster force`",
+        counts.all - counts.led));
   }
   if (member.copies() == nullptr) {
     warnings.emplace_back(

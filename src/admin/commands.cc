@@ -12,13 +12,13 @@ async::Task<base::Result<boost::json::object>> TakeCheckpoint(mffs::Volume* volu
 }  // namespace
 
 Commands::Commands(async::Executor executor, const NodeParts& parts)
-    : users_({.store = parts.store,
+    : users_({.mail = parts.mail,
               .authenticator = parts.authenticator,
               .hashing = parts.hashing,
               .domains = parts.domains,
               .recipient_delimiter = parts.recipient_delimiter,
               .is_bypassed = parts.is_bypassed}),
-      mailboxes_(executor, {.store = parts.store,
+      mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,
                             .volume_id = parts.volume_id,
                             .uidl_format = parts.uidl_format,
@@ -38,7 +38,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .warnings = parts.warnings,
                .notes = parts.notes,
                .serving = parts.serving}),
-      trace_(parts.history, parts.queue, parts.clock),
+      trace_(parts.history, parts.queue, parts.clock, parts.cluster),
       dkim_(parts.signing_keys, parts.domains),
       learn_(parts.teacher) {
   users_.AddTo(&table_);

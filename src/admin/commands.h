@@ -24,11 +24,13 @@ namespace admin {
 
 // The parts of a node that commands work on. The pointers are borrowed and outlive the Commands.
 struct NodeParts {
-  store::MailStore* store;
+  gateway::Client* mail;
+  store::MailStore* store;  // What this node has of it.
   queue::MailQueue* queue;
   mffs::Volume* volume;
   const replog::Log* log;
   history::History* history = nullptr;  // Null: nothing can be traced.
+  cluster::member::Cluster* cluster = nullptr;
   auth::Authenticator* authenticator;
   async::WorkerPool* hashing;  // auth::HashPassword takes a tenth of a second.
   const base::Clock* clock;

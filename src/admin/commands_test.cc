@@ -62,9 +62,12 @@ class CommandsTest : public testing::Test {
     Must(Run(log_->Recover(store_.get(), &*queue_)));
     directory_.emplace(store_.get());
     authenticator_.emplace(&*directory_, &clock_, auth::AuthenticatorOptions{});
+    mail_.emplace(
+        gateway::Client::Engine{.executor = executor(), .log = &*log_, .store = store_.get(), .queue = &*queue_});
     commands_.emplace(
         executor(),
-        NodeParts{.store = store_.get(),
+        NodeParts{.mail = &*mail_,
+                  .store = store_.get(),
                   .queue = &*queue_,
                   .volume = volume_.get(),
                   .log = &*log_,
@@ -133,6 +136,7 @@ class CommandsTest : public testing::Test {
   std::unique_ptr<mffs::Volume> volume_;
   std::optional<replog::Log> log_;
   std::unique_ptr<store::MailStore> store_;
+  std::optional<gateway::Client> mail_;
   std::optional<queue::MailQueue> queue_;
   std::optional<StoreDirectory> directory_;
   std::optional<auth::Authenticator> authenticator_;

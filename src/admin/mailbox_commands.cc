@@ -61,8 +61,8 @@ void MailboxCommands::AddTo(CommandTable* table) {
 async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(std::string address) {
   ASSIGN_OR_CO_RETURN(const mail::Address parsed, mail::Address::Parse(address, {.utf8 = true}));
   const std::string key = parsed.CanonicalKey();
-  if (const auto known = parts_.store->FindCachedAccount(key); known.has_value()) co_return *known;
-  const auto account = co_await parts_.store->FindAccount(key);
+  if (const auto known = parts_.mail->FindKnownAccount(key); known.has_value()) co_return *known;
+  const auto account = co_await parts_.mail->FindAccount(key);
   if (!account && account.error().code() == Errc::kNotFound) {
     co_return Error(Errc::kNotFound,
                     fmt::format("there is no account {}; `posthorn user add {}` makes it", address, address));
@@ -76,7 +76,7 @@ MailboxCommands::Answer MailboxCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string after, arguments.OptionalText("after", kNameBytesMax));
   ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
   ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
-  ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await parts_.store->ListMailboxes(account));
+  ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await parts_.mail->ListMailboxes(account));
   json::array rows;
   for (const store::Mailbox& mailbox : mailboxes) {
     if (rows.size() == limit) break;
@@ -101,24 +101,24 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   if (subscribed != nullptr && !subscribed->is_bool()) {
     co_return Error(Errc::kInvalid, "the argument \"subscribed\" must be true or false");
   }
-  auto mailbox = co_await parts_.store->FindMailbox(account, name);
+  auto mailbox = co_await parts_.mail->FindMailbox(account, name);
   if (!mailbox && mailbox.error().code() == Errc::kNotFound) {
-    const auto made = co_await parts_.store->CreateMailbox(account, name);
+    const auto made = co_await parts_.mail->CreateMailbox(account, name);
     if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());
-    mailbox = co_await parts_.store->FindMailbox(account, name);
+    mailbox = co_await parts_.mail->FindMailbox(account, name);
   }
   CO_RETURN_IF_ERROR(mailbox);
   Result<> set;
   if (uid_validity != 0 || uid_next != 0) {
-    set = co_await parts_.store->SetUids(mailbox->id, static_cast<std::uint32_t>(uid_validity),
-                                         static_cast<std::uint32_t>(uid_next));
+    set = co_await parts_.mail->SetUids(mailbox->id, static_cast<std::uint32_t>(uid_validity),
+                                        static_cast<std::uint32_t>(uid_next));
     const bool is_refused = !set && (set.error().code() == Errc::kExists || set.error().code() == Errc::kInvalid);
     if (!set && !is_refused) co_return Error(set.error());
   }
   if (subscribed != nullptr && subscribed->get_bool() != mailbox->subscribed) {
-    CO_RETURN_IF_ERROR(co_await parts_.store->Subscribe(account, name, subscribed->get_bool()));
+    CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, name, subscribed->get_bool()));
   }
-  ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.store->MailboxState(mailbox->id));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox->id));
   json::object answer = ToJson(state);
   answer["message_bytes_max"] = *parts_.message_bytes_max;
   answer["uids_kept"] = set.has_value();
@@ -130,7 +130,7 @@ MailboxCommands::Answer MailboxCommands::Mails(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
   ASSIGN_OR_CO_RETURN(const std::uint64_t after, NumberIn(arguments.members(), "after", UINT32_MAX - 1));
   ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(const auto messages, co_await parts_.store->ListMessages(
+  ASSIGN_OR_CO_RETURN(const auto messages, co_await parts_.mail->ListMessages(
                                                mailbox, static_cast<std::uint32_t>(after) + 1, UINT32_MAX, limit));
   json::array rows;
   for (const store::Message& message : messages) rows.push_back(ToJson(message));
@@ -144,7 +144,7 @@ MailboxCommands::Answer MailboxCommands::Read(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
   ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
   ASSIGN_OR_CO_RETURN(const std::uint64_t offset, NumberIn(arguments.members(), "offset", INT64_MAX));
-  ASSIGN_OR_CO_RETURN(const std::string bytes, co_await parts_.store->ReadMessage(mailbox, uid, offset, kReadBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string bytes, co_await parts_.mail->ReadMessage(mailbox, uid, offset, kReadBytesMax));
   json::object answer;
   answer["base64"] = base::EncodeBase64(bytes);
   co_return answer;
@@ -167,7 +167,7 @@ MailboxCommands::Answer MailboxCommands::ReadMany(Arguments arguments) {
   std::ranges::sort(uids);
   const auto repeated = std::ranges::unique(uids);
   uids.erase(repeated.begin(), repeated.end());
-  ASSIGN_OR_CO_RETURN(const auto texts, co_await parts_.store->ReadMany(mailbox, uids, store::MailPart::kWhole));
+  ASSIGN_OR_CO_RETURN(const auto texts, co_await parts_.mail->ReadMany(mailbox, uids, store::MailPart::kWhole));
   json::array mails;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < uids.size(); ++i) {
@@ -195,7 +195,7 @@ MailboxCommands::Answer MailboxCommands::Known(Arguments arguments) {
     origins.push_back(origin);
   }
   ASSIGN_OR_CO_RETURN(const std::vector<store::KnownOrigin> known,
-                      co_await parts_.store->FindOrigins(mailbox, std::move(origins)));
+                      co_await parts_.mail->FindOrigins(mailbox, std::move(origins)));
   json::string digits;
   json::array uids;
   for (const store::KnownOrigin& origin : known) {

@@ -15,9 +15,9 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/result.h"
+#include "gateway/client.h"
 #include "pop3/proto/uidl_format.h"
 #include "replog/log.h"
-#include "store/mail_store.h"
 
 namespace admin {
 
@@ -28,7 +28,7 @@ class MailboxCommands {
  public:
   // As in NodeParts.
   struct Parts {
-    store::MailStore* store;
+    gateway::Client* mail;
     const replog::Log* log;
     std::string volume_id;
     pop3::UidlFormat uidl_format;

@@ -45,7 +45,7 @@ class MailboxCommandsTest : public testing::Test {
  protected:
   MailboxCommandsTest() {
     rig_.AddAccount(kAlice);
-    commands_.emplace(rig_.executor(), MailboxCommands::Parts{.store = &rig_.store(),
+    commands_.emplace(rig_.executor(), MailboxCommands::Parts{.mail = &mail_,
                                                               .log = &rig_.log(),
                                                               .volume_id = "a volume",
                                                               .uidl_format = {},
@@ -84,6 +84,7 @@ class MailboxCommandsTest : public testing::Test {
 
   const std::uint64_t message_bytes_max_ = 1000;
   store::TestNode rig_;
+  gateway::Client mail_{{.executor = rig_.executor(), .log = &rig_.log(), .store = &rig_.store()}};
   CommandTable table_;
   std::optional<MailboxCommands> commands_;
 };

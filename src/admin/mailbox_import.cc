@@ -43,7 +43,7 @@ struct MailboxCommands::Batch {
 
 MailboxCommands::Answer MailboxCommands::Import(Arguments arguments, RequestBody* body) {
   ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.store->MailboxState(mailbox));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox));
   ASSIGN_OR_CO_RETURN(std::vector<IncomingMail> mails, ParseMails(arguments, state.uid_validity));
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto batch = std::make_shared<Batch>(executor, mails.size());
@@ -82,8 +82,7 @@ MailboxCommands::Answer MailboxCommands::ImportFlags(Arguments arguments) {
     ASSIGN_OR_CO_RETURN(message.origin, ParseOrigin(origin));
     ASSIGN_OR_CO_RETURN(message.flags, ParseFlags(mail->if_contains("flags")));
   }
-  ASSIGN_OR_CO_RETURN(const store::FlagsImported done,
-                      co_await parts_.store->ImportFlags(mailbox, std::move(messages)));
+  ASSIGN_OR_CO_RETURN(const store::FlagsImported done, co_await parts_.mail->ImportFlags(mailbox, std::move(messages)));
   co_return json::object{{"changed", done.changed}, {"kept", done.kept}, {"refused", done.refused}};
 }
 
@@ -138,7 +137,7 @@ Task<Result<replog::Body>> MailboxCommands::Receive(std::uint64_t size_bytes, Re
   } else if (auto admitted = parts_.log->Admit(mffs::Stream::kMailbox, size_bytes); !admitted) {
     failure = std::move(admitted).error();
   }
-  store::IncomingMessage message(parts_.store->NewBody(), size_bytes);
+  store::IncomingMessage message(parts_.mail->NewBody(mffs::Need::kNew, mffs::Stream::kMailbox), size_bytes);
   std::string unwanted;
   while (size_bytes > 0) {
     if (!failure.has_value()) {
@@ -159,7 +158,7 @@ Task<Result<replog::Body>> MailboxCommands::Receive(std::uint64_t size_bytes, Re
 
 Task<void> MailboxCommands::Store(store::MailboxId mailbox, store::ImportedMessage message, replog::Body body,
                                   std::shared_ptr<Batch> batch, std::size_t position) {
-  const auto imported = co_await parts_.store->Import(mailbox, std::move(message), std::move(body));
+  const auto imported = co_await parts_.mail->Import(mailbox, std::move(message), std::move(body));
   json::object& outcome = batch->outcomes[position];
   if (imported) {
     outcome["uid"] = imported->uid;

@@ -61,7 +61,7 @@ async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* argumen
   const auto address = mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true});
   if (!address) co_return Error(address.error()).In("--user " + text);
   std::string account = address->CanonicalKey();
-  const auto found = co_await store_->FindAccount(account);
+  const auto found = co_await mail_->FindAccount(account);
   if (!found) {
     if (found.error().code() != Errc::kNotFound) co_return Error(found.error());
     co_return Error(Errc::kNotFound, fmt::format("there is no account {}; `posthorn user list` shows all", account));

@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "filter/known_keeper.h"
 #include "filter/known_senders.h"
-#include "store/mail_store.h"
+#include "gateway/client.h"
 
 namespace admin {
 
@@ -17,8 +17,8 @@ namespace admin {
 class SenderCommands {
  public:
   // All borrowed.
-  SenderCommands(const filter::KnownSenders* senders, filter::KnownKeeper* keeper, store::MailStore* store)
-      : senders_(senders), keeper_(keeper), store_(store) {}
+  SenderCommands(const filter::KnownSenders* senders, filter::KnownKeeper* keeper, gateway::Client* mail)
+      : senders_(senders), keeper_(keeper), mail_(mail) {}
 
   void AddTo(CommandTable* table);
 
@@ -32,7 +32,7 @@ class SenderCommands {
 
   const filter::KnownSenders* senders_;
   filter::KnownKeeper* keeper_;
-  store::MailStore* store_;
+  gateway::Client* mail_;
 };
 
 }  // namespace admin

@@ -4,12 +4,17 @@
 #include <chrono>
 #include <functional>
 #include <utility>
+#include <vector>
 
 #include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "admin/json_values.h"
 #include "admin/mailbox_json.h"
 #include "admin/trace_json.h"
+#include "admin/trace_union.h"
+#include "async/side_by_side.h"
 #include "mail/ascii.h"
 
 namespace admin {
@@ -70,15 +75,52 @@ std::size_t RowsOf(const history::TracedMail& mail) {
   return rows;
 }
 
+Result<json::object> ObjectIn(std::string_view text) {
+  boost::system::error_code code;
+  json::value value = json::parse(text, code);
+  if (code || !value.is_object()) return Error(Errc::kCorrupt, "another node said what is no object of JSON");
+  return std::move(value.get_object());
+}
+
+async::Task<void> AddAnswerOf(cluster::member::Member* member, raft::NodeId node, std::string question,
+                              TraceUnion* all) {
+  const Result<std::string> said = co_await member->AskOfHistory(node, std::move(question));
+  Result<json::object> answer = said ? ObjectIn(*said) : Error(said.error());
+  if (answer) co_return all->Add(*std::move(answer));
+  all->AddSilent(node.value());
+}
+
 }  // namespace
 
 void TraceCommand::AddTo(CommandTable* table) {
   table->Add("trace.find", {.effect = Effect::kReads,
                             .arguments = {"id", "address", "from", "to", "since", "until", "limit"},
                             .handler = std::bind_front(&TraceCommand::Find, this)});
+  if (cluster_ != nullptr) cluster_->SetTraceHost(std::bind_front(&TraceCommand::AnswerNode, this));
 }
 
 async::Task<Result<json::object>> TraceCommand::Find(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(arguments));
+  cluster::member::Member* const member = cluster_ == nullptr ? nullptr : cluster_->member();
+  if (member == nullptr) co_return own;
+  TraceUnion all(QueryOf(arguments)->limit);
+  all.Add(std::move(own));
+  std::vector<async::Task<void>> questions;
+  for (const auto& [node, described] : member->map().map().nodes) {
+    if (node != member->self())
+      questions.push_back(AddAnswerOf(member, node, json::serialize(arguments.members()), &all));
+  }
+  co_await async::SideBySide(std::move(questions));
+  co_return all.Take();
+}
+
+async::Task<Result<std::string>> TraceCommand::AnswerNode(std::string question) {
+  ASSIGN_OR_CO_RETURN(json::object members, ObjectIn(question));
+  ASSIGN_OR_CO_RETURN(const json::object found, co_await FindHere(Arguments(std::move(members))));
+  co_return json::serialize(found);
+}
+
+async::Task<Result<json::object>> TraceCommand::FindHere(Arguments arguments) {
   if (history_ == nullptr || !history_->is_on()) {
     co_return Error(Errc::kUnsupported,
                     "no history is kept: set history.keep_days to more than 0 and restart the node");

@@ -81,7 +81,7 @@ UserCommands::Answer UserCommands::Add(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string address,
                       AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
   ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
-  const auto account = co_await parts_.store->CreateAccount(address, std::move(made));
+  const auto account = co_await parts_.mail->CreateAccount(address, std::move(made));
   if (!account && account.error().code() == Errc::kExists) {
     co_return Error(Errc::kExists,
                     fmt::format("the account {} exists; `posthorn user passwd` sets its password", address));
@@ -99,7 +99,7 @@ UserCommands::Answer UserCommands::Restore(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(std::string scram_keys, arguments.OptionalText("scram_keys", store::kScramKeysBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address,
                       AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
-  const auto account = co_await parts_.store->CreateAccount(
+  const auto account = co_await parts_.mail->CreateAccount(
       address, {.password_hash = std::move(password_hash), .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
   if (!existed) CO_RETURN_IF_ERROR(account);
@@ -112,7 +112,7 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
   ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
-  auto set = co_await parts_.store->SetCredentials(address, std::move(made));
+  auto set = co_await parts_.mail->SetCredentials(address, std::move(made));
   if (!set && set.error().code() == Errc::kNotFound) co_return NoAccount(address);
   CO_RETURN_IF_ERROR(set);
   parts_.authenticator->Forget(address);
@@ -124,7 +124,7 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
 UserCommands::Answer UserCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
-  auto removed = co_await parts_.store->RemoveAccount(address);
+  auto removed = co_await parts_.mail->RemoveAccount(address);
   if (!removed && removed.error().code() == Errc::kNotFound) co_return NoAccount(address);
   CO_RETURN_IF_ERROR(removed);
   parts_.authenticator->Forget(address);
@@ -139,14 +139,14 @@ UserCommands::Answer UserCommands::Quota(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string bytes_max, arguments.OptionalText("bytes_max", kLimitBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string mails_max, arguments.OptionalText("mails_max", kLimitBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
-  auto account = co_await parts_.store->FindAccount(address);
+  auto account = co_await parts_.mail->FindAccount(address);
   if (!account && account.error().code() == Errc::kNotFound) co_return NoAccount(address);
   CO_RETURN_IF_ERROR(account);
   if (bytes_max.empty() && mails_max.empty()) co_return ToJson(*account);
   store::OwnQuota own = account->own_quota;
   CO_RETURN_IF_ERROR(ReadLimit("bytes_max", bytes_max, &own.bytes));
   CO_RETURN_IF_ERROR(ReadLimit("mails_max", mails_max, &own.mails));
-  auto set = co_await parts_.store->SetQuota(address, own);
+  auto set = co_await parts_.mail->SetQuota(address, own);
   if (!set && set.error().code() == Errc::kNotFound) co_return NoAccount(address);
   CO_RETURN_IF_ERROR(set);
   account->own_quota = own;
@@ -155,7 +155,7 @@ UserCommands::Answer UserCommands::Quota(Arguments arguments) {
 
 // Limits that are 0 are none.
 json::object UserCommands::ToJson(const store::Account& account) const {
-  const store::QuotaLimits limits = store::LimitsOf(account.own_quota, parts_.store->quota_rule().limits);
+  const store::QuotaLimits limits = store::LimitsOf(account.own_quota, parts_.mail->quota_rule().limits);
   json::object out;
   out["address"] = JsonText(account.address);
   out["mails"] = account.usage.mails;
@@ -172,7 +172,7 @@ json::object UserCommands::ToJson(const store::Account& account) const {
 UserCommands::Answer UserCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(std::string after, arguments.OptionalText("after", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(const auto accounts, co_await parts_.store->ListAccounts(std::move(after), limit));
+  ASSIGN_OR_CO_RETURN(const auto accounts, co_await parts_.mail->ListAccounts(std::move(after), limit));
   json::array rows;
   for (const store::Account& account : accounts) rows.push_back(ToJson(account));
   json::object answer;
@@ -185,7 +185,7 @@ async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
   // An account may have been made of characters that nobody sees.
   if (const auto literal = mail::Address::Parse(text, {.utf8 = true}); literal && !mail::IsAscii(text)) {
     std::string address = literal->CanonicalKey();
-    if (co_await parts_.store->FindAccount(address)) co_return address;
+    if (co_await parts_.mail->FindAccount(address)) co_return address;
   }
   ASSIGN_OR_CO_RETURN(const mail::Address typed, mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true}));
   co_return typed.CanonicalKey();

@@ -11,7 +11,7 @@
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/result.h"
-#include "store/mail_store.h"
+#include "gateway/client.h"
 
 namespace admin {
 
@@ -21,7 +21,7 @@ class UserCommands {
  public:
   // As in NodeParts.
   struct Parts {
-    store::MailStore* store;
+    gateway::Client* mail;
     auth::Authenticator* authenticator;
     async::WorkerPool* hashing;
     const std::vector<std::string>* domains;

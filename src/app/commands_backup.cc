@@ -20,7 +20,9 @@
 #include "async/shard.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
+#include "node/cluster.h"
 #include "node/config_files.h"
+#include "node/hosting.h"
 #include "node/version.h"
 #include "salvage/backup.h"
 
@@ -61,8 +63,27 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
 std::vector<std::string> FilesToCopy(const std::string& config_path, const node::NodeConfig& config) {
   std::vector<std::string> files{config_path};
   for (const node::NamedFile& named : node::FilesOf(config)) files.push_back(named.path);
+  std::error_code failed;
+  if (fs::exists(node::ClusterMemoryPath(config), failed)) files.push_back(node::ClusterMemoryPath(config));
   for (std::string& file : files) file = fs::absolute(file).lexically_normal().string();
   return files;
+}
+
+bool IsClusterMemory(const std::string& path) {
+  return fs::path(path).filename() == fs::path(node::ClusterMemoryPath({})).filename();
+}
+
+// A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
+Result<bool> RestorePartInCluster(const std::string& folder, const salvage::BackupRun& run,
+                                  const node::NodeConfig& config) {
+  const auto memory = std::ranges::find_if(run.files, IsClusterMemory);
+  if (memory == run.files.end()) return false;
+  std::error_code failed;
+  // One that is there is newer, and notices that the volume was set back.
+  if (fs::exists(node::ClusterMemoryPath(config), failed)) return true;
+  fs::create_directories(config.data_folder, failed);
+  RETURN_IF_ERROR(node::RestoreClusterMemory(folder + "/configuration" + *memory, config));
+  return true;
 }
 
 json::object ToJson(const std::string& name, const salvage::BackupReport& report) {
@@ -160,6 +181,9 @@ int BackupSubcommands::Backup() {
   } else if (!is_quiet_) {
     invocation_->Print(fmt::format("backup {} in {}: {}, of which {} were new\n", name, folder_,
                                    ReadableBytes(report->bytes), ReadableBytes(report->bytes_copied)));
+    if (std::ranges::any_of(FilesToCopy(invocation_->ConfigPath(), *config), IsClusterMemory)) {
+      invocation_->Print("in a cluster of more than three nodes each has a part of the mail: back up all of them\n");
+    }
   }
   return report->files_missing.empty() && report->sectors_unreadable == 0 ? kExitOk : kExitFailed;
 }
@@ -213,7 +237,7 @@ Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
   std::vector<std::string> restored;
   for (const std::string& path : run.files) {
     std::error_code failed;
-    if (fs::exists(path, failed)) continue;
+    if (fs::exists(path, failed) || IsClusterMemory(path)) continue;
     fs::create_directories(fs::path(path).parent_path(), failed);
     if (!fs::copy_file(folder_ + "/configuration" + path, path, failed)) {
       return base::ErrnoError("bring back " + path, failed.value());
@@ -278,12 +302,19 @@ int BackupSubcommands::RestoreVolume() {
   if (!is_device) {
     if (const auto named = mffs::NameFile(unfinished, path); !named) return invocation_->Fail(named.error());
   }
+  const auto is_of_cluster = RestorePartInCluster(folder_, (*backup)->run(), *config);
+  if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
   const std::string& name = (*backup)->run().name;
   if (invocation_->is_json()) {
     return invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it makes its index anew first\n", name, path));
+  if (*is_of_cluster) {
+    invocation_->Print(
+        "it is a node of a cluster: if the others run, they bring it up to date; else restore and start them too, and "
+        "give `posthorn cluster force`\n");
+  }
   if (!aside->empty()) invocation_->Print(fmt::format("the volume that was there is {} now\n", *aside));
   return kExitOk;
 }

@@ -49,14 +49,15 @@ void PrintNodes(const Invocation& invocation, const json::object& status) {
                    {"STATE"},
                    {"COPIES", TextTable::Align::kRight},
                    {"VOTES", TextTable::Align::kRight},
+                   {"LEADS", TextTable::Align::kRight},
                    {"MAP"},
                    {"LINK"}});
   for (const json::object& node : RowsOf(status, "nodes")) {
     const std::vector<std::string> addresses = TextsOf(node, "addresses");
     table.AddRow({std::to_string(NumberOf(node, "node")), addresses.empty() ? "" : addresses.front(),
                   TextOf(node, "zone"), TextOf(node, "state"), std::to_string(NumberOf(node, "copies")),
-                  std::to_string(NumberOf(node, "votes")), FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"),
-                  LinkOf(node)});
+                  std::to_string(NumberOf(node, "votes")), std::to_string(NumberOf(node, "leads")),
+                  FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"), LinkOf(node)});
   }
   invocation.out() << table.ToString();
 }
@@ -90,15 +91,8 @@ std::string RangeOf(const json::object& row) {
 }
 
 std::string SentenceOf(const json::object& move) {
-  const std::string kind = TextOf(move, "move");
-  const std::uint64_t partition = NumberOf(move, "partition");
-  const std::string to = fmt::format("{}", fmt::join(NumbersOf(move, "to"), ", "));
-  if (kind == "place") {
-    return fmt::format("partition {}: from node {} to {}", partition, fmt::join(NumbersOf(move, "from"), ", "), to);
-  }
-  if (kind == "hand_over") return fmt::format("partition {}: node {} leads it", partition, to);
-  if (kind == "end") return fmt::format("partition {} ends", partition);
-  return fmt::format("node {} is forgotten", NumberOf(move, "node"));
+  return fmt::format("partition {}: from node {} to {}", NumberOf(move, "partition"),
+                     fmt::join(NumbersOf(move, "from"), ", "), fmt::join(NumbersOf(move, "to"), ", "));
 }
 
 // Calls the node and prints the answer, as JSON if that is wanted.
@@ -166,7 +160,7 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   status->footer("Examples:\n  posthorn cluster status\n  posthorn cluster status --json");
   CLI::App* const map = group->add_subcommand("map", "Show which nodes should have which partitions of mail");
   map->footer("Examples:\n  posthorn cluster map\n  posthorn cluster map --json");
-  CLI::App* const plan = group->add_subcommand("plan", "Show what would be moved to spread mail and load");
+  CLI::App* const plan = group->add_subcommand("plan", "Show which copies are moved next, and why");
   plan->footer("Examples:\n  posthorn cluster plan\n  posthorn cluster plan --json");
   CLI::App* const share = group->add_subcommand("share", "Let all nodes go by this one's configuration");
   share->footer("Example:\n  posthorn cluster share\nWhat changes in its files, `posthorn reload` shares by itself.");
@@ -181,18 +175,20 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
 }
 
 void ClusterSubcommands::AddLeaving(CLI::App* group) {
-  CLI::App* const drain = group->add_subcommand("drain", "Let other nodes serve and vote in the place of one");
+  CLI::App* const drain = group->add_subcommand("drain", "Let other nodes take the work and the copies of one");
   drain->footer("Example:\n  posthorn cluster drain 2");
-  CLI::App* const undrain = group->add_subcommand("undrain", "Let a drained node serve and vote again when needed");
+  CLI::App* const undrain = group->add_subcommand("undrain", "Let a drained node take work and copies again");
   undrain->footer("Example:\n  posthorn cluster undrain 2");
   CLI::App* const remove = group->add_subcommand("remove", "Take a node out of the cluster, for ever");
   remove->footer("Examples:\n  posthorn cluster remove 2\n  posthorn cluster remove 2 --yes");
-  CLI::App* const force = group->add_subcommand("force", "Go on with this node alone when most are lost for good");
+  CLI::App* const force =
+      group->add_subcommand("force", "Go on with the nodes that run when too many are lost for good");
   force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and stay so.");
   for (CLI::App* const command : {drain, undrain, remove}) {
     command->add_option("NODE", node_, "Its number in `posthorn cluster status`")->required()->type_name("");
   }
   for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for a confirmation");
+  force->add_flag("--begin-empty", begins_empty_, "Do without the accounts and mail of which no copy is left");
   invocation_->SetAction(drain, [this] { return Drain(); });
   invocation_->SetAction(undrain, [this] { return Undrain(); });
   invocation_->SetAction(remove, [this] { return Remove(); });
@@ -201,16 +197,17 @@ void ClusterSubcommands::AddLeaving(CLI::App* group) {
 
 int ClusterSubcommands::Drain() {
   const auto is_done = [this](const json::object& status) { return NumberOf(status, "serves_clients") != node_; };
-  return RunAndFollow(*invocation_, "cluster.drain", {{"node", node_}}, is_done,
-                      fmt::format("Node {} is drained. It keeps its copies, and the votes that no other node could "
-                                  "take, until `posthorn cluster undrain` or `remove`.",
-                                  node_));
+  return RunAndFollow(
+      *invocation_, "cluster.drain", {{"node", node_}}, is_done,
+      fmt::format(
+          "Node {} is drained. It keeps what no other node could take, until `posthorn cluster undrain` or `remove`.",
+          node_));
 }
 
 int ClusterSubcommands::Undrain() {
   return RunAndFollow(
       *invocation_, "cluster.undrain", {{"node", node_}}, [](const json::object&) { return true; },
-      fmt::format("Node {} is active: it votes and serves when it is needed.", node_));
+      fmt::format("Node {} is active: it takes its share again.", node_));
 }
 
 int ClusterSubcommands::Remove() {
@@ -218,20 +215,20 @@ int ClusterSubcommands::Remove() {
       yes_ ? base::Result<>() : AskToConfirm(fmt::format("Remove node {}? It can only come back empty.", node_));
   if (!confirmed) return invocation_->Fail(confirmed.error());
   const auto is_done = [this](const json::object& status) { return !HasNode(status, node_); };
-  return RunAndFollow(
-      *invocation_, "cluster.remove", {{"node", node_}}, is_done,
-      fmt::format("Node {} is removed. Stop it; its data_folder still has the mail of all users.", node_));
+  return RunAndFollow(*invocation_, "cluster.remove", {{"node", node_}}, is_done,
+                      fmt::format("Node {} is removed. Stop it; its data_folder still holds mail of users.", node_));
 }
 
 int ClusterSubcommands::Force() {
-  const auto confirmed = yes_ ? base::Result<>()
-                              : AskToConfirm(
-                                    "What only the other nodes had is lost, and they can only come back empty. Are "
-                                    "the lost ones switched off for good?");
+  const auto confirmed =
+      yes_
+          ? base::Result<>()
+          : AskToConfirm(
+                "What only the silent nodes had is lost, and they can only come back empty. Are they switched off for good?");
   if (!confirmed) return invocation_->Fail(confirmed.error());
   return RunAndFollow(
-      *invocation_, "cluster.force", {}, [](const json::object&) { return true; },
-      "This node goes on alone. Mail and changes that had not reached it are missing, and mail that "
+      *invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, [](const json::object&) { return true; },
+      "The nodes that run go on. Mail and changes that had not reached them are missing, and mail that "
       "the others had just sent may go out again. Let empty nodes join: posthorn cluster token");
 }
 
@@ -256,7 +253,7 @@ int ClusterSubcommands::Join() {
   return Run(*invocation_, "cluster.join", {{"address", address_}, {"token", token_}},
              [this](const json::object& status) {
                invocation_->out() << fmt::format(
-                   "This node is node {} of cluster {}, and gets copies of all mail; see `posthorn cluster status`\n",
+                   "This node is node {} of cluster {}, and gets its copies now; see `posthorn cluster status`\n",
                    NumberOf(status, "node"), TextOf(status, "cluster"));
              });
 }
@@ -292,8 +289,7 @@ int ClusterSubcommands::Plan() {
     for (const json::object& move : moves) {
       invocation_->out() << fmt::format("{}: {}\n", SentenceOf(move), TextOf(move, "why"));
     }
-    invocation_->out() << (moves.empty() ? "all is where it should be\n"
-                                         : "this version shows the plan, and does not spread the load\n");
+    invocation_->out() << (moves.empty() ? "nothing is to be moved now\n" : "the nodes do that by themselves\n");
   });
 }
 

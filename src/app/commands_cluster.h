@@ -35,6 +35,7 @@ class ClusterSubcommands {
   std::string token_;
   std::uint32_t node_ = 0;
   bool yes_ = false;
+  bool begins_empty_ = false;
 };
 
 }  // namespace app

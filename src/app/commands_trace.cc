@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 #include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
@@ -137,6 +138,9 @@ void TraceSubcommand::Print(const json::object& answer) const {
   if (has_more) {
     notes << fmt::format("\nthese are the newest {}, and there are more: give --limit, --until or a closer question\n",
                          count);
+  }
+  if (const json::value* const silent = answer.if_contains("silent_nodes")) {
+    notes << fmt::format("\nthe nodes {} gave no history: what only they know is missing\n", json::serialize(*silent));
   }
 }
 

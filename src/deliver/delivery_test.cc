@@ -86,7 +86,7 @@ class DeliveryTest : public ::testing::Test {
 
   TestBed bed_;
   ScriptedCourier scripted_{bed_.node().executor()};
-  LocalCourier local_{bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {}};
+  LocalCourier local_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}};
   std::optional<Notices> notices_;
   std::optional<Dispatcher> dispatcher_;
 };
@@ -196,7 +196,7 @@ TEST_F(DeliveryTest, APowerCutBetweenDeliveryAndItsRecordDoesNotDouble) {
   bed_.node().Run(local_.Deliver(bed_.NextClaim(), &outcomes));
   ASSERT_THAT(outcomes, SizeIs(2));
   bed_.node().Crash(1, store::TestIndex::kDeleted);
-  LocalCourier courier(bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {});
+  LocalCourier courier(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {});
   Start(&courier);
   ASSERT_TRUE(RunUntil([&] { return QueueIsEmpty(); }));
   Stop();
@@ -211,7 +211,7 @@ TEST_F(DeliveryTest, WhatIsNotSettledIsNotDoubledByAnyCrash) {
   for (const store::TestIndex index :
        {store::TestIndex::kKept, store::TestIndex::kDeleted, store::TestIndex::kFlushed}) {
     for (const bool with_snapshot : {false, true}) {
-      LocalCourier courier(bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {.settled = {.step = 1}});
+      LocalCourier courier(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {.settled = {.step = 1}});
       for (int i = 0; i < 40; ++i) bed_.Enqueue({kAlice});
       Start(&courier);
       ASSERT_TRUE(RunUntil([&] { return QueueIsEmpty(); }));
@@ -227,7 +227,7 @@ TEST_F(DeliveryTest, WhatIsNotSettledIsNotDoubledByAnyCrash) {
       bed_.queue()->GiveBack(waiting);
       if (with_snapshot) bed_.node().Do(bed_.node().log().SnapshotNow(bed_.node().store().PartitionOf(kAlice)));
       bed_.node().Crash(++seed, index);
-      LocalCourier after(bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {.settled = {.step = 1}});
+      LocalCourier after(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {.settled = {.step = 1}});
       Start(&after);
       ASSERT_TRUE(RunUntil([&] { return QueueIsEmpty(); })) << Waiting();
       Stop();
@@ -240,7 +240,7 @@ TEST_F(DeliveryTest, WhatIsNotSettledIsNotDoubledByAnyCrash) {
 TEST_F(DeliveryTest, TheIdsThatAreKeptStayFewThoughAMailStaysBehind) {
   std::optional<LocalCourier> courier;
   const auto start = [&] {
-    courier.emplace(bed_.queue(), &bed_.node().store(), &bed_.node().clock(),
+    courier.emplace(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(),
                     LocalCourierOptions{.settled = {.step = 100}});
     Start(&*courier);
   };

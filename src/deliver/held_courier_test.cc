@@ -43,7 +43,7 @@ class HeldCourierTest : public ::testing::Test {
 
   TestBed bed_;
   held::ReleaseKey key_{&bed_.node().store()};
-  LocalCourier mailboxes_{bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {}};
+  LocalCourier mailboxes_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}};
   held::Releases releases_{{.queue = bed_.queue(), .key = &key_, .account_of = [this](const std::string& recipient) {
                               return mailboxes_.AccountOf(recipient);
                             }}};

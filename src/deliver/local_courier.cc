@@ -87,7 +87,7 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
       continue;
     }
     Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
-    stops_of[store_->PartitionOf(stop.account)].push_back(std::move(stop));
+    stops_of[mailboxes_->PartitionOf(stop.account)].push_back(std::move(stop));
   }
   std::deque<Stops> entries;
   for (auto& [partition, stops] : stops_of) {
@@ -168,7 +168,7 @@ void LocalCourier::AddOutcomes(const queue::Claim& claim, const Stops& stops,
 
 queue::RecipientOutcome LocalCourier::OutcomeOfFull(const queue::Claim& claim, const Stop& stop) const {
   const std::uint32_t recipient = stop.recipient;
-  if (store_->IsTooLarge(stop.account, claim.body.size_bytes + stop.prefix.size())) {
+  if (mailboxes_->IsTooLarge(stop.account, claim.body.size_bytes + stop.prefix.size())) {
     return {recipient, queue::Outcome::kRejected, "5.2.3 the mail is larger than all that the mailbox may hold"};
   }
   if (options_.when_full == store::WhenFull::kReject) {
@@ -180,7 +180,7 @@ queue::RecipientOutcome LocalCourier::OutcomeOfFull(const queue::Claim& claim, c
 async::Task<void> LocalCourier::ServeMissing(const queue::Claim* claim, Stops* stops,
                                              std::vector<queue::RecipientOutcome>* outcomes) {
   for (auto stop = stops->begin(); stop != stops->end();) {
-    const auto found = co_await store_->FindAccount(stop->account);
+    const auto found = co_await mailboxes_->FindAccount(stop->account);
     if (found || !IsMissing(found.error())) {
       ++stop;
       continue;
@@ -192,7 +192,7 @@ async::Task<void> LocalCourier::ServeMissing(const queue::Claim* claim, Stops* s
 
 async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const queue::Claim* claim, std::uint32_t recipient) {
   if (!tables_) co_return OutcomeOfNobody(*claim, recipient);
-  auto found = co_await LookUpAgain(tables_(), store_, claim->envelope.recipients[recipient].address);
+  auto found = co_await LookUpAgain(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
   if (!found) co_return OutcomeOfFailure(recipient, found.error());
   if (found->empty()) co_return OutcomeOfNobody(*claim, recipient);
   co_return co_await DeliverToAll(claim, recipient, *std::move(found));
@@ -210,7 +210,7 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const queue::Cla
     } else if (!destination.is_local()) {
       elsewhere.push_back(std::move(address));
     } else {
-      stops_of[store_->PartitionOf(destination.account)].push_back(
+      stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
           {recipient, destination.account, PrefixFor(*claim, address)});
     }
   }
@@ -288,12 +288,13 @@ async::Task<base::Result<std::vector<std::size_t>>> LocalCourier::DeliverTogethe
     delivery.targets.push_back(
         {.address = stop.account, .delivery_id = claim->DeliveryIdOf(stop.recipient), .prefix = stop.prefix});
   }
-  ASSIGN_OR_CO_RETURN(delivery.body, co_await CopyBody(claim, store_->NewBody(mffs::Need::kAccepted,
-                                                                              store_->StreamOfDelivery(accounts))));
-  const replog::PartitionId partition = store_->PartitionOf(stops.front().account);
+  ASSIGN_OR_CO_RETURN(
+      delivery.body,
+      co_await CopyBody(claim, mailboxes_->NewBody(mffs::Need::kAccepted, mailboxes_->StreamOfDelivery(accounts))));
+  const replog::PartitionId partition = mailboxes_->PartitionOf(stops.front().account);
   const std::optional<store::Settled> news = settled_.News(partition, claim->id.partition);
   if (news.has_value()) delivery.settled.push_back(*news);
-  ASSIGN_OR_CO_RETURN(std::vector<std::size_t> full, co_await store_->Deliver(std::move(delivery)));
+  ASSIGN_OR_CO_RETURN(std::vector<std::size_t> full, co_await mailboxes_->Deliver(std::move(delivery)));
   if (news.has_value()) settled_.Told(partition, *news);
   co_return full;
 }

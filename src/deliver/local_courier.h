@@ -12,9 +12,9 @@
 #include "base/clock.h"
 #include "deliver/courier.h"
 #include "deliver/settled_marks.h"
+#include "gateway/client.h"
 #include "mail/address.h"
 #include "routing/address_book.h"
-#include "store/mail_store.h"
 
 namespace deliver {
 
@@ -34,7 +34,8 @@ struct LocalCourierOptions {
 // the tables again; where nobody is found, mail that is older than the domain's being served here waits for the account
 // to be made.
 //
-// Thread: the shard of queue and store, both borrowed. Memory: one piece of a body (256 KiB) for each copy under way.
+// Thread: the shard of the queue. Borrows that and the client. Memory: one piece of a body (256 KiB) for each copy
+// under way.
 class LocalCourier final : public Courier {
  public:
   // The address tables in force.
@@ -43,10 +44,10 @@ class LocalCourier final : public Courier {
   using AwaitSpareTime = std::function<async::Task<void>()>;
 
   // Without tables an address is an account's or nobody's.
-  LocalCourier(queue::MailQueue* queue, store::MailStore* store, const base::Clock* clock, LocalCourierOptions options,
-               Tables tables = nullptr, AwaitSpareTime await_spare_time = nullptr)
+  LocalCourier(queue::MailQueue* queue, gateway::Client* mailboxes, const base::Clock* clock,
+               LocalCourierOptions options, Tables tables = nullptr, AwaitSpareTime await_spare_time = nullptr)
       : queue_(queue),
-        store_(store),
+        mailboxes_(mailboxes),
         clock_(clock),
         options_(std::move(options)),
         tables_(std::move(tables)),
@@ -99,7 +100,7 @@ class LocalCourier final : public Courier {
   bool MayWait(const queue::Claim& claim) const;
 
   queue::MailQueue* queue_;
-  store::MailStore* store_;
+  gateway::Client* mailboxes_;
   const base::Clock* clock_;
   LocalCourierOptions options_;
   Tables tables_;

@@ -19,7 +19,7 @@ bool IsBroken(const routing::Expansion& expansion) {
 }  // namespace
 
 async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
-    std::shared_ptr<const routing::AddressBook> book, store::MailStore* store, std::string address) {
+    std::shared_ptr<const routing::AddressBook> book, gateway::Client* mailboxes, std::string address) {
   std::vector<routing::Destination> found;
   const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
   if (!parsed) co_return found;
@@ -29,7 +29,7 @@ async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
   const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     if (wanted[i].is_local()) {
-      const auto account = co_await store->FindAccount(wanted[i].account);
+      const auto account = co_await mailboxes->FindAccount(wanted[i].account);
       const bool is_missing = !account && account.error().code() == Errc::kNotFound;
       if (!account && !is_missing) co_return Error(account.error());
       if (is_missing) {

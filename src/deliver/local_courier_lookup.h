@@ -8,8 +8,8 @@
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "gateway/client.h"
 #include "routing/address_book.h"
-#include "store/mail_store.h"
 
 namespace deliver {
 
@@ -18,6 +18,6 @@ namespace deliver {
 //
 // Thread: the store's shard. Borrows the store.
 async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
-    std::shared_ptr<const routing::AddressBook> book, store::MailStore* store, std::string address);
+    std::shared_ptr<const routing::AddressBook> book, gateway::Client* mailboxes, std::string address);
 
 }  // namespace deliver

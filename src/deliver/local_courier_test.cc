@@ -31,7 +31,7 @@ class LocalCourierTest : public ::testing::Test {
   }
 
   TestBed bed_;
-  LocalCourier courier_{bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {.postmaster = std::string(kAlice)}};
+  LocalCourier courier_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {.postmaster = std::string(kAlice)}};
   std::vector<queue::RecipientOutcome> outcomes_;
 };
 
@@ -72,7 +72,7 @@ async::Task<void> CountWait(int* waits) {
 
 TEST_F(LocalCourierTest, WhatMayWaitWaitsForSpareTimeUntilItIsOld) {
   int waits = 0;
-  LocalCourier courier(bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {}, nullptr,
+  LocalCourier courier(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}, nullptr,
                        [&waits] { return CountWait(&waits); });
   const auto waits_of = [&](mail::Class cls, std::chrono::seconds age) {
     mail::Envelope envelope{.id = "m1", .sender = "", .recipients = {{.address = std::string(kAlice)}}};
@@ -251,7 +251,7 @@ class MovedDomainTest : public ::testing::Test {
   routing::TableFolder folder_;
   TestBed bed_;
   LocalCourier courier_{
-      bed_.queue(), &bed_.node().store(), &bed_.node().clock(), {.domains = {"example.test"}}, [book = Book()] {
+      bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {.domains = {"example.test"}}, [book = Book()] {
         return book;
       }};
 };
@@ -346,7 +346,7 @@ TEST_F(LocalCourierTest, TheCopiesOfASmallMailShareAWrite) {
 
 TEST(LocalCourier, ALargeMailIsCopiedInPieces) {
   TestBed bed({.device_bytes = 256u << 20, .pool = {.budget_bytes = 2u << 20}});
-  LocalCourier courier(bed.queue(), &bed.node().store(), &bed.node().clock(), {});
+  LocalCourier courier(bed.queue(), bed.mailboxes(), &bed.node().clock(), {});
   std::string text = "Subject: large\r\n\r\n";
   base::Random random(1);
   while (text.size() < (50u << 20)) text += std::string(70, static_cast<char>('a' + random.Below(26))) + "\r\n";

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "gateway/client.h"
 #include "mail/envelope.h"
 #include "routing/address_book.h"
-#include "store/mail_store.h"
 
 namespace deliver {
 
@@ -26,6 +26,6 @@ inline constexpr std::size_t kNoticeRecipientsMax = 100;
 //
 // Thread: the store's shard. Borrows the store.
 async::Task<std::vector<mail::Recipient>> FindNoticeRecipients(std::shared_ptr<const routing::AddressBook> book,
-                                                               store::MailStore* store, std::string address);
+                                                               gateway::Client* mailboxes, std::string address);
 
 }  // namespace deliver

@@ -16,7 +16,7 @@ class NoticeRecipientsTest : public ::testing::Test {
   std::string Find(std::string address) {
     std::vector<std::string> found;
     for (const mail::Recipient& recipient :
-         bed_.node().Run(FindNoticeRecipients(book_, &bed_.node().store(), std::move(address)))) {
+         bed_.node().Run(FindNoticeRecipients(book_, bed_.mailboxes(), std::move(address)))) {
       found.push_back(recipient.address);
     }
     return fmt::format("{}", fmt::join(found, ", "));

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <algorithm>
+#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "gateway/client.h"
 #include "queue/testing.h"
 #include "store/inbox_testing.h"
 #include "store/queued_ids_testing.h"
@@ -29,6 +31,11 @@ class TestBed {
   }
 
   store::TestNode& node() { return node_; }
+  // With the parts that the node has now.
+  gateway::Client* mailboxes() {
+    return &clients_.emplace_back(gateway::Client::Engine{
+        .executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = queue_});
+  }
   queue::MailQueue* queue() { return queue_; }
 
   queue::QueueId Enqueue(const std::vector<std::string_view>& recipients,
@@ -62,6 +69,7 @@ class TestBed {
   }
   queue::MailQueue* queue_ = nullptr;  // The node's.
   store::TestNode node_;
+  std::list<gateway::Client> clients_;
   std::vector<Named> accounts_;
 };
 

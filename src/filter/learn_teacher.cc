@@ -91,7 +91,7 @@ async::Task<void> Teacher::LearnFromMailboxes() {
 async::Task<std::uint32_t> Teacher::LearnAll(const LabelledMails* mails) {
   std::uint32_t learned = 0;
   for (const std::uint32_t uid : mails->uids) {
-    auto bytes = co_await world_.store->ReadMessage(mails->mailbox, uid, 0, kKeptBytesRead);
+    auto bytes = co_await world_.read(mails->mailbox, uid, kKeptBytesRead);
     mails_waiting_ -= 1;
     if (!bytes) {
       Count(world_.metrics.missed);

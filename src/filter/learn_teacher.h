@@ -43,7 +43,9 @@ class Teacher final : public Labels {
   // All borrowed.
   struct World {
     async::Executor executor;
-    store::MailStore* store = nullptr;
+    store::MailStore* store = nullptr;  // Of the site's values.
+    // The first bytes of a message, whichever node has it.
+    std::function<async::Task<base::Result<std::string>>(store::MailboxId, std::uint32_t uid, std::uint64_t size)> read;
     const base::Clock* clock = nullptr;
     async::WorkerPool* worker = nullptr;
     SharedClassifier* classifier = nullptr;

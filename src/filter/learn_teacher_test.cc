@@ -90,6 +90,8 @@ class School {
     teacher_ = std::make_unique<Teacher>(
         Teacher::World{.executor = node_.executor(),
                        .store = &node_.store(),
+                       .read = [this](store::MailboxId mailbox, std::uint32_t uid,
+                                      std::uint64_t size) { return node_.store().ReadMessage(mailbox, uid, 0, size); },
                        .clock = &node_.clock(),
                        .worker = &worker_,
                        .classifier = classifier_.get(),

@@ -1,7 +1,13 @@
 #include "gateway/client.h"
 
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+
 #include "async/deadline.h"
-#include "replog/body_places.h"
+#include "gateway/calls.h"
+#include "gateway/mail_parts.h"
+#include "gateway/router.h"
 #include "store/known_mailboxes.h"
 
 namespace gateway {
@@ -21,16 +27,40 @@ Task<Result<T>> Given(T known) {
   co_return std::move(known);
 }
 
+bool FitsInto(const FarAccounts::Known& account, const store::Usage& usage, std::uint64_t bytes,
+              const store::QuotaRule& rule) {
+  return store::HasRoom(usage, {.bytes = bytes, .mails = 1}, store::LimitsOf(account.own_quota, rule.limits));
+}
+
 }  // namespace
 
-template <class T, class... Params, class... Args>
-Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Params...) const,
-                                  Task<Result<T>> (MailStore::*ask)(Params...), Args... args) {
-  if (async::IsElsewhere(engine_.executor)) {
-    auto known = (engine_.store->known_mailboxes().*look)(args...);
+template <class Part, class T, class... Params, class... Args>
+Task<T> Client::AskPart(Part* part, Task<T> (Part::*method)(Params...), Args... args) {
+  if (!async::IsElsewhere(engine_.executor)) return (part->*method)(std::move(args)...);
+  return async::RunOn(engine_.executor, [part, method, values = std::tuple<Args...>(std::move(args)...)]() mutable {
+    return std::apply([part, method](auto&... value) { return (part->*method)(std::move(value)...); }, values);
+  });
+}
+
+template <class Call, class... Args>
+Task<typename Call::Answer> Client::Ask(Args... args) {
+  return async::RunOn(engine_.executor, [this, arguments = typename Call::Arguments(std::move(args)...)]() mutable {
+    return engine_.router != nullptr ? engine_.router->Ask<Call>(std::move(arguments))
+                                     : Call::MakeAt(engine_.store, &arguments);
+  });
+}
+
+template <class Call, class T, class... Params, class Key, class... Args>
+Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Params...) const, Key key, Args... args) {
+  if (async::IsElsewhere(engine_.executor) && IsHere(store::PartitionOf(key))) {
+    auto known = (engine_.store->known_mailboxes().*look)(key, args...);
     if (known.has_value()) return Given(*std::move(known));
   }
-  return Ask(engine_.store, ask, std::move(args)...);
+  return Ask<Call>(key, std::move(args)...);
+}
+
+bool Client::IsHere(replog::PartitionId partition) const {
+  return engine_.router == nullptr || engine_.router->leaders().IsHere(partition);
 }
 
 Client::Client(const Engine& engine) : engine_(engine), telling_(engine.executor, "admission") {}
@@ -67,162 +97,257 @@ Task<void> Client::KeepTelling() {
   }
 }
 
+// ---- What is known of accounts ----
+
+std::optional<AccountId> Client::FindKnownAccount(std::string_view address) const {
+  if (IsHere(address)) return engine_.store->FindCachedAccount(address);
+  const auto known = engine_.router->far_accounts().Find(address);
+  return known ? std::optional(known->id) : std::nullopt;
+}
+
+bool Client::HasRoom(std::string_view address, std::uint64_t bytes) const {
+  if (IsHere(address)) return engine_.store->HasRoom(address, bytes);
+  const auto known = engine_.router->far_accounts().Find(address);
+  return !known || FitsInto(*known, known->usage, bytes, quota_rule());
+}
+
+bool Client::IsTooLarge(std::string_view address, std::uint64_t bytes) const {
+  if (IsHere(address)) return engine_.store->IsTooLarge(address, bytes);
+  const auto known = engine_.router->far_accounts().Find(address);
+  return known && !FitsInto(*known, {}, bytes, quota_rule());
+}
+
+bool Client::SurelyHasRoom(std::string_view address, std::uint64_t bytes) const {
+  if (IsHere(address)) return engine_.store->SurelyHasRoom(address, bytes);
+  const auto known = engine_.router->far_accounts().FindOlder(address);
+  return known && FitsInto(*known, known->usage, bytes, quota_rule());
+}
+
+bool Client::AllHaveScramKeys() const {
+  return engine_.store->AccountsWithoutScramKeys() == 0 &&
+         (engine_.router == nullptr || !engine_.router->others_lack_scram_keys());
+}
+
 // ---- Bodies ----
 
 Task<Result<std::string>> Client::ReadParts(const replog::Body* body, std::uint64_t offset, std::uint64_t size) {
-  return async::RunOn(engine_.executor, [this, body, offset, size] { return ReadPartsHere(body, offset, size); });
-}
-
-Task<Result<std::string>> Client::ReadPartsHere(const replog::Body* body, std::uint64_t offset, std::uint64_t size) {
-  replog::BodyRef places = replog::PlacesOf(*body);
-  for (;;) {
-    auto bytes = co_await engine_.log->ReadBody(places, offset, size);
-    replog::BodyRef now = replog::PlacesOf(*body);
-    // Cleaning may have moved it while the read was on its way.
-    if (bytes || now.extents == places.extents) co_return bytes;
-    places = std::move(now);
-  }
+  return async::RunOn(engine_.executor,
+                      [this, body, offset, size] { return gateway::ReadParts(engine_.log, body, offset, size); });
 }
 
 // ---- Mail comes in ----
 
 Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin) {
-  return Ask(engine_.store, &MailStore::DeliverDirectly, std::move(delivery), std::move(origin));
+  if (engine_.router != nullptr) {
+    return AskPart(engine_.router, &Router::Ask<call::DeliverDirectly>,
+                   std::tuple(std::move(delivery), std::move(origin)));
+  }
+  return AskPart(engine_.store, &MailStore::DeliverDirectly, std::move(delivery), std::move(origin));
 }
 
 Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark) {
-  return Ask(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark));
+  return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark));
+}
+
+Task<Result<std::vector<std::size_t>>> Client::Deliver(store::Delivery delivery) {
+  return Ask<call::Deliver>(std::move(delivery));
+}
+
+Task<Result<std::vector<replog::OpenAnswer>>> Client::OpenAnswers() {
+  return AskPart(this, &Client::FindOpenAnswers);
+}
+
+Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers() {
+  ASSIGN_OR_CO_RETURN(
+      std::vector<replog::OpenAnswer> answers,
+      co_await (engine_.router != nullptr ? engine_.router->OpenAnswers()
+                                          : engine_.store->OpenAnswers(MailboxPartitions(*engine_.log))));
+  std::ranges::move(engine_.queue->OpenAnswers(), std::back_inserter(answers));
+  co_return answers;
+}
+
+Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed) {
+  if (partition < replog::kFirstQueuePartition) return Ask<call::CloseAnswers>(partition, std::move(closed));
+  return AskPart(engine_.queue, &queue::MailQueue::CloseAnswers, partition, std::move(closed));
 }
 
 // ---- Accounts ----
 
 Task<Result<store::Account>> Client::FindAccount(std::string address) {
-  return Ask<MailStore, Result<store::Account>, std::string>(engine_.store, &MailStore::FindAccount,
-                                                             std::move(address));
+  return Ask<call::FindAccount>(std::move(address));
 }
 
 Task<Result<store::Account>> Client::FindAccount(AccountId account) {
-  return Ask<MailStore, Result<store::Account>, AccountId>(engine_.store, &MailStore::FindAccount, account);
+  return Ask<call::FindAccountById>(account);
 }
 
 Task<Result<store::Account>> Client::CreateAccount(std::string address, store::Credentials credentials) {
-  return Ask(engine_.store, &MailStore::CreateAccount, std::move(address), std::move(credentials));
+  return Ask<call::CreateAccount>(std::move(address), std::move(credentials));
+}
+
+Task<Result<store::Credentials>> Client::FindCredentials(std::string address) {
+  return Ask<call::FindCredentials>(std::move(address));
+}
+
+Task<Result<std::vector<store::Account>>> Client::ListAccounts(std::string after, std::uint32_t limit) {
+  if (engine_.router != nullptr) return AskPart(engine_.router, &Router::ListAccounts, std::move(after), limit);
+  return AskPart(engine_.store, &MailStore::ListAccounts, std::move(after), limit);
+}
+
+Task<Result<>> Client::SetCredentials(std::string address, store::Credentials credentials) {
+  return Ask<call::SetCredentials>(std::move(address), std::move(credentials));
+}
+
+Task<Result<>> Client::AddScramKeys(std::string address, store::Credentials credentials) {
+  return Ask<call::AddScramKeys>(std::move(address), std::move(credentials));
+}
+
+Task<Result<>> Client::SetQuota(std::string address, store::OwnQuota own) {
+  return Ask<call::SetQuota>(std::move(address), own);
+}
+
+Task<Result<>> Client::RemoveAccount(std::string address) {
+  return Ask<call::RemoveAccount>(std::move(address));
 }
 
 // ---- Mailboxes ----
 
 Task<Result<std::vector<store::Mailbox>>> Client::ListMailboxes(AccountId account) {
-  return Ask(engine_.store, &MailStore::ListMailboxes, account);
+  return Ask<call::ListMailboxes>(account);
 }
 
 Task<Result<store::Mailbox>> Client::FindMailbox(AccountId account, std::string name) {
-  return LookOrAsk(&KnownMailboxes::FindMailbox, &MailStore::FindMailbox, account, std::move(name));
+  return LookOrAsk<call::FindMailbox>(&KnownMailboxes::FindMailbox, account, std::move(name));
 }
 
 Task<Result<store::MailboxListing>> Client::FindMailboxWithUids(AccountId account, std::string name) {
-  return LookOrAsk(&KnownMailboxes::FindMailboxWithUids, &MailStore::FindMailboxWithUids, account, std::move(name));
+  return LookOrAsk<call::FindMailboxWithUids>(&KnownMailboxes::FindMailboxWithUids, account, std::move(name));
+}
+
+Task<Result<store::Mailbox>> Client::MailboxState(MailboxId mailbox) {
+  return Ask<call::MailboxState>(mailbox);
 }
 
 Task<Result<store::Usage>> Client::DeletedUsage(MailboxId mailbox) {
-  return LookOrAsk(&KnownMailboxes::DeletedUsage, &MailStore::DeletedUsage, mailbox);
+  return LookOrAsk<call::DeletedUsage>(&KnownMailboxes::DeletedUsage, mailbox);
 }
 
 Task<Result<>> Client::CreateMailbox(AccountId account, std::string name) {
-  return Ask(engine_.store, &MailStore::CreateMailbox, account, std::move(name));
+  return Ask<call::CreateMailbox>(account, std::move(name));
 }
 
 Task<Result<>> Client::DeleteMailbox(AccountId account, std::string name) {
-  return Ask(engine_.store, &MailStore::DeleteMailbox, account, std::move(name));
+  return Ask<call::DeleteMailbox>(account, std::move(name));
 }
 
 Task<Result<>> Client::RenameMailbox(AccountId account, std::string from, std::string to) {
-  return Ask(engine_.store, &MailStore::RenameMailbox, account, std::move(from), std::move(to));
+  return Ask<call::RenameMailbox>(account, std::move(from), std::move(to));
 }
 
 Task<Result<>> Client::MakeSpecialMailboxes(AccountId account) {
-  return Ask(engine_.store, &MailStore::MakeSpecialMailboxes, account);
+  return Ask<call::MakeSpecialMailboxes>(account);
 }
 
 Task<Result<>> Client::Subscribe(AccountId account, std::string name, bool subscribed) {
-  return Ask(engine_.store, &MailStore::Subscribe, account, std::move(name), subscribed);
+  return Ask<call::Subscribe>(account, std::move(name), subscribed);
 }
 
 // ---- Messages ----
 
 Task<Result<std::vector<store::Message>>> Client::ListMessages(MailboxId mailbox, std::uint32_t first,
                                                                std::uint32_t last, std::uint32_t limit) {
-  return Ask(engine_.store, &MailStore::ListMessages, mailbox, first, last, limit);
+  return Ask<call::ListMessages>(mailbox, first, last, limit);
 }
 
 Task<Result<Uids>> Client::ListUids(MailboxId mailbox) {
-  return LookOrAsk(&KnownMailboxes::ListUids, &MailStore::ListUids, mailbox);
+  return LookOrAsk<call::ListUids>(&KnownMailboxes::ListUids, mailbox);
 }
 
 Task<Result<std::vector<store::MessageState>>> Client::ListStates(MailboxId mailbox, std::uint32_t first,
                                                                   std::uint32_t last, std::uint32_t limit) {
-  return LookOrAsk(&KnownMailboxes::ListStates, &MailStore::ListStates, mailbox, first, last, limit);
+  return LookOrAsk<call::ListStates>(&KnownMailboxes::ListStates, mailbox, first, last, limit);
 }
 
 Task<Result<std::uint32_t>> Client::CountFrom(MailboxId mailbox, std::uint32_t first) {
-  return LookOrAsk(&KnownMailboxes::CountFrom, &MailStore::CountFrom, mailbox, first);
+  return LookOrAsk<call::CountFrom>(&KnownMailboxes::CountFrom, mailbox, first);
 }
 
 Task<Result<std::vector<std::optional<std::string>>>> Client::ReadMany(MailboxId mailbox, Uids uids,
                                                                        store::MailPart part) {
-  return LookOrAsk(&KnownMailboxes::ReadMany, &MailStore::ReadMany, mailbox, std::move(uids), part);
+  return LookOrAsk<call::ReadMany>(&KnownMailboxes::ReadMany, mailbox, std::move(uids), part);
 }
 
 Task<Result<std::string>> Client::ReadMessage(MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,
                                               std::uint64_t size) {
-  return LookOrAsk(&KnownMailboxes::ReadMessage, &MailStore::ReadMessage, mailbox, uid, offset, size);
+  return LookOrAsk<call::ReadMessage>(&KnownMailboxes::ReadMessage, mailbox, uid, offset, size);
 }
 
 Task<Result<store::Appended>> Client::Append(MailboxId mailbox, store::Flags flags, base::WallTime internal_date,
                                              replog::Body body) {
-  return Ask(engine_.store, &MailStore::Append, mailbox, std::move(flags), internal_date, std::move(body));
+  return Ask<call::Append>(mailbox, std::move(flags), internal_date, std::move(body));
 }
 
 Task<Result<std::vector<store::Message>>> Client::StoreFlags(MailboxId mailbox, Uids uids, store::FlagsChange change,
                                                              store::Flags flags) {
-  return Ask(engine_.store, &MailStore::StoreFlags, mailbox, std::move(uids), change, std::move(flags));
+  return Ask<call::StoreFlags>(mailbox, std::move(uids), change, std::move(flags));
 }
 
 Task<Result<store::FlagsStored>> Client::StoreFlagsIf(MailboxId mailbox, Uids uids, store::FlagsChange change,
                                                       store::Flags flags, std::uint64_t unchanged_since) {
-  return Ask(engine_.store, &MailStore::StoreFlagsIf, mailbox, std::move(uids), change, std::move(flags),
-             unchanged_since);
+  return Ask<call::StoreFlagsIf>(mailbox, std::move(uids), change, std::move(flags), unchanged_since);
 }
 
 Task<Result<store::Copied>> Client::Copy(MailboxId from, Uids uids, MailboxId to) {
-  return Ask(engine_.store, &MailStore::Copy, from, std::move(uids), to);
+  return Ask<call::Copy>(from, std::move(uids), to);
 }
 
 Task<Result<store::Copied>> Client::Move(MailboxId from, Uids uids, MailboxId to) {
-  return Ask(engine_.store, &MailStore::Move, from, std::move(uids), to);
+  return Ask<call::Move>(from, std::move(uids), to);
 }
 
 Task<Result<Uids>> Client::Expunge(MailboxId mailbox, Uids uids, bool only_deleted) {
-  return Ask(engine_.store, &MailStore::Expunge, mailbox, std::move(uids), only_deleted);
+  return Ask<call::Expunge>(mailbox, std::move(uids), only_deleted);
+}
+
+// ---- Import ----
+
+Task<Result<store::Imported>> Client::Import(MailboxId mailbox, store::ImportedMessage message, replog::Body body) {
+  return Ask<call::Import>(mailbox, std::move(message), std::move(body));
+}
+
+Task<Result<store::FlagsImported>> Client::ImportFlags(MailboxId mailbox, std::vector<store::SourceFlags> messages) {
+  return Ask<call::ImportFlags>(mailbox, std::move(messages));
+}
+
+Task<Result<>> Client::SetUids(MailboxId mailbox, std::uint32_t uid_validity, std::uint32_t uid_next) {
+  return Ask<call::SetUids>(mailbox, uid_validity, uid_next);
+}
+
+Task<Result<std::vector<store::KnownOrigin>>> Client::FindOrigins(MailboxId mailbox,
+                                                                  std::vector<store::Origin> origins) {
+  return Ask<call::FindOrigins>(mailbox, std::move(origins));
 }
 
 // ---- Changes ----
 
 Task<Result<store::Changes>> Client::ChangesSince(MailboxId mailbox, std::uint64_t modseq) {
-  return LookOrAsk(&KnownMailboxes::ChangesSince, &MailStore::ChangesSince, mailbox, modseq);
+  return LookOrAsk<call::ChangesSince>(&KnownMailboxes::ChangesSince, mailbox, modseq);
 }
 
 Task<std::optional<store::Changes>> Client::ChangesAtHand(MailboxId mailbox, std::uint64_t modseq) {
+  if (!IsHere(store::PartitionOf(mailbox))) co_return std::nullopt;
   if (async::IsElsewhere(engine_.executor)) co_return engine_.store->known_mailboxes().ChangesSince(mailbox, modseq);
   co_return co_await engine_.store->ChangesAtHand(mailbox, modseq);
 }
 
 Task<Result<Uids>> Client::ChangedUids(MailboxId mailbox, std::uint64_t modseq) {
-  return Ask(engine_.store, &MailStore::ChangedUids, mailbox, modseq);
+  return Ask<call::ChangedUids>(mailbox, modseq);
 }
 
 Task<void> Client::WaitForChange(MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout) {
   return async::WaitOn(engine_.executor, [this, mailbox, modseq, timeout] {
-    return engine_.store->WaitForChange(mailbox, modseq, timeout);
+    return engine_.router != nullptr ? engine_.router->WaitForChange(mailbox, modseq, timeout)
+                                     : engine_.store->WaitForChange(mailbox, modseq, timeout);
   });
 }
 

@@ -1,4 +1,5 @@
-// Client: how sessions reach mail: accounts, mailboxes and the queue, whichever thread they run on.
+// Client: how sessions, couriers and commands reach mail: accounts, mailboxes and the queue, whichever thread they run
+// on, and whichever node has the mailbox.
 #pragma once
 
 #include <array>
@@ -8,8 +9,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <tuple>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -26,10 +25,12 @@
 
 namespace gateway {
 
+class Router;
+
 // The volume, its log, the store and the queue live on one thread, the engine's. Each call here is one hop to it and
 // back, runs to its end once it has begun, and costs nothing for a session on that thread. Calls take and give values:
-// accounts, mailboxes and partitions by their names and ids, never a pointer into the engine, so that what answers them
-// may as well be another node. They do and refuse what the call of the same name does in store::MailStore and
+// accounts, mailboxes and partitions by their names and ids, never a pointer into the engine: in a cluster another
+// node may answer them (Router). They do and refuse what the call of the same name does in store::MailStore and
 // queue::MailQueue.
 //
 // What is known on every thread is answered at once, without a hop. Of accounts and room it may be old or missing; the
@@ -44,6 +45,7 @@ class Client {
     replog::Log* log = nullptr;
     store::MailStore* store = nullptr;
     queue::MailQueue* queue = nullptr;  // Null for sessions that send nothing.
+    Router* router = nullptr;           // Null: the node cannot come into a cluster.
   };
   explicit Client(const Engine& engine);
 
@@ -61,16 +63,11 @@ class Client {
   // without regard to the size.
   base::Result<> Admit(mffs::Stream stream, std::uint64_t bytes) const;
   replog::PartitionId PartitionOf(std::string_view address) const { return engine_.store->PartitionOf(address); }
-  std::optional<store::AccountId> FindKnownAccount(std::string_view address) const {
-    return engine_.store->FindCachedAccount(address);
-  }
-  bool HasRoom(std::string_view address, std::uint64_t bytes) const { return engine_.store->HasRoom(address, bytes); }
-  bool IsTooLarge(std::string_view address, std::uint64_t bytes) const {
-    return engine_.store->IsTooLarge(address, bytes);
-  }
-  bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const {
-    return engine_.store->SurelyHasRoom(address, bytes);
-  }
+  std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
+  bool HasRoom(std::string_view address, std::uint64_t bytes) const;
+  bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;
+  bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const;
+  bool AllHaveScramKeys() const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
   mffs::Stream StreamOf(store::MailboxId mailbox) const { return engine_.store->StreamOf(mailbox); }
   mffs::Stream StreamOfDelivery(std::span<const std::string> addresses) const {
@@ -89,16 +86,27 @@ class Client {
   // ---- Mail comes in ----
   async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
   async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {});
+  async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
+  // Of mailboxes and of the queue.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
+  async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // ---- Accounts ----
   async::Task<base::Result<store::Account>> FindAccount(std::string address);
   async::Task<base::Result<store::Account>> FindAccount(store::AccountId account);
   async::Task<base::Result<store::Account>> CreateAccount(std::string address, store::Credentials credentials);
+  async::Task<base::Result<store::Credentials>> FindCredentials(std::string address);
+  async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
+  async::Task<base::Result<>> SetCredentials(std::string address, store::Credentials credentials);
+  async::Task<base::Result<>> AddScramKeys(std::string address, store::Credentials credentials);
+  async::Task<base::Result<>> SetQuota(std::string address, store::OwnQuota own);
+  async::Task<base::Result<>> RemoveAccount(std::string address);
 
   // ---- Mailboxes ----
   async::Task<base::Result<std::vector<store::Mailbox>>> ListMailboxes(store::AccountId account);
   async::Task<base::Result<store::Mailbox>> FindMailbox(store::AccountId account, std::string name);
   async::Task<base::Result<store::MailboxListing>> FindMailboxWithUids(store::AccountId account, std::string name);
+  async::Task<base::Result<store::Mailbox>> MailboxState(store::MailboxId mailbox);
   async::Task<base::Result<store::Usage>> DeletedUsage(store::MailboxId mailbox);
   async::Task<base::Result<>> CreateMailbox(store::AccountId account, std::string name);
   async::Task<base::Result<>> DeleteMailbox(store::AccountId account, std::string name);
@@ -133,6 +141,15 @@ class Client {
   async::Task<base::Result<std::vector<std::uint32_t>>> Expunge(store::MailboxId mailbox,
                                                                 std::vector<std::uint32_t> uids, bool only_deleted);
 
+  // ---- Import ----
+  async::Task<base::Result<store::Imported>> Import(store::MailboxId mailbox, store::ImportedMessage message,
+                                                    replog::Body body);
+  async::Task<base::Result<store::FlagsImported>> ImportFlags(store::MailboxId mailbox,
+                                                              std::vector<store::SourceFlags> messages);
+  async::Task<base::Result<>> SetUids(store::MailboxId mailbox, std::uint32_t uid_validity, std::uint32_t uid_next);
+  async::Task<base::Result<std::vector<store::KnownOrigin>>> FindOrigins(store::MailboxId mailbox,
+                                                                         std::vector<store::Origin> origins);
+
   // ---- Changes ----
   async::Task<base::Result<store::Changes>> ChangesSince(store::MailboxId mailbox, std::uint64_t modseq);
   async::Task<base::Result<std::vector<std::uint32_t>>> ChangedUids(store::MailboxId mailbox, std::uint64_t modseq);
@@ -147,21 +164,20 @@ class Client {
   // Why no mail of a stream may begin, where that is so.
   using Refusals = std::array<std::optional<base::Error>, mffs::kStreamCount>;
 
+  // Whether this node's store speaks for the partition.
+  bool IsHere(replog::PartitionId partition) const;
+  bool IsHere(std::string_view address) const { return engine_.router == nullptr || IsHere(PartitionOf(address)); }
   // Calls a method of a part on the engine's thread.
   template <class Part, class T, class... Params, class... Args>
-  async::Task<T> Ask(Part* part, async::Task<T> (Part::*method)(Params...), Args... args) {
-    if (!async::IsElsewhere(engine_.executor)) return (part->*method)(std::move(args)...);
-    return async::RunOn(engine_.executor, [part, method, values = std::tuple(std::move(args)...)]() mutable {
-      return std::apply([part, method](auto&... value) { return (part->*method)(std::move(value)...); }, values);
-    });
-  }
+  async::Task<T> AskPart(Part* part, async::Task<T> (Part::*method)(Params...), Args... args);
+  // Makes one of calls.h, wherever its partition is.
+  template <class Call, class... Args>
+  async::Task<typename Call::Answer> Ask(Args... args);
   // The same for what may be known here: then without a hop.
-  template <class T, class... Params, class... Args>
-  async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const,
-                                         async::Task<base::Result<T>> (store::MailStore::*ask)(Params...),
+  template <class Call, class T, class... Params, class Key, class... Args>
+  async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
-  async::Task<base::Result<std::string>> ReadPartsHere(const replog::Body* body, std::uint64_t offset,
-                                                       std::uint64_t size);
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers();
   async::Task<void> KeepTelling();
 
   Engine engine_;

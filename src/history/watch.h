@@ -46,6 +46,9 @@ class Watch : public replog::StateMachine {
   void SnapshotInForce(replog::PartitionId partition, replog::Index reached) override {
     machine_->SnapshotInForce(partition, reached);
   }
+  async::Task<base::Result<>> ErasePartition(replog::PartitionId partition) override {
+    return machine_->ErasePartition(partition);
+  }
   async::Task<base::Result<>> Recovered() override { return machine_->Recovered(); }
 
  protected:

@@ -202,6 +202,7 @@ VolumeStatus Volume::Engine::Status() const {
   status.commits = writer_.commits();
   status.records = writer_.records();
   status.bytes_written = writer_.bytes_written();
+  status.writing_time = writer_.writing_time();
   status.segments_cleaned = cleaner_.segments_cleaned();
   status.corrupt_blocks = report_.corruptions.size() + corrupt_reads_;
   for (std::size_t i = 0; i < kStreamCount; ++i) {

@@ -396,6 +396,7 @@ void GatheringWriter::OnWriteEnd(const std::shared_ptr<WriteOperation>& operatio
   }
   if (!result.has_value()) return OnFailure(operation->block, result.error().message());
   const base::SteadyTime now = clock_->SteadyNow();
+  writing_time_ += now - std::max(operation->begun, std::exchange(last_written_, now));
   split_.Written(operation->buffer->builder.record_count(), operation->begun, now);
   waiting_room_.Written(operation->buffer->builder.used_bytes(), operation->begun, now);
   BlockAt(operation->block).is_done = true;

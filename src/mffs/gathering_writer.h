@@ -120,6 +120,7 @@ class GatheringWriter {
   std::uint64_t commits() const { return commits_; }
   std::uint64_t records() const { return records_; }
   std::uint64_t bytes_written() const { return bytes_written_; }
+  std::chrono::nanoseconds writing_time() const { return writing_time_; }
   // What the stream's open segment still takes, blocks and summary apart: an estimate from below.
   std::uint64_t OpenRoomBytes(Stream stream) const { return OpenRoomBytes(lanes_[static_cast<std::size_t>(stream)]); }
   // The same of the segment that survivors go to.
@@ -282,6 +283,8 @@ class GatheringWriter {
   std::uint64_t commits_ = 0;
   std::uint64_t records_ = 0;
   std::uint64_t bytes_written_ = 0;
+  std::chrono::nanoseconds writing_time_{0};
+  base::SteadyTime last_written_{};
 
   async::SteadyTimer deadline_timer_;
   async::SteadyTimer cover_timer_;

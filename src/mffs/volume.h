@@ -136,9 +136,10 @@ struct VolumeStatus {
   bool read_only = false;
   std::string read_only_reason;
   Lsn durable_lsn;
-  std::uint64_t commits = 0;        // Gathering writes since opening.
-  std::uint64_t records = 0;        // Records appended since opening.
-  std::uint64_t bytes_written = 0;  // At the device, everything included, since opening.
+  std::uint64_t commits = 0;                 // Gathering writes since opening.
+  std::uint64_t records = 0;                 // Records appended since opening.
+  std::uint64_t bytes_written = 0;           // At the device, everything included, since opening.
+  std::chrono::nanoseconds writing_time{0};  // For which a block was on its way to the device, since opening.
   std::uint64_t segments_cleaned = 0;
   std::uint64_t corrupt_blocks = 0;  // Found since opening, recovery included.
   std::array<std::uint64_t, kStreamCount> live_bytes_by_stream{};

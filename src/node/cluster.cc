@@ -126,6 +126,11 @@ std::string ClusterMemoryPath(const NodeConfig& config) {
   return config.data_folder + "/cluster-memory";
 }
 
+bool MayHavePartInCluster(const NodeConfig& config) {
+  std::error_code error;
+  return !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
+}
+
 void MakeCluster(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   const replog::LogOptions partitions;
@@ -148,9 +153,7 @@ void MakeCluster(Node::Parts* parts) {
   parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
   AddClusterMetrics(parts);
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
-  std::error_code error;
-  const bool may_have_part = !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
-  if (!may_have_part) return;
+  if (!MayHavePartInCluster(config)) return;
   parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
   parts->shared_config = std::make_unique<SharedConfig>(
       SharedConfigWorld{.executor = parts->executor(),

@@ -15,6 +15,8 @@ namespace node {
 std::filesystem::path RaftEnginePath();
 // What the node must not forget of its cluster. A node alone has no such file.
 std::string ClusterMemoryPath(const NodeConfig& config);
+// It belongs to one, or other nodes can reach it.
+bool MayHavePartInCluster(const NodeConfig& config);
 
 // The part is that of a node alone until Cluster::Start(). Before the first service is opened.
 void MakeCluster(Node::Parts* parts);

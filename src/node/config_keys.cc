@@ -421,7 +421,7 @@ std::vector<ConfigKey> ClusterKeys() {
       {"cluster.zone", &C::cluster_zone,
        "What fails together with this node, such as its rack or room. Copies of mail are to lie in different zones."},
       {"cluster.lost_after", &C::cluster_lost_after,
-       "How long another node may be silent before it loses its vote to one that has none."},
+       "How long another node may be silent, or this one's disk slow, before others take its copies."},
       {"cluster.copies_min", &C::cluster_copies_min,
        "What a cluster of two nodes does while the second is missing. 1: it takes mail with one copy, and warns. 2: "
        "new mail gets 451.",

@@ -118,7 +118,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[limits]\nconnections_per_client = 0", "limits.connections_per_client: must be 1 to 1000000"},
            Row{"[deliver]\nworkers = 20001", "deliver.workers: must be at most 20000"},
            Row{"[queue]\nserved_within = 31536001", "queue.served_within: must be at most 31536000"},
-           Row{"[volume]\nbytes_per_second = 1", "volume.bytes_per_second: must be at least 1MiB, or 0"},
+           Row{"[volume]\nbytes_per_second = 1", "volume.bytes_per_second: must be at least 64KiB, or 0"},
            Row{"[deliver]\nip_versions = \"4\"", "any, ipv4, ipv6"},
            Row{"[deliver]\nsource_addresses = [\"mx.test\"]", "\"mx.test\" is no address to send from"},
            Row{"[deliver]\nsource_addresses = [\"0.0.0.0\"]", "\"0.0.0.0\" is no address to send from"},

@@ -31,7 +31,8 @@ HeldMail::HeldMail(World world, const NodeConfig& config)
                  .before_release = world.before_release}),
       digests_({.executor = world.executor,
                 .queue = world.queue,
-                .store = world.store,
+                .find_account = [mailboxes = world.mailboxes](
+                                    std::string address) { return mailboxes->FindAccount(std::move(address)); },
                 .clock = world.clock,
                 .key = &key_,
                 .account_of = world.account_of,

@@ -8,6 +8,7 @@
 #include "deliver/held/held_mail.h"
 #include "deliver/held/releases.h"
 #include "deliver/held_courier.h"
+#include "gateway/client.h"
 #include "node/config.h"
 #include "node/held_replay.h"
 
@@ -21,7 +22,8 @@ class HeldMail {
   struct World {
     async::Executor executor;
     queue::MailQueue* queue = nullptr;
-    store::MailStore* store = nullptr;
+    store::MailStore* store = nullptr;  // Of the site's values.
+    gateway::Client* mailboxes = nullptr;
     const base::Clock* clock = nullptr;
     base::MetricsRegistry* metrics = nullptr;
     filter::Judge* judge = nullptr;

@@ -17,10 +17,12 @@
 #include "async/deadline.h"
 #include "base/descriptor.h"
 #include "cluster/member/memory_file.h"
+#include "gateway/router.h"
 #include "node/cluster.h"
 #include "node/entry_versions.h"
 #include "node/kept_state.h"
 #include "node/load_meter.h"
+#include "node/mail_router.h"
 #include "node/node_parts.h"
 #include "node/sent_once.h"
 #include "queue/snapshot_bodies.h"
@@ -35,6 +37,7 @@ namespace {
 // whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
 constexpr std::chrono::milliseconds kBetweenLooks{2};
+constexpr std::string_view kCopiesPrefix = "cluster-copies-";
 constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
 
 base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::string_view piece,
@@ -47,13 +50,12 @@ base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::strin
 // and from then on the member has another volume id; the copies keep that of their time, in the name of an empty file.
 // Errors: kInvalid.
 base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeId volume) {
-  constexpr std::string_view kPrefix = "cluster-copies-";
-  const std::string name = fmt::format("{}{:016x}", kPrefix, volume.value());
+  const std::string name = fmt::format("{}{:016x}", kCopiesPrefix, volume.value());
   std::error_code error;
   for (const auto& file : std::filesystem::directory_iterator(folder, error)) {
     const std::string other = file.path().filename().string();
     if (other == name) return {};
-    if (other.starts_with(kPrefix)) {
+    if (other.starts_with(kCopiesPrefix)) {
       return base::Error(
           base::Errc::kInvalid,
           "data_folder was set back to an older state, and lacks mail that this node had acknowledged; the "
@@ -69,27 +71,23 @@ base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeI
 // Another node may have served before: what it has changed is read anew, before the first client comes and the queue
 // gives its first claim.
 async::Task<base::Result<>> BeginService(Node::Parts* parts) {
+  parts->router->leaders().SetServes(true);
   co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
   CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
   CO_RETURN_IF_ERROR(co_await LoadKeptState(parts));
   parts->lost_domains->Search(parts->config.domains);
   parts->replicas->SetServes(true);
-  CO_RETURN_IF_ERROR(co_await parts->store->Recovered());
+  CO_RETURN_IF_ERROR(co_await parts->store->TakeUpWork());
   CO_RETURN_IF_ERROR(co_await parts->queue->Recovered());
   parts->outgoing->Resume();
   parts->mail->Tell();
   co_return base::Result<>();
 }
 
-// As after a restore (docs/decisions/0032-ids-that-never-repeat.md).
-async::Task<base::Result<>> RaiseIds(Node::Parts* parts) {
-  std::vector<replog::PartitionId> mailboxes = parts->replicas->partitions();
-  std::erase_if(mailboxes, [](replog::PartitionId partition) { return partition >= replog::kFirstQueuePartition; });
-  parts->log->replicas().SetPutBack(std::move(mailboxes));
-  base::Result<> raised = co_await parts->store->Recovered();
-  parts->log->replicas().SetPutBack({});
-  co_return raised;
+void EndService(Node::Parts* parts) {
+  parts->replicas->SetServes(false);
+  parts->router->leaders().SetServes(false);
 }
 
 async::Task<void> EndSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
@@ -105,8 +103,9 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
   cluster::member::Hosting hosting{
       .replicas = parts->replicas.get(),
       .partitions = {},
+      .mailboxes = MailboxesOf(parts),
       .begin_service = [parts] { return BeginService(parts); },
-      .raise_ids = [parts] { return RaiseIds(parts); },
+      .end_service = [parts] { EndService(parts); },
       .end_attempts = [parts] { return parts->outgoing->Drain(); },
       .end_sessions = [parts](std::chrono::milliseconds grace) { return EndSessions(parts, grace); },
       .count_attempts = [parts] { return parts->queue->Status().recipients_claimed; },
@@ -122,16 +121,26 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
 }
 
 async::Task<base::Result<cluster::member::Hosting>> MakeHosting(Node::Parts* parts) {
+  if (parts->router == nullptr) co_return base::Error(base::Errc::kInvalid, "it has started without cluster.listen");
   CO_RETURN_IF_ERROR(co_await MakeReplicas(parts));
   co_return HostingOf(parts);
 }
 
 async::Task<base::Result<>> BeginHosting(Node::Parts* parts) {
   co_await parts->log->replicas().Begin(parts->replicas.get());
+  AwaitLeaders(parts);
   co_return co_await parts->replicas->Start(parts->log.get());
 }
 
 }  // namespace
+
+base::Result<> RestoreClusterMemory(const std::string& copy, const NodeConfig& config) {
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(config.data_folder, error)) {
+    if (file.path().filename().string().starts_with(kCopiesPrefix)) std::filesystem::remove(file.path(), error);
+  }
+  return cluster::member::RestoreMemory(copy, ClusterMemoryPath(config));
+}
 
 async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
   using NodeOrError = base::Result<raft::NodeId>;

@@ -16,4 +16,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts);
 // What the node's part in the cluster calls.
 void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world);
 
+// With a volume that has come from a backup, and the copy of the memory that lies there. While the node is stopped.
+base::Result<> RestoreClusterMemory(const std::string& copy, const NodeConfig& config);
+
 }  // namespace node

@@ -13,8 +13,9 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
     auto address = mail::Address::Parse(account.address, {.utf8 = true});
     if (!address) co_return std::move(address).error().In("[[account]] " + account.address);
     const std::string key = address->CanonicalKey();
-    auto found = co_await parts->store->FindAccount(key);
-    if (found) continue;
+    auto found = co_await parts->mail->FindAccount(key);
+    // In a cluster the node that has it may be missing: the others are served all the same.
+    if (found || found.error().code() == base::Errc::kBusy) continue;
     if (found.error().code() != base::Errc::kNotFound) co_return std::move(found).error();
     auto made =
         co_await parts->file_worker.Run([authenticator = parts->authenticator.get(), password = account.password] {
@@ -22,7 +23,7 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
         });
     CO_RETURN_IF_ERROR(made);
     CO_RETURN_IF_ERROR(*made);
-    auto created = co_await parts->store->CreateAccount(
+    auto created = co_await parts->mail->CreateAccount(
         key, {.password_hash = std::move((*made)->password_hash), .scram_keys = std::move((*made)->scram_keys)});
     CO_RETURN_IF_ERROR(created);
     base::LogInfo("account_created", {{"account", key}});

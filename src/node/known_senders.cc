@@ -39,7 +39,7 @@ async::Task<Result<>> TellStopped(Node::Parts* parts, std::string account) {
   const std::array addresses{account, postmaster};
   for (const std::string& address : addresses) {
     for (mail::Recipient& recipient :
-         co_await deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->store.get(), address)) {
+         co_await deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->mail.get(), address)) {
       if (std::ranges::find(envelope.recipients, recipient) == envelope.recipients.end()) {
         envelope.recipients.push_back(std::move(recipient));
       }

@@ -14,9 +14,28 @@ LoadMeter::LoadMeter(const Node::Parts* parts) : parts_(parts), before_(TotalsNo
 LoadMeter::Totals LoadMeter::TotalsNow() const {
   timespec used{};
   ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
+  const mffs::VolumeStatus volume = parts_->volume->Status();
   return {.at = parts_->world.clock->SteadyNow(),
           .processor = std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
-          .changes = parts_->log->Status().entries_committed};
+          .changes = parts_->log->Status().entries_committed,
+          .writes = volume.commits,
+          .bytes_written = volume.bytes_written,
+          .writing = volume.writing_time};
+}
+
+void LoadMeter::ReadDisk(const Totals& now) {
+  constexpr double kNearlyAlways = 0.8;
+  constexpr std::chrono::milliseconds kLongWrite{20};  // Where overload starts (smtp::Admission).
+  const std::chrono::duration<double> writing = now.writing - before_.writing;
+  if (writing.count() == 0) {
+    // It is idle, or in the middle of a very long write.
+    load_.disk_holds_up = load_.disk_holds_up && !parts_->volume->HasSpareTime();
+    return;
+  }
+  load_.disk_bytes_per_second =
+      static_cast<std::uint64_t>(static_cast<double>(now.bytes_written - before_.bytes_written) / writing.count());
+  load_.disk_holds_up =
+      writing >= kNearlyAlways * (now.at - before_.at) && writing >= kLongWrite * (now.writes - before_.writes);
 }
 
 cluster::member::Load LoadMeter::Read() {
@@ -28,6 +47,7 @@ cluster::member::Load LoadMeter::Read() {
     load_.busy_percent = static_cast<std::uint32_t>(std::lround(100 * std::min(busy, 1.0)));
     load_.changes_per_second =
         static_cast<std::uint64_t>(std::llround(static_cast<double>(now.changes - before_.changes) / passed.count()));
+    ReadDisk(now);
     before_ = now;
   }
   const mffs::SpaceStatus space = parts_->volume->Status().space;

@@ -23,8 +23,12 @@ class LoadMeter {
     base::SteadyTime at;
     std::chrono::nanoseconds processor{};
     std::uint64_t changes = 0;
+    std::uint64_t writes = 0;
+    std::uint64_t bytes_written = 0;
+    std::chrono::nanoseconds writing{};
   };
   Totals TotalsNow() const;
+  void ReadDisk(const Totals& now);
 
   const Node::Parts* parts_;
   Totals before_;

@@ -36,7 +36,7 @@ async::Task<void> LostDomains::LookThroughAccounts(std::vector<std::string> serv
   LostAccounts lost(std::move(served));
   std::string after;
   for (std::size_t rows = kPage; rows == kPage;) {
-    const auto accounts = co_await store_->ListAccounts(after, kPage);
+    const auto accounts = co_await mail_->ListAccounts(after, kPage);
     if (!accounts || number != searches_) co_return;
     rows = accounts->size();
     for (const store::Account& account : *accounts) lost.Add(account.address);
@@ -53,7 +53,7 @@ async::Task<std::vector<routing::Problem>> LostDomains::Warnings() {
   // It may change while the store is asked.
   const LostAccounts lost = lost_.With([](const LostAccounts& known) { return known; });
   for (const auto& [domain, accounts] : lost.domains()) {
-    const auto example = co_await store_->FindAccount(accounts.example);
+    const auto example = co_await mail_->FindAccount(accounts.example);
     const bool is_gone = !example && example.error().code() == base::Errc::kNotFound;
     if (!is_gone) warnings.push_back(WarningOf(domain, accounts));
   }

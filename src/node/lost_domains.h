@@ -11,8 +11,8 @@
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "base/guarded.h"
+#include "gateway/client.h"
 #include "routing/problem.h"
-#include "store/mail_store.h"
 
 namespace node {
 
@@ -44,7 +44,7 @@ routing::Problem WarningOf(const std::string& domain, const LostAccounts::Some& 
 // destruction.
 class LostDomains {
  public:
-  LostDomains(async::Executor executor, store::MailStore* store) : store_(store), search_(executor, "lost domains") {}
+  LostDomains(async::Executor executor, gateway::Client* mail) : mail_(mail), search_(executor, "lost domains") {}
 
   void Search(std::vector<std::string> served);
   async::Task<void> Stop() { return search_.Stop(); }
@@ -59,7 +59,7 @@ class LostDomains {
  private:
   async::Task<void> LookThroughAccounts(std::vector<std::string> served, std::uint64_t number);
 
-  store::MailStore* store_;
+  gateway::Client* mail_;
   std::uint64_t searches_ = 0;  // Only the last one counts.
   mutable base::Guarded<LostAccounts> lost_;
   async::TaskGroup search_;

@@ -16,7 +16,8 @@ using ::testing::SizeIs;
 TEST(LostDomains, AreThoseOfAccountsThatAreNotServed) {
   store::TestNode node;
   for (const char* const address : {"ann@served.test", "ann@lost.test", "ben@lost.test"}) node.AddAccount(address);
-  LostDomains domains(node.executor(), &node.store());
+  gateway::Client mail({.executor = node.executor(), .log = &node.log(), .store = &node.store()});
+  LostDomains domains(node.executor(), &mail);
   domains.Search({"served.test"});
   while (!domains.Contains("lost.test")) node.Run(async::Sleep(std::chrono::milliseconds(1)));
   EXPECT_FALSE(domains.Contains("served.test"));

@@ -135,9 +135,13 @@ void MakeJudge(Node::Parts* parts) {
   const auto on_lesson = [parts](std::string_view mail, bool is_spam) {
     parts->known_senders->LearnLabel(mail, parts->config.HostName(), is_spam);
   };
+  const auto read = [parts](store::MailboxId mailbox, std::uint32_t uid, std::uint64_t size) {
+    return parts->mail->ReadMessage(mailbox, uid, 0, size);
+  };
   parts->teacher =
       std::make_unique<filter::Teacher>(filter::Teacher::World{.executor = parts->executor(),
                                                                .store = parts->store.get(),
+                                                               .read = read,
                                                                .clock = parts->world.clock,
                                                                .worker = &parts->file_worker,
                                                                .classifier = parts->classifier.get(),

@@ -7,12 +7,14 @@
 #include <sys/stat.h>
 
 #include "base/log.h"
+#include "gateway/router.h"
 #include "mail/address.h"
 #include "net/self_signed.h"
 #include "node/allocator.h"
 #include "node/hosting.h"
 #include "node/kept_state.h"
 #include "node/mail_filter.h"
+#include "node/mail_router.h"
 #include "node/node_parts.h"
 #include "node/routes.h"
 #include "node/secret_file.h"
@@ -45,6 +47,10 @@ void ReportRecovery(const mffs::RecoveryReport& report);
 async::Task<base::Result<>> StopParts(Node::Parts* parts);
 
 }  // namespace
+
+Node::Parts::Parts(NodeConfig node_config, NodeWorld node_world)
+    : config(std::move(node_config)), world(std::move(node_world)) {}
+Node::Parts::~Parts() = default;
 
 Node::Node(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 Node::~Node() = default;
@@ -243,14 +249,15 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   ReturnFreeMemory();
   parts->log_runs = true;
   if (parts->replicas) CO_RETURN_IF_ERROR(co_await parts->replicas->Start(parts->log.get()));
+  MakeRouter(parts);
   parts->mail = std::make_unique<gateway::Client>(gateway::Client::Engine{.executor = parts->executor(),
                                                                           .log = parts->log.get(),
                                                                           .store = parts->store.get(),
-                                                                          .queue = parts->queue.get()});
-  parts->open_answers = std::make_unique<smtp::OpenAnswers>(parts->executor(), parts->store.get(), parts->queue.get(),
-                                                            parts->world.clock);
+                                                                          .queue = parts->queue.get(),
+                                                                          .router = parts->router.get()});
+  parts->open_answers = std::make_unique<smtp::OpenAnswers>(parts->mail.get(), parts->world.clock);
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
-  parts->directory = std::make_unique<StoreDirectory>(parts->world.shard, parts->store.get());
+  parts->directory = std::make_unique<StoreDirectory>(parts->mail.get());
   auth::AuthenticatorOptions auth_options;
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
   auth_options.rules = LoginRulesOf(config);
@@ -317,6 +324,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->log_runs) co_await parts->store->Stop();
   // What was written above, the other nodes had to get. One of them serves from here on.
   if (parts->cluster) co_await parts->cluster->Stop();
+  if (parts->router) co_await parts->router->Stop();
   if (parts->log_runs && parts->replicas) co_await parts->replicas->Stop();
   if (parts->log_runs) co_await parts->log->Stop();
   if (parts->log_runs) co_await parts->history->Stop();

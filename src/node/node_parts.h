@@ -57,11 +57,16 @@
 #include "replog/log.h"
 #include "store/mail_store.h"
 
+namespace gateway {
+class Router;
+}
+
 namespace node {
 
 // How far Start() got, so that Stop() takes back just that.
 struct Node::Parts : SessionWorld {
-  Parts(NodeConfig node_config, NodeWorld node_world) : config(std::move(node_config)), world(std::move(node_world)) {}
+  Parts(NodeConfig node_config, NodeWorld node_world);
+  ~Parts();
 
   NodeConfig config;
   NodeWorld world;
@@ -86,7 +91,8 @@ struct Node::Parts : SessionWorld {
   // What the log drives: the two above, and the history sees what happens to them.
   std::unique_ptr<history::MailboxWatch> mailbox_watch;
   std::unique_ptr<history::QueueWatch> queue_watch;
-  std::unique_ptr<gateway::Client> mail;  // Of the sessions.
+  std::unique_ptr<gateway::Router> router;  // Null: the node cannot come into a cluster.
+  std::unique_ptr<gateway::Client> mail;
   std::unique_ptr<smtp::OpenAnswers> open_answers;
   std::unique_ptr<StoreDirectory> directory;
   std::unique_ptr<auth::Authenticator> authenticator;

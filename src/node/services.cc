@@ -41,7 +41,7 @@ namespace {
 deliver::NoticeRecipients NoticeRecipientsOf(Node::Parts* parts) {
   return [parts](std::string address) {
     return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {
-      return deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->store.get(),
+      return deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->mail.get(),
                                            NoticeAddressOf(*parts, std::move(address)));
     });
   };
@@ -72,7 +72,7 @@ base::Result<std::shared_ptr<const routing::AddressBook>> ReadAddresses(const No
 }
 
 void SearchLostDomains(Node::Parts* parts) {
-  parts->lost_domains = std::make_unique<LostDomains>(parts->executor(), parts->store.get());
+  parts->lost_domains = std::make_unique<LostDomains>(parts->executor(), parts->mail.get());
   parts->reloader.Add("domains of accounts", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     return [parts, served = effective.domains] { parts->lost_domains->Search(served); };
   });
@@ -259,11 +259,13 @@ base::Result<> OpenControl(Node::Parts* parts) {
   admin::QueueChanges::BeforeRelease before_release;
   if (parts->teacher) before_release = std::bind_front(BeforeRelease, parts);
   parts->commands = std::make_unique<admin::Commands>(
-      parts->executor(), admin::NodeParts{.store = parts->store.get(),
+      parts->executor(), admin::NodeParts{.mail = parts->mail.get(),
+                                          .store = parts->store.get(),
                                           .queue = parts->queue.get(),
                                           .volume = parts->volume.get(),
                                           .log = parts->log.get(),
                                           .history = parts->history.get(),
+                                          .cluster = parts->cluster.get(),
                                           .authenticator = parts->authenticator.get(),
                                           .hashing = &parts->file_worker,
                                           .clock = parts->world.clock,
@@ -291,7 +293,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
   parts->held_mail->replay()->AddTo(parts->commands->table());
   if (parts->known_senders) {
     parts->sender_commands = std::make_unique<admin::SenderCommands>(parts->known_senders.get(),
-                                                                     parts->known_keeper.get(), parts->store.get());
+                                                                     parts->known_keeper.get(), parts->mail.get());
     parts->sender_commands->AddTo(parts->commands->table());
   }
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
@@ -429,6 +431,7 @@ void MakeHeldMail(Node::Parts* parts) {
   parts->held_mail = std::make_unique<HeldMail>(HeldMail::World{.executor = parts->executor(),
                                                                 .queue = parts->queue.get(),
                                                                 .store = parts->store.get(),
+                                                                .mailboxes = parts->mail.get(),
                                                                 .clock = parts->world.clock,
                                                                 .metrics = &parts->metrics,
                                                                 .judge = parts->judge,
@@ -479,7 +482,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
 
 void StartServices(Node::Parts* parts) {
   parts->courier = std::make_unique<deliver::LocalCourier>(
-      parts->queue.get(), parts->store.get(), parts->world.clock, LocalCourierOptionsOf(parts->config),
+      parts->queue.get(), parts->mail.get(), parts->world.clock, LocalCourierOptionsOf(parts->config),
       [parts] { return parts->smtp_services.addresses; }, [parts] { return parts->admission->AwaitSpareTime(); });
   parts->dispatcher = std::make_unique<deliver::Dispatcher>(
       parts->executor(), parts->queue.get(), parts->held_mail->Wrap(parts->courier.get()), parts->notices.get(),

@@ -13,7 +13,7 @@ async::Task<admin::Serving> FindServing(Node::Parts* parts) {
   // The status is asked for often, and must not cost more on a large site.
   constexpr std::uint32_t kAccountsCountedMax = 1000;
   admin::Serving serving{.domains = parts->config.domains, .relay_domains = parts->config.relay_domains};
-  if (const auto accounts = co_await parts->store->ListAccounts("", kAccountsCountedMax + 1)) {
+  if (const auto accounts = co_await parts->mail->ListAccounts("", kAccountsCountedMax + 1)) {
     serving.accounts = std::min<std::uint64_t>(accounts->size(), kAccountsCountedMax);
     serving.has_more_accounts = accounts->size() > kAccountsCountedMax;
   }

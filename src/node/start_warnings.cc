@@ -26,7 +26,7 @@ using Accounts = std::set<std::string>;
 async::Task<Accounts> MissingOf(Node::Parts* parts, Accounts accounts) {
   Accounts missing;
   for (const std::string& account : accounts) {
-    const auto found = co_await parts->store->FindAccount(account);
+    const auto found = co_await parts->mail->FindAccount(account);
     if (!found && found.error().code() == base::Errc::kNotFound) missing.insert(account);
   }
   co_return missing;
@@ -126,7 +126,7 @@ void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>*
 async::Task<void> LogStartWarnings(Node::Parts* parts) {
   std::vector<routing::Problem> others = co_await FindReachWarnings(parts);
   // A node's first account is made after its first start.
-  const auto accounts = co_await parts->store->ListAccounts("", 1);
+  const auto accounts = co_await parts->mail->ListAccounts("", 1);
   if (!accounts || !accounts->empty()) {
     for (const routing::Problem& warning : co_await FindPostmasterWarnings(parts)) {
       base::LogWarning("postmaster_missing", {{"key", warning.where}, {"why", warning.text}});

@@ -3,32 +3,29 @@
 
 #include <string>
 
-#include "async/shard.h"
 #include "auth/authenticator.h"
-#include "store/mail_store.h"
+#include "gateway/client.h"
 
 namespace node {
 
-// Thread: any shard. Borrows the store and its shard.
+// Thread: any shard. Borrows the client.
 class StoreDirectory final : public auth::Directory {
  public:
-  StoreDirectory(async::Shard* shard, store::MailStore* store) : shard_(shard), store_(store) {}
+  explicit StoreDirectory(gateway::Client* mail) : mail_(mail) {}
 
   async::Task<base::Result<auth::Credentials>> Find(std::string address) override {
-    ASSIGN_OR_CO_RETURN(store::Credentials found, co_await shard_->Run(store_->FindCredentials(std::move(address))));
+    ASSIGN_OR_CO_RETURN(store::Credentials found, co_await mail_->FindCredentials(std::move(address)));
     co_return auth::Credentials{.password_hash = std::move(found.password_hash),
                                 .scram_keys = std::move(found.scram_keys)};
   }
   async::Task<base::Result<>> AddScramKeys(std::string address, auth::Credentials credentials) override {
-    co_return co_await shard_->Run(store_->AddScramKeys(
-        std::move(address),
-        {.password_hash = std::move(credentials.password_hash), .scram_keys = std::move(credentials.scram_keys)}));
+    return mail_->AddScramKeys(std::move(address), {.password_hash = std::move(credentials.password_hash),
+                                                    .scram_keys = std::move(credentials.scram_keys)});
   }
-  bool AllHaveScramKeys() const override { return store_->AccountsWithoutScramKeys() == 0; }
+  bool AllHaveScramKeys() const override { return mail_->AllHaveScramKeys(); }
 
  private:
-  async::Shard* shard_;
-  store::MailStore* store_;
+  gateway::Client* mail_;
 };
 
 }  // namespace node

@@ -12,8 +12,8 @@ void AddReleases(Partition* partition, const MovedPlaces& moved, std::vector<mff
   if (!partition->in_force.end.IsNowhere()) places->push_back(partition->in_force.end);
   const std::vector<mffs::Location> pieces = PiecesOnlyOf(partition->in_force, written);
   places->insert(places->end(), pieces.begin(), pieces.end());
-  partition->tail.ForEach(written.reached, [places](TailEntry& entry) {
-    entry.in_checkpoint = !entry.mail_kept;
+  partition->tail.ForEach(written.reached, [places, &written](TailEntry& entry) {
+    entry.in_checkpoint = !entry.mail_kept || written.is_nothing;
     if (entry.in_checkpoint) places->push_back(entry.location);
   });
   for (std::size_t i = 0; partition->moves_first + i < written.moves_until; ++i) {
@@ -49,13 +49,14 @@ mffs::RecordOwner::CheckpointState Checkpoints::Take() {
   releases_.clear();
   for (Partition* partition : context_->partitions.All()) {
     // One that gets its state from another node has records already.
-    if (partition->never_used() && partition->writing == nullptr) continue;
     const bool install = partition->written != nullptr;
+    if (partition->never_used() && partition->writing == nullptr && !install) continue;
     const Snapshot& snapshot = install ? *partition->written : partition->in_force;
     state.scan_after =
         install ? NeededAfterInstall(partition, state.scan_after) : partition->NeededAfter(state.scan_after);
     if (install) AddReleases(partition, context_->moved, &releases_);
     partition->installing = install;
+    if (snapshot.is_nothing) continue;
     context_->snapshot_wanted(partition);
     state.partitions.push_back({.partition = partition->id,
                                 .epoch = partition->epoch,
@@ -95,6 +96,7 @@ void Checkpoints::Install(Partition* partition) {
   partition->in_force = std::move(*partition->written);
   partition->in_force.replaces = std::vector<mffs::Location>();
   partition->written.reset();
+  if (partition->in_force.is_nothing) return partition->BeginAnew();
   context_->MachineOf(partition->id)->SnapshotInForce(partition->id, partition->in_force.reached);
   if (context_->IsReplicated(partition->id)) {
     context_->options.replicator->SnapshotInForce(partition->id, partition->in_force.reached);

@@ -86,6 +86,10 @@ PartitionId Log::MailboxPartitionOf(std::string_view canonical_address) const {
   return MailboxPartitionOfSlot(SlotOf(canonical_address), engine_->context()->options.mailbox_partitions);
 }
 
+std::uint32_t Log::mailbox_partition_count() const {
+  return engine_->context()->options.mailbox_partitions;
+}
+
 std::uint32_t Log::queue_partition_count() const {
   return engine_->context()->options.queue_partitions;
 }
@@ -103,6 +107,12 @@ base::Result<> Log::Admit(mffs::Stream stream, std::uint64_t bytes) const {
     return base::Error(base::Errc::kBusy, "too many changes wait for the disk");
   }
   return context->volume->Admit(stream, bytes);
+}
+
+bool Log::Leads(PartitionId partition) const {
+  const Context* context = engine_->context();
+  if (context->latched.has_value() || context->volume->Status().read_only) return false;
+  return context->options.replicator == nullptr || context->options.replicator->Leads(partition);
 }
 
 std::uint64_t Log::MailboxBytes() const {

@@ -142,11 +142,15 @@ class Log final : private mffs::RecordOwner {
   // Address -> slot -> partition. The hash (version 1: CRC-32C of the canonical address, its high 16 bits) and the slot
   // ranges are part of the format.
   PartitionId MailboxPartitionOf(std::string_view canonical_address) const;
+  std::uint32_t mailbox_partition_count() const;
   std::uint32_t queue_partition_count() const;
   PartitionId QueuePartition(std::uint32_t n) const;  // n < queue_partition_count().
 
   // Whether a body of this size may be started now: kNoSpace, kReadOnly, kBusy.
   base::Result<> Admit(mffs::Stream stream, std::uint64_t bytes) const;
+
+  // Whether what is to be done for the partition in the background is this node's to do, and can be written.
+  bool Leads(PartitionId partition) const;
 
   // Live bytes of the volume that are mail in mailboxes, and what cleaning has moved of other records.
   std::uint64_t MailboxBytes() const;

@@ -32,6 +32,15 @@ Pending* PendingList::PopFront() {
   return front;
 }
 
+void Partition::BeginAnew() {
+  CHECK(tail.empty());
+  epoch = reserved = applied_epoch = Epoch();
+  committed = applied = last_told = Index();
+  next = Index(1);
+  commit = CommitRule();
+  in_force = Snapshot();
+}
+
 mffs::Lsn Partition::NeededAfter(mffs::Lsn otherwise) const {
   mffs::Lsn after = otherwise;
   if (!tail.empty()) after = std::min(after, tail.after());

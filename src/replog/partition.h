@@ -26,6 +26,7 @@ struct Snapshot {
   std::uint64_t moves_until = 0;  // It shows the moves with a smaller number.
   // Of one that comes from another node: records of the state before it, which go when it comes into force.
   std::vector<mffs::Location> replaces;
+  bool is_nothing = false;  // It has no records: when it comes into force the partition is as if never used.
 };
 
 // The pieces of `snapshot` that `other` does not have too.
@@ -76,6 +77,8 @@ struct Partition {
 
   std::uint64_t moves_end() const { return moves_first + moves.size(); }
   bool never_used() const { return next == Index(1) && in_force.reached == Index(0); }
+  // Makes it so. Its tail is empty.
+  void BeginAnew();
   // Nothing that recovery needs of this partition lies at or before the answer.
   mffs::Lsn NeededAfter(mffs::Lsn otherwise) const;
 };

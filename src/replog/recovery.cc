@@ -1,6 +1,7 @@
 #include "replog/recovery.h"
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 
 #include "async/task_group.h"
@@ -329,11 +330,16 @@ async::Task<base::Result<>> Recovery::ReplayEntries(Partition* partition) {
     if (!HasDamage() && IsUnsettled(entry.is_copy, entry.lsn, entry.place)) context_->volume->Release(entry.place);
   }
   // What a record tells to be committed comes before it: it counts only with that record.
-  if (context_->IsReplicated(partition->id)) found.committed = {};
+  std::vector<mffs::Location> places;
+  if (context_->IsReplicated(partition->id)) {
+    found.committed = {};
+    for (const FoundEntry& entry : found.entries) places.push_back(entry.place);
+  }
   base::Result<ChosenEntries> choice =
       ChooseEntries(partition->id, std::move(found), partition->committed, context_->moved, HasDamage());
   if (!choice.has_value() && context_->IsReplicated(partition->id)) {
     context_->replicas[partition->id].is_damaged = true;
+    context_->replicas[partition->id].strays = std::move(places);
     co_return base::Result<>();
   }
   ASSIGN_OR_CO_RETURN(const ChosenEntries chosen, std::move(choice));
@@ -346,6 +352,9 @@ async::Task<base::Result<>> Recovery::ReplayEntries(Partition* partition) {
     entries_replayed_ += batch.size();
     Tell("entries", entries_replayed_, entries_found_);
     co_await LetOthersRun();
+  }
+  if (!places.empty() && context_->replicas[partition->id].is_damaged) {
+    std::ranges::copy(places, std::back_inserter(context_->replicas[partition->id].strays));
   }
   for (MoveRecord& move : partition->moves) move.settled_at = Index(partition->next.value() - 1);
   co_return base::Result<>();
@@ -474,7 +483,10 @@ void Recovery::TakeExtents(Partition* partition, const FoundEntry& entry, const 
 void Recovery::Replay(Partition* partition, const FoundEntry& entry, std::string_view meta, BodyRef body) {
   const EntryHead& head = entry.head;
   if (context_->IsReplicated(partition->id)) {
-    if (context_->replicas[partition->id].is_damaged) return;
+    if (Replica& replica = context_->replicas[partition->id]; replica.is_damaged) {
+      if (head.mail_in_parts()) replica.strays.insert(replica.strays.end(), body.extents.begin(), body.extents.end());
+      return;
+    }
     NoteTerm(*partition, entry, meta);
     if (entry.index > replay_end_) return Hold(partition, entry, meta, std::move(body));
   } else if (head.type == 0 || entry.epoch != partition->applied_epoch || partition->tail.empty()) {

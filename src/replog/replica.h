@@ -37,7 +37,8 @@ struct Replica {
   // Of the entries behind the snapshot in force, until a replicator takes them over: also on a node alone.
   std::vector<ReplicaTerm> terms;
   std::vector<OwnEntry> own;
-  bool is_damaged = false;  // Entries are lost that this node may have acknowledged.
+  bool is_damaged = false;             // Entries are lost that this node may have acknowledged.
+  std::vector<mffs::Location> strays;  // Then what a start has found of all its entries.
 };
 
 }  // namespace replog

@@ -182,6 +182,15 @@ void ReplicaLog::Release(const ReplicaEntry& entry) {
   context_->volume->Release(context_->moved.Resolve(entry.place));
 }
 
+bool ReplicaLog::IsWriting(PartitionId id) {
+  return std::ranges::any_of(context_->replicas[id].open, [](const auto& entry) { return !entry->pending.durable; });
+}
+
+void ReplicaLog::DropUnapplied(PartitionId id) {
+  Partition* const partition = context_->partitions.Find(id);
+  for (const ReplicaEntryPtr& entry : TakeFrom(partition, partition->applied.Next())) Release(*entry);
+}
+
 async::Task<void> ReplicaLog::Stop() {
   while (writes_ > 0) co_await ended_.Wait();
 }

@@ -113,8 +113,12 @@ class ReplicaLog {
   // The next entry comes behind `index`. All are applied, and none may be written until a snapshot that reaches it is
   // in force: until then a start finds the log as it was.
   void SkipTo(PartitionId partition, Index index);
-  // What Log::PutBack() says.
-  void SetPutBack(std::vector<PartitionId> partitions) { context_->put_back = std::move(partitions); }
+
+  // --- For a copy that is given up ---
+  // Whether entries of it are on their way to the disk.
+  bool IsWriting(PartitionId partition);
+  // Releases the entries that are not applied, which no snapshot would ever end. None is being written.
+  void DropUnapplied(PartitionId partition);
 
   // A mail in parts of that name is here, or is being written.
   bool Knows(BodyId id) const { return context_->open_bodies->Contains(id) || context_->part_bodies.Contains(id); }

@@ -47,6 +47,7 @@ class Replicator {
 
   // Whether this node takes new mail and hands out what waits. Errors: kReadOnly (another node does, or none now).
   virtual base::Result<> Admit() const = 0;
+  virtual bool Leads(PartitionId partition) const = 0;
 
   // Whether the entries up to `applied` can go soon: not while another member still needs them, unless their room is
   // wanted (ReplicaLog::room_wanted).

@@ -1,6 +1,7 @@
 #include "replog/state_install.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -185,6 +186,22 @@ async::Task<base::Result<>> StateInstall::Finish(Index reached) {
   CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
   ForgetOlderMails(reached);
   co_return co_await Load();
+}
+
+async::Task<base::Result<>> StateInstall::FinishWithNothing() {
+  Snapshot& snapshot = *partition_->writing;
+  snapshot.is_nothing = true;
+  snapshot.reached = partition_->applied;
+  snapshot.moves_until = partition_->moves_end();
+  snapshot.replaces = std::move(context_->replicas[partition_->id].strays);
+  ReplaceOlderState(partition_->applied);
+  CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
+  ForgetOlderMails(Index());
+  // Those behind an entry that was lost are in no state. They come again under the same names.
+  constexpr Index kAll(std::numeric_limits<std::uint64_t>::max());
+  for (const BodyId id : context_->part_bodies.Of(partition_->id, kAll)) context_->part_bodies.Erase(id);
+  context_->replicas.erase(partition_->id);
+  co_return co_await context_->MachineOf(partition_->id)->ErasePartition(partition_->id);
 }
 
 // Nothing is released before the checkpoint: until then a start finds the older state and its log.

@@ -1,4 +1,4 @@
-// StateInstall: begins a partition's log anew behind a state that comes from another node.
+// StateInstall: begins a partition's log anew, behind a state that comes from another node or with nothing.
 #pragma once
 
 #include <map>
@@ -36,6 +36,8 @@ class StateInstall {
   // The state is that of all entries up to `reached`, which lies behind those that are applied here. Entries that are
   // not applied go.
   async::Task<base::Result<>> Finish(Index reached);
+  // In the place of all that: no state comes, and the partition is as if it had never been used.
+  async::Task<base::Result<>> FinishWithNothing();
 
  private:
   class Finder;

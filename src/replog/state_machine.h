@@ -81,6 +81,13 @@ class StateMachine {
   // go, and the next one may Keep its pieces. None is begun between its end and this call, unless it failed.
   virtual void SnapshotInForce(PartitionId, Index /*reached*/) {}
 
+  // The log has given the partition up, with its mails. Nothing of it may be left when this returns, also after a
+  // crash: it may come back with the same indexes and other places.
+  virtual async::Task<base::Result<>> ErasePartition(PartitionId partition) {
+    BeginSnapshot(partition, Index());
+    return EndSnapshot(partition);
+  }
+
   // All replay is done: the partition serves from now on.
   virtual async::Task<base::Result<>> Recovered() = 0;
 };

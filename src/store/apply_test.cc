@@ -133,7 +133,8 @@ TEST(ApplyAccounts, ARemovedAccountLeavesNothingAndItsAddressGetsGreaterUidValid
 TEST(ApplyAccounts, AreListedInOrderAfterAnAddress) {
   IndexRig rig;
   for (const char* name : {"d@x", "a@x", "c@x", "b@x"}) rig.AddAccount(name);
-  const auto listed = rig.Ask([](const ReadView& view) { return QueryAccounts(view, "a@x", 2); });
+  const auto listed =
+      rig.Ask([](const ReadView& view) { return QueryAccounts(view, *QueryPartitions(view), "a@x", 2); });
   ASSERT_EQ(listed->size(), 2u);
   EXPECT_EQ((*listed)[0].address, "b@x");
   EXPECT_EQ((*listed)[1].address, "c@x");

@@ -45,4 +45,10 @@ void ChangeWaiters::Changed(MailboxId mailbox) {
   found->second->changed.NotifyAll();
 }
 
+void ChangeWaiters::AllChanged(replog::PartitionId partition) {
+  for (const auto& [mailbox, watched] : mailboxes_) {
+    if (PartitionOf(mailbox) == partition) Changed(mailbox);
+  }
+}
+
 }  // namespace store

@@ -41,6 +41,7 @@ class ChangeWaiters {
   bool IsWatched(MailboxId mailbox) const { return mailboxes_.contains(mailbox); }
   // Wakes who watches the mailbox.
   void Changed(MailboxId mailbox);
+  void AllChanged(replog::PartitionId partition);
 
  private:
   struct Watched {

@@ -73,10 +73,9 @@ void MailStore::Engine::Visible(const Effects& effects) {
     waiters_.Changed(MailboxId(std::uint64_t{mailbox.partition.value()} << 32 | mailbox.mailbox));
   }
   for (const Effects::MailboxName& mailbox : effects.garbage) {
-    // Else the index itself is asked at the end of the replay, or when this node begins to serve: a purge may follow in
+    // Else the index itself is asked at the end of the replay, or when this node begins to lead: a purge may follow in
     // the log.
-    if (recovered_ && ServesHere())
-      StartPurging(MailboxId(std::uint64_t{mailbox.partition.value()} << 32 | mailbox.mailbox));
+    if (recovered_ && log_->Leads(mailbox.partition)) StartPurging(MailboxId(IdIn(mailbox.partition, mailbox.mailbox)));
   }
 }
 
@@ -86,7 +85,8 @@ void MailStore::Engine::VisibleQuotas(const Effects& effects) {
   for (const Effects::Arrival& arrival : effects.arrivals) ledger_.Arrived(arrival);
   for (const Effects::Warning& warning : effects.warnings) {
     // As with garbage.
-    if (recovered_ && ServesHere()) warnings_.Start(AccountId(IdIn(warning.partition, warning.account)));
+    if (recovered_ && log_->Leads(warning.partition))
+      warnings_.Start(AccountId(IdIn(warning.partition, warning.account)));
   }
 }
 
@@ -152,11 +152,6 @@ async::Task<base::Result<AccountId>> MailStore::Engine::LookUp(std::string addre
 
 // ---- Purging ----
 
-bool MailStore::Engine::ServesHere() const {
-  const base::Result<> admitted = log_->Admit(mffs::Stream::kMeta, 0);
-  return admitted.has_value() || admitted.error().code() != base::Errc::kReadOnly;
-}
-
 void MailStore::Engine::StartPurging(MailboxId mailbox) {
   garbage_.push_back(mailbox);
   if (is_purging_ || background_.stopping()) return;
@@ -169,7 +164,8 @@ async::Task<void> MailStore::Engine::PurgeAll() {
     const MailboxId mailbox = garbage_.back();
     garbage_.pop_back();
     const auto purged = co_await Purge(mailbox);
-    if (!purged.has_value()) {
+    // Else its next leader goes on with it.
+    if (!purged.has_value() && log_->Leads(store::PartitionOf(mailbox))) {
       base::LogWarning("mailbox_purge_failed", {{"mailbox", mailbox.value()},
                                                 {"error", purged.error().message()},
                                                 {"note", "its space is freed after the next start"}});

@@ -143,10 +143,13 @@ class MailStore::Engine {
   void BeginReplay(replog::PartitionId partition, replog::Index last);
   bool BeginSnapshot(replog::PartitionId partition, replog::Index reached);
   base::Result<> LoadPiece(std::string_view piece);
-  async::Task<base::Result<>> EndSnapshot();
+  async::Task<base::Result<>> EndSnapshot(replog::PartitionId partition);
+  async::Task<base::Result<>> Erase(replog::PartitionId partition);
   // Notes an entry that the log hands out at replay.
   void CheckReplayed(const replog::EntryView& entry);
   async::Task<base::Result<>> Recovered();
+  async::Task<base::Result<>> TakeUpWork();
+  async::Task<base::Result<>> RaiseIds(replog::PartitionId partition);
   void SnapshotInForce(replog::PartitionId partition, replog::Index reached);
 
   void HoldWorkers(bool hold) { gate_.Hold(hold); }
@@ -174,9 +177,9 @@ class MailStore::Engine {
   void Forget(replog::PartitionId partition);
   async::Task<base::Result<>> RepeatReleases(replog::PartitionId partition, replog::Index snapshot);
   async::Task<base::Result<>> RaiseIdsPutBack();
-  async::Task<base::Result<>> RaiseIds(replog::PartitionId partition);
-  // Whether what is to be done in the background is this node's to do: in a cluster one node does it for all.
-  bool ServesHere() const;
+  void ClearMemoryOf(replog::PartitionId partition);
+  async::Task<base::Result<>> CountWithoutScramKeys();
+  async::Task<base::Result<>> StartDueWork();
   void StartPurging(MailboxId mailbox);
   async::Task<void> PurgeAll();
   async::Task<base::Result<>> Purge(MailboxId mailbox);

@@ -11,6 +11,8 @@
 namespace store {
 
 async::Task<base::Result<>> MailStore::Engine::Warn(AccountId account) {
+  // Its next leader finds it due.
+  if (!log_->Leads(store::PartitionOf(account))) co_return base::Result<>();
   const auto due = co_await Read(store::PartitionOf(account),
                                  [account](const ReadView& view) { return QueryWarning(view, account); });
   // The account is gone, or a warning that was due earlier has been overtaken by one that is told already.

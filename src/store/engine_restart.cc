@@ -97,21 +97,40 @@ base::Result<> MailStore::Engine::LoadPiece(std::string_view piece) {
   return {};
 }
 
-async::Task<base::Result<>> MailStore::Engine::EndSnapshot() {
+async::Task<base::Result<>> MailStore::Engine::EndSnapshot(replog::PartitionId partition) {
   auto end = [this](Changeset& changes) -> base::Result<std::string> {
     const auto ended = loader_.End(changes);
     if (!ended.has_value()) return base::Error(ended.error());
     return std::string();
   };
   CO_RETURN_IF_ERROR(co_await queue_.Run(std::move(end)));
-  if (!recovered_) co_return base::Result<>();
-  // While the node runs, a copy got its state from another node: no apply has told memory what is otherwise now.
+  if (recovered_) ClearMemoryOf(partition);
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> MailStore::Engine::Erase(replog::PartitionId partition) {
+  snapshot_marks_.Forget(partition);
+  CO_RETURN_IF_ERROR(co_await queue_.Run([partition](Changeset& changes) -> base::Result<std::string> {
+    changes.DeletePrefix(RowKey(partition));
+    changes.ForgetPartition(partition);
+    RETURN_IF_ERROR(changes.Flush());
+    return std::string();
+  }));
+  ClearMemoryOf(partition);
+  // The index has no log of its own. After a crash the old rows would pass for those of the partition's next copy here.
+  ASSIGN_OR_CO_RETURN(const rocksdb::Status flushed,
+                      co_await scanner_.Run([this] { return index_->db().Flush(rocksdb::FlushOptions()); }));
+  if (!flushed.ok()) co_return ToError(flushed, "write the index");
+  co_return base::Result<>();
+}
+
+// While the node runs a copy has got another state, or none: no apply has told memory what is otherwise now.
+void MailStore::Engine::ClearMemoryOf(replog::PartitionId partition) {
   held_.clear();
   accounts_.Clear();
-  ledger_.Clear();
+  ledger_.Forget(partition);
   names_.Clear();
   memory_.Clear();
-  co_return base::Result<>();
 }
 
 void MailStore::Engine::CheckReplayed(const replog::EntryView& entry) {
@@ -120,7 +139,6 @@ void MailStore::Engine::CheckReplayed(const replog::EntryView& entry) {
   if (entry.epoch.value() != held->second.row.epoch) held->second.is_foreign = true;
 }
 
-// In a cluster it is called again each time that this node begins to serve: what others have begun goes on here.
 async::Task<base::Result<>> MailStore::Engine::Recovered() {
   for (const auto& [partition, held] : held_) {
     if (held.is_foreign) {
@@ -146,16 +164,31 @@ async::Task<base::Result<>> MailStore::Engine::Recovered() {
     CO_RETURN_IF_ERROR(co_await RepeatReleases(partition, snapshot));
   }
   // Nothing is proposed before the log has recovered: what is counted here is what the applies to come add to.
-  ASSIGN_OR_CO_RETURN(const std::uint64_t without_scram_keys,
-                      co_await ScanAll([](const ReadView& view) { return QueryAccountsWithoutScramKeys(view); }));
-  without_scram_keys_.store(without_scram_keys, std::memory_order_relaxed);
+  CO_RETURN_IF_ERROR(co_await CountWithoutScramKeys());
   recovered_ = true;
   queue_.WaitForSpace();
   CO_RETURN_IF_ERROR(co_await RaiseIdsPutBack());
-  if (!ServesHere()) co_return base::Result<>();
+  co_return co_await StartDueWork();
+}
+
+async::Task<base::Result<>> MailStore::Engine::TakeUpWork() {
+  CO_RETURN_IF_ERROR(co_await CountWithoutScramKeys());
+  co_return co_await StartDueWork();
+}
+
+async::Task<base::Result<>> MailStore::Engine::CountWithoutScramKeys() {
+  ASSIGN_OR_CO_RETURN(const std::uint64_t without_scram_keys,
+                      co_await ScanAll([](const ReadView& view) { return QueryAccountsWithoutScramKeys(view); }));
+  without_scram_keys_.store(without_scram_keys, std::memory_order_relaxed);
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> MailStore::Engine::StartDueWork() {
   ASSIGN_OR_CO_RETURN(const std::vector<MailboxId> garbage,
                       co_await ScanAll([](const ReadView& view) { return QueryGarbage(view); }));
-  for (const MailboxId mailbox : garbage) StartPurging(mailbox);
+  for (const MailboxId mailbox : garbage) {
+    if (log_->Leads(store::PartitionOf(mailbox))) StartPurging(mailbox);
+  }
   ASSIGN_OR_CO_RETURN(const std::vector<AccountId> warned,
                       co_await ScanAll([](const ReadView& view) { return QueryDueWarnings(view); }));
   for (const AccountId account : warned) warnings_.Start(account);

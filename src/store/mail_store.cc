@@ -11,8 +11,6 @@
 
 namespace store {
 
-namespace {}  // namespace
-
 base::Result<std::unique_ptr<MailStore>> MailStore::Open(async::Executor executor, replog::Log* log,
                                                          const base::Clock* clock, MailStoreOptions options) {
   ASSIGN_OR_RETURN(auto index, Index::Open(options.index_folder, options.index_memory_bytes));
@@ -139,10 +137,18 @@ std::uint64_t MailStore::AccountsWithoutScramKeys() const {
 
 async::Task<base::Result<std::vector<Account>>> MailStore::ListAccounts(std::string after, std::uint32_t limit) {
   return engine_->ScanAll(
-      [after = std::move(after), limit](const ReadView& view) { return QueryAccounts(view, after, limit); });
+      [after = std::move(after), limit](const ReadView& view) -> base::Result<std::vector<Account>> {
+        ASSIGN_OR_RETURN(const std::vector<replog::PartitionId> all, QueryPartitions(view));
+        return QueryAccounts(view, all, after, limit);
+      });
 }
 
-// ---- Delivery ----
+async::Task<base::Result<std::vector<Account>>> MailStore::ListAccountsOf(std::vector<replog::PartitionId> partitions,
+                                                                          std::string after, std::uint32_t limit) {
+  return engine_->ScanAll([partitions = std::move(partitions), after = std::move(after), limit](const ReadView& view) {
+    return QueryAccounts(view, partitions, after, limit);
+  });
+}
 
 // ---- Mailboxes ----
 

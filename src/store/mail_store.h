@@ -195,6 +195,8 @@ class MailStore final : public replog::StateMachine {
   std::uint64_t AccountsWithoutScramKeys() const;
   // In order of address, after `after`.
   async::Task<base::Result<std::vector<Account>>> ListAccounts(std::string after, std::uint32_t limit);
+  async::Task<base::Result<std::vector<Account>>> ListAccountsOf(std::vector<replog::PartitionId> partitions,
+                                                                 std::string after, std::uint32_t limit);
 
   // ---- Quotas. docs/decisions/0025 ----
   // What is configured for all accounts; for calls from now on.
@@ -224,7 +226,7 @@ class MailStore final : public replog::StateMachine {
   // them may have no room. Its targets need no delivery ids. The answer to it is open from then on.
   async::Task<base::Result<Delivered>> DeliverDirectly(Delivery delivery, DeliveryOrigin origin);
   // As of the entries committed so far.
-  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers(std::vector<replog::PartitionId> partitions);
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // ---- Mailboxes (names as in store::Mailbox; INBOX in any case). ----
@@ -309,6 +311,9 @@ class MailStore final : public replog::StateMachine {
   // Returns when the mailbox may have changed since `modseq`, or after `timeout`.
   async::Task<void> WaitForChange(MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
 
+  // Ends all such waits for mailboxes of the partition.
+  void EndWaits(replog::PartitionId partition);
+
   // For any thread: what can be answered there (known_mailboxes.h).
   const KnownMailboxes& known_mailboxes() const;
 
@@ -332,6 +337,13 @@ class MailStore final : public replog::StateMachine {
   // Why mailboxes cannot be served now; nothing while they are. A full disk under the index passes by itself.
   std::optional<base::Error> index_failure() const;
 
+  // ---- In a cluster ----
+  // This node has begun to lead partitions: it goes on with the purges and warnings that are due there.
+  async::Task<base::Result<>> TakeUpWork();
+  // Clients may have seen more of the partition than there is: nothing gets an id that they know.
+  // docs/decisions/0032-ids-that-never-repeat.md
+  async::Task<base::Result<>> RaiseIds(replog::PartitionId partition);
+
   // ---- replog::StateMachine ----
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   std::uint32_t RowsOf(std::uint8_t type, std::string_view meta) const override;
@@ -343,6 +355,7 @@ class MailStore final : public replog::StateMachine {
   bool BeginSnapshot(replog::PartitionId partition, replog::Index reached) override;
   base::Result<> LoadSnapshotPiece(replog::PartitionId partition, std::string_view piece) override;
   async::Task<base::Result<>> EndSnapshot(replog::PartitionId partition) override;
+  async::Task<base::Result<>> ErasePartition(replog::PartitionId partition) override;
   async::Task<base::Result<>> Recovered() override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index reached) override;
 

@@ -7,8 +7,10 @@
 
 namespace store {
 
-async::Task<base::Result<std::vector<replog::OpenAnswer>>> MailStore::OpenAnswers() {
-  return engine_->ScanAll([](const ReadView& view) { return QueryOpenAnswers(view); });
+async::Task<base::Result<std::vector<replog::OpenAnswer>>> MailStore::OpenAnswers(
+    std::vector<replog::PartitionId> partitions) {
+  return engine_->ScanAll(
+      [partitions = std::move(partitions)](const ReadView& view) { return QueryOpenAnswers(view, partitions); });
 }
 
 async::Task<base::Result<>> MailStore::CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed) {

@@ -128,8 +128,20 @@ base::Result<> MailStore::LoadSnapshotPiece(replog::PartitionId, std::string_vie
   return engine_->LoadPiece(piece);
 }
 
-async::Task<base::Result<>> MailStore::EndSnapshot(replog::PartitionId) {
-  return engine_->EndSnapshot();
+async::Task<base::Result<>> MailStore::EndSnapshot(replog::PartitionId partition) {
+  return engine_->EndSnapshot(partition);
+}
+
+async::Task<base::Result<>> MailStore::ErasePartition(replog::PartitionId partition) {
+  return engine_->Erase(partition);
+}
+
+async::Task<base::Result<>> MailStore::TakeUpWork() {
+  return engine_->TakeUpWork();
+}
+
+async::Task<base::Result<>> MailStore::RaiseIds(replog::PartitionId partition) {
+  return engine_->RaiseIds(partition);
 }
 
 async::Task<base::Result<>> MailStore::Recovered() {

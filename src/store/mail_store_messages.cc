@@ -241,4 +241,8 @@ async::Task<void> MailStore::WaitForChange(MailboxId mailbox, std::uint64_t mods
   co_await watch.Wait(timeout);
 }
 
+void MailStore::EndWaits(replog::PartitionId partition) {
+  engine_->waiters().AllChanged(partition);
+}
+
 }  // namespace store

@@ -49,9 +49,9 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   return std::string();
 }
 
-base::Result<std::vector<replog::OpenAnswer>> QueryOpenAnswers(const ReadView& view) {
+base::Result<std::vector<replog::OpenAnswer>> QueryOpenAnswers(const ReadView& view,
+                                                               const std::vector<replog::PartitionId>& partitions) {
   std::vector<replog::OpenAnswer> answers;
-  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
   const auto rows = view.Iterate();
   for (const replog::PartitionId partition : partitions) {
     const RowKey prefix(partition, RowKind::kOpenAnswer);

@@ -17,8 +17,9 @@ namespace store {
 void LeaveAnswerOpen(Changeset& changes, const replog::EntryView& view, const DeliverDirectEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CloseAnswersEntry& entry);
 
-// All there are; a row that cannot be read is left out: at worst a mail that comes again is there twice.
-base::Result<std::vector<replog::OpenAnswer>> QueryOpenAnswers(const ReadView& view);
+// Those of these partitions; a row that cannot be read is left out: at worst a mail that comes again is there twice.
+base::Result<std::vector<replog::OpenAnswer>> QueryOpenAnswers(const ReadView& view,
+                                                               const std::vector<replog::PartitionId>& partitions);
 // Whether it is a row of an open answer. The key has no partition in front.
 bool IsOpenAnswerRow(std::string_view key, std::string_view value);
 

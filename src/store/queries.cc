@@ -141,11 +141,12 @@ base::Result<std::vector<AccountId>> QueryDueWarnings(const ReadView& view) {
   return accounts;
 }
 
-base::Result<std::vector<Account>> QueryAccounts(const ReadView& view, const std::string& after, std::uint32_t limit) {
+base::Result<std::vector<Account>> QueryAccounts(const ReadView& view,
+                                                 const std::vector<replog::PartitionId>& partitions,
+                                                 const std::string& after, std::uint32_t limit) {
   // Addresses are ordered within each partition only: keep the `limit` smallest of all, the greatest on top.
   using Candidate = std::pair<std::string, replog::PartitionId>;
   std::priority_queue<Candidate> smallest;
-  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
   const auto rows = view.Iterate();
   for (const replog::PartitionId partition : partitions) {
     const RowKey prefix(partition, RowKind::kAddress);

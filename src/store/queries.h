@@ -63,7 +63,9 @@ struct DueWarning {
 };
 base::Result<DueWarning> QueryWarning(const ReadView& view, AccountId account);
 base::Result<std::vector<AccountId>> QueryDueWarnings(const ReadView& view);
-base::Result<std::vector<Account>> QueryAccounts(const ReadView& view, const std::string& after, std::uint32_t limit);
+base::Result<std::vector<Account>> QueryAccounts(const ReadView& view,
+                                                 const std::vector<replog::PartitionId>& partitions,
+                                                 const std::string& after, std::uint32_t limit);
 
 // Reads the row of every account: once, at the start.
 base::Result<std::uint64_t> QueryAccountsWithoutScramKeys(const ReadView& view);

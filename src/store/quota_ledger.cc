@@ -36,11 +36,13 @@ void QuotaLedger::Arrived(const Effects::Arrival& arrival) {
   GiveBack(AccountId(IdOf(arrival.partition, arrival.account)), arrival.usage);
 }
 
-void QuotaLedger::Clear() {
-  books_.With([](Books& books) {
+void QuotaLedger::Forget(replog::PartitionId partition) {
+  books_.With([partition](Books& books) {
     books.evictions += 1;
-    books.full_accounts = 0;
-    books.accounts.clear();
+    for (auto known = books.accounts.begin(); known != books.accounts.end();) {
+      const auto one = known++;
+      if (PartitionOf(AccountId(one->first)) == partition) books.Drop(one);
+    }
   });
 }
 

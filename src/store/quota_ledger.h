@@ -35,8 +35,8 @@ class QuotaLedger {
   std::uint64_t evictions() const;
   void Keep(AccountId account, const QuotaRow& row, std::uint64_t index, std::uint64_t evictions_before);
   bool Knows(AccountId account) const;
-  // Forgets all accounts.
-  void Clear();
+  // Its accounts.
+  void Forget(replog::PartitionId partition);
   // Known accounts that have no room for any mail.
   std::uint64_t full_accounts() const;
 

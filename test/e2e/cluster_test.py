@@ -1,4 +1,4 @@
-"""Real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told.
+"""Up to three real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told.
 
 Two tests run only on request:
   OLDER_POSTHORN=PROGRAM   a cluster of that program, with its engine beside it, is upgraded node by node
@@ -9,154 +9,24 @@ import contextlib
 import json
 import os
 import pathlib
-import random
-import shutil
-import signal
 import smtplib
 import subprocess
-import tempfile
 import unittest
-import urllib.request
 
 from browser import Browser
-from posthorn_node import POSTHORN, ROOT, free_port, message, wait_until
+from cluster_case import ACCOUNTS, ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from posthorn_node import POSTHORN, message, wait_until
 from remote_server import RemoteServer
-from run_tests import run_tests, skip
 
 # tools/ is on the path by posthorn_node.
-from cluster_ledger import GONE, Ledger, close, fetch, open_inbox
-from cluster_nodes import ANY_PORTS, ClusterNode, form, map_voters, settle
+from cluster_ledger import GONE, close, fetch, open_inbox
+from cluster_nodes import form, map_voters, settle
 
-ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
-PATIENCE = 120
-ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 OLDER = os.environ.get("OLDER_POSTHORN")
 FAKETIME = os.environ.get("FAKETIME_LIBRARY")
 
 
-class ClusterTest(unittest.TestCase):
-    def setUp(self):
-        base = os.path.join(ROOT, "build/e2e")
-        os.makedirs(base, exist_ok=True)
-        self.folder = tempfile.mkdtemp(dir=base)
-        self.addCleanup(shutil.rmtree, self.folder)
-        # Nobody else takes the ports of a node while it is down.
-        self.network = f"127.{random.randrange(100, 250)}.{random.randrange(250)}"
-        self.ports = ANY_PORTS | {"cluster": free_port()}
-
-    def make_nodes(self, count, **keys):
-        return [self.make_node(number, **keys) for number in range(1, count + 1)]
-
-    def make_node(self, number, volume_size="512MiB", program=(POSTHORN,), **keys):
-        folder = os.path.join(self.folder, str(number))
-        shutil.rmtree(folder, ignore_errors=True)
-        node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
-        self.addCleanup(lambda: node.process is None or node.kill())
-        node.program = program
-        node.start()
-        return node
-
-    def start_clients(self, nodes):
-        ledger = Ledger(nodes, ACCOUNTS)
-        ledger.start()
-        self.addCleanup(ledger.stop)
-        ledger.await_progress()
-        return ledger
-
-    def assert_kept(self, ledger, node):
-        ledger.await_progress()
-        ledger.stop()
-        self.assertEqual(ledger.faults(node), [])
-        self.assertTrue(ledger.flagged)
-        self.assertEqual([code for code in ledger.refusals if code >= 500], [])
-
-    def refuses(self, node, why, *command):
-        with self.assertRaises(subprocess.CalledProcessError) as refused:
-            node.ask(*command)
-        self.assertIn(why, refused.exception.stderr)
-
-    @staticmethod
-    def without(nodes, *gone):
-        return [node for node in nodes if node not in gone]
-
-    @staticmethod
-    def voters(node):
-        """Who votes about all partitions of mail."""
-        status = node.ask("status")
-        return [row["node"] for row in status["nodes"] if row.get("votes") == status["partitions"]["all"]]
-
-    @staticmethod
-    def send(node, recipient, subject):
-        def is_taken():
-            with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
-                client.sendmail("you@example.org", recipient, message(subject))
-                return True
-            return False
-        wait_until(is_taken, f"that {subject} is taken", PATIENCE)
-
-    @staticmethod
-    def inbox(node, account=ALICE):
-        """UIDs by subject."""
-        found = []
-
-        def is_read():
-            with contextlib.suppress(*GONE):
-                client, _ = open_inbox(node, account)
-                found.append({subject: uid for uid, (subject, _) in fetch(client).items()})
-                close(client)
-            return found
-        wait_until(is_read, "the mailbox", PATIENCE)
-        return found[0]
-
-    @staticmethod
-    def kill(victim, others):
-        """Until they have noticed: a command that they pass on to it before that fails, since its outcome is unknown."""
-        def is_missed(node):
-            return not any(row["is_linked"] for row in node.ask("status")["nodes"] if row["node"] == victim.number)
-        victim.kill()
-        wait_until(lambda: all(is_missed(node) for node in others), f"that node {victim.number} is missed", PATIENCE)
-
-    @staticmethod
-    def append_and_expunge(node, mail, count):
-        """As a mail program would, also when its session ends, or the volume has to be cleaned first."""
-        left = count
-
-        def is_done():
-            nonlocal left
-            with contextlib.suppress(*GONE), contextlib.ExitStack() as stack:
-                client, _ = open_inbox(node, ALICE)
-                stack.callback(close, client)
-                client.create("Brief")
-                client.select("Brief")
-                client.expunge()
-                while left > 0 and client.append("Brief", "(\\Deleted)", None, mail)[0] == "OK":
-                    left -= 1
-                    if left % 20 == 0:
-                        client.expunge()
-            return left == 0
-        wait_until(is_done, "that all mails have come and gone", PATIENCE)
-
-    @staticmethod
-    def page(node, path):
-        with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}{path}") as answer:
-            return answer.read().decode()
-
-    @staticmethod
-    def edit(node, old, new):
-        """Of its configuration."""
-        config = pathlib.Path(node.config)
-        config.write_text(config.read_text().replace(old, new))
-
-    @staticmethod
-    @contextlib.contextmanager
-    def frozen(node):
-        node.process.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, node.pid, os.WSTOPPED)  # Its threads run on until one of them has taken the signal.
-        try:
-            yield
-        finally:
-            node.process.send_signal(signal.SIGCONT)
-
+class ClusterTest(ClusterCase):
     def test_nothing_is_lost_whichever_nodes_die_or_hang(self):
         nodes = self.make_nodes(3)
         ledger = self.start_clients(nodes[:1])  # It founds the cluster while it serves.
@@ -195,60 +65,6 @@ class ClusterTest(unittest.TestCase):
             ledger.await_progress()
         self.assert_kept(ledger, settle(nodes))
         wait_until(lambda: len({node.ask("map")["digest"] for node in nodes}) == 1, "one map on all nodes", PATIENCE)
-
-    def test_nodes_are_drained_removed_and_replaced(self):
-        first, second, third, fourth = nodes = self.make_nodes(4)
-        form(nodes[:3])
-        ledger = self.start_clients(nodes[1:3])
-        form(nodes)
-        wait_until(lambda: self.voters(fourth) == [1, 2, 3], "that the fourth node only follows", PATIENCE)
-
-        self.assertNotEqual(first.ask("drain", "1")["serves_clients"], 1)
-        wait_until(lambda: self.voters(first) == [2, 3, 4], "that the fourth node votes", PATIENCE)
-        self.assertIn("Node 1 is active", second.run("cluster", "undrain", "1").stdout)
-
-        # One that runs.
-        self.refuses(fourth, "at another one", "remove", "4", "--yes")
-        self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])
-        wait_until(lambda: "was removed" in json.dumps(fourth.ask("status")), "that it is turned away", PATIENCE)
-        fourth.stop()
-
-        # One whose disk is lost comes back empty, at its address and under a new number.
-        ledger.nodes = [second]
-        third.kill()
-        third = self.make_node(3)
-        third.join(first)
-        first.ask("remove", "3", "--yes")
-        settle([first, second, third])
-        wait_until(lambda: self.voters(first) == [1, 2, 5], "that the new node votes", PATIENCE)
-
-        # One that has lost its volume alone gets it anew.
-        first.kill()
-        os.remove(os.path.join(first.folder, "volume.mffs"))
-        shutil.rmtree(os.path.join(first.folder, "index"))
-        first.start()
-        settle([first, second, third])
-
-        # Only those two are left, which have got all from others.
-        ledger.nodes = [first, third]
-        second.kill()
-        self.assert_kept(ledger, first)
-
-    def test_a_lost_node_gives_its_vote_to_another_and_catches_up(self):
-        nodes = self.make_nodes(4, more="lost_after = 2")
-        home = form(nodes)
-        voters = home.ask("map")["partitions"][0]["copies"]
-        lost = next(node for node in nodes if node.number in voters and node is not home)
-        others = self.without(nodes, lost)
-        ledger = self.start_clients(others)
-        lost.kill()
-        wait_until(lambda: self.voters(home) == [node.number for node in others], "three other voters", PATIENCE)
-        settle(others)
-        # With two of the first three gone.
-        home.kill()
-        ledger.await_progress()
-        lost.start()
-        self.assert_kept(ledger, settle(self.without(nodes, home)))
 
     def test_the_second_of_two_nodes_follows_and_can_take_over(self):
         first, second = nodes = self.make_nodes(2)
@@ -618,6 +434,4 @@ class ClusterTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not os.path.exists(ENGINE):
-        skip("the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again")
-    run_tests()
+    run_cluster_tests()

@@ -16,6 +16,9 @@ namespace {
 
 constexpr std::uint32_t kNumbersMax = 1u << 30;  // Of nodes and of queue partitions, in a cluster's whole life.
 constexpr std::uint32_t kFirstQueuesMax = 256;   // That a cluster begins with: each takes a row of the map.
+// Nodes may have joined of which the map that is left has not heard. Their certificates must name nobody who comes
+// later.
+constexpr std::uint32_t kNodeNumbersPassedOver = 100;
 
 std::string Number(NodeId id) {
   return "node " + std::to_string(id.value());
@@ -107,11 +110,7 @@ class Step {
       return Error(Errc::kDenied, Number(entry.node) + " is the last one; there is nobody to take its mail");
     }
     node->state = Node::State::kRemoved;
-    for (auto& [id, partition] : map_.partitions) {
-      if (partition.home != entry.node) continue;
-      partition.home = NodeId();
-      partition.is_closing = true;
-    }
+    CloseQueuesOf(entry.node);
     return {};
   }
 
@@ -174,7 +173,45 @@ class Step {
     return {};
   }
 
+  Result<> operator()(const Force& entry) {
+    ASSIGN_OR_RETURN(Node* const by, Find(entry.by));
+    if (std::ranges::find(entry.lost, entry.by) != entry.lost.end()) {
+      return Error(Errc::kInvalid, Number(entry.by) + " cannot go on without itself");
+    }
+    RETURN_IF_ERROR((*this)(Set{.name = kForcedSetting, .value = std::to_string(entry.by.value())}));
+    by->state = Node::State::kActive;
+    for (const NodeId node : entry.lost) {
+      if (map_.nodes.erase(node) > 0) CloseQueuesOf(node);
+    }
+    for (auto& [id, partition] : map_.partitions) ReplaceForgotten(id, &partition.copies);
+    map_.tokens.clear();
+    if (map_.last_node.value() <= kNumbersMax) map_.last_node = NodeId(map_.last_node.value() + kNodeNumbersPassedOver);
+    return {};
+  }
+
  private:
+  void CloseQueuesOf(NodeId node) {
+    for (auto& [id, partition] : map_.partitions) {
+      if (partition.home != node) continue;
+      partition.home = NodeId();
+      partition.is_closing = true;
+    }
+  }
+
+  // By those that stay, in turns.
+  void ReplaceForgotten(PartitionId partition, std::vector<NodeId>* copies) const {
+    const std::size_t count = copies->size();
+    if (std::erase_if(*copies, [this](NodeId node) { return !map_.nodes.contains(node); }) == 0) return;
+    std::vector<NodeId> others;
+    for (const auto& [id, node] : map_.nodes) {
+      if (node.state != Node::State::kRemoved && std::ranges::find(*copies, id) == copies->end()) others.push_back(id);
+    }
+    for (std::size_t i = 0; i < others.size() && copies->size() < count; ++i) {
+      copies->push_back(others[(partition.value() + i) % others.size()]);
+    }
+    std::ranges::sort(*copies);
+  }
+
   Result<> CheckFounded() const {
     if (map_.cluster == 0) return Error(Errc::kNotFound, "there is no cluster yet");
     return {};

@@ -97,8 +97,9 @@ TEST(ApplyToMap, ARemovedNodeStaysUntilItsCopiesAreElsewhereAndNeverComesBack) {
 
 TEST(ApplyToMap, AProgramOlderThanWhatTheClusterWritesIsRefused) {
   UserMap map = ClusterIn({"a", "b"}, 1);
-  for (const std::uint32_t id : {1U, 2U}) MustApply(Describe{NodeId(id), {"192.0.2.1:7770"}, "a", 2}, &map);
-  EXPECT_EQ(map.Version(), 2U);
+  const std::uint32_t next = kNewestVersion + 1;
+  for (const std::uint32_t id : {1U, 2U}) MustApply(Describe{NodeId(id), {"192.0.2.1:7770"}, "a", next}, &map);
+  EXPECT_EQ(map.Version(), next);
   EXPECT_EQ(Refusal(Describe{NodeId(1), {"192.0.2.1:7770"}, "a", 1}, map), Errc::kUnsupported);
   MustApply(AddToken{kToken, 1, 2}, &map);
   EXPECT_EQ(Refusal(Join{kToken, 1, NodeIn("b")}, map), Errc::kUnsupported);
@@ -114,6 +115,26 @@ TEST(ApplyToMap, SettingsHaveLimits) {
   MustApply(Set{"name5", value}, &map);  // In place of the old one.
   MustApply(Set{"name5", ""}, &map);
   EXPECT_FALSE(map.settings.contains("name5"));
+}
+
+TEST(ApplyToMap, LostNodesAreForgottenAtOnceAndThoseThatStayAreNamedInTheirPlaces) {
+  UserMap map = ClusterIn({"a", "a", "a", "a", "a"}, 2);
+  const std::vector lost{NodeId(1), NodeId(2)};
+  MustApply(Place{PartitionId(0), {NodeId(1)}, {NodeId(1), NodeId(2), NodeId(4)}}, &map);
+  EXPECT_TRUE(map.Spreads());
+  EXPECT_EQ(Refusal(Force{NodeId(1), lost}, map), Errc::kInvalid);
+  MustApply(Force{NodeId(3), lost}, &map);
+  EXPECT_FALSE(map.Spreads());
+  EXPECT_EQ(map.settings.at(kForcedSetting), "3");
+  EXPECT_EQ(map.partitions.at(PartitionId(0)).copies, (std::vector{NodeId(3), NodeId(4), NodeId(5)}));
+  JoinNode(NodeIn("a"), &map);
+  EXPECT_EQ(map.last_node, NodeId(106));
+}
+
+TEST(ApplyToMap, NothingIsSpreadWhileANodeHasAnOlderProgram) {
+  UserMap map = ClusterIn({"a", "a", "a", "a"}, 2);
+  map.nodes.at(NodeId(2)).version = kVersionThatSpreads - 1;
+  EXPECT_FALSE(map.Spreads());
 }
 
 TEST(ApplyToMap, WhatIsRefusedChangesNothingAndNoMapContradictsItself) {

@@ -98,6 +98,11 @@ void Fields(auto& coder, Is<Set> auto& entry) {
   coder.Text(entry.value);
 }
 
+void Fields(auto& coder, Is<Force> auto& entry) {
+  coder.Id(entry.by);
+  coder.List(entry.lost, Limits::kNodesMax, [](auto& inner, auto& node) { inner.Id(node); });
+}
+
 void Fields(auto& coder, Is<UserMap> auto& map) {
   coder.Number(map.cluster);
   coder.Id(map.last_node);

@@ -76,9 +76,16 @@ struct Set {
   std::string value;
   friend bool operator==(const Set&, const Set&) = default;
 };
+// These nodes are lost for good, with the majority of some group. They are forgotten at once, others are named for
+// their copies, and kForcedSetting names `by`.
+struct Force {
+  NodeId by;
+  std::vector<NodeId> lost;
+  friend bool operator==(const Force&, const Force&) = default;
+};
 
 // In the log by their place here, from 1: never put one between others.
-using Entry = std::variant<Found, AddToken, Join, Describe, SetWeight, SetState, Forget, Place, End, Set>;
+using Entry = std::variant<Found, AddToken, Join, Describe, SetWeight, SetState, Forget, Place, End, Set, Force>;
 
 std::string Encode(const Entry& entry);
 // Errors: kCorrupt, kUnsupported (written by a newer program: this node must not go on following the map).

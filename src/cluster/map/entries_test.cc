@@ -33,7 +33,7 @@ TEST(MapEntries, ThatAreCutShortOrTooLongAreNone) {
 // A node that left an entry out would have another map than all others.
 TEST(MapEntries, OfANewerProgramStopTheNode) {
   std::string newer_type = Encode(Forget{NodeId(1)});
-  newer_type[0] = 11;
+  newer_type[0] = std::variant_size_v<Entry> + 1;
   EXPECT_EQ(DecodeEntry(newer_type).error().code(), Errc::kUnsupported);
   std::string newer_version = Encode(Forget{NodeId(1)});
   newer_version[1] = 2;

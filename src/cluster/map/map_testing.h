@@ -77,6 +77,7 @@ class AnyEntry {
   void Fill(Place& entry) { entry = {Partition(), Copies(), Copies()}; }
   void Fill(End& entry) { entry = {Partition()}; }
   void Fill(Set& entry) { entry = {Text(3), Text(20)}; }
+  void Fill(Force& entry) { entry = {Id(), Copies()}; }
 
   base::Random& random_;
 };

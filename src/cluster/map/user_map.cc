@@ -40,6 +40,12 @@ std::uint32_t UserMap::Version() const {
   return version.value_or(kNewestVersion);
 }
 
+bool UserMap::Spreads() const {
+  const auto stays = [](const auto& row) { return row.second.state != Node::State::kRemoved; };
+  return static_cast<std::size_t>(std::ranges::count_if(nodes, stays)) > Limits::kCopiesMax &&
+         Version() >= kVersionThatSpreads;
+}
+
 std::size_t UserMap::SettingsBytes() const {
   std::size_t bytes = 0;
   for (const auto& [name, value] : settings) bytes += name.size() + value.size();

@@ -22,7 +22,14 @@ inline constexpr std::uint32_t kQueuePartitionsOfNode = 4;
 
 // Raised with each new kind of entry and each new field, of the map or of a partition (node/entry_versions.cc). A node
 // writes none that is newer than UserMap::Version().
-inline constexpr std::uint32_t kNewestVersion = 1;
+inline constexpr std::uint32_t kNewestVersion = 2;
+
+// From this one on nodes answer for the partitions that they lead, and know the entry Force.
+inline constexpr std::uint32_t kVersionThatSpreads = 2;
+
+// The setting that names the node which is to make copies go on without their lost members. It is there until that is
+// done.
+inline constexpr const char* kForcedSetting = "forced";
 
 struct Limits {
   static constexpr std::size_t kNodesMax = 64;  // Those that were removed included, until they are forgotten.
@@ -72,6 +79,8 @@ struct UserMap {
 
   // What all nodes understand.
   std::uint32_t Version() const;
+  // Whether there are more nodes than a partition has copies, so that each has a part of the mail.
+  bool Spreads() const;
   std::size_t SettingsBytes() const;
   // Whether it can have come about by entries: for one that was read from bytes. Errors: kCorrupt.
   base::Result<> Check() const;

@@ -44,6 +44,7 @@ MemberWorld Cluster::WorldOfMember() {
           .version = world_.version,
           .serve_client = world_.serve_client,
           .serve_command = command_host_,
+          .trace = trace_host_,
           .clients_go_to = [this](std::optional<raft::NodeId> node) { SendClientsTo(node); },
           .lost_after = world_.lost_after,
           .hosting = world_.hosting};

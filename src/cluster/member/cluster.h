@@ -73,7 +73,7 @@ class Cluster {
   async::Task<base::Result<>> Found();
   async::Task<base::Result<>> Join(std::string address, peer::JoinToken token);
 
-  // Whether clients that come here are to be served by another node: all mailboxes lie there. From any thread.
+  // Whether clients that come here are to be served by another node. From any thread.
   bool PassesOn() const { return passes_on_.load(std::memory_order_relaxed); }
   // Takes the descriptor. While no node serves the client waits, for some seconds. Then the connection is closed, and
   // it comes again: here it would hear that its mailbox does not exist.
@@ -83,6 +83,10 @@ class Cluster {
   // Who answers what other nodes send with kCommandProtocol. Before Start().
   void SetCommandHost(std::function<async::Task<void>(std::shared_ptr<PeerSession>)> host) {
     command_host_ = std::move(host);
+  }
+  // As MemberWorld::trace. Before Start().
+  void SetTraceHost(std::function<async::Task<base::Result<std::string>>(std::string)> host) {
+    trace_host_ = std::move(host);
   }
 
   // Of connections to other nodes, and of clients that they serve. While this node is a member.
@@ -103,6 +107,7 @@ class Cluster {
 
   ClusterWorld world_;
   std::function<async::Task<void>(std::shared_ptr<PeerSession>)> command_host_;
+  std::function<async::Task<base::Result<std::string>>(std::string)> trace_host_;
   std::unique_ptr<net::DeadlineSweep> sweep_;  // Of connections to other nodes; from the first need on.
   std::unique_ptr<Member> member_;
   std::string trouble_;

@@ -30,6 +30,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     case 'c':
       Check(DecodeCounts(in), DecodeCounts);
       break;
+    case 'L':
+      Check(DecodeLeads(in), DecodeLeads);
+      break;
+    case 's':
+      Check(DecodeSurvey(in), DecodeSurvey);
+      break;
     case 'l':
       Check(DecodeLateEntry(in), DecodeLateEntry);
       break;

@@ -1,4 +1,4 @@
-// How one node comes to lead all partitions, serves, and hands over.
+// How one node comes to serve, and hands that over.
 #include "cluster/member/copies.h"
 
 #include <algorithm>
@@ -27,22 +27,35 @@ constexpr std::chrono::seconds kBeforeAnotherTry{2};
 constexpr std::chrono::milliseconds kSessionsGrace{50};
 constexpr std::chrono::seconds kHandOverMax{3};
 constexpr std::chrono::seconds kBeforeAnotherHandOver{10};
-// Indexes of a queue name mails, and a mailbox takes no name twice (docs/decisions/0007-watermark-with-exceptions.md).
-constexpr std::uint64_t kIndexesPassedOver = 1u << 20;
+// So long the service waits for the mailboxes to have their leaders. Then it begins for those that have.
+constexpr std::uint32_t kTicksForMailboxes = 20;
 
 }  // namespace
 
-Copies::Copies(async::Executor executor, NodeId self, const Hosting* hosting, CopyPeers* peers)
-    : self_(self), hosting_(hosting), replicas_(hosting->replicas), peers_(peers), tasks_(executor, "cluster copies") {}
+Copies::Copies(async::Executor executor, const base::Clock* clock, NodeId self, const Hosting* hosting,
+               CopyPeers* peers)
+    : executor_(executor),
+      clock_(clock),
+      self_(self),
+      hosting_(hosting),
+      replicas_(hosting->replicas),
+      peers_(peers),
+      heard_(executor),
+      tasks_(executor, "cluster copies") {}
 
 void Copies::Start() {
   tasks_.Spawn(Run());
   tasks_.Spawn(Watch());
+  tasks_.Spawn(TakeUpWork());
+  tasks_.Spawn(EmptyTrash());
 }
 
 Task<void> Copies::Withdraw() {
   is_stopping_ = true;
   co_await EndWork();
+  Follow();
+  // The node that serves goes on asking, and this one's store is about to stop.
+  if (begun_in_ == raft::Term()) co_await AwaitPassing();
 }
 
 Task<void> Copies::Stop() {
@@ -50,9 +63,14 @@ Task<void> Copies::Stop() {
   const std::vector<Host> hosts = peers_->Hosts();
   NodeId heir = ChooseHeir(hosts, true);
   if (heir == NodeId()) heir = ChooseHeir(hosts, false);
-  if (heir != NodeId()) co_await HandOver(heir);
+  if (heir != NodeId()) {
+    co_await HandOver(heir);
+    co_await AwaitPassing();
+  }
+  // No tick follows that would end the waits of those who have proposed something, and links wait for them.
+  replicas_->BeginStop();
   co_await tasks_.Stop();
-  replicas_->SetServes(false);
+  hosting_->end_service();
   if (std::exchange(serves_, raft::Term()) != raft::Term()) peers_->ServiceChanged();
 }
 
@@ -62,14 +80,17 @@ Task<void> Copies::Run() {
     co_await async::Sleep(kTick);
     replicas_->Tick();
     leaderless_ticks_ += 1;
-    FollowLeads();
-    if (is_stopping_ || forcing_ == Forcing::kUnderWay || (!has_work && tick % kTicksBetweenLooks != 0)) continue;
+    leading_ticks_ += 1;
+    Follow();
+    if (!has_work && tick % kTicksBetweenLooks != 0) continue;
+    ReportLeads(true);
+    if (is_stopping_ || IsForced()) continue;
     has_work = Tend(tick % kTicksBetweenQuestions == 0);
     if (is_resigning_ || !replicas_->LeadOf(kFirstPartition).is_ours) continue;
     const std::vector<Host> hosts = peers_->Hosts();
     const bool is_to_leave =
         std::ranges::any_of(hosts, [&](const Host& host) { return host.id == self_ && !IsFitToServe(host, hosts); });
-    const NodeId heir = is_to_leave || CountLacking() > 0 ? ChooseHeir(hosts, true) : NodeId();
+    const NodeId heir = is_to_leave || LacksSitePartition() ? ChooseHeir(hosts, true) : NodeId();
     is_resigning_ = heir != NodeId();
     if (is_resigning_) tasks_.Spawn(Resign(heir));
   }
@@ -79,38 +100,40 @@ Task<void> Copies::Run() {
 Task<void> Copies::Watch() {
   for (;;) {
     co_await replicas_->AwaitNews(std::chrono::hours(1));
-    FollowLeads();
+    Follow();
   }
 }
 
-// --- Who serves clients ---
-
-void Copies::FollowLeads() {
+void Copies::Follow() {
   const replica::Lead first = replicas_->LeadOf(kFirstPartition);
   // The engine would go on leading for seconds, while the others elect a successor.
-  const bool may_serve = first.is_ours && ReachesMajority();
+  const bool may_serve = first.is_ours && ReachesMajority() && !IsForced();
   if (begun_in_ != raft::Term() && (!may_serve || first.term != begun_in_)) EndService();
+  if (!may_serve) leading_ticks_ = 0;
 
   const map::UserMap& map = peers_->UserMapNow();
   // A map that is old tells a version that is too low at worst. One that is empty knows of nobody.
   if (!map.nodes.empty()) replicas_->SetVersion(map.Version());
-  if (!map.settings.contains(kForcedSetting)) {
-    if (forcing_ == Forcing::kDone) forcing_ = Forcing::kNo;
-  } else if (forcing_ != Forcing::kDone) {
-    // After a start the map is an old one for a moment, and may tell of what was done long ago.
-    if (forcing_ == Forcing::kUnderWay || !peers_->LeadsMap() || map.nodes.size() > 1) return;
-    forcing_ = Forcing::kUnderWay;
-    return tasks_.Spawn(Force());
+  if (IsForced()) {
+    reports_.ForgetTerms();
+    if (IsForcedHere() && !std::exchange(is_forcing_, true)) tasks_.Spawn(Force());
+    return ReportLeads(false);
   }
 
-  const NodeId home = LeaderOf(kFirstPartition);
-  if (home == NodeId()) return StandForFirst();
-  leaderless_ticks_ = 0;
-  if (!Gather(home) || !may_serve || begun_in_ != raft::Term() || is_beginning_ || is_withdrawn_) return;
+  if (LeaderOf(kFirstPartition) == NodeId()) {
+    StandForFirst();
+  } else {
+    leaderless_ticks_ = 0;
+  }
+  GuideLeads();
+  ReportLeads(false);
+  if (!may_serve || begun_in_ != raft::Term() || is_beginning_ || is_withdrawn_ || !IsReadyToServe()) return;
   begun_in_ = first.term;
   is_beginning_ = true;
   tasks_.Spawn(BeginService(first.term));
 }
+
+// --- Who serves clients ---
 
 NodeId Copies::LeaderOf(PartitionId partition) const {
   const NodeId leader = replicas_->LeadOf(partition).leader.node;
@@ -140,29 +163,30 @@ void Copies::StandForFirst() {
   if (leaderless_ticks_ >= rank * kTicksBetweenCandidates) replicas_->Stand(kFirstPartition);
 }
 
-bool Copies::Gather(NodeId home) {
-  bool leads_all = true;
-  for (const PartitionId partition : hosting_->partitions) {
-    const replica::Lead lead = replicas_->LeadOf(partition);
-    leads_all = leads_all && lead.is_ours;
-    if (lead.leader.node == self_) {
-      if (home != self_) replicas_->HandOver(partition, home);
-    } else if (home == self_ && !replicas_->Reaches(lead.leader.node)) {
-      replicas_->Stand(partition);
-    }
-  }
-  return leads_all;
+bool Copies::IsReadyToServe() const {
+  return std::ranges::all_of(hosting_->partitions, [this](PartitionId partition) {
+    if (replicas_->LeadOf(partition).is_ours) return true;
+    if (IsSitePartition(partition)) return false;
+    return leading_ticks_ >= kTicksForMailboxes || (IsSpread(partition) && reports_.Of(partition).led != nullptr);
+  });
+}
+
+// One of which it has no copy that ever had all.
+bool Copies::LacksSitePartition() const {
+  return std::ranges::any_of(hosting_->partitions, [this](PartitionId partition) {
+    return IsSitePartition(partition) && replicas_->MembersOf(partition).voters.empty();
+  });
 }
 
 Task<void> Copies::BeginService(raft::Term term) {
-  const Result<> begun = co_await PrepareService();
+  const Result<> begun = co_await hosting_->begin_service();
   if (!begun) {
     base::LogError("cluster_service_not_begun", {{"why", begun.error().message()}, {"note", "it is tried again"}});
     co_await async::Sleep(kBeforeAnotherTry);
   }
   is_beginning_ = false;
   if (begun_in_ != term) {
-    replicas_->SetServes(false);  // The lead has gone meanwhile.
+    hosting_->end_service();  // The lead has gone meanwhile.
   } else if (begun && !is_withdrawn_) {
     serves_ = term;
     base::LogInfo("cluster_service_begun", {{"partitions", hosting_->partitions.size()}});
@@ -172,49 +196,29 @@ Task<void> Copies::BeginService(raft::Term term) {
   }
 }
 
-Task<Result<>> Copies::PrepareService() {
-  if (forcing_ == Forcing::kDone) {
-    CO_RETURN_IF_ERROR(co_await hosting_->raise_ids());
-    CO_RETURN_IF_ERROR(co_await peers_->Enter(map::Set{.name = kForcedSetting, .value = {}}));
-  }
-  co_return co_await hosting_->begin_service();
-}
-
 void Copies::EndService() {
   begun_in_ = {};
-  replicas_->SetServes(false);
+  hosting_->end_service();
   if (std::exchange(serves_, raft::Term()) == raft::Term()) return;
   base::LogWarning("cluster_service_ended", {{"note", "another node serves clients, or will in a moment"}});
   peers_->ServiceChanged();
   tasks_.Spawn(hosting_->end_sessions({}));
 }
 
-// Cut short, it begins anew with the next start: the map still says so.
-Task<void> Copies::Force() {
-  for (const PartitionId partition : hosting_->partitions) {
-    const std::uint64_t gap = partition >= replog::kFirstQueuePartition ? kIndexesPassedOver : 0;
-    const Result<> done = co_await replicas_->GoOnAlone(partition, gap);
-    if (done) continue;
-    base::LogError("cluster_force_failed", {{"why", done.error().message()}, {"do", "mend that, and restart"}});
-    co_return;
-  }
-  forcing_ = Forcing::kDone;
-}
-
-// --- Handing over ---
+// --- Handing the service over ---
 
 // The next one by number, so that nodes which cannot serve do not give it to each other for ever.
 NodeId Copies::ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) const {
   if (!replicas_->LeadOf(kFirstPartition).is_ours) return {};
   std::vector<NodeId> heirs;
   for (const Host& host : hosts) {
-    if (host.id != self_ && host.is_there && (!must_be_fit || IsFitToServe(host, hosts))) {
+    if (host.id != self_ && host.is_there && !host.shuns_leads && (!must_be_fit || IsFitToServe(host, hosts))) {
       heirs.push_back(host.id);
     }
   }
   std::ranges::rotate(heirs, std::ranges::upper_bound(heirs, self_));
   for (const PartitionId partition : hosting_->partitions) {
-    if (!replicas_->LeadOf(partition).is_ours) continue;
+    if (!replicas_->LeadOf(partition).is_ours || IsSpread(partition)) continue;
     const raft::Members members = replicas_->MembersOf(partition);
     std::erase_if(heirs, [&](NodeId node) {
       const auto voter = std::ranges::find(members.voters, node, &MemberId::node);
@@ -246,7 +250,9 @@ Task<void> Copies::HandOver(NodeId heir) {
   base::LogInfo("cluster_handing_over", {{"node", heir.value()}});
   EndService();
   replicas_->HandOver(kFirstPartition, heir);
-  const auto is_led_here = [this](PartitionId partition) { return LeaderOf(partition) == self_; };
+  const auto is_led_here = [this](PartitionId partition) {
+    return !IsSpread(partition) && LeaderOf(partition) == self_;
+  };
   const auto end = std::chrono::steady_clock::now() + kHandOverMax;
   while (std::ranges::any_of(hosting_->partitions, is_led_here) && std::chrono::steady_clock::now() < end) {
     co_await replicas_->AwaitNews(kTick);

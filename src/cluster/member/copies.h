@@ -1,37 +1,60 @@
-// Copies: this node's copies of partitions, as a member of the cluster: who has which, and who serves all clients.
-// docs/decisions/0066-one-node-serves.md
+// Copies: this node's copies of partitions, as a member of the cluster: who has which, who leads which, and who serves
+// all clients. docs/decisions/0066-one-node-serves.md
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "async/asio.h"
+#include "async/notifier.h"
 #include "async/task_group.h"
+#include "base/clock.h"
 #include "base/result.h"
 #include "cluster/map/entries.h"
 #include "cluster/member/copy_steps.h"
+#include "cluster/member/lead_reports.h"
+#include "cluster/member/survivors.h"
 #include "cluster/member/words.h"
 #include "cluster/replica/replicas.h"
 
 namespace cluster::member {
 
-// The setting of the user map that says: its one node is to go on with the copies that it has, without their other
-// members. It is there until that is done.
-inline constexpr const char* kForcedSetting = "forced";
+inline constexpr replog::PartitionId kFirstPartition{0};  // Values of the whole site lie there too.
+
+// What the node that serves must lead, and each node has.
+inline bool IsSitePartition(replog::PartitionId partition) {
+  return partition == kFirstPartition || partition >= replog::kFirstQueuePartition;
+}
+
+// What a node does for the partitions of mailboxes that it leads, and needs to reach those that others lead.
+struct Mailboxes {
+  // Zero: nobody, or this node hands it over. Told again and again.
+  std::function<void(replog::PartitionId partition, raft::NodeId leader, bool has_copy)> led_by;
+  // Returns when no call for the partition is under way here, or after a second.
+  std::function<async::Task<void>(replog::PartitionId partition)> await_calls;
+  std::function<async::Task<std::string>(std::string question)> answer;
+  // This node leads further ones.
+  std::function<async::Task<base::Result<>>()> take_up_work;
+  // Clients may have seen more than this node has: nothing gets an id that they know.
+  std::function<async::Task<base::Result<>>(replog::PartitionId partition)> raise_ids;
+  std::function<bool()> lack_scram_keys;
+  std::function<void(bool)> others_lack_scram_keys;
+};
 
 // How a node keeps copies. Without `replicas` its log has its partitions alone.
 struct Hosting {
-  replica::Replicas* replicas = nullptr;  // Started; outlives the member.
-  std::vector<replog::PartitionId> partitions;
-  // This node leads all partitions: it is to take up whatever one node does for all, and to tell `replicas` so
-  // (SetServes). Then clients come here.
+  replica::Replicas* replicas = nullptr;        // Started; outlives the member.
+  std::vector<replog::PartitionId> partitions;  // Ascending.
+  Mailboxes mailboxes{};
+  // This node leads the first partition and the queues: it is to take up whatever one node does for all, and to tell
+  // `replicas` so (SetServes). Then clients come here.
   std::function<async::Task<base::Result<>>()> begin_service;
-  // Before that, where clients may have seen more than this node has: nothing gets an id that they know.
-  std::function<async::Task<base::Result<>>()> raise_ids;
+  std::function<void()> end_service;
   // No more mail goes to other servers. Returns when what was on its way is recorded, or has taken too long.
   std::function<async::Task<void>()> end_attempts;
   // Ends all sessions. Those that bring mail may go on for so long.
@@ -47,25 +70,29 @@ class CopyPeers {
  public:
   virtual ~CopyPeers() = default;
   virtual const map::UserMap& UserMapNow() const = 0;
-  // Then its map is the newest.
-  virtual bool LeadsMap() const = 0;
+  // Returns when that shows all that was decided before the call.
+  virtual async::Task<base::Result<>> ConfirmMap() = 0;
   // All nodes of the map, ascending.
   virtual std::vector<Host> Hosts() const = 0;
-  // That it opens a copy. Returns the life that its member has.
-  virtual async::Task<base::Result<std::uint32_t>> Invite(raft::MemberId guest, replog::PartitionId partition) = 0;
   // Into the user map.
   virtual async::Task<base::Result<>> Enter(map::Entry entry) = 0;
-  // The answer of serves() is another one.
+  // The answer of serves() or of shuns_leads() is another one.
   virtual void ServiceChanged() = 0;
+  // To all nodes.
+  virtual void Tell(const Leads& leads) = 0;
+  // As Copies::Answer() there, be it this node.
+  virtual async::Task<base::Result<std::string>> AskCopies(raft::NodeId node, Word word, std::string question) = 0;
 };
 
-// All partitions are led by one node, which serves the clients of the whole cluster: the one that leads the first
-// partition gets the others too. Each node comes to have a copy of each partition, and up to three of them vote.
+// The node that leads the first partition leads the queues too, and serves the clients of the whole cluster. Each node
+// has a copy of those. Up to three nodes each have all mailboxes too; of more, three have each partition, and one of
+// them leads it.
 //
 // Thread: the node's shard. Stop() before destruction, and before that of `hosting` and `peers`.
 class Copies {
  public:
-  Copies(async::Executor executor, raft::NodeId self, const Hosting* hosting, CopyPeers* peers);
+  Copies(async::Executor executor, const base::Clock* clock, raft::NodeId self, const Hosting* hosting,
+         CopyPeers* peers);
 
   void Start();
   // Before a stop: mail for other servers comes to its end, then the sessions. The log takes changes until Stop().
@@ -75,64 +102,115 @@ class Copies {
 
   // The term of the first partition in which this node serves clients; zero: it does not.
   raft::Term serves() const { return serves_; }
+  bool shuns_leads() const { return shuns_leads_; }
+  // Of all nodes that are linked, and of this one.
+  const LeadReports& reports() const { return reports_; }
   CopyCounts Count() const;
-  // Of how many partitions this node has no copy that ever had all.
-  std::size_t CountLacking() const;
-  // Whether enough of those who vote are linked to this node for one of them to lead.
-  bool ReachesMajority() const;
+  // Whether only the nodes that the user map names have it, wherever the planner puts it.
+  bool IsSpread(replog::PartitionId partition) const;
 
-  // Another node invites this one. Returns the life of the member that is here, which may be an older one's.
-  async::Task<base::Result<std::uint32_t>> Open(replog::PartitionId partition, std::uint32_t life);
+  // --- What other nodes say ---
+  void Hear(raft::NodeId node, Leads leads);
+  void LinkClosed(raft::NodeId node);
+  // Word::kOpenCopy, kSurvey, kGoOnAlone and kLeaveCopy. docs/format/cluster-words.md
+  async::Task<base::Result<std::string>> Answer(Word word, std::string question);
+
+  // --- When nodes are lost for good (copies_force.cc) ---
+  // What would become of the partitions if only these nodes were left. Errors: those of asking them.
+  async::Task<base::Result<std::vector<Survivors>>> FindSurvivors(std::vector<raft::NodeId> nodes,
+                                                                  bool must_be_forced = false);
 
  private:
+  // Of the lead of one partition, from when no call begins here any more.
+  struct Passing {
+    bool has_failed = false;  // It is led here again, and stays so for a while.
+  };
+
   async::Task<void> Run();
   async::Task<void> Watch();
+  void Follow();
 
   // --- Who serves clients ---
-  void FollowLeads();
   // Zero: nobody that this node reaches.
   raft::NodeId LeaderOf(replog::PartitionId partition) const;
+  // Whether enough of those who vote about the first partition are linked to this node for one of them to lead.
+  bool ReachesMajority() const;
   void StandForFirst();
-  // Brings each partition to `home`, as far as this node can. True: this node leads all.
-  bool Gather(raft::NodeId home);
+  bool IsReadyToServe() const;
+  bool LacksSitePartition() const;
   async::Task<void> BeginService(raft::Term term);
-  async::Task<base::Result<>> PrepareService();
   void EndService();
-  async::Task<void> Force();
 
-  // --- Handing over ---
-  // Zero: nobody could lead all that this node leads.
+  // --- Handing the service over ---
+  // Zero: nobody could serve.
   raft::NodeId ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) const;
   async::Task<void> Resign(raft::NodeId heir);
   async::Task<void> EndWork();
   async::Task<void> HandOver(raft::NodeId heir);
+
+  // --- Who leads the other partitions (copies_leads.cc) ---
+  // Brings each to who should, as far as this node can.
+  void GuideLeads();
+  raft::NodeId WhoIsToLead(replog::PartitionId partition, const std::vector<Host>& hosts) const;
+  async::Task<void> Pass(replog::PartitionId partition, raft::NodeId heir);
+  // Returns when this node leads nothing that another could, or the time is over.
+  async::Task<void> AwaitPassing();
+  bool AnswersFor(replog::PartitionId partition) const;
+  // Unless `in_full`, only if it leads others than it has told.
+  void ReportLeads(bool in_full);
+  Led Describe(replog::PartitionId partition, const std::vector<Host>& hosts) const;
+  void TellMailboxes();
+  async::Task<void> TakeUpWork();
 
   // --- Who has which copy (copies_members.cc) ---
   // True: it has found work.
   bool Tend(bool asks_silent);
   std::vector<raft::NodeId> PlacedOf(replog::PartitionId partition) const;
   CopyView ViewOf(replog::PartitionId partition, const std::vector<Host>& hosts) const;
+  bool HasGroupsToFound() const;
   // Until nothing is left to do, or something fails: then Tend() begins again.
   async::Task<void> Work(replog::PartitionId partition, CopyStep first);
   async::Task<base::Result<>> Do(replog::PartitionId partition, CopyStep step);
   async::Task<base::Result<>> Invite(replog::PartitionId partition, raft::NodeId node);
+  // Returns the life of the member that is here, which may be an older one's.
+  async::Task<base::Result<std::uint32_t>> Open(replog::PartitionId partition, std::uint32_t life);
+  bool WasRemoved(replog::PartitionId partition) const;
+  async::Task<void> Leave(replog::PartitionId partition);
+  async::Task<void> EmptyTrash();
+  void TellTrouble(replog::PartitionId partition, const base::Error& error);
 
-  static constexpr replog::PartitionId kFirstPartition{0};  // Values of the whole site lie there too.
+  // --- copies_force.cc ---
+  bool IsForced() const;
+  // By the node that the user map names for it.
+  bool IsForcedHere() const;
+  async::Task<void> Force();
+  async::Task<base::Result<>> ForceAll();
+  async::Task<void> ForceOne(Survivors survivors, base::Result<>* all);
+  Survey SurveyHere() const;
+  async::Task<base::Result<>> GoOnAlone(replog::PartitionId partition);
 
+  const async::Executor executor_;
+  const base::Clock* const clock_;
   const raft::NodeId self_;
   const Hosting* const hosting_;
   replica::Replicas* const replicas_;
   CopyPeers* const peers_;
+  LeadReports reports_;
+  std::map<replog::PartitionId, Passing> passing_;
   std::set<replog::PartitionId> at_work_;
   raft::Term serves_;
   raft::Term begun_in_;                 // Zero: the service is not begun.
   std::uint32_t leaderless_ticks_ = 0;  // Of the first partition.
+  std::uint32_t leading_ticks_ = 0;     // Since this node leads it.
   bool is_beginning_ = false;
   bool is_resigning_ = false;  // Also for a while after it has failed.
   bool is_withdrawn_ = false;  // It begins no service.
   bool is_stopping_ = false;
-  enum class Forcing : std::uint8_t { kNo, kUnderWay, kDone } forcing_ = Forcing::kNo;
+  bool shuns_leads_ = false;
+  bool has_new_leads_ = false;  // Whose work is not taken up.
+  bool is_forcing_ = false;
   std::string told_;  // The last trouble: it would come back with each tick.
+  async::Notifier heard_;
   async::TaskGroup tasks_;
 };
 

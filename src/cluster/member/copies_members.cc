@@ -1,7 +1,9 @@
-// How Copies brings a copy of each partition to each node, and the votes to those who should have them.
+// How Copies brings copies and votes to those who should have them, and gives up what this node need not keep.
 #include <algorithm>
 #include <utility>
 
+#include "async/deadline.h"
+#include "base/bytes.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "cluster/member/copies.h"
@@ -22,36 +24,28 @@ namespace {
 // Each may have a question open, of which a link takes 256.
 constexpr std::size_t kAtWorkMax = 130;
 
-}  // namespace
+constexpr std::chrono::days kTrashKept{7};
+constexpr std::chrono::seconds kBetweenLooksAtTrash{1};
 
-CopyCounts Copies::Count() const {
-  CopyCounts counts{.all = hosting_->partitions.size()};
-  counts.lacks_second = replicas_->LacksSecondCopy();
-  const std::vector<Host> hosts = peers_->Hosts();
-  for (const PartitionId partition : hosting_->partitions) {
-    if (replicas_->SelfOf(partition) != MemberId()) counts.here += 1;
-    if (!replicas_->LeadOf(partition).is_ours) continue;
-    const CopyView view = ViewOf(partition, hosts);
-    std::size_t voters_in_step = 0;
-    for (const auto& [member, health] : view.health) {
-      const std::size_t votes = view.members.IsVoter(member) ? 1 : 0;
-      const std::size_t is_in_step = health == replica::Health::kInStep ? 1 : 0;
-      NodeCopies& of_node = counts.nodes[member.node];
-      of_node.members += 1;
-      of_node.in_step += is_in_step;
-      of_node.votes += votes;
-      voters_in_step += votes & is_in_step;
-    }
-    counts.led += 1;
-    if (voters_in_step >= kVotersMax && !view.members.IsJoint()) counts.safe += 1;
-    if (IsSettled(view)) counts.settled += 1;
-  }
-  return counts;
+bool Contains(const std::vector<NodeId>& nodes, NodeId node) {
+  return std::ranges::find(nodes, node) != nodes.end();
 }
 
-std::size_t Copies::CountLacking() const {
-  const auto lacks = [this](PartitionId partition) { return replicas_->MembersOf(partition).voters.empty(); };
-  return static_cast<std::size_t>(std::ranges::count_if(hosting_->partitions, lacks));
+std::string AsAnswer(std::uint64_t number) {
+  std::string answer;
+  base::Encoder(answer).Varint(number);
+  return answer;
+}
+
+}  // namespace
+
+// --- The leader's part ---
+
+bool Copies::IsSpread(PartitionId partition) const {
+  if (IsSitePartition(partition) || !peers_->UserMapNow().Spreads()) return false;
+  // Up to three it grows with the first, which is quicker than the planner.
+  const std::vector<NodeId> placed = PlacedOf(partition);
+  return placed.size() == kVotersMax || !std::ranges::includes(PlacedOf(kFirstPartition), placed);
 }
 
 std::vector<NodeId> Copies::PlacedOf(PartitionId partition) const {
@@ -69,12 +63,21 @@ CopyView Copies::ViewOf(PartitionId partition, const std::vector<Host>& hosts) c
                 .leads = replicas_->LeadOf(partition).is_ours,
                 .members = replicas_->MembersOf(partition),
                 .health = {},
-                .home = LeaderOf(kFirstPartition)};
+                .to_lead = partition == kFirstPartition ? LeaderOf(partition) : WhoIsToLead(partition, hosts),
+                .is_spread = IsSpread(partition),
+                .last_node = peers_->UserMapNow().last_node};
   for (const MemberId member : view.members.All()) view.health[member] = replicas_->HealthOf(partition, member);
+  if (view.is_spread && view.copy != MemberId()) view.keepers = view.placed;
   if (partition != kFirstPartition || !view.leads) return view;
-  // All others follow the first. Not before their groups are there: once the map names another node none is founded.
-  view.keepers = CountLacking() == 0 ? ChooseKeepers(view.placed, hosts, self_) : std::vector<NodeId>();
+  // The others follow the first. Not before their groups are there: once the map names another node none is founded.
+  view.keepers = HasGroupsToFound() ? std::vector<NodeId>() : ChooseKeepers(view.placed, hosts, self_);
   return view;
+}
+
+bool Copies::HasGroupsToFound() const {
+  return std::ranges::any_of(hosting_->partitions, [this](PartitionId partition) {
+    return replicas_->SelfOf(partition) == MemberId() && PlacedOf(partition) == std::vector{self_};
+  });
 }
 
 bool Copies::Tend(bool asks_silent) {
@@ -82,7 +85,12 @@ bool Copies::Tend(bool asks_silent) {
   for (const PartitionId partition : hosting_->partitions) {
     if (at_work_.size() >= kAtWorkMax) break;
     const bool follows = replicas_->SelfOf(partition) != MemberId() && !replicas_->LeadOf(partition).is_ours;
-    if (follows || at_work_.contains(partition)) continue;
+    if (at_work_.contains(partition)) continue;
+    if (follows && WasRemoved(partition)) {
+      at_work_.insert(partition);
+      tasks_.Spawn(Leave(partition));
+    }
+    if (follows) continue;
     CopyView view = ViewOf(partition, hosts);
     view.asks_silent = asks_silent;
     std::optional<CopyStep> step = NextCopyStep(view);
@@ -100,11 +108,15 @@ Task<void> Copies::Work(PartitionId partition, CopyStep first) {
     step = NextCopyStep(ViewOf(partition, peers_->Hosts()));
   }
   at_work_.erase(partition);
+  if (!done) TellTrouble(partition, done.error());
+}
+
+void Copies::TellTrouble(PartitionId partition, const Error& error) {
   // "Busy" is said of what comes about by itself: another step first, or a member that is not yet in step.
-  if (done || done.error().code() == Errc::kBusy || std::exchange(told_, done.error().message()) == told_) co_return;
-  base::LogWarning("cluster_copy_not_made", {{"partition", partition.value()},
-                                             {"why", done.error().message()},
-                                             {"note", "it is tried again until it comes about"}});
+  if (error.code() == Errc::kBusy || std::exchange(told_, error.message()) == told_) return;
+  base::LogWarning(
+      "cluster_copy_not_made",
+      {{"partition", partition.value()}, {"why", error.message()}, {"note", "it is tried again until it comes about"}});
 }
 
 Task<Result<>> Copies::Do(PartitionId partition, CopyStep step) {
@@ -123,11 +135,35 @@ Task<Result<>> Copies::Do(PartitionId partition, CopyStep step) {
 }
 
 Task<Result<>> Copies::Invite(PartitionId partition, NodeId node) {
-  MemberId guest{node, static_cast<std::uint32_t>(base::SecureRandom64() | 1)};
-  ASSIGN_OR_CO_RETURN(guest.life, co_await peers_->Invite(guest, partition));
+  std::string question;
+  base::Encoder out(question);
+  out.U32(partition.value());
+  out.Varint(static_cast<std::uint32_t>(base::SecureRandom64() | 1));
+  ASSIGN_OR_CO_RETURN(const std::string answer, co_await peers_->AskCopies(node, Word::kOpenCopy, std::move(question)));
+  base::Decoder in(answer);
+  const MemberId guest{node, static_cast<std::uint32_t>(in.Varint())};
+  if (!in.AtEnd() || guest.life == 0) co_return Error(Errc::kCorrupt, "the other node's answer cannot be read");
   const std::vector<MemberId> members = replicas_->MembersOf(partition).All();
   if (std::ranges::find(members, guest) != members.end()) co_return Result<>();
   co_return co_await replicas_->Change(partition, {{MemberChange::Kind::kLearner, guest}});
+}
+
+// --- What other nodes ask ---
+
+Task<Result<std::string>> Copies::Answer(Word word, std::string question) {
+  if (word == Word::kSurvey) co_return Encode(SurveyHere());
+  base::Decoder in(question);
+  const PartitionId partition(in.U32());
+  const std::uint64_t life = word == Word::kOpenCopy ? in.Varint() : 0;
+  if (!in.AtEnd()) co_return Error(Errc::kCorrupt, "the question cannot be read");
+  if (word == Word::kOpenCopy) {
+    ASSIGN_OR_CO_RETURN(const std::uint32_t here, co_await Open(partition, static_cast<std::uint32_t>(life)));
+    co_return AsAnswer(here);
+  }
+  if (!IsForced()) co_return Error(Errc::kBusy, "this node has not heard yet that the cluster is being forced");
+  CO_RETURN_IF_ERROR(
+      co_await (word == Word::kGoOnAlone ? GoOnAlone(partition) : replicas_->Leave(partition, clock_->WallNow())));
+  co_return std::string();
 }
 
 Task<Result<std::uint32_t>> Copies::Open(PartitionId partition, std::uint32_t life) {
@@ -135,6 +171,42 @@ Task<Result<std::uint32_t>> Copies::Open(PartitionId partition, std::uint32_t li
   if (here != MemberId()) co_return here.life;
   CO_RETURN_IF_ERROR(co_await replicas_->Join(partition, {self_, life}));
   co_return life;
+}
+
+// --- Copies that are no longer needed ---
+
+// The map alone is no reason: only that the group does without this member, and has three others with all of it.
+bool Copies::WasRemoved(PartitionId partition) const {
+  const Led* const led = reports_.Of(partition).led;
+  if (led == nullptr || !led->is_safe || !led->is_settled || led->term < replicas_->LeadOf(partition).term)
+    return false;
+  const auto is_here = [this](const Led::Holder& holder) { return holder.member.node == self_; };
+  return IsSpread(partition) && !Contains(PlacedOf(partition), self_) && std::ranges::none_of(led->holders, is_here);
+}
+
+Task<void> Copies::Leave(PartitionId partition) {
+  const Result<> left = WasRemoved(partition) ? co_await replicas_->Leave(partition, clock_->WallNow()) : Result<>();
+  at_work_.erase(partition);
+  if (!left) TellTrouble(partition, left.error());
+}
+
+// The oldest first, as long as more than half of the volume is in use.
+Task<void> Copies::EmptyTrash() {
+  for (bool goes_on = false;;) {
+    if (!std::exchange(goes_on, false)) co_await async::Sleep(kBetweenLooksAtTrash);
+    const std::map<PartitionId, base::WallTime> trash = replicas_->Trash();
+    if (trash.empty() || is_stopping_ || IsForced()) continue;
+    const auto [partition, since] = *std::ranges::min_element(trash, {}, [](const auto& row) { return row.second; });
+    const Load load = hosting_->load();
+    if (clock_->WallNow() - since < kTrashKept && 2 * load.volume_used_bytes <= load.volume_bytes) continue;
+    const Result<> erased = co_await replicas_->Erase(partition);
+    goes_on = erased.has_value();
+    if (erased) {
+      base::LogInfo("cluster_copy_erased", {{"partition", partition.value()}});
+    } else {
+      TellTrouble(partition, erased.error());
+    }
+  }
 }
 
 }  // namespace cluster::member

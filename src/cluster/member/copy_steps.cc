@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <functional>
+#include <tuple>
 #include <utility>
+
+#include "base/random.h"
 
 namespace cluster::member {
 
@@ -23,8 +26,17 @@ Host HostOf(std::span<const Host> hosts, NodeId node) {
   return found == hosts.end() ? Host{.id = node, .is_there = false} : *found;
 }
 
-bool NeedsCopy(const Host& host) {
+bool CanKeep(const Host& host) {
   return host.is_there && !host.IsRemoved();
+}
+
+bool NeedsCopy(const CopyView& view, const Host& host) {
+  return CanKeep(host) && (!view.is_spread || Contains(view.placed, host.id));
+}
+
+// Each node has another rank for each partition, and keeps it whoever comes or goes (rendezvous hashing).
+std::uint64_t RankOf(replog::PartitionId partition, NodeId node) {
+  return base::Random(std::uint64_t{partition.value()} << 32 | node.value()).Next();
 }
 
 // Zero: none. A node whose volume was lost has two for a while: then the one that speaks.
@@ -46,20 +58,27 @@ Health HealthOn(const CopyView& view, NodeId node) {
 }
 
 bool IsGone(const CopyView& view, MemberId member) {
-  if (HostOf(view.hosts, member.node).IsRemoved()) return true;
+  const bool is_forgotten =
+      member.node <= view.last_node && std::ranges::find(view.hosts, member.node, &Host::id) == view.hosts.end();
+  if (is_forgotten || HostOf(view.hosts, member.node).IsRemoved()) return true;
+  if (view.is_spread && !Contains(view.placed, member.node)) return true;
   return member != MemberOn(view, member.node) && HealthOn(view, member.node) != Health::kSilent;
 }
 
 // Who is to lead comes first.
 std::vector<NodeId> WhoShouldVote(const CopyView& view) {
   std::vector<NodeId> nodes = view.placed;
-  const NodeId home = view.home == NodeId() ? view.self : view.home;
-  std::ranges::sort(nodes, {}, [home](NodeId node) { return std::pair(node != home, node); });
+  const NodeId first = view.to_lead == NodeId() ? view.self : view.to_lead;
+  std::ranges::sort(nodes, {}, [first](NodeId node) { return std::pair(node != first, node); });
   if (nodes.size() == kVotersMax) return nodes;
   for (const NodeId node : nodes) {
     if (const Host host = HostOf(view.hosts, node); host.IsActive() && host.is_there) return {node};
   }
   return {view.self};
+}
+
+bool ChangesHands(const CopyView& view) {
+  return view.to_lead != view.self && view.members.IsVoter(MemberOn(view, view.to_lead));
 }
 
 std::vector<MemberChange> ChangesOf(const CopyView& view) {
@@ -101,7 +120,7 @@ bool HasWrongClock(const Host& host, std::span<const Host> hosts) {
 }
 
 bool IsFitToServe(const Host& host, std::span<const Host> hosts) {
-  return host.IsActive() && !HasWrongClock(host, hosts);
+  return host.IsActive() && !host.is_lost && !HasWrongClock(host, hosts);
 }
 
 std::vector<NodeId> ChooseKeepers(const std::vector<NodeId>& placed, std::span<const Host> hosts, NodeId self) {
@@ -115,15 +134,25 @@ std::vector<NodeId> ChooseKeepers(const std::vector<NodeId>& placed, std::span<c
     return std::ranges::none_of(keepers, [&](NodeId node) { return HostOf(hosts, node).zone == host.zone; });
   };
   add([&](const Host& host) { return Contains(placed, host.id) && host.IsActive() && !host.is_lost; });
-  add([&](const Host& host) { return host.IsActive() && host.is_there && has_new_zone(host); });
-  add([&](const Host& host) { return host.IsActive() && host.is_there; });
+  add([&](const Host& host) { return host.IsActive() && host.is_there && !host.is_lost && has_new_zone(host); });
+  add([&](const Host& host) { return host.IsActive() && host.is_there && !host.is_lost; });
   add([&](const Host& host) { return Contains(placed, host.id) && !host.IsRemoved() && !host.is_lost; });
-  add(NeedsCopy);
+  add(CanKeep);
   add([&](const Host& host) { return Contains(placed, host.id) && !host.IsRemoved(); });
   // A node that is named alone and has no copy would begin an empty one.
   if (keepers.size() < 2) add([self](const Host& host) { return host.id == self; });
   std::ranges::sort(keepers);
   return keepers;
+}
+
+NodeId WhoShouldLead(const LeadChoice& choice, std::span<const Host> hosts) {
+  if (!choice.is_spread && Contains(choice.able, choice.home)) return choice.home;
+  const auto best = std::ranges::min_element(choice.able, {}, [&](NodeId node) {
+    const Host host = HostOf(hosts, node);
+    return std::tuple(host.shuns_leads, host.is_slow, !Contains(choice.placed, node), !IsFitToServe(host, hosts),
+                      node != choice.home, RankOf(choice.partition, node));
+  });
+  return best == choice.able.end() ? NodeId() : *best;
 }
 
 std::optional<CopyStep> NextCopyStep(const CopyView& view) {
@@ -133,27 +162,27 @@ std::optional<CopyStep> NextCopyStep(const CopyView& view) {
     return view.placed == alone && view.keepers == alone ? std::optional<CopyStep>(FoundGroup{}) : std::nullopt;
   }
   if (!view.leads || view.members.IsJoint() || view.placed.empty() || view.keepers.empty()) return std::nullopt;
-  const bool goes_home = view.home != view.self && view.members.IsVoter(MemberOn(view, view.home));
-  if (goes_home) return std::nullopt;
+  if (ChangesHands(view)) return std::nullopt;
   if (view.placed != view.keepers && (view.keepers.size() > 1 || view.keepers == alone)) {
     return PlaceCopies{view.keepers};
   }
   for (const Host& host : view.hosts) {
-    if (NeedsCopy(host) && MemberOn(view, host.id) == MemberId()) return InviteCopy{host.id};
+    if (NeedsCopy(view, host) && MemberOn(view, host.id) == MemberId()) return InviteCopy{host.id};
   }
   if (std::vector<MemberChange> changes = ChangesOf(view); !changes.empty()) return ChangeCopies{std::move(changes)};
   for (const Host& host : view.hosts) {
-    if (view.asks_silent && NeedsCopy(host) && HealthOn(view, host.id) == Health::kSilent) return InviteCopy{host.id};
+    if (view.asks_silent && NeedsCopy(view, host) && HealthOn(view, host.id) == Health::kSilent)
+      return InviteCopy{host.id};
   }
   return std::nullopt;
 }
 
 bool IsSettled(const CopyView& view) {
-  if (!view.leads || view.members.IsJoint() || view.placed != view.keepers) return false;
+  if (!view.leads || view.members.IsJoint() || view.placed != view.keepers || ChangesHands(view)) return false;
   const std::vector<NodeId> voters = WhoShouldVote(view);
   const auto votes = [&view](NodeId node) { return view.members.IsVoter(MemberOn(view, node)); };
   const auto lacks = [&view](const Host& host) {
-    return NeedsCopy(host) && HealthOn(view, host.id) != Health::kInStep;
+    return NeedsCopy(view, host) && HealthOn(view, host.id) != Health::kInStep;
   };
   return voters.size() == view.members.voters.size() && std::ranges::all_of(voters, votes) &&
          std::ranges::none_of(view.hosts, lacks) &&

@@ -1,5 +1,5 @@
-// What is to be done next so that each node has a copy of a partition, and the right ones vote.
-// docs/decisions/0067-every-node-has-all-mail.md
+// What is to be done next so that the right nodes have a copy of a partition, vote, and lead it.
+// docs/decisions/0067-who-has-which-copy.md
 #pragma once
 
 #include <chrono>
@@ -24,8 +24,10 @@ struct Host {
   map::Node::State state = map::Node::State::kActive;
   std::string zone{};
   bool is_there = true;                      // It is linked and keeps copies, or it is this node.
-  bool is_lost = false;                      // Silent for so long that another should vote in its place.
+  bool is_lost = false;                      // Silent or slow for so long that another should take its place.
   std::chrono::milliseconds clock_ahead{0};  // This node's clock, of that one's.
+  bool shuns_leads = false;                  // As in Pulse.
+  bool is_slow = false;
 
   bool IsActive() const { return state == map::Node::State::kActive; }
   bool IsRemoved() const { return state == map::Node::State::kRemoved; }
@@ -39,10 +41,22 @@ bool HasWrongClock(const Host& host, std::span<const Host> hosts);
 // One that is not fit serves only while no other can.
 bool IsFitToServe(const Host& host, std::span<const Host> hosts);
 
-// The nodes that the user map should name for all partitions, ascending. Who is named and well stays. Who is drained or
-// lost stays until another can take its place. `self` leads.
+// The nodes that the user map should name for the first partition, and for all that follow it, ascending. Who is named
+// and well stays. Who is drained or lost stays until another can take its place. `self` leads.
 std::vector<raft::NodeId> ChooseKeepers(const std::vector<raft::NodeId>& placed, std::span<const Host> hosts,
                                         raft::NodeId self);
+
+// Who may lead a partition.
+struct LeadChoice {
+  replog::PartitionId partition;
+  std::vector<raft::NodeId> able;    // Voters that could take the lead now, or have it.
+  std::vector<raft::NodeId> placed;  // Whom the user map names for it.
+  raft::NodeId home;                 // Who leads the first partition, and serves. Zero: nobody, or not known.
+  bool is_spread = false;            // As in CopyView.
+};
+// The node that serves, where it can: no call has to travel then. Else one by the partition's number, so that each gets
+// as many as the others, and all nodes name the same. Zero: nobody is able.
+raft::NodeId WhoShouldLead(const LeadChoice& choice, std::span<const Host> hosts);
 
 // A partition as this node sees it.
 struct CopyView {
@@ -54,7 +68,9 @@ struct CopyView {
   bool leads = false;
   raft::Members members;
   std::map<raft::MemberId, replica::Health> health;  // Of each of them.
-  raft::NodeId home;         // Who leads the first partition, and is to lead all. Zero: nobody, or not known.
+  raft::NodeId to_lead;                              // Who is to. Zero: nobody, or not known.
+  bool is_spread = false;                            // Only those who are named have a copy. Else all nodes do.
+  raft::NodeId last_node{};  // As the user map has it: a node up to there that it does not have was forgotten.
   bool asks_silent = false;  // Whether the node of a member that says nothing still has it.
 };
 
@@ -84,7 +100,7 @@ using CopyStep = std::variant<FoundGroup, PlaceCopies, InviteCopy, ChangeCopies>
 // somebody has to come first.
 std::optional<CopyStep> NextCopyStep(const CopyView& view);
 
-// This node leads it, each node that is there has all of it, and those vote who should.
+// This node leads it, each node that is there and should have it has all of it, and those vote who should.
 bool IsSettled(const CopyView& view);
 
 }  // namespace cluster::member

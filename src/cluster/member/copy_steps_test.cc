@@ -1,6 +1,7 @@
 #include "cluster/member/copy_steps.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include <gtest/gtest.h>
@@ -28,13 +29,14 @@ struct TestPartition {
   CopyView View() {
     CopyView view{.self = leader.node,
                   .placed = placed,
-                  .keepers = ChooseKeepers(placed, hosts, leader.node),
+                  .keepers = is_spread ? placed : ChooseKeepers(placed, hosts, leader.node),
                   .hosts = hosts,
                   .copy = leader,
                   .leads = true,
                   .members = members,
                   .health = {},
-                  .home = leader.node,
+                  .to_lead = leader.node,
+                  .is_spread = is_spread,
                   .asks_silent = true};
     for (const MemberId member : members.All()) {
       const bool speaks = at(member.node.value()).is_there && lives[member.node] == member.life;
@@ -81,6 +83,7 @@ struct TestPartition {
   std::map<NodeId, std::uint32_t> lives{{leader.node, 1}};  // Of the members that the nodes have.
   std::set<NodeId> slow;
   std::uint32_t last_life = 1;
+  bool is_spread = false;
 };
 
 TEST(CopySteps, EachNodeGetsACopyAndOneOrThreeVote) {
@@ -199,11 +202,70 @@ TEST(CopySteps, NothingIsChangedDuringAChangeOrOnTheWayToAnotherLeader) {
   partition.Add();
   ASSERT_NE(NextCopyStep(partition.View()), std::nullopt);
   CopyView view = partition.View();
-  view.home = NodeId(2);
+  view.to_lead = NodeId(2);
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
   view = partition.View();
   view.members.outgoing = {partition.leader};
   EXPECT_EQ(NextCopyStep(view), std::nullopt);
+}
+
+TEST(CopySteps, ACopyThatIsSpreadGoesOnlyWhenTheOneInItsPlaceIsInStep) {
+  TestPartition partition(3);
+  partition.Settle();
+  partition.Add();
+  partition.Add();
+  partition.is_spread = true;
+  EXPECT_TRUE(IsSettled(partition.View()));
+  partition.placed = {NodeId(1), NodeId(2), NodeId(5)};
+  partition.slow = {NodeId(5)};
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 3}));
+  partition.slow.clear();
+  EXPECT_EQ(partition.Settle(), (Numbers{1, 2, 5}));
+  EXPECT_EQ(partition.members.All().size(), 3U);
+  EXPECT_TRUE(IsSettled(partition.View()));
+}
+
+TEST(CopySteps, AMemberGoesIfTheMapHasForgottenItsNodeAndStaysIfItHasNotHeardOfIt) {
+  TestPartition partition(4);
+  partition.Settle();
+  CopyView view = partition.View();
+  view.hosts = view.hosts.first(3);
+  view.last_node = NodeId(3);
+  EXPECT_EQ(NextCopyStep(view), std::nullopt);
+  view.last_node = NodeId(4);
+  const MemberId fourth{NodeId(4), partition.lives[NodeId(4)]};
+  EXPECT_EQ(NextCopyStep(view), CopyStep(ChangeCopies{{{raft::MemberChange::Kind::kRemove, fourth}}}));
+}
+
+TEST(WhoShouldLead, TheNodeThatServesUnlessItIsToGiveTheCopyAwayOrStops) {
+  TestPartition cluster(4);
+  const std::vector three{NodeId(1), NodeId(2), NodeId(3)};
+  LeadChoice choice{
+      .partition = replog::PartitionId(7), .able = three, .placed = three, .home = NodeId(3), .is_spread = true};
+  EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), NodeId(3));
+  cluster.at(3).shuns_leads = true;
+  cluster.at(2).state = NodeState::kDraining;
+  EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), NodeId(1));
+  cluster.at(3).shuns_leads = false;
+  choice.placed = {NodeId(1), NodeId(2), NodeId(4)};
+  EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), NodeId(1));
+  choice.able.clear();
+  EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), NodeId());
+}
+
+TEST(WhoShouldLead, OthersGetAlikeAndKeepTheirsWhenOneIsAway) {
+  const TestPartition cluster(4);
+  const std::vector three{NodeId(2), NodeId(3), NodeId(4)};
+  std::map<NodeId, int> leads;
+  for (std::uint32_t number = 0; number < 256; ++number) {
+    LeadChoice choice{
+        .partition = replog::PartitionId(number), .able = three, .placed = three, .home = NodeId(1), .is_spread = true};
+    const NodeId leader = WhoShouldLead(choice, cluster.hosts);
+    leads[leader] += 1;
+    std::erase(choice.able, leader == NodeId(4) ? NodeId(2) : NodeId(4));
+    EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), leader);
+  }
+  for (const NodeId node : three) EXPECT_NEAR(leads[node], 256 / 3, 20);
 }
 
 }  // namespace

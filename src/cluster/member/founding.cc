@@ -1,5 +1,8 @@
 #include "cluster/member/founding.h"
 
+#include <cerrno>
+#include <fstream>
+#include <iterator>
 #include <memory>
 #include <utility>
 
@@ -52,6 +55,22 @@ MapCopy FirstCopy(raft::NodeId node, const map::UserMap& map) {
 }
 
 }  // namespace
+
+Result<> RestoreMemory(const std::string& copy, const std::string& file) {
+  std::ifstream in(copy, std::ios::binary);
+  if (!in) return base::ErrnoError("open " + copy, errno);
+  ASSIGN_OR_RETURN(ReadFrames read, ReadFile(std::string(std::istreambuf_iterator<char>(in), {})));
+  Memory& memory = read.memory;
+  memory.identity.volume = raft::VolumeId(base::SecureRandom64());
+  // What it has noted of others would tell against those that come from earlier backups.
+  memory.noted = {{MailVolumeOf(memory.identity), {.start = {}, .written = UINT64_MAX}}};
+  // The group's leader gives lives from below.
+  if (memory.copy.member != raft::MemberId()) {
+    memory.copy.member.life = static_cast<std::uint32_t>(base::SecureRandom64() | 1u << 31);
+  }
+  memory.copy.state.vote = {};
+  return Write(file, memory);
+}
 
 Task<Result<>> FoundCluster(const MemberWorld* world, PartitionCounts partitions) {
   CO_RETURN_IF_ERROR(CheckThatItCan(*world));

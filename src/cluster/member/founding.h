@@ -1,5 +1,5 @@
-// How a node comes into a cluster: it founds one, or joins one with a token. Both leave a memory behind, with which a
-// Member begins.
+// How a node comes into a cluster: it founds one, joins one with a token, or is restored from a backup. Each leaves a
+// memory behind, with which a Member begins.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,8 @@ struct MemberWorld {
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;
   // Answers a command that was given at another node.
   std::function<async::Task<void>(std::shared_ptr<PeerSession> session)> serve_command;
+  // Answers what another node asks of this one's history. May be empty.
+  std::function<async::Task<base::Result<std::string>>(std::string question)> trace{};
   // Told whenever that may have changed: which node serves the clients that come here. Null: this one. Zero: it is not
   // known yet.
   std::function<void(std::optional<raft::NodeId>)> clients_go_to;
@@ -54,5 +56,10 @@ async::Task<base::Result<>> FoundCluster(const MemberWorld* world, PartitionCoun
 // `address`: of any node of the token's cluster. Errors: kExists, kNotFound, kInvalid, kDenied (with what that node
 // said), kClosed, kTimeout, kIo.
 async::Task<base::Result<>> JoinCluster(const MemberWorld* world, std::string address, peer::JoinToken token);
+
+// Makes `file` of the copy in a backup. The node is the one that it was, with the user map of then; but it has
+// forgotten what it acknowledged since, so none of its members is one that a group has had. Blocks. Errors: as
+// MemoryFile::Open.
+base::Result<> RestoreMemory(const std::string& copy, const std::string& file);
 
 }  // namespace cluster::member

@@ -30,9 +30,11 @@ struct Council {
     const MapNode node = Of(member.node);
     return member != leader && node.is_linked && node.life != member.life;
   }
-  bool IsDead(MemberId member) const { return !BelongsHere(member.node) || IsLostForGood(member); }
+  bool Follows(NodeId node) const { return BelongsHere(node) || (Of(node).is_linked && Of(node).has_copies); }
+  bool IsDead(MemberId member) const { return !Follows(member.node) || IsLostForGood(member); }
   bool CanVote(MemberId member) const {
-    return !IsDead(member) && (member == leader || (Of(member.node).is_linked && Of(member.node).is_in_step));
+    return BelongsHere(member.node) && !IsDead(member) &&
+           (member == leader || (Of(member.node).is_linked && Of(member.node).is_in_step));
   }
 
   // As many as vote now and are well stay; the others' places go to those who are there.
@@ -60,7 +62,7 @@ std::optional<MapStep> InviteOne(const Council& council, std::uint32_t next_life
     const MapNode known = council.Of(id);
     const bool is_member =
         std::ranges::any_of(all, [&](MemberId member) { return member.node == id && !council.IsDead(member); });
-    if (is_member || !council.BelongsHere(id) || !known.is_linked) continue;
+    if (is_member || !council.Follows(id) || !known.is_linked) continue;
     return Invitation{.member = {id, next_life}, .life_now = known.life};
   }
   return std::nullopt;

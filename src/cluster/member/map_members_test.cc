@@ -112,6 +112,23 @@ TEST(MapMembers, ANodeThatWasRemovedLeavesAndALeaderHandsOverFirst) {
   EXPECT_EQ(cluster.members.All().size(), 2U);
 }
 
+TEST(MapMembers, ANodeThatWasRemovedFollowsWithoutAVoteAsLongAsItHasCopies) {
+  TestGroup cluster(4);
+  cluster.Settle();
+  map::MustApply(map::SetState{NodeId(2), map::Node::State::kRemoved}, &cluster.map);
+  MapNode& removed = cluster.nodes[NodeId(2)];
+  removed.has_copies = true;
+  // Also after it was away.
+  for (const bool is_linked : {true, false, true}) {
+    removed.is_linked = is_linked;
+    EXPECT_EQ(cluster.Settle(), (Voters{1, 3, 4}));
+    EXPECT_EQ(cluster.members.All().size(), is_linked ? 4U : 3U);
+  }
+  removed.has_copies = false;
+  cluster.Settle();
+  EXPECT_EQ(cluster.members.All().size(), 3U);
+}
+
 TEST(MapMembers, TheOnlyVoterCanBeRemoved) {
   TestGroup cluster(2);
   cluster.Settle();

@@ -50,6 +50,9 @@ Member::Member(MemberWorld world, std::unique_ptr<Journal> journal)
       started_at_(world_.clock->SteadyNow()),
       journal_(std::move(journal)),
       starts_(journal_->memory().identity.volume, journal_->memory().starts, journal_->memory().noted),
+      errands_(
+          world_.executor, [this](NodeId node) { return links_->Converse(node, peer::ChannelClass::kErrands); },
+          world_.hosting.mailboxes.answer),
       tasks_(world_.executor, "cluster member") {}
 
 Member::~Member() = default;
@@ -76,7 +79,8 @@ Task<Result<>> Member::Open() {
   map_ = std::make_unique<MapGroup>(world_.executor, std::move(core), journal_.get(), static_cast<MapPeers*>(this));
   CO_RETURN_IF_ERROR(map_->Start());
   if (world_.hosting.replicas != nullptr) {
-    copies_ = std::make_unique<Copies>(world_.executor, identity.node, &world_.hosting, static_cast<CopyPeers*>(this));
+    copies_ = std::make_unique<Copies>(world_.executor, world_.clock, identity.node, &world_.hosting,
+                                       static_cast<CopyPeers*>(this));
     copies_->Start();
   }
   FollowMap();
@@ -97,6 +101,7 @@ Task<void> Member::Stop() {
     NoteMailVolume();
     base::Ignore(co_await async::WithDeadline(journal_->AddAndWait({}), kLastNoteMax));  // It costs a second at most.
   }
+  co_await errands_.Stop();
   if (links_) co_await links_->Stop();
   if (map_) co_await map_->Stop();
   co_await journal_->Stop();
@@ -214,20 +219,27 @@ Task<peer::JoinAnswer> Member::Admit(peer::JoinRequest request) {
 
 void Member::LinkOpened(NodeId node) {
   SendPulse(node);
+  if (const Leads* const own = copies_ ? copies_->reports().Of(self()) : nullptr) Say(node, Word::kLeads, Encode(*own));
 }
 
 void Member::LinkClosed(NodeId node) {
   map_->PeerClosed(node);
+  if (copies_) copies_->LinkClosed(node);
   if (const auto heard = heard_.find(node); heard != heard_.end()) heard->second.pulse.serves = {};
   world_.clients_go_to(Home());
 }
 
 // --- What they say ---
 
-void Member::Post(NodeId to, std::string message) {
-  std::string bytes = Begin(Word::kMap);
+void Member::Say(NodeId to, Word word, std::string_view fields) {
+  std::string bytes = Begin(word);
   base::Encoder(bytes).Varint(journal_->written());
-  links_->Post(to, bytes + message);
+  bytes += fields;
+  links_->Post(to, std::move(bytes));
+}
+
+void Member::Post(NodeId to, std::string message) {
+  Say(to, Word::kMap, message);
 }
 
 Pulse Member::OwnPulse() const {
@@ -238,13 +250,13 @@ Pulse Member::OwnPulse() const {
           .hosts = copies_ != nullptr,
           .serves = copies_ ? copies_->serves() : raft::Term(),
           .attempts = copies_ ? world_.hosting.count_attempts() : 0,
-          .load = copies_ ? world_.hosting.load() : Load()};
+          .load = copies_ ? world_.hosting.load() : Load(),
+          .shuns_leads = copies_ && copies_->shuns_leads(),
+          .disk = disk_judge_.pace()};
 }
 
 void Member::SendPulse(NodeId to) {
-  std::string bytes = Begin(Word::kPulse);
-  base::Encoder(bytes).Varint(journal_->written());
-  links_->Post(to, bytes + Encode(OwnPulse()));
+  Say(to, Word::kPulse, Encode(OwnPulse()));
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -254,6 +266,10 @@ Result<> Member::TakeMessage(NodeId from, std::string_view message) {
   if (!decoder.ok()) return Error(Errc::kCorrupt, "it ends too early");
   starts_.Hear(volumes_[from], written);
   if (word == Word::kMap) return map_->Receive(from, decoder.Rest());
+  if (word == Word::kLeads && copies_) {
+    ASSIGN_OR_RETURN(Leads leads, DecodeLeads(decoder.Rest()));
+    copies_->Hear(from, std::move(leads));
+  }
   if (word != Word::kPulse) return {};  // Of a newer version, which does without an answer.
   ASSIGN_OR_RETURN(Pulse pulse, DecodePulse(decoder.Rest()));
   const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(world_.clock->WallNow() - pulse.now);
@@ -286,6 +302,10 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
     case Word::kCountCopies:
     case Word::kLateEntry:
     case Word::kAttempt:
+    case Word::kSurvey:
+    case Word::kGoOnAlone:
+    case Word::kLeaveCopy:
+    case Word::kTrace:
       if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
       co_return co_await AnswerOfCopies(static_cast<Word>(question.front()), question.substr(1));
     default:
@@ -323,7 +343,13 @@ std::optional<NodeId> Member::Home() const {
 
 // --- Clients that came to one node and are served by another ---
 
-Task<void> Member::Host(NodeId from, std::shared_ptr<PeerSession> session) {
+Task<void> Member::Host(NodeId from, peer::ChannelClass kind, std::shared_ptr<PeerSession> session) {
+  if (kind == peer::ChannelClass::kSession) co_return co_await HostClient(from, std::move(session));
+  if (copies_ == nullptr) co_return session->Close();
+  co_await errands_.Serve(std::move(session));
+}
+
+Task<void> Member::HostClient(NodeId from, std::shared_ptr<PeerSession> session) {
   const Result<PassedClient> client = co_await HearOfClient(session.get());
   // The other node waits for who serves next.
   if (!client || Home().has_value()) co_return session->Close();
@@ -381,6 +407,13 @@ Task<void> Member::AwaitNewestMap() {
   while (std::ranges::any_of(heard_, is_ahead) && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kLeaderSoon);
 }
 
+// An entry that changes nothing, behind all that was decided.
+Task<Result<>> Member::ConfirmMap() {
+  CO_RETURN_IF_ERROR(co_await Enter(map::Set{.name = "nothing", .value = {}}));
+  co_await AwaitNewestMap();
+  co_return Result<>();
+}
+
 Task<Result<peer::JoinToken>> Member::MakeToken() {
   ASSIGN_OR_CO_RETURN(peer::JoinToken token, peer::JoinToken::Make(journal_->memory().identity.keys.authority));
   const map::UnixSeconds now = Seconds(world_.clock->WallNow());
@@ -396,11 +429,18 @@ Task<Result<peer::JoinToken>> Member::MakeToken() {
 // Waits for nobody: without these words the other nodes would take this one for gone.
 Task<void> Member::Beat() {
   base::SteadyTime next{};
+  base::SteadyTime last_round{};
   raft::Index told;
   for (;;) {
     FollowMap();
     // The map's leader gives votes, too, by how far each node has come.
     if (std::exchange(told, map_->applied()) != told || world_.clock->SteadyNow() >= next) {
+      if (copies_ && world_.clock->SteadyNow() >= last_round + kPulse) {
+        last_round = world_.clock->SteadyNow();
+        JudgeDisk();
+        // A message may be lost.
+        if (const Leads* const own = copies_->reports().Of(self())) Tell(*own);
+      }
       next = world_.clock->SteadyNow() + kPulse;
       for (const NodeId node : links_->open()) SendPulse(node);
       if (copies_) NoteMailVolume();
@@ -414,7 +454,9 @@ Task<void> Member::Tend() {
     co_await async::Sleep(kBetweenSteps);
     co_await Describe();
     if (map_->Leads()) co_await Guide();
-    if (copies_ && copies_->serves() != raft::Term()) co_await ForgetRemoved();
+    if (copies_ == nullptr || copies_->serves() == raft::Term()) continue;
+    co_await Spread();
+    co_await ForgetRemoved();
   }
 }
 
@@ -458,12 +500,14 @@ NodeFacts Member::FactsOf(NodeId node) const {
 // As the leader of the map's group: one step, so that its members come to be who they should be.
 Task<void> Member::Guide() {
   std::map<NodeId, MapNode> nodes;
+  const CopyCounts counts = copies_ == nullptr ? CopyCounts() : copies_->Count();
   for (const auto& [id, described] : map_->map().nodes) {
     const NodeFacts facts = FactsOf(id);
     MapNode& node = nodes[id];
     node.is_lost = facts.silent_for >= world_.lost_after;
     if (!facts.pulse || !facts.is_linked) continue;
     node.is_linked = true;
+    node.has_copies = counts.led < counts.all || counts.nodes.contains(id);
     node.life = facts.pulse->map_life;
     const std::uint64_t applied = facts.pulse->map_applied.value();
     node.is_in_step = applied > 0 && applied + kInStepEntries >= map_->applied().value();

@@ -14,6 +14,8 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "cluster/member/copies.h"
+#include "cluster/member/disk_judge.h"
+#include "cluster/member/errands.h"
 #include "cluster/member/founding.h"
 #include "cluster/member/journal.h"
 #include "cluster/member/map_group.h"
@@ -81,10 +83,12 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // As Change() for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node
   // would be left to serve).
   async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
-  // All other nodes are lost for good: this one goes on alone, with what it has. Returns when that is decided; it
-  // serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (this node lacks copies),
-  // kIo.
-  async::Task<base::Result<>> Force();
+  // The nodes that are not linked are lost for good: the others go on with what they have. Returns when that is
+  // decided; one serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (of some
+  // partitions no copy is left, and they must not begin empty), kIo.
+  async::Task<base::Result<>> Force(bool may_begin_empty);
+  // Where copies should go next.
+  std::vector<map::Move> PlanMoves() const;
   // As the node that serves sees them; as this one does while none does. Only with copies().
   async::Task<CopyCounts> CountCopies();
   // The node that serves, be it this one, proposes it. Errors: kBusy (none does), kClosed, kTimeout; those of that.
@@ -92,7 +96,15 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // Whether a node that has served before, and can be asked, is still sending that mail of the queue.
   async::Task<bool> IsAttemptedElsewhere(replog::PartitionId partition, replog::Index mail);
   // Errors: kClosed, kBusy.
-  base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) { return links_->Converse(node); }
+  base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) {
+    return links_->Converse(node, peer::ChannelClass::kSession);
+  }
+  // As Errands::Ask(), of its Mailboxes::answer.
+  async::Task<base::Result<std::string>> AskOfMailboxes(raft::NodeId node, std::string question) {
+    return errands_.Ask(node, std::move(question));
+  }
+  // What MemberWorld::trace says there. Errors: kClosed, kTimeout, and its own.
+  async::Task<base::Result<std::string>> AskOfHistory(raft::NodeId node, std::string question);
   // With which one node may join, within a day.
   async::Task<base::Result<peer::JoinToken>> MakeToken();
 
@@ -115,7 +127,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   base::Result<> TakeMessage(raft::NodeId from, std::string_view message) override;
   async::Task<base::Result<std::string>> Answer(raft::NodeId from, std::string question) override;
 
-  async::Task<void> Host(raft::NodeId from, std::shared_ptr<PeerSession> session) override;
+  async::Task<void> Host(raft::NodeId from, peer::ChannelClass kind, std::shared_ptr<PeerSession> session) override;
+  async::Task<void> HostClient(raft::NodeId from, std::shared_ptr<PeerSession> session);
 
   // --- MapPeers ---
   void Post(raft::NodeId to, std::string message) override;
@@ -123,11 +136,12 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
 
   // --- CopyPeers ---
   const map::UserMap& UserMapNow() const override { return map_->map(); }
-  bool LeadsMap() const override { return map_->Leads(); }
+  async::Task<base::Result<>> ConfirmMap() override;
   std::vector<member::Host> Hosts() const override;
-  async::Task<base::Result<std::uint32_t>> Invite(raft::MemberId guest, replog::PartitionId partition) override;
   async::Task<base::Result<>> Enter(map::Entry entry) override;
   void ServiceChanged() override;
+  void Tell(const Leads& leads) override;
+  async::Task<base::Result<std::string>> AskCopies(raft::NodeId node, Word word, std::string question) override;
 
   std::string WhyNotWelcome(raft::NodeId node) const;
   async::Task<base::Result<>> NoteVolumes();
@@ -136,20 +150,24 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
 
   async::Task<base::Result<std::string>> AnswerOfCopies(Word word, std::string question);
 
-  // The name under which the memory notes how far the volume of the mail has come.
-  raft::VolumeId MailVolume() const { return raft::VolumeId(~starts_.volume().value()); }
+  raft::VolumeId MailVolume() const { return MailVolumeOf(journal_->memory().identity); }
   async::Task<void> CheckMailVolume();
   void NoteMailVolume();
+  void JudgeDisk();
 
   async::Task<void> Beat();
   async::Task<void> Tend();
   void FollowMap();
   Pulse OwnPulse() const;
+  void Say(raft::NodeId to, Word word, std::string_view fields);
   void SendPulse(raft::NodeId to);
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();
+  async::Task<void> Spread();
+  async::Task<void> PlaceOne(map::Place place);
   async::Task<void> ForgetRemoved();
+  bool ReachesMajorityOfMap() const;
   CopyCounts CountCopiesHere() const;
 
   const MemberWorld world_;
@@ -159,6 +177,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::unique_ptr<PeerLinks> links_;
   std::unique_ptr<MapGroup> map_;
   std::unique_ptr<Copies> copies_;
+  Errands errands_;
+  DiskJudge disk_judge_{world_.lost_after};
   std::map<raft::NodeId, Heard> heard_;
   std::map<raft::NodeId, raft::VolumeId> volumes_;  // Of the nodes that are linked.
   std::string told_;  // The last trouble of Tend(): it would come back three times a second.

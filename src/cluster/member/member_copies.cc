@@ -1,9 +1,13 @@
 // What a member asks other nodes about copies of partitions, and what it answers.
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "async/side_by_side.h"
 #include "base/bytes.h"
+#include "base/log.h"
 #include "cluster/member/member.h"
 
 namespace cluster::member {
@@ -18,6 +22,10 @@ namespace {
 
 constexpr std::chrono::seconds kShortAnswerMax{2};
 constexpr std::chrono::seconds kLateEntryMax{5};
+constexpr std::uint32_t kArrivalsMax = 16;  // As many as a node fetches at a time.
+// Hosts() has judged that: to the planner any two times will do.
+constexpr std::chrono::seconds kDoubted{1};
+constexpr std::chrono::seconds kLost{2};
 
 std::string AsAnswer(std::uint64_t number) {
   std::string answer;
@@ -34,13 +42,28 @@ Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question
     ASSIGN_OR_CO_RETURN(const replog::Index index, co_await world_.hosting.replicas->ProposeLate(std::move(entry)));
     co_return AsAnswer(index.value());
   }
+  if (word == Word::kTrace && world_.trace) co_return co_await world_.trace(std::move(question));
+  if (word == Word::kTrace) co_return Error(Errc::kUnsupported, "this node keeps no history");
+  if (word != Word::kAttempt) co_return co_await copies_->Answer(word, std::move(question));
   base::Decoder decoder(question);
   const replog::PartitionId partition(decoder.U32());
   const std::uint64_t number = decoder.Varint();
   if (!decoder.AtEnd()) co_return Error(Errc::kCorrupt, "the question cannot be read");
-  if (word == Word::kAttempt) co_return AsAnswer(world_.hosting.attempts(partition, replog::Index(number)) ? 1 : 0);
-  ASSIGN_OR_CO_RETURN(const std::uint32_t life, co_await copies_->Open(partition, static_cast<std::uint32_t>(number)));
-  co_return AsAnswer(life);
+  co_return AsAnswer(world_.hosting.attempts(partition, replog::Index(number)) ? 1 : 0);
+}
+
+Task<Result<std::string>> Member::AskCopies(NodeId node, Word word, std::string question) {
+  if (node == self()) return copies_->Answer(word, std::move(question));
+  return links_->Ask(node, Begin(word) + question);
+}
+
+Task<Result<std::string>> Member::AskOfHistory(NodeId node, std::string question) {
+  return links_->Ask(node, Begin(Word::kTrace) + question);
+}
+
+void Member::Tell(const Leads& leads) {
+  const std::string fields = Encode(leads);
+  for (const NodeId node : links_->open()) Say(node, Word::kLeads, fields);
 }
 
 // --- Who has which copy ---
@@ -51,19 +74,42 @@ std::vector<Host> Member::Hosts() const {
     const auto heard = heard_.find(id);
     const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
     const bool is_there = id == self() || (links_->IsOpen(id) && heard != heard_.end() && heard->second.pulse.hosts);
-    hosts.push_back({.id = id,
-                     .state = node.state,
-                     .zone = node.zone,
-                     .is_there = is_there,
-                     .is_lost = !is_there && world_.clock->SteadyNow() - last >= world_.lost_after,
-                     .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead});
+    const Pulse none;
+    const Pulse& pulse = heard == heard_.end() ? none : heard->second.pulse;
+    const DiskPace disk = id == self() ? disk_judge_.pace() : pulse.disk;
+    hosts.push_back(
+        {.id = id,
+         .state = node.state,
+         .zone = node.zone,
+         .is_there = is_there,
+         .is_lost = is_there ? disk == DiskPace::kTooSlow : world_.clock->SteadyNow() - last >= world_.lost_after,
+         .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead,
+         .shuns_leads = id == self() ? copies_->shuns_leads() : pulse.shuns_leads,
+         .is_slow = disk != DiskPace::kWell});
   }
   return hosts;
+}
+
+void Member::JudgeDisk() {
+  std::vector<std::uint64_t> others;
+  for (const auto& [node, heard] : heard_) {
+    if (links_->IsOpen(node)) others.push_back(heard.pulse.load.disk_bytes_per_second);
+  }
+  const DiskPace before = disk_judge_.pace();
+  const Load own = world_.hosting.load();
+  const DiskPace pace = disk_judge_.Look(world_.clock->SteadyNow(), own, std::move(others));
+  if (pace <= before) return;
+  base::LogWarning("cluster_disk_slow",
+                   {{"bytes_per_second", own.disk_bytes_per_second},
+                    {"note", pace == DiskPace::kSlow ? "others lead in its place, where they can"
+                                                     : "its copies go to other nodes, where there are enough"},
+                    {"do", "look for another user of the disk, and at the disk's own error log"}});
 }
 
 CopyCounts Member::CountCopiesHere() const {
   CopyCounts counts = copies_->Count();
   counts.map_applied = map_->applied();
+  counts.settled -= std::min<std::uint64_t>(counts.settled, PlanMoves().size());
   return counts;
 }
 
@@ -75,16 +121,45 @@ Task<CopyCounts> Member::CountCopies() {
   co_return counts ? *std::move(counts) : CountCopiesHere();
 }
 
-Task<Result<std::uint32_t>> Member::Invite(raft::MemberId guest, replog::PartitionId partition) {
-  std::string question = Begin(Word::kOpenCopy);
-  base::Encoder out(question);
-  out.U32(partition.value());
-  out.Varint(guest.life);
-  ASSIGN_OR_CO_RETURN(const std::string answer, co_await links_->Ask(guest.node, std::move(question)));
-  base::Decoder in(answer);
-  const auto life = static_cast<std::uint32_t>(in.Varint());
-  if (!in.AtEnd() || life == 0) co_return Error(Errc::kCorrupt, "the other node's answer cannot be read");
-  co_return life;
+// --- Where copies should be ---
+
+// By their number and the nodes' weights. Who leads them follows from where they are (WhoShouldLead).
+std::vector<map::Move> Member::PlanMoves() const {
+  const map::UserMap& map = map_->map();
+  if (copies_ == nullptr || !map.Spreads()) return {};
+  const map::PlannerOptions options{
+      .doubted_after = kDoubted, .lost_after = kLost, .arrivals_max = kArrivalsMax, .hand_overs_max = 0};
+  map::Reports reports;
+  for (const member::Host& host : Hosts()) {
+    const bool is_well = host.is_there && !host.shuns_leads && !host.is_slow;
+    reports.nodes[host.id].silent_for = host.is_lost ? kLost : is_well ? std::chrono::seconds(0) : kDoubted;
+  }
+  for (const replog::PartitionId partition : world_.hosting.partitions) {
+    std::optional<map::PartitionReport> report = copies_->reports().ReportOf(partition);
+    if (report && copies_->IsSpread(partition))
+      reports.partitions[map::PartitionId(partition.value())] = *std::move(report);
+  }
+  std::vector<map::Move> moves = map::Plan(map, reports, options);
+  std::erase_if(moves, [](const map::Move& move) { return !std::holds_alternative<map::Place>(move.what); });
+  return moves;
+}
+
+// On the node that serves. A plan that knew only some of the partitions would even out the wrong ones.
+Task<void> Member::Spread() {
+  const CopyCounts counts = copies_->Count();
+  std::vector<Task<void>> entries;
+  for (map::Move& move : PlanMoves()) {
+    auto& place = std::get<map::Place>(move.what);
+    const auto is_lost = [this](NodeId node) { return FactsOf(node).silent_for >= world_.lost_after; };
+    if (counts.led == counts.all || std::ranges::any_of(place.before, is_lost))
+      entries.push_back(PlaceOne(std::move(place)));
+  }
+  co_await async::SideBySide(std::move(entries));
+}
+
+// What fails is planned again.
+Task<void> Member::PlaceOne(map::Place place) {
+  base::Ignore(co_await Enter(std::move(place)));
 }
 
 // --- What a predecessor had begun ---

@@ -18,27 +18,6 @@ using State = map::Node::State;
 namespace {
 
 constexpr std::chrono::milliseconds kMapFollowsMax{5000};
-// Nodes may have joined of which this one has not heard. Their certificates must name nobody who comes later.
-constexpr std::uint32_t kNodeNumbersPassedOver = 100;
-
-// As if all others had been removed, and their copies had come here.
-Result<map::UserMap> WithOneNode(map::UserMap map, NodeId self) {
-  RETURN_IF_ERROR(map::Apply(map::SetState{.node = self, .state = State::kActive}, &map));
-  std::vector<NodeId> others;
-  for (const auto& [id, node] : map.nodes) {
-    if (id != self) others.push_back(id);
-  }
-  for (const NodeId node : others) {
-    if (map.nodes.at(node).state == State::kRemoved) continue;
-    RETURN_IF_ERROR(map::Apply(map::SetState{.node = node, .state = State::kRemoved}, &map));
-  }
-  for (auto& [id, partition] : map.partitions) partition.copies = {self};
-  for (const NodeId node : others) RETURN_IF_ERROR(map::Apply(map::Forget{node}, &map));
-  RETURN_IF_ERROR(map::Apply(map::Set{.name = kForcedSetting, .value = "yes"}, &map));
-  map.tokens.clear();
-  map.last_node = NodeId(map.last_node.value() + kNodeNumbersPassedOver);
-  return map;
-}
 
 }  // namespace
 
@@ -60,7 +39,7 @@ Task<Result<>> Member::SetState(NodeId node, State state) {
   co_return Result<>();
 }
 
-// On the node that serves, which knows the members of all groups. What fails is tried again.
+// On the node that serves. What fails is tried again.
 Task<void> Member::ForgetRemoved() {
   const auto& nodes = map_->map().nodes;
   const std::vector<raft::MemberId> keep_map = map_->members().All();
@@ -87,24 +66,51 @@ Task<void> Member::ForgetRemoved() {
   base::LogInfo("cluster_node_removed", {{"node", node.value()}});
 }
 
-Task<Result<>> Member::Force() {
+bool Member::ReachesMajorityOfMap() const {
+  const std::vector<raft::MemberId>& voters = map_->members().voters;
+  const auto is_there = [this](raft::MemberId voter) {
+    const NodeFacts facts = FactsOf(voter.node);
+    return facts.is_linked && facts.pulse && facts.pulse->map_life == voter.life;
+  };
+  return 2 * static_cast<std::size_t>(std::ranges::count_if(voters, is_there)) > voters.size();
+}
+
+Task<Result<>> Member::Force(bool may_begin_empty) {
   if (copies_ == nullptr || map_->map().cluster == 0) {
     co_return Error(Errc::kInvalid, "this node has no copies of the cluster's mail; give the command at another one");
   }
-  if (Home() != NodeId() || copies_->ReachesMajority()) {
+  // Older programs can take no part. But then each node has all mail.
+  const bool is_understood = map_->map().Version() >= map::kVersionThatSpreads;
+  map::Force force{.by = self(), .lost = {}};
+  std::vector<NodeId> left;
+  for (const member::Host& host : Hosts()) {
+    (host.id == self() || (host.is_there && is_understood) ? left : force.lost).push_back(host.id);
+  }
+  ASSIGN_OR_CO_RETURN(const std::vector<Survivors> survivors, co_await copies_->FindSurvivors(left));
+  const bool is_stuck =
+      std::ranges::any_of(survivors, &Survivors::lacks_majority) || map_->map().settings.contains(map::kForcedSetting);
+  if (!is_stuck || (!is_understood && Home() != NodeId())) {
     co_return Error(Errc::kDenied,
                     "enough nodes run for the cluster to go on by itself; `posthorn cluster remove` takes out one "
                     "that is lost");
   }
-  if (const std::size_t lacking = copies_->CountLacking(); lacking > 0) {
-    co_return Error(Errc::kInvalid, "this node has no copy of " + std::to_string(lacking) +
-                                        " partitions; give the command at another one, or restore a backup");
+  if (const auto gone = std::ranges::count(survivors, NodeId(), &Survivors::best); gone > 0 && !may_begin_empty) {
+    co_return Error(Errc::kInvalid, "the nodes that run have no copy of " + std::to_string(gone) +
+                                        " partitions; start another node, or give --begin-empty to do without their "
+                                        "accounts and mail");
   }
-  ASSIGN_OR_CO_RETURN(map::UserMap alone, WithOneNode(map_->map(), self()));
-  // Before the copies change: the others must not speak of them any more, whenever this node crashes.
-  CO_RETURN_IF_ERROR(co_await map_->BeginAlone(std::move(alone)));
+  // Before the copies change: the lost nodes must not speak of them any more, whenever this one crashes.
+  if (is_understood && ReachesMajorityOfMap()) {
+    CO_RETURN_IF_ERROR(co_await Enter(force));
+    co_await AwaitNewestMap();
+  } else {
+    map::UserMap next = map_->map();
+    CO_RETURN_IF_ERROR(map::Apply(force, &next));
+    CO_RETURN_IF_ERROR(co_await map_->BeginAlone(std::move(next)));
+  }
   FollowMap();
-  base::LogWarning("cluster_forced", {{"note", "this node goes on alone; all others have to join anew, empty"}});
+  base::LogWarning("cluster_forced", {{"lost_nodes", force.lost.size()},
+                                      {"note", "the nodes that run go on; the others have to join anew, empty"}});
   co_return Result<>();
 }
 

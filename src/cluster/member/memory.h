@@ -26,6 +26,11 @@ struct Identity {
   raft::VolumeId volume;  // Drawn with this memory, and anew when it had to begin again.
 };
 
+// The name under which the memory notes how far the volume of the mail has come.
+inline raft::VolumeId MailVolumeOf(const Identity& identity) {
+  return raft::VolumeId(~identity.volume.value());
+}
+
 struct LogEntry {
   raft::Entry entry;
   std::string text;  // Of a plain one: cluster::map::Encode().

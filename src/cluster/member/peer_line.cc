@@ -114,16 +114,16 @@ void PeerLinks::Line::Take(peer::Event event) {
 void PeerLinks::Line::Take(const peer::ChannelOpened& opened) {
   if (opened.kind == peer::ChannelClass::kCall) {
     asked_of_us_[opened.channel];
-  } else if (opened.kind == peer::ChannelClass::kSession) {
+  } else if (opened.kind != peer::ChannelClass::kBody) {
     const auto session = sessions_[opened.channel] = std::make_shared<Session>(this, opened.channel);
-    tasks_.Spawn(links_->user_->Host(node(), session));
+    tasks_.Spawn(links_->user_->Host(node(), opened.kind, session));
   } else if (links_->replicas_ == nullptr) {
     link_.Reset(opened.channel);  // It brings entries of partitions.
   }
 }
 
-Result<std::shared_ptr<PeerSession>> PeerLinks::Line::Converse() {
-  ASSIGN_OR_RETURN(const peer::ChannelId channel, link_.Open(peer::ChannelClass::kSession));
+Result<std::shared_ptr<PeerSession>> PeerLinks::Line::Converse(peer::ChannelClass kind) {
+  ASSIGN_OR_RETURN(const peer::ChannelId channel, link_.Open(kind));
   return sessions_[channel] = std::make_shared<Session>(this, channel);
 }
 

@@ -36,7 +36,7 @@ class PeerLinks::Line final : public peer::LinkUser {
   void Forget(peer::ChannelId question);
 
   // Errors: kBusy, kClosed.
-  base::Result<std::shared_ptr<PeerSession>> Converse();
+  base::Result<std::shared_ptr<PeerSession>> Converse(peer::ChannelClass kind);
 
   peer::Hello OurHello() override { return links_->user_->OurHello(); }
   async::Task<peer::Verdict> Meet(raft::NodeId node, peer::Hello hello) override;

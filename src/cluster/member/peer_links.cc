@@ -186,12 +186,12 @@ void PeerLinks::Post(NodeId to, std::string message) {
   if (line != open_.end()) base::Ignore(line->second->link().Post(std::move(message)));
 }
 
-Result<std::shared_ptr<PeerSession>> PeerLinks::Converse(NodeId node) {
+Result<std::shared_ptr<PeerSession>> PeerLinks::Converse(NodeId node, peer::ChannelClass kind) {
   const auto line = open_.find(node);
   if (line == open_.end()) {
     return Error(Errc::kClosed, "there is no link to node " + std::to_string(node.value()));
   }
-  return line->second->Converse();
+  return line->second->Converse(kind);
 }
 
 Task<Result<std::string>> PeerLinks::Ask(NodeId node, std::string question, std::chrono::seconds most) {

@@ -55,7 +55,7 @@ class LinksUser {
   virtual base::Result<> TakeMessage(raft::NodeId from, std::string_view message) = 0;
   virtual async::Task<base::Result<std::string>> Answer(raft::NodeId from, std::string question) = 0;
   // That node has begun it. Returns when it is over.
-  virtual async::Task<void> Host(raft::NodeId from, std::shared_ptr<PeerSession> session) = 0;
+  virtual async::Task<void> Host(raft::NodeId from, peer::ChannelClass kind, std::shared_ptr<PeerSession> session) = 0;
 };
 
 // Of two nodes the one with the lower number connects, and the other one too if that does not come about: it may have
@@ -86,7 +86,7 @@ class PeerLinks {
   async::Task<base::Result<std::string>> Ask(raft::NodeId node, std::string question,
                                              std::chrono::seconds most = std::chrono::seconds(20));
   // Errors: kClosed (there is no link), kBusy (too many are open).
-  base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node);
+  base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node, peer::ChannelClass kind);
   // Why there is no link to it; empty: nothing went wrong.
   std::string TroubleWith(raft::NodeId node) const;
 

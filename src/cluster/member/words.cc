@@ -1,5 +1,9 @@
 #include "cluster/member/words.h"
 
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
 #include "base/bytes.h"
 
 namespace cluster::member {
@@ -14,6 +18,28 @@ namespace {
 
 Error Unreadable() {
   return {Errc::kCorrupt, "the other node said something that this version does not understand"};
+}
+
+void Put(const std::vector<raft::MemberId>& members, Encoder& out) {
+  out.Varint(members.size());
+  for (const raft::MemberId member : members) out.U64(member.value());
+}
+
+std::vector<raft::MemberId> GetMembers(Decoder& in) {
+  std::vector<raft::MemberId> members;
+  for (std::uint64_t left = in.Varint(); left > 0 && in.ok(); --left) {
+    members.push_back(raft::MemberId::FromValue(in.U64()));
+  }
+  return members;
+}
+
+std::uint8_t Bits(bool first, bool second) {
+  return static_cast<std::uint8_t>((first ? 1 : 0) | (second ? 2 : 0));
+}
+
+std::pair<bool, bool> GetBits(Decoder& in) {
+  const std::uint8_t bits = in.U8();
+  return {(bits & 1) != 0, (bits & 2) != 0};
 }
 
 }  // namespace
@@ -33,6 +59,9 @@ std::string Encode(const Pulse& pulse) {
        {pulse.attempts, load.changes_per_second, load.connections, load.volume_used_bytes, load.volume_bytes}) {
     out.Varint(number);
   }
+  out.U8(Bits(pulse.shuns_leads, load.disk_holds_up));
+  out.Varint(load.disk_bytes_per_second);
+  out.U8(static_cast<std::uint8_t>(pulse.disk));
   return bytes;
 }
 
@@ -53,8 +82,85 @@ Result<Pulse> DecodePulse(std::string_view in) {
        {&pulse.attempts, &load.changes_per_second, &load.connections, &load.volume_used_bytes, &load.volume_bytes}) {
     if (decoder.ok() && decoder.remaining() > 0) *number = decoder.Varint();
   }
+  if (decoder.ok() && decoder.remaining() > 0) {
+    std::tie(pulse.shuns_leads, load.disk_holds_up) = GetBits(decoder);
+    load.disk_bytes_per_second = decoder.Varint();
+    pulse.disk = std::min(static_cast<DiskPace>(decoder.U8()), DiskPace::kTooSlow);
+  }
   if (!decoder.ok()) return Unreadable();
   return pulse;
+}
+
+std::string Encode(const Leads& leads) {
+  std::string bytes;
+  Encoder out(bytes);
+  out.U8(Bits(leads.lacks_scram_keys, leads.lacks_second));
+  out.Varint(leads.partitions.size());
+  for (const Led& led : leads.partitions) {
+    out.U32(led.partition.value());
+    out.Varint(led.term.value());
+    out.U8(Bits(led.is_safe, led.is_settled));
+    out.Varint(led.placed.size());
+    for (const raft::NodeId node : led.placed) out.U32(node.value());
+    out.Varint(led.holders.size());
+    for (const Led::Holder& holder : led.holders) {
+      out.U64(holder.member.value());
+      out.U8(Bits(holder.votes, holder.is_in_step));
+    }
+  }
+  return bytes;
+}
+
+Result<Leads> DecodeLeads(std::string_view in) {
+  Decoder decoder(in);
+  Leads leads;
+  std::tie(leads.lacks_scram_keys, leads.lacks_second) = GetBits(decoder);
+  for (std::uint64_t left = decoder.Varint(); left > 0 && decoder.ok(); --left) {
+    Led& led = leads.partitions.emplace_back();
+    led.partition = replog::PartitionId(decoder.U32());
+    led.term = raft::Term(decoder.Varint());
+    std::tie(led.is_safe, led.is_settled) = GetBits(decoder);
+    for (std::uint64_t nodes = decoder.Varint(); nodes > 0 && decoder.ok(); --nodes) {
+      led.placed.emplace_back(decoder.U32());
+    }
+    for (std::uint64_t holders = decoder.Varint(); holders > 0 && decoder.ok(); --holders) {
+      Led::Holder& holder = led.holders.emplace_back();
+      holder.member = raft::MemberId::FromValue(decoder.U64());
+      std::tie(holder.votes, holder.is_in_step) = GetBits(decoder);
+    }
+  }
+  if (!decoder.ok() || !std::ranges::is_sorted(leads.partitions, {}, &Led::partition)) return Unreadable();
+  return leads;
+}
+
+std::string Encode(const Survey& survey) {
+  std::string bytes;
+  Encoder out(bytes);
+  out.U8(survey.is_forced ? 1 : 0);
+  out.Varint(survey.copies.size());
+  for (const Surveyed& copy : survey.copies) {
+    out.U32(copy.partition.value());
+    out.U64(copy.member.value());
+    Put(copy.voters, out);
+    Put(copy.outgoing, out);
+    out.Varint(copy.end.term.value());
+    out.Varint(copy.end.last.value());
+  }
+  return bytes;
+}
+
+Result<Survey> DecodeSurvey(std::string_view in) {
+  Decoder decoder(in);
+  Survey survey{.is_forced = decoder.U8() != 0, .copies = {}};
+  for (std::uint64_t left = decoder.Varint(); left > 0 && decoder.ok(); --left) {
+    survey.copies.push_back({.partition = replog::PartitionId(decoder.U32()),
+                             .member = raft::MemberId::FromValue(decoder.U64()),
+                             .voters = GetMembers(decoder),
+                             .outgoing = GetMembers(decoder),
+                             .end = {.term = raft::Term(decoder.Varint()), .last = raft::Index(decoder.Varint())}});
+  }
+  if (!decoder.ok()) return Unreadable();
+  return survey;
 }
 
 std::string Encode(const CopyCounts& counts) {
@@ -69,6 +175,7 @@ std::string Encode(const CopyCounts& counts) {
     for (const std::uint64_t count : {copies.members, copies.in_step, copies.votes}) out.Varint(count);
   }
   out.U8(counts.lacks_second ? 1 : 0);
+  for (const auto& [node, copies] : counts.nodes) out.Varint(copies.leads);
   return bytes;
 }
 
@@ -84,6 +191,9 @@ Result<CopyCounts> DecodeCounts(std::string_view in) {
     for (std::uint64_t* const count : {&copies.members, &copies.in_step, &copies.votes}) *count = decoder.Varint();
   }
   if (decoder.ok() && decoder.remaining() > 0) counts.lacks_second = decoder.U8() != 0;
+  for (auto& [node, copies] : counts.nodes) {
+    if (decoder.ok() && decoder.remaining() > 0) copies.leads = decoder.Varint();
+  }
   if (!decoder.ok()) return Unreadable();
   return counts;
 }

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/result.h"
@@ -19,6 +20,7 @@ namespace cluster::member {
 enum class Word : std::uint8_t {
   kPulse = 2,         // Once a second.
   kMap = 3,           // Of the user map's Raft group.
+  kLeads = 4,         // Of the partitions that the sender leads, when they change.
   kFetchMap = 16,     // The state of the map at an index?
   kChange = 17,       // To the map's leader: an entry.
   kInvitation = 18,   // From the map's leader: open a copy of the map.
@@ -26,6 +28,10 @@ enum class Word : std::uint8_t {
   kCountCopies = 20,  // To the node that serves: how do the copies do?
   kLateEntry = 21,    // To the node that serves: what its predecessor could not record.
   kAttempt = 22,      // From the node that serves: is this mail of the queue still on its way from there?
+  kSurvey = 23,       // From the node that forces: which copies are there, and how far have they come?
+  kGoOnAlone = 24,    // From that node: this copy is all that counts of its partition.
+  kLeaveCopy = 25,    // From that node: another copy does.
+  kTrace = 26,        // What does the history there know?
 };
 
 inline std::string Begin(Word word) {
@@ -38,8 +44,17 @@ struct Load {
   std::uint64_t changes_per_second = 0;
   std::uint64_t connections = 0;
   std::uint64_t volume_used_bytes = 0;
-  std::uint64_t volume_bytes = 0;  // 0: the node tells no load.
+  std::uint64_t volume_bytes = 0;           // 0: the node tells no load.
+  std::uint64_t disk_bytes_per_second = 0;  // While it writes. 0: it has not.
+  bool disk_holds_up = false;               // It writes nearly all the time, and each write takes long.
   friend bool operator==(const Load&, const Load&) = default;
+};
+
+// Of a node's disk, beside those of the others.
+enum class DiskPace : std::uint8_t {
+  kWell,
+  kSlow,     // It should lead nothing.
+  kTooSlow,  // It should have no copies either.
 };
 
 // How a node does. Fields that a newer version adds come behind these.
@@ -48,29 +63,74 @@ struct Pulse {
   raft::Index map_applied;
   base::WallTime now{};
   std::string version;
-  bool hosts = false;  // It can keep copies of partitions.
-  raft::Term serves;   // Clients, as the leader of all partitions, in this term of the first; zero: it does not.
+  bool hosts = false;          // It can keep copies of partitions.
+  raft::Term serves;           // Clients, in this term of the first partition; zero: it does not.
   std::uint64_t attempts = 0;  // Recipients to whom it is sending mail of the queue.
   Load load{};
+  bool shuns_leads = false;  // It stops, or does not reach the node that serves.
+  DiskPace disk = DiskPace::kWell;
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);
 // Errors: kCorrupt.
 base::Result<Pulse> DecodePulse(std::string_view in);
 
+// A partition, as its leader tells of it.
+struct Led {
+  struct Holder {
+    raft::MemberId member;
+    bool votes = false;
+    bool is_in_step = false;
+    friend bool operator==(const Holder&, const Holder&) = default;
+  };
+  replog::PartitionId partition;
+  raft::Term term;
+  std::vector<raft::NodeId> placed;  // Whom the leader's user map names for it.
+  std::vector<Holder> holders;
+  bool is_safe = false;     // Three voters are in step, so that any one node may die.
+  bool is_settled = false;  // Nothing is left to be done.
+  friend bool operator==(const Led&, const Led&) = default;
+};
+// All that one node leads and answers for.
+struct Leads {
+  std::vector<Led> partitions;    // Ascending.
+  bool lacks_scram_keys = false;  // Some account of its store does.
+  bool lacks_second = false;      // As replica::Replicas::LacksSecondCopy().
+  friend bool operator==(const Leads&, const Leads&) = default;
+};
+std::string Encode(const Leads& leads);
+base::Result<Leads> DecodeLeads(std::string_view in);
+
+// A copy, as its node has it.
+struct Surveyed {
+  replog::PartitionId partition;
+  raft::MemberId member;
+  std::vector<raft::MemberId> voters;
+  std::vector<raft::MemberId> outgoing;
+  replica::CopyEnd end;
+};
+// The copies of one node that could go on by themselves.
+struct Survey {
+  bool is_forced = false;  // Its user map says so: it serves nobody, and changes no group.
+  std::vector<Surveyed> copies;
+};
+std::string Encode(const Survey& survey);
+base::Result<Survey> DecodeSurvey(std::string_view in);
+
 // Numbers of partitions.
 struct NodeCopies {
   std::uint64_t members = 0;  // Of which it is one.
   std::uint64_t in_step = 0;
   std::uint64_t votes = 0;
+  std::uint64_t leads = 0;
 };
 // As one node sees them.
 struct CopyCounts {
   std::uint64_t all = 0;
   std::uint64_t here = 0;
-  std::uint64_t led = 0;      // By this node. What follows is of those.
-  std::uint64_t safe = 0;     // Three voters are in step, so that any one node may die.
-  std::uint64_t settled = 0;  // Nothing is left to be done.
+  std::uint64_t led = 0;   // By any node. What follows is of those.
+  std::uint64_t safe = 0;  // As in Led.
+  std::uint64_t settled = 0;
   raft::Index map_applied{};  // By the user map of that time.
   std::map<raft::NodeId, NodeCopies> nodes{};
   bool lacks_second = false;  // As replica::Replicas::LacksSecondCopy().

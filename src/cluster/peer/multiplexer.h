@@ -22,16 +22,18 @@ enum class ChannelClass : std::uint8_t {
   kCall,     // A question, and its answer.
   kSession,  // A client that is connected to another node than its mailbox.
   kBody,     // The bytes of a mail.
+  kErrands,  // Many questions about mailboxes, and their answers.
 };
 
 struct ClassRule {
   std::size_t window_bytes;  // What the receiver has room for, in each direction of a channel.
   std::size_t channels_max;  // That one side may have open.
 };
-inline constexpr std::array<ClassRule, 3> kClassRules = {{
+inline constexpr std::array<ClassRule, 4> kClassRules = {{
     {.window_bytes = 64 * 1024, .channels_max = 256},
     {.window_bytes = 16 * 1024, .channels_max = 4096},
     {.window_bytes = 256 * 1024, .channels_max = 64},
+    {.window_bytes = 256 * 1024, .channels_max = 4},
 }};
 
 struct StreamLimits {

@@ -183,7 +183,7 @@ TEST(Multiplexer, APeerThatBreaksARuleIsToldFromOneThatDoesNot) {
   const BrokenRule rules[] = {
       {"opened twice", {opens, opens}},
       {"a channel of ours", {{.opens = true, .channel = ChannelId(2), .payload = body}}},
-      {"no known class", {{.opens = true, .channel = first, .payload = "\3"}}},
+      {"no known class", {{.opens = true, .channel = first, .payload = "\4"}}},
       {"data of nothing", {{.channel = first, .payload = "x"}}},
       {"nothing in it", {opens, {.channel = first}}},
       {"data behind the end", {opens, {.ends = true, .channel = first}, {.channel = first, .payload = "x"}}},
@@ -257,7 +257,7 @@ TEST(Multiplexer, AllArrivesWholeAndInOrderWhateverTheWayDoes) {
       End& from = ends[step % 2];
       End& to = ends[1 - step % 2];
       if (step < 200 && random.OneIn(8)) {
-        const auto channel = from.multiplexer.Open(static_cast<ChannelClass>(random.Below(3)));
+        const auto channel = from.multiplexer.Open(static_cast<ChannelClass>(random.Below(kClassRules.size())));
         if (channel.has_value()) from.Start(*channel, random);
       }
       if (step < 200 && random.OneIn(4)) {

@@ -52,6 +52,12 @@ const raft::Snapshot* Copy::PointIn(const replog::Partition& log) const {
   return point == note.points.end() || point->index.value() >= log.next.value() ? nullptr : &*point;
 }
 
+std::optional<CopyEnd> Copy::EndIn(const replog::Partition& log) const {
+  if (PointIn(log) == nullptr) return std::nullopt;
+  const Index last(log.next.value() - 1);
+  return CopyEnd{.term = std::max(TermAt(last), note.points.back().term), .last = last};
+}
+
 Index Copy::OthersHave() const {
   Index most;
   for (const auto& [member, index] : have) most = std::max(most, index);

@@ -111,6 +111,8 @@ struct Copy {
   // From which the engine can go on with this log. Null: the copy is new, or has a state from another node and not yet
   // the entries behind it.
   const raft::Snapshot* PointIn(const replog::Partition& log) const;
+  // Nothing: PointIn() is null.
+  std::optional<CopyEnd> EndIn(const replog::Partition& log) const;
   // It leads, and needs nobody else for a majority.
   bool VotesAlone() const { return lead.is_ours && members.voters.size() == 1 && members.outgoing.size() <= 1; }
   // Whether that member need not be told now that the entries behind `told` are committed, up to `commit`. The next

@@ -329,7 +329,7 @@ void Replicas::Engine::GiveUp(PartitionId partition, const std::string& why) {
   if (copy == nullptr) return;
   base::LogError("replica_lost", {{"partition", partition.value()},
                                   {"error", why},
-                                  {"note", "the other members have all; this node's copy must be made anew"}});
+                                  {"note", "the other members have all, and give this node a new copy"}});
   driver_.Close(GroupId(partition.value()));
   RefuseAll(copy, NotLed());
   copies_.erase(partition);

@@ -24,10 +24,14 @@ class Replicas::Engine final : private NeighbourUser {
   Engine(async::Executor executor, raft::NodeId node, std::unique_ptr<raft::Core> core, ReplicasOptions options);
 
   async::Task<base::Result<>> Start(replog::Log* log);
+  void BeginStop();
   async::Task<void> Stop();
 
   async::Task<base::Result<>> Found(replog::PartitionId partition, raft::Members members);
   async::Task<base::Result<>> Join(replog::PartitionId partition, raft::MemberId self);
+  async::Task<base::Result<>> Leave(replog::PartitionId partition, base::WallTime now);
+  std::map<replog::PartitionId, base::WallTime> Trash() const;
+  async::Task<base::Result<>> Erase(replog::PartitionId partition);
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
   void HandOver(replog::PartitionId partition, raft::NodeId to);
   void Stand(replog::PartitionId partition);
@@ -59,11 +63,33 @@ class Replicas::Engine final : private NeighbourUser {
 
   const Copy* Find(replog::PartitionId partition) const;
   const std::map<replog::PartitionId, Copy>& copies() const { return copies_; }
+  raft::NodeId node() const { return node_; }
   Notes* notes() { return &notes_; }
   const ReplicasOptions& options() const { return options_; }
   replog::Log* log() const { return log_; }
 
  private:
+  // Meanwhile no other copy of the partition comes or goes.
+  class Changing {
+   public:
+    Changing(Engine* engine, replog::PartitionId partition)
+        : all_(&engine->changing_), partition_(partition), is_first_(all_->insert(partition).second) {}
+    ~Changing() {
+      if (is_first_) all_->erase(partition_);
+    }
+    Changing(const Changing&) = delete;
+    Changing& operator=(const Changing&) = delete;
+    // Errors: kBusy (one does).
+    base::Result<> Check() const {
+      return is_first_ ? base::Result<>() : base::Error(base::Errc::kBusy, "a copy of that partition comes or goes");
+    }
+
+   private:
+    std::set<replog::PartitionId>* all_;
+    replog::PartitionId partition_;
+    bool is_first_;
+  };
+
   // In a state that is being sent.
   struct Position {
     raft::Index reached;       // By the state.
@@ -114,6 +140,12 @@ class Replicas::Engine final : private NeighbourUser {
   // --- A volume that has lost its past (engine_renew.cc) ---
   std::vector<replog::PartitionId> RenameAll();
   async::Task<void> OpenRenamed(std::vector<replog::PartitionId> partitions);
+
+  // --- Copies that are given up (engine_leave.cc) ---
+  async::Task<base::Result<>> NoteThatItLeft(replog::PartitionId partition, base::WallTime at);
+  async::Task<base::Result<>> EraseLog(replog::PartitionId partition);
+  // For the note of a new copy.
+  std::uint64_t PastOf(replog::PartitionId partition) const;
 
   // --- The log (engine_log.cc) ---
   base::Result<> Open(Copy* copy);
@@ -183,6 +215,7 @@ class Replicas::Engine final : private NeighbourUser {
   std::vector<std::unique_ptr<Neighbour>> neighbours_;              // The newest last.
   std::set<std::pair<replog::PartitionId, raft::NodeId>> sending_;  // States that are on their way.
   std::set<raft::NodeId> bringing_;                                 // What was fetched, since the last tick.
+  std::set<replog::PartitionId> changing_;                          // A copy of them comes or goes.
   std::map<std::uint64_t, Waiter> confirming_;
   Intake intake_;
   ApplyLag lag_;

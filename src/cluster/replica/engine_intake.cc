@@ -82,8 +82,13 @@ void Replicas::Engine::TellCapacity() {
 
 // So that clients are refused before they send their mail, and the operator hears of it once.
 void Replicas::Engine::WatchIntake() {
-  const auto led = std::ranges::find_if(copies_, [](const auto& row) { return row.second.lead.is_ours; });
-  Verdict verdict = led == copies_.end() ? Verdict::kTake : Judge(led->second, mffs::Need::kNew, 1);
+  // As long as one partition takes mail, each mail is judged by its own.
+  Verdict verdict = Verdict::kTake;
+  for (const auto& [partition, copy] : copies_) {
+    if (!copy.lead.is_ours) continue;
+    verdict = Judge(copy, mffs::Need::kNew, 1);
+    if (verdict == Verdict::kTake) break;
+  }
   held_ticks_ = verdict == Verdict::kTake ? 0 : held_ticks_ + 1;
   if (held_ticks_ < TicksMax(verdict)) verdict = Verdict::kTake;
   if (std::exchange(refuses_for_, verdict) == verdict) return;

@@ -51,7 +51,7 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     if (!found.is_damaged) continue;
     base::LogError("replica_lost", {{"partition", found.partition.value()},
                                     {"error", "the disk has lost entries of this copy"},
-                                    {"note", "the other members have all; this node's copy must be made anew"}});
+                                    {"note", "the other members have all, and give this node a new copy"}});
     copies_.erase(found.partition);
   }
   for (const auto& [partition, note] : std::map(notes_.all())) {
@@ -59,6 +59,11 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     if (in_log == nullptr) {
       co_return Error(Errc::kInvalid, "this node has a copy of partition " + std::to_string(partition.value()) +
                                           ", for which the configuration has too few partitions");
+    }
+    if (note.HasLeft()) {
+      copies_.erase(partition);
+      log->replicas().DropUnapplied(partition);
+      continue;
     }
     if (!in_log->never_used() && !copies_.contains(partition)) continue;
     // It was founded, and the start was cut short.
@@ -71,13 +76,17 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
   co_return Result<>();
 }
 
-Task<void> Replicas::Engine::Stop() {
+void Replicas::Engine::BeginStop() {
   is_stopping_ = true;
   const Error why(Errc::kClosed, "the node stops, and what becomes of this nobody has said yet");
   for (auto& [partition, copy] : copies_) RefuseAll(&copy, why);
   for (const auto& [token, waiter] : std::exchange(confirming_, {})) Tell(waiter, Error(why));
   changed_.NotifyAll();
   ticked_.NotifyAll();
+}
+
+Task<void> Replicas::Engine::Stop() {
+  BeginStop();
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) co_await neighbour->Stop();
   co_await tasks_.Stop();
   for (auto& [partition, copy] : copies_) copy.install.reset();
@@ -116,6 +125,9 @@ Task<Result<>> Replicas::Engine::Found(PartitionId partition, raft::Members memb
   const auto self = std::ranges::find(members.voters, node_, &raft::MemberId::node);
   if (self == members.voters.end()) co_return Error(Errc::kInvalid, "this node is not among the first members");
   const bool is_new = log->never_used();
+  if (!is_new && notes_.Find(partition) != nullptr) {
+    co_return Error(Errc::kExists, "this node has what is left of a copy of that partition");
+  }
   if (!is_new && members.All().size() > 1) {
     co_return Error(Errc::kInvalid,
                     "this partition has mail: found its group on this node alone, then let others join");
@@ -126,7 +138,8 @@ Task<Result<>> Replicas::Engine::Found(PartitionId partition, raft::Members memb
   const raft::Term term = is_new ? kFirstTerm : raft::Term(log->applied_epoch.value());
   Note note{.member = *self,
             .state = {.term = std::max(term, raft::Term(log->epoch.value())), .vote = {}, .commit = begin},
-            .points = {{.index = begin, .term = term, .members = std::move(members)}}};
+            .points = {{.index = begin, .term = term, .members = std::move(members)}},
+            .past = PastOf(partition)};
   CO_RETURN_IF_ERROR(co_await Save(partition, note));
   if (is_new) CO_RETURN_IF_ERROR(co_await WriteFirst(partition));
   copy.note = std::move(note);
@@ -136,11 +149,15 @@ Task<Result<>> Replicas::Engine::Found(PartitionId partition, raft::Members memb
 Task<Result<>> Replicas::Engine::Join(PartitionId partition, raft::MemberId self) {
   const replog::Partition* const log = log_ == nullptr ? nullptr : log_->replicas().Of(partition);
   if (log == nullptr) co_return Error(Errc::kInvalid, "there is no partition " + std::to_string(partition.value()));
-  if (Find(partition) != nullptr || !log->never_used()) {
+  const bool had_copy = notes_.Find(partition) != nullptr;
+  if (Find(partition) != nullptr || (!had_copy && !log->never_used())) {
     co_return Error(Errc::kExists, "this node has a copy of that partition already");
   }
   if (self.node != node_ || self.life == 0) co_return Error(Errc::kInvalid, "that is the name of another member");
-  Note note{.member = self, .state = {}, .points = {}};
+  const Changing changing(this, partition);
+  CO_RETURN_IF_ERROR(changing.Check());
+  if (had_copy) CO_RETURN_IF_ERROR(co_await EraseLog(partition));
+  Note note{.member = self, .state = {}, .points = {}, .past = PastOf(partition)};
   CO_RETURN_IF_ERROR(co_await Save(partition, note));
   Copy& copy = copies_[partition];
   copy.partition = partition;
@@ -162,8 +179,7 @@ Task<Result<>> Replicas::Engine::GoOnAlone(PartitionId partition, std::uint64_t 
   copy->members = {.voters = {copy->note.member}};
   FollowLead({.group = GroupId(partition.value()), .term = {}, .leader = {}});
   const replog::Partition* const log = log_->replicas().Of(partition);
-  const Index last(log->next.value() - 1);
-  const raft::Term term = std::max(copy->TermAt(last), copy->note.points.back().term);
+  const auto [term, last] = *copy->EndIn(*log);
   const replog::Index end(last.value() + gap);
   copy->note.state = {.term = std::max(copy->note.state.term, term).Next(), .vote = {}, .commit = last};
   // A start takes the first of them that the snapshot in force has not passed.

@@ -15,6 +15,9 @@ using replog::PartitionId;
 Progress Replicas::Engine::progress() const {
   Progress progress;
   for (const auto& [partition, note] : notes_.all()) {
+    progress.lasting += note.past;
+    progress.found += note.past;
+    if (note.HasLeft()) continue;
     const replog::Partition& log = *log_->replicas().Of(partition);
     // A state that has come from another node counts here a moment before it is in force.
     const replog::Index lasting = log.written != nullptr ? log.in_force.reached : log.committed;

@@ -12,7 +12,8 @@ using replog::PartitionId;
 
 namespace {
 
-constexpr std::uint8_t kVersion = 1;
+constexpr std::uint8_t kVersion = 2;
+constexpr std::uint8_t kVersionWithoutPast = 1;
 constexpr std::uint64_t kMembersMax = 64;
 constexpr std::uint64_t kPointsMax = 64;
 constexpr std::size_t kRowsBytes = 64 * 1024;
@@ -41,7 +42,8 @@ bool DecodePoint(base::Decoder& in, raft::Snapshot& point) {
 
 void Encode(PartitionId partition, const Note& note, std::string& out) {
   base::Encoder e(out);
-  e.U8(kVersion);
+  const bool has_past = note.past != 0 || note.HasLeft();
+  e.U8(has_past ? kVersion : kVersionWithoutPast);
   e.U32(partition.value());
   e.U64(note.member.value());
   e.U64(note.state.term.value());
@@ -56,10 +58,14 @@ void Encode(PartitionId partition, const Note& note, std::string& out) {
     EncodeList(point.members.outgoing, e);
     EncodeList(point.members.learners_next, e);
   }
+  if (!has_past) return;
+  e.U64(note.past);
+  e.I64(base::MicrosOf(note.left_at));
 }
 
 Result<std::pair<PartitionId, Note>> DecodeNote(base::Decoder& in) {
-  if (const std::uint8_t version = in.U8(); in.ok() && version != kVersion) {
+  const std::uint8_t version = in.U8();
+  if (in.ok() && version != kVersion && version != kVersionWithoutPast) {
     return Error(Errc::kUnsupported, "a note on a member of a group has a format that this program does not know");
   }
   const PartitionId partition(in.U32());
@@ -71,7 +77,11 @@ Result<std::pair<PartitionId, Note>> DecodeNote(base::Decoder& in) {
   const std::uint64_t points = in.Varint();
   bool is_whole = in.ok() && points <= kPointsMax;
   for (std::uint64_t i = 0; is_whole && i < points; ++i) is_whole = DecodePoint(in, note.points.emplace_back());
-  if (!is_whole) return Error(Errc::kCorrupt, "a note on a member of a group is damaged");
+  if (version == kVersion) {
+    note.past = in.U64();
+    note.left_at = base::WallTimeOf(in.I64());
+  }
+  if (!is_whole || !in.ok()) return Error(Errc::kCorrupt, "a note on a member of a group is damaged");
   return std::pair(partition, std::move(note));
 }
 

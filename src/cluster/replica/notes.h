@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/clock.h"
 #include "base/result.h"
 #include "raft/types.h"
 #include "replog/state_machine.h"
@@ -20,6 +21,11 @@ struct Note {
   raft::HardState state;
   // Where the engine may begin with this node's log, oldest first: who was a member then, and the term of that entry.
   std::vector<raft::Snapshot> points;
+  std::uint64_t past = 0;  // The Progress of this node's earlier copies of the partition.
+  // When the member left its group: then its log, if that is still there, is trash. Zero: it has not.
+  base::WallTime left_at{};
+
+  bool HasLeft() const { return left_at != base::WallTime(); }
   friend bool operator==(const Note&, const Note&) = default;
 };
 

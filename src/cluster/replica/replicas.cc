@@ -19,6 +19,9 @@ Replicas::~Replicas() = default;
 Task<Result<>> Replicas::Start(replog::Log* log) {
   return engine_->Start(log);
 }
+void Replicas::BeginStop() {
+  engine_->BeginStop();
+}
 Task<void> Replicas::Stop() {
   return engine_->Stop();
 }
@@ -28,6 +31,15 @@ Task<Result<>> Replicas::Found(PartitionId partition, raft::Members members) {
 }
 Task<Result<>> Replicas::Join(PartitionId partition, raft::MemberId self) {
   return engine_->Join(partition, self);
+}
+Task<Result<>> Replicas::Leave(PartitionId partition, base::WallTime now) {
+  return engine_->Leave(partition, now);
+}
+std::map<PartitionId, base::WallTime> Replicas::Trash() const {
+  return engine_->Trash();
+}
+Task<Result<>> Replicas::Erase(PartitionId partition) {
+  return engine_->Erase(partition);
 }
 Task<Result<>> Replicas::Change(PartitionId partition, std::vector<raft::MemberChange> changes) {
   return engine_->Change(partition, std::move(changes));
@@ -67,6 +79,9 @@ bool Replicas::Reaches(raft::NodeId node) const {
 Health Replicas::HealthOf(PartitionId partition, raft::MemberId member) const {
   return engine_->HealthOf(partition, member);
 }
+raft::NodeId Replicas::node() const {
+  return engine_->node();
+}
 Lead Replicas::LeadOf(PartitionId partition) const {
   const Copy* const copy = std::as_const(*engine_).Find(partition);
   return copy == nullptr ? Lead() : copy->lead;
@@ -78,6 +93,10 @@ raft::MemberId Replicas::SelfOf(PartitionId partition) const {
 raft::Members Replicas::MembersOf(PartitionId partition) const {
   const Copy* const copy = std::as_const(*engine_).Find(partition);
   return copy == nullptr ? raft::Members() : copy->members;
+}
+std::optional<CopyEnd> Replicas::EndOf(PartitionId partition) const {
+  const Copy* const copy = std::as_const(*engine_).Find(partition);
+  return copy == nullptr ? std::nullopt : copy->EndIn(*engine_->log()->replicas().Of(partition));
 }
 std::vector<PartitionId> Replicas::partitions() const {
   std::vector<PartitionId> all;

@@ -6,11 +6,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "async/asio.h"
+#include "base/clock.h"
 #include "base/result.h"
 #include "cluster/peer/link.h"
 #include "raft/driver.h"
@@ -49,6 +51,13 @@ struct Progress {
   std::uint64_t found = 0;    // With the entries that are not known to be committed.
 };
 
+// How far a copy has come that can go on by itself.
+struct CopyEnd {
+  raft::Term term;  // Of its last entry.
+  raft::Index last;
+  friend auto operator<=>(const CopyEnd&, const CopyEnd&) = default;
+};
+
 struct ReplicasOptions {
   raft::DriverOptions driver;
   // queue::ChangeBodies and store::ChangeBodies, by the kind of the partition. Without it a member can only join a
@@ -82,7 +91,9 @@ class Replicas final : public replog::Replicator {
 
   // Opens the members that the volume holds. Errors: kCorrupt (a log and what this node noted of it do not fit).
   async::Task<base::Result<>> Start(replog::Log* log);
-  // Who still waits gets kClosed, and learns the outcome from nobody: it answers 451.
+  // Who still waits gets kClosed, and learns the outcome from nobody: it answers 451. Nothing more is taken.
+  void BeginStop();
+  // That too.
   async::Task<void> Stop();
 
   // --- Who has a partition ---
@@ -90,8 +101,16 @@ class Replicas final : public replog::Replicator {
   // and none may have entries; a node alone founds it over the log that it has. Errors: kExists, kInvalid.
   async::Task<base::Result<>> Found(replog::PartitionId partition, raft::Members members);
   // An empty copy of a group that is there, under a `self` that the group never had. Then its leader is told, by
-  // Change(). Errors: kExists (here is a copy or a log already).
+  // Change(). What is left here of an earlier copy, a damaged one too, is erased. Errors: kExists (here is a copy, or
+  // the log of a node that was alone), kBusy.
   async::Task<base::Result<>> Join(replog::PartitionId partition, raft::MemberId self);
+  // Its group has removed this node's member. The copy is closed for good, and its log is trash. Errors: kBusy (it is
+  // at work: try again).
+  async::Task<base::Result<>> Leave(replog::PartitionId partition, base::WallTime now);
+  // Those whose logs are still here, and since when.
+  std::map<replog::PartitionId, base::WallTime> Trash() const;
+  // Gives back the room of a log that is no copy any more. Errors: kExists (it is one), kBusy.
+  async::Task<base::Result<>> Erase(replog::PartitionId partition);
   // On the leader; several changes are one joint change. Returns when it is committed. Errors: kBusy (this node does
   // not lead, or another change is under way), kInvalid.
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
@@ -108,8 +127,8 @@ class Replicas final : public replog::Replicator {
   async::Task<void> Renew();
   Progress progress() const;
 
-  // Of one node at a time the log admits new mail and the queue gives its claims: of the one that leads all partitions
-  // and serves the clients. False at first.
+  // Of one node at a time the log admits new mail and the queue gives its claims: of the one that serves the clients.
+  // False at first.
   void SetServes(bool serves) { serves_ = serves; }
   bool serves() const { return serves_; }
   // 2: new mail is refused while it could lie on this node only. 1 at first.
@@ -121,6 +140,7 @@ class Replicas final : public replog::Replicator {
   // On the leader, for another node. Errors: as Propose().
   async::Task<base::Result<replog::Index>> ProposeLate(LateEntry entry);
 
+  raft::NodeId node() const;
   Lead LeadOf(replog::PartitionId partition) const;
   // Returns when some lead has changed or a link has ended, or when the time is over.
   async::Task<void> AwaitNews(std::chrono::milliseconds most);
@@ -131,6 +151,8 @@ class Replicas final : public replog::Replicator {
   raft::MemberId SelfOf(replog::PartitionId partition) const;
   // Those counted now; none: this node has no copy.
   raft::Members MembersOf(replog::PartitionId partition) const;
+  // Nothing: this node has no copy, or one that has yet to get its state.
+  std::optional<CopyEnd> EndOf(replog::PartitionId partition) const;
   std::vector<replog::PartitionId> partitions() const;
 
   // Returns when the state here shows all that was answered, anywhere, before the call. On the leader. Errors: kBusy
@@ -156,6 +178,7 @@ class Replicas final : public replog::Replicator {
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,
                                                        replog::Until until) override;
   base::Result<> Admit() const override;
+  bool Leads(replog::PartitionId partition) const override { return LeadOf(partition).is_ours; }
   bool MayCut(replog::PartitionId partition, replog::Index applied) override;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index) override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index index) override;

@@ -62,6 +62,18 @@ TEST(Notes, AreReadAsTheyWereWritten) {
     base::Decoder cut(std::string_view(bytes).substr(0, size));
     EXPECT_FALSE(DecodeNote(cut).has_value()) << size;
   }
+  EXPECT_EQ(bytes.front(), 1) << "older programs read all notes but those of a partition that was given up";
+}
+
+TEST(Notes, OfAMemberThatHasLeftKeepThatAndItsProgress) {
+  const Note note{
+      .member = {raft::NodeId(1), 1}, .state = {}, .points = {}, .past = 77, .left_at = base::WallTimeOf(5)};
+  std::string bytes;
+  Encode(replog::PartitionId(12), note, bytes);
+  base::Decoder in(bytes);
+  EXPECT_EQ(DecodeNote(in).value().second, note);
+  base::Decoder cut(std::string_view(bytes).substr(0, bytes.size() - 1));
+  EXPECT_FALSE(DecodeNote(cut).has_value());
 }
 
 }  // namespace

@@ -128,7 +128,7 @@ std::vector<std::uint32_t> Digests::ExpiredOf(const queue::QueuedMail& mail) con
 // ---- Digests ----
 
 async::Task<base::Result<>> Digests::Tell(User user, std::vector<Place> places) {
-  const auto account = co_await world_.store->FindAccount(user.second);
+  const auto account = co_await world_.find_account(user.second);
   if (!account && account.error().code() == base::Errc::kNotFound) co_return base::Result<>();
   CO_RETURN_IF_ERROR(account);
   CO_RETURN_IF_ERROR(co_await world_.key->Ensure());

@@ -18,7 +18,7 @@
 #include "deliver/held/digest_text.h"
 #include "deliver/held/held_mail.h"
 #include "queue/mail_queue.h"
-#include "store/mail_store.h"
+#include "store/types.h"
 
 namespace deliver::held {
 
@@ -47,7 +47,7 @@ class Digests {
   struct World {
     async::Executor executor;
     queue::MailQueue* queue = nullptr;
-    store::MailStore* store = nullptr;
+    std::function<async::Task<base::Result<store::Account>>(std::string address)> find_account;
     const base::Clock* clock = nullptr;
     ReleaseKey* key = nullptr;
     AccountOf account_of;

@@ -60,13 +60,15 @@ class HeldMailTest : public ::testing::Test {
                                                    .key = key_.get(),
                                                    .account_of = AccountOf,
                                                    .before_release = std::bind_front(&HeldMailTest::Hear, this)});
-    digests_ = std::make_unique<Digests>(Digests::World{.executor = node_.executor(),
-                                                        .queue = queue_,
-                                                        .store = &node_.store(),
-                                                        .clock = &node_.clock(),
-                                                        .key = key_.get(),
-                                                        .account_of = AccountOf},
-                                         rules_);
+    digests_ = std::make_unique<Digests>(
+        Digests::World{
+            .executor = node_.executor(),
+            .queue = queue_,
+            .find_account = [this](std::string address) { return node_.store().FindAccount(std::move(address)); },
+            .clock = &node_.clock(),
+            .key = key_.get(),
+            .account_of = AccountOf},
+        rules_);
   }
   async::Task<void> Hear(queue::QueueId id) {
     EXPECT_EQ(queue_->Show(id)->recipients.back().state, queue::RecipientState::kHeld);

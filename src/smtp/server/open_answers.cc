@@ -1,7 +1,6 @@
 #include "smtp/server/open_answers.h"
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 
 #include "async/hop.h"
@@ -9,19 +8,17 @@
 
 namespace smtp {
 
-OpenAnswers::OpenAnswers(async::Executor executor, store::MailStore* store, queue::MailQueue* queue,
-                         const base::Clock* clock, OpenAnswersOptions options)
-    : executor_(executor),
-      store_(store),
-      queue_(queue),
+OpenAnswers::OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options)
+    : executor_(mail->home()),
+      client_(mail),
       options_(options),
       shared_(
           clock,
           AnswerTable::Limits{.lost_max = options.lost_max, .kept = options.kept, .silence_max = options.silence_max}),
-      changed_(executor),
-      stop_(executor),
-      writer_(executor, "open answers"),
-      writes_(executor, "closed answers") {}
+      changed_(executor_),
+      stop_(executor_),
+      writer_(executor_, "open answers"),
+      writes_(executor_, "closed answers") {}
 
 // Changes the table, and sees to what follows: those who wait for it, and the log.
 template <class Use>
@@ -111,8 +108,7 @@ async::Task<void> OpenAnswers::AskClient(AnswerTable::Present client) {
 // ---- Over restarts ----
 
 async::Task<base::Result<>> OpenAnswers::Load() {
-  ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> answers, co_await store_->OpenAnswers());
-  std::ranges::move(queue_->OpenAnswers(), std::back_inserter(answers));
+  ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> answers, co_await client_->OpenAnswers());
   std::ranges::sort(answers, {}, &replog::OpenAnswer::accepted);
   Change([&answers](AnswerTable& table) {
     table.Forget();
@@ -140,12 +136,7 @@ async::Task<void> OpenAnswers::WriteNews() {
 
 // What cannot be written is in doubt after a restart: then a mail that looks the same may be taken for it, once.
 async::Task<void> OpenAnswers::WriteNewsOf(AnswerTable::News news) {
-  base::Result<> written;
-  if (news.partition >= replog::kFirstQueuePartition) {
-    written = co_await queue_->CloseAnswers(news.partition, news.closed);
-  } else {
-    written = co_await store_->CloseAnswers(news.partition, news.closed);
-  }
+  const base::Result<> written = co_await client_->CloseAnswers(news.partition, news.closed);
   const bool is_for_now = !written.has_value() && (written.error().code() == base::Errc::kBusy ||
                                                    written.error().code() == base::Errc::kNoSpace);
   if (!is_for_now || is_stopping_) co_return;

@@ -15,11 +15,10 @@
 #include "base/clock.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "gateway/client.h"
 #include "net/connection.h"
-#include "queue/mail_queue.h"
 #include "smtp/server/answer_table.h"
 #include "smtp/server/mail_mark.h"
-#include "store/mail_store.h"
 
 namespace smtp {
 
@@ -35,7 +34,7 @@ struct OpenAnswersOptions {
 };
 
 // Thread: sessions may be on any shard; Load(), Stop() and what is written belong to that of store and queue. Borrows
-// both and the clock, which outlive it.
+// their client and the clock, which outlive it.
 // Durability: the entry that accepts a mail leaves its answer open, and a later one closes it, so that after a restart
 // all are known that may be lost. Memory: some 200 bytes a mail and 4 a recipient, `lost_max` mails and one a session.
 class OpenAnswers {
@@ -64,8 +63,7 @@ class OpenAnswers {
     std::vector<AnswerTable::Repeat> repeats_;
   };
 
-  OpenAnswers(async::Executor executor, store::MailStore* store, queue::MailQueue* queue, const base::Clock* clock,
-              OpenAnswersOptions options = {});
+  OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options = {});
 
   // What the log says to be open, and nothing else: what the last run left, or another node of the cluster. When the
   // log has recovered, and before the first session.
@@ -102,8 +100,7 @@ class OpenAnswers {
   async::Task<void> WriteNewsOf(AnswerTable::News news);
 
   async::Executor executor_;
-  store::MailStore* store_;
-  queue::MailQueue* queue_;
+  gateway::Client* client_;
   OpenAnswersOptions options_;
   mutable base::Guarded<Shared> shared_;
   async::Notifier changed_;

@@ -254,11 +254,11 @@ class TestBed {
   // With the parts that the node has now.
   void Begin() {
     sessions_ = std::make_unique<async::TaskGroup>(node_.executor(), "test sessions");
-    answers_ = std::make_unique<OpenAnswers>(node_.executor(), &node_.store(), queue_, &node_.clock(),
-                                             OpenAnswersOptions{.written_after = kAnswersWritten});
-    node_.Do(answers_->Load());
     mail_ = std::make_unique<gateway::Client>(gateway::Client::Engine{
         .executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = queue_});
+    answers_ = std::make_unique<OpenAnswers>(mail_.get(), &node_.clock(),
+                                             OpenAnswersOptions{.written_after = kAnswersWritten});
+    node_.Do(answers_->Load());
     services_.mail = mail_.get();
     services_.answers = answers_.get();
   }

@@ -166,7 +166,7 @@ class MailCopies : public raft::WithEngine {
       });
     }));
     rig_->at(home).replicas->SetServes(true);
-    Do(StoreOf(home).Recovered());
+    Do(StoreOf(home).TakeUpWork());
     Do(QueueOf(home).Recovered());
     return home;
   }
@@ -270,7 +270,7 @@ TEST_F(MailCopies, OnlyTheNodeThatServesGivesClaimsAndTheNextOneGoesOnWithThem) 
   rig().Run(next.Stop());
 }
 
-TEST_F(MailCopies, ADeletedMailboxIsEmptiedByWhoeverServes) {
+TEST_F(MailCopies, ADeletedMailboxIsEmptiedByWhoeverLeads) {
   for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1, 2, 3});
   const std::uint32_t first = Serve();
   const store::Account account = Do(StoreOf(first).CreateAccount(kAlice, {.password_hash = "*"}));
@@ -282,7 +282,7 @@ TEST_F(MailCopies, ADeletedMailboxIsEmptiedByWhoeverServes) {
   for (std::uint32_t node = 1; node <= 3; ++node) bodies[node - 1] = Do(StoreOf(node).FindMessage(old, 1)).body;
   const auto has_mail = [&](std::uint32_t node) { return rig().at(node).log->replicas().HasMail(bodies[node - 1]); };
   // The node has given the answer, and dies before it has removed the mail.
-  rig().at(first).replicas->SetServes(false);
+  rig().Run(StoreOf(first).Stop());
   Do(StoreOf(first).DeleteMailbox(account.id, "Old"));
   ASSERT_TRUE(Await([this] { return HaveAllApplied(); }));
   for (int step = 0; step < 10; ++step) rig().Step();

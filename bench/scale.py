@@ -1,0 +1,180 @@
+#!/usr/bin/env python3
+"""How mails a second grow with the nodes of a cluster, each mail in three copies.
+
+All nodes share this machine's processors, so each node's disk is limited to the same few bytes a second. The load is
+Postfix's smtp-source at the node that serves: mails of 4 KiB to 1,000 accounts over connections that are kept.
+
+Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
+tenth of the speed).
+
+Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import json
+import os
+import re
+import shutil
+import sys
+import threading
+import time
+import urllib.request
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
+
+sys.path.insert(0, os.path.join(ROOT, "tools"))
+from cluster_nodes import ANY_PORTS, ClusterNode, form
+
+SIZE = 4096
+SOURCES = 4  # Each ends its sessions after a mail to each account, while the others go on.
+SESSIONS = 100  # Of each.
+WARM_UP = 3
+SLOW_WARM_UP = 60  # For the cluster to find the slow disks, and to do without them.
+COUNTS = (3, 4, 6, 8)
+GROWTH_BAR = 0.85
+PROCESSOR_BAR = 1.3
+FAIR_SHARE = 0.8
+JOIN_BAR = 60
+SLOW_BAR = 0.85
+# A slow disk loses its copies after 10 s, not 10 minutes. The load takes a refusal for an error.
+KEYS = "lost_after = 10\n[filter]\nenabled = false\n[limits]\nby_load = false"
+CASES = ("grow", "join", "slow")
+
+
+class Figures(NamedTuple):
+    rate: float  # Mails a second.
+    processor_us: float  # Of all nodes.
+    idle: float  # The part of the time for which this machine's processors had nothing to do.
+
+
+@contextlib.contextmanager
+def cluster(speeds: Sequence[int], formed: int | None = None) -> Iterator[tuple[ClusterNode, list[ClusterNode]]]:
+    """The node that serves, and all: one for each of the bytes a second. Only so many have joined."""
+    folder = os.path.join(WORK, "scale")
+    shutil.rmtree(folder, ignore_errors=True)
+    with contextlib.ExitStack() as stack:
+        pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(16))
+        nodes = [ClusterNode(number, os.path.join(folder, str(number)), ANY_PORTS, network="127.77.0",
+                             volume=f"bytes_per_second = {speed}", more=KEYS)
+                 for number, speed in enumerate(speeds, 1)]
+        for node in nodes:
+            stack.callback(lambda node=node: node.process is None or node.kill())
+        list(pool.map(ClusterNode.start, nodes))
+        home = form(nodes[:formed], seconds=600) if len(nodes) > 1 else nodes[0]
+        names = [f"{number}user@example.test" for number in range(ACCOUNTS + 1)]
+        list(pool.map(home.add_accounts, [names[first::16] for first in range(16)]))
+        yield home, nodes
+
+
+@contextlib.contextmanager
+def loaded(home: ClusterNode, warm_up: float = WARM_UP) -> Iterator[None]:
+    """Meanwhile it gets all the mail that it takes. In the end each must be in a mailbox."""
+    done = threading.Event()
+
+    def send() -> int:
+        mails = 0
+        while not done.is_set():
+            mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
+        return mails
+
+    with concurrent.futures.ThreadPoolExecutor(SOURCES) as pool:
+        sources = [pool.submit(send) for _ in range(SOURCES)]
+        try:
+            time.sleep(warm_up)
+            yield
+        finally:
+            done.set()
+    sent = sum(source.result() for source in sources)
+    end = time.monotonic() + 120
+    while (stored := sum(json.loads(row)["mails"] for row in home.run("user", "list", "--json").stdout.splitlines())) != sent:
+        if stored > sent or time.monotonic() > end:
+            sys.exit(f"{sent} mails were acknowledged, {stored} are in mailboxes")
+        time.sleep(1)
+
+
+def accepted(node: ClusterNode) -> float:
+    with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}/metrics") as page:
+        return sum(map(float, re.findall(r"^posthorn_smtp_mails_accepted\S* (\S+)", page.read().decode(), re.MULTILINE)))
+
+
+def idle_seconds() -> float:
+    """Of one processor, since the start."""
+    with open("/proc/stat", encoding="ascii") as file:
+        idle, waiting = map(int, file.readline().split()[4:6])
+    return (idle + waiting) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
+
+
+def run(speeds: Sequence[int], seconds: float, warm_up: float = WARM_UP) -> Figures:
+    with cluster(speeds) as (home, nodes), loaded(home, warm_up):
+        def totals() -> tuple[float, ...]:
+            return accepted(home), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
+
+        before = totals()
+        time.sleep(seconds)
+        mails, took, processor, idle = (now - then for now, then in zip(totals(), before))
+    return Figures(mails / took, processor / mails * 1e6, idle / took)
+
+
+def grow(results: Results, speed: int, seconds: float) -> None:
+    results.add("1 node, 1 copy", "mails/s", run([speed], seconds).rate, "mails/s")
+    figures: dict[int, Figures] = {}
+    for count in COUNTS:
+        figures[count] = run([speed] * count, seconds)
+        even = figures[3].rate * count / 3
+        ratio = figures[count].rate / even
+        is_judged = count > 3
+        results.add(f"{count} nodes", "mails/s", figures[count].rate, "mails/s", f"{count}/3 of three", even, ratio,
+                    GROWTH_BAR if is_judged else None, ratio >= GROWTH_BAR if is_judged else None, nodes=count)
+    most = figures[COUNTS[-1]]
+    ratio = most.processor_us / figures[3].processor_us
+    results.add(f"{COUNTS[-1]} nodes", "processor time a mail", most.processor_us, "us", "three nodes",
+                figures[3].processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
+    results.add(f"{COUNTS[-1]} nodes", "processors idle", 100 * most.idle, "%")
+
+
+def join(results: Results, speed: int) -> None:
+    """Each partition gets as much mail as any other: a node's share of new mail is that of the votes."""
+    with cluster([speed] * 4, formed=3) as (home, nodes), loaded(home):
+        def share() -> float:
+            rows = home.ask("status")["nodes"]
+            return float(rows[-1].get("votes", 0) * len(rows) / sum(row.get("votes", 0) for row in rows))
+
+        began = time.monotonic()
+        nodes[-1].join(home)
+        while share() < FAIR_SHARE and time.monotonic() - began < 5 * JOIN_BAR:
+            time.sleep(0.5)
+        took = time.monotonic() - began
+    results.add("a fourth node joins", "80 % of its share", took, "s", bar=JOIN_BAR, holds=took <= JOIN_BAR)
+
+
+def slow(results: Results, speed: int, seconds: float) -> None:
+    six = run([speed] * 6, seconds).rate
+    eight = run([speed] * 6 + [speed // 10] * 2, seconds, SLOW_WARM_UP).rate
+    results.add("2 of 8 disks slow", "mails/s", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,
+                eight / six >= SLOW_BAR)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--seconds", type=float, default=10)
+    parser.add_argument("--mebibytes", type=float, default=2, help="a second, of each disk")
+    parser.add_argument("cases", nargs="*", choices=[[], *CASES])
+    arguments = parser.parse_args()
+    speed = int(arguments.mebibytes * (1 << 20))
+    print(f"each disk reads and writes {speed / 1e6:.1f} MB/s", flush=True)
+    results = Results("scale")
+    cases = arguments.cases or CASES
+    if "grow" in cases:
+        grow(results, speed, arguments.seconds)
+    if "join" in cases:
+        join(results, speed)
+    if "slow" in cases:
+        slow(results, speed, arguments.seconds)
+
+
+if __name__ == "__main__":
+    main()

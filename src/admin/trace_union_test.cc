@@ -1,0 +1,32 @@
+#include "admin/trace_union.h"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <gtest/gtest.h>
+
+namespace admin {
+namespace {
+
+boost::json::object TraceAnswer(std::string_view mails) {
+  return {{"more", false}, {"mails", boost::json::parse(mails)}};
+}
+
+TEST(TraceUnion, EachMailCountsOnceAndTheNewestComeFirst) {
+  TraceUnion all(2);
+  all.Add(TraceAnswer(R"([{"mail_id":"b","time_us":2,"by":1},{"mail_id":"a","time_us":1}])"));
+  all.Add(TraceAnswer(R"([{"mail_id":"c","time_us":3},{"mail_id":"b","time_us":2,"by":2}])"));
+  EXPECT_EQ(boost::json::serialize(all.Take()),
+            R"({"more":true,"mails":[{"mail_id":"c","time_us":3},{"mail_id":"b","time_us":2,"by":1}]})");
+}
+
+TEST(TraceUnion, WhoKnowsHowAMailCameTellsOfItAndWhoIsSilentIsNamed) {
+  TraceUnion all(9);
+  all.Add(TraceAnswer(R"([{"queue_id":"0-7"}])"));
+  all.Add(TraceAnswer(R"([{"queue_id":"0-7","time_us":3}])"));
+  all.AddSilent(4);
+  EXPECT_EQ(boost::json::serialize(all.Take()),
+            R"({"more":false,"mails":[{"queue_id":"0-7","time_us":3}],"silent_nodes":[4]})");
+}
+
+}  // namespace
+}  // namespace admin

@@ -1,0 +1,191 @@
+// How Copies brings the lead of each partition to who should have it, and tells all nodes what this one leads.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "async/deadline.h"
+#include "cluster/member/copies.h"
+
+namespace cluster::member {
+
+using async::Task;
+using raft::MemberId;
+using raft::NodeId;
+using replica::Health;
+using replog::PartitionId;
+using std::chrono::steady_clock;
+
+namespace {
+
+// Of 100 ms. Until then the next node that serves is awaited, which would want many of the leads for itself.
+constexpr std::uint32_t kTicksWithoutHome = 30;
+constexpr std::chrono::seconds kPassingMax{3};
+constexpr std::chrono::seconds kBeforeAnotherPassing{10};
+constexpr std::chrono::milliseconds kBetweenLooks{100};
+constexpr std::chrono::milliseconds kBetweenTakings{500};  // Each reads through the index.
+
+bool Votes(NodeId node, const raft::Members& members) {
+  return std::ranges::find(members.voters, node, &MemberId::node) != members.voters.end();
+}
+
+}  // namespace
+
+// --- Who leads ---
+
+void Copies::GuideLeads() {
+  const bool has_home = LeaderOf(kFirstPartition) != NodeId();
+  const bool shuns = (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome;
+  if (std::exchange(shuns_leads_, shuns) != shuns) peers_->ServiceChanged();
+  if (!has_home && !shuns) return;
+  const std::vector<Host> hosts = peers_->Hosts();
+  for (const PartitionId partition : hosting_->partitions) {
+    const NodeId leader = LeaderOf(partition);
+    if (partition == kFirstPartition || (leader != self_ && leader != NodeId())) continue;
+    if (passing_.contains(partition) || (!has_home && !IsSpread(partition))) continue;
+    const NodeId wanted = WhoIsToLead(partition, hosts);
+    if (leader == NodeId()) {
+      if (wanted == self_) replicas_->Stand(partition);
+    } else if (wanted != self_ && Votes(wanted, replicas_->MembersOf(partition))) {
+      passing_[partition] = {};
+      tasks_.Spawn(Pass(partition, wanted));
+    }
+  }
+}
+
+NodeId Copies::WhoIsToLead(PartitionId partition, const std::vector<Host>& hosts) const {
+  const NodeId home = LeaderOf(kFirstPartition);
+  const MemberId own = replicas_->SelfOf(partition);
+  const bool leads = replicas_->LeadOf(partition).leader == own;
+  if (own == MemberId() || IsSitePartition(partition) || (leads && home == self_ && !IsSpread(partition))) return home;
+  LeadChoice choice{.partition = partition,
+                    .able = {},
+                    .placed = PlacedOf(partition),
+                    .home = home,
+                    .is_spread = IsSpread(partition)};
+  for (const MemberId voter : replicas_->MembersOf(partition).voters) {
+    // Only a leader knows how far the others are. The engine brings up one that is a little behind.
+    const bool must_be_in_step = leads && (choice.is_spread || voter.node != home);
+    const bool is_able = voter.node == self_ ? voter == own
+                         : must_be_in_step   ? replicas_->HealthOf(partition, voter) == Health::kInStep
+                                             : replicas_->Reaches(voter.node);
+    if (is_able) choice.able.push_back(voter.node);
+  }
+  // It stays here until the node that serves has a vote.
+  if (leads && !choice.is_spread && std::ranges::find(choice.able, home) == choice.able.end()) return home;
+  return WhoShouldLead(choice, hosts);
+}
+
+// Calls end first, and new ones wait for the heir: so none is refused.
+Task<void> Copies::Pass(PartitionId partition, NodeId heir) {
+  if (partition < replog::kFirstQueuePartition) co_await hosting_->mailboxes.await_calls(partition);
+  replicas_->HandOver(partition, heir);
+  const auto end = steady_clock::now() + kPassingMax;
+  while (LeaderOf(partition) == self_ && replicas_->Reaches(heir) && steady_clock::now() < end) {
+    co_await replicas_->AwaitNews(kBetweenLooks);
+  }
+  if (LeaderOf(partition) == self_ && IsSpread(partition)) {
+    passing_[partition].has_failed = true;
+    co_await async::Sleep(kBeforeAnotherPassing);
+  }
+  passing_.erase(partition);
+  heard_.NotifyAll();
+}
+
+Task<void> Copies::AwaitPassing() {
+  const auto is_under_way = [](const auto& row) { return !row.second.has_failed; };
+  const auto end = steady_clock::now() + kPassingMax;
+  while (std::ranges::any_of(passing_, is_under_way) && steady_clock::now() < end)
+    co_await heard_.WaitFor(kBetweenLooks);
+}
+
+// --- What is told of it ---
+
+bool Copies::AnswersFor(PartitionId partition) const {
+  const auto passing = passing_.find(partition);
+  return replicas_->LeadOf(partition).is_ours && (passing == passing_.end() || passing->second.has_failed) &&
+         !(is_stopping_ && begun_in_ == raft::Term());
+}
+
+void Copies::ReportLeads(bool in_full) {
+  const Leads* const before = reports_.Of(self_);
+  std::vector<PartitionId> led = hosting_->partitions;
+  std::erase_if(led, [this](PartitionId partition) { return !AnswersFor(partition); });
+  const auto is_same = [this](PartitionId partition, const Led& told) {
+    return partition == told.partition && replicas_->LeadOf(partition).term == told.term;
+  };
+  const bool has_changed = before == nullptr || !std::ranges::equal(led, before->partitions, is_same);
+  if (!has_changed && !in_full) return;
+  has_new_leads_ = has_new_leads_ || (has_changed && !led.empty());
+  Leads leads{.partitions = {},
+              .lacks_scram_keys = hosting_->mailboxes.lack_scram_keys(),
+              .lacks_second = replicas_->LacksSecondCopy()};
+  const std::vector<Host> hosts = peers_->Hosts();
+  for (const PartitionId partition : led) leads.partitions.push_back(Describe(partition, hosts));
+  if (before == nullptr || leads != *before) {
+    peers_->Tell(leads);
+    reports_.Take(self_, std::move(leads));
+  }
+  TellMailboxes();
+}
+
+Led Copies::Describe(PartitionId partition, const std::vector<Host>& hosts) const {
+  const CopyView view = ViewOf(partition, hosts);
+  Led led{.partition = partition,
+          .term = replicas_->LeadOf(partition).term,
+          .placed = view.placed,
+          .holders = {},
+          .is_settled = IsSettled(view)};
+  std::size_t voters_in_step = 0;
+  for (const auto& [member, health] : view.health) {
+    const Led::Holder& holder =
+        led.holders.emplace_back(member, view.members.IsVoter(member), health == Health::kInStep);
+    if (holder.votes && holder.is_in_step) voters_in_step += 1;
+  }
+  led.is_safe = voters_in_step >= kVotersMax && !view.members.IsJoint();
+  return led;
+}
+
+void Copies::Hear(NodeId node, Leads leads) {
+  if (const Leads* const before = reports_.Of(node); before != nullptr && *before == leads) return;
+  reports_.Take(node, std::move(leads));
+  TellMailboxes();
+  // It may be all that the service waits for.
+  if (begun_in_ == raft::Term() && replicas_->LeadOf(kFirstPartition).is_ours) Follow();
+}
+
+void Copies::LinkClosed(NodeId node) {
+  reports_.Forget(node);
+  TellMailboxes();
+}
+
+void Copies::TellMailboxes() {
+  for (const PartitionId partition : hosting_->partitions) {
+    if (partition >= replog::kFirstQueuePartition) break;
+    hosting_->mailboxes.led_by(partition, reports_.Of(partition).node, replicas_->EndOf(partition).has_value());
+  }
+  hosting_->mailboxes.others_lack_scram_keys(reports_.AnotherLacksScramKeys(self_));
+}
+
+CopyCounts Copies::Count() const {
+  CopyCounts counts = reports_.Count(hosting_->partitions);
+  counts.here = replicas_->partitions().size();
+  counts.lacks_second = replicas_->LacksSecondCopy() || reports_.AnotherLacksSecond(self_);
+  // Its leader may not have heard yet where it is to be.
+  counts.settled -=
+      static_cast<std::uint64_t>(std::ranges::count_if(hosting_->partitions, [this](PartitionId partition) {
+        const Led* const led = reports_.Of(partition).led;
+        return led != nullptr && led->is_settled && led->placed != PlacedOf(partition);
+      }));
+  return counts;
+}
+
+Task<void> Copies::TakeUpWork() {
+  for (;;) {
+    co_await async::Sleep(kBetweenTakings);
+    if (!std::exchange(has_new_leads_, false) || is_stopping_) continue;
+    // What is wrong with the index is told elsewhere.
+    if (!co_await hosting_->mailboxes.take_up_work()) has_new_leads_ = true;
+  }
+}
+
+}  // namespace cluster::member

@@ -1,0 +1,181 @@
+#include "cluster/member/errands.h"
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "async/deadline.h"
+#include "async/notifier.h"
+#include "async/one_shot.h"
+#include "base/bytes.h"
+
+namespace cluster::member {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using std::chrono::steady_clock;
+
+// One end of the conversation. Both ways it is: a size u32, a number u64, and so many bytes.
+class Errands::Wire {
+ public:
+  struct Item {
+    std::uint64_t number = 0;
+    std::string bytes;
+  };
+
+  Wire(async::Executor executor, std::shared_ptr<PeerSession> session)
+      : session_(std::move(session)), to_write_(executor) {}
+
+  void Put(std::uint64_t number, std::string_view bytes) {
+    if (unwritten_.empty()) to_write_.NotifyAll();
+    base::Encoder out(unwritten_);
+    out.U32(static_cast<std::uint32_t>(bytes.size()));
+    out.U64(number);
+    unwritten_ += bytes;
+  }
+  Task<void> KeepWriting() {
+    for (std::string bytes;; bytes.clear()) {
+      while (unwritten_.empty()) co_await to_write_.Wait();
+      if (bytes.capacity() > kKeptBytesMax) bytes.shrink_to_fit();
+      bytes.swap(unwritten_);
+      if (!co_await session_->Write(bytes)) co_return Close();
+    }
+  }
+
+  // Nothing: the conversation is over.
+  Task<std::optional<Item>> Next() {
+    for (;;) {
+      base::Decoder in(std::string_view(came_).substr(taken_));
+      const std::size_t size = in.U32();
+      const std::uint64_t number = in.U64();
+      if (size > kBytesMax) co_return std::nullopt;
+      const std::string_view bytes = in.Raw(size);
+      if (in.ok()) {
+        taken_ = came_.size() - in.remaining();
+        co_return Item{.number = number, .bytes = std::string(bytes)};
+      }
+      Result<std::string> more = co_await session_->Read();
+      if (!more) co_return std::nullopt;
+      came_.erase(0, std::exchange(taken_, 0));
+      came_ = came_.empty() ? *std::move(more) : std::move(came_) + *more;
+    }
+  }
+  void Close() { session_->Close(); }
+
+ private:
+  static constexpr std::size_t kKeptBytesMax = 1u << 20;
+
+  const std::shared_ptr<PeerSession> session_;
+  std::string unwritten_;
+  std::string came_;
+  std::size_t taken_ = 0;  // Of that.
+  async::Notifier to_write_;
+};
+
+struct Errands::Asking {
+  struct Open {
+    steady_clock::time_point end;
+    async::OneShot<Result<std::string>>* answer = nullptr;  // In the frame of who waits.
+  };
+
+  Asking(async::Executor executor, std::shared_ptr<PeerSession> session) : wire(executor, std::move(session)) {}
+  void Settle(std::uint64_t number, Result<std::string> answer) {
+    if (const auto one = open.extract(number)) one.mapped().answer->Set(std::move(answer));
+  }
+
+  Wire wire;
+  std::map<std::uint64_t, Open> open;  // The oldest first.
+  std::uint64_t last_number = 0;
+};
+
+Errands::Errands(async::Executor executor, Open open, Answer answer)
+    : executor_(executor), open_(std::move(open)), answer_(std::move(answer)), tasks_(executor, "errands") {}
+
+Errands::~Errands() = default;
+
+Task<void> Errands::Stop() {
+  is_stopping_ = true;
+  for (const auto& [node, asking] : asking_) asking->wire.Close();
+  co_await tasks_.Join();
+  co_await tasks_.Stop();
+}
+
+// --- Who asks ---
+
+Task<Result<std::string>> Errands::Ask(raft::NodeId node, std::string question) {
+  if (is_stopping_) co_return Error(Errc::kBusy, "this node stops");
+  auto found = asking_.find(node);
+  if (found == asking_.end()) {
+    Result<std::shared_ptr<PeerSession>> session = open_(node);
+    if (!session) co_return Error(Errc::kBusy, session.error().message());
+    found = asking_.emplace(node, std::make_shared<Asking>(executor_, *std::move(session))).first;
+    tasks_.Spawn(Run(node, found->second));
+  }
+  Asking& asking = *found->second;
+  if (asking.open.size() >= kOpenMax || question.size() > kBytesMax) {
+    co_return Error(Errc::kBusy, "too much is being asked of node " + std::to_string(node.value()));
+  }
+  async::OneShot<Result<std::string>> answer;
+  asking.open[++asking.last_number] = {.end = steady_clock::now() + kAnswerMax, .answer = &answer};
+  asking.wire.Put(asking.last_number, std::exchange(question, {}));
+  co_return co_await answer.Wait();
+}
+
+Task<void> Errands::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
+  async::TaskGroup beside(executor_, "errands to a node");
+  beside.Spawn(asking->wire.KeepWriting());
+  beside.Spawn(Expire(asking.get()));
+  co_await TakeAnswers(asking.get());
+  asking->wire.Close();
+  asking_.erase(node);
+  co_await beside.Stop();
+  while (!asking->open.empty()) {
+    asking->Settle(asking->open.begin()->first, Error(Errc::kClosed, "the link to that node has ended"));
+  }
+}
+
+Task<void> Errands::TakeAnswers(Asking* asking) {
+  while (std::optional<Wire::Item> item = co_await asking->wire.Next()) {
+    asking->Settle(item->number, std::move(item->bytes));
+  }
+}
+
+Task<void> Errands::Expire(Asking* asking) {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    while (!asking->open.empty() && asking->open.begin()->second.end < steady_clock::now()) {
+      asking->Settle(asking->open.begin()->first, Error(Errc::kTimeout, "that node does not answer"));
+    }
+  }
+}
+
+// --- Who answers ---
+
+// What has not been proposed when the conversation ends never will be: the other node counts on that when it asks
+// again.
+Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
+  Wire wire(executor_, session);
+  async::TaskGroup answering(executor_, "errands of a node");
+  answering.Spawn(wire.KeepWriting());
+  // It ends with the link, and has to wait for its tasks then.
+  co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+  co_await TakeQuestions(&wire, &answering);
+  wire.Close();
+  co_await answering.Stop();
+}
+
+Task<void> Errands::TakeQuestions(Wire* wire, async::TaskGroup* answering) {
+  while (std::optional<Wire::Item> item = co_await wire->Next()) {
+    if (answering->size() > 2 * kOpenMax) co_return;  // No node that keeps the rules comes near that.
+    answering->Spawn(AnswerOne(wire, item->number, std::move(item->bytes)));
+  }
+}
+
+Task<void> Errands::AnswerOne(Wire* wire, std::uint64_t number, std::string question) {
+  const std::string answer = co_await answer_(std::move(question));
+  wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view());
+}
+
+}  // namespace cluster::member

@@ -1,0 +1,138 @@
+#include "cluster/member/errands.h"
+
+#include <array>
+#include <map>
+#include <utility>
+
+#include <gtest/gtest.h>
+
+#include "async/notifier.h"
+#include "async/testing.h"
+
+namespace cluster::member {
+namespace {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+// Bytes both ways, of which a read gives seven at most.
+struct Pipe {
+  explicit Pipe(async::Executor executor) : changed(executor) {}
+  std::array<std::string, 2> unread;
+  bool is_closed = false;
+  std::size_t writes = 0;
+  async::Notifier changed;
+};
+
+class PipeEnd final : public PeerSession {
+ public:
+  PipeEnd(Pipe* pipe, std::size_t side) : pipe_(pipe), side_(side) {}
+  Task<Result<std::string>> Read() override {
+    std::string& unread = pipe_->unread[side_];
+    while (unread.empty() && !pipe_->is_closed) co_await pipe_->changed.Wait();
+    if (pipe_->is_closed) co_return Error(Errc::kIo, "broken off");
+    const std::string bytes = unread.substr(0, 7);
+    unread.erase(0, bytes.size());
+    co_return bytes;
+  }
+  Task<Result<>> Write(std::string_view bytes) override {
+    pipe_->unread[1 - side_] += bytes;
+    pipe_->writes += side_ == 0 ? 1 : 0;
+    pipe_->changed.NotifyAll();
+    co_return Result<>();
+  }
+  void End() override {}
+  void Close() override {
+    pipe_->is_closed = true;
+    pipe_->changed.NotifyAll();
+  }
+
+ private:
+  Pipe* pipe_;
+  std::size_t side_;
+};
+
+// It asks itself. A question that begins with "held" is answered only when the test lets it.
+class ErrandsTest : public testing::Test {
+ protected:
+  ~ErrandsTest() override {
+    async::RunTask(context_, errands_.Stop());
+    async::RunTask(context_, tasks_.Stop());
+  }
+  void Ask(const std::string& question) { tasks_.Spawn(AskAndKeep(question)); }
+  void Turn() {
+    context_.restart();
+    context_.poll();
+  }
+
+  asio::io_context context_{1};
+  async::TaskGroup tasks_{context_.get_executor(), "test"};
+  async::Notifier let_go_{context_.get_executor()};
+  std::vector<std::unique_ptr<Pipe>> pipes_;
+  std::map<std::string, Result<std::string>> answers_;
+  std::vector<std::string> answered_;
+  bool has_link_ = true;
+  Errands errands_{context_.get_executor(), [this](raft::NodeId) { return Open(); },
+                   [this](std::string question) { return Answer(std::move(question)); }};
+
+ private:
+  Result<std::shared_ptr<PeerSession>> Open() {
+    if (!has_link_) return Error(Errc::kClosed, "no link");
+    Pipe* const pipe = pipes_.emplace_back(std::make_unique<Pipe>(context_.get_executor())).get();
+    tasks_.Spawn(errands_.Serve(std::make_shared<PipeEnd>(pipe, 1)));
+    return std::make_shared<PipeEnd>(pipe, 0);
+  }
+  Task<std::string> Answer(std::string question) {
+    if (question.starts_with("held")) co_await let_go_.Wait();
+    answered_.push_back(question);
+    co_return "to " + question;
+  }
+  Task<void> AskAndKeep(std::string question) {
+    Result<std::string> answer = co_await errands_.Ask(raft::NodeId(2), question);
+    answers_.emplace(question, std::move(answer));
+  }
+};
+
+TEST_F(ErrandsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
+  for (const char* const question : {"held", "", "a longer one, which comes in pieces"}) Ask(question);
+  Turn();
+  EXPECT_EQ(answers_.size(), 2U);
+  let_go_.NotifyAll();
+  Turn();
+  ASSERT_EQ(answers_.size(), 3U);
+  for (const auto& [question, answer] : answers_) EXPECT_EQ(answer.value(), "to " + question);
+  EXPECT_EQ(pipes_.at(0)->writes, 1U);
+}
+
+TEST_F(ErrandsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
+  Ask("held");
+  Turn();
+  PipeEnd(pipes_.at(0).get(), 0).Close();
+  Turn();
+  EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
+  let_go_.NotifyAll();
+  Ask("next");
+  Turn();
+  EXPECT_EQ(answered_, std::vector<std::string>{"next"});
+}
+
+TEST_F(ErrandsTest, WhatWasNotSentIsNotInDoubt) {
+  has_link_ = false;
+  Ask("any");
+  Turn();
+  EXPECT_EQ(answers_.at("any").error().code(), Errc::kBusy);
+}
+
+TEST_F(ErrandsTest, AnItemThatIsTooLargeEndsTheConversation) {
+  Ask("held");
+  Turn();
+  pipes_.at(0)->unread[1] += std::string(12, '\xff');
+  pipes_.at(0)->changed.NotifyAll();
+  Turn();
+  EXPECT_TRUE(pipes_.at(0)->is_closed);
+}
+
+}  // namespace
+}  // namespace cluster::member

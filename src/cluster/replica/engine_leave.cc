@@ -1,0 +1,81 @@
+// How Replicas::Engine gives a copy up: first its member, later its log. docs/decisions/0086-giving-a-copy-up.md
+#include <memory>
+#include <utility>
+
+#include "cluster/replica/engine.h"
+
+namespace cluster::replica {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using replog::PartitionId;
+
+Task<Result<>> Replicas::Engine::Leave(PartitionId partition, base::WallTime now) {
+  const Changing changing(this, partition);
+  CO_RETURN_IF_ERROR(changing.Check());
+  Copy* const copy = Find(partition);
+  if (copy == nullptr) co_return Result<>();
+  if (copy->writes > 0 || copy->fetch || copy->is_renamed || log_->replicas().IsWriting(partition)) {
+    co_return Error(Errc::kBusy, "this node's copy of that partition is at work");
+  }
+  driver_.Close(raft::GroupId(partition.value()));
+  RefuseAll(copy, Error(Errc::kTimeout, "this node has left the partition, and cannot tell what became of it"));
+  copies_.erase(partition);
+  news_.NotifyAll();
+  // Until the note is durable a start opens the member again, which must find all that it has acknowledged.
+  CO_RETURN_IF_ERROR(co_await NoteThatItLeft(partition, now));
+  log_->replicas().DropUnapplied(partition);
+  co_return Result<>();
+}
+
+Task<Result<>> Replicas::Engine::NoteThatItLeft(PartitionId partition, base::WallTime at) {
+  const Note& before = *notes_.Find(partition);
+  const std::uint64_t last = log_->replicas().Of(partition)->next.value() - 1;
+  return Save(partition, {.member = before.member,
+                          .state = {},
+                          .points = {},
+                          .past = before.past + before.state.term.value() + last,
+                          .left_at = at});
+}
+
+std::uint64_t Replicas::Engine::PastOf(PartitionId partition) const {
+  const Note* const note = notes_.Find(partition);
+  return note == nullptr ? 0 : note->past;
+}
+
+std::map<PartitionId, base::WallTime> Replicas::Engine::Trash() const {
+  std::map<PartitionId, base::WallTime> trash;
+  for (const auto& [partition, note] : notes_.all()) {
+    if (note.HasLeft() && !log_->replicas().Of(partition)->never_used()) trash[partition] = note.left_at;
+  }
+  return trash;
+}
+
+Task<Result<>> Replicas::Engine::Erase(PartitionId partition) {
+  const Changing changing(this, partition);
+  CO_RETURN_IF_ERROR(changing.Check());
+  if (Find(partition) != nullptr) co_return Error(Errc::kExists, "this node has a copy of that partition");
+  if (notes_.Find(partition) == nullptr) co_return Result<>();
+  co_return co_await EraseLog(partition);
+}
+
+// Also of one that seems to be erased: a crash may have come before the state machine had forgotten it for good.
+Task<Result<>> Replicas::Engine::EraseLog(PartitionId partition) {
+  if (!options_.change_bodies) co_return Error(Errc::kUnsupported, "this node cannot find the mails of an old copy");
+  if (log_->replicas().IsWriting(partition)) co_return Error(Errc::kBusy, "the old copy is still being written");
+  // One that was lost has no such note, and nobody waits for its time in the trash.
+  constexpr base::WallTime kLongAgo{std::chrono::seconds(1)};
+  if (!notes_.Find(partition)->HasLeft()) CO_RETURN_IF_ERROR(co_await NoteThatItLeft(partition, kLongAgo));
+  // Again if cleaning has moved something of it meanwhile.
+  do {
+    CO_RETURN_IF_ERROR(co_await AwaitSnapshot(partition));
+    const std::unique_ptr<replog::StateInstall> install = log_->replicas().Install(partition, options_.change_bodies);
+    CO_RETURN_IF_ERROR(co_await install->Begin());
+    CO_RETURN_IF_ERROR(co_await install->FinishWithNothing());
+  } while (!log_->replicas().Of(partition)->moves.empty());
+  co_return Result<>();
+}
+
+}  // namespace cluster::replica

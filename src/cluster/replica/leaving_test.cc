@@ -1,0 +1,163 @@
+// A node gives a copy up, and may get a new one later.
+#include <map>
+
+#include "cluster/replica/replicas_testing.h"
+#include "mffs/format.h"
+
+namespace cluster::replica {
+namespace {
+
+using base::Errc;
+using base::Result;
+using Kind = raft::MemberChange::Kind;
+
+constexpr std::uint32_t kLeaver = 2;
+const base::WallTime kThen = base::WallTimeOf(1'000'000);
+
+// Node 1 votes alone, and node 2 has all: mails small and large, in a snapshot and behind it.
+class Leaving : public ReplicasTest {
+ protected:
+  void Begin(std::uint64_t seed = 1) {
+    rig_.emplace(2, seed, [] { return MakeCore(); });
+    rig().Found(kBox, {1});
+    rig().AwaitLeader(kBox);
+    empty_bytes_ = LiveBytes(rig(), kLeaver);
+    LetJoin(rig(), kBox, kLeaver);
+    mails_.clear();
+    PutEach();
+    rig().TakeSnapshot(kLeaver, kBox);
+    ASSERT_TRUE(rig().RunUntil([&] { return LogOf().in_force.reached != Index(); }));
+    PutEach();
+    member_ = leaver().SelfOf(kBox);
+  }
+  void PutEach() {
+    for (const std::size_t bytes : {std::size_t{60'000}, kLarge}) {
+      const std::string mail = MailText(mails_.size(), bytes);
+      mails_[PutNow(rig(), kBox, "kept", mail)] = mail;
+    }
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+  }
+  void Change(Kind kind, raft::MemberId member) {
+    ASSERT_TRUE(Finish(rig().at(1).replicas->Change(kBox, {{kind, member}})).has_value());
+  }
+  void RemoveAndLeave() {
+    Change(Kind::kRemove, member_);
+    ASSERT_TRUE(rig().RunUntil([&] { return Finish(leaver().Leave(kBox, kThen)).has_value(); }));
+  }
+  // `removed_bytes`: of mails that still lie in the log.
+  void JoinAgainAndExpectAll(std::uint64_t removed_bytes = 0) {
+    const raft::MemberId next{raft::NodeId(kLeaver), member_.life + 1};
+    const Result<> joined = Finish(leaver().Join(kBox, next));
+    ASSERT_TRUE(joined.has_value()) << joined.error().message();
+    Change(Kind::kLearner, member_ = next);
+    ASSERT_TRUE(rig().RunUntil([&] { return !leaver().MembersOf(kBox).voters.empty(); }));
+    PutEach();
+    for (const bool is_restarted : {false, true}) {
+      if (is_restarted) Restart();
+      ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+      for (const auto& [index, mail] : mails_) ExpectMail(rig(), kLeaver, index, mail);
+    }
+    std::uint64_t bytes = removed_bytes;
+    for (const auto& [index, mail] : mails_) bytes += mail.size();
+    EXPECT_LT(LiveBytes(rig(), kLeaver), bytes + 50'000) << "the old copy keeps some of its room";
+  }
+  void Restart() {
+    rig().CutPower(kLeaver);
+    rig().Start(kLeaver);
+  }
+
+  // With time going on. Errors: kIo (the power of node 2 was cut first).
+  Result<> Finish(async::Task<Result<>> task) {
+    std::optional<Result<>> result;
+    async::TaskGroup tasks(rig().executor(), "test");
+    tasks.Spawn(Keep(std::move(task), &result));
+    mffs::SimDevice& device = *rig().at(kLeaver).device;
+    EXPECT_TRUE(rig().RunUntil([&] { return result.has_value() || device.PowerWasCut(); }));
+    if (device.PowerWasCut()) {
+      image_ = device.ImageAfter(1);
+      device.FailWhatWasCut();
+    }
+    rig().Run(tasks.Stop());
+    return image_.has_value() ? base::Error(Errc::kIo, "the power was cut") : *result;
+  }
+  const replog::Partition& LogOf() { return *rig().at(kLeaver).log->replicas().Of(kBox); }
+  Replicas& leaver() { return *rig().at(kLeaver).replicas; }
+  ClusterRig& rig() { return *rig_; }
+
+  std::optional<ClusterRig> rig_;
+  std::map<Index, std::string> mails_;
+  raft::MemberId member_;
+  std::uint64_t empty_bytes_ = 0;
+  std::optional<mffs::SimImage> image_;  // At a cut.
+
+ private:
+  static async::Task<void> Keep(async::Task<Result<>> task, std::optional<Result<>>* result) {
+    *result = co_await std::move(task);
+  }
+};
+
+TEST_F(Leaving, ItsMailStaysInTheTrashUntilThatIsErased) {
+  Begin();
+  EXPECT_EQ(Finish(leaver().Erase(kBox)).error().code(), Errc::kExists);
+  RemoveAndLeave();
+  Restart();
+  EXPECT_EQ(leaver().SelfOf(kBox), raft::MemberId());
+  EXPECT_EQ(leaver().Trash(), (std::map{std::pair(kBox, kThen)}));
+  for (const auto& [index, mail] : mails_) ExpectMail(rig(), kLeaver, index, mail);
+
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  Restart();
+  EXPECT_TRUE(leaver().Trash().empty());
+  EXPECT_TRUE(rig().at(kLeaver).keeper->states[kBox].kept.empty());
+  EXPECT_LT(LiveBytes(rig(), kLeaver), empty_bytes_ + 20'000);
+}
+
+// Else the next start would take the volume for one that was set back.
+TEST_F(Leaving, TheProgressOfItsNodeNeverFalls) {
+  Begin();
+  const std::uint64_t before = leaver().progress().lasting;
+  RemoveAndLeave();
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  ASSERT_TRUE(Finish(leaver().Join(kBox, {raft::NodeId(kLeaver), 9})).has_value());
+  Restart();
+  EXPECT_GE(leaver().progress().found, before);
+}
+
+TEST_F(Leaving, ANewCopyComesInThePlaceOfTheTrash) {
+  Begin();
+  RemoveAndLeave();
+  RemoveNow(rig(), mails_.begin()->first);
+  JoinAgainAndExpectAll(mails_.extract(mails_.begin()).mapped().size());
+}
+
+TEST_F(Leaving, ANewCopyIsWholeWhereverThePowerWasCutWhileTheOldOneWasErased) {
+  for (std::uint64_t operations = 0;; ++operations) {
+    SCOPED_TRACE(operations);
+    ASSERT_LT(operations, 50u);
+    Begin(operations + 1);
+    RemoveAndLeave();
+    rig().at(kLeaver).device->CutPowerAfter(operations);
+    const bool is_erased = Finish(leaver().Erase(kBox)).has_value();
+    rig().CutPower(kLeaver);
+    if (image_.has_value()) rig().at(kLeaver).image = *std::exchange(image_, std::nullopt);
+    rig().Start(kLeaver);
+    JoinAgainAndExpectAll();
+    if (is_erased) break;
+  }
+}
+
+TEST_F(Leaving, ACopyThatHasLostAnEntryToRotIsMadeAnew) {
+  Begin();
+  const Index rotten = std::prev(mails_.end(), 2)->first;
+  const mffs::Location place = rig().at(kLeaver).keeper->states[kBox].kept.at(rotten).body.extents.front();
+  PutEach();
+  const mffs::Geometry geometry{.segment_bytes = 1u << 20};
+  rig().at(kLeaver).device->FlipBit(geometry.SegmentOffset(place.segment) + place.offset + 10, 0);
+  Restart();
+  ASSERT_EQ(leaver().SelfOf(kBox), raft::MemberId()) << "the damage was not noticed";
+  Change(Kind::kRemove, member_);
+  JoinAgainAndExpectAll();
+}
+
+}  // namespace
+}  // namespace cluster::replica

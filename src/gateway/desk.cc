@@ -1,0 +1,92 @@
+#include "gateway/desk.h"
+
+#include <array>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "gateway/calls.h"
+
+namespace gateway {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using std::chrono::steady_clock;
+
+namespace {
+
+std::string Say(Verdict verdict) {
+  return std::string(1, static_cast<char>(verdict));
+}
+
+}  // namespace
+
+Task<std::string> Desk::Answer(std::string question) {
+  const Result<Question> read = DecodeQuestion(question);
+  const Answerer answerer = read ? AnswererOf(read->call) : nullptr;
+  if (answerer == nullptr) co_return Refusal(wire::Unreadable());
+  co_return co_await (this->*answerer)(&*read);
+}
+
+Desk::Answerer Desk::AnswererOf(std::uint8_t call) {
+  static constexpr auto kAnswerers = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
+    return std::array<Answerer, 1 + sizeof...(Calls)>{&Desk::AnswerPiece, &Desk::AnswerCall<Calls>...};
+  }(static_cast<call::All*>(nullptr));
+  return call < kAnswerers.size() ? kAnswerers[call] : nullptr;
+}
+
+template <class Call>
+Task<std::string> Desk::AnswerCall(const Question* question) {
+  typename Call::Arguments arguments;
+  wire::Reader in(question->arguments);
+  in.GetAll(arguments);
+  if (!in.AtEnd()) co_return Refusal(wire::Unreadable());
+  if (replog::Body* const body = call::MailIn(&arguments).body) {
+    Result<replog::Body> mail = co_await TakeMail(question);
+    if (!mail) co_return Refusal(std::move(mail).error());
+    *body = *std::move(mail);
+  }
+  const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
+  if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);
+  std::optional<Leaders::Visit> visit;
+  if (Call::nature != Nature::kWaits) visit.emplace(leaders_, partition);
+  const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
+  const bool is_in_doubt = !answer && IsOfLeads(answer.error()) && !leaders_->IsHere(partition);
+  co_return is_in_doubt ? Say(Verdict::kLeadLost) : Answered(answer);
+}
+
+// ---- Mails ----
+
+Task<std::string> Desk::AnswerPiece(const Question* question) {
+  if (question->offset == 0) DropUploads(kUploadSilentMax);
+  if (uploads_.size() >= kUploadsMax && !uploads_.contains(question->upload)) {
+    co_return Refusal(Error(Errc::kBusy, "too many large mails are on their way to the node that has this mailbox"));
+  }
+  Result<replog::BodyWriter> writer = co_await TakePiece(question);
+  if (!writer) co_return Refusal(std::move(writer).error());
+  uploads_.emplace(question->upload, Upload{.writer = *std::move(writer), .last = steady_clock::now()});
+  co_return Answered(Result<>());
+}
+
+Task<Result<replog::BodyWriter>> Desk::TakePiece(const Question* question) {
+  auto earlier = uploads_.extract(question->upload);
+  replog::BodyWriter writer = earlier ? std::move(earlier.mapped().writer) : host_->store()->NewBody(question->need);
+  if (writer.size_bytes() != question->offset) co_return Error(Errc::kBusy, "a piece of the mail was lost on its way");
+  if (question->offset == 0) writer.Expect(question->mail.size());
+  CO_RETURN_IF_ERROR(co_await writer.Write(question->mail));
+  co_return writer;
+}
+
+Task<Result<replog::Body>> Desk::TakeMail(const Question* question) {
+  ASSIGN_OR_CO_RETURN(replog::BodyWriter writer, co_await TakePiece(question));
+  co_return co_await writer.Finish();
+}
+
+void Desk::DropUploads(steady_clock::duration silent_for) {
+  const auto before = steady_clock::now() - silent_for;
+  std::erase_if(uploads_, [before](const auto& row) { return row.second.last <= before; });
+}
+
+}  // namespace gateway

@@ -1,0 +1,36 @@
+#include "gateway/errand.h"
+
+#include <tuple>
+
+namespace gateway {
+
+namespace {
+
+constexpr std::size_t kHeadBytesMax = 32;
+
+auto HeadOf(wire::Of<Question> auto& question) {
+  return std::tie(question.call, question.is_repeat, question.need, question.upload, question.offset);
+}
+
+}  // namespace
+
+std::string Encode(const Question& question) {
+  std::string bytes;
+  bytes.reserve(kHeadBytesMax + question.mail.size() + question.arguments.size());
+  wire::Writer(bytes).PutAll(HeadOf(question));
+  base::Encoder(bytes).Text(question.mail);
+  bytes += question.arguments;
+  return bytes;
+}
+
+base::Result<Question> DecodeQuestion(std::string_view bytes) {
+  wire::Reader in(bytes);
+  Question question;
+  in.GetAll(HeadOf(question));
+  question.mail = in.Text();
+  question.arguments = in.Rest();
+  if (!in.ok()) return wire::Unreadable();
+  return question;
+}
+
+}  // namespace gateway

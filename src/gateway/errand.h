@@ -1,0 +1,55 @@
+// What stands around the arguments of a call on its way to another node, and around its answer.
+// docs/format/errands.md
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/result.h"
+#include "gateway/wire.h"
+
+namespace gateway {
+
+// As the number of a call: the question brings nothing but a piece of a large mail.
+inline constexpr std::uint8_t kPieceOfMail = 0;
+
+struct Question {
+  std::uint8_t call = kPieceOfMail;
+  bool is_repeat = false;  // An earlier attempt may have taken effect.
+  mffs::Need need = mffs::Need::kNew;
+  std::uint64_t upload = 0;  // Under which the earlier pieces of its mail came; 0: there are none.
+  std::uint64_t offset = 0;  // Of `mail` in the whole mail.
+  std::string_view mail;
+  std::string_view arguments;
+};
+std::string Encode(const Question& question);
+// It points into `bytes`. Errors: kUnsupported.
+base::Result<Question> DecodeQuestion(std::string_view bytes);
+
+// The first byte of an answer.
+enum class Verdict : char {
+  kAnswered = 0,  // What the call gave follows.
+  kNotLed = 1,    // Nothing was done.
+  kLeadLost = 2,  // The call failed, and the lead ended meanwhile: it may yet take effect.
+};
+
+template <class T>
+std::string Answered(const base::Result<T>& result) {
+  std::string answer(1, static_cast<char>(Verdict::kAnswered));
+  wire::Writer(answer).Put(result);
+  return answer;
+}
+
+inline std::string Refusal(base::Error error) {
+  return Answered(base::Result<>(std::move(error)));
+}
+
+// Whether the end of a lead can be the cause.
+inline bool IsOfLeads(const base::Error& error) {
+  return error.code() == base::Errc::kBusy || error.code() == base::Errc::kTimeout ||
+         error.code() == base::Errc::kClosed;
+}
+
+}  // namespace gateway

@@ -1,0 +1,52 @@
+#include "gateway/far_accounts.h"
+
+namespace gateway {
+
+std::optional<FarAccounts::Known> FarAccounts::Find(std::string_view address) const {
+  const base::SteadyTime now = clock_->SteadyNow();
+  return table_.With([&](const Table& table) -> std::optional<Known> {
+    const auto found = table.rows.find(address);
+    if (found == table.rows.end()) return std::nullopt;
+    const Row& row = found->second;
+    const bool holds = now < row.until && row.changes == table.changes.at(store::PartitionOf(row.known.id).value());
+    return holds ? std::optional(row.known) : std::nullopt;
+  });
+}
+
+std::optional<FarAccounts::Known> FarAccounts::FindOlder(std::string_view address) const {
+  return table_.With([address](const Table& table) {
+    const auto found = table.rows.find(address);
+    return found == table.rows.end() ? std::nullopt : std::optional(found->second.known);
+  });
+}
+
+std::uint64_t FarAccounts::Changes(replog::PartitionId partition) const {
+  return table_.With([partition](const Table& table) -> std::uint64_t {
+    return partition.value() < table.changes.size() ? table.changes[partition.value()] : 0;
+  });
+}
+
+void FarAccounts::Keep(const store::Account& account, std::uint64_t changes_before) {
+  const Row row{.known = {.id = account.id, .usage = account.usage, .own_quota = account.own_quota},
+                .until = clock_->SteadyNow() + kBelievedFor,
+                .changes = changes_before};
+  table_.With([&](Table& table) {
+    if (store::PartitionOf(account.id).value() >= table.changes.size()) return;
+    if (table.rows.size() >= kAccountsMax) table.rows.erase(table.victim.Find(table.rows));
+    table.rows.insert_or_assign(account.address, row);
+  });
+}
+
+void FarAccounts::AddUsage(std::string_view address, const store::Usage& more) {
+  table_.With([&](Table& table) {
+    if (const auto found = table.rows.find(address); found != table.rows.end()) found->second.known.usage += more;
+  });
+}
+
+void FarAccounts::Forget(replog::PartitionId partition) {
+  table_.With([partition](Table& table) {
+    if (partition.value() < table.changes.size()) table.changes[partition.value()] += 1;
+  });
+}
+
+}  // namespace gateway

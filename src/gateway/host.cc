@@ -1,0 +1,65 @@
+#include "gateway/host.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace gateway {
+
+using async::Task;
+using base::Result;
+using replog::PartitionId;
+
+std::vector<PartitionId> MailboxPartitions(const replog::Log& log) {
+  std::vector<PartitionId> all;
+  for (std::uint32_t number = 0; number < log.mailbox_partition_count(); ++number) all.emplace_back(number);
+  return all;
+}
+
+Task<Result<store::Delivered>> Host::DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin) {
+  // The store takes such a mail only for accounts whose room it has in memory.
+  for (const store::DeliveryTarget& target : delivery.targets) {
+    if (!store_->FindCachedAccount(target.address)) CO_RETURN_IF_ERROR(co_await store_->FindAccount(target.address));
+  }
+  co_return co_await store_->DeliverDirectly(std::move(delivery), std::move(origin));
+}
+
+// Its answer is still open: only who asks closes it.
+Task<Result<store::Delivered>> Host::DeliverUnlessDone(store::Delivery delivery, store::DeliveryOrigin origin) {
+  if (origin.mark.empty()) co_return base::Error(base::Errc::kTimeout, "nobody knows whether the mail was stored");
+  const PartitionId partition = store_->PartitionOf(delivery.targets.front().address);
+  // An entry that changes nothing: once it is committed, so is that of the first attempt, or it never will be.
+  CO_RETURN_IF_ERROR(co_await store_->CloseAnswers(partition, {}));
+  ASSIGN_OR_CO_RETURN(const std::vector<replog::OpenAnswer> open, co_await store_->OpenAnswers({partition}));
+  const auto first = std::ranges::find_if(open, [&](const replog::OpenAnswer& answer) {
+    return answer.accepted == delivery.internal_date && answer.mark == origin.mark;
+  });
+  if (first != open.end()) co_return store::Delivered{.entry = first->index, .refused = {}};
+  co_return co_await DeliverDirectly(std::move(delivery), std::move(origin));
+}
+
+Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms) {
+  co_await store_->WaitForChange(mailbox, modseq, std::chrono::milliseconds(timeout_ms));
+  co_return Result<>();
+}
+
+Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {
+  Share<store::Account> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
+  ASSIGN_OR_CO_RETURN(share.rows, co_await store_->ListAccountsOf(share.partitions, std::move(after), limit));
+  co_return share;
+}
+
+Task<Result<Share<replog::OpenAnswer>>> Host::OpenAnswers(Partitions partitions) {
+  Share<replog::OpenAnswer> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
+  // Mail of the node that served before may still be on its way.
+  for (const PartitionId partition : share.partitions) co_await leaders_->AwaitIdle(partition);
+  ASSIGN_OR_CO_RETURN(share.rows, co_await store_->OpenAnswers(share.partitions));
+  co_return share;
+}
+
+Host::Partitions Host::ReadableOf(Partitions partitions) const {
+  std::erase_if(partitions, [this](PartitionId one) { return !leaders_->IsHere(one) && !leaders_->ShowsOwnCopy(one); });
+  return partitions;
+}
+
+}  // namespace gateway

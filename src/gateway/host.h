@@ -1,0 +1,46 @@
+// Host: what a node does for the partitions that it leads, beside the calls of its store.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "gateway/leaders.h"
+#include "gateway/wire.h"
+#include "store/mail_store.h"
+
+namespace gateway {
+
+// All of them, ascending.
+std::vector<replog::PartitionId> MailboxPartitions(const replog::Log& log);
+
+// Thread: the engine's. Borrows store and leaders.
+class Host {
+ public:
+  using Partitions = std::vector<replog::PartitionId>;
+
+  Host(store::MailStore* store, Leaders* leaders) : store_(store), leaders_(leaders) {}
+
+  store::MailStore* store() const { return store_; }
+
+  // As the store's, for a session that may have looked its recipients up elsewhere.
+  async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
+  // The same unless an attempt whose answer was lost has delivered it, here or at an earlier leader.
+  async::Task<base::Result<store::Delivered>> DeliverUnlessDone(store::Delivery delivery, store::DeliveryOrigin origin);
+  async::Task<base::Result<>> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms);
+
+  // Of those of the partitions that can be read here.
+  async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,
+                                                                std::uint32_t limit);
+  async::Task<base::Result<Share<replog::OpenAnswer>>> OpenAnswers(Partitions partitions);
+
+ private:
+  Partitions ReadableOf(Partitions partitions) const;
+
+  store::MailStore* const store_;
+  Leaders* const leaders_;
+};
+
+}  // namespace gateway

@@ -1,0 +1,80 @@
+// Leaders: which node leads each mailbox partition, as far as this one was told; and the calls that are under way in
+// those that it leads itself.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/notifier.h"
+#include "base/id.h"
+#include "replog/types.h"
+
+namespace gateway {
+
+using NodeNumber = base::Id<struct NodeNumberTag, std::uint32_t>;
+inline constexpr NodeNumber kNobody{0};
+inline constexpr NodeNumber kThisNode{UINT32_MAX};
+
+// At first this node leads all partitions and serves, as one that is alone does.
+//
+// Thread: the engine's; IsHere() on any.
+class Leaders {
+ public:
+  // So long a call waits for a partition to have a leader, counted from when it lost the last one.
+  static constexpr std::chrono::seconds kUnledMax{5};
+
+  // `lost`: hears of each partition that this node no longer leads.
+  Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(replog::PartitionId)> lost);
+
+  // ---- What the cluster tells ----
+  // kNobody also while this node hands the partition over: then no call begins here.
+  void Set(replog::PartitionId partition, NodeNumber leader, bool has_copy);
+  // A node that serves no clients waits for no leader, and shows its own copies where it has them.
+  void SetServes(bool serves);
+  // Returns when no call is under way here, or after a second.
+  async::Task<void> AwaitIdle(replog::PartitionId partition);
+
+  // ---- What calls ask ----
+  std::uint32_t count() const { return static_cast<std::uint32_t>(rows_.size()); }
+  // Of a partition that there is not: nobody.
+  NodeNumber Of(replog::PartitionId partition) const;
+  bool IsHere(replog::PartitionId partition) const { return Of(partition) == kThisNode; }
+  bool ShowsOwnCopy(replog::PartitionId partition) const;
+  // Whether a leader may still come in time.
+  bool IsAwaited(replog::PartitionId partition) const;
+  async::Task<void> AwaitNews(std::chrono::milliseconds most) { return changed_.WaitFor(most); }
+
+  // A call that is under way here. The partition must be led here when it begins.
+  class Visit {
+   public:
+    Visit(Leaders* leaders, replog::PartitionId partition);
+    ~Visit();
+    Visit(const Visit&) = delete;
+    Visit& operator=(const Visit&) = delete;
+
+   private:
+    Leaders* leaders_;
+    replog::PartitionId partition_;
+  };
+
+ private:
+  struct Row {
+    std::atomic<std::uint32_t> leader{kThisNode.value()};
+    bool has_copy = true;
+    std::uint32_t visits = 0;
+    std::chrono::steady_clock::time_point unled_since;
+  };
+
+  std::vector<Row> rows_;
+  const std::function<void(replog::PartitionId)> lost_;
+  bool serves_ = true;
+  std::uint32_t awaiting_idle_ = 0;
+  async::Notifier changed_;
+  async::Notifier idle_;
+};
+
+}  // namespace gateway

@@ -1,0 +1,180 @@
+#include "gateway/router.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/random.h"
+#include "gateway/mail_parts.h"
+
+namespace gateway {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using replog::PartitionId;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+namespace {
+
+constexpr std::chrono::seconds kAttemptsMax{10};
+// News of leads comes sooner, as a rule. This is for a leader that has not yet heard it itself.
+constexpr milliseconds kBetweenAttempts{20};
+// Nobody tells the leader that a client has left its IDLE.
+constexpr milliseconds kWaitAtLeaderMax{30'000};
+
+Error Unled() {
+  return {Errc::kBusy, "no node of the cluster has this mailbox in its care now; see `posthorn cluster status`"};
+}
+
+Error InDoubt() {
+  return {Errc::kTimeout, "the node that had this mailbox in its care went away; look whether this took effect"};
+}
+
+bool Says(const Result<std::string>& answer, Verdict verdict) {
+  return answer && answer->starts_with(static_cast<char>(verdict));
+}
+
+// Takes the rows, and the partitions that they are of from those that are `left`.
+template <class Row>
+void TakeShare(Share<Row> share, Host::Partitions* left, std::vector<Row>* rows) {
+  std::erase_if(*left, [&](PartitionId one) { return std::ranges::binary_search(share.partitions, one); });
+  std::ranges::move(share.rows, std::back_inserter(*rows));
+}
+
+}  // namespace
+
+// Shared by who waits and by the question, which may outlive it.
+struct Router::Wait {
+  explicit Wait(async::Executor executor) : ended(executor) {}
+  async::Notifier ended;
+};
+
+Router::Router(World world)
+    : world_(std::move(world)),
+      leaders_(world_.executor, world_.log->mailbox_partition_count(),
+               [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
+      host_(world_.store, &leaders_),
+      desk_(&host_, &leaders_),
+      far_accounts_(world_.clock, leaders_.count()),
+      waits_(world_.executor, "waits at other nodes") {}
+
+Task<void> Router::Stop() {
+  co_await waits_.Stop();
+  desk_.DropUploads({});
+}
+
+// ---- One partition ----
+
+bool Router::IsForHere(const Errand& errand) const {
+  // The store says what is wrong with a call that names no partition.
+  if (errand.partition.value() >= leaders_.count() || leaders_.IsHere(errand.partition)) return true;
+  return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
+}
+
+Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
+  if (errand->end == steady_clock::time_point()) errand->end = steady_clock::now() + kAttemptsMax;
+  while (!IsForHere(*errand)) {
+    const NodeNumber leader = leaders_.Of(errand->partition);
+    if ((leader == kNobody && !leaders_.IsAwaited(errand->partition)) || steady_clock::now() > errand->end) {
+      co_return errand->is_repeat ? InDoubt() : Unled();
+    }
+    if (leader != kNobody) {
+      Result<std::string> answer = co_await Attempt(leader, errand);
+      if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);
+      const bool did_nothing = Says(answer, Verdict::kNotLed) || (!answer && answer.error().code() == Errc::kBusy);
+      if (!did_nothing && errand->nature >= Nature::kChanges) {
+        far_accounts_.Forget(errand->partition);
+        if (errand->nature == Nature::kChangesAgain) co_return InDoubt();
+        errand->is_repeat = true;
+      }
+    }
+    if (leaders_.Of(errand->partition) == leader) co_await leaders_.AwaitNews(kBetweenAttempts);
+  }
+  co_return std::nullopt;
+}
+
+Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* errand) {
+  Question question{.call = errand->call,
+                    .is_repeat = errand->is_repeat,
+                    .need = errand->mail.need,
+                    .mail = {},
+                    .arguments = errand->arguments};
+  const replog::Body* const body = errand->mail.body;
+  if (body != nullptr && body->size_bytes() > replog::BodyWriter::kPartBytes) {
+    return SendInPieces(leader, question, body);
+  }
+  std::string mail;
+  if (body != nullptr) {
+    for (const std::string_view piece : body->in_memory()) mail += piece;
+  }
+  question.mail = mail;
+  return world_.send(leader, Encode(question));
+}
+
+// One after the other, each a question of its own: so the calls of others pass in between.
+Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const replog::Body* body) {
+  Question piece{.need = question.need, .upload = base::SecureRandom64() | 1, .mail = {}, .arguments = {}};
+  while (piece.offset < body->size_bytes()) {
+    const auto bytes = co_await ReadParts(world_.log, body, piece.offset, replog::BodyWriter::kPartBytes);
+    if (!bytes || bytes->empty()) {
+      co_return Refusal(bytes ? Error(Errc::kCorrupt, "a mail in parts ends early") : bytes.error());
+    }
+    piece.mail = *bytes;
+    const Result<std::string> answer = co_await world_.send(leader, Encode(piece));
+    if (!answer) co_return Error(Errc::kBusy, answer.error().message());
+    // A refusal reads the same whatever the call would have given.
+    if (*answer != Answered(Result<>())) co_return answer;
+    piece.offset += bytes->size();
+  }
+  question.upload = piece.upload;
+  question.offset = piece.offset;
+  co_return co_await world_.send(leader, Encode(question));
+}
+
+// ---- All partitions ----
+
+// Each round asks the leader of the first partition that is left, which answers for all that it has.
+Task<Result<std::vector<store::Account>>> Router::ListAccounts(std::string after, std::uint32_t limit) {
+  std::vector<store::Account> accounts;
+  for (Host::Partitions left = MailboxPartitions(*world_.log); !left.empty();) {
+    ASSIGN_OR_CO_RETURN(Share<store::Account> share, co_await Ask<call::ListAccounts>({left, after, limit}));
+    TakeShare(std::move(share), &left, &accounts);
+  }
+  std::ranges::sort(accounts, {}, &store::Account::address);
+  if (accounts.size() > limit) accounts.resize(limit);
+  co_return accounts;
+}
+
+Task<Result<std::vector<replog::OpenAnswer>>> Router::OpenAnswers() {
+  std::vector<replog::OpenAnswer> answers;
+  Host::Partitions left = MailboxPartitions(*world_.log);
+  std::erase_if(left, [this](PartitionId partition) { return leaders_.Of(partition) == kNobody; });
+  while (!left.empty()) {
+    ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await Ask<call::OpenAnswers>({left}));
+    TakeShare(std::move(share), &left, &answers);
+  }
+  co_return answers;
+}
+
+// ---- Waits ----
+
+Task<void> Router::WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, milliseconds timeout) {
+  if (leaders_.IsHere(store::PartitionOf(mailbox))) {
+    co_return co_await world_.store->WaitForChange(mailbox, modseq, timeout);
+  }
+  const auto wait = std::make_shared<Wait>(world_.executor);
+  waits_.Spawn(WaitAtLeader(mailbox, modseq, std::min(timeout, kWaitAtLeaderMax), wait));
+  co_await wait->ended.WaitFor(timeout);
+}
+
+Task<void> Router::WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq, milliseconds timeout,
+                                std::shared_ptr<Wait> wait) {
+  const auto timeout_ms = static_cast<std::uint32_t>(std::max<milliseconds::rep>(timeout.count(), 0));
+  // What went wrong the caller learns from its next call.
+  base::Ignore(co_await Ask<call::WaitForChange>({mailbox, modseq, timeout_ms}));
+  wait->ended.NotifyAll();
+}
+
+}  // namespace gateway

@@ -1,0 +1,142 @@
+// Router: brings each call to the node that leads its partition, be it this one.
+// docs/decisions/0085-mailboxes-on-many-nodes.md
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "gateway/calls.h"
+#include "gateway/desk.h"
+#include "gateway/errand.h"
+#include "gateway/far_accounts.h"
+#include "gateway/host.h"
+#include "gateway/leaders.h"
+#include "replog/log.h"
+#include "store/mail_store.h"
+
+namespace gateway {
+
+// A call waits while its partition changes hands, and is made again at the next leader where that does no harm. So its
+// caller sees neither where a mailbox lies nor that it moves.
+//
+// Thread: the engine's, but where said. Borrows log, store and clock. Stop() before destruction, and before the log's.
+// Errors of every call, beside its own: kBusy (nobody leads; nothing was done), kTimeout (nobody knows what became of
+// it).
+class Router {
+ public:
+  // Gives what the Desk of that node answers. Errors: kBusy (it was not asked); after any other it may have been.
+  using Send = std::function<async::Task<base::Result<std::string>>(NodeNumber node, std::string question)>;
+  struct World {
+    async::Executor executor;
+    replog::Log* log = nullptr;
+    store::MailStore* store = nullptr;
+    const base::Clock* clock = nullptr;
+    Send send;
+  };
+
+  explicit Router(World world);
+  async::Task<void> Stop();
+
+  Leaders& leaders() { return leaders_; }
+  Desk& desk() { return desk_; }
+  // From any thread.
+  const FarAccounts& far_accounts() const { return far_accounts_; }
+  bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
+  void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
+
+  template <class Call>
+  async::Task<typename Call::Answer> Ask(typename Call::Arguments arguments);
+
+  // As in store::MailStore, of all partitions.
+  async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
+  // Without those that nobody leads.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
+  // Ends with its caller.
+  async::Task<void> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
+
+ private:
+  // A call, over all its attempts.
+  struct Errand {
+    replog::PartitionId partition;
+    std::uint8_t call = 0;
+    Nature nature = Nature::kReads;
+    call::Mail mail;
+    std::string arguments{};
+    bool is_repeat = false;
+    std::chrono::steady_clock::time_point end{};  // Of its attempts.
+  };
+  struct Wait;
+
+  bool IsForHere(const Errand& errand) const;
+  // Nothing: it is for this node by now.
+  async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
+  async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const Errand* errand);
+  async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const replog::Body* body);
+  async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout,
+                                 std::shared_ptr<Wait> wait);
+  template <class Call>
+  void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
+             std::uint64_t changes_before);
+
+  const World world_;
+  Leaders leaders_;
+  Host host_;
+  Desk desk_;
+  FarAccounts far_accounts_;
+  std::atomic<bool> others_lack_scram_keys_{false};
+  async::TaskGroup waits_;
+};
+
+template <class Call>
+async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments arguments) {
+  Errand errand{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
+                .call = call::NumberOf<Call>(),
+                .nature = Call::nature,
+                .mail = call::MailIn(&arguments)};
+  while (!IsForHere(errand)) {
+    if (errand.arguments.empty()) wire::Writer(errand.arguments).PutAll(arguments);
+    const std::uint64_t changes = far_accounts_.Changes(errand.partition);
+    ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&errand));
+    if (!said) continue;
+    typename Call::Answer answer;
+    wire::Reader in(std::string_view(*said).substr(1));
+    in.Get(answer);
+    if (!in.AtEnd()) co_return wire::Unreadable();
+    Learn<Call>(arguments, answer, errand, changes);
+    co_return answer;
+  }
+  std::optional<Leaders::Visit> visit;
+  if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) visit.emplace(&leaders_, errand.partition);
+  co_return co_await Call::Make(&host_, errand.is_repeat, &arguments);
+}
+
+template <class Call>
+void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
+                   std::uint64_t changes_before) {
+  if constexpr (std::is_same_v<Call, call::FindAccount>) {
+    if (answer) far_accounts_.Keep(*answer, changes_before);
+  } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
+    if (!answer) return far_accounts_.Forget(errand.partition);
+    const auto& delivery = std::get<store::Delivery>(arguments);
+    for (const store::DeliveryTarget& target : delivery.targets) {
+      far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
+    }
+  } else if constexpr (Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::CloseAnswers>) {
+    far_accounts_.Forget(errand.partition);
+  }
+}
+
+}  // namespace gateway

@@ -1,0 +1,226 @@
+// Two nodes with a store each: the near one asks, and the far one leads all partitions.
+#include "gateway/router.h"
+
+#include <deque>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "async/deadline.h"
+#include "gateway/client.h"
+#include "store/inbox_testing.h"
+#include "store/testing.h"
+
+namespace gateway {
+namespace {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using replog::PartitionId;
+using ::testing::ElementsAre;
+
+constexpr NodeNumber kFar{2};
+constexpr const char* kAnn = "ann@example.test";
+
+// What becomes of a question.
+enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost };
+
+class RouterTest : public testing::Test {
+ protected:
+  RouterTest() {
+    for (const PartitionId partition : MailboxPartitions(near_.log())) router_.leaders().Set(partition, kFar, false);
+    account_ = far_.AddAccount(kAnn).id;
+    inbox_ = far_.Do(far_.store().FindMailbox(account_, "INBOX")).id;
+  }
+  ~RouterTest() override {
+    near_.Run(router_.Stop());
+    far_.Run(far_router_.Stop());
+  }
+
+  Result<store::Delivered> DeliverText(const std::string& text) {
+    store::Delivery delivery;
+    delivery.internal_date = base::WallTimeOf(++mails_);
+    delivery.targets.push_back({.address = kAnn, .delivery_id = {}, .prefix = ""});
+    delivery.body = near_.MakeBody(text);
+    store::DeliveryOrigin origin;
+    origin.mark = "the same for equal mails";
+    return near_.Run(client_.DeliverDirectly(std::move(delivery), std::move(origin)));
+  }
+  std::vector<std::string> Inbox() { return store::MailsOfInbox(far_, account_); }
+  PartitionId partition() const { return store::PartitionOf(account_); }
+
+  static Router::World WorldOf(store::TestNode* node, Router::Send send) {
+    return {node->executor(), &node->log(), &node->store(), &node->clock(), std::move(send)};
+  }
+  Task<Result<std::string>> Send(std::string question) {
+    const Fate fate = fates_.empty() ? Fate::kAnswered : fates_.front();
+    if (!fates_.empty()) fates_.pop_front();
+    if (fate == Fate::kNotSent) co_return Error(Errc::kBusy, "no link");
+    if (fate == Fate::kQuestionLost) co_return Error(Errc::kClosed, "the link has ended");
+    questions_.push_back(question);
+    last_answer_ = far_.Run(far_router_.desk().Answer(std::move(question)));
+    if (fate == Fate::kAnswerLost) co_return Error(Errc::kClosed, "the link has ended");
+    co_return last_answer_;
+  }
+
+  Task<void> LeadWhenAsked() {
+    while (questions_.empty()) co_await async::Sleep(std::chrono::milliseconds(1));
+    far_router_.leaders().Set(partition(), kThisNode, true);
+  }
+
+  store::TestNode near_;
+  store::TestNode far_;
+  Router router_{WorldOf(&near_, [this](NodeNumber, std::string question) { return Send(std::move(question)); })};
+  Router far_router_{WorldOf(&far_, nullptr)};
+  Client client_{{.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router_}};
+  store::AccountId account_;
+  store::MailboxId inbox_;
+  std::deque<Fate> fates_;  // Of the next ones.
+  std::vector<std::string> questions_;
+  std::string last_answer_;
+  std::int64_t mails_ = 0;
+};
+
+TEST_F(RouterTest, MailOfAnySizeLiesAtTheLeaderAndIsReadFromThere) {
+  const std::uint64_t near_bytes = near_.volume().Status().space.live_bytes;
+  std::vector<std::string> texts;
+  for (const std::size_t bytes : {100u, replog::BodyWriter::kPartBytes, 3 * replog::BodyWriter::kPartBytes + 9}) {
+    std::string& text = texts.emplace_back();
+    while (text.size() < bytes) text += std::to_string(text.size());
+    text.resize(bytes);
+    ASSERT_TRUE(DeliverText(text).has_value());
+    const auto uid = static_cast<std::uint32_t>(texts.size());
+    EXPECT_TRUE(near_.Do(client_.ReadMessage(inbox_, uid, 0, 1u << 20)) == text) << bytes;
+  }
+  EXPECT_EQ(near_.volume().Status().space.live_bytes, near_bytes);
+}
+
+TEST_F(RouterTest, WhatAClientSeesOfAMailboxIsWhatTheLeaderHas) {
+  const store::Flags flags{.system = store::Flags::kSeen, .keywords = {"work"}};
+  for (const char* const text : {"one", "two", "three"}) {
+    near_.Do(client_.Append(inbox_, flags, base::WallTimeOf(7), near_.MakeBody(text)));
+  }
+  EXPECT_THAT(near_.Do(client_.Expunge(inbox_, {2}, false)), ElementsAre(2));
+  const store::MailboxListing listing = near_.Do(client_.FindMailboxWithUids(account_, "INBOX"));
+  EXPECT_THAT(listing.uids.All(), ElementsAre(1, 3));
+  EXPECT_THAT(listing.mailbox.keywords, ElementsAre("work"));
+  const store::Message last = near_.Do(client_.ListMessages(inbox_, 3, 3, 1)).at(0);
+  EXPECT_EQ(std::tuple(last.flags, last.internal_date, last.size_bytes), std::tuple(flags, base::WallTimeOf(7), 5U));
+  EXPECT_THAT(near_.Do(client_.ChangesSince(inbox_, last.modseq)).expunged, ElementsAre(2));
+  EXPECT_EQ(near_.Run(client_.FindMailbox(account_, "none")).error().code(), Errc::kNotFound);
+}
+
+TEST_F(RouterTest, AMailWhoseQuestionOrAnswerWasLostIsThereOnceAndAnEqualOneToo) {
+  for (const Fate fate : {Fate::kAnswerLost, Fate::kQuestionLost, Fate::kNotSent}) {
+    const std::size_t before = Inbox().size();
+    fates_ = {fate, fate};
+    ASSERT_TRUE(DeliverText("equal").has_value());
+    EXPECT_EQ(Inbox().size(), before + 1) << static_cast<int>(fate);
+  }
+}
+
+TEST_F(RouterTest, WhatWouldBeDoneTwiceIsNotAskedAgainUnlessNothingWasDone) {
+  const auto append = [this] { return near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody("text"))); };
+  fates_ = {Fate::kAnswerLost};
+  EXPECT_EQ(append().error().code(), Errc::kTimeout);
+  fates_ = {Fate::kNotSent};
+  EXPECT_TRUE(append().has_value());
+  EXPECT_EQ(Inbox().size(), 2U);
+}
+
+TEST_F(RouterTest, ACallWaitsWhileItsPartitionChangesHands) {
+  far_router_.leaders().Set(partition(), kNobody, true);
+  async::TaskGroup tasks(near_.executor(), "test");
+  tasks.Spawn(LeadWhenAsked());
+  EXPECT_TRUE(near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody("text"))).has_value());
+  near_.Run(tasks.Stop());
+  EXPECT_GT(questions_.size(), 1U);
+  EXPECT_EQ(Inbox().size(), 1U);
+}
+
+TEST_F(RouterTest, OnlyANodeThatServesNobodyShowsItsOwnCopy) {
+  near_.AddAccount("own@example.test");
+  const PartitionId own = near_.store().PartitionOf("own@example.test");
+  router_.leaders().Set(own, kFar, true);
+  EXPECT_EQ(near_.Run(client_.FindAccount("own@example.test")).error().code(), Errc::kNotFound);
+  EXPECT_FALSE(client_.FindKnownAccount("own@example.test").has_value());
+  router_.leaders().SetServes(false);
+  EXPECT_TRUE(near_.Run(client_.FindAccount("own@example.test")).has_value());
+  router_.leaders().Set(own, kNobody, false);
+  EXPECT_EQ(near_.Run(client_.FindAccount("own@example.test")).error().code(), Errc::kBusy);
+}
+
+TEST_F(RouterTest, AccountsAreListedAsTheirLeadersHaveThem) {
+  const PartitionId here(1);
+  router_.leaders().Set(here, kThisNode, true);
+  far_router_.leaders().Set(here, kNobody, true);
+  std::vector<std::string> expected{kAnn};
+  for (char letter = 'b'; letter < 'n'; ++letter) {
+    const std::string address = fmt::format("{}@example.test", letter);
+    const bool is_here = near_.store().PartitionOf(address) == here;
+    (is_here ? near_ : far_).AddAccount(expected.emplace_back(address));
+  }
+  // What lies in a trash counts for nothing.
+  for (int number = 0; number < 12; ++number) {
+    const std::string address = fmt::format("a{}@example.test", number);
+    (near_.store().PartitionOf(address) == here ? far_ : near_).AddAccount(address);
+  }
+  std::vector<std::string> listed;
+  for (const store::Account& account : near_.Do(client_.ListAccounts("", 10))) listed.push_back(account.address);
+  expected.resize(10);
+  EXPECT_EQ(listed, expected);
+}
+
+TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarAsWasDelivered) {
+  near_.Do(client_.SetQuota(kAnn, {.bytes = 10}));
+  EXPECT_FALSE(client_.FindKnownAccount(kAnn).has_value());
+  near_.Do(client_.FindAccount(kAnn));
+  EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
+  ASSERT_TRUE(DeliverText("7 bytes").has_value());
+  EXPECT_TRUE(client_.SurelyHasRoom(kAnn, 3));
+  EXPECT_FALSE(client_.HasRoom(kAnn, 4));
+  EXPECT_FALSE(client_.IsTooLarge(kAnn, 10));
+  EXPECT_TRUE(client_.IsTooLarge(kAnn, 11));
+  near_.Do(client_.Expunge(inbox_, {1}, false));
+  EXPECT_TRUE(client_.HasRoom(kAnn, 4));
+  near_.Do(client_.FindAccount(kAnn));
+  near_.clock().Advance(FarAccounts::kBelievedFor);
+  EXPECT_FALSE(client_.FindKnownAccount(kAnn).has_value());
+}
+
+TEST_F(RouterTest, ALargeMailOfWhichAPieceWasLostBeginsAnewAndLeavesNothingBehind) {
+  const std::string text(3 * replog::BodyWriter::kPartBytes, 'x');
+  fates_ = {Fate::kAnswered, Fate::kAnswered, Fate::kAnswerLost};
+  ASSERT_TRUE(near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).has_value());
+  EXPECT_TRUE(Inbox() == std::vector{text});
+  far_router_.desk().DropUploads({});
+  far_.Do(far_.volume().Checkpoint());
+  EXPECT_LT(far_.volume().Status().space.live_bytes, text.size() + 100'000);
+}
+
+TEST_F(RouterTest, NoQuestionThatIsCutShortOrTooLongDoesAnything) {
+  ASSERT_TRUE(DeliverText("text").has_value());
+  const std::string whole = questions_.at(0);
+  for (std::size_t size = 0; size <= whole.size(); ++size) {
+    const std::string question = size < whole.size() ? whole.substr(0, size) : whole + '\0';
+    EXPECT_EQ(far_.Run(far_router_.desk().Answer(question)), Refusal(wire::Unreadable())) << size;
+  }
+  EXPECT_EQ(Inbox().size(), 1U);
+}
+
+// Nodes of different programs must agree on them.
+TEST_F(RouterTest, TheBytesOfACallAndOfItsAnswerStayAsTheyAre) {
+  const auto hex = [](const std::string& bytes) { return fmt::format("{:02x}", fmt::join(base::AsBytes(bytes), "")); };
+  EXPECT_EQ(call::NumberOf<call::FindOrigins>(), 42);
+  near_.Do(client_.Append(inbox_, {.system = 1, .keywords = {"k"}}, base::WallTimeOf(2), near_.MakeBody("m")));
+  EXPECT_EQ(hex(questions_.at(0)), "1e00000000016d81808080300101016b0200000000000000");
+  near_.Do(client_.ListMessages(inbox_, 1, 1, 1));
+  EXPECT_EQ(hex(last_answer_), "0001010102000101016b02000000000000000100000301");
+}
+
+}  // namespace
+}  // namespace gateway

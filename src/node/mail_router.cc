@@ -1,0 +1,60 @@
+#include "node/mail_router.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "gateway/router.h"
+#include "node/cluster.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+using replog::PartitionId;
+
+async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeNumber node, std::string question) {
+  cluster::member::Member* const member = parts->cluster->member();
+  if (member == nullptr) co_return base::Error(base::Errc::kBusy, "this node has no part in its cluster yet");
+  co_return co_await member->AskOfMailboxes(raft::NodeId(node.value()), std::move(question));
+}
+
+void NoteLeader(Node::Parts* parts, PartitionId partition, raft::NodeId leader, bool has_copy) {
+  const bool is_here = leader == parts->replicas->node();
+  parts->router->leaders().Set(partition, is_here ? gateway::kThisNode : gateway::NodeNumber(leader.value()), has_copy);
+}
+
+}  // namespace
+
+void MakeRouter(Node::Parts* parts) {
+  if (!MayHavePartInCluster(parts->config)) return;
+  parts->router = std::make_unique<gateway::Router>(gateway::Router::World{.executor = parts->executor(),
+                                                                           .log = parts->log.get(),
+                                                                           .store = parts->store.get(),
+                                                                           .clock = parts->world.clock,
+                                                                           .send = std::bind_front(SendTo, parts)});
+  if (parts->replicas != nullptr) AwaitLeaders(parts);
+}
+
+void AwaitLeaders(Node::Parts* parts) {
+  gateway::Leaders& leaders = parts->router->leaders();
+  leaders.SetServes(false);
+  for (const PartitionId partition : gateway::MailboxPartitions(*parts->log)) {
+    leaders.Set(partition, gateway::kNobody, parts->replicas->EndOf(partition).has_value());
+  }
+}
+
+cluster::member::Mailboxes MailboxesOf(Node::Parts* parts) {
+  gateway::Router* const router = parts->router.get();
+  store::MailStore* const store = parts->store.get();
+  return {.led_by = std::bind_front(NoteLeader, parts),
+          .await_calls = [router](PartitionId partition) { return router->leaders().AwaitIdle(partition); },
+          .answer = [router](std::string question) { return router->desk().Answer(std::move(question)); },
+          .take_up_work = [store] { return store->TakeUpWork(); },
+          .raise_ids = [store](PartitionId partition) { return store->RaiseIds(partition); },
+          .lack_scram_keys = [store] { return store->AccountsWithoutScramKeys() > 0; },
+          .others_lack_scram_keys = [router](bool lack) { router->SetOthersLackScramKeys(lack); }};
+}
+
+}  // namespace node
