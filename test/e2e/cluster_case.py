@@ -21,6 +21,7 @@ from cluster_nodes import ANY_PORTS, ClusterNode
 
 ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
 PATIENCE = 120
+ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
 class ClusterCase(unittest.TestCase):
@@ -142,6 +143,6 @@ class ClusterCase(unittest.TestCase):
 
 
 def run_cluster_tests():
-    if not os.path.exists(os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")):
+    if not os.path.exists(ENGINE):
         skip("the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again")
     run_tests()

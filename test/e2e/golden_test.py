@@ -14,7 +14,7 @@ import shutil
 import subprocess
 import unittest
 
-from cluster_test import ENGINE
+from cluster_case import ENGINE
 from filter_learning_test import User, parcel
 from filter_test import ALICE, GOOD, mails, send
 from golden_state import REPORTS, formats_of, rows, state_of

@@ -27,6 +27,9 @@ from posthorn_node import ROOT, Node, message, wait_until
 from remote_server import RemoteServer
 from transfer_test import Maildir
 
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import ANY_PORTS, ClusterNode
+
 GOLDEN = os.path.join(ROOT, "test/golden/nodes")
 DORA = "dora.sauer@example.test"  # In partition 0, where the site's values are.
 PORT_OF_NOBODY = 9
@@ -260,11 +263,28 @@ def uids_of(node, account, subject):
 
 
 def found(node):
-    """A cluster of one node, and a token for the next one."""
+    """The last node of a cluster of four, with copies that it gave up and got again, and a token for the next one."""
+    def is_settled():
+        status = json.loads(node.run("cluster", "status", "--json").stdout)
+        return status["partitions"]["settled"] == status["partitions"]["all"] and all(row.get("copies") for row in status["nodes"])
+
+    node.change_config('cluster.listen = ["127.0.0.1:0"]', 'cluster.listen = ["127.0.0.1:7770"]')
     node.start()
     node.run("cluster", "init")
-    node.run("cluster", "token")
     send(node, message("at the first node"))
+    with contextlib.ExitStack() as stack:
+        for number in (2, 3, 4):
+            other = ClusterNode(number, os.path.join(node.folder, str(number)), ANY_PORTS, volume_size="256MiB")
+            other.start()
+            stack.callback(other.kill)
+            other.ask("join", "127.0.0.1:7770", "--token", json.loads(node.run("cluster", "token", "--json").stdout)["token"])
+        wait_until(is_settled, "that the copies are spread", seconds=120)
+        node.run("cluster", "remove", "4", "--yes")
+        wait_until(is_settled, "that all are back", seconds=120)
+    wait_until(lambda: node.run("cluster", "status", "--json").stdout.count('"is_linked":true') == 1, "that it misses the others")
+    node.run("cluster", "force", "--yes")
+    node.run("cluster", "token")
+    send(node, message("at the last node"))
 
 
 def write_backup(name, node):
