@@ -61,6 +61,37 @@ TEST_F(ReplicasTest, GivesANewMemberTheStateThatLiesBeforeTheLog) {
   for (const auto& [index, mail] : mails) ExpectMail(rig, 2, index, mail);
 }
 
+TEST_F(ReplicasTest, MailsForANewMemberAreReadManyAtATime) {
+  for (const bool is_in_snapshot : {false, true}) {
+    SCOPED_TRACE(is_in_snapshot);
+    ClusterRig rig = Make(2);
+    rig.Found(kBox, {1});
+    std::map<Index, std::string> mails;
+    for (std::size_t i = 0; i < 40; ++i) mails[PutNow(rig, kBox, "mail", MailText(i, 70'000))] = MailText(i, 70'000);
+    if (is_in_snapshot) ASSERT_TRUE(rig.Run(rig.at(1).log->SnapshotNow(kBox)).has_value());
+    rig.CutPower(1);
+    rig.Start(1);
+    rig.AwaitLeader(kBox);
+    // But for the first, which may be that of the snapshot.
+    mffs::SimDevice& disk = *rig.at(1).device;
+    disk.Plant({.kind = mffs::PlantedFault::Kind::kHang,
+                .on = mffs::SimOperation::kRead,
+                .skip = 1,
+                .times = mffs::PlantedFault::kAlways});
+
+    const raft::MemberId learner{raft::NodeId(2), 1};
+    ASSERT_TRUE(rig.Run(rig.at(2).replicas->Join(kBox, learner)).has_value());
+    std::optional<base::Result<>> changed;
+    async::TaskGroup tasks(rig.executor(), "change");
+    tasks.Spawn(rig.Change(1, kBox, {{raft::MemberChange::Kind::kLearner, learner}}, &changed));
+    EXPECT_TRUE(rig.RunUntil([&] { return disk.hanging() >= 4; })) << disk.hanging();
+    disk.Unhang();
+    EXPECT_TRUE(rig.RunUntil([&] { return changed && rig.at(2).keeper->states[kBox].kept.size() == mails.size(); }));
+    rig.Run(tasks.Stop());
+    for (const auto& [index, mail] : mails) ExpectMail(rig, 2, index, mail);
+  }
+}
+
 TEST_F(ReplicasTest, ANewMemberIsBehindUntilItHasAllAndALateSnapshotDoesNotCutItOff) {
   ClusterRig rig = Make(2);
   rig.Found(kBox, {1});

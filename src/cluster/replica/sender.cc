@@ -1,8 +1,10 @@
 #include "cluster/replica/sender.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
+#include "async/side_by_side.h"
 #include "base/bytes.h"
 #include "cluster/replica/replicas.h"
 #include "replog/format.h"
@@ -19,9 +21,20 @@ namespace {
 // Of mail that waits in memory for one lane.
 constexpr std::uint64_t kHeldBytesMax = 4u << 20;
 constexpr std::uint64_t kReadBytes = 256u << 10;
+// On a busy disk each read waits behind the writes. One after the other they would never catch up with those.
+constexpr std::size_t kReadsAtOnce = 32;
+constexpr std::size_t kParcelsAhead = 256;
 constexpr std::size_t kGatheredBytes = 32u << 10;
 // More packets than that are of no use: the group sends them again when the node has caught up.
 constexpr std::size_t kParcelsMax = 4096;
+
+PartitionId PartitionOf(const raft::Packet& packet) {
+  return PartitionId(packet.group.value());
+}
+
+replog::Index IndexAt(const raft::Packet& packet, std::size_t at) {
+  return replog::Index(packet.message.index.value() + 1 + at);
+}
 
 }  // namespace
 
@@ -82,7 +95,9 @@ Task<Result<>> Sender::Send(Parcel parcel) {
   Encode(parcel.packet, block);
   GatherBlock(block);
   if (parcel.loads.empty()) CO_RETURN_IF_ERROR(co_await SendEntries(&parcel));
-  for (Load& load : parcel.loads) {
+  for (std::size_t i = 0; i < parcel.loads.size(); ++i) {
+    if (i % kReadsAtOnce == 0) co_await ReadSmallMails(std::span(parcel.loads).subspan(i));
+    Load load = std::move(parcel.loads[i]);
     Gather(load);
     if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(std::move(load)));
   }
@@ -92,15 +107,19 @@ Task<Result<>> Sender::Send(Parcel parcel) {
 
 Task<Result<>> Sender::SendEntries(Parcel* parcel) {
   const raft::Message& message = parcel->packet.message;
-  const PartitionId partition(parcel->packet.group.value());
   for (std::size_t i = 0; i < message.entries.size(); ++i) {
     if (message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
-    const replog::Index index(message.index.value() + 1 + i);
-    std::optional<Load> load = InMemory(partition, index, message.entries[i].term, std::move(parcel->entries[i]));
-    if (!load) {
-      CO_RETURN_IF_ERROR(co_await SendGathered());
-      load = co_await Read(partition, index, message.entries[i].term);
+    std::optional<Load> load;
+    if (!parcel->read.contains(i)) {
+      if (replog::ReplicaEntryPtr entry = InMemory(*parcel, i)) {
+        load = FromMemory(HeldEntry(std::move(entry)));
+        parcel->entries[i] = {};
+      } else {
+        CO_RETURN_IF_ERROR(co_await SendGathered());
+        co_await ReadFrom(parcel, i);
+      }
     }
+    if (!load) load = std::move(parcel->read.extract(i).mapped());
     Gather(*load);
     if (load->text.state == EntryText::State::kGone) break;
     if (IsDue(*load)) CO_RETURN_IF_ERROR(co_await SendWithParts(*std::move(load)));
@@ -118,21 +137,59 @@ Task<Result<>> Sender::SendWithParts(Load load) {
   co_return Result<>();
 }
 
-std::optional<Sender::Load> Sender::InMemory(PartitionId partition, replog::Index index, raft::Term term,
-                                             HeldEntry held) {
-  if (held.get() == nullptr) held = HeldEntry(log_->replicas().Find(partition, index));
-  const replog::ReplicaEntry* const entry = held.get().get();
-  if (entry == nullptr || entry->pending.head.empty() || entry->pending.term.value() != term.value()) return {};
-  return FromMemory(std::move(held));
+replog::ReplicaEntryPtr Sender::InMemory(const Parcel& parcel, std::size_t at) const {
+  const raft::Packet& packet = parcel.packet;
+  replog::ReplicaEntryPtr entry = parcel.entries[at].get();
+  if (entry == nullptr) entry = log_->replicas().Find(PartitionOf(packet), IndexAt(packet, at));
+  const bool is_it = entry != nullptr && !entry->pending.head.empty() &&
+                     entry->pending.term.value() == packet.message.entries[at].term.value();
+  return is_it ? entry : nullptr;
 }
 
-Task<Sender::Load> Sender::Read(PartitionId partition, replog::Index index, raft::Term term) {
-  Result<replog::StoredEntry> stored = co_await log_->replicas().Read(partition, index);
-  if (stored.has_value() && stored->term.value() == term.value()) co_return FromDisk(*std::move(stored));
-  // Replaced or released since the engine spoke of it: it will ask again.
-  Load gone;
-  gone.text.state = EntryText::State::kGone;
-  co_return gone;
+// Parcels that wait stay where they are meanwhile: only Run() takes one out.
+Task<void> Sender::ReadFrom(Parcel* parcel, std::size_t first) {
+  std::vector<Task<void>> reads;
+  reads.push_back(Read(&parcel->packet, first, &parcel->read[first]));
+  const auto add = [&](Parcel& one, std::size_t from) {
+    for (std::size_t i = from; i < one.entries.size() && reads.size() < kReadsAtOnce; ++i) {
+      const bool is_plain = one.packet.message.entries[i].kind == raft::Entry::Kind::kPlain;
+      if (!is_plain || one.read.contains(i) || InMemory(one, i) != nullptr) continue;
+      reads.push_back(Read(&one.packet, i, &one.read[i]));
+    }
+  };
+  // Not as long as some that were read wait: they take memory.
+  const auto near = parcels_ | std::views::take(kParcelsAhead);
+  if (parcel->read.size() == 1 && std::ranges::all_of(near, [](const Parcel& one) { return one.read.empty(); })) {
+    add(*parcel, first + 1);
+    for (Parcel& next : near) add(next, 0);
+  }
+  co_await async::SideBySide(std::move(reads));
+}
+
+Task<void> Sender::Read(const raft::Packet* packet, std::size_t at, Load* load) {
+  Result<replog::StoredEntry> stored = co_await log_->replicas().Read(PartitionOf(*packet), IndexAt(*packet, at));
+  if (stored.has_value() && stored->term.value() == packet->message.entries[at].term.value()) {
+    *load = FromDisk(*std::move(stored));
+  } else {
+    // Replaced or released since the engine spoke of it: it will ask again.
+    load->text.state = EntryText::State::kGone;
+  }
+}
+
+Task<void> Sender::ReadSmallMails(std::span<Load> loads) {
+  std::vector<Task<void>> reads;
+  for (Load& load : loads.first(std::min(loads.size(), kReadsAtOnce))) {
+    if (load.HasParts() && load.body.size_bytes <= kReadBytes) reads.push_back(ReadMail(&load));
+  }
+  co_await async::SideBySide(std::move(reads));
+}
+
+// What does not come whole is left to SendParts(), which tells why.
+Task<void> Sender::ReadMail(Load* load) {
+  Result<std::string> mail = co_await log_->ReadBody(load->body, 0, kReadBytes);
+  if (!mail.has_value() || mail->size() != load->body.size_bytes) co_return;
+  load->mail = *std::move(mail);
+  load->body = {};
 }
 
 Sender::Load Sender::FromMemory(HeldEntry held) {

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +70,7 @@ class Sender {
     std::vector<HeldEntry> entries;
     std::vector<Load> loads;  // Instead of them.
     std::uint64_t held_bytes = 0;
+    std::map<std::size_t, Load> read{};  // Of the entries, by their places.
   };
 
   async::Task<base::Result<>> Send(Parcel parcel);
@@ -76,8 +79,13 @@ class Sender {
   bool IsDue(const Load& load) const;
   // What is gathered, and the parts of its mail.
   async::Task<base::Result<>> SendWithParts(Load load);
-  std::optional<Load> InMemory(replog::PartitionId partition, replog::Index index, raft::Term term, HeldEntry held);
-  async::Task<Load> Read(replog::PartitionId partition, replog::Index index, raft::Term term);
+  replog::ReplicaEntryPtr InMemory(const Parcel& parcel, std::size_t at) const;
+  // That entry and some behind it, also of later parcels, into Parcel::read.
+  async::Task<void> ReadFrom(Parcel* parcel, std::size_t first);
+  async::Task<void> Read(const raft::Packet* packet, std::size_t at, Load* load);
+  // The first few, into Load::mail.
+  async::Task<void> ReadSmallMails(std::span<Load> loads);
+  async::Task<void> ReadMail(Load* load);
   Load FromMemory(HeldEntry held);
   Load FromDisk(replog::StoredEntry stored);
   void LookForMail(const std::vector<replog::Extent>& parts, Load* load);
