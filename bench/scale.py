@@ -21,7 +21,7 @@ import sys
 import threading
 import time
 import urllib.request
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
@@ -33,7 +33,7 @@ SIZE = 4096
 SOURCES = 4  # Each ends its sessions after a mail to each account, while the others go on.
 SESSIONS = 100  # Of each.
 WARM_UP = 3
-SLOW_WARM_UP = 60  # For the cluster to find the slow disks, and to do without them.
+SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to do without them.
 COUNTS = (3, 4, 6, 8)
 GROWTH_BAR = 0.85
 PROCESSOR_BAR = 1.3
@@ -70,30 +70,37 @@ def cluster(speeds: Sequence[int], formed: int | None = None) -> Iterator[tuple[
         yield home, nodes
 
 
+def stored(home: ClusterNode) -> int:
+    return sum(json.loads(row)["mails"] for row in home.run("user", "list", "--json").stdout.splitlines())
+
+
 @contextlib.contextmanager
-def loaded(home: ClusterNode, warm_up: float = WARM_UP) -> Iterator[None]:
+def loaded(home: ClusterNode, may_refuse: bool = False) -> Iterator[None]:
     """Meanwhile it gets all the mail that it takes. In the end each must be in a mailbox."""
     done = threading.Event()
 
     def send() -> int:
         mails = 0
         while not done.is_set():
-            mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
+            with contextlib.suppress(SystemExit) if may_refuse else contextlib.nullcontext():
+                mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
         return mails
 
+    before = stored(home)
     with concurrent.futures.ThreadPoolExecutor(SOURCES) as pool:
         sources = [pool.submit(send) for _ in range(SOURCES)]
         try:
-            time.sleep(warm_up)
+            time.sleep(WARM_UP)
             yield
         finally:
             done.set()
     sent = sum(source.result() for source in sources)
     end = time.monotonic() + 120
-    while (stored := sum(json.loads(row)["mails"] for row in home.run("user", "list", "--json").stdout.splitlines())) != sent:
-        if stored > sent or time.monotonic() > end:
-            sys.exit(f"{sent} mails were acknowledged, {stored} are in mailboxes")
+    while (kept := stored(home) - before) < sent and time.monotonic() < end:
         time.sleep(1)
+    # Of a batch that a refusal has ended nobody knows how many were acknowledged.
+    if kept < sent or (kept > sent and not may_refuse):
+        sys.exit(f"{sent} mails were acknowledged, {kept} are in mailboxes")
 
 
 def accepted(node: ClusterNode) -> float:
@@ -108,15 +115,30 @@ def idle_seconds() -> float:
     return (idle + waiting) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
 
 
-def run(speeds: Sequence[int], seconds: float, warm_up: float = WARM_UP) -> Figures:
-    with cluster(speeds) as (home, nodes), loaded(home, warm_up):
-        def totals() -> tuple[float, ...]:
-            return accepted(home), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
+def measure(home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
+    def totals() -> tuple[float, ...]:
+        return accepted(home), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
 
-        before = totals()
-        time.sleep(seconds)
-        mails, took, processor, idle = (now - then for now, then in zip(totals(), before))
-    return Figures(mails / took, processor / mails * 1e6, idle / took)
+    before = totals()
+    time.sleep(seconds)
+    mails, took, processor, idle = (now - then for now, then in zip(totals(), before))
+    return Figures(mails / took, processor / max(mails, 1) * 1e6, idle / took)
+
+
+def run(speeds: Sequence[int], seconds: float) -> Figures:
+    with cluster(speeds) as (home, nodes), loaded(home):
+        return measure(home, nodes, seconds)
+
+
+def votes(home: ClusterNode) -> list[int]:
+    return [row.get("votes", 0) for row in home.ask("status")["nodes"]]
+
+
+def seconds_until(is_so: Callable[[], bool], most: float) -> float:
+    began = time.monotonic()
+    while not is_so() and time.monotonic() - began < most:
+        time.sleep(0.5)
+    return time.monotonic() - began
 
 
 def grow(results: Results, speed: int, seconds: float) -> None:
@@ -139,22 +161,26 @@ def grow(results: Results, speed: int, seconds: float) -> None:
 def join(results: Results, speed: int) -> None:
     """Each partition gets as much mail as any other: a node's share of new mail is that of the votes."""
     with cluster([speed] * 4, formed=3) as (home, nodes), loaded(home):
-        def share() -> float:
-            rows = home.ask("status")["nodes"]
-            return float(rows[-1].get("votes", 0) * len(rows) / sum(row.get("votes", 0) for row in rows))
+        def has_its_share() -> bool:
+            each = votes(home)
+            return each[-1] * len(each) >= FAIR_SHARE * sum(each)
 
-        began = time.monotonic()
         nodes[-1].join(home)
-        while share() < FAIR_SHARE and time.monotonic() - began < 5 * JOIN_BAR:
-            time.sleep(0.5)
-        took = time.monotonic() - began
+        took = seconds_until(has_its_share, 2 * JOIN_BAR)
     results.add("a fourth node joins", "80 % of its share", took, "s", bar=JOIN_BAR, holds=took <= JOIN_BAR)
 
 
 def slow(results: Results, speed: int, seconds: float) -> None:
+    """Mail for a partition with both slow disks is put off until one of its copies has moved."""
     six = run([speed] * 6, seconds).rate
-    eight = run([speed] * 6 + [speed // 10] * 2, seconds, SLOW_WARM_UP).rate
-    results.add("2 of 8 disks slow", "mails/s", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,
+    with cluster([speed] * 6 + [speed // 10] * 2) as (home, nodes), loaded(home, may_refuse=True):
+        at_first = measure(home, nodes, seconds).rate
+        took = WARM_UP + seconds + seconds_until(lambda: not any(votes(home)[6:]), SLOW_PATIENCE)
+        left = sum(votes(home)[6:])
+        eight = measure(home, nodes, seconds).rate
+    results.add("2 of 8 disks slow", "mails/s at first", at_first, "mails/s", "six nodes", six, at_first / six)
+    results.add("2 of 8 disks slow", f"until they have {left} votes", took, "s")
+    results.add("2 of 8 disks slow", "mails/s then", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,
                 eight / six >= SLOW_BAR)
 
 
