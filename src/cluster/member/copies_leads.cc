@@ -71,7 +71,7 @@ NodeId Copies::WhoIsToLead(PartitionId partition, const std::vector<Host>& hosts
     if (is_able) choice.able.push_back(voter.node);
   }
   // It stays here until the node that serves has a vote.
-  if (leads && !choice.is_spread && std::ranges::find(choice.able, home) == choice.able.end()) return home;
+  if (leads && !choice.is_spread && !Contains(choice.able, home)) return home;
   return WhoShouldLead(choice, hosts);
 }
 

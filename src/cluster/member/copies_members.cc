@@ -27,16 +27,6 @@ constexpr std::size_t kAtWorkMax = 130;
 constexpr std::chrono::days kTrashKept{7};
 constexpr std::chrono::seconds kBetweenLooksAtTrash{1};
 
-bool Contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
-}
-
-std::string AsAnswer(std::uint64_t number) {
-  std::string answer;
-  base::Encoder(answer).Varint(number);
-  return answer;
-}
-
 }  // namespace
 
 // --- The leader's part ---

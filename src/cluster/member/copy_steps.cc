@@ -16,10 +16,6 @@ using replica::Health;
 
 namespace {
 
-bool Contains(const std::vector<NodeId>& nodes, NodeId node) {
-  return std::ranges::find(nodes, node) != nodes.end();
-}
-
 // One that this node's map does not have yet is active, and not there.
 Host HostOf(std::span<const Host> hosts, NodeId node) {
   const auto found = std::ranges::find(hosts, node, &Host::id);

@@ -2,6 +2,7 @@
 // docs/decisions/0067-who-has-which-copy.md
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -17,6 +18,10 @@
 namespace cluster::member {
 
 inline constexpr std::size_t kVotersMax = map::Limits::kCopiesMax;
+
+inline bool Contains(const std::vector<raft::NodeId>& nodes, raft::NodeId node) {
+  return std::ranges::find(nodes, node) != nodes.end();
+}
 
 // A node of the user map, as this one sees it.
 struct Host {

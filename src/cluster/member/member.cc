@@ -507,7 +507,7 @@ Task<void> Member::Guide() {
     node.is_lost = facts.silent_for >= world_.lost_after;
     if (!facts.pulse || !facts.is_linked) continue;
     node.is_linked = true;
-    node.has_copies = counts.led < counts.all || counts.nodes.contains(id);
+    node.has_copies = counts.MayHaveCopies(id);
     node.life = facts.pulse->map_life;
     const std::uint64_t applied = facts.pulse->map_applied.value();
     node.is_in_step = applied > 0 && applied + kInStepEntries >= map_->applied().value();

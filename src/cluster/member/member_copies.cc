@@ -27,12 +27,6 @@ constexpr std::uint32_t kArrivalsMax = 32;  // A node fetches half of them at a 
 constexpr std::chrono::seconds kDoubted{1};
 constexpr std::chrono::seconds kLost{2};
 
-std::string AsAnswer(std::uint64_t number) {
-  std::string answer;
-  base::Encoder(answer).Varint(number);
-  return answer;
-}
-
 }  // namespace
 
 Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question) {

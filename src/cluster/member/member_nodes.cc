@@ -49,8 +49,7 @@ Task<void> Member::ForgetRemoved() {
   });
   if (removed == nodes.end()) co_return;
   const NodeId node = removed->first;
-  const CopyCounts counts = copies_->Count();
-  if (counts.led < counts.all || counts.nodes.contains(node)) co_return;
+  if (copies_->Count().MayHaveCopies(node)) co_return;
   // The map gives each node that joins queue partitions, which no log has.
   std::vector<map::Entry> entries;
   for (const auto& [id, partition] : map_->map().partitions) {

@@ -262,4 +262,10 @@ Result<Invitation> DecodeInvitation(std::string_view in) {
   return invitation;
 }
 
+std::string AsAnswer(std::uint64_t number) {
+  std::string answer;
+  base::Encoder(answer).Varint(number);
+  return answer;
+}
+
 }  // namespace cluster::member

@@ -134,6 +134,9 @@ struct CopyCounts {
   raft::Index map_applied{};  // By the user map of that time.
   std::map<raft::NodeId, NodeCopies> nodes{};
   bool lacks_second = false;  // As replica::Replicas::LacksSecondCopy().
+
+  // Of a partition that nobody leads it is not known.
+  bool MayHaveCopies(raft::NodeId node) const { return led < all || nodes.contains(node); }
 };
 std::string Encode(const CopyCounts& counts);
 base::Result<CopyCounts> DecodeCounts(std::string_view in);
@@ -146,5 +149,8 @@ base::Result<Outcome> DecodeOutcome(std::string_view in);
 
 std::string Encode(const Invitation& invitation);
 base::Result<Invitation> DecodeInvitation(std::string_view in);
+
+// An answer that is one number.
+std::string AsAnswer(std::uint64_t number);
 
 }  // namespace cluster::member

@@ -109,20 +109,17 @@ Task<Result<>> Sender::SendEntries(Parcel* parcel) {
   const raft::Message& message = parcel->packet.message;
   for (std::size_t i = 0; i < message.entries.size(); ++i) {
     if (message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
-    std::optional<Load> load;
-    if (!parcel->read.contains(i)) {
-      if (replog::ReplicaEntryPtr entry = InMemory(*parcel, i)) {
-        load = FromMemory(HeldEntry(std::move(entry)));
-        parcel->entries[i] = {};
-      } else {
-        CO_RETURN_IF_ERROR(co_await SendGathered());
-        co_await ReadFrom(parcel, i);
-      }
+    replog::ReplicaEntryPtr entry = parcel->read.contains(i) ? nullptr : InMemory(*parcel, i);
+    if (entry == nullptr && !parcel->read.contains(i)) {
+      CO_RETURN_IF_ERROR(co_await SendGathered());
+      co_await ReadFrom(parcel, i);
     }
-    if (!load) load = std::move(parcel->read.extract(i).mapped());
-    Gather(*load);
-    if (load->text.state == EntryText::State::kGone) break;
-    if (IsDue(*load)) CO_RETURN_IF_ERROR(co_await SendWithParts(*std::move(load)));
+    Load load =
+        entry != nullptr ? FromMemory(HeldEntry(std::move(entry))) : std::move(parcel->read.extract(i).mapped());
+    parcel->entries[i] = {};
+    Gather(load);
+    if (load.text.state == EntryText::State::kGone) break;
+    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(std::move(load)));
   }
   co_return Result<>();
 }
