@@ -27,6 +27,10 @@ class Recovery {
   async::Task<base::Result<>> Run();
 
  private:
+  // The disk has lost it; anything else is trouble of now.
+  static bool IsDamage(const base::Error& error);
+  static base::Error NeedsRepair(const base::Error& error, const std::string& what);
+
   base::Result<> LoadState();
   async::Task<base::Result<>> Scan();
   async::Task<base::Result<>> LoadGuest();
@@ -44,11 +48,13 @@ class Recovery {
   base::Result<> LoadPartBodies(Partition* partition, std::string_view piece);
   void TellEnds();
   void TellMoves();
+
+  // --- recovery_entries.cc ---
   async::Task<base::Result<>> ReplayEntries(Partition* partition);
   // The next entries, with no more reads among them than may be made at once.
   static std::span<const FoundEntry> TakeBatch(std::span<const FoundEntry>* entries);
-  // `record`: nullptr when the head is all.
   async::Task<base::Result<>> ReplayBatch(Partition* partition, std::span<const FoundEntry> batch);
+  // `record`: nullptr when the head is all.
   base::Result<> ReplayOne(Partition* partition, const FoundEntry& entry, const base::Result<mffs::Record>* record);
   // Of a record that the disk has lost: what can still be had of it, or nothing of it counts.
   async::Task<base::Result<>> ReplayDamaged(Partition* partition, FoundEntry entry);
@@ -61,8 +67,9 @@ class Recovery {
   void TakeExtents(Partition* partition, const FoundEntry& entry, const std::vector<Extent>& extents, BodyRef* body);
   base::Result<> TakeRest(Partition* partition, const FoundEntry& entry, std::string_view record_body, BodyRef* body);
   void Replay(Partition* partition, const FoundEntry& entry, std::string_view meta, BodyRef body);
-  void Tell(std::string_view what, std::uint64_t done, std::uint64_t total) const;
   void ReplayDone(const base::Result<std::string>& result);
+
+  void Tell(std::string_view what, std::uint64_t done, std::uint64_t total) const;
   // A copy whose move was never noted: cleaning was cut short, and the original counts.
   bool IsUnsettled(bool is_copy, mffs::Lsn lsn, const mffs::Location& place) const;
   void ReleaseOrphans();
