@@ -40,6 +40,7 @@ HeldStates FindHeldStates(const store::SavedIndex& index, const LogRecords& reco
 std::vector<replog::OwnerState::PartitionState> PartitionsOf(const LogRecords& records,
                                                              const replog::OwnerState& state) {
   std::vector<replog::OwnerState::PartitionState> partitions = state.partitions;
+  std::erase_if(partitions, [](const auto& saved) { return saved.partition == replog::kNotesPartition; });
   for (const replog::PartitionId partition : records.Partitions()) {
     const bool is_known =
         std::ranges::any_of(partitions, [&](const auto& saved) { return saved.partition == partition; });

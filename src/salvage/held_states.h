@@ -17,7 +17,7 @@ using HeldStates = std::map<replog::PartitionId, base::Result<store::SavedState>
 // Of all partitions that the log's state or its records name.
 HeldStates FindHeldStates(const store::SavedIndex& index, const LogRecords& records, const replog::OwnerState& state);
 
-// All partitions that the log's state or its records name, as the state knows them.
+// All partitions of mail that the log's state or its records name, as the state knows them.
 std::vector<replog::OwnerState::PartitionState> PartitionsOf(const LogRecords& records,
                                                              const replog::OwnerState& state);
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crc32c.h"
+#include "replog/guest.h"
 
 namespace salvage {
 namespace {
@@ -43,7 +44,10 @@ async::Task<std::optional<std::string>> ReadMeta(const mffs::RecordReader* reade
 
 void LogRecords::Add(const mffs::CheckedRecord& record) {
   // What a node of a cluster notes for itself: no mail.
-  if (record.key.partition == replog::kNotesPartition.value()) return;
+  if (record.key.partition == replog::kNotesPartition.value() && !replog::IsGuestType(record.key.type)) {
+    is_of_cluster_ = true;
+    return;
+  }
   switch (static_cast<replog::RecordType>(record.key.type)) {
     case replog::RecordType::kEntry:
       AddEntry(record);
@@ -115,7 +119,6 @@ void LogRecords::AddEntry(const mffs::CheckedRecord& record) {
                    .cls = head->cls,
                    .has_mail = head->has_mail(),
                    .in_parts = head->mail_in_parts(),
-                   .changes_members = head->type == 0 && head->meta_bytes > 0,
                    .is_readable = record.is_readable,
                    .is_live = record.is_live};
   if (entry.is_readable && !IsIntact(*head, record.body)) {

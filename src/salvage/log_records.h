@@ -36,7 +36,6 @@ struct EntryPlace {
   mail::Class cls = mail::Class::kNormal;
   bool has_mail = false;
   bool in_parts = false;
-  bool changes_members = false;  // Of a group in a cluster: it says nothing to the state machine.
   bool is_readable = false;
   bool is_live = false;
 };
@@ -97,6 +96,7 @@ class LogRecords {
   async::Task<base::Result<>> Finish(const mffs::RecordReader* reader);
 
   // --- After Finish() ---
+  bool is_of_cluster() const { return is_of_cluster_; }
   std::vector<replog::PartitionId> Partitions() const;
   // By index, then epoch, the highest first.
   std::span<const EntryPlace> EntriesOf(replog::PartitionId partition) const;
@@ -144,6 +144,7 @@ class LogRecords {
   std::map<replog::PartitionId, replog::Index> committed_;
   replog::MovedPlaces moved_;
   std::uint64_t left_out_ = 0;
+  bool is_of_cluster_ = false;
 };
 
 inline bool IsQueue(replog::PartitionId partition) {

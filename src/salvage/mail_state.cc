@@ -154,7 +154,7 @@ async::Task<base::Result<>> MailState::ReplayEntries(replog::PartitionId partiti
       if (replayed.reached.Next() > committed) break;
       if (entry.index == replayed.reached.Next()) continue;
       CO_RETURN_IF_ERROR(PassOver(replayed.reached.Next(), entry));
-    } else if (entry.type == 0 && entry.epoch == replayed.epoch && !entry.changes_members) {
+    } else if (entry.type == 0 && entry.epoch == replayed.epoch && !records_->is_of_cluster()) {
       CO_RETURN_IF_ERROR(SkipFilling(entry));
     }
     CO_RETURN_IF_ERROR(co_await Replay(entry));
@@ -180,7 +180,8 @@ base::Result<> MailState::PassOver(replog::Index first, const EntryPlace& next) 
 }
 
 // An empty entry within an epoch stands in the place of a lost one: a repair has put it there, or a start. In a mailbox
-// partition only those of older versions did so without a snapshot that shows what the entry changed.
+// partition only those of older versions did so without a snapshot that shows what the entry changed. Not so in a
+// cluster, whose groups write such entries themselves.
 base::Result<> MailState::SkipFilling(const EntryPlace& entry) {
   if (IsQueue(entry.partition)) return BeginGap(entry.partition, entry.index);
   if (entry.index <= mailboxes_->AppliedUpTo(entry.partition)) return {};

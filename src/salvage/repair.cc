@@ -45,6 +45,14 @@ mffs::Finding NotRenewed(replog::PartitionId partition) {
   return finding;
 }
 
+mffs::Finding OfACluster() {
+  return {.severity = mffs::Severity::kWarning,
+          .kind = "cluster",
+          .sentence =
+              "this volume is of a cluster's node, and repaired it may differ from the other copies; if other "
+              "nodes have its mail, remove it and the index instead, and start the node: it gets all anew"};
+}
+
 // One repair; in the frame of Repair.
 struct RepairJob {
   mffs::BlockDevice* device;
@@ -182,6 +190,7 @@ async::Task<base::Result<bool>> RunRound(RepairJob* job) {
   const bool has_changed = round.volume.has_changed || !round.repair.records.empty() ||
                            !round.repair.to_release.empty() || has_mended_snapshots;
   if (!has_changed) co_return false;
+  if (round.records.is_of_cluster() && job->changed->count("cluster") == 0) job->changed->Add(OfACluster());
   job->report.has_changed = true;
   CO_RETURN_IF_ERROR(co_await mffs::WriteRepair(job->device, std::move(round.volume), std::move(round.repair)));
   co_return has_mended_snapshots;

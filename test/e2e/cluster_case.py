@@ -41,10 +41,20 @@ class ClusterCase(unittest.TestCase):
         folder = os.path.join(self.folder, str(number))
         shutil.rmtree(folder, ignore_errors=True)
         node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
-        self.addCleanup(lambda: node.process is None or node.kill())
+        self.addCleanup(self.end_and_check, node)
         node.program = program
         node.start()
         return node
+
+    def end_and_check(self, node):
+        """Whatever the node has been through, the tools for volumes find no harm in it."""
+        if node.process is not None:
+            node.kill()
+        volume = os.path.join(node.folder, "volume.mffs")
+        if not os.path.exists(volume):
+            return
+        repair = subprocess.run([POSTHORN, "mffs", "repair", volume], capture_output=True, text=True, check=False)
+        self.assertEqual(repair.returncode, 0, f"node {node.number}: {repair.stdout[:2000]}{repair.stderr}")
 
     def start_clients(self, nodes, accounts=ACCOUNTS, pause=0.05):
         ledger = Ledger(nodes, accounts, pause)
