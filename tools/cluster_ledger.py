@@ -70,6 +70,7 @@ class Ledger:
         # When each client succeeded, by account (time.monotonic).
         self.deliveries: dict[str, list[float]] = {account: [] for account in accounts}
         self.reads: dict[str, list[float]] = {account: [] for account in accounts}
+        self._offers: dict[str, list[str]] = collections.defaultdict(list)  # By subject.
         self._numbers = itertools.count()
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
@@ -118,7 +119,7 @@ class Ledger:
                 close(client)
         copies = collections.Counter((place[0], subject) for place, (subject, _) in mails.items())
         faults = [f"lost: {mail}" for mail in self.accepted if copies[mail] == 0]
-        faults += [f"doubled: {mail}" for mail, count in copies.items() if count > 1]
+        faults += [f"doubled: {mail}, offered {self._offers[mail[1]]}" for mail, count in copies.items() if count > 1]
         faults += [f"{place} was {subject}" for place, subject in self.seen if mails.get(place, ("",))[0] != subject]
         return faults + [f"{place} has lost its flag" for place in self.flagged if not mails.get(place, ("", False))[1]]
 
@@ -134,27 +135,30 @@ class Ledger:
             number = len(self.deliveries[account])
             recipients = sorted({account, neighbour}) if number % 5 == 4 else [account]
             subject = f"mail {next(self._numbers)}"
-            while not self._offer(recipients, subject):
+            left = recipients
+            while left := self._offer(left, subject):
                 if self._stopping.wait(BEFORE_ANOTHER_TRY):
                     return
             self.accepted += [(recipient, subject) for recipient in recipients]
             self.deliveries[account].append(time.monotonic())
 
-    def _offer(self, recipients: list[str], subject: str) -> bool:
+    def _offer(self, recipients: list[str], subject: str) -> list[str]:
+        """Returns those for whom it was not taken."""
         text = f"From: you@example.org\r\nSubject: {subject}\r\n\r\n" + "A line of a mail.\r\n" * 200
         try:
             node = self._next_node()
             with contextlib.closing(smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE)) as client:
+                self._offers[subject].append(f"to node {node.number} at {time.strftime('%T', time.gmtime())}")
                 refused = client.sendmail("you@example.org", recipients, text)
                 self.refusals += [code for code, _ in refused.values()]
-                return not refused
+                return list(refused)
         except smtplib.SMTPResponseException as error:
             self.refusals.append(error.smtp_code)
         except smtplib.SMTPRecipientsRefused as error:
             self.refusals += [code for code, _ in error.recipients.values()]
         except (OSError, KeyError):  # The second of a node that has just started anew.
             pass
-        return False
+        return recipients
 
     def _read(self, account: str) -> None:
         while not self._stopping.wait(BEFORE_ANOTHER_TRY):

@@ -22,9 +22,17 @@ constexpr std::string_view kTaken = "+";
 constexpr std::chrono::minutes kSilenceMax{40};
 constexpr std::chrono::seconds kGoodbyeMax{10};  // For a client that hears no more, to go too.
 
+// The session is closed when this goes, also by a stop: the client will come again at once, and by then the other node
+// must know that it may lack its last answer.
 struct Both {
-  net::TcpConnection* connection;
-  PeerSession* session;
+  Both(net::TcpConnection* its_connection, PeerSession* its_session)
+      : connection(its_connection), session(its_session) {}
+  ~Both() { session->Close(); }
+  Both(const Both&) = delete;
+  Both& operator=(const Both&) = delete;
+
+  net::TcpConnection* const connection;
+  PeerSession* const session;
   bool is_ending = false;
 };
 
@@ -37,6 +45,9 @@ Task<void> CarryThere(Both* both) {
     const Result<> written = co_await both->session->Write(std::string_view(buffer.data(), *read));
     if (!written) break;
   }
+  // An end in good order would say that the client has all that it was sent.
+  const bool is_broken = !both->is_ending && both->connection->ReceiptOfWritten().peer == net::Receipt::Peer::kGone;
+  if (is_broken) co_return both->session->Close();
   both->session->End();
 }
 
@@ -96,13 +107,12 @@ Task<Result<PassedClient>> HearOfClient(PeerSession* session) {
 
 Task<void> Carry(std::unique_ptr<net::TcpConnection> connection, std::shared_ptr<PeerSession> session,
                  std::string first) {
+  Both both(connection.get(), session.get());
   if (!first.empty()) base::Ignore(co_await connection->Write(first));  // Who is gone ends the reading too.
-  Both both{.connection = connection.get(), .session = session.get()};
   std::vector<Task<void>> tasks;
   tasks.push_back(CarryThere(&both));
   tasks.push_back(CarryBack(&both));
   co_await async::SideBySide(std::move(tasks));
-  session->Close();
 }
 
 }  // namespace cluster::member

@@ -29,7 +29,7 @@ async::Task<base::Result<PassedClient>> HearOfClient(PeerSession* session);
 async::Task<base::Result<>> SayThatItIsTaken(PeerSession* session);
 
 // Carries bytes between the two, as they are, TLS included, until one of them has ended and the other one has got all.
-// If the session breaks the connection is closed at once. `first`: goes to the connection before all else.
+// If one of them breaks the other one is broken off at once. `first`: goes to the connection before all else.
 async::Task<void> Carry(std::unique_ptr<net::TcpConnection> connection, std::shared_ptr<PeerSession> session,
                         std::string first = {});
 

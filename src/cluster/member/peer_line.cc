@@ -42,8 +42,9 @@ PeerLinks::Line::Line(PeerLinks* links, std::unique_ptr<net::Connection> connect
 Task<Result<>> PeerLinks::Line::Run() {
   Result<> end = co_await link_.Run();
   links_->Closed(this, end);
-  if (links_->replicas_ != nullptr) co_await links_->replicas_->LinkClosed(&link_);
+  // Before any wait: their clients may be sending their mail again by another way, and it must be known as that.
   for (const auto& [channel, session] : std::exchange(sessions_, {})) session->LinkEnded();
+  if (links_->replicas_ != nullptr) co_await links_->replicas_->LinkClosed(&link_);
   while (!asked_.empty()) Settle(asked_.begin()->first, Error(Errc::kClosed, "the link to that node has ended"));
   co_await tasks_.Stop();
   while (writers_ > 0) co_await links_->changed_.Wait();
