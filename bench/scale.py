@@ -33,15 +33,14 @@ SIZE = 4096
 SOURCES = 4  # Each ends its sessions after a mail to each account, while the others go on.
 SESSIONS = 100  # Of each.
 WARM_UP = 3
-SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to do without them.
+SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to part them.
 COUNTS = (3, 4, 6, 8)
 GROWTH_BAR = 0.85
 PROCESSOR_BAR = 1.3
 FAIR_SHARE = 0.8
 JOIN_BAR = 60
 SLOW_BAR = 0.85
-# A slow disk loses its copies after 10 s, not 10 minutes. The load takes a refusal for an error.
-KEYS = "lost_after = 10\n[filter]\nenabled = false\n[limits]\nby_load = false"
+KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 CASES = ("grow", "join", "slow")
 
 
@@ -134,6 +133,14 @@ def votes(home: ClusterNode) -> list[int]:
     return [row.get("votes", 0) for row in home.ask("status")["nodes"]]
 
 
+def are_parted(home: ClusterNode, numbers: set[int]) -> bool:
+    """No partition of mailboxes is to have all those nodes, and they vote only where they are to."""
+    rows = [row for row in home.ask("map")["partitions"] if row["kind"] == "mailboxes"]
+    named = sum((row["last"] - row["first"] + 1) * len(numbers.intersection(row["copies"])) for row in rows)
+    each = votes(home)
+    return not any(numbers.issubset(row["copies"]) for row in rows) and sum(each[number - 1] for number in numbers) <= named
+
+
 def seconds_until(is_so: Callable[[], bool], most: float) -> float:
     began = time.monotonic()
     while not is_so() and time.monotonic() - began < most:
@@ -175,11 +182,10 @@ def slow(results: Results, speed: int, seconds: float) -> None:
     six = run([speed] * 6, seconds).rate
     with cluster([speed] * 6 + [speed // 10] * 2) as (home, nodes), loaded(home, may_refuse=True):
         at_first = measure(home, nodes, seconds).rate
-        took = WARM_UP + seconds + seconds_until(lambda: not any(votes(home)[6:]), SLOW_PATIENCE)
-        left = sum(votes(home)[6:])
+        took = WARM_UP + seconds + seconds_until(lambda: are_parted(home, {7, 8}), SLOW_PATIENCE)
         eight = measure(home, nodes, seconds).rate
     results.add("2 of 8 disks slow", "mails/s at first", at_first, "mails/s", "six nodes", six, at_first / six)
-    results.add("2 of 8 disks slow", f"until they have {left} votes", took, "s")
+    results.add("2 of 8 disks slow", "until no partition has both", took, "s")
     results.add("2 of 8 disks slow", "mails/s then", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,
                 eight / six >= SLOW_BAR)
 

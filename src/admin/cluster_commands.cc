@@ -25,9 +25,14 @@ namespace {
 constexpr std::size_t kAddressBytesMax = 255;
 constexpr std::size_t kTokenBytesMax = 200;
 
-// 0: none was named.
-Result<std::uint32_t> NodeOf(const Arguments& arguments) {
-  return arguments.Count("node", 0, std::numeric_limits<std::int32_t>::max());
+Result<raft::NodeId> NodeOf(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::uint32_t node, arguments.Count("node", 0, std::numeric_limits<std::int32_t>::max()));
+  if (node == 0) return Error(Errc::kInvalid, "name a node by its number, as `posthorn cluster status` shows it");
+  return raft::NodeId(node);
+}
+
+std::string NumberOfNode(const Arguments& arguments) {
+  return std::to_string(NodeOf(arguments).value_or(raft::NodeId()).value());
 }
 
 json::array TextsJson(const std::vector<std::string>& texts) {
@@ -51,11 +56,15 @@ void ClusterCommands::AddTo(CommandTable* table) {
     table->Add(name, {.effect = Effect::kChanges,
                       .arguments = {"node"},
                       .handler = std::bind_front(&ClusterCommands::SetState, this, state),
-                      .target = [](const Arguments& given) { return std::to_string(NodeOf(given).value_or(0)); }});
+                      .target = NumberOfNode});
   };
   add_state("cluster.drain", State::kDraining);
   add_state("cluster.undrain", State::kActive);
   add_state("cluster.remove", State::kRemoved);
+  table->Add("cluster.weight", {.effect = Effect::kChanges,
+                                .arguments = {"node", "weight"},
+                                .handler = std::bind_front(&ClusterCommands::SetWeight, this),
+                                .target = NumberOfNode});
   add("cluster.force", Effect::kChanges, &ClusterCommands::Force, {"begin_empty"});
   add("cluster.share", Effect::kChanges, &ClusterCommands::Share);
   add("cluster.map", Effect::kReads, &ClusterCommands::Map);
@@ -120,13 +129,20 @@ ClusterCommands::Answer ClusterCommands::Share(Arguments) {
 
 ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
-  ASSIGN_OR_CO_RETURN(const std::uint32_t node, NodeOf(arguments));
-  if (node == 0) co_return Error(Errc::kInvalid, "name a node by its number, as `posthorn cluster status` shows it");
-  if (state == State::kRemoved && node == member->self().value()) {
+  ASSIGN_OR_CO_RETURN(const raft::NodeId node, NodeOf(arguments));
+  if (state == State::kRemoved && node == member->self()) {
     co_return Error(Errc::kInvalid,
                     "this is that node, and it would not hear the end; give the command at another one");
   }
-  CO_RETURN_IF_ERROR(co_await member->SetState(raft::NodeId(node), state));
+  CO_RETURN_IF_ERROR(co_await member->SetState(node, state));
+  co_return co_await Status(Arguments({}));
+}
+
+ClusterCommands::Answer ClusterCommands::SetWeight(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
+  ASSIGN_OR_CO_RETURN(const raft::NodeId node, NodeOf(arguments));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t weight, arguments.Count("weight", 0, cluster::map::Limits::kWeightMax));
+  CO_RETURN_IF_ERROR(co_await member->SetWeight(node, weight));
   co_return co_await Status(Arguments({}));
 }
 

@@ -44,6 +44,7 @@ class ClusterCommands {
   Answer Join(Arguments arguments);
   Answer Share(Arguments arguments);
   Answer SetState(cluster::map::Node::State state, Arguments arguments);
+  Answer SetWeight(Arguments arguments);
   Answer Force(Arguments arguments);
   Answer Map(Arguments arguments);
   Answer Plan(Arguments arguments);

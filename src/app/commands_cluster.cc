@@ -16,6 +16,7 @@
 #include "app/commands_password.h"
 #include "app/commands_text.h"
 #include "app/progress_bar.h"
+#include "cluster/map/user_map.h"
 
 namespace app {
 
@@ -47,6 +48,7 @@ void PrintNodes(const Invocation& invocation, const json::object& status) {
                    {"ADDRESS"},
                    {"ZONE"},
                    {"STATE"},
+                   {"WEIGHT", TextTable::Align::kRight},
                    {"COPIES", TextTable::Align::kRight},
                    {"VOTES", TextTable::Align::kRight},
                    {"LEADS", TextTable::Align::kRight},
@@ -55,9 +57,10 @@ void PrintNodes(const Invocation& invocation, const json::object& status) {
   for (const json::object& node : RowsOf(status, "nodes")) {
     const std::vector<std::string> addresses = TextsOf(node, "addresses");
     table.AddRow({std::to_string(NumberOf(node, "node")), addresses.empty() ? "" : addresses.front(),
-                  TextOf(node, "zone"), TextOf(node, "state"), std::to_string(NumberOf(node, "copies")),
-                  std::to_string(NumberOf(node, "votes")), std::to_string(NumberOf(node, "leads")),
-                  FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"), LinkOf(node)});
+                  TextOf(node, "zone"), TextOf(node, "state"), std::to_string(NumberOf(node, "weight")),
+                  std::to_string(NumberOf(node, "copies")), std::to_string(NumberOf(node, "votes")),
+                  std::to_string(NumberOf(node, "leads")), FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"),
+                  LinkOf(node)});
   }
   invocation.out() << table.ToString();
 }
@@ -171,10 +174,12 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   invocation->SetAction(status, [this] { return Status(); });
   invocation->SetAction(map, [this] { return Map(); });
   invocation->SetAction(plan, [this] { return Plan(); });
-  AddLeaving(group);
+  AddNodeCommands(group);
 }
 
-void ClusterSubcommands::AddLeaving(CLI::App* group) {
+void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
+  CLI::App* const weight = group->add_subcommand("weight", "Give a node more or less mail than its volume's size says");
+  weight->footer("Example:\n  posthorn cluster weight 2 50\nIt takes effect from four nodes on.");
   CLI::App* const drain = group->add_subcommand("drain", "Let other nodes take the work and the copies of one");
   drain->footer("Example:\n  posthorn cluster drain 2");
   CLI::App* const undrain = group->add_subcommand("undrain", "Let a drained node take work and copies again");
@@ -184,15 +189,28 @@ void ClusterSubcommands::AddLeaving(CLI::App* group) {
   CLI::App* const force =
       group->add_subcommand("force", "Go on with the nodes that run when too many are lost for good");
   force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and stay so.");
-  for (CLI::App* const command : {drain, undrain, remove}) {
+  for (CLI::App* const command : {weight, drain, undrain, remove}) {
     command->add_option("NODE", node_, "Its number in `posthorn cluster status`")->required()->type_name("");
   }
+  weight->add_option("WEIGHT", weight_, "From 1 to 1000; each node begins with 100")
+      ->required()
+      ->check(CLI::Range(1u, cluster::map::Limits::kWeightMax).description(""))
+      ->type_name("");
   for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for a confirmation");
   force->add_flag("--begin-empty", begins_empty_, "Do without the accounts and mail of which no copy is left");
+  invocation_->SetAction(weight, [this] { return Weight(); });
   invocation_->SetAction(drain, [this] { return Drain(); });
   invocation_->SetAction(undrain, [this] { return Undrain(); });
   invocation_->SetAction(remove, [this] { return Remove(); });
   invocation_->SetAction(force, [this] { return Force(); });
+}
+
+int ClusterSubcommands::Weight() {
+  return RunAndFollow(
+      *invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, [](const json::object&) { return true; },
+      fmt::format(
+          "Node {} has the weight {}. Of four nodes or more each has mail by its weight times its volume's size.",
+          node_, weight_));
 }
 
 int ClusterSubcommands::Drain() {

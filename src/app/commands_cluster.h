@@ -16,7 +16,7 @@ class ClusterSubcommands {
   ClusterSubcommands(CLI::App* root, Invocation* invocation);
 
  private:
-  void AddLeaving(CLI::App* group);
+  void AddNodeCommands(CLI::App* group);
 
   int Init();
   int Token();
@@ -25,6 +25,7 @@ class ClusterSubcommands {
   int Share();
   int Map();
   int Plan();
+  int Weight();
   int Drain();
   int Undrain();
   int Remove();
@@ -34,6 +35,7 @@ class ClusterSubcommands {
   std::string address_;
   std::string token_;
   std::uint32_t node_ = 0;
+  std::uint32_t weight_ = 0;
   bool yes_ = false;
   bool begins_empty_ = false;
 };

@@ -156,6 +156,12 @@ class SpreadTest(ClusterCase):
         self.assertIn("Node 1 is active", second.run("cluster", "undrain", "1").stdout)
         self.assert_even(settle(nodes), range(1, 5))
 
+        self.refuses(first, "1000", "weight", "4", "0")
+        self.refuses(first, "no node 9", "weight", "9", "50")
+        self.assertIn("Node 4 has the weight 80", second.run("cluster", "weight", "4", "80").stdout)
+        rows = self.rows(settle(nodes))
+        self.assertAlmostEqual(rows[4]["copies"] / rows[2]["copies"], 0.8, delta=0.06)
+
         # One that runs.
         self.refuses(fourth, "at another one", "remove", "4", "--yes")
         self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])

@@ -7,16 +7,12 @@
 
 namespace cluster::map {
 
-// A node is full (1) when it has its share of the load by its weight, or when its busiest part is half busy, whichever
-// says more. The second is what finds a slow disk. It is taken to grow and fall with the load, so that a node which has
-// given something away does not ask for it back.
+// A node is full (1) when it has its share of the load by its weight.
 class Balance {
  public:
-  void AddNode(NodeId id, double weight, double busy);
+  void AddNode(NodeId id, double weight);
   // What there is in all. Of nodes that were not added it counts for the share, and nothing else.
   void SetTotal(double load) { total_ = load; }
-  // What a node has now.
-  void Begin(NodeId id, double load);
 
   // With `more` load, which may be negative. The node was added.
   double Fullness(NodeId id, double more = 0) const;
@@ -30,8 +26,6 @@ class Balance {
  private:
   struct Side {
     double weight = 0;
-    double busy = 0;
-    double load_then = 0;  // At which it was so busy.
     double load = 0;
   };
   std::map<NodeId, Side> nodes_;

@@ -50,6 +50,7 @@ class Round {
   std::vector<Move> Run() {
     ForEach(&Round::ReplaceLost);
     ForEach(&Round::AddMissing);
+    ForEach(&Round::PartSlow);
     ForEach(&Round::RelieveLeader);
     ForEach(&Round::LeaveNode);
     ForEach(&Round::PartZones);
@@ -80,9 +81,27 @@ class Round {
     lasting_.insert(id);
     zones_.insert(node.zone);
     if (!is_known || report->second.silent_for >= options_.doubted_after) return;
-    const double busy = report->second.busy_percent / 100.0;
-    copies_.AddNode(id, node.weight, busy);
-    leads_.AddNode(id, node.weight, busy);
+    const NodeReport& now = report->second;
+    if (now.is_slow) {
+      slow_.insert(id);
+      return;
+    }
+    const auto size = static_cast<double>(now.volume_bytes);
+    if (size > 0 && static_cast<double>(now.volume_used_bytes) >= options_.used_max * size) full_.insert(id);
+    const double weight = node.weight * (size > 0 ? size : MeanVolumeBytes());
+    copies_.AddNode(id, weight);
+    leads_.AddNode(id, weight);
+  }
+
+  // Of those that have told theirs.
+  double MeanVolumeBytes() const {
+    double bytes = 0;
+    double count = 0;
+    for (const auto& [id, report] : reports_.nodes) {
+      bytes += static_cast<double>(report.volume_bytes);
+      count += report.volume_bytes > 0 ? 1 : 0;
+    }
+    return count > 0 ? bytes / count : 1;
   }
 
   void LookAt(PartitionId id, const Partition& partition) {
@@ -91,19 +110,20 @@ class Round {
     if (report == reports_.partitions.end() || report->second.leader == NodeId()) return;
     const Standing& standing = partitions_.emplace_back(id, partition, report->second);
     load_ += standing.load();
-    leads_.Begin(standing.now.leader, standing.load());
+    leads_.Add(standing.now.leader, standing.load());
     for (const NodeId node : partition.copies) {
-      copies_.Begin(node, standing.load());
+      copies_.Add(node, standing.load());
       if (!Contains(standing.now.copies, node)) ++arrivals_[node];
     }
   }
 
-  // Active, and heard of lately.
+  // Active, heard of lately, and not slow.
   bool IsWell(NodeId node) const { return copies_.Has(node); }
 
   bool HasRoom(NodeId node) const {
     const auto arriving = arrivals_.find(node);
-    return IsWell(node) && (arriving == arrivals_.end() || arriving->second < options_.arrivals_max);
+    return IsWell(node) && !full_.contains(node) &&
+           (arriving == arrivals_.end() || arriving->second < options_.arrivals_max);
   }
 
   // All well nodes that should have it do, and nobody else.
@@ -129,7 +149,8 @@ class Round {
   std::optional<NodeId> TakerBeside(const Copies& others, double load) const {
     std::size_t zones_most = 0;
     for (const NodeId node : lasting_) {
-      if (IsWell(node) && !Contains(others, node)) zones_most = std::max(zones_most, ZonesOf(With(others, node)));
+      if (!IsWell(node) || full_.contains(node) || Contains(others, node)) continue;
+      zones_most = std::max(zones_most, ZonesOf(With(others, node)));
     }
     std::optional<std::pair<double, NodeId>> best;
     for (const NodeId node : lasting_) {
@@ -183,6 +204,15 @@ class Round {
     const Copies& copies = that.wanted.copies;
     if (copies.size() >= std::min(Limits::kCopiesMax, lasting_.size()) || !IsAtRest(that)) return;
     if (const auto taker = TakerBeside(copies, that.load())) Put(that, With(copies, *taker), "it lacks a copy");
+  }
+
+  // Beside one slow member the other two go on as quickly as ever.
+  void PartSlow(const Standing& that) {
+    const auto is_slow = [this](NodeId node) { return slow_.contains(node); };
+    if (std::ranges::count_if(that.wanted.copies, is_slow) < 2 || !IsAtRest(that)) return;
+    const Copies order = LeaderLast(that);
+    const Copies others = Without(that.wanted.copies, *std::ranges::find_if(order, is_slow));
+    if (const auto taker = TakerBeside(others, that.load())) Put(that, With(others, *taker), "two disks are slow");
   }
 
   void RelieveLeader(const Standing& that) {
@@ -284,9 +314,9 @@ class Round {
 
   bool MayMoveCopy(const Standing& that, NodeId from, NodeId to) const {
     const Copies& copies = that.wanted.copies;
-    return Contains(copies, from) && !Contains(copies, to) && copies.size() == Limits::kCopiesMax &&
-           that.wanted.home != from && !that.wanted.is_closing && !moved_.contains(that.id) && IsAtRest(that) &&
-           ZonesOf(With(Without(copies, from), to)) >= ZonesOf(copies);
+    return Contains(copies, from) && !Contains(copies, to) && !full_.contains(to) &&
+           copies.size() == Limits::kCopiesMax && that.wanted.home != from && !that.wanted.is_closing &&
+           !moved_.contains(that.id) && IsAtRest(that) && ZonesOf(With(Without(copies, from), to)) >= ZonesOf(copies);
   }
 
   bool MayMoveLead(const Standing& that, NodeId from, NodeId to) const {
@@ -324,6 +354,8 @@ class Round {
   const Reports& reports_;
   const PlannerOptions& options_;
   std::set<NodeId> lost_;
+  std::set<NodeId> slow_;
+  std::set<NodeId> full_;
   std::set<NodeId> lasting_;  // Active and not lost: they keep what they have.
   std::set<std::string_view> zones_;
   std::vector<Standing> partitions_;  // That somebody leads.

@@ -16,7 +16,9 @@ namespace cluster::map {
 
 struct NodeReport {
   std::chrono::seconds silent_for{0};  // The map's leader heard nothing of it for so long.
-  std::uint32_t busy_percent = 0;      // The busiest of its processors, its disk's queue and its space.
+  bool is_slow = false;                // Its disk holds mail up.
+  std::uint64_t volume_bytes = 0;      // 0: it has not told.
+  std::uint64_t volume_used_bytes = 0;
 };
 
 struct PartitionReport {
@@ -47,6 +49,7 @@ struct PlannerOptions {
   std::chrono::seconds lost_after{600};    // Then its copies are made elsewhere.
   std::uint32_t arrivals_max = 8;          // Copies that one node fetches at a time.
   std::uint32_t hand_overs_max = 8;        // In one plan, for balance: each costs its users a new connection.
+  double used_max = 0.85;                  // Of its volume: from there on a node gets nothing new.
   double band = 0.05;                      // Shares by which two nodes may differ for good.
 };
 
@@ -54,7 +57,9 @@ struct PlannerOptions {
 //   - After finitely many plans there is nothing left to do. What one plan wants no later one takes back.
 //   - A partition loses a copy only together with a removed node, when nobody else is left to take it.
 //   - Copies lie in different zones if there are enough of them.
-//   - Partitions that are where they should be move for a joining node only, by its share, or off a node too full.
+//   - A node's share goes by its weight times the size of its volume.
+//   - No partition keeps two slow nodes, which would make it as slow, if another node can take it.
+//   - Partitions that are where they should be move for a joining node only, by its share, or off one that has more.
 // Where two nodes are all, the first keeps every lead: its partner learns and has no vote.
 std::vector<Move> Plan(const UserMap& map, const Reports& reports, const PlannerOptions& options = {});
 

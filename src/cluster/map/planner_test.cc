@@ -13,15 +13,15 @@ namespace {
 
 using std::chrono::seconds;
 
-// A cluster that does what is planned: copies arrive after a while, and a node is the busier the more it has.
+// A cluster that does what is planned: copies arrive after a while.
 class Cluster {
  public:
   Cluster(std::uint64_t seed, UserMap map) : random_(seed), map_(std::move(map)) {}
 
-  void SetPower(NodeId node, double load_at_full_power) { power_[node] = load_at_full_power; }
+  NodeReport& report(NodeId node) { return nodes_[node]; }
   void SetLoad(PartitionId partition, std::uint32_t load) { now_[partition].load = load; }
-  void Lose(NodeId node) { silence_[node] = seconds(3600); }
-  void SetSilence(NodeId node, seconds silence) { silence_[node] = silence; }
+  void Lose(NodeId node) { SetSilence(node, seconds(3600)); }
+  void SetSilence(NodeId node, seconds silence) { nodes_[node].silent_for = silence; }
   UserMap& map() { return map_; }
   const PartitionReport& now(PartitionId partition) { return now_[partition]; }
 
@@ -41,8 +41,7 @@ class Cluster {
 
   Reports Report() {
     Reports reports;
-    for (const auto& [id, node] : map_.nodes)
-      reports.nodes[id] = {.silent_for = silence_[id], .busy_percent = Busy(id)};
+    for (const auto& [id, node] : map_.nodes) reports.nodes[id] = nodes_[id];
     for (const auto& [id, partition] : map_.partitions) {
       PartitionReport& now = now_[id];
       if (now.copies.empty()) now.copies = partition.copies;  // It was just made.
@@ -74,12 +73,7 @@ class Cluster {
   const std::string& broken() const { return broken_; }
 
  private:
-  bool IsLost(NodeId node) { return silence_[node] >= seconds(600); }
-  std::uint32_t Busy(NodeId node) {
-    const auto power = power_.find(node);
-    return power == power_.end() ? 0
-                                 : static_cast<std::uint32_t>(std::min(100.0, 100 * CopiesOf(node) / power->second));
-  }
+  bool IsLost(NodeId node) { return nodes_[node].silent_for >= seconds(600); }
   std::ptrdiff_t Living(const std::vector<NodeId>& copies) {
     return std::ranges::count_if(
         copies, [&](NodeId node) { return !IsLost(node) && map_.nodes.at(node).state != Node::State::kRemoved; });
@@ -119,8 +113,7 @@ class Cluster {
   base::Random random_;
   UserMap map_;
   std::map<PartitionId, PartitionReport> now_;
-  std::map<NodeId, seconds> silence_;
-  std::map<NodeId, double> power_;
+  std::map<NodeId, NodeReport> nodes_;
   std::vector<Move> all_;
   std::string broken_;
 };
@@ -220,15 +213,51 @@ TEST(Planner, EmptiesADrainedNodeAndForgetsARemovedOne) {
   EXPECT_EQ(cluster.map().partitions.size(), 40U + 4 * 4);
 }
 
-TEST(Planner, TakesLoadOffASlowNodeUntilItIsAsBusyAsOthers) {
-  Cluster cluster(1, ClusterIn(Zones(6), 100));
-  for (std::uint32_t id = 1; id <= 6; ++id) cluster.SetPower(NodeId(id), id == 4 ? 60 : 200);
+TEST(Planner, SharesByWeightTimesTheSizeOfTheVolume) {
+  Cluster cluster(1, ClusterIn(Zones(7), 256));
+  for (std::uint32_t id = 1; id <= 6; ++id) cluster.report(NodeId(id)).volume_bytes = id == 4 ? 500 : 1000;
+  cluster.report(NodeId(5)).volume_bytes = 1500;
+  MustApply(SetWeight{NodeId(6), 50}, &cluster.map());
   ASSERT_TRUE(cluster.Settle());
-  EXPECT_LT(cluster.CopiesOf(NodeId(4)), 45);
-  EXPECT_GT(cluster.CopiesOf(NodeId(4)), 25);
+  const double usual = cluster.CopiesOf(NodeId(1));
+  EXPECT_NEAR(cluster.CopiesOf(NodeId(4)) / usual, 0.5, 0.05);
+  EXPECT_NEAR(cluster.CopiesOf(NodeId(5)) / usual, 1.5, 0.1);
+  EXPECT_NEAR(cluster.CopiesOf(NodeId(6)) / usual, 0.5, 0.05);
+  EXPECT_NEAR(cluster.CopiesOf(NodeId(7)) / usual, 1, 0.1) << "it has not told its size";
 }
 
-// Nodes join, drain, end and are lost; zones, weights, loads and powers are any.
+TEST(Planner, GivesNothingToANodeThatIsNearlyFull) {
+  Cluster cluster(1, ClusterIn(Zones(6), 100));
+  ASSERT_TRUE(cluster.Settle());
+  const double had = cluster.CopiesOf(NodeId(3));
+  cluster.report(NodeId(3)) = {.volume_bytes = 100, .volume_used_bytes = 85};
+  cluster.Lose(NodeId(2));
+  ASSERT_TRUE(cluster.Settle());
+  EXPECT_EQ(cluster.CopiesOf(NodeId(2)), 0);
+  EXPECT_EQ(cluster.CopiesOf(NodeId(3)), had);
+  cluster.report(NodeId(3)).volume_used_bytes = 50;
+  ASSERT_TRUE(cluster.Settle());
+  EXPECT_GT(cluster.CopiesOf(NodeId(3)), 1.1 * had);
+}
+
+TEST(Planner, PartsTwoSlowNodesAndLeavesThemTheRest) {
+  Cluster cluster(1, ClusterIn(Zones(8), 256));
+  ASSERT_TRUE(cluster.Settle());
+  const std::vector slow = {NodeId(7), NodeId(8)};
+  const auto count_shared = [&] {
+    return std::ranges::count_if(cluster.map().partitions,
+                                 [&](const auto& row) { return std::ranges::includes(row.second.copies, slow); });
+  };
+  const auto shared = static_cast<double>(count_shared());
+  const double had = cluster.CopiesOf(slow[0]) + cluster.CopiesOf(slow[1]);
+  ASSERT_GT(shared, 0);
+  for (const NodeId node : slow) cluster.report(node).is_slow = true;
+  ASSERT_TRUE(cluster.Settle());
+  EXPECT_EQ(count_shared(), 0);
+  EXPECT_EQ(cluster.CopiesOf(slow[0]) + cluster.CopiesOf(slow[1]), had - shared);
+}
+
+// Nodes join, drain, end and are lost; zones, weights, loads and sizes are any.
 TEST(Planner, KeepsItsPromisesWhateverHappensToTheNodes) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     base::Random random(seed);
@@ -256,7 +285,7 @@ TEST(Planner, KeepsItsPromisesWhateverHappensToTheNodes) {
           base::Ignore(Apply(SetWeight{any, static_cast<std::uint32_t>(50 + random.Below(200))}, &cluster.map()));
           break;
         case 4:
-          cluster.SetPower(any, 50 + static_cast<double>(random.Below(200)));
+          cluster.report(any).volume_bytes = 50 + random.Below(200);
           break;
         default:
           JoinNode(NodeIn(any_zone()), &cluster.map());

@@ -83,6 +83,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // As Change() for a node's state. Returns when the map here shows it. Errors, beside those: kDenied (no other node
   // would be left to serve).
   async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
+  // The same for its weight.
+  async::Task<base::Result<>> SetWeight(raft::NodeId node, std::uint32_t weight);
   // The nodes that are not linked are lost for good: the others go on with what they have. Returns when that is
   // decided; one serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (of some
   // partitions no copy is left, and they must not begin empty), kIo.

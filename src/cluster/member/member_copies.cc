@@ -117,7 +117,7 @@ Task<CopyCounts> Member::CountCopies() {
 
 // --- Where copies should be ---
 
-// By their number and the nodes' weights. Who leads them follows from where they are (WhoShouldLead).
+// Who leads them follows from where they are (WhoShouldLead).
 std::vector<map::Move> Member::PlanMoves() const {
   const map::UserMap& map = map_->map();
   if (copies_ == nullptr || !map.Spreads()) return {};
@@ -125,8 +125,14 @@ std::vector<map::Move> Member::PlanMoves() const {
       .doubted_after = kDoubted, .lost_after = kLost, .arrivals_max = kArrivalsMax, .hand_overs_max = 0};
   map::Reports reports;
   for (const member::Host& host : Hosts()) {
-    const bool is_well = host.is_there && !host.shuns_leads && !host.is_slow;
-    reports.nodes[host.id].silent_for = host.is_lost ? kLost : is_well ? std::chrono::seconds(0) : kDoubted;
+    const bool is_well = host.is_there && !host.shuns_leads;
+    const Load load = FactsOf(host.id).pulse.value_or(Pulse()).load;
+    reports.nodes[host.id] = {.silent_for = host.is_lost ? kLost
+                                            : is_well    ? std::chrono::seconds(0)
+                                                         : kDoubted,
+                              .is_slow = host.is_slow,
+                              .volume_bytes = load.volume_bytes,
+                              .volume_used_bytes = load.volume_used_bytes};
   }
   for (const replog::PartitionId partition : world_.hosting.partitions) {
     std::optional<map::PartitionReport> report = copies_->reports().ReportOf(partition);

@@ -1,4 +1,4 @@
-// How nodes leave a cluster: drained, removed, or lost for good.
+// What the operator says of nodes: their weight, and that they are drained, removed, or lost for good.
 #include <algorithm>
 #include <ranges>
 #include <utility>
@@ -36,6 +36,12 @@ Task<Result<>> Member::SetState(NodeId node, State state) {
   CO_RETURN_IF_ERROR(co_await Enter(map::SetState{.node = node, .state = state}));
   const base::SteadyTime end = world_.clock->SteadyNow() + kMapFollowsMax;
   while (!is_so() && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kMapFollowsMax);
+  co_return Result<>();
+}
+
+Task<Result<>> Member::SetWeight(NodeId node, std::uint32_t weight) {
+  CO_RETURN_IF_ERROR(co_await Enter(map::SetWeight{.node = node, .weight = weight}));
+  co_await AwaitNewestMap();
   co_return Result<>();
 }
 
