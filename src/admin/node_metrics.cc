@@ -90,6 +90,9 @@ void RegisterNodeMetrics(base::MetricsRegistry* registry, NodeReadings readings)
                                [read = readings.log] { return static_cast<double>(read().snapshot_bytes_written); });
   registry->AddCallback("posthorn_log_damaged_entries", "Log entries left out at the start because they are damaged.",
                         [read = readings.log] { return static_cast<double>(read().damaged_entries); });
+  registry->AddCounterCallback("posthorn_log_mails_mended",
+                               "Damaged mails, or parts of them, that came anew from another node.",
+                               [read = readings.log] { return static_cast<double>(read().mail_records_mended); });
   registry->AddCounterCallback("posthorn_log_body_reads_from_memory", "Reads of mail that memory answered.",
                                [read = readings.log] { return static_cast<double>(read().bodies_from_memory); });
   registry->AddCounterCallback("posthorn_log_body_reads_from_disk", "Reads of mail that went to the device.",

@@ -23,6 +23,10 @@ class Watch : public replog::StateMachine {
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override {
     machine_->BodiesMoved(partition, std::move(moves));
   }
+  async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override {
+    return machine_->FindBody(partition, body);
+  }
+  void ForgetPieces(replog::PartitionId partition) override { machine_->ForgetPieces(partition); }
   std::uint32_t RowsOf(std::uint8_t type, std::string_view meta) const override { return machine_->RowsOf(type, meta); }
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,
                                                          replog::SnapshotWriter* writer) override;

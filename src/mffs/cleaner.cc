@@ -110,6 +110,36 @@ async::Task<base::Result<std::uint64_t>> Cleaner::Step(std::uint32_t victim, Rec
     if (unmovable) unmovable_.insert({victim, generation});
     co_return 0;
   }
+  ASSIGN_OR_CO_RETURN(std::vector<RecordOwner::Move> moves, co_await Append(std::move(copies), copies_to));
+  auto noted = co_await Settle(std::move(moves), owner);
+  if (!noted.has_value()) {
+    // Room for the note may come. Anything else would go wrong again, and again leave copies behind.
+    if (noted.error().code() != base::Errc::kNoSpace) unmovable_.insert({victim, generation});
+    co_return std::move(noted).error();
+  }
+  begun_.reset();
+  if ((*table_)[victim].state == SegmentState::kSealed) {
+    begun_ = {.segment = victim, .generation = generation};
+  } else {
+    ++segments_cleaned_;
+  }
+  co_return bytes;
+}
+
+async::Task<base::Result<>> Cleaner::Replace(Location damaged, Record record, RecordOwner* owner) {
+  if (!table_->IsLive(damaged)) co_return base::Result<>();
+  Copies copy;
+  copy.from.push_back(damaged);
+  copy.records.push_back(
+      {.key = record.key, .head = std::move(record.head), .body = std::move(record.body), .is_copy = true});
+  ASSIGN_OR_CO_RETURN(std::vector<RecordOwner::Move> moves,
+                      co_await Append(std::move(copy), CopiesTo(damaged.segment)));
+  CO_RETURN_IF_ERROR(co_await Settle(std::move(moves), owner));
+  unmovable_.erase({damaged.segment, damaged.generation});
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<std::vector<RecordOwner::Move>>> Cleaner::Append(Copies copies, Stream copies_to) {
   std::vector<RecordKey> keys;
   for (const OwnedRecord& record : copies.records) keys.push_back(record.key);
   std::vector<Location> places;
@@ -128,21 +158,13 @@ async::Task<base::Result<std::uint64_t>> Cleaner::Step(std::uint32_t victim, Rec
       table_->Release(places[i]);
     }
   }
-  const std::vector<RecordOwner::Move> moved = moves;
-  auto noted = co_await owner->Moved(std::move(moves));
-  if (!noted.has_value()) {
-    // Room for the note may come. Anything else would go wrong again, and again leave copies behind.
-    if (noted.error().code() != base::Errc::kNoSpace) unmovable_.insert({victim, generation});
-    co_return std::move(noted).error();
-  }
-  for (const auto& move : moved) table_->Release(move.from);
-  begun_.reset();
-  if ((*table_)[victim].state == SegmentState::kSealed) {
-    begun_ = {.segment = victim, .generation = generation};
-  } else {
-    ++segments_cleaned_;
-  }
-  co_return bytes;
+  co_return moves;
+}
+
+async::Task<base::Result<>> Cleaner::Settle(std::vector<RecordOwner::Move> moves, RecordOwner* owner) {
+  CO_RETURN_IF_ERROR(co_await owner->Moved(moves));
+  for (const RecordOwner::Move& move : moves) table_->Release(move.from);
+  co_return base::Result<>();
 }
 
 async::Task<Cleaner::Copies> Cleaner::Collect(std::uint32_t victim, Stream copies_to) {

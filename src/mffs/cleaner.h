@@ -43,6 +43,8 @@ class Cleaner {
   // Moves a part of the victim's records. Returns the bytes copied; 0: it is done with. The caller has asked
   // HasRoomFor().
   async::Task<base::Result<std::uint64_t>> Step(std::uint32_t victim, RecordOwner* owner);
+  // As Volume::Replace. Never beside a Step().
+  async::Task<base::Result<>> Replace(Location damaged, Record record, RecordOwner* owner);
 
   std::uint64_t segments_cleaned() const { return segments_cleaned_; }
   // The volume has grown.
@@ -75,6 +77,9 @@ class Cleaner {
   bool GoesAmongNotes(const Segment& segment) const;
   double ScoreOf(const Segment& segment) const;
   async::Task<Copies> Collect(std::uint32_t victim, Stream copies_to);
+  // Appends them, and returns the moves of those that are still needed then.
+  async::Task<base::Result<std::vector<RecordOwner::Move>>> Append(Copies copies, Stream copies_to);
+  async::Task<base::Result<>> Settle(std::vector<RecordOwner::Move> moves, RecordOwner* owner);
 
   BlockDevice* device_;
   SegmentTable* table_;

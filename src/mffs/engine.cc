@@ -26,6 +26,10 @@ class UnderWay {
   std::uint64_t* count_;
 };
 
+async::Task<void> MendBy(RecordOwner* owner, RecordKey key, Location place) {
+  if (owner != nullptr) co_await owner->Mend(key, place);
+}
+
 // Margins that fit small volumes too.
 std::int64_t SmallOrLarge(const Geometry& geometry, std::int64_t least, std::int64_t most) {
   return std::min<std::int64_t>(most, least + geometry.segment_count / 16);
@@ -55,7 +59,8 @@ Volume::Engine::Engine(async::Executor executor, BlockDevice* device, const base
       scrubber_(executor, {device, &table_, geometry_, options_.write_deadline, clock},
                 {.within = options_.scrub_within,
                  .is_busy = [this] { return writer_.pending_bytes() > 0 || reads_under_way_ > 0; },
-                 .describe = options_.describe_record},
+                 .describe = options_.describe_record,
+                 .mend = [this](RecordKey key, Location place) { return MendBy(owner_, key, place); }},
                 recovered.superblock.scrub),
       last_checkpoint_at_(clock->SteadyNow()),
       checkpoint_wanted_(executor),
@@ -327,11 +332,34 @@ async::Task<void> Volume::Engine::AwaitRoom(std::chrono::milliseconds patience) 
 // --- Cleaning ---
 
 async::Task<void> Volume::Engine::CleanLoop() {
-  while (!is_closing_) {
+  while (!is_closing_ || !replacements_.empty()) {
+    if (!replacements_.empty()) {
+      co_await ReplaceNext();
+      continue;
+    }
     const std::chrono::milliseconds pause = co_await CleanOnce();
-    if (is_closing_) break;
-    if (pause.count() > 0) co_await cleaning_wanted_.WaitFor(pause);
+    if (pause.count() > 0 && !is_closing_) co_await cleaning_wanted_.WaitFor(pause);
   }
+}
+
+async::Task<base::Result<>> Volume::Engine::Replace(Location damaged, Record record) {
+  CHECK(owner_ != nullptr);
+  if (is_closing_) co_return base::Error(base::Errc::kClosed, "the volume is being closed");
+  CO_RETURN_IF_ERROR(Admit(Stream::kCold, record.head.size() + record.body.size(), Need::kAccepted));
+  async::OneShot<base::Result<>> done;
+  replacements_.push_back({.damaged = damaged, .record = std::move(record), .done = &done});
+  cleaning_wanted_.Set();
+  co_return co_await done.Wait();
+}
+
+async::Task<void> Volume::Engine::ReplaceNext() {
+  Replacement next = std::move(replacements_.front());
+  replacements_.pop_front();
+  is_cleaning_ = true;
+  base::Result<> replaced = co_await cleaner_.Replace(next.damaged, std::move(next.record), owner_);
+  is_cleaning_ = false;
+  checkpoint_wanted_.Set();
+  next.done->Set(std::move(replaced));
 }
 
 // Returns how long to wait before the next step.

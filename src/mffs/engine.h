@@ -1,11 +1,13 @@
 // Volume::Engine: the parts of an opened volume, and the tasks that work in the background.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "async/one_shot.h"
 #include "async/task_group.h"
 #include "mffs/checkpointer.h"
 #include "mffs/cleaner.h"
@@ -41,6 +43,7 @@ class Volume::Engine {
   async::Task<base::Result<Record>> Read(Location location);
   async::Task<base::Result<std::string>> ReadBody(Location location, std::uint32_t offset, std::uint32_t size);
   async::Task<base::Result<RecordReader::Run>> ReadRun(Location location, std::uint32_t bytes);
+  async::Task<base::Result<>> Replace(Location damaged, Record record);
   void Release(const Location& location);
   bool IsLive(const Location& location) const { return table_.IsLive(location); }
   async::Task<base::Result<>> Checkpoint();
@@ -55,6 +58,13 @@ class Volume::Engine {
  private:
   // Segments that new records leave alone; docs/format/mffs.md, "Space".
   static constexpr std::int64_t kSegmentsForNew = 6;
+
+  // It waits for its turn among the steps of cleaning: one move is noted at a time.
+  struct Replacement {
+    Location damaged;
+    Record record;
+    async::OneShot<base::Result<>>* done;
+  };
 
   // Free or soon free, less what is queued: what new records may still take.
   std::int64_t AvailableSegments() const;
@@ -88,6 +98,7 @@ class Volume::Engine {
   void ResolveStall();
   async::Task<void> CleanLoop();
   async::Task<std::chrono::milliseconds> CleanOnce();
+  async::Task<void> ReplaceNext();
   void OnBlockDurable();
 
   async::Executor executor_;
@@ -109,6 +120,7 @@ class Volume::Engine {
   bool is_closing_ = false;  // No more cleaning.
   bool is_closed_ = false;   // No more checkpoints.
   bool is_cleaning_ = false;
+  std::deque<Replacement> replacements_;
   std::uint64_t checkpoints_asked_ = 0;  // Tickets of Checkpoint().
   std::uint64_t checkpoints_served_ = 0;
   base::Result<> last_checkpoint_;

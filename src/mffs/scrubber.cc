@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -102,6 +103,7 @@ void Scrubber::End() {
 
 ScrubStatus Scrubber::Status() const {
   ScrubStatus status = status_;
+  for (const auto& [segment, lost] : lost_records_) status.lost_records += lost;
   status.is_requested = requested_rate_.has_value();
   status.bytes_per_second = Rate();
   status.is_on = Rate() > 0;
@@ -177,6 +179,10 @@ void Scrubber::CountRead(std::uint64_t bytes) {
 }
 
 void Scrubber::EndPass() {
+  // What has been mended, or deleted, with the last record of its segment is come to by no pass.
+  for (const auto& [segment, lost] : std::map(lost_records_)) {
+    if (!IsStill(segment.first, segment.second)) ForgetHarm(segment.first, segment.second);
+  }
   const bool was_requested = requested_rate_.has_value();
   requested_rate_.reset();
   mark_ = {.next_segment = 0, .pass_began = 0, .last_ended = SecondsNow(*world_.clock)};
@@ -185,7 +191,7 @@ void Scrubber::EndPass() {
   const auto log = was_requested || status_.bad_sectors > 0 ? base::LogLevel::kInfo : base::LogLevel::kDebug;
   base::Log(log, "mffs_scrub_ended",
             {{"bad_sectors", status_.bad_sectors},
-             {"lost_records", status_.lost_records},
+             {"lost_records", Status().lost_records},
              {"requested", was_requested ? "yes" : "no"}});
 }
 
@@ -230,7 +236,10 @@ async::Task<void> Scrubber::ScrubSegment(std::uint32_t number) {
   if (!verified.is_whole || begins_anew_) co_return;
   const bool all_known = std::ranges::all_of(
       verified.bad, [&](std::uint32_t sector) { return known_bad_.contains({number, generation, sector}); });
-  if (all_known) co_return;
+  if (all_known) {
+    if (lost_records_.contains({number, generation})) co_await Report(number, generation, 0);
+    co_return;
+  }
   // Once more: what was bad for a moment (a cable, a summary that was just being written) is not rot.
   status_.pass_bytes_done = done_before;
   const Verified again = co_await VerifySegment(number);
@@ -294,15 +303,15 @@ std::uint64_t Scrubber::CountNew(std::uint32_t segment, std::uint32_t generation
   return count;
 }
 
-// Says what the bad sectors mean: the records in them, and what to do.
-async::Task<void> Scrubber::Report(std::uint32_t number, std::uint32_t generation, std::uint64_t new_bad) {
+async::Task<Scrubber::Harm> Scrubber::FindHarm(std::uint32_t number) {
+  Harm harm;
   Findings found(kFindingsMax);
   SegmentCheckCalls calls;
   calls.visit = [&](const CheckedRecord& record) {
     if (record.is_readable || !record.is_live) return;
-    const std::string what = options_.describe ? options_.describe(record.key, record.head)
-                                               : fmt::format("the record with partition {}, index {}",
-                                                             record.key.partition, record.key.index);
+    std::string what = options_.describe ? options_.describe(record.key, record.head)
+                                         : fmt::format("the record with partition {}, index {}", record.key.partition,
+                                                       record.key.index);
     found.Add({.severity = Severity::kDamage,
                .kind = "mail",
                .sentence = fmt::format("it cannot be read any more: {}; restore it from a backup", what),
@@ -311,29 +320,64 @@ async::Task<void> Scrubber::Report(std::uint32_t number, std::uint32_t generatio
                .lsn = record.lsn.value(),
                .partition = record.key.partition,
                .index = record.key.index});
+    harm.records.push_back({.key = record.key, .place = record.location, .what = std::move(what)});
   };
   const SegmentCheck check =
       co_await CheckSegment(world_.device, world_.geometry, {number, world_.table}, std::move(calls), &found);
+  harm.lost_records = check.lost_records;
+  found.Sort();
+  harm.findings = found.kept();
+  // Said by "mail", in better words.
+  std::erase_if(harm.findings,
+                [](const Finding& one) { return one.kind == "record" && one.severity == Severity::kDamage; });
+  co_return harm;
+}
+
+async::Task<std::vector<Finding>> Scrubber::Mend(std::vector<Harm::Harmed> records) {
+  std::vector<Finding> mended;
+  for (const Harm::Harmed& record : records) {
+    if (stopping_) break;
+    if (world_.table->IsLive(record.place)) co_await options_.mend(record.key, record.place);
+    if (world_.table->IsLive(record.place)) continue;
+    mended.push_back({.severity = Severity::kWarning,
+                      .kind = "mended",
+                      .sentence = fmt::format("it was damaged, and is mended: {}; nothing of it is lost", record.what),
+                      .segment = record.place.segment,
+                      .offset = world_.geometry.SegmentOffset(record.place.segment) + record.place.offset,
+                      .partition = record.key.partition,
+                      .index = record.key.index});
+  }
+  co_return mended;
+}
+
+// Says what the bad sectors mean: the records in them, and what to do.
+async::Task<void> Scrubber::Report(std::uint32_t number, std::uint32_t generation, std::uint64_t new_bad) {
+  Harm harm = co_await FindHarm(number);
   // Freed meanwhile: nobody needs it any more.
   if (!IsStill(number, generation)) co_return;
-  lost_records_[{number, generation}] = check.lost_records;
-  status_.lost_records = 0;
-  for (const auto& [segment, lost] : lost_records_) status_.lost_records += lost;
-  found.Sort();
-  std::size_t lines = 0;
-  for (const Finding& finding : found.kept()) {
-    if (finding.kind == "record" && finding.severity == Severity::kDamage)
-      continue;  // Said by "mail", in better words.
-    if (++lines > kLinesMax) break;
-    Add(finding);
+  std::vector<Finding> mended = co_await Mend(harm.records);
+  if (!mended.empty() && IsStill(number, generation)) harm = co_await FindHarm(number);
+  if (!IsStill(number, generation)) harm = {};
+  if (new_bad == 0 && harm.lost_records == lost_records_[{number, generation}]) co_return;
+
+  ForgetHarm(number, generation);
+  if (harm.lost_records > 0) lost_records_[{number, generation}] = harm.lost_records;
+  for (std::vector<Finding>* const findings : {&harm.findings, &mended}) {
+    for (Finding& finding : *findings | std::views::take(kLinesMax)) Add(std::move(finding));
   }
   base::LogError("mffs_scrub_damage",
                  {{"segment", number},
                   {"new_bad_sectors", new_bad},
-                  {"lost_records", check.lost_records},
-                  {"do", check.lost_records > 0
+                  {"lost_records", harm.lost_records},
+                  {"do", harm.lost_records > 0
                              ? "the lines above name what is lost: restore it, then move the volume to a good disk"
                              : "no mail is lost: move the volume to a good disk before some is"}});
+}
+
+void Scrubber::ForgetHarm(std::uint32_t number, std::uint32_t generation) {
+  lost_records_.erase({number, generation});
+  std::erase_if(status_.findings,
+                [number](const Finding& finding) { return finding.segment == number && finding.kind != "mended"; });
 }
 
 void Scrubber::Add(Finding finding) {

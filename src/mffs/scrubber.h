@@ -25,7 +25,8 @@ namespace mffs {
 // A pass reads the superblock copies, then the segments with live records in their order, each as it is when it is come
 // to: up to its last durable block, so that a write under way is never looked at; then the summary of a sealed one. A
 // segment that is freed or taken anew meanwhile is left, and nothing that was read of it counts. What is bad is read a
-// second time before it is reported, and each bad sector is counted once a mount.
+// second time before it is reported, and each bad sector is counted once a mount. The owner is asked to mend the
+// records in it, at each pass until none is left.
 //
 // In the background a pass takes 9/10 of `within`, whatever is in use; one by request goes at its own rate, from the
 // beginning. Each read (256 KiB) waits for a moment in which nobody else has work for the device, at most 50 ms.
@@ -46,6 +47,7 @@ class Scrubber {
     std::function<bool()> is_busy;   // Whether others have work for the device.
     // Says in a few words what a record is, for sentences; may be empty.
     std::function<std::string(const RecordKey& key, std::string_view head)> describe;
+    std::function<async::Task<void>(RecordKey key, Location place)> mend;  // As RecordOwner::Mend.
   };
   Scrubber(async::Executor executor, World world, Options options, ScrubMark found);
 
@@ -76,6 +78,18 @@ class Scrubber {
     bool is_whole = false;  // False: the segment was freed, or the scrub was stopped or begun anew.
   };
 
+  // What the bad sectors of one segment mean.
+  struct Harm {
+    struct Harmed {
+      RecordKey key;
+      Location place;
+      std::string what;
+    };
+    std::vector<Harmed> records;  // Live ones, as far as something tells what they were.
+    std::uint64_t lost_records = 0;
+    std::vector<Finding> findings;
+  };
+
   InUse BytesInUse() const;
   void FindBackgroundRate();
   std::uint64_t Rate() const { return requested_rate_.value_or(background_rate_); }
@@ -90,8 +104,12 @@ class Scrubber {
   async::Task<void> ScrubSegment(std::uint32_t number);
   async::Task<Verified> VerifySegment(std::uint32_t number);
   async::Task<bool> SummaryIsBad(std::uint32_t number, std::uint32_t generation);
+  async::Task<Harm> FindHarm(std::uint32_t number);
+  // Returns a finding for each record that is no longer needed there.
+  async::Task<std::vector<Finding>> Mend(std::vector<Harm::Harmed> records);
   async::Task<void> Report(std::uint32_t number, std::uint32_t generation, std::uint64_t new_bad);
   std::uint64_t CountNew(std::uint32_t segment, std::uint32_t generation, const std::vector<std::uint32_t>& bad);
+  void ForgetHarm(std::uint32_t number, std::uint32_t generation);
   void Add(Finding finding);
 
   World world_;

@@ -121,6 +121,10 @@ async::Task<base::Result<Record>> Volume::Read(Location location) {
   return engine_->Read(location);
 }
 
+async::Task<base::Result<>> Volume::Replace(Location damaged, Record record) {
+  return engine_->Replace(damaged, std::move(record));
+}
+
 async::Task<base::Result<std::string>> Volume::ReadBody(Location location, std::uint32_t offset, std::uint32_t size) {
   return engine_->ReadBody(location, offset, size);
 }

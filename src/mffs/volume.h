@@ -86,6 +86,10 @@ class RecordOwner {
   // note to stream meta and does not wait for a checkpoint here: checkpoints wait for the move.
   virtual async::Task<base::Result<>> Moved(std::vector<Move> moves) = 0;
 
+  // A scrub cannot read this live record. An owner who can get its bytes elsewhere writes it anew (Volume::Replace);
+  // one who can do without it releases it.
+  virtual async::Task<void> Mend(RecordKey, Location) { co_return; }
+
   // What a checkpoint keeps for the owner. `releases` are records that the owner no longer needs once `state` is
   // durable (what an older state pointed to): the checkpoint records them as released, and only when it is durable are
   // they released in memory, so that their segments can't be reused while the older state still counts.
@@ -221,6 +225,10 @@ class Volume {
   // Reads at least `bytes` of the location's stream in disk order, starting there, in one large read (sequential
   // grouping prefetch); live records only.
   async::Task<base::Result<std::vector<std::pair<Location, Record>>>> ReadRun(Location location, std::uint32_t bytes);
+
+  // Writes `record` in place of a live one that is damaged, as if cleaning had moved that (RecordOwner::Moved). Nothing
+  // stays of it if the damaged one was released meanwhile. Errors: kNoSpace, kReadOnly, kClosed, those of Moved().
+  async::Task<base::Result<>> Replace(Location damaged, Record record);
 
   // The owner needs the record no longer. Idempotent. Becomes durable with the next checkpoint: until then the owner
   // repeats it after a restart (its own log tells it to). A segment without a live record is free at once.

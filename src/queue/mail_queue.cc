@@ -360,15 +360,17 @@ async::Task<base::Result<std::string>> MailQueue::ReadBody(Claim claim, std::uin
   // Cleaning may have moved the mail since it was claimed.
   const MailState* mail = state_->FindMail(claim.id);
   if (mail == nullptr) co_return NoSuchMail(claim.id);
-  co_return co_await state_->log->ReadBody(state_->Find(claim.id.partition)->mails().BodyOf(*mail), offset, size,
-                                           replog::Prefetch::kNeighbours);
+  co_return co_await state_->log->ReadOrMendBody(claim.id.partition,
+                                                 state_->Find(claim.id.partition)->mails().BodyOf(*mail), offset, size,
+                                                 replog::Prefetch::kNeighbours);
 }
 
 async::Task<base::Result<std::string>> MailQueue::ReadBody(QueueId id, std::uint64_t offset, std::uint64_t size,
                                                            replog::Prefetch prefetch) {
   const MailState* mail = state_->FindMail(id);
   if (mail == nullptr) co_return NoSuchMail(id);
-  co_return co_await state_->log->ReadBody(state_->Find(id.partition)->mails().BodyOf(*mail), offset, size, prefetch);
+  co_return co_await state_->log->ReadOrMendBody(id.partition, state_->Find(id.partition)->mails().BodyOf(*mail),
+                                                 offset, size, prefetch);
 }
 
 QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {

@@ -278,6 +278,8 @@ class MailQueue final : public replog::StateMachine {
   // ---- replog::StateMachine ----
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override;
+  async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override;
+  void ForgetPieces(replog::PartitionId partition) override;
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,
                                                          replog::SnapshotWriter* writer) override;
   void BeginReplay(replog::PartitionId partition, replog::Index last) override;

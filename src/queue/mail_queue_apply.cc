@@ -121,6 +121,14 @@ void MailQueue::BodiesMoved(replog::PartitionId id, std::vector<BodyMove> moves)
   for (const BodyMove& move : moves) state_->Find(id)->Move(move);
 }
 
+async::Task<std::optional<replog::BodyRef>> MailQueue::FindBody(replog::PartitionId id, replog::BodyId body) {
+  co_return state_->Find(id)->mails().FindBody(body);
+}
+
+void MailQueue::ForgetPieces(replog::PartitionId id) {
+  state_->Find(id)->ForgetPieces();
+}
+
 async::Task<base::Result<replog::Index>> MailQueue::WriteSnapshot(replog::PartitionId id,
                                                                   replog::SnapshotWriter* writer) {
   QueuePartition* partition = state_->Find(id);

@@ -228,6 +228,14 @@ replog::BodyRef MailTable::BodyOf(const MailState& mail) const {
           .extent_bytes = {mail.size_bytes_}};
 }
 
+std::optional<replog::BodyRef> MailTable::FindBody(replog::BodyId body) {
+  const auto owner = parts_owner_.find(body);
+  const MailState* const mail = Find(owner != parts_owner_.end() ? owner->second : replog::Index(body.value()));
+  if (mail == nullptr) return std::nullopt;
+  replog::BodyRef found = BodyOf(*mail);
+  return found.id == body ? std::optional(std::move(found)) : std::nullopt;
+}
+
 std::optional<replog::Index> MailTable::Move(const replog::StateMachine::BodyMove& move) {
   if ((move.body.value() & replog::kPartsBodyBit) == 0) {
     MailState* mail = Find(replog::Index(move.body.value()));

@@ -92,6 +92,7 @@ class MailTable {
   std::size_t memory_bytes() const;
 
   replog::BodyRef BodyOf(const MailState& mail) const;
+  std::optional<replog::BodyRef> FindBody(replog::BodyId body);
   // The mail whose body lay at the old place; nothing: no mail's does.
   std::optional<replog::Index> Move(const replog::StateMachine::BodyMove& move);
   SavedMail Save(const MailState& mail) const;

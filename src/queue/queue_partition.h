@@ -70,6 +70,7 @@ class QueuePartition {
   void EndSnapshot() { snapshot_.reset(); }
   // The one written last.
   void SnapshotInForce() { in_force_ = std::move(latest_); }
+  void ForgetPieces() { in_force_ = {}; }
   // What the next snapshot will not write.
   std::uint64_t kept_bytes() const { return in_force_.kept_bytes(); }
 

@@ -32,7 +32,7 @@ base::Result<std::string> MailOf(mffs::Record record, BodyId id, std::uint32_t e
 }
 
 async::Task<base::Result<std::string>> BodyReader::Read(BodyRef body, std::uint64_t offset, std::uint64_t size,
-                                                        Prefetch prefetch) {
+                                                        Prefetch prefetch, std::optional<PartitionId> mend_in) {
   std::string bytes;
   size = std::min(size, kReadBytesMax);
   std::uint64_t begin = 0;
@@ -41,8 +41,15 @@ async::Task<base::Result<std::string>> BodyReader::Read(BodyRef body, std::uint6
     if (offset < end) {
       const auto within = static_cast<std::uint32_t>(offset - begin);
       const auto now = static_cast<std::uint32_t>(std::min(size, end - offset));
-      ASSIGN_OR_CO_RETURN(std::string piece,
-                          co_await ReadExtent(body.extents[i], {body.id, body.extent_bytes[i], within, now}, prefetch));
+      base::Result<std::string> read =
+          co_await ReadExtent(body.extents[i], {body.id, body.extent_bytes[i], within, now}, prefetch);
+      if (!read.has_value() && read.error().code() == base::Errc::kCorrupt && mend_in.has_value()) {
+        const auto whole = co_await mender_->MendMail({.piece = {*mend_in, body.id, begin, body.extent_bytes[i]},
+                                                       .part = static_cast<std::uint32_t>(i),
+                                                       .place = context_->moved.Resolve(body.extents[i])});
+        if (whole.has_value()) read = whole->substr(within, now);
+      }
+      ASSIGN_OR_CO_RETURN(std::string piece, std::move(read));
       offset += now;
       size -= now;
       if (bytes.empty()) {
@@ -74,7 +81,7 @@ async::Task<base::Result<std::string>> BodyReader::ReadOnce(mffs::Location place
   context_->counters.bodies_from_disk += 1;
   if (!window.is_whole()) co_return co_await context_->volume->ReadBody(place, window.offset, window.size);
   // A part is as large as a run.
-  const bool is_part = (window.id.value() & kPartsBodyBit) != 0;
+  const bool is_part = IsInParts(window.id);
   if (!is_part && prefetch == Prefetch::kNeighbours) co_return co_await ReadRun(place, window);
   ASSIGN_OR_CO_RETURN(mffs::Record record, co_await context_->volume->Read(place));
   base::Result<std::string> mail = MailOf(std::move(record), window.id, window.extent_bytes);

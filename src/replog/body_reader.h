@@ -2,10 +2,12 @@
 #pragma once
 
 #include <list>
+#include <optional>
 #include <string>
 
 #include "async/notifier.h"
 #include "replog/context.h"
+#include "replog/mender.h"
 
 namespace replog {
 
@@ -14,14 +16,15 @@ inline constexpr std::uint64_t kReadBytesMax = 1u << 20;
 // Cuts a record down to its mail, which is its body or the front of it. kCorrupt: it holds another one.
 base::Result<std::string> MailOf(mffs::Record record, BodyId id, std::uint32_t extent_bytes);
 
-// Thread: the log's shard. Borrows the context. What is read whole is checked against the log's own checksum beside the
-// disk's. Errors: kNotFound (released meanwhile), kCorrupt, kIo.
+// Thread: the log's shard. Borrows context and mender. What is read whole is checked against the log's own checksum
+// beside the disk's. Errors: kNotFound (released meanwhile), kCorrupt, kIo.
 class BodyReader {
  public:
-  explicit BodyReader(Context* context) : context_(context), run_ended_(context->executor) {}
+  BodyReader(Context* context, Mender* mender) : context_(context), mender_(mender), run_ended_(context->executor) {}
 
-  async::Task<base::Result<std::string>> Read(BodyRef body, std::uint64_t offset, std::uint64_t size,
-                                              Prefetch prefetch);
+  // With `mend_in`, the mail's partition, what is damaged comes from another member of that.
+  async::Task<base::Result<std::string>> Read(BodyRef body, std::uint64_t offset, std::uint64_t size, Prefetch prefetch,
+                                              std::optional<PartitionId> mend_in);
 
  private:
   // Which bytes of one extent.
@@ -44,6 +47,7 @@ class BodyReader {
   void KeepNeighbour(const mffs::Location& place, mffs::Record record);
 
   Context* context_;
+  Mender* mender_;
   std::list<Run> runs_;
   async::Notifier run_ended_;
 };

@@ -57,6 +57,8 @@ struct Context {
   RecoverTimes times;
   // The tail of a partition grew: it may be due for a snapshot. nullptr: no partition in particular.
   std::function<void(const Partition*)> snapshot_wanted = [](const Partition*) {};
+  // A record of a partition's log or snapshot cannot be read.
+  std::function<void(PartitionId, mffs::Location)> damage_found = [](PartitionId, mffs::Location) {};
   bool space_refused = false;  // The volume had no room for an entry: what can be released is wanted now.
   bool makes_room = false;     // Snapshots are being written because a limit was passed.
 

@@ -9,6 +9,7 @@
 #include "replog/context.h"
 #include "replog/log.h"
 #include "replog/log_ends.h"
+#include "replog/mender.h"
 #include "replog/mover.h"
 #include "replog/proposals.h"
 #include "replog/replica_log.h"
@@ -34,6 +35,7 @@ class Log::Engine {
   Checkpoints* checkpoints() { return &checkpoints_; }
   LogEnds* ends() { return &ends_; }
   Mover* mover() { return &mover_; }
+  Mender* mender() { return &mender_; }
   BodyReader* reader() { return &reader_; }
 
  private:
@@ -44,7 +46,8 @@ class Log::Engine {
   Checkpoints checkpoints_{&context_};
   LogEnds ends_{&context_};
   Mover mover_{&context_};
-  BodyReader reader_{&context_};
+  Mender mender_{&context_, &snapshots_};
+  BodyReader reader_{&context_, &mender_};
 };
 
 }  // namespace replog

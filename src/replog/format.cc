@@ -139,6 +139,29 @@ base::Result<PartHead> PartHead::Decode(std::string_view in) {
   return head;
 }
 
+mffs::RecordKey KeyOfPart(BodyId body, std::uint32_t part) {
+  return {.type = static_cast<std::uint8_t>(RecordType::kPart), .partition = 0, .epoch = part, .index = body.value()};
+}
+
+mffs::RecordKey KeyOfBareMail(PartitionId partition, BodyId body) {
+  return {.type = static_cast<std::uint8_t>(RecordType::kEntry),
+          .partition = partition.value(),
+          .epoch = 0,
+          .index = body.value()};
+}
+
+std::string EncodeBareMailHead(BodyId body, std::uint64_t size_bytes, std::uint32_t digest) {
+  EntryHead head;
+  head.flags = EntryHead::kHasMail;
+  head.mail_digest = digest;
+  head.body = body;
+  head.mail_bytes = size_bytes;
+  head.checksum = head.Checksum({});
+  std::string text;
+  head.EncodeTo(text);
+  return text;
+}
+
 std::string EncodePieceHead(PieceKind kind) {
   std::string out;
   base::Encoder e(out);

@@ -83,6 +83,12 @@ struct PartHead {
   static base::Result<PartHead> Decode(std::string_view in);
 };
 
+mffs::RecordKey KeyOfPart(BodyId body, std::uint32_t part);
+
+// A small mail that has come from another node without its entry, which a snapshot has ended.
+mffs::RecordKey KeyOfBareMail(PartitionId partition, BodyId body);
+std::string EncodeBareMailHead(BodyId body, std::uint64_t size_bytes, std::uint32_t digest);
+
 enum class PieceKind : std::uint8_t { kStateMachine = 0, kPartBodies = 1 };
 std::string EncodePieceHead(PieceKind kind);
 base::Result<PieceKind> DecodePieceHead(std::string_view in);

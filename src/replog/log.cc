@@ -75,6 +75,7 @@ async::Task<base::Result<>> Log::Recover(StateMachine* mailboxes, StateMachine* 
   context->times.apply = watch.Lap();
   // Not before: a state machine that still repeats releases must not lose them to a newer snapshot.
   engine_->snapshots()->Start();
+  engine_->mender()->Start();
   co_return base::Result<>();
 }
 
@@ -134,7 +135,19 @@ async::Task<base::Result<Committed>> Log::ProposeCommitted(PartitionId partition
 
 async::Task<base::Result<std::string>> Log::ReadBody(BodyRef body, std::uint64_t offset, std::uint64_t size,
                                                      Prefetch prefetch) {
-  return engine_->reader()->Read(std::move(body), offset, size, prefetch);
+  return engine_->reader()->Read(std::move(body), offset, size, prefetch, std::nullopt);
+}
+
+async::Task<base::Result<std::string>> Log::ReadOrMendBody(PartitionId partition, BodyRef body, std::uint64_t offset,
+                                                           std::uint64_t size, Prefetch prefetch) {
+  return engine_->reader()->Read(std::move(body), offset, size, prefetch, partition);
+}
+
+async::Task<base::Result<std::string>> Log::Lend(MailPiece piece) {
+  std::optional<BodyRef> body =
+      co_await engine_->context()->MachineOf(piece.partition)->FindBody(piece.partition, piece.body);
+  if (!body.has_value()) co_return base::Error(base::Errc::kNotFound, "no such mail is kept here");
+  co_return co_await ReadBody(*std::move(body), piece.offset, piece.size_bytes);
 }
 
 async::Task<void> Log::ReadSmallBodies(async::TaskGroup* readers, std::vector<BodyRef> bodies,
@@ -149,7 +162,7 @@ ReplicaLog& Log::replicas() {
 void Log::ReleaseBody(PartitionId id, const BodyRef& body) {
   if (body.empty()) return;
   Context* context = engine_->context();
-  if ((body.id.value() & kPartsBodyBit) != 0) {
+  if (IsInParts(body.id)) {
     for (const mffs::Location& place : body.extents) {
       context->cache.Drop(context->moved.Resolve(place));
       context->volume->Release(context->moved.Resolve(place));
@@ -190,6 +203,7 @@ LogStatus Log::Status() const {
 async::Task<void> Log::Stop() {
   Context* context = engine_->context();
   context->stopping = true;
+  co_await engine_->mender()->Stop();
   co_await engine_->snapshots()->Stop();
   co_await engine_->proposals()->Stop();
   co_await engine_->replicas()->Stop();
@@ -199,6 +213,10 @@ async::Task<void> Log::Stop() {
 
 async::Task<base::Result<>> Log::Moved(std::vector<Move> moves) {
   return engine_->mover()->Moved(std::move(moves));
+}
+
+async::Task<void> Log::Mend(mffs::RecordKey key, mffs::Location place) {
+  return engine_->mender()->Mend(key, place);
 }
 
 Log::CheckpointState Log::TakeCheckpointState() {

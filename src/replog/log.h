@@ -1,6 +1,5 @@
-// Log: all partition logs of a node over one volume. Ordered, durable entries with an epoch and a commit rule, written
-// so that replicas join without changing queue and store. Follows PacificA (Lin et al., 2008); here the replica set is
-// one.
+// Log: all partition logs of a node over one volume. Ordered, durable entries with an epoch and a commit rule, after
+// PacificA (Lin et al., 2008). In a cluster a Replicator decides their order; queue and store see no difference.
 #pragma once
 
 #include <chrono>
@@ -21,13 +20,13 @@
 #include "mffs/volume.h"
 #include "replog/body.h"
 #include "replog/guest.h"
+#include "replog/replicator.h"
 #include "replog/state_machine.h"
 #include "replog/types.h"
 
 namespace replog {
 
 class ReplicaLog;
-class Replicator;
 
 // An entry to propose.
 struct Draft {
@@ -53,7 +52,7 @@ struct LogEnd {
   Index index;
 };
 
-// What the log needs of whoever decides epochs; the local coordinator (a file, src/cluster later etcd) implements it
+// What the log needs of whoever decides epochs; the local coordinator, a file, implements it
 // above. Fault model: may be slow or fail; the log then does not lead the partition.
 class Coordinator {
  public:
@@ -114,8 +113,9 @@ struct LogStatus {
   std::uint64_t snapshots_written = 0;
   std::uint64_t snapshot_bytes_written = 0;
   std::uint64_t replayed_entries = 0;
-  std::uint64_t damaged_entries = 0;  // Left out at the start (docs/decisions/0016-damaged-log-entries.md).
-  std::uint64_t tail_entries = 0;     // Above the snapshots, all partitions.
+  std::uint64_t damaged_entries = 0;      // Left out at the start (docs/decisions/0016-damaged-log-entries.md).
+  std::uint64_t mail_records_mended = 0;  // With bytes from another node.
+  std::uint64_t tail_entries = 0;         // Above the snapshots, all partitions.
   std::uint64_t body_cache_bytes = 0;
   std::uint64_t bodies_from_memory = 0;  // Reads of a mail, or of a piece of it.
   std::uint64_t bodies_from_disk = 0;
@@ -170,6 +170,13 @@ class Log final : private mffs::RecordOwner {
   async::Task<base::Result<std::string>> ReadBody(BodyRef body, std::uint64_t offset, std::uint64_t size,
                                                   Prefetch prefetch = Prefetch::kNone);
 
+  // The same of a mail that `partition` keeps. In a cluster what is damaged here comes from another node, and is
+  // written anew.
+  async::Task<base::Result<std::string>> ReadOrMendBody(PartitionId partition, BodyRef body, std::uint64_t offset,
+                                                        std::uint64_t size, Prefetch prefetch = Prefetch::kNone);
+  // For another member, whose own copy is damaged. Errors: as ReadBody; kNotFound (no such mail is kept here).
+  async::Task<base::Result<std::string>> Lend(MailPiece piece);
+
   // Many small mails at once, those that lie near each other with one read: `visit` gets the place in `bodies` and the
   // bytes of each, in any order. Large ones, and what cannot be read so, are left out: ReadBody says why. The reads are
   // tasks of `readers`, which is stopped before the log.
@@ -191,6 +198,7 @@ class Log final : private mffs::RecordOwner {
 
  private:
   async::Task<base::Result<>> Moved(std::vector<Move> moves) override;
+  async::Task<void> Mend(mffs::RecordKey key, mffs::Location place) override;
   CheckpointState TakeCheckpointState() override;
   void CheckpointDurable() override;
 

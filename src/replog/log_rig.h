@@ -49,6 +49,7 @@ class KeepingMachine final : public StateMachine {
   void Apply(const EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   void BodiesMoved(PartitionId partition, std::vector<BodyMove> moves) override;
   async::Task<base::Result<Index>> WriteSnapshot(PartitionId partition, SnapshotWriter* writer) override;
+  void ForgetPieces(PartitionId partition) override { partitions[partition].in_force.clear(); }
   Held HeldOf(PartitionId) override { return held; }
   bool BeginSnapshot(PartitionId partition, Index reached) override;
   base::Result<> LoadSnapshotPiece(PartitionId partition, std::string_view piece) override;

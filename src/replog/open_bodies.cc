@@ -32,10 +32,7 @@ void OpenBodies::AppendPart(const std::shared_ptr<OpenBody>& body, mffs::Stream 
   mffs::AppendRequest& request = write->request;
   request.stream = stream;
   request.yields = true;
-  request.key = {.type = static_cast<std::uint8_t>(RecordType::kPart),
-                 .partition = 0,
-                 .epoch = write->part,
-                 .index = body->id.value()};
+  request.key = KeyOfPart(body->id, write->part);
   request.head = write->head;
   request.body = {bytes[0], bytes[1], bytes[2], {}};
   if (!request.done) {

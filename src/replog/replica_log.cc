@@ -281,7 +281,7 @@ async::Task<base::Result<StoredEntry>> ReplicaLog::Read(PartitionId id, Index in
     if (record.has_value() || now == place) break;
     place = now;  // Cleaning has moved it meanwhile.
   }
-  CO_RETURN_IF_ERROR(record);
+  CO_RETURN_IF_ERROR(NoteDamage(id, place, record));
   ASSIGN_OR_CO_RETURN(const EntryHead head, EntryHead::Decode(record->head));
   const std::string_view bytes = record->body;
   if (bytes.size() != head.meta_offset() + (head.meta_in_body() ? head.meta_bytes : 0)) {
@@ -322,9 +322,19 @@ std::vector<mffs::Location> ReplicaLog::StateOf(PartitionId id) const {
   return places;
 }
 
-async::Task<base::Result<std::string>> ReplicaLog::ReadPiece(mffs::Location place) {
-  ASSIGN_OR_CO_RETURN(mffs::Record record, co_await context_->volume->Read(context_->moved.Resolve(place)));
-  co_return std::move(record.body);
+async::Task<base::Result<std::string>> ReplicaLog::ReadPiece(PartitionId id, mffs::Location place) {
+  place = context_->moved.Resolve(place);
+  base::Result<mffs::Record> record = co_await context_->volume->Read(place);
+  CO_RETURN_IF_ERROR(NoteDamage(id, place, record));
+  co_return std::move(record->body);
+}
+
+// The member that wants it asks again, and then gets the state of a new snapshot.
+base::Result<> ReplicaLog::NoteDamage(PartitionId id, const mffs::Location& place,
+                                      const base::Result<mffs::Record>& record) {
+  if (record.has_value()) return {};
+  if (record.error().code() == base::Errc::kCorrupt) context_->damage_found(id, place);
+  return base::Error(record.error());
 }
 
 bool ReplicaLog::HasMail(const BodyRef& body) const {

@@ -99,7 +99,7 @@ class ReplicaLog {
   std::vector<mffs::Location> StateOf(PartitionId partition) const;
   // Puts the snapshots in force that are written.
   async::Task<base::Result<>> Checkpoint() { return context_->volume->Checkpoint(); }
-  async::Task<base::Result<std::string>> ReadPiece(mffs::Location place);
+  async::Task<base::Result<std::string>> ReadPiece(PartitionId partition, mffs::Location place);
   // The mails in parts that its applied entries have brought, and that are still here.
   std::vector<BodyId> LargeMailsOf(PartitionId partition) {
     return context_->part_bodies.Of(partition, Of(partition)->applied);
@@ -150,6 +150,9 @@ class ReplicaLog {
   void AppendDone(ReplicaEntry* entry, const std::shared_ptr<Writing>& writing, base::Result<mffs::Location> result);
   void ApplyOne(Partition* partition, const ReplicaEntryPtr& entry);
   void Release(const ReplicaEntry& entry);
+  // Returns the error of `record`, if it is one.
+  base::Result<> NoteDamage(PartitionId partition, const mffs::Location& place,
+                            const base::Result<mffs::Record>& record);
 
   Context* context_;
   Proposals* proposals_;

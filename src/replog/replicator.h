@@ -34,6 +34,15 @@ using BodyChange = std::function<void(BodyRef&)>;
 using ChangeBodies =
     std::function<base::Result<std::string>(PartitionId partition, std::string_view piece, const BodyChange& change)>;
 
+// Some bytes of a mail, by names that all members of its partition share.
+struct MailPiece {
+  PartitionId partition;
+  BodyId body;
+  std::uint64_t offset = 0;
+  std::uint32_t size_bytes = 0;  // At most BodyWriter::kPartBytes.
+  friend bool operator==(const MailPiece&, const MailPiece&) = default;
+};
+
 // With LogOptions::replicator the log leads nothing by itself: what is proposed goes here, and comes back as entries to
 // be written and applied (ReplicaLog). Fault model: may be slow, and refuses what this node does not lead.
 //
@@ -57,6 +66,9 @@ class Replicator {
   virtual async::Task<base::Result<>> BeforeSnapshot(PartitionId partition, Index index) = 0;
   // That snapshot is in force, and the entries up to `index` are gone.
   virtual void SnapshotInForce(PartitionId partition, Index index) = 0;
+
+  // From another member, which has checked them: here they are damaged. Errors: kNotFound (none that answers has them).
+  virtual async::Task<base::Result<std::string>> Borrow(MailPiece piece) = 0;
 
   // Of kNotesPartition.
   virtual StateMachine* notes() = 0;

@@ -32,8 +32,7 @@ std::vector<std::pair<mffs::Location, std::size_t>> PlacesOfSmall(const Context&
   std::vector<std::pair<mffs::Location, std::size_t>> places;
   for (std::size_t i = 0; i < bodies.size(); ++i) {
     const BodyRef& body = bodies[i];
-    const bool is_in_parts = (body.id.value() & kPartsBodyBit) != 0;
-    if (body.extents.size() != 1 || is_in_parts || body.size_bytes > kSmallMailBytes) continue;
+    if (body.extents.size() != 1 || IsInParts(body.id) || body.size_bytes > kSmallMailBytes) continue;
     places.emplace_back(context.moved.Resolve(body.extents.front()), i);
   }
   std::ranges::sort(places);

@@ -129,6 +129,20 @@ async::Task<base::Result<>> Snapshots::Now(Partition* partition) {
   co_return co_await context_->volume->Checkpoint();
 }
 
+async::Task<base::Result<>> Snapshots::Anew(Partition* partition) {
+  // One that is on its way may keep what is damaged.
+  while (busy_ || partition->written != nullptr) {
+    if (busy_) {
+      co_await idle_.Wait();
+    } else {
+      CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
+    }
+  }
+  if (context_->stopping) co_return base::Error(base::Errc::kClosed, "the log is stopping");
+  if (partition->writing == nullptr) context_->MachineOf(partition->id)->ForgetPieces(partition->id);
+  co_return co_await Now(partition);
+}
+
 void Snapshots::Wanted(const Partition* partition) {
   if (busy_) return;
   const bool replay_is_long = context_->tails.work() > context_->options.replay_entries_max;

@@ -20,6 +20,8 @@ class Snapshots {
   async::Task<void> Stop();
   // Writes one and puts it in force.
   async::Task<base::Result<>> Now(Partition* partition);
+  // The same, and when it returns no record of the older snapshot and of the applied entries is needed, but for mail.
+  async::Task<base::Result<>> Anew(Partition* partition);
 
  private:
   class PieceWriter;

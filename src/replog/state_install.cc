@@ -14,23 +14,6 @@ namespace {
 
 constexpr std::size_t kBodiesPerPiece = (256u << 10) / 8;
 
-bool IsInParts(BodyId id) {
-  return (id.value() & kPartsBodyBit) != 0;
-}
-
-// A mail alone, as the record of its entry would hold it.
-std::string HeadOf(BodyId id, const Body& body) {
-  EntryHead head;
-  head.flags = EntryHead::kHasMail;
-  head.mail_digest = body.Digest();
-  head.body = id;
-  head.mail_bytes = body.size_bytes();
-  head.checksum = head.Checksum({});
-  std::string text;
-  head.EncodeTo(text);
-  return text;
-}
-
 }  // namespace
 
 // Looks at the state that is here, and writes nothing.
@@ -110,13 +93,10 @@ async::Task<base::Result<>> StateInstall::AddMail(BodyId id, mffs::Stream stream
   } else {
     std::string bytes;
     for (const std::string_view piece : body.in_memory()) bytes += piece;
-    const mffs::RecordKey key{.type = static_cast<std::uint8_t>(RecordType::kEntry),
-                              .partition = partition_->id.value(),
-                              .epoch = 0,
-                              .index = id.value()};
-    ASSIGN_OR_CO_RETURN(
-        const mffs::Location place,
-        co_await context_->volume->AppendCopy(stream, key, HeadOf(id, body), std::move(bytes), mffs::Need::kAccepted));
+    std::string head = EncodeBareMailHead(id, body.size_bytes(), body.Digest());
+    ASSIGN_OR_CO_RETURN(const mffs::Location place, co_await context_->volume->AppendCopy(
+                                                        stream, KeyOfBareMail(partition_->id, id), std::move(head),
+                                                        std::move(bytes), mffs::Need::kAccepted));
     mail.extents = {place};
     mail.extent_bytes = {static_cast<std::uint32_t>(body.size_bytes())};
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,10 +50,16 @@ class StateMachine {
   };
   virtual void BodiesMoved(PartitionId partition, std::vector<BodyMove> moves) = 0;
 
+  // Where a mail lies that it keeps. Nothing: it keeps none of that name, or cannot tell.
+  virtual async::Task<std::optional<BodyRef>> FindBody(PartitionId, BodyId) { co_return std::nullopt; }
+
   // Writes the state of a partition as of the entries applied when the call starts. Applies go on meanwhile.
   // `reached` of the answer is the index that the snapshot includes (the log's own empty entries, which are never
   // handed out, may be left out of it).
   virtual async::Task<base::Result<Index>> WriteSnapshot(PartitionId partition, SnapshotWriter* writer) = 0;
+
+  // The next snapshot is to Keep nothing: a piece of the one in force may be damaged. None is on its way.
+  virtual void ForgetPieces(PartitionId) {}
 
   // Of the `bytes` of the snapshot in force, about how many a snapshot begun now would write once more: not the pieces
   // that it would Keep, nor what is gone since.

@@ -23,6 +23,9 @@ using Index = base::Id<struct IndexTag>;  // Of an entry in its partition, from 
 // body of parts has a random number with the high bit set, since its parts are written before the entry.
 using BodyId = base::Id<struct BodyIdTag>;
 inline constexpr std::uint64_t kPartsBodyBit = std::uint64_t{1} << 63;
+constexpr bool IsInParts(BodyId id) {
+  return (id.value() & kPartsBodyBit) != 0;
+}
 
 // Where the bytes of a mail lie. A value that state machines keep (in memory, in RocksDB, in their snapshots); cleaning
 // changes the locations (StateMachine::BodiesMoved).

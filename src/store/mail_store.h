@@ -348,6 +348,8 @@ class MailStore final : public replog::StateMachine {
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   std::uint32_t RowsOf(std::uint8_t type, std::string_view meta) const override;
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override;
+  async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override;
+  void ForgetPieces(replog::PartitionId partition) override;
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,
                                                          replog::SnapshotWriter* writer) override;
   Held HeldOf(replog::PartitionId partition) override;

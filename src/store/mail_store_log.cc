@@ -71,6 +71,18 @@ void MailStore::BodiesMoved(replog::PartitionId partition, std::vector<BodyMove>
   engine_->queue().AddWork(std::move(apply), bytes, nullptr);
 }
 
+async::Task<std::optional<replog::BodyRef>> MailStore::FindBody(replog::PartitionId partition, replog::BodyId body) {
+  base::Result<BodyRow> row = co_await engine_->Read(partition, [partition, body](const ReadView& view) {
+    return view.GetRow<BodyRow>(RowKey(partition, RowKind::kBody).U64(body.value()));
+  });
+  if (!row.has_value()) co_return std::nullopt;
+  co_return std::move(row->body);
+}
+
+void MailStore::ForgetPieces(replog::PartitionId partition) {
+  engine_->snapshot_marks().Forget(partition);
+}
+
 async::Task<base::Result<replog::Index>> MailStore::WriteSnapshot(replog::PartitionId partition,
                                                                   replog::SnapshotWriter* writer) {
   // A full disk under the index must not hold up the snapshots of the queues.

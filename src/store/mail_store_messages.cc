@@ -91,7 +91,8 @@ async::Task<base::Result<std::string>> MailStore::ReadMessage(MailboxId mailbox,
     if (offset < message.prefix.size()) text = message.prefix.substr(offset, size);
     const std::uint64_t body_offset = std::max<std::uint64_t>(offset, message.prefix.size()) - message.prefix.size();
     if (text.size() == size || message.body.empty() || body_offset >= message.body.size_bytes) co_return text;
-    auto body = co_await engine_->log().ReadBody(message.body, body_offset, size - text.size());
+    auto body = co_await engine_->log().ReadOrMendBody(store::PartitionOf(mailbox), message.body, body_offset,
+                                                       size - text.size());
     if (body.has_value()) {
       text += *body;
       if (is_open && text.size() == message.size_bytes) engine_->recent_mails().Keep(mailbox, uid, text);

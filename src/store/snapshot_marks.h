@@ -29,7 +29,7 @@ class SnapshotMarks {
     Snapshots& snapshots = partitions_[partition];
     snapshots.in_force = std::exchange(snapshots.written, {});
   }
-  // The snapshot in force was written by another node.
+  // The snapshot in force was written by another node, or is damaged.
   void Forget(replog::PartitionId partition) { partitions_.erase(partition); }
 
  private:

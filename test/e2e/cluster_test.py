@@ -143,6 +143,44 @@ class ClusterTest(ClusterCase):
         self.assertIs(settle(nodes), away)
         self.assertEqual(set(self.inbox(away)), {"before", "meanwhile"})
 
+    def test_mail_that_rots_on_one_node_comes_anew_from_another(self):
+        nodes = self.make_nodes(3, volume_size="128MiB")
+        home = form(nodes)
+        follower = self.without(nodes, home)[0]
+        texts = {word: message(word, f"{word}\r\n" * lines) for word, lines in (("SMALL", 9_000), ("LARGE", 150_000))}
+        with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test") as client:
+            for text in texts.values():
+                client.sendmail("you@example.org", ALICE, text)
+        self.send(home, ALICE, "behind them")
+        settle(nodes)
+        for node in (home, follower):
+            with open(os.path.join(node.folder, "volume.mffs"), "r+b") as volume:
+                for word in texts:
+                    volume.seek(0)
+                    volume.seek(volume.read().index(f"{word}\r\n".encode() * 8_000) + 30_000)
+                    volume.write(b"#")
+                volume.flush()
+                os.fsync(volume.fileno())
+
+        def assert_whole(node):
+            client, _ = open_inbox(node, ALICE)
+            for uid, text in enumerate(texts.values(), 1):
+                self.assertIn(text.encode(), client.uid("FETCH", str(uid), "(BODY.PEEK[])")[1][0][1])
+            close(client)
+        assert_whole(home)
+        wait_until(lambda: "posthorn_log_mails_mended_total 2\n" in self.page(home, "/metrics"), "the writes", PATIENCE)
+
+        with self.assertRaises(subprocess.CalledProcessError) as scrub:
+            follower.run("mffs", "scrub", "--rate", "1GiB")
+        self.assertEqual((scrub.exception.returncode, scrub.exception.stdout.count("is mended")), (3, 2))
+        for node in (home, follower):
+            node.stop()
+            check = subprocess.run([POSTHORN, "mffs", "check", os.path.join(node.folder, "volume.mffs")],
+                                   capture_output=True, text=True, check=False)
+            self.assertIn(check.returncode, (0, 3), check.stdout)
+            node.start()
+        assert_whole(settle(nodes))
+
     def test_mail_is_refused_for_now_while_only_the_node_that_serves_has_room(self):
         first = self.make_node(1)
         nodes = [first, self.make_node(2, volume_size="128MiB"), self.make_node(3, volume_size="128MiB")]

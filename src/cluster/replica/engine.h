@@ -3,8 +3,10 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "async/notifier.h"
@@ -54,6 +56,8 @@ class Replicas::Engine final : private NeighbourUser {
   bool MayCut(replog::PartitionId partition, replog::Index applied) const;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index);
   void SnapshotInForce(replog::PartitionId partition, replog::Index index);
+
+  async::Task<base::Result<std::string>> Borrow(replog::MailPiece piece);
 
   void LinkOpened(peer::Link* link);
   async::Task<void> LinkClosed(peer::Link* link);
@@ -190,6 +194,13 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<bool> SendItems(replog::PartitionId partition, raft::NodeId to, Position* position,
                               std::vector<Sender::Load> items);
 
+  // --- Mail that is damaged in one copy (engine_lend.cc) ---
+  // Empty: that node does not have them, or has not answered.
+  async::Task<std::string> BorrowFrom(raft::NodeId node, replog::MailPiece piece);
+  void Take(raft::NodeId from, const PieceWanted& wanted) override;
+  void Take(raft::NodeId from, PieceLent lent) override;
+  async::Task<void> Lend(raft::NodeId to, PieceWanted wanted);
+
   // --- Takers ---
   bool Has(raft::GroupId group, raft::Index index, raft::Term term) const override;
   void Take(raft::NodeId from, raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) override;
@@ -217,6 +228,8 @@ class Replicas::Engine final : private NeighbourUser {
   std::set<raft::NodeId> bringing_;                                 // What was fetched, since the last tick.
   std::set<replog::PartitionId> changing_;                          // A copy of them comes or goes.
   std::map<std::uint64_t, Waiter> confirming_;
+  std::map<std::pair<raft::NodeId, std::uint64_t>, std::optional<std::string>> borrowing_;  // By token.
+  std::size_t lending_ = 0;
   Intake intake_;
   ApplyLag lag_;
   Intake::Verdict refuses_for_ = Intake::Verdict::kTake;  // Of all new mail.

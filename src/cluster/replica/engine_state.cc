@@ -27,7 +27,7 @@ constexpr std::uint64_t kStatePacketBytes = 1u << 20;
 
 // A mail that was given up never comes back, and a small one is named by the index of the entry that brought it.
 bool HasAlready(const EntriesWanted& asker, replog::BodyId mail) {
-  if ((mail.value() & replog::kPartsBodyBit) == 0) return mail.value() <= asker.after.value();
+  if (!replog::IsInParts(mail)) return mail.value() <= asker.after.value();
   return std::ranges::binary_search(asker.large_mails, mail);
 }
 
@@ -70,7 +70,7 @@ Task<Result<>> Replicas::Engine::SendPieces(NodeId to, EntriesWanted wanted) {
   const bool has_next = LogOf(*copy).applied.value() > reached.value();
   Position position{.reached = reached, .next_term = has_next ? copy->TermAt(reached.Next()) : raft::Term()};
   for (const mffs::Location place : log_->replicas().StateOf(partition)) {
-    ASSIGN_OR_CO_RETURN(std::string piece, co_await log_->replicas().ReadPiece(place));
+    ASSIGN_OR_CO_RETURN(std::string piece, co_await log_->replicas().ReadPiece(partition, place));
     std::vector<replog::BodyRef> mails;
     CO_RETURN_IF_ERROR(options_.change_bodies(partition, piece, [&](replog::BodyRef& mail) { mails.push_back(mail); }));
     std::vector<Sender::Load> items;

@@ -4,6 +4,7 @@
 
 #include "base/bytes.h"
 #include "raft/wire.h"
+#include "replog/body.h"
 
 namespace cluster::replica {
 
@@ -62,6 +63,43 @@ Result<EntryText> DecodeText(std::string_view in) {
   text.meta = d.Text();
   if (!d.AtEnd() || (text.state == EntryText::State::kWithoutMail) != !text.parts.empty()) return Damaged();
   return text;
+}
+
+std::string Encode(const PieceWanted& wanted) {
+  std::string out;
+  base::Encoder e(out);
+  e.U64(wanted.token);
+  e.U32(wanted.piece.partition.value());
+  e.U64(wanted.piece.body.value());
+  e.U64(wanted.piece.offset);
+  e.U32(wanted.piece.size_bytes);
+  return out;
+}
+
+std::string Encode(const PieceLent& lent) {
+  std::string out;
+  base::Encoder e(out);
+  e.U64(lent.token);
+  e.Text(lent.bytes);
+  return out;
+}
+
+base::Result<PieceWanted> DecodePieceWanted(std::string_view in) {
+  base::Decoder d(in);
+  const PieceWanted wanted{.token = d.U64(),
+                           .piece = {.partition = replog::PartitionId(d.U32()),
+                                     .body = replog::BodyId(d.U64()),
+                                     .offset = d.U64(),
+                                     .size_bytes = d.U32()}};
+  if (d.AtEnd() && wanted.piece.size_bytes <= replog::BodyWriter::kPartBytes) return wanted;
+  return base::Error(base::Errc::kCorrupt, "a wish for a piece of a mail cannot be read");
+}
+
+base::Result<PieceLent> DecodePieceLent(std::string_view in) {
+  base::Decoder d(in);
+  PieceLent lent{.token = d.U64(), .bytes = std::string(d.Text())};
+  if (d.AtEnd()) return lent;
+  return base::Error(base::Errc::kCorrupt, "a piece of a mail cannot be read");
 }
 
 void Encode(const raft::Packet& packet, std::string& out) {

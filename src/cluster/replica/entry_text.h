@@ -10,6 +10,7 @@
 #include "mail/class.h"
 #include "mffs/types.h"
 #include "raft/actions.h"
+#include "replog/replicator.h"
 #include "replog/types.h"
 
 namespace cluster::replica {
@@ -50,6 +51,18 @@ enum class StateItem : std::uint8_t {  // As the type of its text.
   kEnd,    // The meta is the index (u64) up to which the state goes.
 };
 
+// A member asks another one for bytes of a mail that are damaged in its own copy.
+struct PieceWanted {
+  std::uint64_t token = 0;
+  replog::MailPiece piece;
+  friend bool operator==(const PieceWanted&, const PieceWanted&) = default;
+};
+struct PieceLent {
+  std::uint64_t token = 0;
+  std::string bytes;  // None: it does not have them either.
+  friend bool operator==(const PieceLent&, const PieceLent&) = default;
+};
+
 struct TextLimits {
   static constexpr std::size_t kBlockBytesMax = 4u << 20;  // Of a packet, or of a text.
   static constexpr std::uint64_t kPartsMax = 1u << 16;
@@ -58,6 +71,12 @@ struct TextLimits {
 std::string Encode(const EntryText& text);
 // Errors: kCorrupt.
 base::Result<EntryText> DecodeText(std::string_view in);
+
+std::string Encode(const PieceWanted& wanted);
+std::string Encode(const PieceLent& lent);
+// Errors: kCorrupt.
+base::Result<PieceWanted> DecodePieceWanted(std::string_view in);
+base::Result<PieceLent> DecodePieceLent(std::string_view in);
 
 // Appends a packet; several may follow each other.
 void Encode(const raft::Packet& packet, std::string& out);

@@ -171,6 +171,16 @@ Result<> Neighbour::Read(Kind kind, std::string_view bytes) {
       user_->Take(link_->peer(), news);
       return {};
     }
+    case Kind::kPieceWanted: {
+      ASSIGN_OR_RETURN(const PieceWanted wanted, DecodePieceWanted(bytes));
+      user_->Take(link_->peer(), wanted);
+      return {};
+    }
+    case Kind::kPieceLent: {
+      ASSIGN_OR_RETURN(PieceLent lent, DecodePieceLent(bytes));
+      user_->Take(link_->peer(), std::move(lent));
+      return {};
+    }
   }
   return Error(Errc::kCorrupt, "another node sent a message that cannot be read");
 }

@@ -37,6 +37,8 @@ class NeighbourUser : public Takers {
   virtual void Take(raft::NodeId from, const EntriesWanted& wanted) = 0;
   virtual void Take(raft::NodeId from, std::span<const AllHave> news) = 0;
   virtual void Take(raft::NodeId from, Capacity capacity) = 0;
+  virtual void Take(raft::NodeId from, const PieceWanted& wanted) = 0;
+  virtual void Take(raft::NodeId from, PieceLent lent) = 0;
   using Takers::Take;
 };
 
@@ -57,6 +59,8 @@ class Neighbour {
   std::size_t WaitingOf(raft::GroupId group) const { return senders_[group.value() % kLanes]->waiting(); }
   void Send(const EntriesWanted& wanted);
   void Send(std::span<const AllHave> news);
+  void Send(const PieceWanted& wanted) { Post(Kind::kPieceWanted, Encode(wanted)); }
+  void Send(const PieceLent& lent) { Post(Kind::kPieceLent, Encode(lent)); }
   // Several times a second: a link without a word ends, and groups that sleep say none.
   void Send(const Capacity& capacity);
 
@@ -70,7 +74,7 @@ class Neighbour {
 
  private:
   static constexpr std::size_t kLanes = 4;
-  enum class Kind : std::uint8_t { kAlive = 1, kPackets, kWanted, kAllHave, kLargeMails };
+  enum class Kind : std::uint8_t { kAlive = 1, kPackets, kWanted, kAllHave, kLargeMails, kPieceWanted, kPieceLent };
 
   void Post(Kind kind, std::string_view bytes);
   bool TakeMessage(std::string_view bytes);

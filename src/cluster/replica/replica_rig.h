@@ -62,6 +62,7 @@ class Keeper final : public replog::StateMachine {
 
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override;
+  async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override;
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,
                                                          replog::SnapshotWriter* writer) override;
   bool BeginSnapshot(replog::PartitionId partition, replog::Index reached) override;
@@ -164,6 +165,10 @@ class ClusterRig {
   void TakeSnapshot(std::uint32_t node, replog::PartitionId partition);
   // As that node reads it from its disk. Errors: kNotFound (it keeps no such mail).
   base::Result<std::string> Read(std::uint32_t node, replog::PartitionId partition, replog::Index index);
+  // The same as a client gets it.
+  base::Result<std::string> ReadOrMend(std::uint32_t node, replog::PartitionId partition, replog::Index index);
+  // A bit flips in that byte of the record.
+  void Rot(std::uint32_t node, const mffs::Location& place, std::uint32_t at_byte);
 
   async::Executor executor() { return context_.get_executor(); }
   template <class T>

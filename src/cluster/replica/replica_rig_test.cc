@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/random.h"
+#include "mffs/superblock.h"
 
 namespace cluster::replica {
 
@@ -85,6 +86,13 @@ void Keeper::BodiesMoved(PartitionId partition, std::vector<BodyMove> moves) {
       if (kept.body.extents[move.part] == move.from) kept.body.extents[move.part] = move.to;
     }
   }
+}
+
+Task<std::optional<replog::BodyRef>> Keeper::FindBody(PartitionId partition, replog::BodyId body) {
+  for (const auto& [index, kept] : states[partition].kept) {
+    if (kept.body.id == body) co_return kept.body;
+  }
+  co_return std::nullopt;
 }
 
 Task<Result<Index>> Keeper::WriteSnapshot(PartitionId partition, replog::SnapshotWriter* writer) {
@@ -421,6 +429,18 @@ std::size_t ClusterRig::CopiesOf(PartitionId partition, const replog::Committed&
     return site->log->replicas().Of(partition)->applied >= committed.index ||
            (entry != nullptr && entry->pending.durable);
   }));
+}
+
+void ClusterRig::Rot(std::uint32_t node, const mffs::Location& place, std::uint32_t at_byte) {
+  mffs::SimDevice* const device = at(node).device.get();
+  const mffs::Geometry geometry = Run(mffs::LoadSuperblock(device, std::chrono::seconds(10)))->geometry;
+  device->FlipBit(geometry.SegmentOffset(place.segment) + place.offset + at_byte, 2);
+}
+
+Result<std::string> ClusterRig::ReadOrMend(std::uint32_t node, PartitionId partition, Index index) {
+  const auto& kept = at(node).keeper->states[partition].kept;
+  if (!kept.contains(index)) return Error(Errc::kNotFound, "it keeps no such mail");
+  return Run(at(node).log->ReadOrMendBody(partition, kept.at(index).body, 0, 1u << 20));
 }
 
 Result<std::string> ClusterRig::Read(std::uint32_t node, PartitionId partition, Index index) {

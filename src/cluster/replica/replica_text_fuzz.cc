@@ -1,5 +1,5 @@
-// What an entry says, or a change of members, as bytes from anywhere: what is read can be written, and reads the same
-// again.
+// What an entry says, a change of members, or a piece of a mail, as bytes from anywhere: what is read can be written,
+// and reads the same again.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -18,5 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto same = DecodeChanges(raft::Term(1), EncodeChanges(*entry));
     CHECK(same.has_value() && *same == *entry);
   }
+  if (const auto wanted = DecodePieceWanted(in)) CHECK(DecodePieceWanted(Encode(*wanted)) == *wanted);
+  if (const auto lent = DecodePieceLent(in)) CHECK(DecodePieceLent(Encode(*lent)) == *lent);
   return 0;
 }

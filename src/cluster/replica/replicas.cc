@@ -180,6 +180,9 @@ Task<Result<>> Replicas::BeforeSnapshot(PartitionId partition, replog::Index ind
 void Replicas::SnapshotInForce(PartitionId partition, replog::Index index) {
   engine_->SnapshotInForce(partition, index);
 }
+Task<Result<std::string>> Replicas::Borrow(replog::MailPiece piece) {
+  return engine_->Borrow(piece);
+}
 replog::StateMachine* Replicas::notes() {
   return engine_->notes();
 }

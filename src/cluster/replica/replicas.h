@@ -182,6 +182,7 @@ class Replicas final : public replog::Replicator {
   bool MayCut(replog::PartitionId partition, replog::Index applied) override;
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index) override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index index) override;
+  async::Task<base::Result<std::string>> Borrow(replog::MailPiece piece) override;
   replog::StateMachine* notes() override;
 
  private:

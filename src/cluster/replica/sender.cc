@@ -91,15 +91,16 @@ Task<Result<>> Sender::Send(Parcel parcel) {
     ASSIGN_OR_CO_RETURN(channel_, link_->Open(peer::ChannelClass::kBody));
     CO_RETURN_IF_ERROR(co_await link_->Write(*channel_, std::string(1, Replicas::kMessageMark)));
   }
+  const PartitionId partition = PartitionOf(parcel.packet);
   std::string block;
   Encode(parcel.packet, block);
   GatherBlock(block);
   if (parcel.loads.empty()) CO_RETURN_IF_ERROR(co_await SendEntries(&parcel));
   for (std::size_t i = 0; i < parcel.loads.size(); ++i) {
-    if (i % kReadsAtOnce == 0) co_await ReadSmallMails(std::span(parcel.loads).subspan(i));
+    if (i % kReadsAtOnce == 0) co_await ReadSmallMails(partition, std::span(parcel.loads).subspan(i));
     Load load = std::move(parcel.loads[i]);
     Gather(load);
-    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(std::move(load)));
+    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(partition, std::move(load)));
   }
   if (parcels_.empty() || gathered_.size() >= kGatheredBytes) CO_RETURN_IF_ERROR(co_await SendGathered());
   co_return Result<>();
@@ -119,7 +120,7 @@ Task<Result<>> Sender::SendEntries(Parcel* parcel) {
     parcel->entries[i] = {};
     Gather(load);
     if (load.text.state == EntryText::State::kGone) break;
-    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(std::move(load)));
+    if (IsDue(load)) CO_RETURN_IF_ERROR(co_await SendWithParts(PartitionOf(parcel->packet), std::move(load)));
   }
   co_return Result<>();
 }
@@ -128,9 +129,9 @@ bool Sender::IsDue(const Load& load) const {
   return load.HasParts() || gathered_.size() >= kGatheredBytes;
 }
 
-Task<Result<>> Sender::SendWithParts(Load load) {
+Task<Result<>> Sender::SendWithParts(PartitionId partition, Load load) {
   CO_RETURN_IF_ERROR(co_await SendGathered());
-  if (load.HasParts()) CO_RETURN_IF_ERROR(co_await SendParts(std::move(load.body)));
+  if (load.HasParts()) CO_RETURN_IF_ERROR(co_await SendParts(partition, std::move(load.body)));
   co_return Result<>();
 }
 
@@ -173,17 +174,17 @@ Task<void> Sender::Read(const raft::Packet* packet, std::size_t at, Load* load) 
   }
 }
 
-Task<void> Sender::ReadSmallMails(std::span<Load> loads) {
+Task<void> Sender::ReadSmallMails(PartitionId partition, std::span<Load> loads) {
   std::vector<Task<void>> reads;
   for (Load& load : loads.first(std::min(loads.size(), kReadsAtOnce))) {
-    if (load.HasParts() && load.body.size_bytes <= kReadBytes) reads.push_back(ReadMail(&load));
+    if (load.HasParts() && load.body.size_bytes <= kReadBytes) reads.push_back(ReadMail(partition, &load));
   }
   co_await async::SideBySide(std::move(reads));
 }
 
 // What does not come whole is left to SendParts(), which tells why.
-Task<void> Sender::ReadMail(Load* load) {
-  Result<std::string> mail = co_await log_->ReadBody(load->body, 0, kReadBytes);
+Task<void> Sender::ReadMail(PartitionId partition, Load* load) {
+  Result<std::string> mail = co_await log_->ReadOrMendBody(partition, load->body, 0, kReadBytes);
   if (!mail.has_value() || mail->size() != load->body.size_bytes) co_return;
   load->mail = *std::move(mail);
   load->body = {};
@@ -256,9 +257,9 @@ Task<Result<>> Sender::SendGathered() {
   co_return written;
 }
 
-Task<Result<>> Sender::SendParts(replog::BodyRef body) {
+Task<Result<>> Sender::SendParts(PartitionId partition, replog::BodyRef body) {
   for (std::uint64_t sent = 0; sent < body.size_bytes;) {
-    ASSIGN_OR_CO_RETURN(const std::string piece, co_await log_->ReadBody(body, sent, kReadBytes));
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await log_->ReadOrMendBody(partition, body, sent, kReadBytes));
     if (piece.empty()) co_return base::Error(Errc::kCorrupt, "a mail in the log ends early");
     sent += piece.size();
     CO_RETURN_IF_ERROR(co_await link_->Write(*channel_, piece));

@@ -78,14 +78,14 @@ class Sender {
   // Whether it must be sent before more is gathered.
   bool IsDue(const Load& load) const;
   // What is gathered, and the parts of its mail.
-  async::Task<base::Result<>> SendWithParts(Load load);
+  async::Task<base::Result<>> SendWithParts(replog::PartitionId partition, Load load);
   replog::ReplicaEntryPtr InMemory(const Parcel& parcel, std::size_t at) const;
   // That entry and some behind it, also of later parcels, into Parcel::read.
   async::Task<void> ReadFrom(Parcel* parcel, std::size_t first);
   async::Task<void> Read(const raft::Packet* packet, std::size_t at, Load* load);
   // The first few, into Load::mail.
-  async::Task<void> ReadSmallMails(std::span<Load> loads);
-  async::Task<void> ReadMail(Load* load);
+  async::Task<void> ReadSmallMails(replog::PartitionId partition, std::span<Load> loads);
+  async::Task<void> ReadMail(replog::PartitionId partition, Load* load);
   Load FromMemory(HeldEntry held);
   Load FromDisk(replog::StoredEntry stored);
   void LookForMail(const std::vector<replog::Extent>& parts, Load* load);
@@ -93,7 +93,7 @@ class Sender {
   // But for a mail that lies in parts.
   void Gather(const Load& load);
   async::Task<base::Result<>> SendGathered();
-  async::Task<base::Result<>> SendParts(replog::BodyRef body);
+  async::Task<base::Result<>> SendParts(replog::PartitionId partition, replog::BodyRef body);
 
   peer::Link* const link_;
   replog::Log* const log_;

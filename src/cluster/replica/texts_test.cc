@@ -42,6 +42,17 @@ TEST(EntryText, KeepsTheChangesOfMembersInTheMeta) {
   for (const raft::Entry& entry : {empty, end, change}) EXPECT_EQ(*DecodeChanges(term, EncodeChanges(entry)), entry);
 }
 
+TEST(PiecesOfMail, AreReadAsTheyWereWrittenAndHaveALimit) {
+  PieceWanted wanted{.token = 7, .piece = {replog::PartitionId(3), replog::BodyId(9), 262'144, 262'144}};
+  const PieceLent lent{.token = 7, .bytes = "of a mail"};
+  EXPECT_EQ(DecodePieceWanted(Encode(wanted)).value(), wanted);
+  EXPECT_EQ(DecodePieceLent(Encode(lent)).value(), lent);
+  EXPECT_FALSE(DecodePieceWanted(Encode(wanted).substr(1)).has_value());
+  EXPECT_FALSE(DecodePieceLent(Encode(lent) + "x").has_value());
+  wanted.piece.size_bytes += 1;
+  EXPECT_FALSE(DecodePieceWanted(Encode(wanted)).has_value());
+}
+
 TEST(Notes, AreReadAsTheyWereWritten) {
   const raft::MemberId a{raft::NodeId(1), 1};
   const raft::MemberId b{raft::NodeId(2), 7};

@@ -11,7 +11,7 @@
 namespace cluster::replica {
 namespace {
 
-// By seed: nodes lose their power and their links, leads change and logs are cut while mail comes and goes.
+// By seed: nodes lose their power and their links, mail rots, leads change and logs are cut while mail comes and goes.
 class Trouble {
  public:
   Trouble(std::uint64_t seed, std::function<std::unique_ptr<raft::Core>()> cores)
@@ -64,7 +64,7 @@ class Trouble {
       EXPECT_GE(put->copies, 2u);
       const Index index = (**put->result).index;
       for (std::uint32_t node = 1; node <= 3 && !removed_.contains({partition, index}); ++node) {
-        const auto read = rig_.Read(node, partition, index);
+        const auto read = rig_.ReadOrMend(node, partition, index);
         EXPECT_TRUE(read.has_value()) << "node " << node << ": " << read.error().message();
         EXPECT_TRUE(!read.has_value() || *read == mail) << "node " << node << " has other bytes";
       }
@@ -98,16 +98,31 @@ class Trouble {
   void Harm() {
     const auto node = static_cast<std::uint32_t>(1 + random_.Below(3));
     const std::uint32_t other = node % 3 + 1;
+    if (random_.OneIn(5) && rig_.at(node).is_up()) Rot(node);
     if (random_.OneIn(30)) rig_.Cut(node, other);
     if (random_.OneIn(5) && rig_.at(node).is_up() && rig_.at(other).is_up()) rig_.Mend(node, other);
     if (random_.OneIn(30) && rig_.at(node).is_up()) rig_.CutPower(node);
     if (random_.OneIn(node == 3 ? 10 : 5) && !rig_.at(node).is_up()) rig_.Start(node);
+  }
+  // In one copy of a mail, which all have had for a while. A scrub may come upon it.
+  void Rot(std::uint32_t node) {
+    const auto is_up = [this](std::uint32_t one) { return rig_.at(one).is_up(); };
+    if (!is_up(1) || !is_up(2) || !is_up(3) || !rig_.AreEqual(kBox)) return;
+    const Keeper::State& state = rig_.at(node).keeper->states[kBox];
+    for (const auto& [index, kept] : state.kept) {
+      const bool is_old = index.value() + 10 < state.reached.value();
+      if (!is_old || kept.body.size_bytes < 20'000 || !rotten_.insert(index).second) continue;
+      rig_.Rot(node, kept.body.extents.front(), 10'000);
+      if (random_.OneIn(2)) base::Ignore(rig_.at(node).volume->BeginScrub(UINT64_MAX));
+      return;
+    }
   }
 
   base::Random random_;
   ClusterRig rig_;
   std::vector<std::tuple<PartitionId, OutcomePtr, std::string>> puts_;
   std::set<std::pair<PartitionId, Index>> removed_;
+  std::set<Index> rotten_;
   std::map<PartitionId, std::vector<OutcomePtr>> brief_;
 };
 

@@ -1,0 +1,171 @@
+#include "replog/mender.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/crc32c.h"
+#include "base/log.h"
+#include "base/scoped_count.h"
+#include "replog/found_records.h"
+
+namespace replog {
+
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+constexpr std::size_t kMendingsMax = 8;  // Each has up to a part of a mail in memory, here and at the other node.
+
+bool IsOfType(const mffs::RecordKey& key, RecordType type) {
+  return key.type == static_cast<std::uint8_t>(type);
+}
+
+// Its own head may be lost with it, so it gets that of a mail whose entry a snapshot has ended.
+mffs::Record RecordOf(const MailRecord& damaged, std::string bytes) {
+  const MailPiece& piece = damaged.piece;
+  const std::uint32_t checksum = base::Crc32c(base::AsBytes(bytes));
+  mffs::Record record{.key = {}, .head = {}, .body = std::move(bytes)};
+  if (IsInParts(piece.body)) {
+    record.key = KeyOfPart(piece.body, damaged.part);
+    PartHead{.checksum = checksum, .bytes = piece.size_bytes, .part = damaged.part}.EncodeTo(record.head);
+  } else {
+    record.key = KeyOfBareMail(piece.partition, piece.body);
+    record.head = EncodeBareMailHead(piece.body, piece.size_bytes, checksum);
+  }
+  return record;
+}
+
+}  // namespace
+
+Mender::Mender(Context* context, Snapshots* snapshots)
+    : context_(context), snapshots_(snapshots), changed_(context->executor), tasks_(context->executor, "log mending") {}
+
+void Mender::Start() {
+  is_on_ = true;
+  context_->damage_found = [this](PartitionId partition, mffs::Location place) {
+    if (!is_on_ || !in_background_.insert(partition).second) return;
+    tasks_.Spawn(EndInBackground(context_->partitions.Find(partition), place));
+  };
+}
+
+// They end by themselves: cancelled, they would leave records behind that nobody knows.
+Task<void> Mender::Stop() {
+  is_on_ = false;
+  while (scrubs_ > 0) co_await changed_.Wait();
+  co_await tasks_.Join();
+}
+
+Task<void> Mender::Mend(mffs::RecordKey key, mffs::Location place) {
+  if (!is_on_ || IsGuestType(key.type)) co_return;
+  std::optional<PartitionId> id = PartitionId(key.partition);
+  if (IsOfType(key, RecordType::kPart)) {
+    id = context_->part_bodies.Find(BodyId(key.index)).transform([](const PartBody& body) { return body.partition; });
+  }
+  Partition* const partition = id.has_value() ? context_->partitions.Find(*id) : nullptr;
+  if (partition == nullptr) co_return;
+  {
+    const base::ScopedCount counted(&scrubs_);
+    base::Ignore(co_await EndBySnapshot(partition, place));  // The scrub tells of what is left.
+    if (const std::optional<MailRecord> mail = co_await FindMail(*id, key, place)) {
+      base::Ignore(co_await MendMail(*mail));
+      while (mendings_.contains(place)) co_await changed_.Wait();
+    }
+  }
+  changed_.NotifyAll();
+}
+
+// --- Mail ---
+
+bool Mender::CanBorrow(PartitionId partition) const {
+  return is_on_ && context_->IsReplicated(partition);
+}
+
+Task<std::optional<MailRecord>> Mender::FindMail(PartitionId partition, mffs::RecordKey key, mffs::Location place) {
+  const bool is_part = IsOfType(key, RecordType::kPart);
+  if (!CanBorrow(partition) || !(is_part || IsOfType(key, RecordType::kEntry))) co_return std::nullopt;
+  const std::optional<BodyRef> body = co_await context_->MachineOf(partition)->FindBody(partition, BodyId(key.index));
+  std::uint64_t offset = 0;
+  for (std::uint32_t part = 0; body.has_value() && part < body->extents.size(); offset += body->extent_bytes[part++]) {
+    if (context_->moved.Resolve(body->extents[part]) != place) continue;
+    co_return MailRecord{
+        .piece = {partition, body->id, offset, body->extent_bytes[part]}, .part = part, .place = place};
+  }
+  co_return std::nullopt;
+}
+
+Task<Result<std::string>> Mender::MendMail(MailRecord record) {
+  while (!mendings_.contains(record.place) && mendings_.size() >= kMendingsMax) co_await changed_.Wait();
+  if (!CanBorrow(record.piece.partition)) co_return Error(Errc::kNotFound, "there is no other copy of it");
+  const auto [found, is_first] = mendings_.try_emplace(record.place, std::make_shared<Mending>());
+  const std::shared_ptr<Mending> mending = found->second;
+  if (is_first) tasks_.Spawn(BorrowAndWrite(record, mending));
+  while (!mending->bytes.has_value()) co_await changed_.Wait();
+  co_return *mending->bytes;
+}
+
+Task<void> Mender::BorrowAndWrite(MailRecord record, std::shared_ptr<Mending> mending) {
+  const Result<std::string> bytes = co_await context_->options.replicator->Borrow(record.piece);
+  mending->bytes = bytes;
+  changed_.NotifyAll();
+  const Result<> written = bytes.has_value() ? co_await Write(record, *bytes) : Result<>(Error(bytes.error()));
+  const std::string mail = fmt::format("body {:x} of {}", record.piece.body.value(), NameOf(record.piece.partition));
+  if (written.has_value()) {
+    context_->counters.mail_records_mended += 1;
+    base::LogWarning("mail_mended", {{"mail", mail},
+                                     {"note", "it was damaged here, and has come from another node"},
+                                     {"do", "look at the disk's own error log, and run `posthorn mffs scrub`"}});
+  } else {
+    base::LogError("mail_not_mended", {{"mail", mail},
+                                       {"error", written.error().message()},
+                                       {"do", "when all nodes run and have room, run `posthorn mffs scrub`"}});
+  }
+  mendings_.erase(record.place);
+  changed_.NotifyAll();
+}
+
+Task<Result<>> Mender::Write(MailRecord record, std::string bytes) {
+  if (!IsInParts(record.piece.body)) {
+    CO_RETURN_IF_ERROR(co_await EndBySnapshot(context_->partitions.Find(record.piece.partition), record.place));
+  }
+  co_return co_await context_->volume->Replace(record.place, RecordOf(record, std::move(bytes)));
+}
+
+// --- The log's own records ---
+
+bool Mender::IsNeededByLog(Partition* partition, const mffs::Location& place) const {
+  const auto is_it = [&](const mffs::Location& other) { return context_->moved.Resolve(other) == place; };
+  const auto has_it = [&](const Snapshot* snapshot) {
+    return snapshot != nullptr &&
+           (is_it(snapshot->end) || std::ranges::any_of(snapshot->pieces, is_it, &PiecePlace::location));
+  };
+  bool is_entry = false;
+  partition->tail.ForEach(Index(partition->next.value() - 1),
+                          [&](const TailEntry& entry) { is_entry = is_entry || is_it(entry.location); });
+  return is_entry || has_it(&partition->in_force) || has_it(partition->written.get()) ||
+         std::ranges::any_of(partition->moves, is_it, &MoveRecord::location);
+}
+
+Task<Result<>> Mender::EndBySnapshot(Partition* partition, mffs::Location place) {
+  while (partition->is_damaged) co_await changed_.Wait();
+  if (!IsNeededByLog(partition, place)) co_return Result<>();
+  partition->is_damaged = true;
+  Result<> ended = co_await snapshots_->Anew(partition);
+  partition->is_damaged = false;
+  changed_.NotifyAll();
+  if (ended.has_value() && IsNeededByLog(partition, place)) {
+    ended = Error(Errc::kBusy, "its entry is not committed yet");
+  }
+  co_return ended;
+}
+
+Task<void> Mender::EndInBackground(Partition* partition, mffs::Location place) {
+  base::Ignore(co_await EndBySnapshot(partition, place));  // Who needs the record comes upon it again.
+  in_background_.erase(partition->id);
+}
+
+}  // namespace replog

@@ -1,0 +1,67 @@
+// Mender: puts right what the disk has damaged, while the log runs. docs/decisions/0089-mending.md
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "replog/context.h"
+#include "replog/snapshots.h"
+
+namespace replog {
+
+// The record of a small mail, or of a part of a large one.
+struct MailRecord {
+  MailPiece piece;  // All that it holds.
+  std::uint32_t part = 0;
+  mffs::Location place;
+};
+
+// The bytes of a mail come from another member of its partition, and are written as if cleaning had moved them. All
+// other records say nothing that the state machine does not know: a new snapshot ends them, also on a node alone.
+//
+// Thread: the log's shard. Owned by the log; borrows context and snapshots. Mends nothing before Start() and after
+// Stop(), which comes before that of the snapshots.
+class Mender {
+ public:
+  Mender(Context* context, Snapshots* snapshots);
+
+  void Start();
+  async::Task<void> Stop();
+
+  // Returns the record's bytes as soon as they are here. They are written meanwhile. Errors: as Replicator::Borrow.
+  async::Task<base::Result<std::string>> MendMail(MailRecord record);
+  // Of any type. Returns when all is done that can be.
+  async::Task<void> Mend(mffs::RecordKey key, mffs::Location place);
+
+ private:
+  // All who read one damaged record share it.
+  struct Mending {
+    std::optional<base::Result<std::string>> bytes;
+  };
+
+  bool CanBorrow(PartitionId partition) const;
+  async::Task<void> BorrowAndWrite(MailRecord record, std::shared_ptr<Mending> mending);
+  async::Task<base::Result<>> Write(MailRecord record, std::string bytes);
+  async::Task<std::optional<MailRecord>> FindMail(PartitionId partition, mffs::RecordKey key, mffs::Location place);
+  // Of an entry or a snapshot, or a note of moves.
+  async::Task<base::Result<>> EndBySnapshot(Partition* partition, mffs::Location place);
+  async::Task<void> EndInBackground(Partition* partition, mffs::Location place);
+  bool IsNeededByLog(Partition* partition, const mffs::Location& place) const;
+
+  Context* const context_;
+  Snapshots* const snapshots_;
+  std::map<mffs::Location, std::shared_ptr<Mending>> mendings_;
+  std::set<PartitionId> in_background_;
+  std::size_t scrubs_ = 0;  // Calls of Mend() that have not returned.
+  bool is_on_ = false;
+  async::Notifier changed_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace replog
