@@ -15,6 +15,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import pathlib
 import re
 import shutil
 import sys
@@ -27,7 +28,7 @@ from typing import NamedTuple
 from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
-from cluster_nodes import ANY_PORTS, ClusterNode, form
+from cluster_nodes import ANY_PORTS, ClusterNode, form, settle
 
 SIZE = 4096
 SOURCES = 4  # Each ends its sessions after a mail to each account, while the others go on.
@@ -73,6 +74,13 @@ def stored(home: ClusterNode) -> int:
     return sum(json.loads(row)["mails"] for row in home.run("user", "list", "--json").stdout.splitlines())
 
 
+def all_are_led(home: ClusterNode) -> bool:
+    if not home.is_member():
+        return True
+    counts = home.ask("status")["partitions"]
+    return bool(counts["led"] == counts["all"])
+
+
 @contextlib.contextmanager
 def loaded(home: ClusterNode, may_refuse: bool = False) -> Iterator[None]:
     """Meanwhile it gets all the mail that it takes. In the end each must be in a mailbox."""
@@ -94,6 +102,7 @@ def loaded(home: ClusterNode, may_refuse: bool = False) -> Iterator[None]:
         finally:
             done.set()
     sent = sum(source.result() for source in sources)
+    seconds_until(lambda: all_are_led(home), 4 * SLOW_PATIENCE)
     end = time.monotonic() + 120
     while (kept := stored(home) - before) < sent and time.monotonic() < end:
         time.sleep(1)
@@ -177,13 +186,24 @@ def join(results: Results, speed: int) -> None:
     results.add("a fourth node joins", "80 % of its share", took, "s", bar=JOIN_BAR, holds=took <= JOIN_BAR)
 
 
+def slow_down(node: ClusterNode, speed: int) -> None:
+    config = pathlib.Path(node.config)
+    node.stop()
+    config.write_text(re.sub(r"bytes_per_second = \d+", f"bytes_per_second = {speed}", config.read_text(encoding="utf-8")), encoding="utf-8")
+    node.start()
+
+
 def slow(results: Results, speed: int, seconds: float) -> None:
-    """Mail for a partition with both slow disks is put off until one of its copies has moved."""
+    """They become slow when they have their share. Mail for a partition with both is put off until one of its copies has moved."""
     six = run([speed] * 6, seconds).rate
-    with cluster([speed] * 6 + [speed // 10] * 2) as (home, nodes), loaded(home, may_refuse=True):
-        at_first = measure(home, nodes, seconds).rate
-        took = WARM_UP + seconds + seconds_until(lambda: are_parted(home, {7, 8}), SLOW_PATIENCE)
-        eight = measure(home, nodes, seconds).rate
+    with cluster([speed] * 8) as (_, nodes):
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: slow_down(node, speed // 10), nodes[6:]))
+        home = settle(nodes, 600)
+        with loaded(home, may_refuse=True):
+            at_first = measure(home, nodes, seconds).rate
+            took = WARM_UP + seconds + seconds_until(lambda: are_parted(home, {7, 8}) and all_are_led(home), SLOW_PATIENCE)
+            eight = measure(home, nodes, seconds).rate
     results.add("2 of 8 disks slow", "mails/s at first", at_first, "mails/s", "six nodes", six, at_first / six)
     results.add("2 of 8 disks slow", "until no partition has both", took, "s")
     results.add("2 of 8 disks slow", "mails/s then", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "async/deadline.h"
@@ -29,6 +30,14 @@ constexpr std::chrono::seconds kHandOverMax{3};
 constexpr std::chrono::seconds kBeforeAnotherHandOver{10};
 // So long the service waits for the mailboxes to have their leaders. Then it begins for those that have.
 constexpr std::uint32_t kTicksForMailboxes = 20;
+
+std::set<NodeId> SlowOf(const std::vector<Host>& hosts) {
+  std::set<NodeId> slow;
+  for (const Host& host : hosts) {
+    if (host.is_slow) slow.insert(host.id);
+  }
+  return slow;
+}
 
 }  // namespace
 
@@ -78,6 +87,7 @@ Task<void> Copies::Run() {
   bool has_work = true;
   for (std::uint32_t tick = 1;; ++tick) {
     co_await async::Sleep(kTick);
+    replicas_->SetSlow(SlowOf(peers_->Hosts()));
     replicas_->Tick();
     leaderless_ticks_ += 1;
     leading_ticks_ += 1;

@@ -50,6 +50,7 @@ class Replicas::Engine final : private NeighbourUser {
   void SetCopiesMin(std::uint32_t copies) { copies_min_ = copies; }
   bool LacksSecondCopy() const { return lacks_second_; }
   void SetVersion(std::uint32_t version) { version_ = version; }
+  void SetSlow(std::set<raft::NodeId> nodes) { slow_ = std::move(nodes); }
   // Errors: kBusy, kNoSpace.
   base::Result<> AdmitMail() const;
 
@@ -94,6 +95,14 @@ class Replicas::Engine final : private NeighbourUser {
     bool is_first_;
   };
 
+  // The one packet that is on its way to a slow node.
+  struct Trickle {
+    replog::PartitionId partition;
+    raft::MemberId member;
+    raft::Index last;
+    std::uint32_t until_tick = 0;  // Then it counts as lost.
+  };
+
   // In a state that is being sent.
   struct Position {
     raft::Index reached;       // By the state.
@@ -131,6 +140,11 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<base::Result<>> AwaitIntake(replog::PartitionId partition, const replog::Draft* draft);
   void TellCapacity();
   void WatchIntake();
+
+  // --- What goes to a slow node (engine_slow.cc) ---
+  bool CanDoWithout(const Copy& copy, raft::MemberId member) const;
+  // How many of the entries behind `after` go there now.
+  std::size_t AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
 
   // --- Where one member votes alone (engine_second.cc) ---
   // Errors: kBusy.
@@ -230,6 +244,8 @@ class Replicas::Engine final : private NeighbourUser {
   std::map<std::uint64_t, Waiter> confirming_;
   std::map<std::pair<raft::NodeId, std::uint64_t>, std::optional<std::string>> borrowing_;  // By token.
   std::size_t lending_ = 0;
+  std::set<raft::NodeId> slow_;
+  std::map<raft::NodeId, Trickle> trickles_;
   Intake intake_;
   ApplyLag lag_;
   Intake::Verdict refuses_for_ = Intake::Verdict::kTake;  // Of all new mail.

@@ -66,6 +66,9 @@ void Replicas::SetCopiesMin(std::uint32_t copies) {
 void Replicas::SetVersion(std::uint32_t version) {
   engine_->SetVersion(version);
 }
+void Replicas::SetSlow(std::set<raft::NodeId> nodes) {
+  engine_->SetSlow(std::move(nodes));
+}
 bool Replicas::LacksSecondCopy() const {
   return engine_->LacksSecondCopy();
 }

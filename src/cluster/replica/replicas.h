@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -135,6 +136,9 @@ class Replicas final : public replog::Replicator {
   void SetCopiesMin(std::uint32_t copies);
   // That all nodes know. Entries of a later one are refused. 1 at first.
   void SetVersion(std::uint32_t version);
+  // Nodes whose disks do not keep up. Entries that a majority can commit without them go there a few at a time, so that
+  // those which need them do not wait behind all the others (docs/decisions/0088-a-slow-disk.md).
+  void SetSlow(std::set<raft::NodeId> nodes);
   // Whether mail is taken, or was, that no other node has though one should; or is refused for that.
   bool LacksSecondCopy() const;
   // On the leader, for another node. Errors: as Propose().

@@ -11,7 +11,8 @@
 namespace cluster::replica {
 namespace {
 
-// By seed: nodes lose their power and their links, mail rots, leads change and logs are cut while mail comes and goes.
+// By seed: nodes lose their power and their links, count as slow, mail rots, leads change and logs are cut while mail
+// comes and goes.
 class Trouble {
  public:
   Trouble(std::uint64_t seed, std::function<std::unique_ptr<raft::Core>()> cores)
@@ -99,6 +100,8 @@ class Trouble {
     const auto node = static_cast<std::uint32_t>(1 + random_.Below(3));
     const std::uint32_t other = node % 3 + 1;
     if (random_.OneIn(5) && rig_.at(node).is_up()) Rot(node);
+    if (random_.OneIn(10) && rig_.at(node).is_up())
+      rig_.at(node).replicas->SetSlow({raft::NodeId(static_cast<std::uint32_t>(random_.Below(4)))});
     if (random_.OneIn(30)) rig_.Cut(node, other);
     if (random_.OneIn(5) && rig_.at(node).is_up() && rig_.at(other).is_up()) rig_.Mend(node, other);
     if (random_.OneIn(30) && rig_.at(node).is_up()) rig_.CutPower(node);

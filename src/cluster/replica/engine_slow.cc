@@ -1,0 +1,42 @@
+// What Replicas::Engine sends to a node whose disk is slow. docs/decisions/0088-a-slow-disk.md
+#include <algorithm>
+
+#include "cluster/replica/engine.h"
+
+namespace cluster::replica {
+
+namespace {
+
+constexpr std::size_t kTrickleEntries = 8;
+constexpr std::uint32_t kTrickleTicks = 100;
+
+}  // namespace
+
+bool Replicas::Engine::CanDoWithout(const Copy& copy, raft::MemberId member) const {
+  const auto are_enough = [&](const std::vector<raft::MemberId>& voters) {
+    const auto quick = std::ranges::count_if(voters, [&](raft::MemberId voter) {
+      return voter != member && !slow_.contains(voter.node) && HealthOf(copy.partition, voter) == Health::kInStep;
+    });
+    return voters.empty() || 2 * static_cast<std::size_t>(quick) > voters.size();
+  };
+  return are_enough(copy.members.voters) && are_enough(copy.members.outgoing);
+}
+
+// What is held back the engine offers again with each heartbeat. The disk there is kept at work, so it is known when it
+// is quick again.
+std::size_t Replicas::Engine::AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
+  if (count == 0 || !CanDoWithout(*copy, member)) return count;
+  Trickle& trickle = trickles_[member.node];
+  Copy* const before = Find(trickle.partition);
+  const bool is_under_way = ticks_ < trickle.until_tick && before != nullptr && before->lead.is_ours &&
+                            before->have[trickle.member] < trickle.last;
+  if (is_under_way || after > copy->have[member]) return 0;
+  count = std::min(count, kTrickleEntries);
+  trickle = {.partition = copy->partition,
+             .member = member,
+             .last = raft::Index(after.value() + count),
+             .until_tick = ticks_ + kTrickleTicks};
+  return count;
+}
+
+}  // namespace cluster::replica

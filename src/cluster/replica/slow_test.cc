@@ -1,0 +1,55 @@
+// What goes to a node whose disk is slow. docs/decisions/0088-a-slow-disk.md
+#include <algorithm>
+#include <vector>
+
+#include "cluster/replica/replicas_testing.h"
+
+namespace cluster::replica {
+namespace {
+
+class SlowNode : public ReplicasTest {
+ protected:
+  void Begin(ClusterRig& rig) {
+    rig.Found(kBox, {1, 2, 3});
+    PutNow(rig, kBox, "first", "x");
+    ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+    leader_ = rig.LeaderOf(kBox);
+    slow_ = leader_ % 3 + 1;
+    rig.at(leader_).replicas->SetSlow({raft::NodeId(slow_)});
+  }
+  // Its disk writes nothing meanwhile. Returns how many of the entries it has been sent.
+  std::uint64_t SendMany(ClusterRig& rig, std::vector<OutcomePtr>* puts) const {
+    const replog::Partition* const log = rig.at(slow_).log->replicas().Of(kBox);
+    const Index before = log->next;
+    rig.at(slow_).device->Plant({.kind = mffs::PlantedFault::Kind::kHang});
+    for (int n = 0; n < 40; ++n) puts->push_back(rig.Put(leader_, kBox, "many", "x"));
+    for (int step = 0; step < 3; ++step) rig.Step();
+    return log->next.value() - before.value();
+  }
+
+  std::uint32_t leader_ = 0;
+  std::uint32_t slow_ = 0;
+};
+
+TEST_F(SlowNode, GetsAFewEntriesAtATimeWhileOthersMakeTheMajority) {
+  ClusterRig rig = Make(3);
+  Begin(rig);
+  std::vector<OutcomePtr> puts;
+  EXPECT_LE(SendMany(rig, &puts), 8u);
+  EXPECT_TRUE(std::ranges::all_of(puts, [](const OutcomePtr& put) { return put->IsGood(); }));
+  rig.at(slow_).device->Unhang();
+  EXPECT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+}
+
+TEST_F(SlowNode, GetsAllThatNeedsIt) {
+  ClusterRig rig = Make(3);
+  Begin(rig);
+  rig.CutPower(slow_ % 3 + 1);
+  std::vector<OutcomePtr> puts;
+  EXPECT_GT(SendMany(rig, &puts), 8u);
+  rig.at(slow_).device->Unhang();
+  EXPECT_TRUE(rig.RunUntil([&] { return puts.back()->IsGood(); }));
+}
+
+}  // namespace
+}  // namespace cluster::replica
