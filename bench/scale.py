@@ -189,7 +189,8 @@ def join(results: Results, speed: int) -> None:
 def slow_down(node: ClusterNode, speed: int) -> None:
     config = pathlib.Path(node.config)
     node.stop()
-    config.write_text(re.sub(r"bytes_per_second = \d+", f"bytes_per_second = {speed}", config.read_text(encoding="utf-8")), encoding="utf-8")
+    text = re.sub(r"bytes_per_second = \d+", f"bytes_per_second = {speed}", config.read_text(encoding="utf-8"))
+    config.write_text(text, encoding="utf-8")
     node.start()
 
 
