@@ -282,6 +282,7 @@ async::Task<base::Result<>> Snapshots::WriteAllDue() {
     if (one.has_value() && WorkCovered() > kWorkACheckpoint) {
       CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
       written = false;
+      while (busy_) co_await idle_.Wait();  // One was asked for meanwhile.
     }
     if (one.has_value()) continue;
     // The others go on: they may make the room that this one lacks.
