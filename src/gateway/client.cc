@@ -5,9 +5,11 @@
 #include <tuple>
 
 #include "async/deadline.h"
+#include "async/turn.h"
 #include "gateway/calls.h"
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
+#include "mail/text_sieve.h"
 #include "store/known_mailboxes.h"
 
 namespace gateway {
@@ -21,6 +23,8 @@ using store::MailStore;
 using Uids = std::vector<std::uint32_t>;
 
 namespace {
+
+constexpr std::size_t kSiftedByStoreMin = 64;
 
 template <class T>
 Task<Result<T>> Given(T known) {
@@ -275,6 +279,23 @@ Task<Result<std::uint32_t>> Client::CountFrom(MailboxId mailbox, std::uint32_t f
 Task<Result<std::vector<std::optional<std::string>>>> Client::ReadMany(MailboxId mailbox, Uids uids,
                                                                        store::MailPart part) {
   return LookOrAsk<call::ReadMany>(&KnownMailboxes::ReadMany, mailbox, std::move(uids), part);
+}
+
+Task<Result<std::vector<store::SiftedMail>>> Client::Sift(MailboxId mailbox, Uids uids,
+                                                          std::shared_ptr<const mail::TextSieve> sieve) {
+  // Another node sends all. And a few are often in memory, where they are read without a hop.
+  if (uids.size() >= kSiftedByStoreMin && IsHere(store::PartitionOf(mailbox))) {
+    co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(sieve));
+  }
+  ASSIGN_OR_CO_RETURN(auto texts, co_await ReadMany(mailbox, std::move(uids), store::MailPart::kWhole));
+  std::vector<store::SiftedMail> mails(texts.size());
+  async::Turn turn;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    mails[i].is_ruled_out = texts[i].has_value() && sieve->RulesOut(*texts[i]);
+    if (!mails[i].is_ruled_out) mails[i].text = std::move(texts[i]);
+    if (turn.IsOver()) co_await turn.Pass();
+  }
+  co_return mails;
 }
 
 Task<Result<std::string>> Client::ReadMessage(MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,

@@ -124,6 +124,9 @@ class Client {
   async::Task<base::Result<std::vector<std::optional<std::string>>>> ReadMany(store::MailboxId mailbox,
                                                                               std::vector<std::uint32_t> uids,
                                                                               store::MailPart part);
+  async::Task<base::Result<std::vector<store::SiftedMail>>> Sift(store::MailboxId mailbox,
+                                                                 std::vector<std::uint32_t> uids,
+                                                                 std::shared_ptr<const mail::TextSieve> sieve);
   async::Task<base::Result<std::string>> ReadMessage(store::MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,
                                                      std::uint64_t size);
   async::Task<base::Result<store::Appended>> Append(store::MailboxId mailbox, store::Flags flags,

@@ -4,7 +4,7 @@
 #include <bit>
 #include <cstddef>
 
-#include <emmintrin.h>
+#include <smmintrin.h>
 
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -12,9 +12,10 @@
 namespace mail {
 namespace {
 
-// So much is compared at each place whose first and last byte fit.
+// So much is compared at each place whose first, middle and last byte fit.
 constexpr std::size_t kProbedBytesMax = 16;
 constexpr char kLowerCaseBit = 0x20;
+constexpr std::size_t kStepBytes = 2 * sizeof(__m128i);
 
 // Letters and digits stay side by side when a field is unfolded, and its colon gets a space.
 std::string LongestWordOf(std::string_view folded) {
@@ -60,26 +61,38 @@ bool WordProbe::RulesOutBody(const MimePart& part, std::string_view body) const 
 bool WordProbe::IsMissingInPlain(std::string_view bytes) const {
   if (word_.empty()) return false;
   const std::size_t last = word_.size() - 1;
-  const __m128i case_bit = _mm_set1_epi8(kLowerCaseBit);
-  const __m128i first_byte = _mm_set1_epi8(word_.front());
-  const __m128i last_byte = _mm_set1_epi8(word_.back());
-  __m128i not_plain = _mm_setzero_si128();
   std::size_t at = 0;
-  for (; at + last + sizeof(__m128i) <= bytes.size(); at += sizeof(__m128i)) {
-    const __m128i here = SixteenAt(bytes.data() + at);
-    not_plain = _mm_or_si128(not_plain, _mm_cmplt_epi8(here, _mm_set1_epi8(1)));
-    const __m128i begins = _mm_cmpeq_epi8(_mm_or_si128(here, case_bit), first_byte);
-    const __m128i ends = _mm_cmpeq_epi8(_mm_or_si128(SixteenAt(bytes.data() + at + last), case_bit), last_byte);
-    for (auto fits = static_cast<unsigned>(_mm_movemask_epi8(_mm_and_si128(begins, ends))); fits != 0;
-         fits &= fits - 1) {
-      if (StartsWithIgnoreCase(bytes.substr(at + static_cast<std::size_t>(std::countr_zero(fits))), word_))
-        return false;
+  if (bytes.size() >= last + kStepBytes) {
+    const __m128i case_bit = _mm_set1_epi8(kLowerCaseBit);
+    const auto fits = [case_bit](const char* place, __m128i byte) {
+      return _mm_cmpeq_epi8(SixteenAt(place) | case_bit, byte);
+    };
+    const __m128i first_byte = _mm_set1_epi8(word_.front());
+    const __m128i middle_byte = _mm_set1_epi8(word_[last / 2]);
+    const __m128i last_byte = _mm_set1_epi8(word_.back());
+    __m128i least = _mm_set1_epi8(1);
+    // A bit for each of sixteen places at which the word may begin.
+    const auto look_at = [&](const char* place) {
+      least = _mm_min_epi8(least, SixteenAt(place));
+      const __m128i all = fits(place, first_byte) & fits(place + last / 2, middle_byte) & fits(place + last, last_byte);
+      return static_cast<unsigned>(_mm_movemask_epi8(all));
+    };
+    for (const std::size_t end = bytes.size() - last; at < end; at += kStepBytes) {
+      at = std::min(at, end - kStepBytes);  // The last step looks at some bytes again.
+      const char* const place = bytes.data() + at;
+      for (unsigned begins = look_at(place) | look_at(place + 16) << 16; begins != 0; begins &= begins - 1) {
+        if (StartsWithIgnoreCase(bytes.substr(at + static_cast<std::size_t>(std::countr_zero(begins))), word_)) {
+          return false;
+        }
+      }
     }
+    if (_mm_movemask_epi8(_mm_cmplt_epi8(least, _mm_set1_epi8(1))) != 0) return false;
   }
   for (; at < bytes.size(); ++at) {
-    if (bytes[at] == '\0' || IsHighByte(bytes[at]) || StartsWithIgnoreCase(bytes.substr(at), word_)) return false;
+    if (bytes[at] == '\0' || IsHighByte(bytes[at])) return false;
+    if (at + last < bytes.size() && StartsWithIgnoreCase(bytes.substr(at), word_)) return false;
   }
-  return _mm_movemask_epi8(not_plain) == 0;
+  return true;
 }
 
 }  // namespace mail

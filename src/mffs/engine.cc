@@ -183,6 +183,12 @@ async::Task<base::Result<RecordReader::Run>> Volume::Engine::ReadRun(Location lo
   co_return run;
 }
 
+async::Task<base::Result<RecordSpan>> Volume::Engine::ReadSpan(Location first, Location last) {
+  if (!table_.IsCurrent(first)) co_return base::Error(base::Errc::kNotFound, "there is no such record any more");
+  const UnderWay counted(&reads_under_way_);
+  co_return co_await reader().ReadSpan(first, last);
+}
+
 async::Task<base::Result<Location>> Volume::Engine::AppendCopy(Stream stream, OwnedRecord record, Need need) {
   CHECK(is_started_);
   const std::uint64_t bytes = RecordHeader::kEncodedSize + record.head.size() + record.body.size();

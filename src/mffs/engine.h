@@ -43,6 +43,7 @@ class Volume::Engine {
   async::Task<base::Result<Record>> Read(Location location);
   async::Task<base::Result<std::string>> ReadBody(Location location, std::uint32_t offset, std::uint32_t size);
   async::Task<base::Result<RecordReader::Run>> ReadRun(Location location, std::uint32_t bytes);
+  async::Task<base::Result<RecordSpan>> ReadSpan(Location first, Location last);
   async::Task<base::Result<>> Replace(Location damaged, Record record);
   void Release(const Location& location);
   bool IsLive(const Location& location) const { return table_.IsLive(location); }

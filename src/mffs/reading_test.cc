@@ -112,6 +112,27 @@ TEST_F(Reading, ABadBodyInARunHarmsOnlyItsRecord) {
   }
 }
 
+TEST_F(Reading, ASpanGivesEachSoundRecordWithinItFromOneRead) {
+  const std::vector<Location> places = AppendOneByOne(6, 20'000);
+  open_.machine.device.FlipBit(PlaceOf(places[2]) + 20, 1);
+  open_.machine.device.FlipBit(PlaceOf(places[3]) + 10'000, 1);
+  const std::uint64_t before = open_.machine.device.counters().reads;
+  const auto span = async::RunTask(open_.machine.context, open_.machine.volume->ReadSpan(places[1], places[4]));
+  ASSERT_TRUE(span);
+  EXPECT_EQ(open_.machine.device.counters().reads, before + 1);
+  for (const int i : {1, 4}) {
+    const auto record = span->Find(places[static_cast<std::size_t>(i)]);
+    ASSERT_TRUE(record) << i;
+    EXPECT_EQ(record->head, "head");
+    EXPECT_EQ(record->body, Text(20'000, i + 1));
+  }
+  for (const std::size_t i : {0u, 2u, 3u, 5u}) EXPECT_FALSE(span->Find(places[i])) << i;
+  Location of_another_life = places[1];
+  of_another_life.generation += 1;
+  EXPECT_FALSE(span->Find(of_another_life));
+  EXPECT_FALSE(async::RunTask(open_.machine.context, open_.machine.volume->ReadSpan(places[4], places[1])));
+}
+
 TEST_F(Reading, ABadHeaderEndsTheRunAndTheOthersAreStillReadAlone) {
   const std::vector<Location> places = AppendTogether(5, 20'000);
   open_.machine.device.FlipBit(PlaceOf(places[2]) + 20, 1);

@@ -10,6 +10,8 @@
 namespace mffs {
 namespace {
 
+constexpr std::size_t kCacheLineBytes = 64;
+
 std::string NameOf(const Location& location) {
   return fmt::format("record at segment {} generation {} offset {}", location.segment, location.generation,
                      location.offset);
@@ -25,10 +27,19 @@ base::Error NotRead(const Location& location, const base::Error& error) {
   return base::Error(base::Errc::kIo, fmt::format("{}: {}", NameOf(location), error.message()));
 }
 
-Record MakeRecord(const RecordHeader& header, base::ByteSpan payload) {
+SpanRecord ViewOf(const RecordHeader& header, base::ByteSpan payload) {
   return {.key = header.key,
-          .head = std::string(base::AsText(payload.first(header.head_bytes))),
-          .body = std::string(base::AsText(payload.subspan(header.head_bytes, header.body_bytes)))};
+          .head = base::AsText(payload.first(header.head_bytes)),
+          .body = base::AsText(payload.subspan(header.head_bytes, header.body_bytes))};
+}
+
+Record MakeRecord(const RecordHeader& header, base::ByteSpan payload) {
+  const SpanRecord view = ViewOf(header, payload);
+  return {.key = view.key, .head = std::string(view.head), .body = std::string(view.body)};
+}
+
+bool IsAt(const RecordHeader& header, const Location& location) {
+  return header.size() == location.size && header.ordinal == location.ordinal;
 }
 
 // A piece of a segment in memory.
@@ -152,6 +163,28 @@ async::Task<base::Result<Proof>> ReadProof(BlockDevice* device, const Geometry* 
 
 }  // namespace
 
+struct RecordSpan::Sectors {
+  Piece piece;
+  Location first;
+  SegmentSeed seed;
+  std::uint32_t volume_seed = 0;
+};
+
+std::optional<SpanRecord> RecordSpan::Find(const Location& location) const {
+  const Location& first = sectors_->first;
+  if (location.segment != first.segment || location.generation != first.generation || location.offset < first.offset ||
+      location.offset >= sectors_->piece.end_offset()) {
+    return std::nullopt;
+  }
+  // The device has put the bytes into no cache of the processor, and the next record is mostly asked for next.
+  const base::ByteSpan rest = sectors_->piece.From(location.offset);
+  const std::size_t ahead = std::min(rest.size(), location.size + std::min<std::size_t>(location.size, kSectorBytes));
+  for (std::size_t at = location.size; at < ahead; at += kCacheLineBytes) __builtin_prefetch(&rest[at]);
+  const auto record = RecordIn(sectors_->piece, location.offset, sectors_->seed, sectors_->volume_seed);
+  if (!record.has_value() || !IsAt(record->header, location)) return std::nullopt;
+  return ViewOf(record->header, record->payload);
+}
+
 base::Result<> RecordReader::Check(const Location& location) const {
   const bool sane = location.segment < geometry_.segment_count && location.generation != 0 &&
                     location.size >= RecordHeader::kEncodedSize &&
@@ -169,9 +202,7 @@ async::Task<base::Result<Record>> RecordReader::Read(Location location) const {
   if (!piece.has_value()) co_return NotRead(location, piece.error());
   const SegmentSeed seed(geometry_.uuid, location.segment, location.generation);
   const auto record = RecordIn(*piece, location.offset, seed, VolumeSeed(geometry_.uuid));
-  if (!record.has_value() || record->header.size() != location.size || record->header.ordinal != location.ordinal) {
-    co_return Damaged(location, "its checksum is wrong");
-  }
+  if (!record.has_value() || !IsAt(record->header, location)) co_return Damaged(location, "its checksum is wrong");
   co_return MakeRecord(record->header, record->payload);
 }
 
@@ -243,6 +274,23 @@ async::Task<base::Result<RecordReader::Run>> RecordReader::ReadRun(Location loca
   Run run;
   run.emplace_back(location, std::move(record));
   co_return run;
+}
+
+async::Task<base::Result<RecordSpan>> RecordReader::ReadSpan(Location first, Location last) const {
+  CO_RETURN_IF_ERROR(Check(first));
+  CO_RETURN_IF_ERROR(Check(last));
+  if (last.segment != first.segment || last.offset < first.offset) {
+    co_return base::Error(base::Errc::kNotFound, NameOf(last) + " does not lie behind " + NameOf(first));
+  }
+  const std::uint32_t begin = SectorOf(first.offset);
+  const std::uint32_t end = SectorOf(std::uint64_t{last.offset} + last.size - 1) + 1;
+  auto piece = co_await ReadPiece(device_, &geometry_, {first.segment, begin, end - begin}, deadline_);
+  if (!piece.has_value()) co_return NotRead(first, piece.error());
+  co_return RecordSpan(std::make_shared<RecordSpan::Sectors>(
+      RecordSpan::Sectors{.piece = *std::move(piece),
+                          .first = first,
+                          .seed = SegmentSeed(geometry_.uuid, first.segment, first.generation),
+                          .volume_seed = VolumeSeed(geometry_.uuid)}));
 }
 
 }  // namespace mffs

@@ -36,6 +36,8 @@ class RecordReader {
   // ones are left out; an error only if the first one is.
   async::Task<base::Result<Run>> ReadRun(Location location, std::uint32_t bytes, std::uint32_t end_sector) const;
 
+  async::Task<base::Result<RecordSpan>> ReadSpan(Location first, Location last) const;
+
  private:
   base::Result<> Check(const Location& location) const;
 

@@ -134,6 +134,10 @@ async::Task<base::Result<std::vector<std::pair<Location, Record>>>> Volume::Read
   return engine_->ReadRun(location, bytes);
 }
 
+async::Task<base::Result<RecordSpan>> Volume::ReadSpan(Location first, Location last) {
+  return engine_->ReadSpan(first, last);
+}
+
 void Volume::Release(const Location& location) {
   engine_->Release(location);
 }

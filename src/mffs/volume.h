@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "mffs/device/block_device.h"
+#include "mffs/record_span.h"
 #include "mffs/scrub.h"
 #include "mffs/space_watch.h"
 #include "mffs/types.h"
@@ -225,6 +226,9 @@ class Volume {
   // Reads at least `bytes` of the location's stream in disk order, starting there, in one large read (sequential
   // grouping prefetch); live records only.
   async::Task<base::Result<std::vector<std::pair<Location, Record>>>> ReadRun(Location location, std::uint32_t bytes);
+  // From one record to a later one of its segment, in one read. Errors: kNotFound; kCorrupt, kIo (the device gave
+  // nothing; each record may still be read alone).
+  async::Task<base::Result<RecordSpan>> ReadSpan(Location first, Location last);
 
   // Writes `record` in place of a live one that is damaged, as if cleaning had moved that (RecordOwner::Moved). Nothing
   // stays of it if the damaged one was released meanwhile. Errors: kNoSpace, kReadOnly, kClosed, those of Moved().

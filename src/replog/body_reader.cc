@@ -15,18 +15,21 @@ base::Error NotThatMail() {
 
 }  // namespace
 
-base::Result<std::string> MailOf(mffs::Record record, BodyId id, std::uint32_t extent_bytes) {
-  if (record.body.size() < extent_bytes) return NotThatMail();
-  const std::string_view mail = std::string_view(record.body).substr(0, extent_bytes);
+bool Holds(const mffs::SpanRecord& record, BodyId id, std::uint32_t extent_bytes) {
+  if (record.body.size() < extent_bytes) return false;
+  const base::ByteSpan mail = base::AsBytes(record.body.substr(0, extent_bytes));
   if (record.key.type == static_cast<std::uint8_t>(RecordType::kPart)) {
-    ASSIGN_OR_RETURN(const PartHead head, PartHead::Decode(record.head));
-    if (record.key.index != id.value() || head.bytes != extent_bytes) return NotThatMail();
-    if (base::Crc32c(base::AsBytes(mail)) != head.checksum) return NotThatMail();
-  } else {
-    ASSIGN_OR_RETURN(const EntryHead head, EntryHead::Decode(record.head));
-    if (head.body != id || head.mail_bytes != extent_bytes) return NotThatMail();
-    if (base::Crc32c(base::AsBytes(mail)) != head.mail_digest) return NotThatMail();
+    const auto head = PartHead::Decode(record.head);
+    return head.has_value() && record.key.index == id.value() && head->bytes == extent_bytes &&
+           base::Crc32c(mail) == head->checksum;
   }
+  const auto head = EntryHead::Decode(record.head);
+  return head.has_value() && head->body == id && head->mail_bytes == extent_bytes &&
+         base::Crc32c(mail) == head->mail_digest;
+}
+
+base::Result<std::string> MailOf(mffs::Record record, BodyId id, std::uint32_t extent_bytes) {
+  if (!Holds({.key = record.key, .head = record.head, .body = record.body}, id, extent_bytes)) return NotThatMail();
   record.body.resize(extent_bytes);
   return std::move(record.body);
 }

@@ -13,6 +13,8 @@ namespace replog {
 
 inline constexpr std::uint64_t kReadBytesMax = 1u << 20;
 
+// Whether the front of the record's body is that mail, or that part of it.
+bool Holds(const mffs::SpanRecord& record, BodyId id, std::uint32_t extent_bytes);
 // Cuts a record down to its mail, which is its body or the front of it. kCorrupt: it holds another one.
 base::Result<std::string> MailOf(mffs::Record record, BodyId id, std::uint32_t extent_bytes);
 

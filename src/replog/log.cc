@@ -150,9 +150,10 @@ async::Task<base::Result<std::string>> Log::Lend(MailPiece piece) {
   co_return co_await ReadBody(*std::move(body), piece.offset, piece.size_bytes);
 }
 
-async::Task<void> Log::ReadSmallBodies(async::TaskGroup* readers, std::vector<BodyRef> bodies,
+async::Task<void> Log::ReadSmallBodies(async::TaskGroup* readers, async::WorkerPool* workers,
+                                       std::vector<SmallBody> bodies,
                                        std::function<void(std::size_t, std::string_view)> visit) {
-  return replog::ReadSmallBodies(engine_->context(), readers, std::move(bodies), std::move(visit));
+  return replog::ReadSmallBodies(engine_->context(), readers, workers, std::move(bodies), std::move(visit));
 }
 
 ReplicaLog& Log::replicas() {

@@ -21,8 +21,13 @@
 #include "replog/body.h"
 #include "replog/guest.h"
 #include "replog/replicator.h"
+#include "replog/small_body.h"
 #include "replog/state_machine.h"
 #include "replog/types.h"
+
+namespace async {
+class WorkerPool;
+}  // namespace async
 
 namespace replog {
 
@@ -178,9 +183,10 @@ class Log final : private mffs::RecordOwner {
   async::Task<base::Result<std::string>> Lend(MailPiece piece);
 
   // Many small mails at once, those that lie near each other with one read: `visit` gets the place in `bodies` and the
-  // bytes of each, in any order. Large ones, and what cannot be read so, are left out: ReadBody says why. The reads are
-  // tasks of `readers`, which is stopped before the log.
-  async::Task<void> ReadSmallBodies(async::TaskGroup* readers, std::vector<BodyRef> bodies,
+  // bytes of each, in any order, one after the other. Where it is much, one of `workers` checks and visits. What cannot
+  // be read so is left out: ReadBody says why. The reads are tasks of `readers`, which is stopped before the log.
+  async::Task<void> ReadSmallBodies(async::TaskGroup* readers, async::WorkerPool* workers,
+                                    std::vector<SmallBody> bodies,
                                     std::function<void(std::size_t, std::string_view)> visit);
 
   // Where the replicator writes and applies entries, or comes in while the log runs.

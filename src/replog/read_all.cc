@@ -9,7 +9,7 @@ constexpr std::uint64_t kRunBytesMax = 1u << 20;
 constexpr std::uint64_t kBatchBytes = 4u << 20;
 constexpr std::uint64_t kGapBytesMax = 32u << 10;  // Less time to read than another request takes.
 
-using Slot = ReadSlot;
+using Slot = std::optional<base::Result<mffs::Record>>;
 
 std::uint64_t EndOf(const mffs::Location& place) {
   return std::uint64_t{place.offset} + place.size;
@@ -22,6 +22,7 @@ std::size_t RunLength(std::span<const mffs::Location> places) {
   for (; count < places.size(); ++count) {
     const mffs::Location& last = places[count - 1];
     const mffs::Location& next = places[count];
+    if (next == last) continue;  // Copies of a mail.
     const bool is_near = next.segment == last.segment && next.generation == last.generation &&
                          next.offset >= EndOf(last) && next.offset - EndOf(last) <= kGapBytesMax;
     if (!is_near || EndOf(next) - places.front().offset > kRunBytesMax) break;
@@ -29,6 +30,9 @@ std::size_t RunLength(std::span<const mffs::Location> places) {
   return count;
 }
 
+namespace {
+
+// One read. Fills as many slots as there are places.
 async::Task<void> ReadNear(mffs::Volume* volume, std::span<const mffs::Location> places, Slot* slots) {
   if (places.size() > 1) {
     // From where its sector begins: else the last one is cut off, and read once more.
@@ -48,8 +52,6 @@ async::Task<void> ReadNear(mffs::Volume* volume, std::span<const mffs::Location>
     if (!slots[i].has_value()) slots[i].emplace(co_await volume->Read(places[i]));
   }
 }
-
-namespace {
 
 void SpawnReads(async::TaskGroup* group, mffs::Volume* volume, std::span<const mffs::Location> places,
                 std::vector<Slot>* slots) {

@@ -20,9 +20,6 @@ using ReadRecords = std::vector<base::Result<mffs::Record>>;
 
 // How many of `places`, from the first on, one read brings.
 std::size_t RunLength(std::span<const mffs::Location> places);
-// That read. Fills as many slots as there are places.
-using ReadSlot = std::optional<base::Result<mffs::Record>>;
-async::Task<void> ReadNear(mffs::Volume* volume, std::span<const mffs::Location> places, ReadSlot* slots);
 
 // In the order of `places`. Records that lie near each other are one read. Not to be cancelled.
 async::Task<ReadRecords> ReadAll(Context* context, std::vector<mffs::Location> places);

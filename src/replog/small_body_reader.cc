@@ -1,6 +1,7 @@
 #include "replog/small_body_reader.h"
 
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <span>
 #include <utility>
@@ -13,105 +14,113 @@
 namespace replog {
 namespace {
 
-constexpr std::uint64_t kSmallMailBytes = 64u << 10;  // Of larger ones a part is read at a time.
-constexpr std::uint64_t kStepBytes = 256u << 10;      // Checked and copied in one go.
-
-constexpr std::size_t kRunsAtOnce = 16;  // Under way, or waiting to be looked at.
+constexpr std::uint64_t kRunBytesMax = 504u << 10;  // Looked at in one go. In whole sectors it is 512 KiB at most.
+constexpr std::size_t kRunsAtOnce = 16;             // Under way, or waiting to be looked at.
+constexpr std::uint64_t kBytesAtOnce = 3 * kRunBytesMax;  // With so many of theirs no other one is begun.
+constexpr std::uint64_t kWorkersFrom = 64u << 10;         // Fewer bytes take less time than the way to another thread.
 
 // How many of `places` are one run.
 std::size_t CountAtOnce(std::span<const mffs::Location> places) {
   std::size_t count = RunLength(places);
-  const std::uint64_t end = places.front().offset + kStepBytes;
+  const std::uint64_t end = places.front().offset + kRunBytesMax;
   while (count > 1 && std::uint64_t{places[count - 1].offset} + places[count - 1].size > end) --count;
   return count;
 }
 
-// Where the small ones lie, in the order of the disk, and their positions in `bodies`.
-std::vector<std::pair<mffs::Location, std::size_t>> PlacesOfSmall(const Context& context,
-                                                                  const std::vector<BodyRef>& bodies) {
-  std::vector<std::pair<mffs::Location, std::size_t>> places;
-  for (std::size_t i = 0; i < bodies.size(); ++i) {
-    const BodyRef& body = bodies[i];
-    if (body.extents.size() != 1 || IsInParts(body.id) || body.size_bytes > kSmallMailBytes) continue;
-    places.emplace_back(context.moved.Resolve(body.extents.front()), i);
+// Where they lie now, in the order of the disk.
+struct Places {
+  Places(const Context& context, const std::vector<SmallBody>& bodies) {
+    std::vector<std::pair<mffs::Location, std::size_t>> all;
+    all.reserve(bodies.size());
+    for (const SmallBody& body : bodies) all.emplace_back(context.moved.Resolve(body.place), all.size());
+    if (!std::ranges::is_sorted(all)) std::ranges::sort(all);
+    places.reserve(all.size());
+    positions.reserve(all.size());
+    for (const auto& [place, position] : all) {
+      places.push_back(place);
+      positions.push_back(position);
+    }
   }
-  std::ranges::sort(places);
-  return places;
-}
+
+  std::vector<mffs::Location> places;
+  std::vector<std::size_t> positions;  // In `bodies`.
+};
 
 // Some mails that lie near each other: one read.
 struct Run {
-  std::size_t begin = 0;  // In Reading::places.
+  std::size_t begin = 0;  // In Places.
   std::size_t count = 0;
+  std::uint64_t bytes = 0;
   bool has_ended = false;
+  std::optional<mffs::RecordSpan> records{};  // Nothing: they could not be read.
 };
 
 // Shared with the reads, which go on when nobody waits for them any more.
 struct Reading {
   explicit Reading(async::Executor executor) : run_ended(executor) {}
-  std::vector<mffs::Location> places;
-  std::vector<ReadSlot> records;  // Of the same places.
-  std::vector<Run> runs;
+  std::deque<Run> runs;
   async::Notifier run_ended;
 };
 
 // Ends its run when it goes: the read was done, given up, or never begun.
 class RunUnderWay {
  public:
-  RunUnderWay(std::shared_ptr<Reading> reading, std::size_t number) : reading_(std::move(reading)), number_(number) {}
+  RunUnderWay(std::shared_ptr<Reading> reading, Run* run) : reading_(std::move(reading)), run_(run) {}
   RunUnderWay(RunUnderWay&&) noexcept = default;
   RunUnderWay& operator=(RunUnderWay&&) = delete;
   ~RunUnderWay() {
     if (reading_ == nullptr) return;
-    reading_->runs[number_].has_ended = true;
+    run_->has_ended = true;
     reading_->run_ended.NotifyAll();
   }
 
-  std::span<const mffs::Location> places() const {
-    return std::span<const mffs::Location>(reading_->places).subspan(run().begin, run().count);
-  }
-  ReadSlot* records() const { return reading_->records.data() + run().begin; }
+  void Give(mffs::RecordSpan records) { run_->records = std::move(records); }
 
  private:
-  const Run& run() const { return reading_->runs[number_]; }
-
   std::shared_ptr<Reading> reading_;
-  std::size_t number_;
+  Run* run_;
 };
 
-async::Task<void> ReadOne(mffs::Volume* volume, RunUnderWay run) {
-  co_await ReadNear(volume, run.places(), run.records());
+async::Task<void> ReadOne(mffs::Volume* volume, mffs::Location first, mffs::Location last, RunUnderWay run) {
+  auto records = co_await volume->ReadSpan(first, last);
+  if (records.has_value()) run.Give(*std::move(records));
 }
 
 }  // namespace
 
-async::Task<void> ReadSmallBodies(Context* context, async::TaskGroup* readers, std::vector<BodyRef> bodies,
+async::Task<void> ReadSmallBodies(Context* context, async::TaskGroup* readers, async::WorkerPool* workers,
+                                  std::vector<SmallBody> bodies,
                                   std::function<void(std::size_t, std::string_view)> visit) {
+  const Places sorted(*context, bodies);
+  const std::span<const mffs::Location> places = sorted.places;
   const auto reading = std::make_shared<Reading>(context->executor);
-  std::vector<std::size_t> positions;
-  for (const auto& [place, position] : PlacesOfSmall(*context, bodies)) {
-    reading->places.push_back(place);
-    positions.push_back(position);
-  }
-  reading->records.resize(positions.size());
-  std::vector<Run>& runs = reading->runs;
+  std::deque<Run>& runs = reading->runs;
+  const auto look_at = [&](const Run& run) {
+    for (std::size_t i = run.begin; i < run.begin + run.count; ++i) {
+      const auto record = run.records->Find(places[i]);
+      const SmallBody& body = bodies[sorted.positions[i]];
+      if (record.has_value() && Holds(*record, body.id, body.size_bytes)) {
+        visit(sorted.positions[i], record->body.substr(0, body.size_bytes));
+      }
+    }
+  };
   async::Turn turn;
-  std::size_t begun = 0;  // Mails.
-  for (std::size_t next = 0; next < runs.size() || begun < positions.size(); ++next) {
-    for (; begun < positions.size() && runs.size() - next < kRunsAtOnce; begun += runs.back().count) {
-      const std::size_t count = CountAtOnce(std::span<const mffs::Location>(reading->places).subspan(begun));
-      runs.push_back({.begin = begun, .count = count});
-      readers->Spawn(ReadOne(context->volume, RunUnderWay(reading, runs.size() - 1)));
+  std::uint64_t bytes = 0;  // Of the runs.
+  for (std::size_t begun = 0; !runs.empty() || begun < places.size(); runs.pop_front()) {
+    for (; begun < places.size() && runs.size() < kRunsAtOnce && bytes < kBytesAtOnce; begun += runs.back().count) {
+      const auto near = places.subspan(begun, CountAtOnce(places.subspan(begun)));
+      runs.push_back({.begin = begun,
+                      .count = near.size(),
+                      .bytes = std::uint64_t{near.back().offset} + near.back().size - near.front().offset});
+      bytes += runs.back().bytes;
+      readers->Spawn(ReadOne(context->volume, near.front(), near.back(), RunUnderWay(reading, &runs.back())));
     }
-    while (!runs[next].has_ended) co_await reading->run_ended.Wait();
-    context->counters.bodies_from_disk += runs[next].count;
-    for (std::size_t i = runs[next].begin; i < runs[next].begin + runs[next].count; ++i) {
-      ReadSlot record = std::exchange(reading->records[i], std::nullopt);
-      if (!record.has_value() || !record->has_value()) continue;
-      const BodyRef& body = bodies[positions[i]];
-      const auto mail = MailOf(**std::move(record), body.id, body.extent_bytes.front());
-      if (mail.has_value()) visit(positions[i], *mail);
-    }
+    const Run& run = runs.front();
+    bytes -= run.bytes;
+    while (!run.has_ended) co_await reading->run_ended.Wait();
+    if (!run.records.has_value()) continue;
+    context->counters.bodies_from_disk += run.count;
+    if (run.bytes < kWorkersFrom || !(co_await workers->Run([&] { look_at(run); })).has_value()) look_at(run);
     if (turn.IsOver()) co_await turn.Pass();
   }
 }

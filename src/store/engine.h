@@ -113,7 +113,7 @@ class MailStore::Engine {
   }
   RecentMails& recent_mails() { return recent_mails_; }
   // Of those of `reading` at these positions, which are in no memory (mail_store_reading.cc).
-  async::Task<base::Result<>> ReadStored(ReadingMany* reading, const std::vector<std::size_t>* wanted);
+  async::Task<base::Result<>> ReadStored(ReadingMany* reading, std::vector<std::size_t> wanted);
   // In the index, by UID, for the time after the next start.
   void LeaveListFields(MailboxId mailbox, std::vector<std::pair<std::uint32_t, std::string>> listed);
   std::uint64_t mailbox_memory_bytes() const { return memory_.bytes() + recent_mails_.bytes(); }
@@ -167,6 +167,8 @@ class MailStore::Engine {
   template <class Query>
   auto ReadOn(async::WorkerPool* pool, std::optional<replog::PartitionId> partition, Query query)
       -> async::Task<std::invoke_result_t<Query, const ReadView&>>;
+  async::Task<void> ReadFromKeptPlaces(ReadingMany* reading, const std::vector<std::size_t>* wanted);
+  async::Task<base::Result<>> ReadByIndex(ReadingMany* reading, const std::vector<std::size_t>* wanted);
   void Visible(const Effects& effects);
   void VisibleMailboxes(MailboxNews news, const std::vector<Effects::MailboxName>& deleted);
   async::WorkerPool* ReaderOf(const Mailbox& mailbox);

@@ -100,6 +100,7 @@ void LiveMailbox::Remove(std::uint32_t uid) {
   uids_.Erase(uid);
   messages_.Erase(uid);
   list_fields_.Forget(uid);
+  places_.Forget(uid);
 }
 
 // ---- Questions ----
@@ -189,8 +190,17 @@ void LiveMailbox::KeepListFields(std::uint32_t uid, std::string_view fields) {
   if (messages_.Find(uid) != nullptr) list_fields_.Keep(uid, fields);
 }
 
-bool LiveMailbox::ForgetListFields() {
-  return !std::exchange(list_fields_, KeptTexts()).empty();
+void LiveMailbox::KeepPlace(std::uint32_t uid, std::string_view place) {
+  if (messages_.Find(uid) == nullptr || places_.Find(uid) == place) return;
+  places_.Forget(uid);
+  places_.Keep(uid, place);
+}
+
+bool LiveMailbox::ForgetTexts() {
+  const bool had_some = !list_fields_.empty() || !places_.empty();
+  list_fields_ = KeptTexts();
+  places_ = KeptTexts();
+  return had_some;
 }
 
 std::uint64_t LiveMailbox::size_bytes() const {
@@ -198,7 +208,7 @@ std::uint64_t LiveMailbox::size_bytes() const {
   constexpr std::uint64_t kSet = 128;
   return kFixed + sets_.size() * kSet + messages_.size() * (sizeof(LiveMessage) + sizeof(std::uint32_t)) +
          (unseen_.size() + deleted_.size()) * sizeof(std::uint32_t) + changes_.size() * sizeof(Change) +
-         list_fields_.size_bytes();
+         list_fields_.size_bytes() + places_.size_bytes();
 }
 
 base::Result<std::unique_ptr<LiveMailbox>> QueryLiveMailbox(const ReadView& view, MailboxId mailbox) {

@@ -37,7 +37,7 @@ constexpr std::uint32_t UidOf(const LiveMessage& message) {
 // All of them are quick however many messages there are; a list of messages takes as long as the list.
 //
 // Thread: one at a time: the reader that fills it, then the shard. Others ask what Share() gives. Pure but for
-// QueryLiveMailbox. Memory: 40 bytes a message, and the header fields that were asked for.
+// QueryLiveMailbox. Memory: 40 bytes a message, and the header fields and places of those that were read.
 class LiveMailbox {
  public:
   // As it was when the partition had applied `index`; Add() brings its messages, by UID.
@@ -80,8 +80,11 @@ class LiveMailbox {
   const KeptTexts& list_fields() const { return list_fields_; }
   // A message never changes, so they stay true.
   void KeepListFields(std::uint32_t uid, std::string_view fields);
-  // False: there were none.
-  bool ForgetListFields();
+  // ---- Where messages lie (mail_place.h): of those that were read with many others ----
+  const KeptTexts& places() const { return places_; }
+  void KeepPlace(std::uint32_t uid, std::string_view place);
+  // Fields and places. False: there were none.
+  bool ForgetTexts();
 
   std::uint64_t size_bytes() const;
 
@@ -117,6 +120,7 @@ class LiveMailbox {
   std::deque<Change> changes_;  // In the order of the log.
   std::uint64_t changes_from_;  // All after this MODSEQ are in changes_.
   KeptTexts list_fields_;
+  KeptTexts places_;  // Not shared.
 };
 
 // Errors: kNotFound, kLimit (see LiveMailbox::Add), kIo, kCorrupt.

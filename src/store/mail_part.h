@@ -11,7 +11,7 @@
 namespace store {
 
 // `prefix` stands before the mail (Message::prefix).
-inline std::string PartOf(const std::string& prefix, std::string_view mail, MailPart part) {
+inline std::string PartOf(std::string_view prefix, std::string_view mail, MailPart part) {
   if (part != MailPart::kWhole) mail = mail.substr(0, mail::HeaderSize(mail));
   std::string text;
   text.reserve(prefix.size() + mail.size());

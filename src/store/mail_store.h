@@ -22,10 +22,19 @@
 #include "store/types.h"
 #include "store/uid_blocks.h"
 
+namespace mail {
+class TextSieve;
+}  // namespace mail
+
 namespace store {
 
 class KnownMailboxes;
 enum class CredentialsChange : std::uint8_t;
+
+struct SiftedMail {
+  bool is_ruled_out = false;
+  std::optional<std::string> text{};  // Of another one, as MailStore::ReadMany gives it.
+};
 
 struct MailStoreOptions {
   std::string index_folder;                           // RocksDB; made when missing.
@@ -267,6 +276,9 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<std::vector<std::optional<std::string>>>> ReadMany(MailboxId mailbox,
                                                                               std::vector<std::uint32_t> uids,
                                                                               MailPart part);
+  // The same of whole messages, for a search: those that the sieve rules out are neither copied nor given.
+  async::Task<base::Result<std::vector<SiftedMail>>> Sift(MailboxId mailbox, std::vector<std::uint32_t> uids,
+                                                          std::shared_ptr<const mail::TextSieve> sieve);
   // kNotFound: no such mailbox. kDenied (over quota). A body for APPEND comes from a replog::BodyWriter.
   async::Task<base::Result<Appended>> Append(MailboxId mailbox, Flags flags, base::WallTime internal_date,
                                              replog::Body body);

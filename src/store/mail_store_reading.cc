@@ -1,9 +1,12 @@
-// MailStore::ReadMany: headers, or whole mails, of many messages at once.
+// MailStore::ReadMany and Sift: headers, or whole mails, of many messages at once.
+#include <numeric>
 #include <utility>
 
 #include "mail/header.h"
+#include "mail/text_sieve.h"
 #include "store/engine.h"
 #include "store/mail_part.h"
+#include "store/mail_place.h"
 #include "store/query_rows.h"
 
 namespace store {
@@ -84,12 +87,23 @@ base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, Mai
 
 }  // namespace
 
-// One call of ReadMany.
+// One call of ReadMany or Sift.
 struct ReadingMany {
+  // Of the message at this position. On any thread, but one at a time.
+  void Take(std::size_t i, std::string_view prefix, std::string_view mail) {
+    if (sieve != nullptr) {
+      mails[i].is_ruled_out = sieve->RulesOut(prefix.empty() ? mail : joined.assign(prefix).append(mail));
+    }
+    if (!mails[i].is_ruled_out) mails[i].text = PartOf(prefix, mail, part);
+  }
+  bool Has(std::size_t i) const { return mails[i].is_ruled_out || mails[i].text.has_value(); }
+
   MailboxId mailbox;
   std::vector<std::uint32_t> uids;
   MailPart part = MailPart::kWhole;
-  std::vector<std::optional<std::string>> texts{};
+  const mail::TextSieve* sieve = nullptr;  // Null: none is ruled out.
+  std::vector<SiftedMail> mails = std::vector<SiftedMail>(uids.size());
+  std::string joined{};  // So that no mail takes memory of its own.
 };
 
 namespace {
@@ -107,13 +121,13 @@ Lacking TakeKept(const LiveMailbox* live, const RecentMails* recent, ReadingMany
     const std::uint32_t uid = reading->uids[i];
     const bool are_fields_kept = live != nullptr && reading->part == MailPart::kListFields;
     if (const auto fields = are_fields_kept ? live->list_fields().Find(uid) : std::nullopt; fields.has_value()) {
-      reading->texts[i] = std::string(*fields);
+      reading->mails[i].text = std::string(*fields);
       continue;
     }
     lacking.fields.push_back(i);
     const bool is_there = live != nullptr && live->uids().Find(uid) != nullptr;
     if (const auto mail = is_there ? recent->Find(reading->mailbox, uid) : nullptr; mail != nullptr) {
-      reading->texts[i] = PartOf({}, *mail, reading->part);
+      reading->Take(i, {}, *mail);
     } else {
       lacking.mails.push_back(i);
     }
@@ -127,19 +141,59 @@ async::Task<base::Result<std::vector<std::optional<std::string>>>> MailStore::Re
                                                                                        std::vector<std::uint32_t> uids,
                                                                                        MailPart part) {
   ReadingMany reading{.mailbox = mailbox, .uids = std::move(uids), .part = part};
-  reading.texts.resize(reading.uids.size());
   const LiveMailbox* const live = co_await engine_->FindLive(mailbox);
   const Lacking lacking = TakeKept(live, &engine_->recent_mails(), &reading);
-  if (!lacking.mails.empty()) CO_RETURN_IF_ERROR(co_await engine_->ReadStored(&reading, &lacking.mails));
+  if (!lacking.mails.empty()) CO_RETURN_IF_ERROR(co_await engine_->ReadStored(&reading, lacking.mails));
   for (const std::size_t i : lacking.fields) {
     if (part != MailPart::kListFields) break;
-    if (reading.texts[i].has_value()) engine_->KeepListFields(mailbox, reading.uids[i], *reading.texts[i]);
+    if (reading.Has(i)) engine_->KeepListFields(mailbox, reading.uids[i], *reading.mails[i].text);
   }
-  co_return std::move(reading.texts);
+  std::vector<std::optional<std::string>> texts;
+  texts.reserve(reading.mails.size());
+  for (SiftedMail& mail : reading.mails) texts.push_back(std::move(mail.text));
+  co_return texts;
 }
 
-async::Task<base::Result<>> MailStore::Engine::ReadStored(ReadingMany* reading,
-                                                          const std::vector<std::size_t>* wanted) {
+async::Task<base::Result<std::vector<SiftedMail>>> MailStore::Sift(MailboxId mailbox, std::vector<std::uint32_t> uids,
+                                                                   std::shared_ptr<const mail::TextSieve> sieve) {
+  ReadingMany reading{.mailbox = mailbox, .uids = std::move(uids), .sieve = sieve.get()};
+  std::vector<std::size_t> wanted(reading.uids.size());
+  std::iota(wanted.begin(), wanted.end(), 0);
+  CO_RETURN_IF_ERROR(co_await engine_->ReadStored(&reading, std::move(wanted)));
+  co_return std::move(reading.mails);
+}
+
+async::Task<base::Result<>> MailStore::Engine::ReadStored(ReadingMany* reading, std::vector<std::size_t> wanted) {
+  // Fields are sought in the index first, which may have them without the disk.
+  if (reading->part != MailPart::kListFields) co_await ReadFromKeptPlaces(reading, &wanted);
+  std::erase_if(wanted, [reading](std::size_t i) { return reading->Has(i); });
+  if (wanted.empty()) co_return base::Result<>();
+  co_return co_await ReadByIndex(reading, &wanted);
+}
+
+async::Task<void> MailStore::Engine::ReadFromKeptPlaces(ReadingMany* reading, const std::vector<std::size_t>* wanted) {
+  const LiveMailbox* const live = co_await FindLive(reading->mailbox);
+  if (live == nullptr || live->places().empty()) co_return;
+  std::vector<replog::SmallBody> bodies;
+  std::vector<std::size_t> positions;
+  std::string prefixes;  // A copy: the mailbox may leave the memory meanwhile.
+  std::vector<std::size_t> prefix_ends{0};
+  for (const std::size_t i : *wanted) {
+    const auto text = live->places().Find(reading->uids[i]);
+    if (!text.has_value()) continue;
+    const MailPlace place = MailPlace::Of(*text);
+    bodies.push_back(place.body);
+    positions.push_back(i);
+    prefix_ends.push_back(prefixes.append(place.prefix).size());
+  }
+  co_await log_->ReadSmallBodies(&background_, &readers_, std::move(bodies), [&](std::size_t i, std::string_view mail) {
+    reading->Take(positions[i], std::string_view(prefixes).substr(prefix_ends[i], prefix_ends[i + 1] - prefix_ends[i]),
+                  mail);
+  });
+}
+
+async::Task<base::Result<>> MailStore::Engine::ReadByIndex(ReadingMany* reading,
+                                                           const std::vector<std::size_t>* wanted) {
   const MailboxId mailbox = reading->mailbox;
   std::vector<std::uint32_t> uids;
   for (const std::size_t i : *wanted) uids.push_back(reading->uids[i]);
@@ -148,25 +202,30 @@ async::Task<base::Result<>> MailStore::Engine::ReadStored(ReadingMany* reading,
       co_await Read(store::PartitionOf(mailbox), [mailbox, uids, part = reading->part](const ReadView& view) {
         return QueryStoredMails(view, mailbox, uids, part);
       }));
-  std::vector<replog::BodyRef> bodies;
-  bodies.reserve(mails.size());
-  for (StoredMail& mail : mails) {
-    // Of a large mail only a header is read here, below.
-    bodies.push_back(reading->part == MailPart::kWhole ? std::move(mail.body) : mail.body);
+  std::vector<replog::SmallBody> bodies;
+  std::vector<std::size_t> small;  // Their positions in `mails`.
+  std::vector<std::pair<std::uint32_t, std::string>> places;
+  for (std::size_t i = 0; i < mails.size(); ++i) {
+    const auto body = replog::SmallBody::Of(mails[i].body);
+    if (!body.has_value()) continue;
+    bodies.push_back(*body);
+    small.push_back(i);
+    places.emplace_back(uids[i], MailPlace{.body = *body, .prefix = mails[i].prefix}.Text());
   }
-  const auto take = [&](std::size_t i, std::string_view mail) {
-    reading->texts[(*wanted)[i]] = PartOf(mails[i].prefix, mail, reading->part);
-  };
-  co_await log_->ReadSmallBodies(&background_, std::move(bodies), take);
+  if (places.size() >= kListingMin) memory_.KeepPlaces(mailbox, places);
+  const auto take = [&](std::size_t i, std::string_view mail) { reading->Take((*wanted)[i], mails[i].prefix, mail); };
+  co_await log_->ReadSmallBodies(&background_, &readers_, std::move(bodies),
+                                 [&](std::size_t i, std::string_view mail) { take(small[i], mail); });
+  // Of a large mail only a header is read here.
   for (std::size_t i = 0; i < mails.size() && reading->part != MailPart::kWhole; ++i) {
-    if (reading->texts[(*wanted)[i]].has_value() || mails[i].body.empty()) continue;
+    if (reading->Has((*wanted)[i]) || mails[i].body.empty()) continue;
     const auto head = co_await log_->ReadBody(mails[i].body, 0, kHeadBytes);
     const bool has_header = head.has_value() && mail::HeaderSize(*head) < head->size();
     if (has_header) take(i, *head);
   }
   std::vector<std::pair<std::uint32_t, std::string>> listed;
   for (std::size_t i = 0; i < mails.size() && reading->part == MailPart::kListFields; ++i) {
-    std::optional<std::string>& text = reading->texts[(*wanted)[i]];
+    std::optional<std::string>& text = reading->mails[(*wanted)[i]].text;
     if (mails[i].fields.has_value()) {
       text = std::move(mails[i].fields);
     } else if (text.has_value() && text->size() <= kLeftFieldsMax) {

@@ -83,6 +83,18 @@ void MailboxMemory::KeepListFields(MailboxId mailbox, std::uint32_t uid, const s
   MakeRoom();
 }
 
+void MailboxMemory::KeepPlaces(MailboxId mailbox, const std::vector<std::pair<std::uint32_t, std::string>>& places) {
+  const auto place = places_.find(mailbox);
+  if (place == places_.end() || place->second.mailbox == nullptr) return;
+  LiveMailbox& live = *place->second.mailbox;
+  for (const auto& [uid, text] : places) {
+    if (live.size_bytes() + text.size() > bytes_max_ / 2) break;
+    live.KeepPlace(uid, text);
+  }
+  Count(place->second);
+  MakeRoom();
+}
+
 // ---- News ----
 
 void MailboxMemory::Visible(MailboxNews news) {
@@ -191,7 +203,7 @@ void MailboxMemory::Drop(Places::iterator place) {
   places_.erase(place);
 }
 
-// Header fields first: of all that is kept they are the most, and the least asked for.
+// Header fields and places first: of all that is kept they are the most, and the least asked for.
 void MailboxMemory::MakeRoom() {
   std::size_t spared = 0;
   while (bytes_ > bytes_max_ && !ages_.empty()) {
@@ -200,7 +212,7 @@ void MailboxMemory::MakeRoom() {
     if (spared < ages_.size() && TakeUse(oldest->first)) {
       spared += 1;
       ages_.splice(ages_.end(), ages_, oldest->second.age);
-    } else if (oldest->second.mailbox->ForgetListFields()) {
+    } else if (oldest->second.mailbox->ForgetTexts()) {
       NoteState(oldest->first, *oldest->second.mailbox);
       Count(oldest->second);
     } else {

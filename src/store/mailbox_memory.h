@@ -52,6 +52,8 @@ class MailboxMemory {
 
   // For LiveMailbox::KeepListFields. Nothing happens when it is too much: one mailbox takes half of the memory at most.
   void KeepListFields(MailboxId mailbox, std::uint32_t uid, const std::string& fields);
+  // Likewise for LiveMailbox::KeepPlace, by UID.
+  void KeepPlaces(MailboxId mailbox, const std::vector<std::pair<std::uint32_t, std::string>>& places);
 
   void Visible(MailboxNews news);
   void Forget(MailboxId mailbox);

@@ -1,4 +1,4 @@
-// MailStore::ReadMany gives what ReadMessage gives, with fewer reads.
+// MailStore::ReadMany and Sift give what ReadMessage gives, with fewer reads.
 #include <numeric>
 
 #include <gmock/gmock.h>
@@ -6,6 +6,7 @@
 
 #include "mail/header.h"
 #include "mail/list_fields.h"
+#include "mail/text_sieve.h"
 #include "store/testing.h"
 
 namespace store {
@@ -33,6 +34,19 @@ class ReadMany : public ::testing::Test {
     std::vector<std::uint32_t> uids(static_cast<std::size_t>(delivered_));
     std::iota(uids.begin(), uids.end(), 1);
     return uids;
+  }
+  // The UIDs that are not ruled out; each must come with its text.
+  std::vector<std::uint32_t> Sift(std::string_view text, const std::vector<std::uint32_t>& uids) {
+    auto sieve = std::make_shared<mail::TextSieve>();
+    sieve->Add(text, true);
+    const auto mails = node_.Do(node_.store().Sift(inbox_, uids, sieve));
+    std::vector<std::uint32_t> left;
+    for (std::size_t i = 0; i < uids.size(); ++i) {
+      if (mails[i].is_ruled_out) continue;
+      left.push_back(uids[i]);
+      EXPECT_EQ(mails[i].text, node_.Do(node_.store().ReadMessage(inbox_, uids[i], 0, 1u << 20))) << uids[i];
+    }
+    return left;
   }
   std::uint64_t reads() { return node_.device().counters().reads; }
 
@@ -76,6 +90,16 @@ TEST_F(ReadMany, MailsThatLieTogetherAreOneRead) {
   const auto headers = node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kHeader));
   EXPECT_LT(reads() - before, 20u);
   for (const auto& header : headers) EXPECT_TRUE(header.has_value());
+}
+
+TEST_F(ReadMany, CopiesOfAMailTakeNoReadOfTheirOwn) {
+  Deliver(100, 2000);
+  node_.Do(node_.store().Copy(inbox_, AllUids(), inbox_));
+  delivered_ *= 2;
+  const std::uint64_t before = reads();
+  const auto mails = node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kWhole));
+  EXPECT_LT(reads() - before, 20u);
+  for (std::size_t i = 0; i < 100; ++i) EXPECT_TRUE(mails[i].has_value() && mails[i] == mails[100 + i]) << i;
 }
 
 TEST_F(ReadMany, AListingIsNotReadFromTheDiskAgainAfterARestart) {
@@ -143,6 +167,48 @@ TEST_F(ReadMany, WhatClientsListMailboxesByIsReadOnce) {
   EXPECT_EQ(node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kListFields)), first);
   EXPECT_EQ(reads(), before);
   node_.store().HoldWorkers(false);
+}
+
+TEST_F(ReadMany, SiftingLeavesThoseThatMayHaveTheTextInMailOrPrefix) {
+  Deliver(200, 2000);
+  for (const char* places : {"from the index", "from memory"}) {
+    SCOPED_TRACE(places);
+    EXPECT_THAT(Sift("177", AllUids()), testing::ElementsAre(177));
+    EXPECT_EQ(Sift("Delivered-To", AllUids()), AllUids());
+  }
+}
+
+TEST_F(ReadMany, WhereMailsLieIsAskedOfTheIndexOnce) {
+  Deliver(40, 100);
+  node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kListFields));
+  node_.store().HoldWorkers(true);
+  EXPECT_THAT(Sift("nowhere", AllUids()), testing::IsEmpty());
+  node_.store().HoldWorkers(false);
+}
+
+TEST_F(ReadMany, AnExpungedMailIsNotReadFromWhereItLay) {
+  Deliver(40, 100);
+  node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kWhole));
+  node_.Do(node_.store().Expunge(inbox_, {7}, false));
+  const auto mails = node_.Do(node_.store().ReadMany(inbox_, AllUids(), MailPart::kWhole));
+  for (std::size_t i = 0; i < mails.size(); ++i) EXPECT_EQ(mails[i].has_value(), i != 6) << i;
+}
+
+TEST_F(ReadMany, MailsThatCleaningHasMovedAreFoundWhereTheyAreNow) {
+  Deliver(400, 50'000);
+  std::vector<std::uint32_t> kept;
+  std::vector<std::uint32_t> others;
+  for (const std::uint32_t uid : AllUids()) (uid % 10 == 0 ? kept : others).push_back(uid);
+  const auto before = node_.Do(node_.store().ReadMany(inbox_, kept, MailPart::kWhole));
+  const mffs::Location place = node_.Do(node_.store().FindMessage(inbox_, kept.front())).body.extents.front();
+  node_.Do(node_.store().Expunge(inbox_, others, false));
+  for (int mails = 0; node_.Run(node_.volume().Read(place)).has_value(); ++mails) {
+    ASSERT_LT(mails, 500);
+    node_.Do(node_.log().SnapshotNow(PartitionOf(inbox_)));
+    Deliver(1, 50'000);
+  }
+  EXPECT_EQ(node_.Do(node_.store().ReadMany(inbox_, kept, MailPart::kWhole)), before);
+  EXPECT_THAT(Sift("nowhere", kept), testing::IsEmpty());
 }
 
 }  // namespace

@@ -151,6 +151,9 @@ class UidBlocks {
     return after == blocks_.begin() ? 0 : static_cast<std::size_t>(after - blocks_.begin()) - 1;
   }
   static std::size_t OffsetIn(const std::vector<Item>& items, std::uint32_t uid) {
+    // Mostly no UID is missing.
+    const std::size_t guess = uid - UidOf(items.front());
+    if (guess < items.size() && UidOf(items[guess]) == uid) return guess;
     const auto at = std::ranges::lower_bound(items, uid, {}, [](const Item& item) { return UidOf(item); });
     return static_cast<std::size_t>(at - items.begin());
   }

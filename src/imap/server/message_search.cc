@@ -8,16 +8,12 @@
 #include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
-#include "mail/content_fields.h"
 #include "mail/date.h"
 
 namespace imap {
 namespace {
 
 using base::Result;
-
-// Of a message, times the texts that are sought: the look takes less than a turn.
-constexpr std::size_t kQuickLookBytesMax = 128u << 10;
 
 void CollectParts(const mail::MimePart& part, std::vector<const mail::MimePart*>& out) {
   out.push_back(&part);
@@ -42,16 +38,6 @@ std::string AddressText(std::string_view body) {
   return text;
 }
 
-// As ScanMime, but that the lines of a single text are not counted.
-mail::MimePart PartsOf(std::string_view message) {
-  mail::MimePart root;
-  root.header.size = mail::HeaderSize(message);
-  root.body = {.offset = root.header.size, .size = message.size() - root.header.size};
-  mail::ReadContentFields(message.substr(0, root.header.size), mail::DefaultType::kTextPlain, {}, root);
-  if (root.type != "text") return mail::ScanMime(message);
-  return root;
-}
-
 bool AllFound(const std::vector<bool>& found) {
   return std::ranges::all_of(found, std::identity());
 }
@@ -61,15 +47,11 @@ bool AllFound(const std::vector<bool>& found) {
 MessageSearch::MessageSearch(const SearchKey& key, async::Turn* turn) : turn_(turn) {
   for (const HeaderText& header : HeaderTexts(key)) {
     headers_.push_back({.text = mail::TextSearch(header.text),
-                        .probe = mail::WordProbe(header.text),
                         .field = mail::LowerAscii(header.field),
                         .of_addresses = header.of_addresses});
   }
   for (const ContentText& text : ContentTexts(key)) {
-    texts_.push_back({.text = mail::TextSearch(text.text),
-                      .probe = mail::WordProbe(text.text),
-                      .field = {},
-                      .in_header = text.in_header});
+    texts_.push_back({.text = mail::TextSearch(text.text), .field = {}, .in_header = text.in_header});
     overlap_bytes_ = std::max(overlap_bytes_, texts_.back().text.size_bytes());
   }
   if (overlap_bytes_ > 0) --overlap_bytes_;
@@ -116,22 +98,6 @@ async::Task<Result<std::vector<bool>>> MessageSearch::Content(MessageReader* rea
     CO_RETURN_IF_ERROR(co_await ContentOfBody(part, reader, &found));
   }
   co_return found;
-}
-
-bool MessageSearch::SurelyLacksContent(std::string_view message) const {
-  return message.size() * texts_.size() <= kQuickLookBytesMax && SurelyLacks(PartsOf(message), true, message);
-}
-
-bool MessageSearch::SurelyLacks(const mail::MimePart& part, bool is_root, std::string_view message) const {
-  const bool has_text = part.type == "text" && part.children.empty();
-  const auto lacks = [&](const Sought& sought) {
-    const bool header_counts = !is_root || sought.in_header;
-    return (!header_counts || sought.probe.RulesOutHeader(message.substr(part.header.offset, part.header.size))) &&
-           (!has_text || sought.probe.RulesOutBody(part, message.substr(part.body.offset, part.body.size)));
-  };
-  return std::ranges::all_of(texts_, lacks) && std::ranges::all_of(part.children, [&](const mail::MimePart& child) {
-           return SurelyLacks(child, false, message);
-         });
 }
 
 // The header of the message is searched for TEXT only; those of its parts and of enclosed messages belong to its body.

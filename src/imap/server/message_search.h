@@ -12,7 +12,6 @@
 #include "imap/server/message_reader.h"
 #include "mail/header.h"
 #include "mail/text.h"
-#include "mail/word_probe.h"
 
 namespace imap {
 
@@ -26,19 +25,15 @@ class MessageSearch {
   async::Task<base::Result<HeaderFacts>> Header(MessageReader* reader) const;
   // Which of the content texts the message has, by SearchKey::text_index.
   async::Task<base::Result<std::vector<bool>>> Content(MessageReader* reader) const;
-  // A quick look at a small message that is whole in memory. True: it has none of them. False: Content() has to tell.
-  bool SurelyLacksContent(std::string_view message) const;
 
  private:
   struct Sought {
     mail::TextSearch text;
-    mail::WordProbe probe;
     std::string field;          // Of a header key.
     bool of_addresses = false;  // Likewise: SearchKey::of_addresses.
     bool in_header = false;     // Of a content key: TEXT looks into the header of the message too.
   };
 
-  bool SurelyLacks(const mail::MimePart& part, bool is_root, std::string_view message) const;
   async::Task<base::Result<>> ContentOfHeader(const mail::MimePart* part, bool is_root, MessageReader* reader,
                                               std::vector<bool>* found) const;
   async::Task<base::Result<>> ContentOfBody(const mail::MimePart* part, MessageReader* reader,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <memory>
 #include <numeric>
 #include <optional>
 #include <span>
@@ -18,6 +19,7 @@
 #include "imap/server/message_reader.h"
 #include "imap/server/message_search.h"
 #include "mail/list_fields.h"
+#include "mail/text_sieve.h"
 
 namespace imap {
 namespace {
@@ -25,6 +27,7 @@ namespace {
 using base::Result;
 
 constexpr std::uint32_t kNumbersPerStep = 1024;
+constexpr std::size_t kMatchesPerStep = 8;  // A key may have thousands of terms.
 
 // Whether the view alone decides: no flag, date, size or text is asked for.
 bool NeedsIndex(const SearchKey& key) {
@@ -49,6 +52,12 @@ store::MailPart HeaderFor(const SearchKey& key) {
   const bool are_list_fields =
       std::ranges::all_of(texts, [](const HeaderText& text) { return mail::IsListField(text.field); });
   return are_list_fields ? store::MailPart::kListFields : store::MailPart::kHeader;
+}
+
+std::shared_ptr<const mail::TextSieve> SieveOf(const SearchKey& key) {
+  auto sieve = std::make_shared<mail::TextSieve>();
+  for (const ContentText& text : ContentTexts(key)) sieve->Add(text.text, text.in_header);
+  return sieve;
 }
 
 // What was read of a message with others; empty: nothing.
@@ -92,27 +101,6 @@ MessageFacts FactsOf(const MailboxView& view, std::uint32_t number, const FlagSe
   return facts;
 }
 
-// Of those messages that nothing else decides: what decides first, for all of them at once.
-async::Task<Result<std::vector<ReadText>>> ReadAhead(Conversation* c, const SearchKey* key,
-                                                     const std::vector<MessageFacts>* facts) {
-  std::vector<ReadText> texts(facts->size());
-  for (const Match missing : {Match::kNeedsHeader, Match::kNeedsContent}) {
-    std::vector<std::size_t> wanted;  // Positions in `facts`.
-    std::vector<std::uint32_t> uids;
-    for (std::size_t i = 0; i < facts->size(); ++i) {
-      if (c->turn.IsOver()) co_await c->turn.Pass();  // A key may have thousands of terms.
-      if (Matches(*key, (*facts)[i]) != missing) continue;
-      wanted.push_back(i);
-      uids.push_back((*facts)[i].uid);
-    }
-    if (wanted.empty()) continue;
-    const store::MailPart part = missing == Match::kNeedsHeader ? HeaderFor(*key) : store::MailPart::kWhole;
-    ASSIGN_OR_CO_RETURN(auto read, co_await c->store()->ReadMany(c->selected->id, std::move(uids), part));
-    for (std::size_t i = 0; i < wanted.size(); ++i) texts[wanted[i]] = {.text = std::move(read[i]), .part = part};
-  }
-  co_return texts;
-}
-
 // The messages that match, by sequence number, and the greatest MODSEQ of them.
 struct Found {
   std::vector<std::uint32_t> numbers;
@@ -127,6 +115,12 @@ struct Batch {
   std::vector<ReadText> texts;
 };
 
+// Those of them of which something is to be read.
+struct Wanted {
+  std::vector<std::size_t> positions;  // In the batch.
+  std::vector<std::uint32_t> uids;
+};
+
 // Goes through the selected mailbox for a key that needs the store. A few searchers each take the next messages, so
 // that index, disk and processor all have work.
 class MailboxSearch {
@@ -135,6 +129,7 @@ class MailboxSearch {
       : c_(c),
         key_(key),
         none_found_(ContentTexts(*key).size(), false),
+        sieve_(SieveOf(*key)),
         search_(*key, &c->turn),
         searchers_(numbers.size() > kBatchMails ? kSearchersMax : 1),
         batches_(c, std::move(numbers), kBatchMails) {}
@@ -151,9 +146,9 @@ class MailboxSearch {
   }
 
  private:
-  static constexpr std::size_t kSearchersMax = 4;
-  static constexpr std::uint32_t kBatchMails = 256;
-  static constexpr std::uint64_t kBatchBytes = 1u << 20;  // Of bodies, which are in memory together.
+  static constexpr std::size_t kSearchersMax = 8;
+  static constexpr std::uint32_t kBatchMails = 512;
+  static constexpr std::uint64_t kBatchBytes = 2u << 20;  // Of bodies, which are in memory together.
 
   bool GoesOn() const { return !failure_.has_value() && !c_->out.failed(); }
 
@@ -167,7 +162,7 @@ class MailboxSearch {
     ASSIGN_OR_CO_RETURN(const std::vector<store::MessageState> messages, co_await batches_.Next());
     for (std::span<const store::MessageState> left = messages; !left.empty() && GoesOn();) {
       Batch batch = TakeBatch(&left);
-      ASSIGN_OR_CO_RETURN(batch.texts, co_await ReadAhead(c_, key_, &batch.facts));
+      CO_RETURN_IF_ERROR(co_await ReadAhead(&batch));
       CO_RETURN_IF_ERROR(co_await Search(&batch, matches));
     }
     co_return Result<>();
@@ -176,6 +171,7 @@ class MailboxSearch {
   Batch TakeBatch(std::span<const store::MessageState>* left) const {
     const MailboxView& view = c_->selected->view;
     Batch batch;
+    batch.facts.reserve(left->size());
     for (std::uint64_t bytes = 0; !left->empty() && bytes < kBatchBytes; *left = left->subspan(1)) {
       const store::MessageState& message = left->front();
       const auto number = view.SequenceOf(message.uid);
@@ -183,14 +179,43 @@ class MailboxSearch {
       batch.facts.push_back(FactsOf(view, *number, &batch.flags.emplace_back(ToFlagSet(message.flags)), message));
       if (!none_found_.empty()) bytes += message.size_bytes;
     }
+    batch.texts.resize(batch.facts.size());
     return batch;
+  }
+
+  // Of those messages that nothing else decides: what decides first, for all of them at once.
+  async::Task<Result<>> ReadAhead(Batch* batch) {
+    Wanted headers;
+    Wanted contents;
+    for (std::size_t i = 0; i < batch->facts.size(); ++i) {
+      if (i % kMatchesPerStep == 0 && c_->turn.IsOver()) co_await c_->turn.Pass();
+      const Match match = Matches(*key_, batch->facts[i]);
+      if (match != Match::kNeedsHeader && match != Match::kNeedsContent) continue;
+      Wanted& wanted = match == Match::kNeedsHeader ? headers : contents;
+      wanted.positions.push_back(i);
+      wanted.uids.push_back(batch->facts[i].uid);
+    }
+    const store::MailboxId mailbox = c_->selected->id;
+    if (!headers.uids.empty()) {
+      const store::MailPart part = HeaderFor(*key_);
+      ASSIGN_OR_CO_RETURN(auto read, co_await c_->store()->ReadMany(mailbox, std::move(headers.uids), part));
+      for (std::size_t i = 0; i < read.size(); ++i) batch->texts[headers.positions[i]] = {std::move(read[i]), part};
+    }
+    if (contents.uids.empty()) co_return Result<>();
+    ASSIGN_OR_CO_RETURN(auto sifted, co_await c_->store()->Sift(mailbox, std::move(contents.uids), sieve_));
+    for (std::size_t i = 0; i < sifted.size(); ++i) {
+      const std::size_t at = contents.positions[i];
+      if (sifted[i].is_ruled_out) batch->facts[at].texts_found = &none_found_;
+      batch->texts[at] = {std::move(sifted[i].text), store::MailPart::kWhole};
+    }
+    co_return Result<>();
   }
 
   async::Task<Result<>> Search(Batch* batch, std::vector<std::uint32_t>* numbers) {
     for (std::size_t i = 0; i < batch->facts.size(); ++i) {
-      if (c_->turn.IsOver()) co_await c_->turn.Pass();
+      if (i % kMatchesPerStep == 0 && c_->turn.IsOver()) co_await c_->turn.Pass();
       const MessageFacts& facts = batch->facts[i];
-      if (IsRuledOut(facts, batch->texts[i])) continue;
+      if (Matches(*key_, facts) == Match::kNo) continue;
       auto matches = co_await MatchesMessage(c_, key_, &search_, facts, std::move(batch->texts[i]));
       const bool is_damaged = !matches.has_value() && matches.error().code() == base::Errc::kCorrupt;
       const bool is_expunged = !matches.has_value() && matches.error().code() == base::Errc::kNotFound;
@@ -205,16 +230,10 @@ class MailboxSearch {
     co_return Result<>();
   }
 
-  // Most messages have none of the texts.
-  bool IsRuledOut(MessageFacts facts, const ReadText& read) const {
-    if (!read.text.has_value() || read.part != store::MailPart::kWhole) return false;
-    facts.texts_found = &none_found_;
-    return Matches(*key_, facts) == Match::kNo && search_.SurelyLacksContent(*read.text);
-  }
-
   Conversation* c_;
   const SearchKey* key_;
-  std::vector<bool> none_found_;  // One for each text that is sought in the content.
+  std::vector<bool> none_found_;                  // One for each text that is sought in the content.
+  std::shared_ptr<const mail::TextSieve> sieve_;  // Shared with the store while it sifts.
   MessageSearch search_;
   std::size_t searchers_;
   MessageBatches batches_;

@@ -10,6 +10,15 @@
 #include <vector>
 
 #include <sanitizer/asan_interface.h>
+#else
+#include <atomic>
+#include <bit>
+#include <cstdint>
+#include <cstring>
+#include <limits>
+#include <thread>
+
+#include <sys/mman.h>
 #endif
 
 namespace mffs {
@@ -90,12 +99,79 @@ void GiveBackPages(std::byte* pages, std::size_t bytes) {
 
 #else
 
-std::byte* TakePages(std::size_t bytes) {
-  return static_cast<std::byte*>(std::aligned_alloc(kSectorBytes, bytes));
+namespace {
+
+// Room for some large reads in huge pages. To the device each is then one piece and not a hundred, and a quick one
+// reads a third more. The first who asks sets off a thread that gets the memory, which then stays: a huge page can take
+// the kernel 5 ms.
+class HugeSlots {
+ public:
+  static constexpr std::size_t kSlotBytes = 512u << 10;
+
+  // Null: all are taken.
+  std::byte* Take() {
+    Bits taken = taken_.load(std::memory_order_relaxed);
+    while (taken != kAll) {
+      const int slot = std::countr_one(taken);
+      if (taken_.compare_exchange_weak(taken, static_cast<Bits>(taken | 1u << slot), std::memory_order_acquire)) {
+        return memory_ + static_cast<std::size_t>(slot) * kSlotBytes;
+      }
+    }
+    return nullptr;
+  }
+  // False: it is none of these.
+  bool GiveBack(const std::byte* pages) {
+    const std::uintptr_t offset = reinterpret_cast<std::uintptr_t>(pages) - reinterpret_cast<std::uintptr_t>(memory_);
+    if (memory_ == nullptr || offset >= kBytes) return false;
+    taken_.fetch_and(static_cast<Bits>(~(1u << offset / kSlotBytes)), std::memory_order_release);
+    return true;
+  }
+
+ private:
+  using Bits = std::uint16_t;
+  static constexpr Bits kAll = std::numeric_limits<Bits>::max();
+  static constexpr std::size_t kBytes = std::numeric_limits<Bits>::digits * kSlotBytes;
+  static constexpr std::size_t kHugePageBytes = 2u << 20;
+
+  static std::byte* Map() {
+    void* const mapped =
+        ::mmap(nullptr, kBytes + kHugePageBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (mapped == MAP_FAILED) return nullptr;
+    std::byte* const memory =
+        static_cast<std::byte*>(mapped) + -reinterpret_cast<std::uintptr_t>(mapped) % kHugePageBytes;
+    ::madvise(memory, kBytes, MADV_HUGEPAGE);  // Advice: without it all works the same.
+    return memory;
+  }
+
+  void Populate() {
+    if (memory_ == nullptr) return;
+    std::memset(memory_, 0, kBytes);
+    taken_.store(0, std::memory_order_release);
+  }
+
+  std::byte* const memory_ = Map();
+  std::atomic<Bits> taken_ = kAll;
+  std::jthread populating_{[this] { Populate(); }};
+};
+
+bool FillsASlot(std::size_t bytes) {
+  return bytes > HugeSlots::kSlotBytes / 4 * 3 && bytes <= HugeSlots::kSlotBytes;
 }
 
-void GiveBackPages(std::byte* pages, std::size_t) {
-  std::free(pages);
+HugeSlots& Slots() {
+  static HugeSlots slots;
+  return slots;
+}
+
+}  // namespace
+
+std::byte* TakePages(std::size_t bytes) {
+  std::byte* const slot = FillsASlot(bytes) ? Slots().Take() : nullptr;
+  return slot != nullptr ? slot : static_cast<std::byte*>(std::aligned_alloc(kSectorBytes, bytes));
+}
+
+void GiveBackPages(std::byte* pages, std::size_t bytes) {
+  if (!FillsASlot(bytes) || !Slots().GiveBack(pages)) std::free(pages);
 }
 
 #endif

@@ -1,0 +1,40 @@
+#include "mail/text_sieve.h"
+
+#include <string>
+
+#include <gtest/gtest.h>
+
+namespace mail {
+namespace {
+
+std::string WithPart(const std::string& part) {
+  return "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nan order\r\n--b\r\n" + part + "\r\n--b--\r\n";
+}
+
+TEST(TextSieve, RulesOutOnlyWhatHasNoneOfTheTexts) {
+  const struct {
+    const char* what;
+    std::string message;
+    bool in_header;
+    bool is_ruled_out;
+  } rows[] = {
+      {"none", "Subject: an order\r\n\r\nfor you", true, true},
+      {"the first", "\r\nan invoice", false, false},
+      {"the second", "\r\na budget", false, false},
+      {"in the header", "Subject: an invoice\r\n\r\nfor you", true, false},
+      {"in a header that does not count", "Subject: an invoice\r\n\r\nfor you", false, true},
+      {"in the header of a part", WithPart("Content-Description: invoice\r\n\r\nfor you"), false, false},
+      {"encoded in a part", WithPart("Content-Transfer-Encoding: base64\r\n\r\naW52b2ljZQ=="), false, false},
+      {"in a part that is no text", WithPart("Content-Type: image/png\r\n\r\ninvoice"), false, true},
+      {"too long for a look", "\r\n" + std::string(100'000, 'x'), false, false},
+  };
+  for (const auto& row : rows) {
+    TextSieve sieve;
+    sieve.Add("invoice", row.in_header);
+    sieve.Add("budget", row.in_header);
+    EXPECT_EQ(sieve.RulesOut(row.message), row.is_ruled_out) << row.what;
+  }
+}
+
+}  // namespace
+}  // namespace mail
