@@ -5,7 +5,7 @@ Cases:
   mailbox  1,000,000 mails in one mailbox: SELECT, STATUS, EXPUNGE and CLOSE, and how long others log in meanwhile
   delete   10,000 mails deleted one by one, of 10,000 and of 100,000, while another session has the mailbox selected
   search   100,000 mails: FETCH of all envelopes, SEARCH by subject (also first of all after a start) and by text (against large reads of
-           the disk), export
+           the disk; without a bar also when the index has yet to tell where the mails lie), export
   tenfold  what else takes long with much, at one size and at ten times that: import, COPY, aliases, the queue, parts of a mail
   start    a start without the index, 1,000,000 mails that were copied; with --against beside another program
   log      what the log writes for mail that is deleted young, and the reads of a start, by size; on simulated disks, for ten minutes
@@ -27,7 +27,7 @@ import threading
 import time
 from collections.abc import Callable
 
-from bench_lib import ROOT, WORK, Results, free_port, load, median
+from bench_lib import ROOT, WORK, Results, free_port, load, median, spread
 from imap_client import ImapClient
 from node import BenchNode
 import node_process  # In tools/, where node.py looks.  pylint: disable=wrong-import-order
@@ -41,6 +41,7 @@ SIZE = 2048
 DISTINCT = 10_000  # Mails of a large mailbox that differ; the others are copies.
 ROUNDS = 7
 SNAPSHOTS_BAR = 1.2
+TEXT_BAR = 0.7
 TENFOLD_BAR = 15  # Ten times the time, and what caches and noise add.
 STEP_MAX_MS = 5  # Of the processor's time that a thread which serves sessions takes in one go.
 
@@ -217,6 +218,18 @@ def add_seconds(results, case, metric, value, bar):
     results.add(case, metric, value, "s", bar=bar, holds=value <= bar)
 
 
+def text_search(node: BenchNode, client: ImapClient, mails: int) -> tuple[float, float]:
+    """Bytes a second of a search that finds nothing, and of the disk right after it."""
+    return mails * SIZE / client.ask("SEARCH TEXT nowhere"), disk_bytes_a_second(node.volume, 256 << 20)
+
+
+def add_text_search(results: Results, case: str, metric: str, pairs: list[tuple[float, float]], bar: float | None) -> None:
+    ratios = [search / disk for search, disk in pairs]
+    print(f"  {metric}: ratios {spread(ratios)}")
+    results.add(case, metric, median([search for search, _ in pairs]) / 1e6, "MB/s", "1 MiB reads", median([disk for _, disk in pairs]) / 1e6,
+                median(ratios), bar, None if bar is None else median(ratios) >= bar, len(pairs))
+
+
 def searches(results, arguments):
     mails = 100_000
     case = f"{mails}-mails"
@@ -226,9 +239,7 @@ def searches(results, arguments):
         client.ask("SELECT INBOX")
         add_seconds(results, case, "FETCH 1:* ENVELOPE", client.ask("FETCH 1:* ENVELOPE"), 3)
         add_seconds(results, case, "SEARCH SUBJECT", client.ask("SEARCH SUBJECT invoice"), 0.5)
-        speed = mails * SIZE / client.ask("SEARCH TEXT nowhere")
-        disk = disk_bytes_a_second(node.volume, 256 << 20)
-        results.add(case, "SEARCH TEXT", speed / 1e6, "MB/s", "1 MiB reads", disk / 1e6, speed / disk, 0.7, speed / disk >= 0.7)
+        add_text_search(results, case, "SEARCH TEXT", [text_search(node, client, mails) for _ in range(ROUNDS)], TEXT_BAR)
         folder = os.path.join(WORK, "exported")
         shutil.rmtree(folder, ignore_errors=True)
         began = time.monotonic()
@@ -244,6 +255,7 @@ def searches(results, arguments):
         client = connect(node, "large")
         client.ask("SELECT INBOX")
         add_seconds(results, case, "SEARCH SUBJECT, restarted", client.ask("SEARCH SUBJECT invoice"), 0.5)
+        add_text_search(results, case, "SEARCH TEXT, restarted", [text_search(node, client, mails)], None)
         client.close()
 
 
