@@ -22,6 +22,7 @@ namespace mail {
 namespace {
 
 constexpr std::size_t kCharsetNameBytesMax = 64;
+constexpr std::size_t kFoldStepBytes = 8;  // ICU is left at so many bytes of ASCII.
 
 struct CloseConverter {
   void operator()(UConverter* converter) const { ucnv_close(converter); }
@@ -155,14 +156,26 @@ std::string LowerUtf8(std::string_view text) {
   return lower;
 }
 
+// No character's folding depends on its neighbours, and most text is mostly ASCII, for which ICU takes ten times as
+// long.
 std::string FoldUtf8(std::string_view text) {
-  if (IsAscii(text)) return LowerAscii(text);
+  std::string lower = LowerAscii(text);
+  if (IsAscii(text.substr(static_cast<std::size_t>(SkipAscii(text, 0))))) return lower;
   std::string folded;
-  icu::StringByteSink<std::string> sink(&folded, static_cast<std::int32_t>(text.size()));
-  UErrorCode error = U_ZERO_ERROR;
-  icu::CaseMap::utf8Fold(0, icu::StringPiece(text.data(), static_cast<std::int32_t>(text.size())), sink, nullptr,
-                         error);
-  return U_SUCCESS(error) ? folded : LowerAscii(text);
+  folded.reserve(text.size());
+  icu::StringByteSink<std::string> sink(&folded);
+  for (std::size_t at = 0; at < text.size();) {
+    const auto begin = static_cast<std::size_t>(SkipAscii(text, static_cast<std::int64_t>(at)));
+    folded.append(lower, at, begin - at);
+    for (at = begin; at < text.size() && (at == begin || !IsAscii(text.substr(at, kFoldStepBytes)));) {
+      at = std::min(at + kFoldStepBytes, text.size());
+    }
+    UErrorCode error = U_ZERO_ERROR;
+    icu::CaseMap::utf8Fold(0, icu::StringPiece(text.data() + begin, static_cast<std::int32_t>(at - begin)), sink,
+                           nullptr, error);
+    if (U_FAILURE(error)) return lower;
+  }
+  return folded;
 }
 
 namespace {
@@ -201,10 +214,13 @@ std::string Convert(UConverter* converter, std::string_view bytes) {
 std::string Latin1ToUtf8(std::string_view bytes) {
   std::string text;
   text.reserve(bytes.size() + bytes.size() / 4);
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
+  for (std::size_t at = 0; at < bytes.size(); ++at) {
+    const auto end = static_cast<std::size_t>(SkipAscii(bytes, static_cast<std::int64_t>(at)));
+    if (end > at) text.append(bytes.substr(at, end - at));
+    if ((at = end) == bytes.size()) break;
+    const auto byte = static_cast<unsigned char>(bytes[at]);
     if (byte < 0x80) {
-      text.push_back(c);
+      text.push_back(bytes[at]);
     } else {
       text.push_back(static_cast<char>(0xc0 | (byte >> 6)));
       text.push_back(static_cast<char>(0x80 | (byte & 0x3f)));

@@ -50,6 +50,19 @@ TEST(FoldUtf8, MakesTextsEqualThatDifferInCaseOnly) {
   EXPECT_EQ(FoldUtf8("\xe1\xba\x9e"), "ss");  // The capital sharp s.
 }
 
+TEST(FoldUtf8, FoldsEachCharacterWhereverItStandsAmongAscii) {
+  for (std::size_t before = 0; before < 20; ++before) {
+    for (std::size_t between = 0; between < 20; ++between) {
+      for (const std::size_t behind : {0u, 1u, 8u, 17u}) {
+        const std::string text = std::string(before, 'A') + "\xe1\xba\x9e\xc3\x84" + std::string(between, 'B') +
+                                 "\xf0\x90\x90\x80" + std::string(behind, 'C');
+        ASSERT_EQ(FoldUtf8(text), std::string(before, 'a') + "ss\xc3\xa4" + std::string(between, 'b') +
+                                      "\xf0\x90\x90\xa8" + std::string(behind, 'c'));
+      }
+    }
+  }
+}
+
 TEST(LowerUtf8, ComposesWhatItLowers) {
   EXPECT_EQ(LowerUtf8("O\xcc\x88"), "\xc3\xb6");
 }

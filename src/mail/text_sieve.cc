@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <string>
 
+#include "mail/charset.h"
 #include "mail/content_fields.h"
 #include "mail/header.h"
 
@@ -11,6 +13,8 @@ namespace {
 
 // Of a message, times the texts that are sought.
 constexpr std::size_t kLookBytesMax = 128u << 10;
+// Fields, encoded words and parts of a message: each may need a converter of its own.
+constexpr int kDecodingsMax = 50;
 
 // As ScanMime, but that the lines of a single text are not counted.
 MimePart PartsOf(std::string_view message) {
@@ -24,19 +28,60 @@ MimePart PartsOf(std::string_view message) {
 
 }  // namespace
 
-bool TextSieve::RulesOut(std::string_view message) const {
-  return message.size() * sought_.size() <= kLookBytesMax && RulesOut(PartsOf(message), true, message);
-}
+// At one message.
+class TextSieve::Look {
+ public:
+  Look(const std::vector<Sought>* sought, std::string_view message) : sought_(sought), message_(message) {}
 
-bool TextSieve::RulesOut(const MimePart& part, bool is_root, std::string_view message) const {
-  const bool has_text = part.type == "text" && part.children.empty();
-  const auto lacks = [&](const Sought& sought) {
-    const bool header_counts = !is_root || sought.in_header;
-    return (!header_counts || sought.probe.RulesOutHeader(message.substr(part.header.offset, part.header.size))) &&
-           (!has_text || sought.probe.RulesOutBody(part, message.substr(part.body.offset, part.body.size)));
-  };
-  return std::ranges::all_of(sought_, lacks) &&
-         std::ranges::all_of(part.children, [&](const MimePart& child) { return RulesOut(child, false, message); });
+  bool RulesOut(const MimePart& part, bool is_root) {
+    const bool has_text = part.type == "text" && part.children.empty();
+    return RulesOutHeader(message_.substr(part.header.offset, part.header.size), is_root) &&
+           (!has_text || RulesOutBody(part)) &&
+           std::ranges::all_of(part.children, [this](const MimePart& child) { return RulesOut(child, false); });
+  }
+
+ private:
+  bool RulesOutHeader(std::string_view header, bool is_root) {
+    const auto probes = [&](std::string_view fields) {
+      return All(is_root, [fields](const Sought& sought) { return sought.probe.RulesOutHeader(fields); });
+    };
+    if (probes(header)) return true;
+    HeaderReader fields(header);
+    while (const auto field = fields.Next()) {
+      if (probes(field->raw)) continue;
+      if (!MayDecode(1 + static_cast<int>(std::ranges::count(field->body, '?') / 4))) return false;
+      if (!AreMissingIn(std::string(field->name) + ": " + DecodeHeaderText(field->body), is_root)) return false;
+    }
+    return true;
+  }
+
+  bool RulesOutBody(const MimePart& part) {
+    const std::string_view body = message_.substr(part.body.offset, part.body.size);
+    return All(false, [&](const Sought& sought) { return sought.probe.RulesOutBody(part, body); }) ||
+           (MayDecode(1) && AreMissingIn(DecodePartText(message_, part), false));
+  }
+
+  bool AreMissingIn(std::string_view text, bool is_root_header) const {
+    const std::string folded = FoldUtf8(text);
+    return All(is_root_header, [&](const Sought& sought) { return !sought.text.MatchesFolded(folded); });
+  }
+
+  // Of those that are sought in such a place.
+  template <class Predicate>
+  bool All(bool is_root_header, Predicate holds) const {
+    return std::ranges::all_of(
+        *sought_, [&](const Sought& sought) { return (is_root_header && !sought.in_header) || holds(sought); });
+  }
+
+  bool MayDecode(int count) { return (decodings_ += count) <= kDecodingsMax; }
+
+  const std::vector<Sought>* sought_;
+  std::string_view message_;
+  int decodings_ = 0;
+};
+
+bool TextSieve::RulesOut(std::string_view message) const {
+  return message.size() * sought_.size() <= kLookBytesMax && Look(&sought_, message).RulesOut(PartsOf(message), true);
 }
 
 }  // namespace mail
