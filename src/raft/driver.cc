@@ -293,10 +293,12 @@ void Driver::Handle(NeedWrite report) {
   if (report.install) {
     member->last = report.install->index;
     member->members = {{report.install->index, report.install->members}};
+    report.accepted_in = report.install->term;
   }
   if (!report.entries.empty()) {
     member->written_last = Index(report.first.value() - 1);
     member->last = Index(report.first.value() + report.entries.size() - 1);
+    report.accepted_in = report.entries.back().term;
   }
   actions_.writes.push_back(std::move(report));
 }
@@ -306,6 +308,7 @@ void Driver::Handle(SendMessage report) {
   if (member == nullptr) return;
   Message& message = report.message;
   if (member->writing) {
+    NoteAcceptance(report.group, *member, message);
     const bool vote_is_durable =
         member->writing->term == member->durable.term && member->writing->vote == member->durable.vote;
     const bool is_leaders = message.type == Type::kAppend || message.type == Type::kHeartbeat;
@@ -317,6 +320,15 @@ void Driver::Handle(SendMessage report) {
     message.commit = std::min(message.commit, member->written_last);
   }
   Send(report.group, std::move(message));
+}
+
+// The engine does not say who brought the entries of a write, and a leader may bring those of older terms. Its answers
+// do, which come with the write: one that acknowledges the end of the log goes to a leader that has all of it.
+void Driver::NoteAcceptance(GroupId group, const Member& member, const Message& answer) {
+  if (answer.type != Type::kAppendAnswer || answer.is_refusal || answer.index != member.last) return;
+  CHECK(!actions_.writes.empty() && actions_.writes.back().group == group);
+  Term& accepted_in = actions_.writes.back().accepted_in;
+  accepted_in = std::max(accepted_in, answer.term);
 }
 
 void Driver::Handle(const Committed& report) {

@@ -128,6 +128,7 @@ class Driver {
   void Handle(GroupClosed report);
   void Handle(const SnapshotStale& report);
 
+  void NoteAcceptance(GroupId group, const Member& member, const Message& answer);
   void Send(GroupId group, Message message);
   void TellLead(GroupId group, const Member& member);
   void RefuseReads(GroupId group, Member& member);

@@ -436,5 +436,38 @@ TEST_F(DriverTest, AChangeOfMembersThatIsBeingWrittenDoesNotCountBehindANewerSna
   EXPECT_EQ(Sent(2, Message::Type::kVote), 2U) << "it does not ask all who vote by the snapshot";
 }
 
+TEST_F(DriverTest, AWriteNamesTheLastTermWhoseLeaderHasAllItsEntries) {
+  const Entry old{.kind = Entry::Kind::kPlain, .term = Term(2), .changes = {}};
+  struct Case {
+    const char* label;
+    Message next;  // Of term 3, behind entry 2 of term 2.
+    Term accepted_in;
+  };
+  const Case cases[] = {
+      {"a heartbeat", {.type = Message::Type::kHeartbeat}, Term(2)},
+      {"an append that is refused", {.type = Message::Type::kAppend, .log_term = Term(3), .index = Index(2)}, Term(2)},
+      {"one that ends before it", {.type = Message::Type::kAppend, .log_term = Term(1), .index = Index(1)}, Term(2)},
+      {"one that goes on with the older term",
+       {.type = Message::Type::kAppend, .log_term = Term(2), .index = Index(2), .entries = {old}},
+       Term(3)},
+  };
+  for (const Case& c : cases) {
+    Found({On(1), On(2), On(3)});
+    Driver& driver = *nodes_[2].driver;
+    const auto hear = [&](std::uint32_t from, Term term, Message message) {
+      message.from = On(from);
+      message.to = On(2);
+      message.term = term;
+      driver.Receive(NodeId(from), std::vector{Packet{kGroup, std::move(message)}});
+    };
+    hear(1, Term(2), {.type = Message::Type::kAppend, .log_term = Term(1), .index = Index(1), .entries = {old}});
+    hear(3, Term(3), c.next);
+    const Actions actions = *driver.Run();
+    ASSERT_EQ(actions.writes.size(), 1U) << c.label;
+    EXPECT_EQ(actions.writes[0].state.term, Term(3)) << c.label;
+    EXPECT_EQ(actions.writes[0].accepted_in, c.accepted_in) << c.label;
+  }
+}
+
 }  // namespace
 }  // namespace raft

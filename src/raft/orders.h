@@ -86,6 +86,9 @@ struct NeedWrite {
   Index first;
   std::vector<Entry> entries;
   std::optional<Snapshot> install;
+  // Set by the driver, if there is a snapshot or an entry: the log is then a beginning of that of this term's leader.
+  // So whatever replaces any of it comes in a later term. The member's own term may be a later one already.
+  Term accepted_in{};
 };
 // Belongs to the NeedWrite before it in the same answer, if the group has one there.
 struct SendMessage {

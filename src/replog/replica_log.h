@@ -42,8 +42,8 @@ struct StoredEntry {
 };
 
 // The log of a partition that other nodes have too (Replicator). Its entries come with index and term from outside, and
-// may take the place of others that were never committed. A record's epoch is the term in which this node wrote it,
-// which never falls; the entry's own term may be lower, and stands beside it (docs/format/replog.md).
+// may take the place of others that were never committed. A record's epoch is the term of the leader from which this
+// node took it, which never falls; the entry's own term may be lower, and stands beside it (docs/format/replog.md).
 //
 // Thread: the log's shard. Owned by the log. A write that fails ends the log's writing until a restart.
 class ReplicaLog {
@@ -64,7 +64,7 @@ class ReplicaLog {
 
   // Entries from `first` on, written in place of those that are there from that index on.
   struct Batch {
-    Epoch epoch;      // Now.
+    Epoch epoch;      // Higher than that of any entry that they replace with another.
     Index committed;  // As far as is known, these entries included. Each record tells of those before it.
     Index first;
     std::vector<ReplicaEntryPtr> entries;

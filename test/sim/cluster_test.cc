@@ -130,6 +130,16 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
 }
 
+TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
+  const std::uint64_t seeds[] = {
+      // A member writes an old leader's entries when it knows of a new term, whose leader replaces them.
+      166334890352810,
+      121245862991721,
+      132408505344540,
+  };
+  for (const std::uint64_t seed : seeds) EXPECT_EQ(Run(seed).failure, "") << "POSTHORN_SEED=" << seed;
+}
+
 TEST_F(SimulatedCluster, ASeedGivesTheSameRunAgain) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     const Guide guide = seed <= 5 ? Guide::kChance : Guide::kUserMap;

@@ -50,13 +50,13 @@ void Disk::Apply(const DiskWrite& write, std::size_t parts_max) {
     replica.snapshot = *step.install;
     replica.snapshot_state = write.installed;
     replica.log = Log(step.install->index);
-    replica.records.Install(step.state.term, step.install->index);
+    replica.records.Install(step.accepted_in, step.install->index);
   }
   for (std::size_t i = 0; i < step.entries.size() && i + 2 < parts_max; ++i) {
     const raft::Index index(step.first.value() + i);
     const Record record{step.entries[i], write.payloads[i]};
     replica.log.Put(index, record);
-    replica.records.Write(step.state.term, index, record);
+    replica.records.Write(step.accepted_in, index, record);
   }
 }
 

@@ -214,7 +214,7 @@ void Node::Write(raft::NeedWrite step) {
       if (payload == member->payloads.end()) return world_.oracle.Fail("an entry came without what it says");
       record.payload = payload->second;
     }
-    world_.oracle.Written(step.group, index, record);
+    world_.oracle.Written(step.group, step.accepted_in, index, record);
     write.payloads.push_back(record.payload);
     member->log.Put(index, std::move(record));
   }

@@ -16,9 +16,11 @@ void Oracle::Fail(std::string what) {
   if (failure_.empty()) failure_ = std::move(what);
 }
 
-void Oracle::Written(raft::GroupId group, raft::Index index, const Record& record) {
+void Oracle::Written(raft::GroupId group, raft::Term epoch, raft::Index index, const Record& record) {
   const auto [at, is_new] = groups_[group].payloads.try_emplace({index, record.entry.term}, record.payload);
   if (!is_new && at->second != record.payload) Fail(At(group, index) + "two members wrote different bytes in one term");
+  const raft::Term term = groups_[group].terms_by_epoch.try_emplace({index, epoch}, record.entry.term).first->second;
+  if (term != record.entry.term) Fail(At(group, index) + "two different entries were written in one epoch");
 }
 
 void Oracle::Durable(raft::GroupId group, raft::MemberId member, raft::Index index, raft::Term term) {

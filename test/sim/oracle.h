@@ -21,7 +21,8 @@ class Oracle {
   void Fail(std::string what);
 
   // The same (term, index) has the same bytes on all members.
-  void Written(raft::GroupId group, raft::Index index, const Record& record);
+  // So has the same (epoch, index), by which a start tells entries apart.
+  void Written(raft::GroupId group, raft::Term epoch, raft::Index index, const Record& record);
   void Durable(raft::GroupId group, raft::MemberId member, raft::Index index, raft::Term term);
   void Installed(raft::GroupId group, raft::MemberId member, raft::Index index);
   // One leader a term.
@@ -48,6 +49,7 @@ class Oracle {
     };
     std::vector<Commit> commits;  // By index.
     std::map<std::pair<raft::Index, raft::Term>, std::uint64_t> payloads;
+    std::map<std::pair<raft::Index, raft::Term>, raft::Term> terms_by_epoch;
     std::map<std::pair<raft::Index, raft::Term>, std::vector<raft::MemberId>> holders;
     std::map<raft::MemberId, raft::Index> installed;
     std::map<raft::Term, raft::MemberId> leaders;

@@ -16,8 +16,8 @@ std::string HeadOf(const Record& record) {
 
 }  // namespace
 
-void RecordedLog::Write(raft::Term now, raft::Index index, const Record& record) {
-  records_.push_back({now, index, record});
+void RecordedLog::Write(raft::Term epoch, raft::Index index, const Record& record) {
+  records_.push_back({epoch, index, record});
 }
 
 void RecordedLog::Cover(raft::Index index) {
@@ -28,9 +28,9 @@ void RecordedLog::Cover(raft::Index index) {
   std::erase_if(records_, [&](const Written& written) { return written.index <= index; });
 }
 
-void RecordedLog::Install(raft::Term now, raft::Index index) {
+void RecordedLog::Install(raft::Term epoch, raft::Index index) {
   covered_ = index;
-  covered_epoch_ = now;
+  covered_epoch_ = epoch;
   std::erase_if(records_, [&](const Written& written) { return written.index <= index; });
 }
 

@@ -11,15 +11,15 @@
 
 namespace sim {
 
-// A record's epoch is the member's term when it was written, not that of the entry: an entry of an older term may take
-// the place of one of a newer term that was never committed, and only the first of the two numbers never falls.
+// A record's epoch is the term in which the member accepted it, not that of the entry: an entry of an older term may
+// take the place of one of a newer term that was never committed, and only the first of the two numbers never falls.
 class RecordedLog {
  public:
-  void Write(raft::Term now, raft::Index index, const Record& record);
+  void Write(raft::Term epoch, raft::Index index, const Record& record);
   // The state up to `index` is durable here; older records go.
   void Cover(raft::Index index);
   // It came from another member. What lies behind `index` here is of no use.
-  void Install(raft::Term now, raft::Index index);
+  void Install(raft::Term epoch, raft::Index index);
 
   // The entries behind the snapshot. Errors: those of the recovery.
   base::Result<std::vector<Record>> Recover() const;

@@ -219,7 +219,7 @@ void Replicas::Engine::Take(NodeId from, const EntriesWanted& wanted) {
     raft::Packet packet{.group = wanted.group, .message = {}};
     raft::Message& message = packet.message;
     message.from = copy->note.member;
-    message.term = copy->lead.term;
+    message.term = copy->note.state.term;  // Their epoch there. That of the lead is 0 while this member is renamed.
     message.index = index;
     message.log_term = copy->TermAt(index);
     message.commit = upto;

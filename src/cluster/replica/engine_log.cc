@@ -231,7 +231,7 @@ void Replicas::Engine::Write(raft::NeedWrite step) {
   }
   if (!step.entries.empty()) copy->Replace(step.first, step.entries);
   copy->writes += 1;
-  // The records of entries tell the term, and what is committed before them. What else must not be forgotten: whom this
+  // The records of entries tell what is committed before them. What else must not be forgotten: the term, whom this
   // member voted for, and that a change of members counts, of which the engine speaks without entries.
   raft::HardState& known = copy->note.state;
   const bool is_news = step.state.term != known.term || step.state.vote != known.vote;
@@ -276,7 +276,7 @@ Task<void> Replicas::Engine::NoteAndAppend(Note note, raft::NeedWrite step, std:
 }
 
 void Replicas::Engine::Append(Copy* copy, const raft::NeedWrite& step, std::vector<ReplicaEntryPtr> entries) {
-  replog::ReplicaLog::Batch batch{.epoch = replog::Epoch(step.state.term.value()),
+  replog::ReplicaLog::Batch batch{.epoch = replog::Epoch(step.accepted_in.value()),
                                   .committed = replog::Index(step.state.commit.value()),
                                   .first = replog::Index(step.first.value()),
                                   .entries = std::move(entries)};
