@@ -105,10 +105,19 @@ void ReplicaLog::Write(PartitionId id, Batch batch, std::function<void(base::Res
   writing->replaced = TakeFrom(partition, batch.first);
   writing->done = std::move(done);
   partition->epoch = std::max(partition->epoch, batch.epoch);
+  const std::deque<ReplicaEntryPtr>& open = context_->replicas[id].open;
+  const bool begins_epoch = partition->epoch > (open.empty() ? partition->applied_epoch : open.back()->pending.epoch);
   for (const ReplicaEntryPtr& entry : batch.entries) {
     // No more than those that must be there for this one to count.
     entry->pending.committed = std::min(batch.committed, Index(partition->next.value() - 1));
     Append(partition, entry, writing);
+    // Streams reach the disk in any order. A start that found a later record of the epoch without the first one would
+    // take it to go on with the entries that it replaces.
+    if (begins_epoch && entry != batch.entries.front()) {
+      writing->held.push_back(entry);
+    } else {
+      Submit(entry.get());
+    }
   }
 }
 
@@ -143,12 +152,18 @@ void ReplicaLog::Append(Partition* partition, const ReplicaEntryPtr& entry, cons
   partition->tail.Append(
       pending.index,
       {.location = {}, .head_bytes = static_cast<std::uint32_t>(pending.head.size()), .after = context_->lsn_floor});
+}
+
+void ReplicaLog::Submit(ReplicaEntry* entry) {
   writes_ += 1;
-  context_->volume->Append(&pending.request);
+  context_->volume->Append(&entry->pending.request);
 }
 
 void ReplicaLog::AppendDone(ReplicaEntry* entry, const std::shared_ptr<Writing>& writing,
                             base::Result<mffs::Location> result) {
+  for (const ReplicaEntryPtr& next : std::exchange(writing->held, {})) {
+    if (result.has_value()) Submit(next.get());
+  }
   writes_ -= 1;
   if (writes_ == 0) ended_.NotifyAll();
   Pending& pending = entry->pending;

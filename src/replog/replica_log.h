@@ -141,12 +141,14 @@ class ReplicaLog {
   struct Writing {
     std::size_t left = 0;
     std::vector<ReplicaEntryPtr> replaced;
+    std::vector<ReplicaEntryPtr> held;         // Until the first one is durable.
     std::function<void(base::Result<>)> done;  // Empty once it was called.
   };
 
   // What is there from `first` on.
   std::vector<ReplicaEntryPtr> TakeFrom(Partition* partition, Index first);
   void Append(Partition* partition, const ReplicaEntryPtr& entry, const std::shared_ptr<Writing>& writing);
+  void Submit(ReplicaEntry* entry);
   void AppendDone(ReplicaEntry* entry, const std::shared_ptr<Writing>& writing, base::Result<mffs::Location> result);
   void ApplyOne(Partition* partition, const ReplicaEntryPtr& entry);
   void Release(const ReplicaEntry& entry);

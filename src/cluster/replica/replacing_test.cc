@@ -1,4 +1,9 @@
 // Entries that were never committed give way to those of a new leader, also for a start that finds both on the disk.
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
 #include "cluster/replica/replicas_testing.h"
 
 namespace cluster::replica {
@@ -65,6 +70,39 @@ TEST_F(Replacing, AStartTakesTheEntryOfTheNewLeader) {
 TEST_F(Replacing, AStartTakesNoOldEntryBehindThoseOfTheNewLeader) {
   ASSERT_NO_FATAL_FAILURE(LetNewLeaderFollowLateWrite());
   RestartWriterAndExpectItsLog();
+}
+
+// Each entry goes to the stream that stands beside its name.
+void Write(ClusterRig& rig, replog::Epoch epoch, const std::vector<std::pair<std::string, mffs::Stream>>& entries) {
+  replog::ReplicaLog::Batch batch{.epoch = epoch, .committed = {}, .first = Index(1), .entries = {}};
+  for (const auto& [name, stream] : entries) {
+    replog::Pending& pending = batch.entries.emplace_back(std::make_shared<replog::ReplicaEntry>())->pending;
+    pending.term = epoch;
+    pending.draft.type = Keeper::kPut;
+    pending.draft.meta = name;
+    pending.draft.stream = stream;
+  }
+  const auto is_done = std::make_shared<bool>(false);
+  rig.at(1).log->replicas().Write(kBox, std::move(batch), [is_done](const base::Result<>&) { *is_done = true; });
+  ASSERT_TRUE(rig.RunUntil([&] { return *is_done || rig.at(1).device->PowerWasCut(); }));
+}
+
+// Streams reach the disk in any order.
+TEST_F(Replacing, APowerCutLeavesNoNewEntryBehindAnOldOne) {
+  for (std::uint64_t operations = 0;; ++operations) {
+    ASSERT_LT(operations, 20u);
+    ClusterRig rig = Make(1, operations + 1);
+    Write(rig, replog::Epoch(2), {{"a", mffs::Stream::kMailbox}, {"b", mffs::Stream::kMeta}});
+    rig.at(1).device->CutPowerAfter(operations);
+    Write(rig, replog::Epoch(3), {{"X", mffs::Stream::kMailbox}, {"Y", mffs::Stream::kMeta}});
+    const bool is_written = !rig.at(1).device->PowerWasCut();
+    rig.CutPower(1);
+    rig.Start(1);
+    std::string log;
+    for (const auto& [index, kept] : rig.at(1).keeper->states[kBox].kept) log += kept.name;
+    EXPECT_TRUE(log == "XY" || (!is_written && (log == "ab" || log == "X"))) << log << ", cut after " << operations;
+    if (is_written) break;
+  }
 }
 
 }  // namespace
