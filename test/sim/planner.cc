@@ -152,12 +152,14 @@ void Planner::Promote(GroupId group, Node& leader, const Members& members) {
     if (!HasCaughtUp(group, learner)) return;
     changes.push_back({MemberChange::Kind::kVoter, learner});
   }
-  if (members.voters.size() >= 3) {
-    std::vector<MemberId> others = members.voters;
-    std::erase(others, self);
+  std::vector<MemberId> others = members.voters;
+  std::erase(others, self);
+  // One goes for each that comes, and there may be two learners.
+  for (std::size_t voters = members.voters.size() + members.learners.size(); voters > 3 && !others.empty(); --voters) {
     const auto dead = std::ranges::find_if(others, [&](MemberId id) { return !Lives(group, id); });
     const MemberId leaves = dead != others.end() ? *dead : others[world_.random.Below(others.size())];
     changes.push_back({MemberChange::Kind::kRemove, leaves});
+    std::erase(others, leaves);
   }
   leader.Change(group, std::move(changes));
 }
