@@ -41,7 +41,8 @@ struct Greeting {
 // voted for is forgotten, so its members are given up and join anew. An empty volume has no members and another id.
 //
 // What this cannot find out: a volume that was set back while every node that knows better is away, or has itself
-// restarted since and lost what it had heard, but not yet written down.
+// restarted since and lost what it had heard, but not yet written down. A member that voted alone at the time of
+// the copy needs no other node, and leads until it meets one.
 class StartList {
  public:
   static constexpr std::size_t kStartsMax = 1024;  // Of each volume the newest.

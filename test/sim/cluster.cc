@@ -206,6 +206,7 @@ void Cluster::LoseVolume(NodeId id) {
   const bool is_set_back =
       copy != copies_.end() && copy->second.id == node.disk().image().id && !world_.random.OneIn(4);
   node.disk().Replace(is_set_back ? copy->second : EmptyVolume(id, world_.random.Next()));
+  node.SetBackUnseen(is_set_back);
   node.Start();
 }
 

@@ -135,6 +135,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
       // A member writes an old leader's entries when it knows of a new term, whose leader replaces them.
       166334890352810, 121245862991721, 132408505344540,
       117117399393887,  // A group of three voters has two learners at once.
+      222369598908548,  // A node is cut off, and its volume is set back to when it voted alone.
   };
   for (const std::uint64_t seed : seeds) EXPECT_EQ(Run(seed).failure, "") << "POSTHORN_SEED=" << seed;
 }

@@ -79,6 +79,8 @@ void Network::Introduce(raft::NodeId a, raft::NodeId b) {
   // A new stream means that the one before it is closed, however soon the process came back.
   first.PeerClosed(b);
   second.PeerClosed(a);
+  first.SetBackUnseen(false);
+  second.SetBackUnseen(false);
   const raft::Greeting greeting = first.starts().Greet(first.disk().image().written);
   const Meeting of_second = first.starts().Meet(second.starts().Greet(second.disk().image().written));
   const Meeting of_first = second.starts().Meet(greeting);

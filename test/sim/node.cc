@@ -120,6 +120,13 @@ Member* Node::Find(GroupId group) {
 // --- Events ---
 
 void Node::Tick() {
+  // The one case that is left out (docs/testing.md): a member that votes alone by an old copy would lead beside the
+  // group's true leader. No rule can forbid that, since it looks to its node like a restart while the others are down.
+  for (const auto& [group, member] : members_) {
+    const raft::Members& members = member.members.back();
+    const bool votes_alone = !members.IsJoint() && members.voters == std::vector{member.id};
+    driver_->SetMayStand(group, !(is_set_back_unseen_ && votes_alone));
+  }
   driver_->Tick();
   PlanRun();
 }

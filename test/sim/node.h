@@ -71,6 +71,8 @@ class Node {
   std::uint64_t life() const { return life_; }
   Disk& disk() { return disk_; }
   raft::StartList& starts() { return *starts_; }
+  // True while its volume is an older copy, and no other node has met it since.
+  void SetBackUnseen(bool is_so) { is_set_back_unseen_ = is_so; }
   // Writes take up to that.
   void SetDiskTime(Ms most) { disk_time_ = most; }
 
@@ -120,6 +122,7 @@ class Node {
   std::uint64_t life_ = 0;
   std::uint64_t last_token_ = 0;
   bool run_is_planned_ = false;
+  bool is_set_back_unseen_ = false;
   std::unique_ptr<raft::Core> core_;
   std::unique_ptr<raft::Driver> driver_;
   std::optional<raft::StartList> starts_;
