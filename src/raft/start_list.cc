@@ -16,7 +16,7 @@ StartList::Meeting StartList::Meet(const Greeting& greeting) {
   if (of_us != greeting.noted.end() && !GoesOn(starts_, of_us->second)) return Meeting::kWeWereSetBack;
   if (!greeting.starts.empty()) Note(greeting.volume, {greeting.starts.back(), greeting.written});
   for (const auto& [volume, note] : greeting.noted) {
-    if (volume != volume_) Note(volume, note);
+    if (volume != volume_ && !WouldHide(volume, note)) Note(volume, note);
   }
   return Meeting::kWelcome;
 }
@@ -33,6 +33,15 @@ bool StartList::GoesOn(const std::vector<Start>& starts, const StartNote& note) 
   const auto start = std::ranges::find(starts, note.start);
   if (start == starts.end()) return false;
   return std::next(start) == starts.end() || std::next(start)->recovered >= note.written;
+}
+
+// A third node may have welcomed a volume that was set back, since it knew less. So its word of a newer start counts
+// only if that start is the next one and has found all that is noted here. Else the volume's own list has to show it.
+bool StartList::WouldHide(VolumeId volume, const StartNote& passed_on) const {
+  const auto found = noted_.find(volume);
+  if (found == noted_.end() || passed_on.start.number <= found->second.start.number) return false;
+  const StartNote& known = found->second;
+  return passed_on.start.number != known.start.number + 1 || passed_on.start.recovered < known.written;
 }
 
 void StartList::Note(VolumeId volume, const StartNote& note) {

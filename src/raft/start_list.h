@@ -68,6 +68,7 @@ class StartList {
 
  private:
   static bool GoesOn(const std::vector<Start>& starts, const StartNote& note);
+  bool WouldHide(VolumeId volume, const StartNote& passed_on) const;
   void Note(VolumeId volume, const StartNote& note);
 
   VolumeId volume_;

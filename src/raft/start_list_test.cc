@@ -93,6 +93,43 @@ TEST(StartList, FindsItOutByWhatAThirdNodePassedOn) {
   EXPECT_EQ(Meet(a, after, c, in_c), Meeting::kWeWereSetBack);
 }
 
+TEST(StartList, ForgetsNothingForTheWordOfANodeThatKnewLess) {
+  for (const int starts : {1, 2}) {
+    Volume a{.id = VolumeId(1)};
+    Volume b{.id = VolumeId(2)};
+    Volume c{.id = VolumeId(3)};
+    StartList in_a = a.Begin(10);
+    StartList in_b = b.Begin(20);
+    StartList in_c = c.Begin(30);
+    ASSERT_EQ(Meet(a, in_a, b, in_b), Meeting::kWelcome);
+    in_b.Hear(a.id, a.written + 3);
+    for (int n = 1; n <= starts; ++n) {
+      in_a = a.Begin(10 + n);
+      a.written += 5;
+    }
+    ASSERT_EQ(Meet(a, in_a, c, in_c), Meeting::kWelcome);
+    ASSERT_EQ(Meet(b, in_b, c, in_c), Meeting::kWelcome);
+    EXPECT_EQ(Meet(b, in_b, a, in_a), Meeting::kTheyWereSetBack) << starts;
+  }
+}
+
+TEST(StartList, TakesAThirdNodesWordForTheNextStart) {
+  Volume a{.id = VolumeId(1)};
+  Volume b{.id = VolumeId(2)};
+  Volume c{.id = VolumeId(3)};
+  StartList in_a = a.Begin(10);
+  StartList in_b = b.Begin(20);
+  StartList in_c = c.Begin(30);
+  ASSERT_EQ(Meet(a, in_a, b, in_b), Meeting::kWelcome);
+  const Volume copy = a;
+  in_a = a.Begin(11);
+  ASSERT_EQ(Meet(a, in_a, c, in_c), Meeting::kWelcome);
+  ASSERT_EQ(Meet(b, in_b, c, in_c), Meeting::kWelcome);
+  a = copy;
+  in_a = a.Begin(12);
+  EXPECT_EQ(Meet(b, in_b, a, in_a), Meeting::kTheyWereSetBack);
+}
+
 TEST(StartList, WelcomesAnEmptyVolumeInPlaceOfALostOne) {
   Volume a{.id = VolumeId(1)};
   Volume b{.id = VolumeId(2)};

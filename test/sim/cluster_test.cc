@@ -136,6 +136,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
       166334890352810, 121245862991721, 132408505344540,
       117117399393887,  // A group of three voters has two learners at once.
       222369598908548,  // A node is cut off, and its volume is set back to when it voted alone.
+      197259241974883,  // A volume that was set back first meets a node that does not know better.
   };
   for (const std::uint64_t seed : seeds) EXPECT_EQ(Run(seed).failure, "") << "POSTHORN_SEED=" << seed;
 }
