@@ -33,6 +33,7 @@ Result<> Driver::Open(OpenGroup open) {
   member.members.emplace_back(open.snapshot.index, open.snapshot.members);
   member.term = open.state.term;
   member.last = open.last;
+  for (const auto& [index, entry] : open.special) member.NoteEntry(index, entry);
   member.commit = open.snapshot.index;
   member.durable = open.state;
   groups_.emplace(open.group, std::move(member));
@@ -300,6 +301,9 @@ void Driver::Handle(NeedWrite report) {
     member->last = Index(report.first.value() + report.entries.size() - 1);
     report.accepted_in = report.entries.back().term;
   }
+  for (Index index = report.first; const Entry& entry : report.entries) {
+    member->NoteEntry(std::exchange(index, index.Next()), entry);
+  }
   actions_.writes.push_back(std::move(report));
 }
 
@@ -312,7 +316,7 @@ void Driver::Handle(SendMessage report) {
     const bool vote_is_durable =
         member->writing->term == member->durable.term && member->writing->vote == member->durable.vote;
     const bool is_leaders = message.type == Type::kAppend || message.type == Type::kHeartbeat;
-    if (!member->Leads() || !vote_is_durable || !is_leaders) {
+    if (!member->Leads() || !vote_is_durable || !is_leaders || MustAwaitWrite(*member, message)) {
       member->held.push_back(std::move(message));
       return;
     }
@@ -320,6 +324,14 @@ void Driver::Handle(SendMessage report) {
     message.commit = std::min(message.commit, member->written_last);
   }
   Send(report.group, std::move(message));
+}
+
+// A learner that has not heard of its promotion does not stand, and gives no vote to a shorter log. If new voters had
+// entries that their leader then lost to a power cut, nobody could be elected any more. So unwritten entries leave only
+// with the news that the last change of members is committed, and never before an append that waits.
+bool Driver::MustAwaitWrite(const Member& leader, const Message& message) {
+  if (message.type != Type::kAppend) return false;
+  return std::min(message.commit, leader.written_last) < leader.last_change || !leader.held.empty();
 }
 
 // The engine does not say who brought the entries of a write, and a leader may bring those of older terms. Its answers

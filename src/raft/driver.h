@@ -25,8 +25,7 @@ struct DriverOptions {
 
 // A pure state machine: no I/O, no clock. It keeps the order of disk and network on which all safety rests:
 //   1. Term, vote and entries are durable before any message leaves that speaks of them. Only a leader sends new
-//   entries
-//      while it writes them, and then says nothing of them as committed.
+//      entries while it writes them, unless its members are changing, and then says nothing of them as committed.
 //   2. What Run() gives to be applied is committed and durable here.
 //   3. A leader proposes and reads once the first entry of its term is committed, and reads only what a majority
 //   confirms
@@ -88,6 +87,7 @@ class Driver {
     Term term;
     bool serves = false;  // Leads, and the first entry of its term is committed.
     Index last;           // Of the log, what is being written included.
+    Index last_change;    // No entry behind this one changes the members.
     Index commit;
 
     HardState durable;
@@ -106,6 +106,9 @@ class Driver {
     bool offer_waits = false;                                    // It is here, and waits for the end of the write.
 
     bool Leads() const { return role == RoleChanged::Role::kLeader; }
+    void NoteEntry(Index index, const Entry& entry) {
+      if (entry.kind == Entry::Kind::kMembers) last_change = index;
+    }
   };
 
   Member* Find(GroupId group);
@@ -128,6 +131,7 @@ class Driver {
   void Handle(GroupClosed report);
   void Handle(const SnapshotStale& report);
 
+  static bool MustAwaitWrite(const Member& leader, const Message& message);
   void NoteAcceptance(GroupId group, const Member& member, const Message& answer);
   void Send(GroupId group, Message message);
   void TellLead(GroupId group, const Member& member);

@@ -436,6 +436,26 @@ TEST_F(DriverTest, AChangeOfMembersThatIsBeingWrittenDoesNotCountBehindANewerSna
   EXPECT_EQ(Sent(2, Message::Type::kVote), 2U) << "it does not ask all who vote by the snapshot";
 }
 
+// Else they could have more than the leader finds after a power cut. They would refuse it their votes, and not stand
+// themselves, since they take themselves for learners.
+TEST_F(DriverTest, NewVotersGetNoUnwrittenEntriesUntilTheyHearThatTheyVote) {
+  Found({On(1)}, {On(2), On(3)});
+  ASSERT_EQ(WaitForLeader(), 1U);
+  for (int i = 0; i < 3; ++i) Tick();
+  Forget();
+  nodes_[1].disk_hangs = true;
+  nodes_[1].driver->Change(kGroup, {{MemberChange::Kind::kVoter, On(2)}, {MemberChange::Kind::kVoter, On(3)}});
+  nodes_[1].driver->Propose(kGroup, 1);
+  Settle();
+  ASSERT_EQ(nodes_[1].all.writes.size(), 1U);
+  EXPECT_EQ(nodes_[1].all.writes[0].entries.size(), 2U);
+  EXPECT_EQ(Sent(1, Message::Type::kAppend), 0U);
+  nodes_[1].disk_hangs = false;
+  Settle();
+  ASSERT_FALSE(nodes_[2].all.members.empty());
+  EXPECT_TRUE(nodes_[2].all.members.back().members.IsVoter(On(2)));
+}
+
 TEST_F(DriverTest, AWriteNamesTheLastTermWhoseLeaderHasAllItsEntries) {
   const Entry old{.kind = Entry::Kind::kPlain, .term = Term(2), .changes = {}};
   struct Case {

@@ -137,6 +137,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
       117117399393887,  // A group of three voters has two learners at once.
       222369598908548,  // A node is cut off, and its volume is set back to when it voted alone.
       197259241974883,  // A volume that was set back first meets a node that does not know better.
+      254074507024275,  // The only voter loses its power while it writes that two learners vote.
   };
   for (const std::uint64_t seed : seeds) EXPECT_EQ(Run(seed).failure, "") << "POSTHORN_SEED=" << seed;
 }
