@@ -28,7 +28,7 @@ struct HarmedRecord {
   std::vector<MailHolder> holders{};
   std::uint64_t more_holders = 0;  // Past kHoldersMax.
 
-  bool IsPart() const { return (index & replog::kPartsBodyBit) != 0; }
+  bool IsPart() const { return replog::IsInParts(replog::BodyId(index)); }
 };
 
 // Fills in who holds each. Takes some seconds for ten million messages; other reads get their turns. Borrows both.

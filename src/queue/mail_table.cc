@@ -10,10 +10,6 @@
 namespace queue {
 namespace {
 
-bool IsInParts(const replog::BodyRef& body) {
-  return (body.id.value() & replog::kPartsBodyBit) != 0;
-}
-
 constexpr std::uint32_t RoundUp(std::size_t bytes) {
   constexpr std::size_t kAlign = alignof(MailState);
   return static_cast<std::uint32_t>((bytes + kAlign - 1) / kAlign * kAlign);
@@ -33,7 +29,7 @@ MailState::MailState(const SavedMail& saved, const Packed& packed)
       size_bytes_(static_cast<std::uint32_t>(saved.body.size_bytes)),
       origin_(packed.origin),
       packed_bytes_(static_cast<std::uint32_t>(packed.envelope.size())) {
-  if (!saved.body.empty() && !IsInParts(saved.body)) place_ = saved.body.extents.front();
+  if (!saved.body.empty() && !replog::IsInParts(saved.body.id)) place_ = saved.body.extents.front();
 }
 
 base::WallTime MailState::queued_at() const {
@@ -84,7 +80,7 @@ MailState* MailTable::Add(const SavedMail& mail) {
   chunk.live += bytes;
   last_index_ = mail.index.value();
   size_ += 1;
-  if (IsInParts(mail.body)) {
+  if (replog::IsInParts(mail.body.id)) {
     in_parts_[mail.index] = mail.body;
     parts_owner_[mail.body.id] = mail.index;
   }
@@ -237,7 +233,7 @@ std::optional<replog::BodyRef> MailTable::FindBody(replog::BodyId body) {
 }
 
 std::optional<replog::Index> MailTable::Move(const replog::StateMachine::BodyMove& move) {
-  if ((move.body.value() & replog::kPartsBodyBit) == 0) {
+  if (!replog::IsInParts(move.body)) {
     MailState* mail = Find(replog::Index(move.body.value()));
     if (mail == nullptr || mail->place_ != move.from) return std::nullopt;
     mail->place_ = move.to;

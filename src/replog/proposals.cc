@@ -262,7 +262,7 @@ void Proposals::AppendDone(Pending* pending, base::Result<mffs::Location> result
     return;
   }
   pending->durable = true;
-  if (pending->body.id.value() != 0 && (pending->body.id.value() & kPartsBodyBit) == 0) {
+  if (pending->body.id.value() != 0 && !IsInParts(pending->body.id)) {
     pending->body.extents.push_back(*result);
     pending->body.extent_bytes.push_back(static_cast<std::uint32_t>(pending->body.size_bytes));
   }
@@ -291,7 +291,7 @@ void Proposals::CommitReady(Partition* partition) {
 void Proposals::Apply(Pending* pending) {
   Partition* partition = pending->partition;
   for (mffs::Location& place : pending->body.extents) place = context_->moved.Resolve(place);
-  const bool mail_in_record = !pending->body.empty() && (pending->body.id.value() & kPartsBodyBit) == 0;
+  const bool mail_in_record = !pending->body.empty() && !IsInParts(pending->body.id);
   if (mail_in_record && PartitionTable::IsQueue(partition->id)) {
     KeepInMemory(pending);
   }

@@ -25,7 +25,7 @@ std::uint64_t BytesInSpareSegments(const mffs::SpaceStatus& space) {
 }
 
 bool IsInRecord(const BodyRef& body) {
-  return !body.empty() && (body.id.value() & kPartsBodyBit) == 0;
+  return !body.empty() && !IsInParts(body.id);
 }
 
 // Where a mail that is read back would have been written.
@@ -193,7 +193,7 @@ void ReplicaLog::AppendDone(ReplicaEntry* entry, const std::shared_ptr<Writing>&
 void ReplicaLog::Release(const ReplicaEntry& entry) {
   const Pending& pending = entry.pending;
   for (const mffs::Location& place : pending.body.extents) context_->volume->Release(context_->moved.Resolve(place));
-  if ((pending.body.id.value() & kPartsBodyBit) != 0) context_->part_bodies.Erase(pending.body.id);
+  if (IsInParts(pending.body.id)) context_->part_bodies.Erase(pending.body.id);
   context_->volume->Release(context_->moved.Resolve(entry.place));
 }
 

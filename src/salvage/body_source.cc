@@ -40,7 +40,7 @@ std::string BodyLayout::Problem() const {
 }
 
 BodyLayout BodySource::LayoutOf(const BodyName& name) const {
-  if ((name.body.value() & replog::kPartsBodyBit) != 0) return LayoutOfParts(name);
+  if (replog::IsInParts(name.body)) return LayoutOfParts(name);
   BodyLayout layout{.pieces = {}, .size_is_known = true, .size_bytes = name.size_bytes};
   if (name.size_bytes == 0) return layout;
   const mffs::Location hint = name.places.extents.empty() ? mffs::Location{} : name.places.extents.front();

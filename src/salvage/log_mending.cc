@@ -109,10 +109,7 @@ class Mender {
     std::vector<replog::FoundRecord> parts;
     for (const PartPlace& part : records_.PartsOf(entry.body)) {
       if (!part.is_live || !part.is_readable) continue;
-      parts.push_back({.key = {.type = static_cast<std::uint8_t>(replog::RecordType::kPart),
-                               .partition = 0,
-                               .epoch = part.part,
-                               .index = part.body.value()},
+      parts.push_back({.key = replog::KeyOfPart(part.body, part.part),
                        .place = part.place,
                        .lsn = {},
                        .bytes = part.bytes,

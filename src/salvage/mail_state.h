@@ -66,7 +66,7 @@ class MailState {
   // The name of a mail in parts is its own, whatever the partition.
   using BodyKey = std::pair<std::uint32_t, std::uint64_t>;
   static BodyKey KeyOf(replog::PartitionId partition, replog::BodyId body) {
-    return {(body.value() & replog::kPartsBodyBit) != 0 ? 0 : partition.value(), body.value()};
+    return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
   }
   struct BodyKeyHash {
     std::size_t operator()(const BodyKey& key) const { return (key.second * 0x9e3779b97f4a7c15u) ^ key.first; }

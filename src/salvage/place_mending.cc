@@ -15,7 +15,7 @@ class PlaceMender {
   void Look(replog::PartitionId partition, const replog::BodyRef& body) {
     for (std::size_t i = 0; i < body.extents.size(); ++i) {
       const mffs::Location place = moved_.Resolve(body.extents[i]);
-      const bool in_parts = (body.id.value() & replog::kPartsBodyBit) != 0;
+      const bool in_parts = replog::IsInParts(body.id);
       const auto part = static_cast<std::uint32_t>(i);
       const auto move = in_parts ? MoveOfPart(body.id, part, place) : MoveOfEntry(partition, body.id, place);
       if (move.has_value()) moves_[partition].push_back(*move);

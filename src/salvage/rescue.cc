@@ -76,7 +76,7 @@ class RescueJob {
  private:
   using BodyKey = std::pair<std::uint32_t, std::uint64_t>;
   static BodyKey KeyOf(replog::PartitionId partition, replog::BodyId body) {
-    return {(body.value() & replog::kPartsBodyBit) != 0 ? 0 : partition.value(), body.value()};
+    return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
   }
 
   void Progress(std::string_view step, std::uint64_t done, std::uint64_t total) const {
@@ -171,7 +171,7 @@ class RescueJob {
 
   void AddClass(Mail* mail) const {
     const replog::BodyId body = mail->body.body;
-    const bool in_parts = (body.value() & replog::kPartsBodyBit) != 0;
+    const bool in_parts = replog::IsInParts(body);
     const EntryPlace* const entry =
         in_parts ? records_.FindEntryOfParts(body) : records_.FindMail(mail->body.partition, body, {});
     if (entry != nullptr) mail->description["class"] = mail::ToString(entry->cls);

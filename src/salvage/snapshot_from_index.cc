@@ -21,7 +21,7 @@ void AddPartBodies(const std::vector<std::string>& rows, std::vector<std::string
   base::Encoder out(list);
   for (const std::string& piece : rows) {
     for (const replog::BodyId id : BodiesInStorePiece(piece)) {
-      if ((id.value() & replog::kPartsBodyBit) == 0 || !listed.insert(id).second) continue;
+      if (!replog::IsInParts(id) || !listed.insert(id).second) continue;
       if (list.size() + sizeof(std::uint64_t) > mffs::kBodyBytesMax) lists->push_back(std::exchange(list, {}));
       out.U64(id.value());
     }
