@@ -358,11 +358,7 @@ replog::Index MailQueue::LastApplied(replog::PartitionId id) const {
 
 async::Task<base::Result<std::string>> MailQueue::ReadBody(Claim claim, std::uint64_t offset, std::uint64_t size) {
   // Cleaning may have moved the mail since it was claimed.
-  const MailState* mail = state_->FindMail(claim.id);
-  if (mail == nullptr) co_return NoSuchMail(claim.id);
-  co_return co_await state_->log->ReadOrMendBody(claim.id.partition,
-                                                 state_->Find(claim.id.partition)->mails().BodyOf(*mail), offset, size,
-                                                 replog::Prefetch::kNeighbours);
+  return ReadBody(claim.id, offset, size, replog::Prefetch::kNeighbours);
 }
 
 async::Task<base::Result<std::string>> MailQueue::ReadBody(QueueId id, std::uint64_t offset, std::uint64_t size,
