@@ -87,7 +87,8 @@ Task<void> Copies::Run() {
   bool has_work = true;
   for (std::uint32_t tick = 1;; ++tick) {
     co_await async::Sleep(kTick);
-    replicas_->SetSlow(SlowOf(peers_->Hosts()));
+    const std::vector<Host> hosts = peers_->Hosts();
+    replicas_->SetSlow(SlowOf(hosts));
     replicas_->Tick();
     leaderless_ticks_ += 1;
     leading_ticks_ += 1;
@@ -97,7 +98,6 @@ Task<void> Copies::Run() {
     if (is_stopping_ || IsForced()) continue;
     has_work = Tend(tick % kTicksBetweenQuestions == 0);
     if (is_resigning_ || !replicas_->LeadOf(kFirstPartition).is_ours) continue;
-    const std::vector<Host> hosts = peers_->Hosts();
     const bool is_to_leave =
         std::ranges::any_of(hosts, [&](const Host& host) { return host.id == self_ && !IsFitToServe(host, hosts); });
     const NodeId heir = is_to_leave || LacksSitePartition() ? ChooseHeir(hosts, true) : NodeId();

@@ -362,7 +362,7 @@ Task<void> Member::HostClient(NodeId from, std::shared_ptr<PeerSession> session)
     base::LogWarning("cluster_client_not_served",
                      {{"node", from.value()}, {"protocol", client->protocol}, {"why", connection.error().message()}});
   } else if (co_await SayThatItIsTaken(session.get())) {
-    co_await Carry(*std::move(connection), session);
+    co_return co_await Carry(*std::move(connection), session);
   }
   session->Close();
 }

@@ -30,6 +30,7 @@ async::Task<base::Result<>> SayThatItIsTaken(PeerSession* session);
 
 // Carries bytes between the two, as they are, TLS included, until one of them has ended and the other one has got all.
 // If one of them breaks the other one is broken off at once. `first`: goes to the connection before all else.
+// Closes the session, however it ends.
 async::Task<void> Carry(std::unique_ptr<net::TcpConnection> connection, std::shared_ptr<PeerSession> session,
                         std::string first = {});
 
