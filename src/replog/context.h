@@ -24,6 +24,12 @@
 
 namespace replog {
 
+// A record of a partition's log or snapshot that cannot be read.
+struct DamagedRecord {
+  mffs::Location place;
+  Index entry{};  // 0: it is no entry's.
+};
+
 // Owned by the log; its parts borrow it. Thread: the log's shard.
 struct Context {
   Context(async::Executor on, mffs::Volume* on_volume, mffs::BufferPool* from_pool, Coordinator* by, LogOptions with)
@@ -57,8 +63,7 @@ struct Context {
   RecoverTimes times;
   // The tail of a partition grew: it may be due for a snapshot. nullptr: no partition in particular.
   std::function<void(const Partition*)> snapshot_wanted = [](const Partition*) {};
-  // A record of a partition's log or snapshot cannot be read.
-  std::function<void(PartitionId, mffs::Location)> damage_found = [](PartitionId, mffs::Location) {};
+  std::function<void(PartitionId, DamagedRecord)> damage_found = [](PartitionId, DamagedRecord) {};
   bool space_refused = false;  // The volume had no room for an entry: what can be released is wanted now.
   bool makes_room = false;     // Snapshots are being written because a limit was passed.
 

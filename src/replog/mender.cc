@@ -47,9 +47,9 @@ Mender::Mender(Context* context, Snapshots* snapshots)
 
 void Mender::Start() {
   is_on_ = true;
-  context_->damage_found = [this](PartitionId partition, mffs::Location place) {
+  context_->damage_found = [this](PartitionId partition, DamagedRecord record) {
     if (!is_on_ || !in_background_.insert(partition).second) return;
-    tasks_.Spawn(EndInBackground(context_->partitions.Find(partition), place));
+    tasks_.Spawn(EndInBackground(context_->partitions.Find(partition), record));
   };
 }
 
@@ -70,7 +70,8 @@ Task<void> Mender::Mend(mffs::RecordKey key, mffs::Location place) {
   if (partition == nullptr) co_return;
   {
     const base::ScopedCount counted(&scrubs_);
-    base::Ignore(co_await EndBySnapshot(partition, place));  // The scrub tells of what is left.
+    const DamagedRecord record{.place = place, .entry = Index(IsOfType(key, RecordType::kEntry) ? key.index : 0)};
+    base::Ignore(co_await EndBySnapshot(partition, record));  // The scrub tells of what is left.
     if (const std::optional<MailRecord> mail = co_await FindMail(*id, key, place)) {
       base::Ignore(co_await MendMail(*mail));
       while (mendings_.contains(place)) co_await changed_.Wait();
@@ -130,41 +131,46 @@ Task<void> Mender::BorrowAndWrite(MailRecord record, std::shared_ptr<Mending> me
 
 Task<Result<>> Mender::Write(MailRecord record, std::string bytes) {
   if (!IsInParts(record.piece.body)) {
-    CO_RETURN_IF_ERROR(co_await EndBySnapshot(context_->partitions.Find(record.piece.partition), record.place));
+    // A small mail is named after the entry in whose record it lies.
+    const DamagedRecord damaged{.place = record.place, .entry = Index(record.piece.body.value())};
+    CO_RETURN_IF_ERROR(co_await EndBySnapshot(context_->partitions.Find(record.piece.partition), damaged));
   }
   co_return co_await context_->volume->Replace(record.place, RecordOf(record, std::move(bytes)));
 }
 
 // --- The log's own records ---
 
-bool Mender::IsNeededByLog(Partition* partition, const mffs::Location& place) const {
-  const auto is_it = [&](const mffs::Location& other) { return context_->moved.Resolve(other) == place; };
+bool Mender::IsNeededByLog(Partition* partition, const DamagedRecord& record) const {
+  const auto is_it = [&](const mffs::Location& other) { return context_->moved.Resolve(other) == record.place; };
   const auto has_it = [&](const Snapshot* snapshot) {
     return snapshot != nullptr &&
            (is_it(snapshot->end) || std::ranges::any_of(snapshot->pieces, is_it, &PiecePlace::location));
   };
-  bool is_entry = false;
-  partition->tail.ForEach(Index(partition->next.value() - 1),
-                          [&](const TailEntry& entry) { is_entry = is_entry || is_it(entry.location); });
-  return is_entry || has_it(&partition->in_force) || has_it(partition->written.get()) ||
+  if (record.entry != Index()) {
+    const TailEntry* const entry = partition->tail.Find(record.entry);
+    return entry != nullptr && is_it(entry->location);
+  }
+  return has_it(&partition->in_force) || has_it(partition->written.get()) ||
          std::ranges::any_of(partition->moves, is_it, &MoveRecord::location);
 }
 
-Task<Result<>> Mender::EndBySnapshot(Partition* partition, mffs::Location place) {
-  while (partition->is_damaged) co_await changed_.Wait();
-  if (!IsNeededByLog(partition, place)) co_return Result<>();
-  partition->is_damaged = true;
+Task<Result<>> Mender::EndBySnapshot(Partition* partition, DamagedRecord record) {
+  while (ending_.contains(partition->id)) co_await changed_.Wait();
+  if (!IsNeededByLog(partition, record)) co_return Result<>();
+  ending_.insert(partition->id);
+  partition->snapshot_is_urgent = true;
   Result<> ended = co_await snapshots_->Anew(partition);
-  partition->is_damaged = false;
+  partition->snapshot_is_urgent = false;
+  ending_.erase(partition->id);
   changed_.NotifyAll();
-  if (ended.has_value() && IsNeededByLog(partition, place)) {
+  if (ended.has_value() && IsNeededByLog(partition, record)) {
     ended = Error(Errc::kBusy, "its entry is not committed yet");
   }
   co_return ended;
 }
 
-Task<void> Mender::EndInBackground(Partition* partition, mffs::Location place) {
-  base::Ignore(co_await EndBySnapshot(partition, place));  // Who needs the record comes upon it again.
+Task<void> Mender::EndInBackground(Partition* partition, DamagedRecord record) {
+  base::Ignore(co_await EndBySnapshot(partition, record));  // Who needs the record comes upon it again.
   in_background_.erase(partition->id);
 }
 

@@ -50,15 +50,16 @@ class Mender {
   async::Task<base::Result<>> Write(MailRecord record, std::string bytes);
   async::Task<std::optional<MailRecord>> FindMail(PartitionId partition, mffs::RecordKey key, mffs::Location place);
   // Of an entry or a snapshot, or a note of moves.
-  async::Task<base::Result<>> EndBySnapshot(Partition* partition, mffs::Location place);
-  async::Task<void> EndInBackground(Partition* partition, mffs::Location place);
-  bool IsNeededByLog(Partition* partition, const mffs::Location& place) const;
+  async::Task<base::Result<>> EndBySnapshot(Partition* partition, DamagedRecord record);
+  async::Task<void> EndInBackground(Partition* partition, DamagedRecord record);
+  bool IsNeededByLog(Partition* partition, const DamagedRecord& record) const;
 
   Context* const context_;
   Snapshots* const snapshots_;
   std::map<mffs::Location, std::shared_ptr<Mending>> mendings_;
   std::set<PartitionId> in_background_;
-  std::size_t scrubs_ = 0;  // Calls of Mend() that have not returned.
+  std::set<PartitionId> ending_;  // One snapshot at a time: it may end all damaged records of its partition.
+  std::size_t scrubs_ = 0;        // Calls of Mend() that have not returned.
   bool is_on_ = false;
   async::Notifier changed_;
   async::TaskGroup tasks_;

@@ -74,7 +74,7 @@ struct Partition {
   std::unique_ptr<Snapshot> writing;
   std::unique_ptr<Snapshot> written;  // Complete; the next checkpoint puts it in force.
   bool installing = false;            // A checkpoint that names `written` is under way.
-  bool is_damaged = false;            // A record of its log or snapshot is: the snapshot that ends it waits for nobody.
+  bool snapshot_is_urgent = false;    // The next one ends a damaged record, and waits for no other member.
 
   std::uint64_t moves_end() const { return moves_first + moves.size(); }
   bool never_used() const { return next == Index(1) && in_force.reached == Index(0); }

@@ -296,7 +296,7 @@ async::Task<base::Result<StoredEntry>> ReplicaLog::Read(PartitionId id, Index in
     if (record.has_value() || now == place) break;
     place = now;  // Cleaning has moved it meanwhile.
   }
-  CO_RETURN_IF_ERROR(NoteDamage(id, place, record));
+  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place, .entry = index}, record));
   ASSIGN_OR_CO_RETURN(const EntryHead head, EntryHead::Decode(record->head));
   const std::string_view bytes = record->body;
   if (bytes.size() != head.meta_offset() + (head.meta_in_body() ? head.meta_bytes : 0)) {
@@ -340,15 +340,15 @@ std::vector<mffs::Location> ReplicaLog::StateOf(PartitionId id) const {
 async::Task<base::Result<std::string>> ReplicaLog::ReadPiece(PartitionId id, mffs::Location place) {
   place = context_->moved.Resolve(place);
   base::Result<mffs::Record> record = co_await context_->volume->Read(place);
-  CO_RETURN_IF_ERROR(NoteDamage(id, place, record));
+  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place}, record));
   co_return std::move(record->body);
 }
 
 // The member that wants it asks again, and then gets the state of a new snapshot.
-base::Result<> ReplicaLog::NoteDamage(PartitionId id, const mffs::Location& place,
+base::Result<> ReplicaLog::NoteDamage(PartitionId id, const DamagedRecord& damaged,
                                       const base::Result<mffs::Record>& record) {
   if (record.has_value()) return {};
-  if (record.error().code() == base::Errc::kCorrupt) context_->damage_found(id, place);
+  if (record.error().code() == base::Errc::kCorrupt) context_->damage_found(id, damaged);
   return base::Error(record.error());
 }
 

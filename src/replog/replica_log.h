@@ -153,7 +153,7 @@ class ReplicaLog {
   void ApplyOne(Partition* partition, const ReplicaEntryPtr& entry);
   void Release(const ReplicaEntry& entry);
   // Returns the error of `record`, if it is one.
-  base::Result<> NoteDamage(PartitionId partition, const mffs::Location& place,
+  base::Result<> NoteDamage(PartitionId partition, const DamagedRecord& damaged,
                             const base::Result<mffs::Record>& record);
 
   Context* context_;

@@ -329,7 +329,7 @@ bool Replicas::Engine::IsNeeded(const Copy& copy, replog::Index index) const {
   if (members.voters.size() + members.learners.size() + members.outgoing.size() <= 1) return false;
   const std::uint64_t kept = index.value() - std::min(index.value(), copy.all_have.value());
   if (kept == 0 || kept > kEntriesKept) return false;
-  if (log_->replicas().room_wanted() == replog::RoomWanted::kNo && !LogOf(copy).is_damaged) return true;
+  if (log_->replicas().room_wanted() == replog::RoomWanted::kNo && !LogOf(copy).snapshot_is_urgent) return true;
   // Only for those who will have it in a moment. The others get the state instead of the entries.
   return copy.lead.is_ours && std::ranges::any_of(copy.have, [&](const auto& row) {
            return row.second.value() < index.value() && HealthOf(copy.partition, row.first) == Health::kInStep;
