@@ -104,6 +104,8 @@ async::Task<base::Result<>> CheckLogs(CheckJob* job) {
   const mffs::Geometry geometry = job->result.volume.geometry;
   const mffs::RecordReader reader(job->device, geometry, mffs::kSurveyDeadline);
   CO_RETURN_IF_ERROR(co_await job->records.Finish(&reader));
+  const mffs::VolumeCheck& volume = job->result.volume;
+  if (volume.recovery.corruptions.empty() && volume.lost_records == 0) job->records.NoteThatNoneIsLost();
   MailStateOptions options{
       .index_folder = job->options.scratch_folder,
       .segment_end_sector = geometry.footer_sector(),

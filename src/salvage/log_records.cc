@@ -126,8 +126,11 @@ void LogRecords::AddEntry(const mffs::CheckedRecord& record) {
     entry.is_readable = false;
   }
   if (!entry.is_readable) damaged_heads_.try_emplace(KeyOf(entry), record.head);
-  replog::Index& committed = committed_[entry.partition];
-  committed = std::max(committed, head->committed);
+  // A released one may be of a copy that was erased: the partition's log has begun anew since, or is gone.
+  if (entry.is_live) {
+    replog::Index& committed = committed_[entry.partition];
+    committed = std::max(committed, head->committed);
+  }
   entries_.push_back(entry);
 }
 
@@ -205,6 +208,12 @@ async::Task<base::Result<>> LogRecords::Finish(const mffs::RecordReader* reader)
     if (meta.has_value()) damaged_metas_.emplace(KeyOf(entry), *std::move(meta));
   }
   co_return base::Result<>();
+}
+
+// A member that is behind writes an entry together with later ones that call it committed, and a crash may keep only
+// those. It had not acknowledged it, and a start ends the log before it (replog::Recovery::ReplayEntries).
+void LogRecords::NoteThatNoneIsLost() {
+  if (is_of_cluster_) committed_.clear();
 }
 
 std::vector<replog::PartitionId> LogRecords::Partitions() const {

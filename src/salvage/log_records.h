@@ -96,6 +96,8 @@ class LogRecords {
   async::Task<base::Result<>> Finish(const mffs::RecordReader* reader);
 
   // --- After Finish() ---
+  // The volume shows no damage.
+  void NoteThatNoneIsLost();
   bool is_of_cluster() const { return is_of_cluster_; }
   std::vector<replog::PartitionId> Partitions() const;
   // By index, then epoch, the highest first.
@@ -114,7 +116,7 @@ class LogRecords {
   std::vector<SnapshotPlace> SnapshotsOf(replog::PartitionId partition) const;
   std::span<const PiecePlace> pieces() const { return pieces_; }
   const replog::MovedPlaces& moved() const { return moved_; }
-  // The highest index that some entry knew to be committed.
+  // The highest index that must be here, by what some live entry knew to be committed.
   replog::Index CommittedOf(replog::PartitionId partition) const;
   // Of an entry whose record is damaged behind its head.
   std::optional<std::string_view> HeadOf(const EntryPlace& entry) const;

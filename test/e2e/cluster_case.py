@@ -25,8 +25,6 @@ ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
 class ClusterCase(unittest.TestCase):
-    checks_volumes = True
-
     def setUp(self):
         base = os.path.join(ROOT, "build/e2e")
         os.makedirs(base, exist_ok=True)
@@ -53,7 +51,7 @@ class ClusterCase(unittest.TestCase):
         if node.process is not None:
             node.kill()
         volume = os.path.join(node.folder, "volume.mffs")
-        if not self.checks_volumes or not os.path.exists(volume):
+        if not os.path.exists(volume):
             return
         repair = subprocess.run([POSTHORN, "mffs", "repair", volume], capture_output=True, text=True, check=False)
         self.assertEqual(repair.returncode, 0, f"node {node.number}: {repair.stdout[:2000]}{repair.stderr}")

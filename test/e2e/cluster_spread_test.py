@@ -21,8 +21,6 @@ LARGE = "A line of a mail.\r\n" * 60_000
 
 
 class SpreadTest(ClusterCase):
-    checks_volumes = False  # A node that has given up copies may be reported to lack their last entries (README.md, "Limits").
-
     def make_cluster(self, count, formed=None, **keys):
         nodes = self.make_nodes(count, **keys)
         nodes[0].add_accounts(USERS)
