@@ -1,6 +1,7 @@
 // Hostile messages through everything that reads them: the scanner, sections, ENVELOPE, header fields, text.
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "base/check.h"
 #include "mail/charset.h"
@@ -10,14 +11,27 @@
 #include "mail/mime_check.h"
 #include "mail/section.h"
 #include "mail/text.h"
+#include "mail/text_sieve.h"
 
 namespace {
 
 using mail::MimePart;
 using mail::SectionKind;
 
+// What a search would find.
+void CheckThatItIsNotRuledOut(std::string_view message, std::string_view text) {
+  const std::string_view needle = text.substr(text.size() / 2, 6);
+  if (needle.empty() || !mail::IsValidUtf8(needle)) return;
+  mail::TextSieve sieve;
+  sieve.Add(needle, false);
+  CHECK(!sieve.RulesOut(message));
+}
+
 void CheckText(std::string_view message, const MimePart& part) {
-  CHECK(mail::IsValidUtf8(mail::DecodePartText(message, part)));
+  const std::string text = mail::DecodePartText(message, part);
+  CHECK(mail::IsValidUtf8(text));
+  // Each look goes through the whole message, so only the first parts get one.
+  if (part.type == "text" && part.body.offset < 2000) CheckThatItIsNotRuledOut(message, text);
   for (const MimePart& child : part.children) CheckText(message, child);
 }
 
