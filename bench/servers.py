@@ -39,7 +39,9 @@ def tables(keys):
 
 
 def when_delivered(log):
-    """(number, microseconds since 1970, whether it is in Junk) of each recipient who got a mail, by the node's log."""
+    """(number, microseconds since 1970, whether it is in Junk) of each recipient who got a mail, by the node's log.
+
+    The log cuts the time down to a millisecond, so the middle of that is taken."""
     seconds = {}
     for line in log:
         match = DELIVERED.match(line)
@@ -47,7 +49,7 @@ def when_delivered(log):
             second, millisecond, zone, number, answer = match.groups()
             if second not in seconds:
                 seconds[second] = int(datetime.datetime.fromisoformat(second + zone).timestamp()) * 1_000_000
-            yield int(number), seconds[second] + int(millisecond) * 1000, "for junk" in answer
+            yield int(number), seconds[second] + int(millisecond) * 1000 + 500, "for junk" in answer
 
 
 def oracle(has_classes=True):
