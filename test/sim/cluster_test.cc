@@ -130,6 +130,7 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
 }
 
+// Each with the case for which it was taken. A change of timing makes another run of a seed, which may miss that case.
 TEST_F(SimulatedCluster, KeepsEveryRuleInRareRuns) {
   const std::uint64_t seeds[] = {
       // A member writes an old leader's entries when it knows of a new term, whose leader replaces them.
