@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <bit>
 #include <cstddef>
-
-#include <smmintrin.h>
+#include <cstdint>
+#include <cstring>
 
 #include "mail/ascii.h"
 #include "mail/charset.h"
@@ -15,7 +15,10 @@ namespace {
 // So much is compared at each place whose first, middle and last byte fit.
 constexpr std::size_t kProbedBytesMax = 16;
 constexpr char kLowerCaseBit = 0x20;
-constexpr std::size_t kStepBytes = 2 * sizeof(__m128i);
+constexpr std::size_t kStepBytes = 32;
+
+using Step = signed char __attribute__((ext_vector_type(kStepBytes)));
+using StepBits = bool __attribute__((ext_vector_type(kStepBytes)));
 
 // Letters and digits stay side by side when a field is unfolded, and its colon gets a space.
 std::string LongestWordOf(std::string_view folded) {
@@ -34,8 +37,39 @@ bool KeepsAscii(std::string_view charset) {
          StartsWithIgnoreCase(charset, "iso-8859-") || StartsWithIgnoreCase(charset, "windows-125");
 }
 
-__m128i SixteenAt(const char* bytes) {
-  return _mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes));
+// Of the places at which the word could begin, of which there are kStepBytes at least.
+[[gnu::always_inline]] inline bool IsMissingByLargeSteps(std::string_view word, std::string_view bytes) {
+  const std::size_t last = word.size() - 1;
+  const Step first_byte = word.front();
+  const Step middle_byte = word[last / 2];
+  const Step last_byte = word.back();
+  Step least = 1;
+  const auto is_missing_from = [&](std::size_t at) __attribute__((always_inline)) {
+    Step firsts;
+    Step middles;
+    Step lasts;
+    std::memcpy(&firsts, bytes.data() + at, kStepBytes);
+    std::memcpy(&middles, bytes.data() + at + last / 2, kStepBytes);
+    std::memcpy(&lasts, bytes.data() + at + last, kStepBytes);
+    least = __builtin_elementwise_min(least, firsts);
+    const auto fit = ((firsts | kLowerCaseBit) == first_byte) & ((middles | kLowerCaseBit) == middle_byte) &
+                     ((lasts | kLowerCaseBit) == last_byte);
+    auto places = std::bit_cast<std::uint32_t>(__builtin_convertvector(fit, StepBits));
+    for (; places != 0; places &= places - 1) [[unlikely]] {
+      if (StartsWithIgnoreCase(bytes.substr(at + static_cast<std::size_t>(std::countr_zero(places))), word))
+        return false;
+    }
+    return true;
+  };
+  const std::size_t last_step = bytes.size() - last - kStepBytes;  // It looks at some bytes again.
+  for (std::size_t at = 0; at < last_step; at += kStepBytes) {
+    if (!is_missing_from(at)) return false;
+  }
+  return is_missing_from(last_step) && __builtin_reduce_min(least) > 0;
+}
+
+[[gnu::target("avx2")]] bool IsMissingByAvx2(std::string_view word, std::string_view bytes) {
+  return IsMissingByLargeSteps(word, bytes);
 }
 
 }  // namespace
@@ -43,12 +77,14 @@ __m128i SixteenAt(const char* bytes) {
 WordProbe::WordProbe(std::string_view needle) : word_(LongestWordOf(FoldUtf8(needle))) {}
 
 bool WordProbe::RulesOutHeader(std::string_view header) const {
-  if (!IsMissingInPlain(header) || header.contains("=?")) return false;
-  // Unfolding joins what stands around a lone CR.
-  for (std::size_t at = header.find('\r'); at != std::string_view::npos; at = header.find('\r', at + 1)) {
-    if (!header.substr(at).starts_with("\r\n")) return false;
+  if (!IsMissingInPlain(header)) return false;
+  // Encoded words, and a lone CR, around which unfolding joins what stands there. No branch, so it goes by vectors.
+  std::uint8_t is_changed = header.ends_with('\r') ? 1 : 0;
+  for (std::size_t at = 1; at < header.size(); ++at) {
+    const auto is = [&](std::size_t place, char c) { return header[place] == c ? 1 : 0; };
+    is_changed |= (is(at - 1, '=') & is(at, '?')) | (is(at - 1, '\r') & (1 - is(at, '\n')));
   }
-  return true;
+  return is_changed == 0;
 }
 
 bool WordProbe::RulesOutBody(const MimePart& part, std::string_view body) const {
@@ -63,30 +99,10 @@ bool WordProbe::IsMissingInPlain(std::string_view bytes) const {
   const std::size_t last = word_.size() - 1;
   std::size_t at = 0;
   if (bytes.size() >= last + kStepBytes) {
-    const __m128i case_bit = _mm_set1_epi8(kLowerCaseBit);
-    const auto fits = [case_bit](const char* place, __m128i byte) {
-      return _mm_cmpeq_epi8(SixteenAt(place) | case_bit, byte);
-    };
-    const __m128i first_byte = _mm_set1_epi8(word_.front());
-    const __m128i middle_byte = _mm_set1_epi8(word_[last / 2]);
-    const __m128i last_byte = _mm_set1_epi8(word_.back());
-    __m128i least = _mm_set1_epi8(1);
-    // A bit for each of sixteen places at which the word may begin.
-    const auto look_at = [&](const char* place) {
-      least = _mm_min_epi8(least, SixteenAt(place));
-      const __m128i all = fits(place, first_byte) & fits(place + last / 2, middle_byte) & fits(place + last, last_byte);
-      return static_cast<unsigned>(_mm_movemask_epi8(all));
-    };
-    for (const std::size_t end = bytes.size() - last; at < end; at += kStepBytes) {
-      at = std::min(at, end - kStepBytes);  // The last step looks at some bytes again.
-      const char* const place = bytes.data() + at;
-      for (unsigned begins = look_at(place) | look_at(place + 16) << 16; begins != 0; begins &= begins - 1) {
-        if (StartsWithIgnoreCase(bytes.substr(at + static_cast<std::size_t>(std::countr_zero(begins))), word_)) {
-          return false;
-        }
-      }
+    if (!(__builtin_cpu_supports("avx2") ? IsMissingByAvx2(word_, bytes) : IsMissingByLargeSteps(word_, bytes))) {
+      return false;
     }
-    if (_mm_movemask_epi8(_mm_cmplt_epi8(least, _mm_set1_epi8(1))) != 0) return false;
+    at = bytes.size() - last;
   }
   for (; at < bytes.size(); ++at) {
     if (bytes[at] == '\0' || IsHighByte(bytes[at])) return false;

@@ -9,7 +9,7 @@
 namespace mail {
 
 // Most of what a search reads does not match, and to decode and fold it takes ten times as long as to read it. The
-// probe looks for the longest word of the needle in bytes that decoding would not change, sixteen at a time. Where it
+// probe looks for the longest word of the needle in bytes that decoding would not change, 32 at a time. Where it
 // cannot tell, TextSearch has to.
 //
 // Pure; linear, whatever the bytes.
