@@ -172,11 +172,14 @@ class MailboxSearch {
     const MailboxView& view = c_->selected->view;
     Batch batch;
     batch.facts.reserve(left->size());
+    const store::MessageState* before = nullptr;  // Neighbours mostly have the same flags.
     for (std::uint64_t bytes = 0; !left->empty() && bytes < kBatchBytes; *left = left->subspan(1)) {
       const store::MessageState& message = left->front();
       const auto number = view.SequenceOf(message.uid);
       if (!number.has_value()) continue;
-      batch.facts.push_back(FactsOf(view, *number, &batch.flags.emplace_back(ToFlagSet(message.flags)), message));
+      if (before == nullptr || message.flags != before->flags) batch.flags.push_back(ToFlagSet(message.flags));
+      before = &message;
+      batch.facts.push_back(FactsOf(view, *number, &batch.flags.back(), message));
       if (!none_found_.empty()) bytes += message.size_bytes;
     }
     batch.texts.resize(batch.facts.size());
