@@ -218,9 +218,9 @@ def add_seconds(results, case, metric, value, bar):
     results.add(case, metric, value, "s", bar=bar, holds=value <= bar)
 
 
-def text_search(node: BenchNode, client: ImapClient, mails: int) -> tuple[float, float]:
+def text_search(node: BenchNode, client: ImapClient, mail_bytes: int) -> tuple[float, float]:
     """Bytes a second of a search that finds nothing, and of the disk right after it."""
-    return mails * SIZE / client.ask("SEARCH TEXT nowhere"), disk_bytes_a_second(node.volume, 256 << 20)
+    return mail_bytes / client.ask("SEARCH TEXT nowhere"), disk_bytes_a_second(node.volume, 256 << 20)
 
 
 def add_text_search(results: Results, case: str, metric: str, pairs: list[tuple[float, float]], bar: float | None) -> None:
@@ -233,13 +233,14 @@ def add_text_search(results: Results, case: str, metric: str, pairs: list[tuple[
 def searches(results, arguments):
     mails = 100_000
     case = f"{mails}-mails"
+    mail_bytes = sum(len(text) + text.count("\n") for text in map(mail, range(mails)))  # Lines are stored with CRLF.
     with bench_node(arguments.long_steps) as node:
         fill(node, "large", "INBOX", mails)
         client = connect(node, "large")
         client.ask("SELECT INBOX")
         add_seconds(results, case, "FETCH 1:* ENVELOPE", client.ask("FETCH 1:* ENVELOPE"), 3)
         add_seconds(results, case, "SEARCH SUBJECT", client.ask("SEARCH SUBJECT invoice"), 0.5)
-        add_text_search(results, case, "SEARCH TEXT", [text_search(node, client, mails) for _ in range(ROUNDS)], TEXT_BAR)
+        add_text_search(results, case, "SEARCH TEXT", [text_search(node, client, mail_bytes) for _ in range(ROUNDS)], TEXT_BAR)
         folder = os.path.join(WORK, "exported")
         shutil.rmtree(folder, ignore_errors=True)
         began = time.monotonic()
@@ -255,7 +256,7 @@ def searches(results, arguments):
         client = connect(node, "large")
         client.ask("SELECT INBOX")
         add_seconds(results, case, "SEARCH SUBJECT, restarted", client.ask("SEARCH SUBJECT invoice"), 0.5)
-        add_text_search(results, case, "SEARCH TEXT, restarted", [text_search(node, client, mails)], None)
+        add_text_search(results, case, "SEARCH TEXT, restarted", [text_search(node, client, mail_bytes)], None)
         client.close()
 
 
