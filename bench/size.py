@@ -42,6 +42,7 @@ DISTINCT = 10_000  # Mails of a large mailbox that differ; the others are copies
 ROUNDS = 7
 SNAPSHOTS_BAR = 1.2
 TEXT_BAR = 0.7
+TEXT_PAIRS = 41  # Each takes a fifth of a second, and a shared machine is slow for seconds at a time.
 TENFOLD_BAR = 15  # Ten times the time, and what caches and noise add.
 STEP_MAX_MS = 5  # Of the processor's time that a thread which serves sessions takes in one go.
 
@@ -240,7 +241,7 @@ def searches(results, arguments):
         client.ask("SELECT INBOX")
         add_seconds(results, case, "FETCH 1:* ENVELOPE", client.ask("FETCH 1:* ENVELOPE"), 3)
         add_seconds(results, case, "SEARCH SUBJECT", client.ask("SEARCH SUBJECT invoice"), 0.5)
-        add_text_search(results, case, "SEARCH TEXT", [text_search(node, client, mail_bytes) for _ in range(ROUNDS)], TEXT_BAR)
+        add_text_search(results, case, "SEARCH TEXT", [text_search(node, client, mail_bytes) for _ in range(TEXT_PAIRS)], TEXT_BAR)
         folder = os.path.join(WORK, "exported")
         shutil.rmtree(folder, ignore_errors=True)
         began = time.monotonic()
