@@ -163,6 +163,9 @@ ReplicaLog& Log::replicas() {
 void Log::ReleaseBody(PartitionId id, const BodyRef& body) {
   if (body.empty()) return;
   Context* context = engine_->context();
+  Partition* partition = context->partitions.Find(id);
+  CHECK(partition != nullptr);
+  if (partition->lost_state.has_value()) return;
   if (IsInParts(body.id)) {
     for (const mffs::Location& place : body.extents) {
       context->cache.Drop(context->moved.Resolve(place));
@@ -171,8 +174,6 @@ void Log::ReleaseBody(PartitionId id, const BodyRef& body) {
     context->part_bodies.Erase(body.id);
     return;
   }
-  Partition* partition = context->partitions.Find(id);
-  CHECK(partition != nullptr);
   context->cache.Drop(context->moved.Resolve(body.extents.front()));
   if (TailEntry* entry = partition->tail.Find(Index(body.id.value()))) {
     // A restart before the next snapshot would look for the entry: it goes with that.

@@ -39,6 +39,7 @@ void Partition::BeginAnew() {
   next = Index(1);
   commit = CommitRule();
   in_force = Snapshot();
+  lost_state.reset();
 }
 
 mffs::Lsn Partition::NeededAfter(mffs::Lsn otherwise) const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "replog/commit_rule.h"
@@ -75,6 +76,9 @@ struct Partition {
   std::unique_ptr<Snapshot> written;  // Complete; the next checkpoint puts it in force.
   bool installing = false;            // A checkpoint that names `written` is under way.
   bool snapshot_is_urgent = false;    // The next one ends a damaged record, and waits for no other member.
+  // Of a copy in a cluster: why a start could not load the snapshot in force. Until the copy is erased no entry of it
+  // is applied, none of its mails released, and no other snapshot written: a repair may want all as it is.
+  std::optional<base::Error> lost_state;
 
   std::uint64_t moves_end() const { return moves_first + moves.size(); }
   bool never_used() const { return next == Index(1) && in_force.reached == Index(0); }

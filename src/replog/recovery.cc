@@ -78,6 +78,7 @@ async::Task<base::Result<>> Recovery::Restore() {
   }
   while (replays_running_ > 0) co_await replayed_.Wait();
   if (replay_error_.has_value()) co_return base::Error(*replay_error_);
+  CO_RETURN_IF_ERROR(co_await FindStrays());
   context_->times.replay = watch.Lap();
   const std::uint64_t places = context_->volume->recovery().corruptions.size();
   damaged_.Report(places);
@@ -226,7 +227,7 @@ async::Task<base::Result<>> Recovery::LoadSnapshots() {
 }
 
 async::Task<base::Result<>> Recovery::LoadSnapshot(Partition* partition, const base::Result<mffs::Record>* record) {
-  if (!record->has_value()) co_return NeedsRepair(record->error(), "the snapshot of " + NameOf(partition->id));
+  if (!record->has_value()) co_return LoseState(partition, record->error());
   Snapshot& snapshot = partition->in_force;
   ASSIGN_OR_CO_RETURN(SnapshotEnd end, SnapshotEnd::Decode((*record)->head, (*record)->body));
   snapshot.bytes = end.bytes;
@@ -241,10 +242,10 @@ async::Task<base::Result<>> Recovery::LoadSnapshot(Partition* partition, const b
     if (piece.kind != PieceKind::kStateMachine || wanted) to_read.push_back(piece);
   }
   CO_RETURN_IF_ERROR(co_await LoadPieces(partition, std::move(to_read)));
-  if (wanted) {
-    CO_RETURN_IF_ERROR(co_await machine->EndSnapshot(partition->id));
-  }
-  co_return base::Result<>();
+  if (!wanted) co_return base::Result<>();
+  // Some of the pieces are a state that never was: it gets none.
+  if (HasLostState(partition->id)) machine->BeginSnapshot(partition->id, snapshot.reached);
+  co_return co_await machine->EndSnapshot(partition->id);
 }
 
 async::Task<base::Result<>> Recovery::LoadPieces(Partition* partition, std::vector<PiecePlace> pieces) {
@@ -264,7 +265,8 @@ async::Task<base::Result<>> Recovery::LoadPieces(Partition* partition, std::vect
 }
 
 base::Result<> Recovery::LoadPiece(Partition* partition, PieceKind kind, const base::Result<mffs::Record>& record) {
-  if (!record.has_value()) return NeedsRepair(record.error(), "the snapshot of " + NameOf(partition->id));
+  if (HasLostState(partition->id)) return {};
+  if (!record.has_value()) return LoseState(partition, record.error());
   if (kind == PieceKind::kPartBodies) return LoadPartBodies(partition, record->body);
   return context_->MachineOf(partition->id)->LoadSnapshotPiece(partition->id, record->body);
 }
@@ -311,13 +313,16 @@ void Recovery::ReleaseOrphans() {
     const bool wanted = replayed_bodies_.contains(body) ? known_places_.contains(part.place)
                                                         : !IsUnsettled(part.is_copy, part.lsn, part.place);
     const bool has_entry = context_->part_bodies.Contains(body);
-    if (!keeps_parts && !(has_entry && wanted)) {
+    // A snapshot that cannot be read may name it.
+    const bool may_have_entry = has_entry || !lost_states_.empty();
+    if (!keeps_parts && !(may_have_entry && wanted)) {
       context_->volume->Release(part.place);
     } else if (!has_entry && owner.has_value() && context_->volume->IsLive(part.place)) {
       context_->part_bodies.Put(body, {owner->first, owner->second});
     }
   }
   for (const FoundRecord& record : found_.snapshots) {
+    if (HasLostState(PartitionId(record.key.partition))) continue;
     if (!known_places_.contains(record.place)) context_->volume->Release(record.place);
   }
 }

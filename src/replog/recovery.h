@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -49,6 +50,15 @@ class Recovery {
   void TellEnds();
   void TellMoves();
 
+  // --- recovery_lost_state.cc ---
+  // A record of the snapshot cannot be read. Errors: that, unless other nodes may have the partition too.
+  base::Result<> LoseState(Partition* partition, const base::Error& error);
+  bool HasLostState(PartitionId partition) const { return lost_states_.contains(partition); }
+  // The records of such copies, which go when those are erased.
+  async::Task<base::Result<>> FindStrays();
+  async::Task<base::Result<>> LoadListsOfParts(std::vector<FoundRecord> lists);
+  void AddStrayParts(std::span<const FoundRecord> parts);
+
   // --- recovery_entries.cc ---
   async::Task<base::Result<>> ReplayEntries(Partition* partition);
   // The next entries, with no more reads among them than may be made at once.
@@ -84,6 +94,7 @@ class Recovery {
   std::unordered_set<mffs::Location, PlaceHash> known_places_;  // Snapshots in force, parts of replayed entries.
   std::unordered_set<BodyId> replayed_bodies_;                  // In parts.
   DamagedEntries damaged_;
+  std::set<PartitionId> lost_states_;
   Index replay_end_;  // Of the partition that is being replayed.
   std::uint64_t entries_found_ = 0;
   std::uint64_t entries_replayed_ = 0;

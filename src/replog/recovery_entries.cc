@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iterator>
 #include <span>
+#include <utility>
 
 #include "base/log.h"
 #include "replog/read_all.h"
@@ -56,6 +57,8 @@ async::Task<base::Result<>> Recovery::ReplayEntries(Partition* partition) {
   }
   ASSIGN_OR_CO_RETURN(const ChosenEntries chosen, std::move(choice));
   replay_end_ = EndOfReplay(*partition, chosen);
+  // Without a state none can be applied. The replicator must still know which changes of members count.
+  if (HasLostState(partition->id)) partition->committed = std::exchange(replay_end_, partition->in_force.reached);
   for (const mffs::Location& orphan : chosen.orphans) context_->volume->Release(orphan);
   for (std::span<const FoundEntry> rest(chosen.entries); !rest.empty();) {
     const std::span<const FoundEntry> batch = TakeBatch(&rest);

@@ -38,7 +38,7 @@ struct Replica {
   std::vector<ReplicaTerm> terms;
   std::vector<OwnEntry> own;
   bool is_damaged = false;             // Entries are lost that this node may have acknowledged.
-  std::vector<mffs::Location> strays;  // Then what a start has found of all its entries.
+  std::vector<mffs::Location> strays;  // Then all its entries that a start has found; without a state, all its records.
 };
 
 }  // namespace replog

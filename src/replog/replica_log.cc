@@ -67,7 +67,7 @@ std::vector<FoundReplica> ReplicaLog::TakeFound() {
                    .last = Index(partition->next.value() - 1),
                    .terms = std::move(replica.terms),
                    .own = std::move(replica.own),
-                   .is_damaged = replica.is_damaged});
+                   .is_damaged = replica.is_damaged || partition->lost_state.has_value()});
   }
   return all;
 }
@@ -203,6 +203,7 @@ bool ReplicaLog::IsWriting(PartitionId id) {
 
 void ReplicaLog::DropUnapplied(PartitionId id) {
   Partition* const partition = context_->partitions.Find(id);
+  if (partition->lost_state.has_value()) return;  // Committed ones are among them. They go when it is erased.
   for (const ReplicaEntryPtr& entry : TakeFrom(partition, partition->applied.Next())) Release(*entry);
 }
 

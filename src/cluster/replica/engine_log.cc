@@ -28,6 +28,24 @@ constexpr std::uint64_t kNearlyAll = 4096;
 constexpr std::uint32_t kCutTicks = 50;
 constexpr std::uint32_t kFetchingTicks = 50;  // So long a member counts as catching up after a sign of it.
 
+// Whether other nodes must have all that this one has: one of them votes, by the changes of members that are known to
+// be committed. A member that has left, or knows no members yet, holds nothing alone.
+bool OthersHaveAll(const Note* note, const Copy& copy, const replog::Partition& log) {
+  if (note == nullptr) return false;
+  if (note->points.empty()) return true;
+  const raft::Snapshot& point = note->points.back();
+  const Index committed = std::max(note->state.commit, Index(log.committed.value()));
+  std::vector<raft::MemberId> voters = point.members.voters;
+  for (const auto& [index, entry] : copy.special) {
+    if (index <= point.index || index > committed) continue;
+    for (const raft::MemberChange& change : entry.changes) {
+      if (change.kind != raft::MemberChange::Kind::kNone) std::erase(voters, change.member);
+      if (change.kind == raft::MemberChange::Kind::kVoter) voters.push_back(change.member);
+    }
+  }
+  return std::ranges::any_of(voters, [note](raft::MemberId voter) { return voter.node != note->member.node; });
+}
+
 }  // namespace
 
 // --- Life ---
@@ -49,8 +67,14 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     const bool is_alone = notes_.Find(found.partition) == nullptr;
     if (is_alone && !found.is_damaged) log->replicas().Apply(found.partition, found.last);
     if (!found.is_damaged) continue;
+    const replog::Partition& in_log = LogOf(copy);
+    if (in_log.lost_state.has_value() && !OthersHaveAll(notes_.Find(found.partition), copy, in_log)) {
+      co_return Error(*in_log.lost_state);
+    }
+    const char* const why = in_log.lost_state.has_value() ? "the snapshot of this copy is damaged"
+                                                          : "the disk has lost entries of this copy";
     base::LogError("replica_lost", {{"partition", found.partition.value()},
-                                    {"error", "the disk has lost entries of this copy"},
+                                    {"error", why},
                                     {"note", "the other members have all, and give this node a new copy"}});
     copies_.erase(found.partition);
   }

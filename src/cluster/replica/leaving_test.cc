@@ -159,5 +159,126 @@ TEST_F(Leaving, ACopyThatHasLostAnEntryToRotIsMadeAnew) {
   JoinAgainAndExpectAll();
 }
 
+enum class Harm : std::uint8_t { kEnd, kPiece, kListOfLargeMails };
+
+class RottenSnapshot : public Leaving, public testing::WithParamInterface<Harm> {
+ protected:
+  // The second time the bit is right again, as after a repair.
+  void FlipBit(std::uint32_t node) {
+    const replog::Snapshot& snapshot = rig().at(node).log->replicas().Of(kBox)->in_force;
+    if (place_.IsNowhere()) {
+      ASSERT_EQ(snapshot.pieces.size(), 2u);
+      place_ = GetParam() == Harm::kEnd ? snapshot.end : snapshot.pieces[GetParam() == Harm::kPiece ? 0 : 1].location;
+    }
+    rig().Rot(node, place_, place_.size - 1);
+  }
+  void LoseCopy(std::uint64_t seed = 1) {
+    Begin(seed);
+    Checkpoint(kLeaver);
+    place_ = {};
+    FlipBit(kLeaver);
+    Restart();
+    ASSERT_EQ(leaver().SelfOf(kBox), raft::MemberId()) << "the damage was not noticed";
+  }
+  void SnapshotAndPut(std::uint32_t node) {
+    rig().TakeSnapshot(node, kBox);
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().at(node).log->replicas().Of(kBox)->in_force.reached != Index(); }));
+    PutEach();
+    Checkpoint(node);
+  }
+  void Checkpoint(std::uint32_t node) { ASSERT_TRUE(rig().Run(rig().at(node).volume->Checkpoint()).has_value()); }
+
+  mffs::Location place_;
+};
+
+INSTANTIATE_TEST_SUITE_P(Each, RottenSnapshot, testing::Values(Harm::kEnd, Harm::kPiece, Harm::kListOfLargeMails));
+
+TEST_P(RottenSnapshot, ItsCopyIsMadeAnew) {
+  LoseCopy();
+  EXPECT_TRUE(rig().at(kLeaver).keeper->states[kBox].kept.empty()) << "a part of the state is shown";
+  Change(Kind::kRemove, member_);
+  JoinAgainAndExpectAll();
+}
+
+TEST_P(RottenSnapshot, OtherPartitionsAreServedAndKeepTheirMail) {
+  Begin();
+  rig().Found(kQueue, {kLeaver});
+  const std::string mail = MailText(77, kLarge);
+  const Index before = PutNow(rig(), kQueue, "before", mail);
+  FlipBit(kLeaver);
+  Restart();
+  const Index after = PutNow(rig(), kQueue, "after", mail);
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  Restart();
+  for (const Index index : {before, after}) {
+    EXPECT_TRUE(rig().Read(kLeaver, kQueue, index).value_or("") == mail);
+    EXPECT_TRUE(rig().at(kLeaver).log->replicas().HasMail(rig().at(kLeaver).keeper->states[kQueue].kept[index].body));
+  }
+  EXPECT_LT(LiveBytes(rig(), kLeaver), empty_bytes_ + 2 * mail.size() + 50'000);
+}
+
+TEST_P(RottenSnapshot, ItsCopyStaysAsItIsUntilANewOneIsOffered) {
+  Begin();
+  const Keeper::State state = rig().at(kLeaver).keeper->states[kBox];
+  const std::uint64_t progress = leaver().progress().lasting;
+  FlipBit(kLeaver);
+  for (int start = 0; start < 2; ++start) {
+    Restart();
+    EXPECT_GE(leaver().progress().found, progress) << "the volume would pass for one that was set back";
+    EXPECT_FALSE(rig().Run(rig().at(kLeaver).log->SnapshotNow(kBox)).has_value());
+    // As an index does that is ahead of the snapshot.
+    for (const auto& [index, kept] : state.kept) rig().at(kLeaver).log->ReleaseBody(kBox, kept.body);
+    Checkpoint(kLeaver);
+  }
+  FlipBit(kLeaver);
+  rig().CutPower(1);
+  Restart();
+  EXPECT_EQ(leaver().SelfOf(kBox), member_);
+  EXPECT_GE(LogOf().next, state.reached.Next());
+  for (const auto& [index, kept] : state.kept) EXPECT_TRUE(rig().at(kLeaver).log->replicas().HasMail(kept.body));
+  rig().Start(1);
+  PutEach();
+  for (const auto& [index, mail] : mails_) ExpectMail(rig(), kLeaver, index, mail);
+}
+
+TEST_P(RottenSnapshot, TheNewCopyIsWholeWhereverThePowerWasCut) {
+  for (std::uint64_t operations = 0;; ++operations) {
+    SCOPED_TRACE(operations);
+    ASSERT_LT(operations, 50u);
+    LoseCopy(operations + 1);
+    Change(Kind::kRemove, member_);
+    rig().at(kLeaver).device->CutPowerAfter(operations);
+    const bool is_erased = Finish(leaver().Erase(kBox)).has_value();
+    rig().CutPower(kLeaver);
+    if (image_.has_value()) rig().at(kLeaver).image = *std::exchange(image_, std::nullopt);
+    rig().Start(kLeaver);
+    JoinAgainAndExpectAll();
+    if (is_erased) break;
+  }
+}
+
+TEST_P(RottenSnapshot, TheOnlyVoterStopsAndAsksForARepair) {
+  Begin();
+  SnapshotAndPut(1);
+  FlipBit(1);
+  rig().CutPower(1);
+  const Result<> started = rig().TryStart(1);
+  ASSERT_FALSE(started.has_value());
+  EXPECT_EQ(started.error().code(), Errc::kCorrupt);
+  EXPECT_TRUE(started.error().message().contains("the snapshot of mailbox partition 1 is damaged"));
+  EXPECT_TRUE(started.error().message().contains("posthorn mffs repair"));
+}
+
+TEST_P(RottenSnapshot, AVoteThatWasGivenBehindItCounts) {
+  Begin();
+  SnapshotAndPut(1);
+  Change(Kind::kVoter, member_);
+  PutEach();
+  FlipBit(1);
+  rig().CutPower(1);
+  ASSERT_TRUE(rig().TryStart(1).has_value());
+  EXPECT_EQ(rig().at(1).replicas->SelfOf(kBox), raft::MemberId());
+}
+
 }  // namespace
 }  // namespace cluster::replica

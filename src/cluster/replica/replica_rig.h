@@ -137,6 +137,8 @@ class ClusterRig {
   std::uint32_t size() const { return static_cast<std::uint32_t>(sites_.size()); }
 
   void Start(std::uint32_t node);
+  // Errors: those of Replicas::Start. The node is down then.
+  base::Result<> TryStart(std::uint32_t node);
   // With what the disk had not flushed lost, kept or torn.
   void CutPower(std::uint32_t node);
   // The link between them; by default there is one between all that are up.

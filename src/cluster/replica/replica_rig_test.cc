@@ -226,6 +226,10 @@ ClusterRig::~ClusterRig() {
 }
 
 void ClusterRig::Start(std::uint32_t node) {
+  CHECK(TryStart(node).has_value());
+}
+
+Result<> ClusterRig::TryStart(std::uint32_t node) {
   Site& site = at(node);
   const bool is_new = !site.image.has_value();
   mffs::SimImage image = is_new ? mffs::SimImage(kDeviceBytes) : *std::exchange(site.image, std::nullopt);
@@ -238,11 +242,13 @@ void ClusterRig::Start(std::uint32_t node) {
   site.device = std::make_unique<mffs::SimDevice>(context_.get_executor(), std::move(image), options);
   site.pool =
       std::make_unique<mffs::BufferPool>(context_.get_executor(), mffs::BufferPool::Options{.budget_bytes = 32u << 20});
-  const Result<> started = Run(StartTask(&site, is_new));
-  CHECK(started.has_value());
-  for (std::uint32_t other = 1; other <= size(); ++other) {
+  Result<> started = Run(StartTask(&site, is_new));
+  CHECK(site.is_up());
+  if (!started.has_value()) CutPower(node);
+  for (std::uint32_t other = 1; started.has_value() && other <= size(); ++other) {
     if (other != node && at(other).is_up()) Mend(node, other);
   }
+  return started;
 }
 
 Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
@@ -264,9 +270,9 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
     site->keeper = std::make_unique<Keeper>(log.get(), &digests_);
     CO_RETURN_IF_ERROR(co_await log->Recover(site->keeper.get(), site->keeper.get()));
   }
-  CO_RETURN_IF_ERROR(co_await site->replicas->Start(log.get()));
+  Result<> started = co_await site->replicas->Start(log.get());
   site->log = std::move(log);
-  co_return Result<>();
+  co_return started;
 }
 
 void ClusterRig::CutPower(std::uint32_t node) {

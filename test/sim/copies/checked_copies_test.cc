@@ -1,4 +1,4 @@
-// What `mffs check` and `mffs repair` say of the sound volume of a cluster's node: nothing.
+// What `mffs check` and `mffs repair` make of the volume of a cluster's node, and a start of a rotten snapshot.
 #include "mail_copies.h"
 #include "salvage/repair_rig.h"
 
@@ -37,6 +37,54 @@ class CheckedCopies : public MailCopies {
     Do(rig().at(2).volume->Checkpoint());
     ExpectSound(rig().at(2).device->Snapshot());
   }
+  // Node 1 votes alone. Both have snapshots of several pieces, and a mail behind them.
+  void FillBoth() {
+    for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1});
+    Serve();
+    LetSecondLearn(5);
+    const store::Account account = Do(StoreOf(1).CreateAccount(kAlice, {.password_hash = "*"}));
+    Do(DeliverText(&StoreOf(1), kAlice, kLarge, 1));
+    Do(DeliverText(&StoreOf(1), kAlice, MailText(2, 100'000), 2));
+    for (int n = 0; n < 900; ++n) Do(StoreOf(1).CreateMailbox(account.id, std::to_string(n) + std::string(200, 'x')));
+    mail::Envelope envelope;
+    envelope.sender = "sender@example.test";
+    for (int n = 0; n < 100; ++n)
+      envelope.recipients.push_back({.address = std::string(50, 'b') + std::to_string(n) + "@example.org"});
+    for (std::size_t n = 0; n < kQueued; ++n) {
+      harmed_ = {StoreOf(1).PartitionOf(kAlice),
+                 Do(queue::EnqueueText(&QueueOf(1), envelope, n == 0 ? kLarge : "small")).partition};
+    }
+    AwaitSecond();
+    for (const std::uint32_t node : {1, 2}) {
+      for (const PartitionId partition : harmed_) Do(rig().at(node).log->SnapshotNow(partition));
+    }
+    Do(DeliverText(&StoreOf(1), kAlice, "behind", 3));
+    AwaitSecond();
+  }
+  const replog::Snapshot& SnapshotOf(std::uint32_t node, PartitionId partition) {
+    return rig().at(node).log->replicas().Of(partition)->in_force;
+  }
+  void Rot(std::uint32_t node, const mffs::Location& place) { rig().Rot(node, place, place.size - 1); }
+  void RenewSecondAndExpectAll(std::uint64_t live_bytes) {
+    for (const PartitionId partition : harmed_) {
+      ASSERT_EQ(second().SelfOf(partition), raft::MemberId()) << "the damage was not noticed";
+      Do(rig().at(1).replicas->Change(partition, {{Kind::kRemove, {NodeId(2), 5}}}));
+      Do(second().Join(partition, {NodeId(2), 6}));
+      Do(rig().at(1).replicas->Change(partition, {{Kind::kLearner, {NodeId(2), 6}}}));
+    }
+    AwaitSecond();
+    Do(DeliverText(&StoreOf(1), kAlice, "afterwards", 4));
+    AwaitSecond();
+    EXPECT_EQ(Messages(2).size(), 4u);
+    EXPECT_TRUE(Do(StoreOf(2).ReadMessage(Inbox(2).id, 1, 0, 1u << 20)) == kLarge);
+    EXPECT_EQ(QueueOf(2).Status().mails, kQueued);
+    EXPECT_LT(rig().at(2).volume->Status().space.live_bytes, live_bytes + 50'000) << "an old copy keeps some room";
+  }
+
+  static constexpr std::size_t kQueued = 40;
+  static inline const std::string kLarge = MailText(1, 700'000);
+  std::array<PartitionId, 2> harmed_;  // Of mailboxes, and of the queue.
+
   Replicas& second() { return *rig().at(2).replicas; }
 };
 
@@ -82,6 +130,50 @@ TEST_F(CheckedCopies, APowerCutWhileAMemberCatchesUpIsNoLoss) {
     ExpectSound(*rig().at(behind).image);
     rig().Start(behind);
   }
+}
+
+TEST_F(CheckedCopies, IndexAndQueueKeepNothingOfASnapshotWhoseLastPieceHasRotted) {
+  FillBoth();
+  const std::uint64_t live_bytes = rig().at(2).volume->Status().space.live_bytes;
+  for (const PartitionId partition : harmed_) {
+    const std::vector<mffs::Location> pieces = rig().at(2).log->replicas().StateOf(partition);
+    ASSERT_GT(pieces.size(), 1u);
+    Rot(2, pieces.back());
+  }
+  rig().CutPower(2);
+  std::filesystem::remove_all(IndexOf(2));
+  rig().Start(2);
+  EXPECT_EQ(QueueOf(2).Status().mails, 0u);
+  CommonDigest harmed;
+  CommonDigest unused;
+  Do(StoreOf(2).WriteSnapshot(harmed_[0], &harmed));
+  Do(StoreOf(3).WriteSnapshot(harmed_[0], &unused));
+  EXPECT_EQ(harmed.value(), unused.value());
+  RenewSecondAndExpectAll(live_bytes);
+}
+
+TEST_F(CheckedCopies, CopiesWhoseSnapshotsLackTheirEndsAreMadeAnew) {
+  FillBoth();
+  const std::uint64_t live_bytes = rig().at(2).volume->Status().space.live_bytes;
+  for (const PartitionId partition : harmed_) Rot(2, SnapshotOf(2, partition).end);
+  rig().CutPower(2);
+  rig().Start(2);
+  RenewSecondAndExpectAll(live_bytes);
+}
+
+TEST_F(CheckedCopies, TheOnlyVoterIsRepairedAfterItsStartHasFailed) {
+  FillBoth();
+  Rot(1, SnapshotOf(1, harmed_[0]).end);
+  rig().CutPower(1);
+  ASSERT_FALSE(rig().TryStart(1).has_value());
+  const salvage::Repaired repaired = salvage::RepairImage(*rig().at(1).image);
+  ASSERT_TRUE(repaired.report.has_value() && repaired.report->will_start) << repaired.Sentences();
+  rig().at(1).image = repaired.image;
+  rig().Start(1);
+  Serve();
+  EXPECT_EQ(Messages(1).size(), 3u);
+  EXPECT_TRUE(Do(StoreOf(1).ReadMessage(Inbox(1).id, 1, 0, 1u << 20)) == kLarge);
+  EXPECT_EQ(QueueOf(1).Status().mails, kQueued);
 }
 
 }  // namespace

@@ -124,11 +124,12 @@ class MailCopies : public raft::WithEngine {
     WithEngine::SetUp();
     if (IsSkipped()) return;
     const auto make = [this](NodeId node, async::Executor executor, replog::Log* log, const base::Clock* clock) {
-      return std::make_unique<Mail>(executor, log, clock, (folders_[node.value() - 1] / "index").string());
+      return std::make_unique<Mail>(executor, log, clock, IndexOf(node.value()));
     };
     rig_.emplace(3, 1, [] { return MakeCore(); }, MachineKind{.make = make, .change_bodies = ChangeBodies});
   }
   ClusterRig& rig() { return *rig_; }
+  std::string IndexOf(std::uint32_t node) const { return (folders_[node - 1] / "index").string(); }
   Mail& MailOf(std::uint32_t node) { return static_cast<Mail&>(*rig_->at(node).machines); }
   store::MailStore& StoreOf(std::uint32_t node) { return *MailOf(node).store; }
   queue::MailQueue& QueueOf(std::uint32_t node) { return *MailOf(node).queue; }
