@@ -60,8 +60,8 @@ class RescueJob {
     *has_begun = true;
     const mffs::RecordReader reader(device_, geometry_, mffs::kSurveyDeadline);
     CO_RETURN_IF_ERROR(co_await Scan(&reader));
-    CO_RETURN_IF_ERROR(co_await LoadState(&reader));
     co_await LoadTable();
+    CO_RETURN_IF_ERROR(co_await LoadState(&reader));
     const BodySource source(&reader, &records_);
     CO_RETURN_IF_ERROR(co_await WriteMailboxes(&source));
     CO_RETURN_IF_ERROR(co_await WriteQueues(&source));
@@ -106,7 +106,8 @@ class RescueJob {
     MailStateOptions options{
         .index_folder = IndexFolder(),
         .segment_end_sector = geometry_.footer_sector(),
-        .progress = [this](std::uint64_t done, std::uint64_t total) { Progress("logs", done, total); }};
+        .progress = [this](std::uint64_t done, std::uint64_t total) { Progress("logs", done, total); },
+        .erased = ErasedCopies()};
     auto state = co_await MailState::Load(reader, &records_, std::move(options), findings_);
     if (!state.has_value() && state.error().code() == base::Errc::kNoSpace) co_return folder_->NoRoom();
     if (!state.has_value()) co_return std::move(state).error();
@@ -130,6 +131,18 @@ class RescueJob {
     if (!state.has_value()) co_return;
     for (const auto& saved : state->partitions) snapshots_[saved.partition] = saved.snapshot_reached;
     table_ = std::move(recovered->table);
+  }
+
+  // A node of a cluster has given them up. Their records can be read until their segments are used again, one by one.
+  std::vector<replog::PartitionId> ErasedCopies() const {
+    if (!table_.has_value()) return {};
+    std::vector<replog::PartitionId> partitions = records_.Partitions();
+    const auto is_live = [this](const auto& record) { return table_->IsLive(record.place); };
+    std::erase_if(partitions, [&](replog::PartitionId partition) {
+      return snapshots_.contains(partition) || std::ranges::any_of(records_.EntriesOf(partition), is_live) ||
+             std::ranges::any_of(records_.SnapshotsOf(partition), is_live);
+    });
+    return partitions;
   }
 
   // The log has lost the entry, and not given its mail up.

@@ -109,6 +109,32 @@ TEST_F(CheckedCopies, ACopyThatWasGivenUpIsNoLoss) {
   ExpectSecondSound("made anew");
 }
 
+TEST_F(CheckedCopies, AnErasedCopyOfWhichSomeIsOverwrittenIsNoLoss) {
+  for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1});
+  Serve();
+  LetSecondLearn(5);
+  const PartitionId partition = StoreOf(1).PartitionOf(kAlice);
+  Do(StoreOf(1).CreateAccount(kAlice, {.password_hash = "*"}));
+  for (std::uint8_t n = 1; n <= 15; ++n) Do(DeliverText(&StoreOf(1), kAlice, MailText(n, 200'000), n));
+  AwaitSecond();
+  const std::uint32_t segment = Do(StoreOf(2).FindMessage(Inbox(2).id, 7)).body.extents.front().segment;
+  Do(rig().at(1).replicas->Change(partition, {{Kind::kRemove, second().SelfOf(partition)}}));
+  rig().Step();
+  Do(second().Leave(partition, base::WallTimeOf(1'000'000)));
+  Do(second().Erase(partition));
+  Do(rig().at(2).volume->Checkpoint());
+  mffs::SimImage image = rig().at(2).device->Snapshot();
+  const mffs::Geometry geometry = salvage::GeometryOf(image);
+  image.Write(geometry.SegmentOffset(segment), base::Bytes(geometry.segment_bytes));
+  ExpectSound(image);
+  const salvage::Rescued rescued = salvage::RescueImage(image);
+  ASSERT_TRUE(rescued.report.has_value()) << rescued.report.error().message();
+  EXPECT_FALSE(rescued.WholeBytes().empty()) << "what is left of its mail is still written";
+  for (const mffs::Finding& finding : rescued.findings.kept()) {
+    EXPECT_NE(finding.severity, mffs::Severity::kDamage) << "rescue: " << finding.sentence;
+  }
+}
+
 // A member that is behind writes an entry together with the next one, which calls it committed.
 TEST_F(CheckedCopies, APowerCutWhileAMemberCatchesUpIsNoLoss) {
   for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1, 2, 3});
