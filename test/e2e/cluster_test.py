@@ -9,6 +9,8 @@ import contextlib
 import json
 import os
 import pathlib
+import re
+import shutil
 import smtplib
 import subprocess
 import unittest
@@ -180,6 +182,31 @@ class ClusterTest(ClusterCase):
             self.assertIn(check.returncode, (0, 3), check.stdout)
             node.start()
         assert_whole(settle(nodes))
+
+    def test_a_node_whose_snapshot_has_rotted_starts_and_gets_that_copy_anew(self):
+        nodes = self.make_nodes(3, volume_size="128MiB")
+        self.send(nodes[0], ALICE, "before")
+        client, _ = open_inbox(nodes[0], ALICE)
+        client.create("KnownFromASnapshotAlone")
+        close(client)
+        # The room of deleted mail comes back by a snapshot, which the others then get in place of the entries.
+        self.append_and_expunge(nodes[0], message("gone", body=("x" * 998 + "\r\n") * 100).encode(), 200)
+        home = form(nodes)
+        rotten = self.without(nodes, home)[-1]
+        rotten.stop()
+        with open(os.path.join(rotten.folder, "volume.mffs"), "r+b") as volume:
+            for found in re.finditer(b"KnownFromASnapshotAlone", volume.read()):
+                volume.seek(found.start())
+                volume.write(b"#")
+        shutil.rmtree(os.path.join(rotten.folder, "index"))
+        rotten.start()
+        self.addCleanup(os.remove, os.path.join(rotten.folder, "volume.mffs"))  # It has bad sectors for good.
+        home = settle(nodes)
+        self.assertIn("the snapshot of this copy is damaged", rotten.log())
+        # From now on no mail is taken without the new copy.
+        self.kill(self.without(nodes, home, rotten)[0], [home, rotten])
+        self.send(rotten, ALICE, "after")
+        self.assertEqual(set(self.inbox(rotten)), {"before", "after"})
 
     def test_mail_is_refused_for_now_while_only_the_node_that_serves_has_room(self):
         first = self.make_node(1)
