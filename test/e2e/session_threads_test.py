@@ -77,6 +77,16 @@ class SessionThreadsTest(unittest.TestCase):
             client.dele(1)
         client.quit()
 
+    def search(self):
+        """So many mails that the store's readers sift them."""
+        with imaplib.IMAP4("127.0.0.1", self.node.ports["imap"]) as client:
+            client.login(BOB, "posthorn")
+            if client.create("Many")[0] == "OK":
+                for number in range(100):
+                    client.append("Many", None, None, message(f"kept {number}", body=f"word{number:03}\r\n" * 500).encode())
+            client.select("Many")
+            self.assertEqual(client.search(None, "TEXT", "word041"), ("OK", [b"42"]))
+
     def operate(self):
         self.node.run("reload")
         self.node.run("status")
@@ -96,7 +106,7 @@ class SessionThreadsTest(unittest.TestCase):
         for worker in workers:
             worker.start()
         workers += crash_test.start_senders(node, ledger, stop, random.Random(seed))
-        clients = [Client(act, stop) for act in (self.submit, self.send_signed, self.teach, self.fetch_by_pop3, self.operate)]
+        clients = [Client(act, stop) for act in (self.submit, self.send_signed, self.teach, self.fetch_by_pop3, self.search, self.operate)]
         try:
             wait_until(lambda: all(client.fault or client.rounds >= ROUNDS for client in clients), "all have had their rounds", 300)
         finally:
