@@ -37,7 +37,7 @@ bool KeepsAscii(std::string_view charset) {
          StartsWithIgnoreCase(charset, "iso-8859-") || StartsWithIgnoreCase(charset, "windows-125");
 }
 
-// Of the places at which the word could begin, of which there are kStepBytes at least.
+// Whether the word begins nowhere, and the bytes at which it could begin are plain. There are kStepBytes such at least.
 [[gnu::always_inline]] inline bool IsMissingByLargeSteps(std::string_view word, std::string_view bytes) {
   const std::size_t last = word.size() - 1;
   const Step first_byte = word.front();

@@ -14,8 +14,8 @@
 namespace replog {
 namespace {
 
-constexpr std::uint64_t kRunBytesMax = 504u << 10;  // Looked at in one go. In whole sectors it is 512 KiB at most.
-constexpr std::size_t kRunsAtOnce = 16;             // Under way, or waiting to be looked at.
+constexpr std::uint64_t kRunBytesMax = 504u << 10;        // In whole sectors it is 512 KiB at most.
+constexpr std::size_t kRunsAtOnce = 16;                   // Under way, or waiting to be looked at.
 constexpr std::uint64_t kBytesAtOnce = 3 * kRunBytesMax;  // With so many of theirs no other one is begun.
 constexpr std::uint64_t kWorkersFrom = 64u << 10;         // Fewer bytes take less time than the way to another thread.
 
@@ -95,12 +95,14 @@ async::Task<void> ReadSmallBodies(Context* context, async::TaskGroup* readers, a
   const std::span<const mffs::Location> places = sorted.places;
   const auto reading = std::make_shared<Reading>(context->executor);
   std::deque<Run>& runs = reading->runs;
+  std::size_t next = 0;  // In `places`.
+  // For a turn, on whatever thread: a mail may take long, and others wait for that thread.
   const auto look_at = [&](const Run& run) {
-    for (std::size_t i = run.begin; i < run.begin + run.count; ++i) {
-      const auto record = run.records->Find(places[i]);
-      const SmallBody& body = bodies[sorted.positions[i]];
+    for (const async::Turn turn; next < run.begin + run.count && !turn.IsOver(); ++next) {
+      const auto record = run.records->Find(places[next]);
+      const SmallBody& body = bodies[sorted.positions[next]];
       if (record.has_value() && Holds(*record, body.id, body.size_bytes)) {
-        visit(sorted.positions[i], record->body.substr(0, body.size_bytes));
+        visit(sorted.positions[next], record->body.substr(0, body.size_bytes));
       }
     }
   };
@@ -120,8 +122,10 @@ async::Task<void> ReadSmallBodies(Context* context, async::TaskGroup* readers, a
     while (!run.has_ended) co_await reading->run_ended.Wait();
     if (!run.records.has_value()) continue;
     context->counters.bodies_from_disk += run.count;
-    if (run.bytes < kWorkersFrom || !(co_await workers->Run([&] { look_at(run); })).has_value()) look_at(run);
-    if (turn.IsOver()) co_await turn.Pass();
+    for (next = run.begin; next < run.begin + run.count;) {
+      if (run.bytes < kWorkersFrom || !(co_await workers->Run([&] { look_at(run); })).has_value()) look_at(run);
+      if (turn.IsOver()) co_await turn.Pass();
+    }
   }
 }
 

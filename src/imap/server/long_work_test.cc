@@ -299,6 +299,25 @@ TEST(LongWork, OfListingsIsCutBetweenPatterns) {
   }
 }
 
+// Copies lie at one place, so all of them come with one small read.
+TEST(LongWork, ASearchOfManySmallMailsThatAreHardToDecodeIsCutIntoSteps) {
+  TestBed bed;
+  TestClient& client = bed.ConnectAndSelect();
+  const std::string mail = Mail(Repeat("X-Words: =?koi8-r?q?=E4=E1?=\r\n", 700), Repeat("Gr\xfc\xdf"
+                                                                                        "e\r\n",
+                                                                                        3000));
+  ASSERT_THAT(client.Append("INBOX", mail), HasSubstr("t OK"));
+  for (int doubling = 0; doubling < 9; ++doubling) {
+    client.Do("NOOP");
+    ASSERT_THAT(client.Do("COPY 1:* INBOX"), HasSubstr("t OK"));
+  }
+  client.Do("NOOP");
+  const Answer answer = DoMeasured(bed, client, "SEARCH TEXT nowhere");
+  Print("512 copies", "SEARCH TEXT nowhere", answer);
+  EXPECT_THAT(answer.text, HasSubstr("* SEARCH\r\nlong OK"));
+  EXPECT_LT(answer.longest_step, kStepMax);
+}
+
 // A text is found wherever it lies in a large part, also across the pieces in which the part is read.
 TEST(LongWork, ASearchFindsTextAnywhereInALargePart) {
   TestBed bed;
