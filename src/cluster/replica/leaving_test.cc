@@ -44,6 +44,15 @@ class Leaving : public ReplicasTest {
     Change(Kind::kRemove, member_);
     ASSERT_TRUE(rig().RunUntil([&] { return Finish(leaver().Leave(kBox, kThen)).has_value(); }));
   }
+  // The node starts again afterwards. True: the erasure had ended within so many operations.
+  bool EraseUntilThePowerIsCut(std::uint64_t operations) {
+    rig().at(kLeaver).device->CutPowerAfter(operations);
+    const bool is_erased = Finish(leaver().Erase(kBox)).has_value();
+    rig().CutPower(kLeaver);
+    if (image_.has_value()) rig().at(kLeaver).image = *std::exchange(image_, std::nullopt);
+    rig().Start(kLeaver);
+    return is_erased;
+  }
   // `removed_bytes`: of mails that still lie in the log.
   void JoinAgainAndExpectAll(std::uint64_t removed_bytes = 0) {
     const raft::MemberId next{raft::NodeId(kLeaver), member_.life + 1};
@@ -136,11 +145,7 @@ TEST_F(Leaving, ANewCopyIsWholeWhereverThePowerWasCutWhileTheOldOneWasErased) {
     ASSERT_LT(operations, 50u);
     Begin(operations + 1);
     RemoveAndLeave();
-    rig().at(kLeaver).device->CutPowerAfter(operations);
-    const bool is_erased = Finish(leaver().Erase(kBox)).has_value();
-    rig().CutPower(kLeaver);
-    if (image_.has_value()) rig().at(kLeaver).image = *std::exchange(image_, std::nullopt);
-    rig().Start(kLeaver);
+    const bool is_erased = EraseUntilThePowerIsCut(operations);
     JoinAgainAndExpectAll();
     if (is_erased) break;
   }
@@ -247,11 +252,7 @@ TEST_P(RottenSnapshot, TheNewCopyIsWholeWhereverThePowerWasCut) {
     ASSERT_LT(operations, 50u);
     LoseCopy(operations + 1);
     Change(Kind::kRemove, member_);
-    rig().at(kLeaver).device->CutPowerAfter(operations);
-    const bool is_erased = Finish(leaver().Erase(kBox)).has_value();
-    rig().CutPower(kLeaver);
-    if (image_.has_value()) rig().at(kLeaver).image = *std::exchange(image_, std::nullopt);
-    rig().Start(kLeaver);
+    const bool is_erased = EraseUntilThePowerIsCut(operations);
     JoinAgainAndExpectAll();
     if (is_erased) break;
   }
