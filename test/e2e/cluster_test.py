@@ -187,7 +187,9 @@ class ClusterTest(ClusterCase):
         nodes = self.make_nodes(3, volume_size="128MiB")
         self.send(nodes[0], ALICE, "before")
         client, _ = open_inbox(nodes[0], ALICE)
-        client.create("KnownFromASnapshotAlone")
+        # Damage takes all that shares its sector. The names on both sides keep other records out of it.
+        for number in range(60):
+            client.create(f"{number:02}" + ("KnownFromASnapshotAlone" if number == 30 else "x" * 200))
         close(client)
         # The room of deleted mail comes back by a snapshot, which the others then get in place of the entries.
         self.append_and_expunge(nodes[0], message("gone", body=("x" * 998 + "\r\n") * 100).encode(), 200)
