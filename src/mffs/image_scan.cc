@@ -33,9 +33,9 @@ void Progress(Job* job, std::uint64_t bytes) {
 }
 
 void HandOut(Job* job, const SurveyedRecord& record) {
-  if (record.header.key.type >= kOwnTypesFirst) return;
-  ++(record.body_is_readable ? job->result.records : job->result.records_damaged);
-  job->options.visit(record);
+  const bool is_own = record.header.key.type >= kOwnTypesFirst;
+  if (!is_own) ++(record.body_is_readable ? job->result.records : job->result.records_damaged);
+  if (!is_own || job->options.visits_own) job->options.visit(record);
 }
 
 // The summary's entries that no block has, in the order of the blocks' records.

@@ -16,6 +16,7 @@ struct ImageScanOptions {
   std::uint32_t segments_at_once = 2;
   // Where the others are known to be empty: finding that out reads each of them whole. Nothing: all.
   std::optional<std::vector<std::uint32_t>> only_segments{};
+  bool visits_own = false;  // MFFS's own records too; ImageScan does not count them.
 };
 
 struct ImageScan {
@@ -25,7 +26,7 @@ struct ImageScan {
   std::uint64_t records_damaged = 0;  // Their heads can be read, their bodies cannot.
 };
 
-// Hands out the records of the newest generation of every segment, live or not, in no order, MFFS's own left out.
+// Hands out the records of the newest generation of every segment, live or not, in no order.
 // Borrows the device. Memory: a window of 1 MiB and a summary (at most an eighth of a segment) for each of
 // `segments_at_once`.
 async::Task<ImageScan> ScanImage(BlockDevice* device, Geometry geometry, ImageScanOptions options);

@@ -104,8 +104,6 @@ async::Task<base::Result<>> CheckLogs(CheckJob* job) {
   const mffs::Geometry geometry = job->result.volume.geometry;
   const mffs::RecordReader reader(job->device, geometry, mffs::kSurveyDeadline);
   CO_RETURN_IF_ERROR(co_await job->records.Finish(&reader));
-  const mffs::VolumeCheck& volume = job->result.volume;
-  if (volume.recovery.corruptions.empty() && volume.lost_records == 0) job->records.NoteThatNoneIsLost();
   MailStateOptions options{
       .index_folder = job->options.scratch_folder,
       .segment_end_sector = geometry.footer_sector(),
@@ -117,6 +115,8 @@ async::Task<base::Result<>> CheckLogs(CheckJob* job) {
     if (!owner_state.has_value()) co_return std::move(owner_state).error();
     options.owner_state = *std::move(owner_state);
   }
+  const mffs::VolumeCheck& volume = job->result.volume;
+  job->records.NoteCheckpoint(*options.owner_state, !volume.recovery.corruptions.empty() || volume.lost_records > 0);
   ASSIGN_OR_CO_RETURN(job->state, co_await MailState::Load(&reader, &job->records, std::move(options), job->findings));
   job->result.log_entries = job->state->entries_replayed();
   const BodySource source(&reader, &job->records);

@@ -1,6 +1,7 @@
 #include "salvage/log_records.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -42,21 +43,26 @@ async::Task<std::optional<std::string>> ReadMeta(const mffs::RecordReader* reade
   co_return *std::move(meta);
 }
 
-void LogRecords::Add(const mffs::CheckedRecord& record) {
+void LogRecords::Add(mffs::CheckedRecord record) {
   // What a node of a cluster notes for itself: no mail.
   if (record.key.partition == replog::kNotesPartition.value() && !replog::IsGuestType(record.key.type)) {
     is_of_cluster_ = true;
     return;
   }
-  switch (static_cast<replog::RecordType>(record.key.type)) {
+  const replog::PartitionId partition(record.key.partition);
+  const auto type = static_cast<replog::RecordType>(record.key.type);
+  if (record.is_live && (type == replog::RecordType::kEntry || type == replog::RecordType::kSnapshotEnd)) {
+    kept_.insert(partition);
+  }
+  record.is_live = record.is_live || options_.with_released;
+  switch (type) {
     case replog::RecordType::kEntry:
       AddEntry(record);
       return;
     case replog::RecordType::kPart:
       AddPart(record);
       return;
-    case replog::RecordType::kSnapshotEnd: {
-      const replog::PartitionId partition(record.key.partition);
+    case replog::RecordType::kSnapshotEnd:
       // Released ones of older snapshots are of no use where the live one can be told.
       if (!HasRoom()) return;
       snapshots_.push_back({.partition = partition,
@@ -69,7 +75,6 @@ void LogRecords::Add(const mffs::CheckedRecord& record) {
                             .is_readable = record.is_readable,
                             .is_live = record.is_live});
       return;
-    }
     case replog::RecordType::kMove:
       AddMove(record);
       return;
@@ -210,10 +215,16 @@ async::Task<base::Result<>> LogRecords::Finish(const mffs::RecordReader* reader)
   co_return base::Result<>();
 }
 
-// A member that is behind writes an entry together with later ones that call it committed, and a crash may keep only
-// those. It had not acknowledged it, and a start ends the log before it (replog::Recovery::ReplayEntries).
-void LogRecords::NoteThatNoneIsLost() {
-  if (is_of_cluster_) committed_.clear();
+void LogRecords::NoteCheckpoint(const replog::OwnerState& state, bool has_damage) {
+  if (!is_of_cluster_) return;
+  for (const auto& saved : state.partitions) kept_.insert(saved.partition);
+  std::ranges::set_difference(Partitions(), kept_, std::inserter(erased_, erased_.end()));
+  // A member that is behind writes an entry together with later ones that call it committed, and a crash may keep only
+  // those. It had not acknowledged it, and a start ends the log before it (replog::Recovery::ReplayEntries).
+  if (!has_damage) std::erase_if(committed_, [this](const auto& row) { return !IsErased(row.first); });
+  for (const auto& saved : state.partitions) {
+    committed_[saved.partition] = std::max(CommittedOf(saved.partition), saved.committed);
+  }
 }
 
 std::vector<replog::PartitionId> LogRecords::Partitions() const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -87,17 +88,21 @@ class LogRecords {
   struct Options {
     std::uint64_t records_max = 20'000'000;
     mffs::Findings* findings = nullptr;  // Gets what the log's own checksums tell; may be null.
+    bool with_released = false;  // They count as live ones: which are needed, the logs tell better than a checkpoint.
   };
   explicit LogRecords(Options options) : options_(options) {}
 
   // Anything but records of the log is passed over.
-  void Add(const mffs::CheckedRecord& record);
+  void Add(mffs::CheckedRecord record);
   // Reads what else can be had of damaged entries. Errors: kNoSpace (too many records).
   async::Task<base::Result<>> Finish(const mffs::RecordReader* reader);
 
   // --- After Finish() ---
-  // The volume shows no damage.
-  void NoteThatNoneIsLost();
+  // The log's state in the volume's checkpoint, and whether live records are lost. Of a cluster's node these tell what
+  // a copy may lack though nothing is lost.
+  void NoteCheckpoint(const replog::OwnerState& state, bool has_damage);
+  // The node has given that copy up. Its records can be read until their segments are used again, one by one.
+  bool IsErased(replog::PartitionId partition) const { return erased_.contains(partition); }
   bool is_of_cluster() const { return is_of_cluster_; }
   std::vector<replog::PartitionId> Partitions() const;
   // By index, then epoch, the highest first.
@@ -116,7 +121,7 @@ class LogRecords {
   std::vector<SnapshotPlace> SnapshotsOf(replog::PartitionId partition) const;
   std::span<const PiecePlace> pieces() const { return pieces_; }
   const replog::MovedPlaces& moved() const { return moved_; }
-  // The highest index that must be here, by what some live entry knew to be committed.
+  // The highest index that must be here, by what some live entry knew to be committed, and by NoteCheckpoint().
   replog::Index CommittedOf(replog::PartitionId partition) const;
   // Of an entry whose record is damaged behind its head.
   std::optional<std::string_view> HeadOf(const EntryPlace& entry) const;
@@ -144,6 +149,8 @@ class LogRecords {
   std::map<EntryKey, std::string> damaged_heads_;
   std::map<EntryKey, std::string> damaged_metas_;  // Of those with their fields behind the mail: what can be read.
   std::map<replog::PartitionId, replog::Index> committed_;
+  std::set<replog::PartitionId> kept_;  // Those with an entry or a snapshot that is not released.
+  std::set<replog::PartitionId> erased_;
   replog::MovedPlaces moved_;
   std::uint64_t left_out_ = 0;
   bool is_of_cluster_ = false;

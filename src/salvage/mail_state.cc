@@ -350,7 +350,7 @@ void MailState::ReportSnapshot(replog::PartitionId partition, std::string_view w
 void MailState::Report(replog::PartitionId partition, std::optional<replog::Index> index, std::string sentence,
                        std::string kind) {
   incomplete_.insert(partition);
-  if (std::ranges::find(options_.erased, partition) != options_.erased.end()) return;
+  if (records_->IsErased(partition)) return;
   mffs::Finding finding{.severity = mffs::Severity::kDamage, .kind = std::move(kind), .sentence = std::move(sentence)};
   finding.partition = partition.value();
   if (index.has_value()) finding.index = index->value();

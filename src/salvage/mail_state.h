@@ -25,7 +25,6 @@ struct MailStateOptions {
   std::optional<replog::OwnerState> owner_state{};
   std::uint32_t segment_end_sector = 0;                                     // Geometry::footer_sector().
   std::function<void(std::uint64_t done, std::uint64_t total)> progress{};  // Entries replayed; may be empty.
-  std::vector<replog::PartitionId> erased{};  // Copies that the node has given up: what they lack is not reported.
 };
 
 // Loads each partition's snapshot and replays its entries, as a node's start does, but goes on behind what is damaged:

@@ -174,7 +174,7 @@ bool HasDamage(const Round& round) {
 async::Task<base::Result<bool>> RunRound(RepairJob* job) {
   Round round{.records = LogRecords({.records_max = job->options.records_max, .findings = nullptr})};
   CO_RETURN_IF_ERROR(co_await Survey(job, &round));
-  if (!HasDamage(round)) round.records.NoteThatNoneIsLost();
+  round.records.NoteCheckpoint(round.state, HasDamage(round));
   if (job->index != nullptr) round.held = FindHeldStates(*job->index, round.records, round.state);
   LogMending mending =
       MendLogs({.records = round.records, .state = round.state, .has_damage = HasDamage(round), .held = round.held},

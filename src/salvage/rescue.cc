@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -39,6 +38,12 @@ struct Mail {
   std::uint64_t* counter = nullptr;  // Of the report, if it is whole.
 };
 
+std::uint64_t LiveRecordsOf(const mffs::SegmentTable& table) {
+  std::uint64_t count = 0;
+  for (std::uint32_t segment = 0; segment < table.size(); ++segment) count += table[segment].live.live();
+  return count;
+}
+
 // One rescue; in the frame of Rescue. Thread: one shard.
 class RescueJob {
  public:
@@ -46,7 +51,7 @@ class RescueJob {
       : device_(device),
         options_(std::move(options)),
         findings_(findings),
-        records_({.records_max = options_.records_max, .findings = nullptr}) {}
+        records_({.records_max = options_.records_max, .findings = nullptr, .with_released = true}) {}
 
   async::Task<base::Result<RescueReport>> Run(bool* has_begun) {
     ASSIGN_OR_CO_RETURN(mffs::FoundGeometry found, co_await mffs::FindGeometry(device_, mffs::kSurveyDeadline));
@@ -59,8 +64,8 @@ class RescueJob {
     folder_.emplace(*std::move(folder));
     *has_begun = true;
     const mffs::RecordReader reader(device_, geometry_, mffs::kSurveyDeadline);
-    CO_RETURN_IF_ERROR(co_await Scan(&reader));
     co_await LoadTable();
+    CO_RETURN_IF_ERROR(co_await Scan(&reader));
     CO_RETURN_IF_ERROR(co_await LoadState(&reader));
     const BodySource source(&reader, &records_);
     CO_RETURN_IF_ERROR(co_await WriteMailboxes(&source));
@@ -85,19 +90,28 @@ class RescueJob {
 
   async::Task<base::Result<>> Scan(const mffs::RecordReader* reader) {
     mffs::ImageScanOptions options;
-    options.visit = [this](const mffs::SurveyedRecord& record) {
+    std::uint64_t live_records = 0;  // That can be read.
+    options.visits_own = true;
+    options.visit = [&](const mffs::SurveyedRecord& record) {
+      const bool is_live = table_.has_value() && table_->IsLive(record.location);
+      if (is_live && record.body_is_readable) ++live_records;
+      if (record.header.key.type >= mffs::kOwnTypesFirst) return;
       records_.Add({.key = record.header.key,
                     .location = record.location,
                     .lsn = record.lsn,
                     .head = record.head,
                     .body = record.body,
                     .is_readable = record.body_is_readable,
-                    .is_live = true,  // Which are, the logs tell better than a checkpoint that may be gone.
+                    .is_live = is_live,
                     .is_copy = (record.header.flags & mffs::RecordHeader::kCopy) != 0});
     };
     options.progress = [this](std::uint64_t done, std::uint64_t total) { Progress("segments", done, total); };
     report_.scan = co_await mffs::ScanImage(device_, geometry_, std::move(options));
-    co_return co_await records_.Finish(reader);
+    CO_RETURN_IF_ERROR(co_await records_.Finish(reader));
+    if (table_.has_value()) {
+      records_.NoteCheckpoint(saved_, findings_->count("recovery") > 0 || live_records < LiveRecordsOf(*table_));
+    }
+    co_return base::Result<>();
   }
 
   std::string IndexFolder() const { return (std::filesystem::path(options_.directory) / ".index").string(); }
@@ -106,8 +120,7 @@ class RescueJob {
     MailStateOptions options{
         .index_folder = IndexFolder(),
         .segment_end_sector = geometry_.footer_sector(),
-        .progress = [this](std::uint64_t done, std::uint64_t total) { Progress("logs", done, total); },
-        .erased = ErasedCopies()};
+        .progress = [this](std::uint64_t done, std::uint64_t total) { Progress("logs", done, total); }};
     auto state = co_await MailState::Load(reader, &records_, std::move(options), findings_);
     if (!state.has_value() && state.error().code() == base::Errc::kNoSpace) co_return folder_->NoRoom();
     if (!state.has_value()) co_return std::move(state).error();
@@ -127,22 +140,13 @@ class RescueJob {
                       .sentence = corruption + "; mail that was there may be missing"});
     }
     if (recovered->base.ref.root != recovered->superblock.newest.root) co_return;
-    const auto state = replog::OwnerState::Decode(recovered->base.owner_state);
-    if (!state.has_value()) co_return;
-    for (const auto& saved : state->partitions) snapshots_[saved.partition] = saved.snapshot_reached;
+    // Before its first checkpoint the log has no state yet.
+    if (!recovered->base.owner_state.empty()) {
+      auto state = replog::OwnerState::Decode(recovered->base.owner_state);
+      if (!state.has_value()) co_return;
+      saved_ = *std::move(state);
+    }
     table_ = std::move(recovered->table);
-  }
-
-  // A node of a cluster has given them up. Their records can be read until their segments are used again, one by one.
-  std::vector<replog::PartitionId> ErasedCopies() const {
-    if (!table_.has_value()) return {};
-    std::vector<replog::PartitionId> partitions = records_.Partitions();
-    const auto is_live = [this](const auto& record) { return table_->IsLive(record.place); };
-    std::erase_if(partitions, [&](replog::PartitionId partition) {
-      return snapshots_.contains(partition) || std::ranges::any_of(records_.EntriesOf(partition), is_live) ||
-             std::ranges::any_of(records_.SnapshotsOf(partition), is_live);
-    });
-    return partitions;
   }
 
   // The log has lost the entry, and not given its mail up.
@@ -152,8 +156,9 @@ class RescueJob {
     const bool is_replaced = std::ranges::any_of(
         places, [&entry](const EntryPlace& same) { return same.type == 0 && same.epoch == entry.epoch; });
     if (is_replaced || !table_.has_value()) return is_replaced;
-    const auto snapshot = snapshots_.find(entry.partition);
-    const bool is_covered = snapshot != snapshots_.end() && entry.index <= snapshot->second;
+    const bool is_covered = std::ranges::any_of(saved_.partitions, [&entry](const auto& saved) {
+      return saved.partition == entry.partition && entry.index <= saved.snapshot_reached;
+    });
     // A newer snapshot may cover it that no checkpoint names: then records of delivered mail count, too.
     if (!is_covered && entry.is_readable) return false;
     return std::ranges::any_of(places, [this](const EntryPlace& same) { return table_->IsLive(same.place); });
@@ -394,7 +399,7 @@ class RescueJob {
   std::optional<RescueFolder> folder_;
   std::unique_ptr<MailState> state_;
   std::optional<mffs::SegmentTable> table_;  // Of the newest checkpoint and what came after it, if that can be read.
-  std::map<replog::PartitionId, replog::Index> snapshots_;  // What those that this checkpoint names have reached.
+  replog::OwnerState saved_;                 // The log's state in that checkpoint.
   std::vector<BodyKey> placed_;
   std::vector<replog::BodyId> written_parts_;
   json::array site_values_;

@@ -1,4 +1,4 @@
-// What `mffs check` and `mffs repair` make of the volume of a cluster's node, and a start of a rotten snapshot.
+// What `mffs check`, `repair` and `rescue` make of the volume of a cluster's node, and a start of a rotten snapshot.
 #include "mail_copies.h"
 #include "salvage/repair_rig.h"
 
@@ -6,6 +6,16 @@ namespace cluster::replica {
 namespace {
 
 using Kind = raft::MemberChange::Kind;
+using testing::HasSubstr;
+
+std::string DamageIn(const salvage::Rescued& rescued) {
+  if (!rescued.report.has_value()) return rescued.report.error().message();
+  std::string sentences;
+  for (const mffs::Finding& finding : rescued.findings.kept()) {
+    if (finding.severity == mffs::Severity::kDamage) sentences += finding.sentence + "\n";
+  }
+  return sentences;
+}
 
 void ExpectSound(const mffs::SimImage& image) {
   const salvage::CheckedMail checked = salvage::CheckImage(image);
@@ -14,15 +24,20 @@ void ExpectSound(const mffs::SimImage& image) {
   const salvage::Repaired repaired = salvage::RepairImage(image);
   ASSERT_TRUE(repaired.report.has_value()) << repaired.report.error().message();
   EXPECT_EQ(repaired.changed.count("entry") + repaired.left.count(mffs::Severity::kDamage), 0u) << repaired.Sentences();
+  EXPECT_EQ(DamageIn(salvage::RescueImage(image)), "");
+}
+
+async::Task<void> DeliverFirst(store::MailStore* store) {
+  EXPECT_TRUE((co_await DeliverText(store, kAlice, "first", 1)).has_value());
 }
 
 class CheckedCopies : public MailCopies {
  protected:
-  void LetSecondLearn(std::uint32_t life) {
+  void LetSecondLearn(std::uint32_t life, std::uint32_t leader = 1) {
     const raft::MemberId learner{NodeId(2), life};
     for (const PartitionId partition : AllPartitions()) {
       Do(second().Join(partition, learner));
-      Do(rig().at(1).replicas->Change(partition, {{Kind::kLearner, learner}}));
+      Do(rig().at(leader).replicas->Change(partition, {{Kind::kLearner, learner}}));
     }
   }
   void AwaitSecond() {
@@ -127,12 +142,43 @@ TEST_F(CheckedCopies, AnErasedCopyOfWhichSomeIsOverwrittenIsNoLoss) {
   const mffs::Geometry geometry = salvage::GeometryOf(image);
   image.Write(geometry.SegmentOffset(segment), base::Bytes(geometry.segment_bytes));
   ExpectSound(image);
-  const salvage::Rescued rescued = salvage::RescueImage(image);
-  ASSERT_TRUE(rescued.report.has_value()) << rescued.report.error().message();
-  EXPECT_FALSE(rescued.WholeBytes().empty()) << "what is left of its mail is still written";
-  for (const mffs::Finding& finding : rescued.findings.kept()) {
-    EXPECT_NE(finding.severity, mffs::Severity::kDamage) << "rescue: " << finding.sentence;
-  }
+  EXPECT_FALSE(salvage::RescueImage(image).WholeBytes().empty()) << "what is left of its mail is still written";
+}
+
+// The checkpoint counts its record, so that recovery does not miss it; and only later entries call it committed.
+TEST_F(CheckedCopies, AnEntryThatIsGoneWithoutATraceIsALoss) {
+  for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1, 3});
+  const std::uint32_t home = Serve();
+  LetSecondLearn(5, home);
+  Do(StoreOf(home).CreateAccount(kAlice, {.password_hash = "*"}));
+  ASSERT_TRUE(Await([this] { return HaveAllApplied(); }));
+  const replog::Partition& log = *rig().at(2).log->replicas().Of(StoreOf(home).PartitionOf(kAlice));
+  const replog::Index lost = log.next;
+  rig().Cut(1, 3);
+  async::TaskGroup delivery(rig().executor(), "test");
+  delivery.Spawn(DeliverFirst(&StoreOf(home)));
+  EXPECT_TRUE(Await([&] { return log.next > lost; }));
+  Do(rig().at(2).volume->Checkpoint());
+  EXPECT_LT(log.committed, lost);
+  rig().Mend(1, 3);
+  Do(DeliverText(&StoreOf(home), kAlice, "second", 2));
+  rig().Run(delivery.Stop());
+  Do(DeliverText(&StoreOf(home), kAlice, "third", 3));
+  ASSERT_TRUE(Await([this] { return HaveAllApplied(); }));
+  rig().Rot(2, Do(StoreOf(2).FindMessage(Inbox(2).id, 1)).body.extents.front(), 10);
+  EXPECT_THAT(DamageIn(salvage::RescueImage(rig().at(2).device->Snapshot())), HasSubstr("acknowledged but nowhere"));
+}
+
+// The repair has corrected the segment table, so that the volume shows no damage.
+TEST_F(CheckedCopies, AnEntryThatARepairCouldNotReplaceIsALoss) {
+  for (const PartitionId partition : AllPartitions()) rig().Found(partition, {1});
+  Serve();
+  Do(StoreOf(1).CreateAccount(kAlice, {.password_hash = "*"}));
+  for (std::uint8_t n = 1; n <= 2; ++n) Do(DeliverText(&StoreOf(1), kAlice, MailText(n, 1'000), n));
+  Do(rig().at(1).volume->Checkpoint());
+  rig().Rot(1, Do(StoreOf(1).FindMessage(Inbox(1).id, 1)).body.extents.front(), 10);
+  const salvage::Repaired repaired = salvage::RepairImage(rig().at(1).device->Snapshot());
+  EXPECT_THAT(DamageIn(salvage::RescueImage(repaired.image)), HasSubstr("acknowledged but nowhere"));
 }
 
 // A member that is behind writes an entry together with the next one, which calls it committed.
