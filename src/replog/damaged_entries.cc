@@ -2,18 +2,24 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "base/log.h"
 #include "replog/found_records.h"
 #include "replog/partition.h"
+#include "replog/replicator.h"
 
 namespace replog {
 
 base::Result<> DamagedEntries::LeaveOut(PartitionId partition, Index index, bool is_held) {
   // What a mailbox entry did is known to nobody else: UIDs that clients have seen would be given to other messages.
   if (!is_held && !PartitionTable::IsQueue(partition)) {
+    const std::string cause =
+        NameOf(partition) + " has lost its entry " + std::to_string(index.value()) + " to damage of the disk";
+    if (partition == kNotesPartition) return LossOfNotes(cause);
     return base::Error(base::Errc::kCorrupt,
-                       NameOf(partition) + " has lost its entry " + std::to_string(index.value()) +
-                           " to damage of the disk, and its index does not have it either: going on could give UIDs "
+                       cause +
+                           ", and its index does not have it either: going on could give UIDs "
                            "twice; run `posthorn mffs repair` (it says what is lost and can be undone), or restore the "
                            "volume from a copy");
   }
@@ -63,6 +69,19 @@ std::string DamagedEntries::NameOfRun(const Run& run) {
   std::string name = NameOf(run.partition) + " entry " + std::to_string(run.first.value());
   if (run.last != run.first) name += " to " + std::to_string(run.last.value());
   return name;
+}
+
+base::Error LossInCluster(std::string_view cause, std::string_view otherwise) {
+  return base::Error(
+      base::Errc::kCorrupt,
+      fmt::format("{}: if other nodes have its mail (`posthorn cluster status` at one of them), remove its volume "
+                  "and `index` and start it, and it gets all anew; else {}",
+                  cause, otherwise));
+}
+
+base::Error LossOfNotes(std::string_view cause) {
+  return LossInCluster(fmt::format("{}; without that this node does not know how it has voted in its cluster", cause),
+                       "save the mail with `posthorn mffs rescue`");
 }
 
 }  // namespace replog

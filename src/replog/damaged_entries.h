@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -40,5 +41,10 @@ class DamagedEntries {
   std::vector<Run> runs_;
   std::uint64_t count_ = 0;
 };
+
+// Why a cluster's node does not start, and what to do: it starts empty if others have its mail, else `otherwise`.
+base::Error LossInCluster(std::string_view cause, std::string_view otherwise);
+// The same for a loss in kNotesPartition, which no repair mends.
+base::Error LossOfNotes(std::string_view cause);
 
 }  // namespace replog

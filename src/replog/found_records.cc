@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "replog/damaged_entries.h"
 #include "replog/partition.h"
 #include "replog/replicator.h"
 
@@ -13,10 +14,12 @@ namespace {
 using Group = std::span<FoundEntry>;
 
 base::Error Missing(PartitionId partition, Index first, Index committed) {
+  const std::string cause = NameOf(partition) + " lacks its entries from " + std::to_string(first.value()) +
+                            " on, and " + std::to_string(committed.value()) + " was acknowledged";
+  if (partition == kNotesPartition) return LossOfNotes(cause);
   return base::Error(base::Errc::kCorrupt,
-                     NameOf(partition) + " lacks its entries from " + std::to_string(first.value()) + " on, and " +
-                         std::to_string(committed.value()) +
-                         " was acknowledged: that is more than a damaged place holds; run `posthorn mffs repair` (it "
+                     cause +
+                         ": that is more than a damaged place holds; run `posthorn mffs repair` (it "
                          "says what is lost and can be undone), or restore the volume from a copy");
 }
 
@@ -181,7 +184,7 @@ std::optional<std::vector<Extent>> ExtentsFromParts(const EntryHead& head, std::
 }
 
 std::string NameOf(PartitionId partition) {
-  if (partition == kNotesPartition) return "the node's notes of its cluster";
+  if (partition == kNotesPartition) return "the notes partition";
   if (!PartitionTable::IsQueue(partition)) return "mailbox partition " + std::to_string(partition.value());
   return "queue partition " + std::to_string(partition.value() - kFirstQueuePartition.value());
 }

@@ -14,11 +14,16 @@ bool Recovery::IsDamage(const base::Error& error) {
   return error.code() == base::Errc::kCorrupt || error.code() == base::Errc::kNotFound;
 }
 
-base::Error Recovery::NeedsRepair(const base::Error& error, const std::string& what) {
-  if (!IsDamage(error)) return base::Error(error).In("read " + what);
-  return base::Error(base::Errc::kCorrupt, what + " is damaged: " + error.message() +
-                                               "; without it nobody knows which mail there is: run `posthorn mffs "
-                                               "repair` (it says what it changes and can be undone)");
+base::Error Recovery::CannotRead(PartitionId partition, const std::string& what, const base::Error& error) const {
+  const std::string name = what + " of " + NameOf(partition);
+  if (!IsDamage(error)) return base::Error(error).In("read " + name);
+  const std::string damage = name + " is damaged: " + error.message();
+  if (partition == kNotesPartition) return LossOfNotes(damage);
+  const std::string repair = "run `posthorn mffs repair` (it says what it changes and can be undone)";
+  if (!context_->IsReplicated(partition)) {
+    return base::Error(base::Errc::kCorrupt, damage + "; without it nobody knows which mail there is: " + repair);
+  }
+  return LossInCluster(damage + "; without it this node does not know where its mail lies", repair);
 }
 
 Recovery::Recovery(Context* context) : context_(context), replayed_(context->executor) {}
@@ -167,8 +172,7 @@ async::Task<base::Result<>> Recovery::LoadMoves() {
     const std::vector<base::Result<mffs::Record>> records = co_await ReadAll(context_, std::move(places));
     for (std::size_t i = 0; i < batch.size(); ++i) {
       if (!records[i].has_value()) {
-        const PartitionId partition(batch[i].key.partition);
-        co_return NeedsRepair(records[i].error(), "a note of moved records of " + NameOf(partition));
+        co_return CannotRead(PartitionId(batch[i].key.partition), "a note of moved records", records[i].error());
       }
       CO_RETURN_IF_ERROR(LoadMove(batch[i], *records[i]));
     }

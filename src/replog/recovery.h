@@ -30,7 +30,8 @@ class Recovery {
  private:
   // The disk has lost it; anything else is trouble of now.
   static bool IsDamage(const base::Error& error);
-  static base::Error NeedsRepair(const base::Error& error, const std::string& what);
+  // Why the start ends, and what to do. `what` of that partition could not be read.
+  base::Error CannotRead(PartitionId partition, const std::string& what, const base::Error& error) const;
 
   base::Result<> LoadState();
   async::Task<base::Result<>> Scan();

@@ -125,7 +125,7 @@ base::Result<> Recovery::ReplayOne(Partition* partition, const FoundEntry& entry
 async::Task<base::Result<>> Recovery::ReplayDamaged(Partition* partition, FoundEntry entry) {
   const std::string name = NameOf(partition->id) + " entry " + std::to_string(entry.index.value());
   const base::Result<std::string> meta = co_await ReadMeta(entry);
-  if (!meta.has_value() && !IsDamage(meta.error())) co_return NeedsRepair(meta.error(), name);
+  if (!meta.has_value() && !IsDamage(meta.error())) co_return base::Error(meta.error()).In("read " + name);
   const bool in_parts = entry.head.mail_in_parts();
   const auto extents = in_parts ? ExtentsFromParts(entry.head, found_.parts) : std::vector<Extent>();
   if (!meta.has_value() || !extents.has_value()) co_return LeaveOut(partition, entry);

@@ -7,10 +7,14 @@
 namespace replog {
 
 base::Result<> Recovery::LoseState(Partition* partition, const base::Error& error) {
-  base::Error why = NeedsRepair(error, "the snapshot of " + NameOf(partition->id));
-  if (!IsDamage(error) || !context_->IsReplicated(partition->id)) return why;
-  // Whether there are other members only the replicator knows.
-  partition->lost_state = std::move(why);
+  if (!IsDamage(error) || !context_->IsReplicated(partition->id))
+    return CannotRead(partition->id, "the snapshot", error);
+  // Whether there are other voters only the replicator knows. It ends the start with this if there are none.
+  partition->lost_state = base::Error(
+      base::Errc::kCorrupt,
+      "the snapshot of " + NameOf(partition->id) + " is damaged: " + error.message() +
+          "; no other node votes about that partition, so none is sure to have all its mail: keep the volume, and run "
+          "`posthorn mffs repair` (it says what it changes and can be undone)");
   lost_states_.insert(partition->id);
   return {};
 }

@@ -3,6 +3,8 @@
 
 #include "cluster/replica/replicas_testing.h"
 #include "mffs/format.h"
+#include "mffs/volume_check.h"
+#include "replog/format.h"
 
 namespace cluster::replica {
 namespace {
@@ -164,6 +166,53 @@ TEST_F(Leaving, ACopyThatHasLostAnEntryToRotIsMadeAnew) {
   JoinAgainAndExpectAll();
 }
 
+// Damage that no copy's leader can make good.
+class FailedStart : public Leaving {
+ protected:
+  void ExpectAfterRot(mffs::Location place, std::uint32_t at_byte, const std::vector<std::string>& words) {
+    PutEach();  // The last block could be taken for a write that was cut short.
+    rig().Rot(kLeaver, place, at_byte);
+    rig().CutPower(kLeaver);
+    const Result<> started = rig().TryStart(kLeaver);
+    ASSERT_FALSE(started.has_value());
+    EXPECT_EQ(started.error().code(), Errc::kCorrupt);
+    const std::string& message = started.error().message();
+    for (const std::string& some : words) EXPECT_TRUE(message.contains(some)) << message;
+    EXPECT_TRUE(message.contains("if other nodes have its mail")) << message;
+    EXPECT_TRUE(message.contains("remove its volume and `index`")) << message;
+  }
+};
+
+TEST_F(FailedStart, SaysWhatToDoAboutALostEntryOfTheNotes) {
+  Begin();
+  ASSERT_TRUE(rig().Run(rig().at(kLeaver).volume->Checkpoint()).has_value());
+  mffs::Location place;
+  const auto find = [&place](const mffs::CheckedRecord& record) {
+    if (record.key.partition == replog::kNotesPartition.value() && record.key.index == 2) place = record.location;
+  };
+  mffs::Findings findings;
+  ASSERT_TRUE(rig().Run(mffs::CheckVolume(rig().at(kLeaver).device.get(), {.visit = find}, &findings)).has_value());
+  ExpectAfterRot(place, 10, {"the notes partition has lost its entry 2", "how it has voted", "`posthorn mffs rescue`"});
+}
+
+TEST_F(FailedStart, SaysWhatToDoAboutADamagedSnapshotOfTheNotes) {
+  Begin();
+  ASSERT_TRUE(Finish(rig().at(kLeaver).log->SnapshotNow(replog::kNotesPartition)).has_value());
+  ExpectAfterRot(rig().at(kLeaver).log->replicas().Of(replog::kNotesPartition)->in_force.end, 10,
+                 {"the snapshot of the notes partition is damaged", "how it has voted", "`posthorn mffs rescue`"});
+}
+
+TEST_F(FailedStart, SaysWhatToDoAboutADamagedNoteOfMovedRecords) {
+  Begin();
+  const mffs::RecordKey key{.type = static_cast<std::uint8_t>(replog::RecordType::kMove), .partition = kBox.value()};
+  const std::vector<replog::MovedRecord> moves(400);
+  const Result<mffs::Location> note = rig().Run(rig().at(kLeaver).volume->AppendCopy(
+      mffs::Stream::kMeta, key, replog::EncodeMoveHead(400), replog::EncodeMoves(moves)));
+  ASSERT_TRUE(note.has_value());
+  ExpectAfterRot(*note, note->size / 2,
+                 {"a note of moved records of mailbox partition 1 is damaged", "`posthorn mffs repair`"});
+}
+
 enum class Harm : std::uint8_t { kEnd, kPiece, kListOfLargeMails };
 
 class RottenSnapshot : public Leaving, public testing::WithParamInterface<Harm> {
@@ -267,7 +316,8 @@ TEST_P(RottenSnapshot, TheOnlyVoterStopsAndAsksForARepair) {
   ASSERT_FALSE(started.has_value());
   EXPECT_EQ(started.error().code(), Errc::kCorrupt);
   EXPECT_TRUE(started.error().message().contains("the snapshot of mailbox partition 1 is damaged"));
-  EXPECT_TRUE(started.error().message().contains("posthorn mffs repair"));
+  EXPECT_TRUE(started.error().message().contains("no other node votes"));
+  EXPECT_TRUE(started.error().message().contains("keep the volume, and run `posthorn mffs repair`"));
 }
 
 TEST_P(RottenSnapshot, AVoteThatWasGivenBehindItCounts) {

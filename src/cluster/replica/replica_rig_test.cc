@@ -263,14 +263,15 @@ Task<Result<>> ClusterRig::StartTask(Site* site, bool is_new) {
       .mailbox_partitions = 4, .queue_partitions = 2, .releasable_bytes_max = 0, .replicator = site->replicas.get()};
   auto log = std::make_unique<replog::Log>(context_.get_executor(), site->volume.get(), site->pool.get(),
                                            &site->coordinator, options);
+  Result<> started;
   if (machines_.make) {
     site->machines = machines_.make(site->id, context_.get_executor(), log.get(), &clock_);
-    CO_RETURN_IF_ERROR(co_await log->Recover(site->machines->mailboxes(), site->machines->queues()));
+    started = co_await log->Recover(site->machines->mailboxes(), site->machines->queues());
   } else {
     site->keeper = std::make_unique<Keeper>(log.get(), &digests_);
-    CO_RETURN_IF_ERROR(co_await log->Recover(site->keeper.get(), site->keeper.get()));
+    started = co_await log->Recover(site->keeper.get(), site->keeper.get());
   }
-  Result<> started = co_await site->replicas->Start(log.get());
+  if (started.has_value()) started = co_await site->replicas->Start(log.get());
   site->log = std::move(log);
   co_return started;
 }
