@@ -2,25 +2,17 @@
 
 #include <memory>
 
-#include <sys/mman.h>
-
 #include "base/check.h"
+#include "mffs/device/io_pages.h"
 
 namespace mffs {
 namespace {
 
-// In huge pages where the kernel has some: each mail is copied to another place, and the device is told of each page.
+// In huge pages, since each mail is copied to another place.
 std::shared_ptr<void> MapMemory(std::size_t bytes) {
-  constexpr std::size_t kHugePage = std::size_t{2} << 20;
-  const std::size_t reserved = AlignUp(bytes, kHugePage) + kHugePage;
-  void* mapped = mmap(nullptr, reserved, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-  CHECK(mapped != MAP_FAILED);
-  const std::shared_ptr<void> mapping(mapped, [reserved](void* m) { munmap(m, reserved); });
-  void* memory = mapped;
-  std::size_t space = reserved;
-  CHECK(std::align(kHugePage, AlignUp(bytes, kHugePage), memory, space) != nullptr);
-  madvise(memory, AlignUp(bytes, kHugePage), MADV_HUGEPAGE);  // Advice: it does not matter if the kernel declines.
-  return {mapping, memory};
+  std::byte* const memory = MapHugePages(bytes);
+  CHECK(memory != nullptr);
+  return {memory, [bytes](std::byte* pages) { UnmapHugePages(pages, bytes); }};
 }
 
 WriteBuffers::Ref MakeBuffer(const std::shared_ptr<void>& memory, std::size_t offset, std::uint32_t volume_seed) {

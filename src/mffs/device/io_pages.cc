@@ -1,6 +1,9 @@
 #include "mffs/device/io_pages.h"
 
+#include <cstdint>
 #include <cstdlib>
+
+#include <sys/mman.h>
 
 #include "mffs/device/block_device.h"
 
@@ -13,15 +16,39 @@
 #else
 #include <atomic>
 #include <bit>
-#include <cstdint>
 #include <cstring>
 #include <limits>
 #include <thread>
-
-#include <sys/mman.h>
 #endif
 
 namespace mffs {
+namespace {
+
+constexpr std::size_t kHugePageBytes = 2u << 20;
+
+std::size_t InHugePages(std::size_t bytes) {
+  return (bytes + kHugePageBytes - 1) / kHugePageBytes * kHugePageBytes;
+}
+
+}  // namespace
+
+std::byte* MapHugePages(std::size_t bytes) {
+  const std::size_t size = InHugePages(bytes);
+  void* const mapped = ::mmap(nullptr, size + kHugePageBytes, PROT_READ | PROT_WRITE,
+                              MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  if (mapped == MAP_FAILED) return nullptr;
+  // The kernel aligns to small pages only: what lies before and behind the huge ones goes back.
+  const std::size_t before = -reinterpret_cast<std::uintptr_t>(mapped) % kHugePageBytes;
+  std::byte* const pages = static_cast<std::byte*>(mapped) + before;
+  if (before > 0) ::munmap(mapped, before);
+  ::munmap(pages + size, kHugePageBytes - before);
+  ::madvise(pages, size, MADV_HUGEPAGE);  // Advice: without it all works the same.
+  return pages;
+}
+
+void UnmapHugePages(std::byte* pages, std::size_t bytes) {
+  ::munmap(pages, InHugePages(bytes));
+}
 
 #if __has_feature(address_sanitizer)
 
@@ -131,17 +158,6 @@ class HugeSlots {
   using Bits = std::uint16_t;
   static constexpr Bits kAll = std::numeric_limits<Bits>::max();
   static constexpr std::size_t kBytes = std::numeric_limits<Bits>::digits * kSlotBytes;
-  static constexpr std::size_t kHugePageBytes = 2u << 20;
-
-  static std::byte* Map() {
-    void* const mapped =
-        ::mmap(nullptr, kBytes + kHugePageBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    if (mapped == MAP_FAILED) return nullptr;
-    std::byte* const memory =
-        static_cast<std::byte*>(mapped) + -reinterpret_cast<std::uintptr_t>(mapped) % kHugePageBytes;
-    ::madvise(memory, kBytes, MADV_HUGEPAGE);  // Advice: without it all works the same.
-    return memory;
-  }
 
   void Populate() {
     if (memory_ == nullptr) return;
@@ -149,7 +165,7 @@ class HugeSlots {
     taken_.store(0, std::memory_order_release);
   }
 
-  std::byte* const memory_ = Map();
+  std::byte* const memory_ = MapHugePages(kBytes);
   std::atomic<Bits> taken_ = kAll;
   std::jthread populating_{[this] { Populate(); }};
 };

@@ -13,4 +13,8 @@ namespace mffs {
 std::byte* TakePages(std::size_t bytes);
 void GiveBackPages(std::byte* pages, std::size_t bytes);
 
+// In huge pages where the kernel has some: the device is told of each page. Null when there is no memory.
+std::byte* MapHugePages(std::size_t bytes);
+void UnmapHugePages(std::byte* pages, std::size_t bytes);
+
 }  // namespace mffs
