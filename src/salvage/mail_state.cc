@@ -272,7 +272,7 @@ async::Task<base::Result<mffs::Record>> MailState::ReadRecord(mffs::Location pla
 }
 
 base::Result<> MailState::TakeNews(replog::PartitionId partition) {
-  for (const auto& [of, body] : queues_.TakeReleased()) fates_[KeyOf(of, body)] = store::BodyFate::kGivenUp;
+  for (const auto& [of, body] : queues_.TakeReleased()) fates_[KeyOfBody(of, body)] = store::BodyFate::kGivenUp;
   const auto of_mailboxes = mailboxes_->Flush();
   if (!of_mailboxes.has_value()) {
     if (IsOfTheTool(of_mailboxes.error())) return base::Error(of_mailboxes.error());
@@ -283,7 +283,7 @@ base::Result<> MailState::TakeNews(replog::PartitionId partition) {
     return {};
   }
   // The first word counts: what some recipient lacks is not given up by the others.
-  for (const store::BodyNews& news : *of_mailboxes) fates_.try_emplace(KeyOf(news.partition, news.body), news.fate);
+  for (const store::BodyNews& news : *of_mailboxes) fates_.try_emplace(KeyOfBody(news.partition, news.body), news.fate);
   return {};
 }
 
@@ -310,7 +310,7 @@ bool MailState::IsWholeUpTo(const EntryPlace& entry) const {
 }
 
 std::optional<store::BodyFate> MailState::FateOf(replog::PartitionId partition, replog::BodyId body) const {
-  const auto found = fates_.find(KeyOf(partition, body));
+  const auto found = fates_.find(KeyOfBody(partition, body));
   if (found == fates_.end()) return std::nullopt;
   return found->second;
 }

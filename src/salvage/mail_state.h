@@ -18,6 +18,12 @@
 
 namespace salvage {
 
+// The name of a mail in parts is its own, whatever the partition.
+using BodyKey = std::pair<std::uint32_t, std::uint64_t>;
+inline BodyKey KeyOfBody(replog::PartitionId partition, replog::BodyId body) {
+  return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
+}
+
 struct MailStateOptions {
   std::string index_folder;  // For a RocksDB of this tool's own; whatever is there is dropped.
   std::uint64_t index_memory_bytes = 64u << 20;
@@ -63,11 +69,6 @@ class MailState {
     std::string meta;
     replog::BodyRef body;
   };
-  // The name of a mail in parts is its own, whatever the partition.
-  using BodyKey = std::pair<std::uint32_t, std::uint64_t>;
-  static BodyKey KeyOf(replog::PartitionId partition, replog::BodyId body) {
-    return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
-  }
   struct BodyKeyHash {
     std::size_t operator()(const BodyKey& key) const { return (key.second * 0x9e3779b97f4a7c15u) ^ key.first; }
   };

@@ -79,11 +79,6 @@ class RescueJob {
   }
 
  private:
-  using BodyKey = std::pair<std::uint32_t, std::uint64_t>;
-  static BodyKey KeyOf(replog::PartitionId partition, replog::BodyId body) {
-    return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
-  }
-
   void Progress(std::string_view step, std::uint64_t done, std::uint64_t total) const {
     if (options_.progress) options_.progress(step, done, total);
   }
@@ -182,7 +177,7 @@ class RescueJob {
           .description = DescribeMailboxMail(message, state_->IsComplete(message.partition)),
           .counter = &report_.from_mailboxes};
       AddClass(&mail);
-      placed_.push_back(KeyOf(message.partition, mail.body.body));
+      placed_.push_back(KeyOfBody(message.partition, mail.body.body));
       CO_RETURN_IF_ERROR(co_await Write(source, std::move(mail)));
     }
   }
@@ -204,7 +199,7 @@ class RescueJob {
       partition = next->first;
       const queue::SavedMail& mail = next->second;
       after = mail.index;
-      placed_.push_back(KeyOf(partition, mail.body.id));
+      placed_.push_back(KeyOfBody(partition, mail.body.id));
       CO_RETURN_IF_ERROR(
           co_await Write(source, {.name = fmt::format("queue/{}", queue::QueueId{partition, after}.ToString()),
                                   .prefix = {},
@@ -237,7 +232,7 @@ class RescueJob {
   // ---- Mail that no state names ----
 
   bool IsPlaced(replog::PartitionId partition, replog::BodyId body) const {
-    return std::ranges::binary_search(placed_, KeyOf(partition, body));
+    return std::ranges::binary_search(placed_, KeyOfBody(partition, body));
   }
 
   struct Other {
