@@ -34,6 +34,10 @@ std::string DecodeHeaderText(std::string_view body, const TextLimits& limits) {
   return decoded == nullptr ? ToUtf8(line, "") : ToUtf8(decoded.get(), "utf-8");
 }
 
+std::string DecodeFieldText(const HeaderField& field) {
+  return std::string(field.name) + ": " + DecodeHeaderText(field.body);
+}
+
 std::string DecodePartText(std::string_view message, const MimePart& part, const TextLimits& limits) {
   if (!part.children.empty()) return {};
   const std::string_view body =

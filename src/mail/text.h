@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "mail/header.h"
 #include "mail/mime.h"
 
 namespace mail {
@@ -20,6 +21,8 @@ struct TextLimits {
 
 // A field body, unfolded, with its encoded words (RFC 2047) decoded. Always valid UTF-8.
 std::string DecodeHeaderText(std::string_view body, const TextLimits& limits = {});
+// A whole field as a search sees it: "name: text".
+std::string DecodeFieldText(const HeaderField& field);
 
 // The body of a part without children, decoded by its transfer encoding and its charset. An unknown transfer encoding
 // is left as it is; an unknown charset is read as UTF-8 or Latin-1 (mail/charset.h). Always valid UTF-8.

@@ -50,7 +50,7 @@ class TextSieve::Look {
     while (const auto field = fields.Next()) {
       if (probes(field->raw)) continue;
       if (!MayDecode(1 + static_cast<int>(std::ranges::count(field->body, '?') / 4))) return false;
-      if (!AreMissingIn(std::string(field->name) + ": " + DecodeHeaderText(field->body), is_root)) return false;
+      if (!AreMissingIn(DecodeFieldText(*field), is_root)) return false;
     }
     return true;
   }

@@ -107,8 +107,7 @@ async::Task<Result<>> MessageSearch::ContentOfHeader(const mail::MimePart* part,
   ASSIGN_OR_CO_RETURN(const std::string header, co_await reader->Bytes(part->header));
   mail::HeaderReader fields(header);
   while (const auto field = fields.Next()) {
-    const std::string text = std::string(field->name) + ": " + mail::DecodeHeaderText(field->body);
-    co_await Look(mail::FoldUtf8(text), is_root, found);
+    co_await Look(mail::FoldUtf8(mail::DecodeFieldText(*field)), is_root, found);
     if (turn_->IsOver()) co_await turn_->Pass();
   }
   co_return Result<>();
