@@ -204,15 +204,19 @@ async::Task<base::Result<>> MailStore::Engine::ReadByIndex(ReadingMany* reading,
       }));
   std::vector<replog::SmallBody> bodies;
   std::vector<std::size_t> small;  // Their positions in `mails`.
-  std::vector<std::pair<std::uint32_t, std::string>> places;
   for (std::size_t i = 0; i < mails.size(); ++i) {
     const auto body = replog::SmallBody::Of(mails[i].body);
     if (!body.has_value()) continue;
     bodies.push_back(*body);
     small.push_back(i);
-    places.emplace_back(uids[i], MailPlace{.body = *body, .prefix = mails[i].prefix}.Text());
   }
-  if (places.size() >= kListingMin) memory_.KeepPlaces(mailbox, places);
+  if (small.size() >= kListingMin) {
+    std::vector<std::pair<std::uint32_t, std::string>> places;
+    for (std::size_t i = 0; i < small.size(); ++i) {
+      places.emplace_back(uids[small[i]], MailPlace{.body = bodies[i], .prefix = mails[small[i]].prefix}.Text());
+    }
+    memory_.KeepPlaces(mailbox, places);
+  }
   const auto take = [&](std::size_t i, std::string_view mail) { reading->Take((*wanted)[i], mails[i].prefix, mail); };
   co_await log_->ReadSmallBodies(&background_, &readers_, std::move(bodies),
                                  [&](std::size_t i, std::string_view mail) { take(small[i], mail); });
