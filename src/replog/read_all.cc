@@ -35,19 +35,15 @@ namespace {
 // One read. Fills as many slots as there are places.
 async::Task<void> ReadNear(mffs::Volume* volume, std::span<const mffs::Location> places, Slot* slots) {
   if (places.size() > 1) {
-    // From where its sector begins: else the last one is cut off, and read once more.
-    const std::uint64_t begin = places.front().offset / mffs::kSectorBytes * mffs::kSectorBytes;
-    const auto bytes = static_cast<std::uint32_t>(EndOf(places.back()) - begin);
-    auto run = co_await volume->ReadRun(places.front(), bytes);
-    std::size_t at = 0;
-    if (run.has_value()) {
-      for (auto& [location, record] : *run) {
-        while (at < places.size() && places[at].offset < location.offset) ++at;
-        if (at < places.size() && places[at] == location) slots[at].emplace(std::move(record));
-      }
+    const auto span = co_await volume->ReadSpan(places.front(), places.back());
+    for (std::size_t i = 0; span.has_value() && i < places.size(); ++i) {
+      const auto found = span->Find(places[i]);
+      if (!found.has_value()) continue;
+      slots[i].emplace(
+          mffs::Record{.key = found->key, .head = std::string(found->head), .body = std::string(found->body)});
     }
   }
-  // Alone, or in a run that has damage before it: then this tells what is wrong.
+  // Alone, or damaged: then this tells what is wrong.
   for (std::size_t i = 0; i < places.size(); ++i) {
     if (!slots[i].has_value()) slots[i].emplace(co_await volume->Read(places[i]));
   }
