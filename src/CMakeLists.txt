@@ -24,7 +24,7 @@ posthorn_module(filter DEPS posthorn_filter_known posthorn_filter_guests posthor
 posthorn_module(smtp/client DEPS posthorn_smtp_proto posthorn_net)
 posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ICU OpenSSL::Crypto)
 posthorn_module(routing DEPS posthorn_mail)
-posthorn_module(cluster/member COLD DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
+posthorn_module(cluster/member COLD HOT_FILES item_stream.cc errands.cc DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net posthorn_mail Boost::json)
@@ -39,6 +39,7 @@ posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_n
 posthorn_module(salvage COLD DEPS posthorn_history Boost::json)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
+posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
 posthorn_module(admin COLD DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   Boost::json)
 # The pages' scripts and styles are files of their own, and parts of the program.
@@ -51,7 +52,7 @@ file(READ admin/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/page_assets.cc.in admin/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/page_assets.cc)
-posthorn_module(node COLD HOT_FILES session_starts.cc DEPS posthorn_admin posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
+posthorn_module(node COLD HOT_FILES session_starts.cc DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.

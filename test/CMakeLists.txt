@@ -63,6 +63,7 @@ posthorn_e2e(callout callout_test.py)
 posthorn_e2e(setup setup_test.py)
 posthorn_e2e(cluster cluster_test.py)
 posthorn_e2e(cluster_spread cluster_spread_test.py)
+posthorn_e2e(cluster_front cluster_front_test.py)
 posthorn_e2e(mail_load mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.

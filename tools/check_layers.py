@@ -25,7 +25,7 @@ LEVELS = [
     ["filter/sender", "filter/learn", "filter/rules", "filter/guests", "filter/known"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/held", "cluster/member"],
     ["smtp/server", "imap/server", "pop3/server", "deliver", "salvage", "transfer"],
-    ["admin"],
+    ["admin", "front"],
     ["node"],
     ["app"],
 ]

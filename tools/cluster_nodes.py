@@ -4,6 +4,7 @@ import json
 import os
 import socket
 import time
+import urllib.request
 from collections.abc import Sequence
 from typing import Any
 
@@ -93,6 +94,11 @@ class ClusterNode(NodeProcess):
     def is_member(self) -> bool:
         return os.path.exists(os.path.join(self.folder, "cluster-memory"))
 
+    def is_front(self) -> bool:
+        """Whether it runs sessions of SMTP itself, though another node serves."""
+        with urllib.request.urlopen(f"http://{self.ip}:{self.ports['http']}/metrics") as page:
+            return b"posthorn_cluster_front 1\n" in page.read()
+
     def join(self, other: "ClusterNode") -> None:
         self.ask("join", other.cluster_address, "--token", other.ask("token")["token"])
 
@@ -128,6 +134,15 @@ def settle(nodes: Sequence[ClusterNode], seconds: float = 120) -> ClusterNode:
             raise AssertionError(f"no cluster within {seconds} s:\n{nodes[0].run('cluster', 'status').stdout}")
         time.sleep(0.2)
     return home
+
+
+def await_fronts(nodes: Sequence[ClusterNode], seconds: float = 120) -> None:
+    """Waits until all of them are fronts."""
+    end = time.monotonic() + seconds
+    while others := [node.number for node in nodes if not node.is_front()]:
+        if time.monotonic() > end:
+            raise AssertionError(f"the nodes {others} are no fronts after {seconds} s")
+        time.sleep(0.05)
 
 
 def form(nodes: Sequence[ClusterNode], seconds: float = 120) -> ClusterNode:

@@ -121,7 +121,8 @@ Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, P
 void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster) {
   table->SetPassOn([cluster] { return cluster->PassesOn(); },
                    [cluster](PassedCommand command) { return PassToHome(cluster, std::move(command)); });
-  cluster->SetCommandHost([table](std::shared_ptr<PeerSession> session) { return AnswerPassed(table, session); });
+  cluster->SetTalker(cluster::member::kCommandProtocol,
+                     [table](std::shared_ptr<PeerSession> session) { return AnswerPassed(table, session); });
 }
 
 }  // namespace admin

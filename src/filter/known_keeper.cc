@@ -65,6 +65,7 @@ async::Task<void> KnownKeeper::Watch() {
 }
 
 async::Task<void> KnownKeeper::KeepNew() {
+  if (world_.is_kept_elsewhere && world_.is_kept_elsewhere()) co_return;
   for (const Part part : KnownSenders::kParts) {
     const Result<> kept = co_await Keep(part);
     if (kept) continue;

@@ -32,6 +32,8 @@ class KnownKeeper {
     std::function<async::Task<base::Result<>>(std::string name, std::string value)> put;
     // Tells people that an account is stopped.
     std::function<async::Task<base::Result<>>(std::string account)> tell;
+    // Whether another node of the cluster keeps it now. Null: never.
+    std::function<bool()> is_kept_elsewhere{};
   };
   explicit KnownKeeper(World world);
 

@@ -156,52 +156,60 @@ void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double 
   if (!is_spam && score > suspect_from / 3) return;  // Nobody knows.
   const std::optional<std::string>& found = mail.known.proven_domain;
   const std::string domain = found ? *found : std::string(ProvenDomainOf(SendersOf(mail)));
-  const auto hold = lock_.ToChange();
-  reputation_.Learn(OriginOf(mail.client_ip, mail.helo, domain), is_spam, kWeightOfVerdict, Now());
-  Changed(Part::kReputation);
+  TakeAndEcho(fact::Outcome{OriginOf(mail.client_ip, mail.helo, domain), is_spam, kWeightOfVerdict});
 }
 
 void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
   if (!IsPublicAddress(arrival.client_ip)) return;
-  const auto hold = lock_.ToChange();
-  reputation_.Learn(OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient, Now());
-  Changed(Part::kReputation);
+  TakeAndEcho(fact::Outcome{OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient});
 }
 
 void KnownSenders::LearnLabel(std::string_view message, std::string_view server, bool is_spam) {
   const SavedMail saved = ReadSavedMail(message);
   const std::string domain = ProvenDomainIn(message.substr(0, mail::HeaderSize(message)), server);
+  TakeAndEcho(fact::Outcome{OriginOf(saved.client_ip, saved.helo, domain), is_spam, kWeightOfPeople});
+}
+
+void KnownSenders::Take(const fact::Outcome& outcome) {
   const auto hold = lock_.ToChange();
-  reputation_.Learn(OriginOf(saved.client_ip, saved.helo, domain), is_spam, kWeightOfPeople, Now());
+  reputation_.Learn(outcome.origin, outcome.is_spam, outcome.weight, Now());
   Changed(Part::kReputation);
 }
 
 // ---- Mail of our users ----
 
 bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand) {
+  return TakeAndEcho(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
+}
+
+bool KnownSenders::Take(const fact::Sent& sent) {
   const auto hold = lock_.ToChange();
   const known::Minute now = Now();
   std::vector<std::string> strangers;
-  for (const std::string_view recipient : arrival.recipients) {
+  for (const std::string_view recipient : sent.recipients) {
     std::string address = CanonicalAddress(recipient);
-    if (!correspondents_.Knows(arrival.account, address, now)) strangers.push_back(std::move(address));
+    if (!correspondents_.Knows(sent.account, address, now)) strangers.push_back(std::move(address));
   }
-  const bool was_stopped = habits_.IsStopped(arrival.account);
-  const bool is_stopped = habits_.AddMail(arrival.account, strangers.size(), spam, now);
+  const bool was_stopped = habits_.IsStopped(sent.account);
+  const bool is_stopped = habits_.AddMail(sent.account, strangers.size(), sent.spam, now);
   Changed(Part::kAccounts);
-  const bool makes_friends = is_by_hand && arrival.recipients.size() <= kRecipientsOfAFriend && spam < 1;
+  const bool makes_friends = sent.is_by_hand && sent.recipients.size() <= kRecipientsOfAFriend && sent.spam < 1;
   if (was_stopped || is_stopped || !makes_friends) return is_stopped;
-  for (const std::string_view recipient : arrival.recipients) {
-    correspondents_.AddWrittenTo(arrival.account, CanonicalAddress(recipient), now);
+  for (const std::string_view recipient : sent.recipients) {
+    correspondents_.AddWrittenTo(sent.account, CanonicalAddress(recipient), now);
   }
   Changed(Part::kCorrespondents);
   return false;
 }
 
 bool KnownSenders::LearnUnknownRecipientOf(std::string_view account, bool is_here) {
+  return TakeAndEcho(fact::UnknownRecipient{account, is_here});
+}
+
+bool KnownSenders::Take(const fact::UnknownRecipient& unknown) {
   const auto hold = lock_.ToChange();
   Changed(Part::kAccounts);
-  return habits_.AddUnknownRecipient(account, is_here, Now());
+  return habits_.AddUnknownRecipient(unknown.account, unknown.is_here, Now());
 }
 
 bool KnownSenders::IsStopped(std::string_view account) const {
@@ -210,9 +218,13 @@ bool KnownSenders::IsStopped(std::string_view account) const {
 }
 
 bool KnownSenders::Trust(std::string_view account, std::size_t recipients) {
+  return TakeAndEcho(fact::Trusted{account, recipients});
+}
+
+bool KnownSenders::Take(const fact::Trusted& trusted) {
   const auto hold = lock_.ToChange();
   Changed(Part::kAccounts);
-  return habits_.Trust(account, recipients, Now());
+  return habits_.Trust(trusted.account, trusted.recipients, Now());
 }
 
 // ---- Lists ----
@@ -224,6 +236,11 @@ void KnownSenders::SetFiles(std::shared_ptr<const SenderFiles> files) {
 }
 
 void KnownSenders::SetLists(known::SenderLists lists) {
+  if (echo_) echo_(Encode(fact::Lists{lists.Write()}));
+  Take(std::move(lists));
+}
+
+void KnownSenders::Take(known::SenderLists lists) {
   const auto hold = lock_.ToChange();
   std::swap(lists_, lists);
 }
@@ -295,6 +312,38 @@ base::Result<> KnownSenders::Read(Part part, std::string_view text) {
   }
   ASSIGN_OR_RETURN(habits_, known::AccountHabits::Read(text));
   return {};
+}
+
+// ---- For other nodes ----
+
+std::vector<std::string> KnownSenders::AllFacts() const {
+  std::vector<std::string> facts{Encode(fact::Lists{lists_.Write()})};
+  for (const Part part : kParts) facts.push_back(Encode(fact::Table{static_cast<std::uint8_t>(part), Write(part)}));
+  return facts;
+}
+
+base::Result<std::optional<std::string>> KnownSenders::Repeat(std::string_view bytes) {
+  const std::optional<Fact> fact = DecodeFact(bytes);
+  const auto* const table = fact ? std::get_if<fact::Table>(&*fact) : nullptr;
+  if (!fact || (table != nullptr && table->part >= kParts.size())) {
+    return base::Error(base::Errc::kUnsupported, "this is no fact about senders that this version knows");
+  }
+  std::optional<std::string> stopped;
+  if (table != nullptr) {
+    RETURN_IF_ERROR(Read(kParts[table->part], table->text));
+  } else if (const auto* const outcome = std::get_if<fact::Outcome>(&*fact)) {
+    Take(*outcome);
+  } else if (const auto* const sent = std::get_if<fact::Sent>(&*fact)) {
+    if (Take(*sent)) stopped = sent->account;
+  } else if (const auto* const unknown = std::get_if<fact::UnknownRecipient>(&*fact)) {
+    if (Take(*unknown)) stopped = unknown->account;
+  } else if (const auto* const trusted = std::get_if<fact::Trusted>(&*fact)) {
+    Take(*trusted);
+  } else {
+    ASSIGN_OR_RETURN(known::SenderLists lists, known::SenderLists::Read(std::get<fact::Lists>(*fact).text));
+    Take(std::move(lists));
+  }
+  return stopped;
 }
 
 }  // namespace filter

@@ -3,11 +3,13 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -17,6 +19,7 @@
 #include "filter/known/correspondents.h"
 #include "filter/known/reputation.h"
 #include "filter/known/sender_lists.h"
+#include "filter/known_facts.h"
 #include "filter/known_identity.h"
 #include "filter/step.h"
 #include "mail/verdict.h"
@@ -76,6 +79,15 @@ class KnownSenders {
   // Counts what was learned.
   std::uint64_t changes(Part part) const;
 
+  // ---- For the other nodes of a cluster, which are to know the same: encoded facts (known_facts.h) ----
+
+  // Hears all that is learned or listed here, on the thread where that happens. Before there are other threads.
+  void SetEcho(std::function<void(std::string fact)> echo) { echo_ = std::move(echo); }
+  // All that is known. For the thread that sets the lists.
+  std::vector<std::string> AllFacts() const;
+  // Learns it, without an echo. Gives the account that it stops, if any. Errors: kCorrupt, kUnsupported.
+  base::Result<std::optional<std::string>> Repeat(std::string_view bytes);
+
  private:
   using Identities = std::array<Identity, 2>;
   // Anybody can write a good sender's address: it counts when it is proven.
@@ -88,9 +100,20 @@ class KnownSenders {
   Listed FindFor(std::string_view user, const Identities& senders) const;
   std::optional<known::Opinion> FindInFiles(const std::string& address) const;
   std::size_t CountFriends(const Mail& mail, const std::string& author) const;
+  // Each gives what the public call does.
+  void Take(const fact::Outcome& outcome);
+  bool Take(const fact::Sent& sent);
+  bool Take(const fact::UnknownRecipient& unknown);
+  bool Take(const fact::Trusted& trusted);
+  void Take(known::SenderLists lists);
+  auto TakeAndEcho(const auto& fact) {
+    if (echo_) echo_(Encode(fact));
+    return Take(fact);
+  }
   void Changed(Part part) { changes_[static_cast<std::size_t>(part)] += 1; }
 
   const base::Clock* clock_;
+  std::function<void(std::string fact)> echo_;
   base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   known::Correspondents correspondents_;
   known::Reputation reputation_;

@@ -116,7 +116,7 @@ async::Task<learn::Lesson> Teacher::Learn(std::string bytes, Label label, std::s
       world_.classifier->With([&](learn::Classifier& classifier) { return classifier.Teach(sample, is_spam); });
   if (!lesson.is_new) co_return lesson;
   Count(is_spam ? world_.metrics.spam : world_.metrics.good);
-  if (world_.on_lesson) world_.on_lesson(bytes, is_spam);
+  if (world_.on_lesson) world_.on_lesson(bytes, is_spam, account);
   last_lesson_ = world_.clock->SteadyNow();
   if (!has_unsaved()) first_unsaved_ = last_lesson_;
   lessons_ += 1;
@@ -172,6 +172,35 @@ async::Task<base::Result<>> Teacher::Save() {
   }
   changed_.NotifyAll();
   co_return saved;
+}
+
+// ---- For other nodes ----
+
+async::Task<base::Result<std::string>> Teacher::Copy() {
+  const async::TaskLock::Held turn = co_await saving_.Take();
+  is_being_read_ = true;
+  auto copy = co_await world_.worker->Run([this] { return classifier().Write(); });
+  is_being_read_ = false;
+  changed_.NotifyAll();
+  co_return copy;
+}
+
+async::Task<base::Result<>> Teacher::Adopt(std::string copy) {
+  ASSIGN_OR_CO_RETURN(auto read, co_await world_.worker->Run([&copy] { return learn::Classifier::Read(copy); }));
+  if (!read) co_return std::move(read).error();
+  const async::TaskLock::Held turn = co_await saving_.Take();
+  world_.classifier->With([&read](learn::Classifier& classifier) { std::swap(classifier, *read); });
+  lessons_saved_ = lessons_;
+  co_return base::Result<>();
+}
+
+async::Task<void> Teacher::Repeat(std::string bytes, bool is_spam, std::string account) {
+  const KeptMail mail = ReadKeptMail(bytes);
+  const std::vector<std::string_view> facts(mail.facts.begin(), mail.facts.end());
+  while (is_being_read_) co_await changed_.Wait();
+  world_.classifier->With([&](learn::Classifier& classifier) {
+    classifier.Teach({.message = mail.text, .user = account, .facts = facts}, is_spam);
+  });
 }
 
 }  // namespace filter

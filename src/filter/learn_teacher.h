@@ -50,7 +50,7 @@ class Teacher final : public Labels {
     async::WorkerPool* worker = nullptr;
     SharedClassifier* classifier = nullptr;
     // Hears each new label with its mail, as it is kept: for others who learn from people. May be empty.
-    std::function<void(std::string_view bytes, bool is_spam)> on_lesson{};
+    std::function<void(std::string_view bytes, bool is_spam, const std::string& account)> on_lesson{};
     TeacherMetrics metrics{};
   };
   struct Pace {
@@ -72,6 +72,13 @@ class Teacher final : public Labels {
   async::Task<learn::Lesson> Learn(std::string bytes, Label label, std::string account = {});
   // Errors: of the store.
   async::Task<base::Result<>> Save();
+
+  // ---- For the other nodes of a cluster, which are to judge alike. Errors: kBusy; those of Classifier::Read. ----
+  // All that was learned until it returns; `on_lesson` has the rest.
+  async::Task<base::Result<std::string>> Copy();
+  // Such a copy, and such a lesson. Neither is kept by this node.
+  async::Task<base::Result<>> Adopt(std::string copy);
+  async::Task<void> Repeat(std::string bytes, bool is_spam, std::string account);
 
   const learn::Classifier& classifier() const { return world_.classifier->ForTeacher(); }
   std::size_t waiting() const { return mails_waiting_; }

@@ -102,13 +102,16 @@ using ImportFlags = Call<&MailStore::ImportFlags, kChanges>;
 using SetUids = Call<&MailStore::SetUids, kChangesAgain>;
 using FindOrigins = Call<&MailStore::FindOrigins, kReads>;
 
+using Enqueue = Call<&Host::Enqueue, kChangesAgain>;
+
 // A call's number is its place here, from 1: never put one between others.
-using All = std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials,
-                       AddScramKeys, SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers,
-                       ListMailboxes, FindMailbox, FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox,
-                       DeleteMailbox, RenameMailbox, MakeSpecialMailboxes, Subscribe, ListMessages, ListUids,
-                       ListStates, CountFrom, ReadMany, ReadMessage, Append, StoreFlags, StoreFlagsIf, Expunge, Move,
-                       Copy, ChangesSince, ChangedUids, WaitForChange, Import, ImportFlags, SetUids, FindOrigins>;
+using All =
+    std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys,
+               SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox,
+               FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
+               MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
+               Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
+               ImportFlags, SetUids, FindOrigins, Enqueue>;
 
 template <class One, std::size_t kPlace = 0>
 constexpr std::uint8_t NumberOf() {
@@ -140,6 +143,10 @@ inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const Host::P
 }
 inline replog::PartitionId PartitionIn(const MailStore& store, const store::Delivery& delivery) {
   return delivery.targets.empty() ? kNoPartition : store.PartitionOf(delivery.targets.front().address);
+}
+// Who leads the first partition has the queue.
+inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const mail::Envelope& /*envelope*/) {
+  return replog::PartitionId(0);
 }
 
 // The mail that a call brings.

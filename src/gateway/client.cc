@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "async/deadline.h"
+#include "async/side_by_side.h"
 #include "async/turn.h"
 #include "gateway/calls.h"
 #include "gateway/mail_parts.h"
@@ -77,21 +78,30 @@ void Client::Start() {
 }
 
 Result<> Client::Admit(mffs::Stream stream, std::uint64_t bytes) const {
-  if (!async::IsElsewhere(engine_.executor)) return engine_.log->Admit(stream, bytes);
-  return refusals_.With([stream](const Refusals& refusals) -> Result<> {
-    const std::optional<base::Error>& refusal = refusals[static_cast<std::size_t>(stream)];
-    if (refusal.has_value()) return base::Error(*refusal);
-    return {};
-  });
+  if (!async::IsElsewhere(engine_.executor) && !is_front_) return engine_.log->Admit(stream, bytes);
+  const auto index = static_cast<std::size_t>(stream);
+  return told_.With([index](const Admissions& told) { return index < told.size() ? told[index] : Result<>(); });
+}
+
+Client::Admissions Client::OwnAdmissions() const {
+  Admissions admissions(mffs::kStreamCount);
+  for (const mffs::Stream stream : {mffs::Stream::kTransit, mffs::Stream::kParked, mffs::Stream::kMailbox}) {
+    admissions[static_cast<std::size_t>(stream)] = engine_.log->Admit(stream, 0);
+  }
+  return admissions;
 }
 
 void Client::Tell() {
-  Refusals now;
-  for (const mffs::Stream stream : {mffs::Stream::kTransit, mffs::Stream::kParked, mffs::Stream::kMailbox}) {
-    Result<> admitted = engine_.log->Admit(stream, 0);
-    if (!admitted) now[static_cast<std::size_t>(stream)] = std::move(admitted).error();
-  }
-  refusals_.With([&now](Refusals& refusals) { refusals.swap(now); });
+  if (is_front_) return;
+  Admissions now = OwnAdmissions();
+  told_.With([&now](Admissions& told) { told.swap(now); });
+}
+
+void Client::SetFront(std::optional<Admissions> admissions) {
+  is_front_ = admissions.has_value();
+  engine_.router->leaders().SetIsFront(is_front_);
+  if (!admissions) return Tell();
+  told_.With([&admissions](Admissions& told) { told.swap(*admissions); });
 }
 
 Task<void> Client::KeepTelling() {
@@ -149,8 +159,14 @@ Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery,
   return AskPart(engine_.store, &MailStore::DeliverDirectly, std::move(delivery), std::move(origin));
 }
 
-Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark) {
-  return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark));
+Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
+                                             std::optional<base::WallTime> date) {
+  if (is_front_) {
+    return AskPart(engine_.router, &Router::Ask<call::Enqueue>,
+                   std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
+  }
+  return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark),
+                 date);
 }
 
 Task<Result<std::vector<std::size_t>>> Client::Deliver(store::Delivery delivery) {
@@ -168,6 +184,21 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers() {
                                           : engine_.store->OpenAnswers(MailboxPartitions(*engine_.log))));
   std::ranges::move(engine_.queue->OpenAnswers(), std::back_inserter(answers));
   co_return answers;
+}
+
+Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
+  std::vector<Task<void>> settling;
+  for (const replog::PartitionId partition : MailboxPartitions(*engine_.log)) settling.push_back(Settle(partition));
+  for (std::uint32_t n = 0; n < engine_.log->queue_partition_count(); ++n)
+    settling.push_back(Settle(engine_.log->QueuePartition(n)));
+  co_await async::SideBySide(std::move(settling));
+  co_return co_await OpenAnswers();
+}
+
+// An entry that changes nothing: once it is committed, so are all before it, or they never will be. A partition that
+// takes none tells no answers either.
+Task<void> Client::Settle(replog::PartitionId partition) {
+  base::Ignore(co_await CloseAnswers(partition, {}));
 }
 
 Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed) {

@@ -2,7 +2,7 @@
 // on, and whichever node has the mailbox.
 #pragma once
 
-#include <array>
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -58,6 +58,13 @@ class Client {
   void Tell();
   async::Task<void> Stop() { return telling_.Stop(); }
 
+  // ---- On a front: a node of a cluster that runs sessions beside the one that serves. The engine's thread. ----
+  // By stream: whether a mail of it may begin.
+  using Admissions = std::vector<base::Result<>>;
+  Admissions OwnAdmissions() const;
+  // Those of the node that serves count in their place, and its queue is that of Enqueue(). Nothing: no longer.
+  void SetFront(std::optional<Admissions> admissions);
+
   // ---- Known at once ----
   // Whether a mail of this size may begin: kNoSpace, kReadOnly, kBusy. Other threads hear it kToldEvery late, and
   // without regard to the size.
@@ -85,10 +92,13 @@ class Client {
 
   // ---- Mail comes in ----
   async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
-  async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {});
+  async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
+                                                    std::optional<base::WallTime> date = {});
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
   // Of mailboxes and of the queue.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
+  // The same, with those of all mails that were on their way into a partition when this was called.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswers();
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // ---- Accounts ----
@@ -164,8 +174,6 @@ class Client {
 
  private:
   static constexpr std::chrono::milliseconds kToldEvery{100};
-  // Why no mail of a stream may begin, where that is so.
-  using Refusals = std::array<std::optional<base::Error>, mffs::kStreamCount>;
 
   // Whether this node's store speaks for the partition.
   bool IsHere(replog::PartitionId partition) const;
@@ -181,10 +189,12 @@ class Client {
   async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers();
+  async::Task<void> Settle(replog::PartitionId partition);
   async::Task<void> KeepTelling();
 
   Engine engine_;
-  mutable base::Guarded<Refusals> refusals_;  // As told to other threads.
+  mutable base::Guarded<Admissions> told_;  // To other threads, or by the node that serves.
+  std::atomic<bool> is_front_{false};
   async::TaskGroup telling_;
 };
 

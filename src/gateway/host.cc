@@ -38,6 +38,11 @@ Task<Result<store::Delivered>> Host::DeliverUnlessDone(store::Delivery delivery,
   co_return co_await DeliverDirectly(std::move(delivery), std::move(origin));
 }
 
+Task<Result<queue::QueueId>> Host::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
+                                           std::optional<base::WallTime> date) {
+  return queue_->Enqueue(std::move(envelope), std::move(body), std::move(mark), date);
+}
+
 Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms) {
   co_await store_->WaitForChange(mailbox, modseq, std::chrono::milliseconds(timeout_ms));
   co_return Result<>();

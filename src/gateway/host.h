@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "base/result.h"
 #include "gateway/leaders.h"
 #include "gateway/wire.h"
+#include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
 namespace gateway {
@@ -16,12 +18,13 @@ namespace gateway {
 // All of them, ascending.
 std::vector<replog::PartitionId> MailboxPartitions(const replog::Log& log);
 
-// Thread: the engine's. Borrows store and leaders.
+// Thread: the engine's. Borrows store, queue and leaders.
 class Host {
  public:
   using Partitions = std::vector<replog::PartitionId>;
 
-  Host(store::MailStore* store, Leaders* leaders) : store_(store), leaders_(leaders) {}
+  Host(store::MailStore* store, queue::MailQueue* queue, Leaders* leaders)
+      : store_(store), queue_(queue), leaders_(leaders) {}
 
   store::MailStore* store() const { return store_; }
 
@@ -29,6 +32,9 @@ class Host {
   async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
   // The same unless an attempt whose answer was lost has delivered it, here or at an earlier leader.
   async::Task<base::Result<store::Delivered>> DeliverUnlessDone(store::Delivery delivery, store::DeliveryOrigin origin);
+  // As the queue's, which is with the first partition.
+  async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
+                                                    std::optional<base::WallTime> date);
   async::Task<base::Result<>> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms);
 
   // Of those of the partitions that can be read here.
@@ -40,6 +46,7 @@ class Host {
   Partitions ReadableOf(Partitions partitions) const;
 
   store::MailStore* const store_;
+  queue::MailQueue* const queue_;
   Leaders* const leaders_;
 };
 

@@ -28,7 +28,12 @@ void Leaders::Set(PartitionId partition, NodeNumber leader, bool has_copy) {
 }
 
 void Leaders::SetServes(bool serves) {
-  serves_ = serves;
+  if (std::exchange(serves_, serves) && !serves) era_ += 1;
+  changed_.NotifyAll();
+}
+
+void Leaders::SetIsFront(bool is_front) {
+  if (std::exchange(is_front_, is_front) && !is_front) era_ += 1;
   changed_.NotifyAll();
 }
 
@@ -51,11 +56,11 @@ NodeNumber Leaders::Of(PartitionId partition) const {
 }
 
 bool Leaders::ShowsOwnCopy(PartitionId partition) const {
-  return !serves_ && partition.value() < rows_.size() && rows_[partition.value()].has_copy;
+  return !HasClients() && partition.value() < rows_.size() && rows_[partition.value()].has_copy;
 }
 
 bool Leaders::IsAwaited(PartitionId partition) const {
-  return serves_ && partition.value() < rows_.size() &&
+  return HasClients() && partition.value() < rows_.size() &&
          steady_clock::now() < rows_[partition.value()].unled_since + kUnledMax;
 }
 

@@ -33,8 +33,12 @@ class Leaders {
   // ---- What the cluster tells ----
   // kNobody also while this node hands the partition over: then no call begins here.
   void Set(replog::PartitionId partition, NodeNumber leader, bool has_copy);
-  // A node that serves no clients waits for no leader, and shows its own copies where it has them.
+  // A node that neither serves nor is a front has no clients. It waits for no leader, and shows its own copies where it
+  // has them.
   void SetServes(bool serves);
+  void SetIsFront(bool is_front);
+  // Changes when the node's clients are sent away, since it ceases to be the one or the other.
+  std::uint32_t era() const { return era_; }
   // Returns when no call is under way here, or after a second.
   async::Task<void> AwaitIdle(replog::PartitionId partition);
 
@@ -69,9 +73,13 @@ class Leaders {
     std::chrono::steady_clock::time_point unled_since;
   };
 
+  bool HasClients() const { return serves_ || is_front_; }
+
   std::vector<Row> rows_;
   const std::function<void(replog::PartitionId)> lost_;
   bool serves_ = true;
+  bool is_front_ = false;
+  std::uint32_t era_ = 0;
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;
   async::Notifier idle_;

@@ -55,7 +55,7 @@ Router::Router(World world)
     : world_(std::move(world)),
       leaders_(world_.executor, world_.log->mailbox_partition_count(),
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
-      host_(world_.store, &leaders_),
+      host_(world_.store, world_.queue, &leaders_),
       desk_(&host_, &leaders_),
       far_accounts_(world_.clock, leaders_.count()),
       waits_(world_.executor, "waits at other nodes") {}
@@ -75,6 +75,10 @@ bool Router::IsForHere(const Errand& errand) const {
 
 Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
   if (errand->end == steady_clock::time_point()) errand->end = steady_clock::now() + kAttemptsMax;
+  // A client that was sent away brings its mail to another node, which may have looked for it already.
+  const bool is_of_client =
+      errand->call == call::NumberOf<call::DeliverDirectly>() || errand->call == call::NumberOf<call::Enqueue>();
+  const std::uint32_t era = leaders_.era();
   while (!IsForHere(*errand)) {
     const NodeNumber leader = leaders_.Of(errand->partition);
     if ((leader == kNobody && !leaders_.IsAwaited(errand->partition)) || steady_clock::now() > errand->end) {
@@ -91,6 +95,7 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
       }
     }
     if (leaders_.Of(errand->partition) == leader) co_await leaders_.AwaitNews(kBetweenAttempts);
+    if (is_of_client && leaders_.era() != era) co_return errand->is_repeat ? InDoubt() : Unled();
   }
   co_return std::nullopt;
 }

@@ -32,7 +32,7 @@ namespace gateway {
 // A call waits while its partition changes hands, and is made again at the next leader where that does no harm. So its
 // caller sees neither where a mailbox lies nor that it moves.
 //
-// Thread: the engine's, but where said. Borrows log, store and clock. Stop() before destruction, and before the log's.
+// Thread: the engine's, but where said. Borrows what the world names. Stop() before destruction, and before the log's.
 // Errors of every call, beside its own: kBusy (nobody leads; nothing was done), kTimeout (nobody knows what became of
 // it).
 class Router {
@@ -45,6 +45,7 @@ class Router {
     store::MailStore* store = nullptr;
     const base::Clock* clock = nullptr;
     Send send;
+    queue::MailQueue* queue = nullptr;
   };
 
   explicit Router(World world);
@@ -134,7 +135,8 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     for (const store::DeliveryTarget& target : delivery.targets) {
       far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
     }
-  } else if constexpr (Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::CloseAnswers>) {
+  } else if constexpr (Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::CloseAnswers> &&
+                       !std::is_same_v<Call, call::Enqueue>) {
     far_accounts_.Forget(errand.partition);
   }
 }

@@ -72,6 +72,12 @@ class RouterTest : public testing::Test {
     far_router_.leaders().Set(partition(), kThisNode, true);
   }
 
+  Task<void> HandOverWhenAsked() {
+    while (questions_.empty()) co_await async::Sleep(std::chrono::milliseconds(1));
+    router_.leaders().SetServes(false);
+    far_router_.leaders().Set(partition(), kThisNode, true);
+  }
+
   store::TestNode near_;
   store::TestNode far_;
   Router router_{WorldOf(&near_, [this](NodeNumber, std::string question) { return Send(std::move(question)); })};
@@ -142,6 +148,15 @@ TEST_F(RouterTest, ACallWaitsWhileItsPartitionChangesHands) {
   EXPECT_EQ(Inbox().size(), 1U);
 }
 
+TEST_F(RouterTest, TheMailOfAClientThatWasSentAwayIsNotOfferedAgain) {
+  far_router_.leaders().Set(partition(), kNobody, true);
+  async::TaskGroup tasks(near_.executor(), "test");
+  tasks.Spawn(HandOverWhenAsked());
+  EXPECT_EQ(DeliverText("text").error().code(), Errc::kBusy);
+  near_.Run(tasks.Stop());
+  EXPECT_THAT(Inbox(), testing::IsEmpty());
+}
+
 TEST_F(RouterTest, OnlyANodeThatServesNobodyShowsItsOwnCopy) {
   near_.AddAccount("own@example.test");
   const PartitionId own = near_.store().PartitionOf("own@example.test");
@@ -150,6 +165,9 @@ TEST_F(RouterTest, OnlyANodeThatServesNobodyShowsItsOwnCopy) {
   EXPECT_FALSE(client_.FindKnownAccount("own@example.test").has_value());
   router_.leaders().SetServes(false);
   EXPECT_TRUE(near_.Run(client_.FindAccount("own@example.test")).has_value());
+  router_.leaders().SetIsFront(true);
+  EXPECT_EQ(near_.Run(client_.FindAccount("own@example.test")).error().code(), Errc::kNotFound);
+  router_.leaders().SetIsFront(false);
   router_.leaders().Set(own, kNobody, false);
   EXPECT_EQ(near_.Run(client_.FindAccount("own@example.test")).error().code(), Errc::kBusy);
 }

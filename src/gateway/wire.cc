@@ -11,6 +11,12 @@ void Writer::Put(const store::UidList& uids) {
   });
 }
 
+void Writer::Put(const mail::Envelope& envelope) {
+  std::string text;
+  mail::Encode(envelope, text);
+  Put(text);
+}
+
 void Writer::PutError(const base::Error& error) {
   Put(error.code());
   Put(error.message());
@@ -24,6 +30,10 @@ void Reader::Get(store::UidList& uids) {
     is_sound_ = is_sound_ && gap > 0;
     if (ok()) uids.Put(last += gap);
   }
+}
+
+void Reader::Get(mail::Envelope& envelope) {
+  is_sound_ = mail::DecodeEnvelope(in_.Text(), &envelope).has_value() && is_sound_;
 }
 
 std::uint64_t Reader::UpTo(std::uint64_t most) {

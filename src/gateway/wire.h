@@ -20,6 +20,8 @@
 #include "base/clock.h"
 #include "base/id.h"
 #include "base/result.h"
+#include "mail/envelope.h"
+#include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
 namespace gateway {
@@ -103,6 +105,9 @@ auto Fields(Of<replog::OpenAnswer> auto& v) {
 }
 auto Fields(Of<replog::ClosedAnswers> auto& v) {
   return std::tie(v.indexes, v.changed);
+}
+auto Fields(Of<queue::QueueId> auto& v) {
+  return std::tie(v.partition, v.index);
 }
 auto Fields(Of<store::ImportedMessage> auto& v) {
   return std::tie(v.uid, v.flags, v.internal_date, v.origin, v.uidl);
@@ -189,6 +194,7 @@ class Writer {
     for (const T& element : list) Put(element);
   }
   void Put(const store::UidList& uids);
+  void Put(const mail::Envelope& envelope);
   void Put(const HasFields auto& value) { PutAll(Fields(value)); }
   template <class T>
   void Put(const base::Result<T>& result) {
@@ -244,6 +250,7 @@ class Reader {
     for (std::uint64_t left = UpTo(in_.remaining()); left > 0 && ok(); --left) Get(list.emplace_back());
   }
   void Get(store::UidList& uids);
+  void Get(mail::Envelope& envelope);
   void Get(HasFields auto& value) { GetAll(Fields(value)); }
   template <class T>
   void Get(base::Result<T>& result) {

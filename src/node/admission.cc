@@ -7,6 +7,9 @@
 
 #include <sys/resource.h>
 
+#include "front/front.h"
+#include "node/fronts.h"
+
 namespace node {
 namespace {
 
@@ -34,12 +37,16 @@ double MemoryInUse(const Node::Parts& parts) {
   return static_cast<double>(used - kept) / static_cast<double>(parts.buffers->budget_bytes());
 }
 
-// An operator who has stopped deliveries wants the queue to grow.
-std::chrono::microseconds Backlog(Node::Parts* parts) {
-  return parts->config.deliver_workers > 0 ? parts->queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0);
-}
-
 }  // namespace
+
+front::QueueLoad QueueLoadOf(Node::Parts* parts) {
+  if (IsFront(*parts)) return parts->front->queue_load();
+  const std::chrono::duration<double> within = parts->queue->served_within();
+  // An operator who has stopped deliveries wants the queue to grow.
+  const bool delivers = parts->config.deliver_workers > 0;
+  return {.backlog = delivers ? parts->queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0),
+          .suspect_wait = parts->queue->WaitOf(mail::Class::kSuspect) / within};
+}
 
 void MakeAdmission(Node::Parts* parts) {
   parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics),
@@ -51,7 +58,7 @@ void MakeAdmission(Node::Parts* parts) {
                        .queue = parts->queue.get(),
                        .memory = [parts] { return MemoryInUse(*parts); },
                        .connections = [parts] { return ConnectionsInUse(parts); },
-                       .backlog = [parts] { return Backlog(parts); },
+                       .queue_load = [parts] { return QueueLoadOf(parts); },
                        .lobby_wait = [parts] { return parts->listeners->LobbyWait(); },
                        .reputation =
                            [parts](const std::string& client_ip) {

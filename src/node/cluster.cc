@@ -15,6 +15,7 @@
 
 #include "async/hop.h"
 #include "net/loopback_pair.h"
+#include "node/fronts.h"
 #include "node/hosting.h"
 #include "node/node_parts.h"
 #include "node/settings.h"
@@ -80,7 +81,7 @@ base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts
 // Runs on the shard of the connection.
 bool PassOn(Node::Parts* parts, const std::string& protocol, int descriptor, const net::PeerAddress& client,
             net::ConnectionLimit::Slot* slot) {
-  if (!parts->cluster->PassesOn()) return false;
+  if (!parts->cluster->PassesOn() || TakesAsFront(*parts, protocol)) return false;
   async::PostTo(parts->executor(), [parts, passed = cluster::member::PassedClient{protocol, client}, descriptor,
                                     taken = std::move(*slot)]() mutable {
     parts->cluster->PassOn(std::move(passed), descriptor, std::move(taken));

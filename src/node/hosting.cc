@@ -1,7 +1,5 @@
 #include "node/hosting.h"
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -14,12 +12,13 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
-#include "async/deadline.h"
 #include "base/descriptor.h"
 #include "cluster/member/memory_file.h"
+#include "front/front.h"
 #include "gateway/router.h"
 #include "node/cluster.h"
 #include "node/entry_versions.h"
+#include "node/fronts.h"
 #include "node/kept_state.h"
 #include "node/load_meter.h"
 #include "node/mail_router.h"
@@ -36,9 +35,7 @@ namespace {
 // Of 100 ms: for a disk that does not answer, and for the engine's own elections. Those are the last resort: a node
 // whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
-constexpr std::chrono::milliseconds kBetweenLooks{2};
 constexpr std::string_view kCopiesPrefix = "cluster-copies-";
-constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
 
 base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::string_view piece,
                                        const replog::BodyChange& change) {
@@ -71,6 +68,7 @@ base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeI
 // Another node may have served before: what it has changed is read anew, before the first client comes and the queue
 // gives its first claim.
 async::Task<base::Result<>> BeginService(Node::Parts* parts) {
+  co_await parts->front->Withdraw();
   parts->router->leaders().SetServes(true);
   co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
@@ -88,15 +86,7 @@ async::Task<base::Result<>> BeginService(Node::Parts* parts) {
 void EndService(Node::Parts* parts) {
   parts->replicas->SetServes(false);
   parts->router->leaders().SetServes(false);
-}
-
-async::Task<void> EndSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
-  const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
-  const auto end = std::chrono::steady_clock::now() + grace;
-  while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {
-    co_await async::Sleep(kBetweenLooks);
-  }
-  co_await parts->listeners->CloseSessions();
+  parts->front->Resume();
 }
 
 cluster::member::Hosting HostingOf(Node::Parts* parts) {
@@ -107,7 +97,7 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .begin_service = [parts] { return BeginService(parts); },
       .end_service = [parts] { EndService(parts); },
       .end_attempts = [parts] { return parts->outgoing->Drain(); },
-      .end_sessions = [parts](std::chrono::milliseconds grace) { return EndSessions(parts, grace); },
+      .end_sessions = [parts](std::chrono::milliseconds grace) { return EndAllSessions(parts, grace); },
       .count_attempts = [parts] { return parts->queue->Status().recipients_claimed; },
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "async/hop.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "deliver/notice_recipients.h"
@@ -78,7 +79,8 @@ void MakeKnownSenders(Node::Parts* parts) {
       .get = [parts](std::string name) { return parts->store->GetSiteValue(std::move(name)); },
       .put = [parts](std::string name,
                      std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
-      .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); }});
+      .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); },
+      .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
   parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
                                                        "Accounts whose mail was held because they suddenly sent spam.");
   parts->known_senders->SetFiles(FilesAtStart(parts->config));
@@ -86,6 +88,11 @@ void MakeKnownSenders(Node::Parts* parts) {
     ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
     return [parts, files] { parts->known_senders->SetFiles(files); };
   });
+}
+
+void NoteStopped(Node::Parts* parts, const std::string& account) {
+  parts->stopped_accounts->Add();
+  async::PostTo(parts->executor(), [parts, account] { parts->known_keeper->KeepStopped(account); });
 }
 
 void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account) {

@@ -17,6 +17,9 @@ base::Result<std::shared_ptr<const filter::SenderFiles>> ReadSenderFiles(const N
 // Before the filter is made, which learns from them.
 void MakeKnownSenders(Node::Parts* parts);
 
+// What was learned has stopped the account: that is counted, kept and told. On any thread.
+void NoteStopped(Node::Parts* parts, const std::string& account);
+
 // A recipient of this account's mail does not exist, as another server says.
 void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account);
 

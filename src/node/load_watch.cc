@@ -85,12 +85,12 @@ async::Task<void> LoadWatch::Watch() {
 }
 
 void LoadWatch::Look(double processor) {
-  const std::chrono::duration<double> within = world_.queue->served_within();
+  const front::QueueLoad queue = world_.queue_load();
   world_.admission->Tick({.processor = processor,
                           .memory = world_.memory() / kMemoryMost,
                           .connections = world_.connections(),
-                          .suspect_wait = world_.queue->WaitOf(mail::Class::kSuspect) / within,
-                          .backlog = world_.backlog()});
+                          .suspect_wait = queue.suspect_wait,
+                          .backlog = queue.backlog});
   const bool is_busy = world_.admission->is_busy();
   if (std::exchange(is_queue_told_, is_busy) != is_busy) world_.queue->SetOverloaded(is_busy);
   for (const std::string& client : world_.admission->TakeStrangers()) {

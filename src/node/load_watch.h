@@ -11,6 +11,7 @@
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "base/metrics.h"
+#include "front/parts.h"
 #include "queue/mail_queue.h"
 #include "smtp/server/admission.h"
 
@@ -33,8 +34,7 @@ class LoadWatch {
     // In use, as a part of what may be.
     std::function<double()> memory;
     std::function<double()> connections;
-    // As smtp::LoadReadings::backlog.
-    std::function<std::chrono::microseconds()> backlog;
+    std::function<front::QueueLoad()> queue_load;
     // How long clients wait for their greeting.
     std::function<std::chrono::steady_clock::duration()> lobby_wait;
     // What the filter remembers of a client, from -2 (good) to 4 (bad).

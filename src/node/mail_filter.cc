@@ -13,6 +13,7 @@
 #include "filter/learn_step.h"
 #include "filter/rules_step.h"
 #include "filter/sender_steps.h"
+#include "node/fronts.h"
 #include "node/known_senders.h"
 #include "routing/networks.h"
 
@@ -55,8 +56,8 @@ Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
                                     .senders = parts->known_senders.get(),
                                     .has_disk_time = [parts] { return !parts->admission->is_busy(); }};
   const auto on_stopped = [parts](const std::string& account) {
-    parts->stopped_accounts->Add();
-    async::PostTo(parts->executor(), [parts, account] { parts->known_keeper->KeepStopped(account); });
+    // The node that serves comes to the same end by the same facts.
+    if (!IsFront(*parts)) NoteStopped(parts, account);
   };
   return parts->judges.emplace_back(std::make_unique<Judges>(world, on_stopped)).get();
 }
@@ -132,7 +133,8 @@ void MakeJudge(Node::Parts* parts) {
   Judges* const judges = AddJudges(parts, parts->executor());
   parts->judge = judges->of_strangers();
   parts->smtp_services.judge = judges->at_the_door();
-  const auto on_lesson = [parts](std::string_view mail, bool is_spam) {
+  const auto on_lesson = [parts](std::string_view mail, bool is_spam, const std::string& account) {
+    TellFrontsOfLesson(parts, mail, is_spam, account);
     parts->known_senders->LearnLabel(mail, parts->config.HostName(), is_spam);
   };
   const auto read = [parts](store::MailboxId mailbox, std::uint32_t uid, std::uint64_t size) {

@@ -33,7 +33,8 @@ void MakeRouter(Node::Parts* parts) {
                                                                            .log = parts->log.get(),
                                                                            .store = parts->store.get(),
                                                                            .clock = parts->world.clock,
-                                                                           .send = std::bind_front(SendTo, parts)});
+                                                                           .send = std::bind_front(SendTo, parts),
+                                                                           .queue = parts->queue.get()});
   if (parts->replicas != nullptr) AwaitLeaders(parts);
 }
 

@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 
 #include "base/log.h"
+#include "front/front.h"
+#include "front/home.h"
 #include "gateway/router.h"
 #include "mail/address.h"
 #include "net/self_signed.h"
@@ -80,6 +82,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await parts->cluster->Start();
   StartServices(parts.get());
   if (parts->shared_config) parts->shared_config->Start();
+  if (parts->front) parts->front->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }
@@ -302,6 +305,8 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   parts->is_stopping = true;
   if (parts->log_runs) parts->store->BeginStop();
   if (parts->listeners) co_await parts->listeners->Stop();
+  if (parts->front) co_await parts->front->Stop();
+  if (parts->home) co_await parts->home->Stop();
   co_await StopJudgesOfSessionThreads(parts);
   parts->session_threads.Stop();
   if (parts->mail) co_await parts->mail->Stop();

@@ -57,6 +57,10 @@
 #include "replog/log.h"
 #include "store/mail_store.h"
 
+namespace front {
+class Front;
+class Home;
+}  // namespace front
 namespace gateway {
 class Router;
 }
@@ -128,6 +132,8 @@ struct Node::Parts : SessionWorld {
 
   std::unique_ptr<cluster::member::Cluster> cluster;
   std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.
+  std::unique_ptr<front::Home> home;            // Null likewise.
+  std::unique_ptr<front::Front> front;          // Null likewise.
 
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;

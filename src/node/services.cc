@@ -17,6 +17,7 @@
 #include "node/filter_check.h"
 #include "node/filter_rules.h"
 #include "node/forwarding.h"
+#include "node/fronts.h"
 #include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
@@ -230,7 +231,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> notes;
   if (parts->cluster->PassesOn()) {
-    notes.push_back({"cluster", "this node has copies and passes its clients on; see `posthorn cluster status`"});
+    const std::string clients =
+        TakesAsFront(*parts, "smtp") ? ", takes mail by SMTP, and passes its other" : " and passes its";
+    notes.push_back({"cluster", "this node has copies" + clients + " clients on; see `posthorn cluster status`"});
   }
   if (parts->config.dev) co_return notes;
   if (std::string why = co_await parts->outgoing->WhyNoDane(); !why.empty()) {
@@ -474,6 +477,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   MakeJudge(parts);
   MakeHeldMail(parts);
   MakeDmarcReports(parts, NoticeRecipientsOf(parts));
+  MakeFronts(parts);
   RegisterReadings(parts);
   RETURN_IF_ERROR(OpenCluster(parts));
   RETURN_IF_ERROR(OpenControl(parts));

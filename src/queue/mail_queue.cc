@@ -53,7 +53,8 @@ MailQueue::MailQueue(async::Executor executor, replog::Log* log, const base::Clo
     : state_(std::make_unique<State>(executor, log, clock, std::move(router), std::move(options))) {}
 MailQueue::~MailQueue() = default;
 
-async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark) {
+async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
+                                                      std::optional<base::WallTime> date) {
   if (envelope.recipients.empty() || envelope.recipients.size() > state_->options.recipients_max) {
     co_return base::Error(base::Errc::kInvalid,
                           fmt::format("a queued mail has 1 to {} recipients, not {}", state_->options.recipients_max,
@@ -67,9 +68,8 @@ async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, r
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
   const replog::PartitionId partition = state_->PartitionFor(envelope.cls);
-  draft.meta =
-      EnqueueEntry{.queued_at = state_->clock->WallNow(), .envelope = std::move(envelope), .mark = std::move(mark)}
-          .Encode();
+  const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
+  draft.meta = EnqueueEntry{.queued_at = queued_at, .envelope = std::move(envelope), .mark = std::move(mark)}.Encode();
   draft.body = std::move(body);
   ASSIGN_OR_CO_RETURN(const replog::Committed committed,
                       co_await state_->log->ProposeCommitted(partition, std::move(draft)));

@@ -184,8 +184,9 @@ class MailQueue final : public replog::StateMachine {
   ~MailQueue() override;
 
   // Durable when it returns. Errors: kNoSpace, kBusy, kReadOnly, kIo. With a `mark` (replog::OpenAnswer) the answer to
-  // the mail is open from then on.
-  async::Task<base::Result<QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {});
+  // the mail is open from then on. `date`: when it counts as queued, if not now.
+  async::Task<base::Result<QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
+                                             std::optional<base::WallTime> date = {});
   replog::BodyWriter NewBody(mail::Class cls);
 
   // As of the entries committed so far.

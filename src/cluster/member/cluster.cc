@@ -43,7 +43,7 @@ MemberWorld Cluster::WorldOfMember() {
           .self = world_.self,
           .version = world_.version,
           .serve_client = world_.serve_client,
-          .serve_command = command_host_,
+          .talkers = talkers_,
           .trace = trace_host_,
           .clients_go_to = [this](std::optional<raft::NodeId> node) { SendClientsTo(node); },
           .lost_after = world_.lost_after,

@@ -44,12 +44,6 @@ struct ClusterWorld {
   std::function<async::Task<base::Result<>>()> begin_hosting{};
 };
 
-// The node that serves has taken a client or a command.
-struct Reached {
-  std::shared_ptr<PeerSession> session;  // Null: it is this node.
-  std::string said;                      // By it, so far.
-};
-
 // Thread: the node's shard. Stop() before destruction.
 class Cluster {
  public:
@@ -80,10 +74,8 @@ class Cluster {
   void PassOn(PassedClient client, int descriptor, net::ConnectionLimit::Slot slot);
   // Waits for so long for a node that serves. Errors: kClosed, kBusy.
   async::Task<base::Result<Reached>> Reach(PassedClient client, std::chrono::milliseconds most);
-  // Who answers what other nodes send with kCommandProtocol. Before Start().
-  void SetCommandHost(std::function<async::Task<void>(std::shared_ptr<PeerSession>)> host) {
-    command_host_ = std::move(host);
-  }
+  // Who answers the nodes that Reach() this one with that protocol. Before Start().
+  void SetTalker(const std::string& protocol, Talkers::mapped_type talker) { talkers_[protocol] = std::move(talker); }
   // As MemberWorld::trace. Before Start().
   void SetTraceHost(std::function<async::Task<base::Result<std::string>>(std::string)> host) {
     trace_host_ = std::move(host);
@@ -106,7 +98,7 @@ class Cluster {
   MemberWorld WorldOfMember();
 
   ClusterWorld world_;
-  std::function<async::Task<void>(std::shared_ptr<PeerSession>)> command_host_;
+  Talkers talkers_;
   std::function<async::Task<base::Result<std::string>>(std::string)> trace_host_;
   std::unique_ptr<net::DeadlineSweep> sweep_;  // Of connections to other nodes; from the first need on.
   std::unique_ptr<Member> member_;

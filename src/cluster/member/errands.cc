@@ -5,9 +5,7 @@
 #include <utility>
 
 #include "async/deadline.h"
-#include "async/notifier.h"
 #include "async/one_shot.h"
-#include "base/bytes.h"
 
 namespace cluster::member {
 
@@ -16,63 +14,6 @@ using base::Errc;
 using base::Error;
 using base::Result;
 using std::chrono::steady_clock;
-
-// One end of the conversation. Both ways it is: a size u32, a number u64, and so many bytes.
-class Errands::Wire {
- public:
-  struct Item {
-    std::uint64_t number = 0;
-    std::string bytes;
-  };
-
-  Wire(async::Executor executor, std::shared_ptr<PeerSession> session)
-      : session_(std::move(session)), to_write_(executor) {}
-
-  void Put(std::uint64_t number, std::string_view bytes) {
-    if (unwritten_.empty()) to_write_.NotifyAll();
-    base::Encoder out(unwritten_);
-    out.U32(static_cast<std::uint32_t>(bytes.size()));
-    out.U64(number);
-    unwritten_ += bytes;
-  }
-  Task<void> KeepWriting() {
-    for (std::string bytes;; bytes.clear()) {
-      while (unwritten_.empty()) co_await to_write_.Wait();
-      if (bytes.capacity() > kKeptBytesMax) bytes.shrink_to_fit();
-      bytes.swap(unwritten_);
-      if (!co_await session_->Write(bytes)) co_return Close();
-    }
-  }
-
-  // Nothing: the conversation is over.
-  Task<std::optional<Item>> Next() {
-    for (;;) {
-      base::Decoder in(std::string_view(came_).substr(taken_));
-      const std::size_t size = in.U32();
-      const std::uint64_t number = in.U64();
-      if (size > kBytesMax) co_return std::nullopt;
-      const std::string_view bytes = in.Raw(size);
-      if (in.ok()) {
-        taken_ = came_.size() - in.remaining();
-        co_return Item{.number = number, .bytes = std::string(bytes)};
-      }
-      Result<std::string> more = co_await session_->Read();
-      if (!more) co_return std::nullopt;
-      came_.erase(0, std::exchange(taken_, 0));
-      came_ = came_.empty() ? *std::move(more) : std::move(came_) + *more;
-    }
-  }
-  void Close() { session_->Close(); }
-
- private:
-  static constexpr std::size_t kKeptBytesMax = 1u << 20;
-
-  const std::shared_ptr<PeerSession> session_;
-  std::string unwritten_;
-  std::string came_;
-  std::size_t taken_ = 0;  // Of that.
-  async::Notifier to_write_;
-};
 
 struct Errands::Asking {
   struct Open {
@@ -85,7 +26,7 @@ struct Errands::Asking {
     if (const auto one = open.extract(number)) one.mapped().answer->Set(std::move(answer));
   }
 
-  Wire wire;
+  ItemStream wire;
   std::map<std::uint64_t, Open> open;  // The oldest first.
   std::uint64_t last_number = 0;
 };
@@ -137,7 +78,7 @@ Task<void> Errands::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
 }
 
 Task<void> Errands::TakeAnswers(Asking* asking) {
-  while (std::optional<Wire::Item> item = co_await asking->wire.Next()) {
+  while (std::optional<ItemStream::Item> item = co_await asking->wire.Next()) {
     asking->Settle(item->number, std::move(item->bytes));
   }
 }
@@ -156,7 +97,7 @@ Task<void> Errands::Expire(Asking* asking) {
 // What has not been proposed when the conversation ends never will be: the other node counts on that when it asks
 // again.
 Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
-  Wire wire(executor_, session);
+  ItemStream wire(executor_, session);
   async::TaskGroup answering(executor_, "errands of a node");
   answering.Spawn(wire.KeepWriting());
   // It ends with the link, and has to wait for its tasks then.
@@ -166,14 +107,14 @@ Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
   co_await answering.Stop();
 }
 
-Task<void> Errands::TakeQuestions(Wire* wire, async::TaskGroup* answering) {
-  while (std::optional<Wire::Item> item = co_await wire->Next()) {
+Task<void> Errands::TakeQuestions(ItemStream* wire, async::TaskGroup* answering) {
+  while (std::optional<ItemStream::Item> item = co_await wire->Next()) {
     if (answering->size() > 2 * kOpenMax) co_return;  // No node that keeps the rules comes near that.
     answering->Spawn(AnswerOne(wire, item->number, std::move(item->bytes)));
   }
 }
 
-Task<void> Errands::AnswerOne(Wire* wire, std::uint64_t number, std::string question) {
+Task<void> Errands::AnswerOne(ItemStream* wire, std::uint64_t number, std::string question) {
   const std::string answer = co_await answer_(std::move(question));
   wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view());
 }

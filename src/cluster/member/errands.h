@@ -11,6 +11,7 @@
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "base/result.h"
+#include "cluster/member/item_stream.h"
 #include "cluster/member/peer_links.h"
 
 namespace cluster::member {
@@ -21,8 +22,8 @@ namespace cluster::member {
 // Thread: one shard. Stop() before destruction.
 class Errands {
  public:
-  static constexpr std::size_t kOpenMax = 100'000;     // At one node.
-  static constexpr std::size_t kBytesMax = 64u << 20;  // Of a question or an answer.
+  static constexpr std::size_t kOpenMax = 100'000;                 // At one node.
+  static constexpr std::size_t kBytesMax = ItemStream::kBytesMax;  // Of a question or an answer.
   static constexpr std::chrono::seconds kAnswerMax{60};
 
   // Gives a new conversation with that node.
@@ -40,14 +41,13 @@ class Errands {
   async::Task<void> Serve(std::shared_ptr<PeerSession> session);
 
  private:
-  class Wire;
   struct Asking;
 
   async::Task<void> Run(raft::NodeId node, std::shared_ptr<Asking> asking);
   async::Task<void> TakeAnswers(Asking* asking);
   async::Task<void> Expire(Asking* asking);
-  async::Task<void> TakeQuestions(Wire* wire, async::TaskGroup* answering);
-  async::Task<void> AnswerOne(Wire* wire, std::uint64_t number, std::string question);
+  async::Task<void> TakeQuestions(ItemStream* wire, async::TaskGroup* answering);
+  async::Task<void> AnswerOne(ItemStream* wire, std::uint64_t number, std::string question);
 
   const async::Executor executor_;
   const Open open_;

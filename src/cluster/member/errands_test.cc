@@ -1,6 +1,5 @@
 #include "cluster/member/errands.h"
 
-#include <array>
 #include <map>
 #include <utility>
 
@@ -8,6 +7,7 @@
 
 #include "async/notifier.h"
 #include "async/testing.h"
+#include "cluster/member/testing.h"
 
 namespace cluster::member {
 namespace {
@@ -16,43 +16,6 @@ using async::Task;
 using base::Errc;
 using base::Error;
 using base::Result;
-
-// Bytes both ways, of which a read gives seven at most.
-struct Pipe {
-  explicit Pipe(async::Executor executor) : changed(executor) {}
-  std::array<std::string, 2> unread;
-  bool is_closed = false;
-  std::size_t writes = 0;
-  async::Notifier changed;
-};
-
-class PipeEnd final : public PeerSession {
- public:
-  PipeEnd(Pipe* pipe, std::size_t side) : pipe_(pipe), side_(side) {}
-  Task<Result<std::string>> Read() override {
-    std::string& unread = pipe_->unread[side_];
-    while (unread.empty() && !pipe_->is_closed) co_await pipe_->changed.Wait();
-    if (pipe_->is_closed) co_return Error(Errc::kIo, "broken off");
-    const std::string bytes = unread.substr(0, 7);
-    unread.erase(0, bytes.size());
-    co_return bytes;
-  }
-  Task<Result<>> Write(std::string_view bytes) override {
-    pipe_->unread[1 - side_] += bytes;
-    pipe_->writes += side_ == 0 ? 1 : 0;
-    pipe_->changed.NotifyAll();
-    co_return Result<>();
-  }
-  void End() override {}
-  void Close() override {
-    pipe_->is_closed = true;
-    pipe_->changed.NotifyAll();
-  }
-
- private:
-  Pipe* pipe_;
-  std::size_t side_;
-};
 
 // It asks itself. A question that begins with "held" is answered only when the test lets it.
 class ErrandsTest : public testing::Test {
@@ -103,13 +66,13 @@ TEST_F(ErrandsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
   Turn();
   ASSERT_EQ(answers_.size(), 3U);
   for (const auto& [question, answer] : answers_) EXPECT_EQ(answer.value(), "to " + question);
-  EXPECT_EQ(pipes_.at(0)->writes, 1U);
+  EXPECT_EQ(pipes_.at(0)->writes[1], 1U);
 }
 
 TEST_F(ErrandsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
   Ask("held");
   Turn();
-  PipeEnd(pipes_.at(0).get(), 0).Close();
+  pipes_.at(0)->Break();
   Turn();
   EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
   let_go_.NotifyAll();

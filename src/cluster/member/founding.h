@@ -30,8 +30,7 @@ struct MemberWorld {
   std::string version;                  // Of the program.
   // Begins to serve a client that came to another node, and gives the end where its bytes go in and out.
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;
-  // Answers a command that was given at another node.
-  std::function<async::Task<void>(std::shared_ptr<PeerSession> session)> serve_command;
+  Talkers talkers;  // While this node serves.
   // Answers what another node asks of this one's history. May be empty.
   std::function<async::Task<base::Result<std::string>>(std::string question)> trace{};
   // Told whenever that may have changed: which node serves the clients that come here. Null: this one. Zero: it is not

@@ -353,8 +353,8 @@ Task<void> Member::HostClient(NodeId from, std::shared_ptr<PeerSession> session)
   const Result<PassedClient> client = co_await HearOfClient(session.get());
   // The other node waits for who serves next.
   if (!client || Home().has_value()) co_return session->Close();
-  if (client->protocol == kCommandProtocol) {
-    if (co_await SayThatItIsTaken(session.get())) co_await world_.serve_command(session);
+  if (const auto talker = world_.talkers.find(client->protocol); talker != world_.talkers.end()) {
+    if (co_await SayThatItIsTaken(session.get())) co_await talker->second(session);
     co_return session->Close();
   }
   auto connection = world_.serve_client(*client);

@@ -68,6 +68,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   const Copies* copies() const { return copies_.get(); }
   // Which node serves clients: null: this one; zero: nobody does, as far as is known.
   std::optional<raft::NodeId> Home() const;
+  // Whether this node could serve them, by its state and its clock. Only with copies().
+  bool IsFit() const;
   // Why this node is silent in the cluster; empty: it is not.
   const std::string& failure() const { return journal_->failure(); }
   // At whatever node: the leader is asked. Errors: what the map says of the entry; kBusy (nobody leads; nothing has

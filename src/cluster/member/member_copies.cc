@@ -84,6 +84,12 @@ std::vector<Host> Member::Hosts() const {
   return hosts;
 }
 
+bool Member::IsFit() const {
+  const std::vector<member::Host> hosts = Hosts();
+  const auto own = std::ranges::find(hosts, self(), &member::Host::id);
+  return own != hosts.end() && IsFitToServe(*own, hosts) && !own->is_slow;
+}
+
 void Member::JudgeDisk() {
   std::vector<std::uint64_t> others;
   for (const auto& [node, heard] : heard_) {

@@ -1,6 +1,8 @@
 // Passing on: a client's connection at one node is served by another, as if it had come there.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -19,6 +21,16 @@ struct PassedClient {
 
 // As a protocol: one command of the control socket.
 inline constexpr const char* kCommandProtocol = "command";
+// And all that a node needs to run sessions of SMTP itself (docs/format/fronts.md).
+inline constexpr const char* kFrontProtocol = "front";
+// Who talks one of these two with another node, by protocol.
+using Talkers = std::map<std::string, std::function<async::Task<void>(std::shared_ptr<PeerSession> session)>>;
+
+// The node that serves has taken a client or a command.
+struct Reached {
+  std::shared_ptr<PeerSession> session;  // Null: it is this node.
+  std::string said;                      // By it, so far.
+};
 
 // Returns when the other node has taken the client, with what it has said since. Nothing of the client's is sent
 // before: so it can still go to another node. Errors: kClosed.

@@ -38,6 +38,11 @@ void AddTo(const Recipients& some, Recipients* to) {
   *to = std::move(all);
 }
 
+bool AreSame(const AnswerTable::Client& one, const AnswerTable::Client& other) {
+  return one.connection == other.connection && one.far.node == other.far.node &&
+         one.far.connection == other.far.connection;
+}
+
 }  // namespace
 
 struct AnswerTable::Mail {
@@ -150,17 +155,18 @@ std::vector<AnswerTable::Present> AnswerTable::ClientsToAsk(const Mail& newer) c
   for (auto it = begin; it != end; ++it) {
     const Mail& older = *it->second;
     if (!older.MayComeAgainAs(newer) || !older.client.has_value()) continue;
-    clients.push_back({.digest = older.mark.digest, .number = older.number, .home = older.client->home});
+    clients.push_back(
+        {.digest = older.mark.digest, .number = older.number, .home = older.client->home, .far = older.client->far});
   }
   return clients;
 }
 
-void AnswerTable::NoteReceipt(const Present& asked) {
+void AnswerTable::NoteReceipt(const Present& asked, std::optional<net::Receipt> said) {
   const auto [begin, end] = by_digest_.equal_range(asked.digest);
   const auto found =
       std::find_if(begin, end, [&asked](const auto& named) { return named.second->number == asked.number; });
   if (found == end || !found->second->client.has_value()) return;
-  found->second->receipt = found->second->client->connection->ReceiptOfWritten();
+  found->second->receipt = said ? *said : found->second->client->connection->ReceiptOfWritten();
 }
 
 std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repeat>* repeats) {
@@ -186,7 +192,7 @@ std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repe
 // Two equal mails are two, unless the client of the older one may not know that it was accepted.
 AnswerTable::Standing AnswerTable::StandingOf(const Mail& mail, const Mail& newer) const {
   const bool has_same_client =
-      mail.client.has_value() && newer.client.has_value() && mail.client->connection == newer.client->connection;
+      mail.client.has_value() && newer.client.has_value() && AreSame(*mail.client, *newer.client);
   if (has_same_client || mail.state == Mail::State::kOver) return Standing::kOther;
   const base::SteadyTime now = clock_->SteadyNow();
   if (mail.state == Mail::State::kLost) return now < mail.kept_until ? Standing::kRepeated : Standing::kOther;

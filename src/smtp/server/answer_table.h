@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <optional>
@@ -34,16 +35,24 @@ class AnswerTable {
     Mail* of;
     std::vector<std::uint32_t> recipients;
   };
-  // The connection that a mail came by, and the shard that may touch it.
+  // A connection that another node of the cluster has.
+  struct FarClient {
+    const void* node = nullptr;  // These two only tell one from another.
+    std::uint64_t connection = 0;
+    std::function<async::Task<net::Receipt>()> ask{};
+  };
+  // The connection that a mail came by, and the shard that may touch it or ask for it.
   struct Client {
-    net::Connection* connection;
+    net::Connection* connection;  // Null: it is far.
     async::Executor home;
+    FarClient far{};
   };
   // A mail whose client is still there, for NoteReceipt on its shard.
   struct Present {
     MailMark::Digest digest{};
     std::uint64_t number = 0;
     async::Executor home;
+    FarClient far{};
   };
   // What has become of the answers of one partition, for its log.
   struct News {
@@ -68,8 +77,9 @@ class AnswerTable {
   // ---- What comes again ----
   // The older mails that look the same and whose clients are there: what those have received decides.
   std::vector<Present> ClientsToAsk(const Mail& newer) const;
-  // Asks such a client, on its shard. Does nothing when the mail has come to its end meanwhile.
-  void NoteReceipt(const Present& asked);
+  // Asks such a client, on its shard; of a far one takes what it has `said`. Does nothing when the mail has come to its
+  // end meanwhile.
+  void NoteReceipt(const Present& asked, std::optional<net::Receipt> said = {});
   // The recipients who have the mail already, which its mark loses. Nothing: that is not clear yet.
   std::optional<std::vector<std::uint32_t>> TakeRepeated(Mail* mail, std::vector<Repeat>* repeats);
 

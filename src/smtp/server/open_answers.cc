@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "async/hop.h"
 #include "base/log.h"
@@ -11,6 +13,7 @@ namespace smtp {
 OpenAnswers::OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options)
     : executor_(mail->home()),
       client_(mail),
+      clock_(clock),
       options_(options),
       shared_(
           clock,
@@ -40,27 +43,58 @@ void OpenAnswers::Change(Use use) {
 
 // ---- A session's mail ----
 
-OpenAnswers::Answer OpenAnswers::Begin(MailMark mark, net::Connection* client) {
-  return {this, shared_.With([&](Shared& shared) {
-            return shared.table.Begin(std::move(mark), {.connection = client, .home = async::ExecutorHere(executor_)});
-          })};
+class OpenAnswers::Open final : public Answer {
+ public:
+  Open(OpenAnswers* owner, MailMark mark, AnswerTable::Client client, std::optional<base::WallTime> date)
+      : owner_(owner),
+        mail_(owner->shared_.With(
+            [&](Shared& shared) { return shared.table.Begin(std::move(mark), std::move(client)); })),
+        date_(date) {}
+  Open(const Open&) = delete;
+  Open& operator=(const Open&) = delete;
+  ~Open() override {
+    owner_->Change([this](AnswerTable& table) { table.End(mail_, repeats_); });
+  }
+
+  bool IsFirst() const override {
+    return owner_->shared_.With([this](const Shared& shared) { return shared.table.IsFirst(*mail_); });
+  }
+  async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() override {
+    return async::WaitOn(owner_->executor_, [this] { return owner_->FindRepeated(mail_, &repeats_); });
+  }
+  bool MayBeStored() const override { return true; }
+  std::string EncodedMark() const override {
+    return owner_->shared_.With([this](const Shared&) { return AnswerTable::EncodedMark(*mail_); });
+  }
+  std::optional<base::WallTime> date() const override { return date_; }
+  void Stored(replog::PartitionId partition, replog::Index entry) override {
+    owner_->Change([&](AnswerTable& table) { table.Stored(mail_, partition, entry); });
+  }
+  void Arrived() override {
+    owner_->Change([this](AnswerTable& table) { table.Arrived(mail_, &repeats_); });
+  }
+
+ private:
+  OpenAnswers* const owner_;
+  AnswerTable::Mail* const mail_;
+  const std::optional<base::WallTime> date_;
+  std::vector<AnswerTable::Repeat> repeats_;
+};
+
+std::unique_ptr<Answer> OpenAnswers::Begin(MailMark mark, net::Connection* client) {
+  return std::make_unique<Open>(this, std::move(mark),
+                                AnswerTable::Client{.connection = client, .home = async::ExecutorHere(executor_)},
+                                std::nullopt);
 }
 
-std::string OpenAnswers::Answer::EncodedMark() const {
-  return owner_->shared_.With([this](const Shared&) { return AnswerTable::EncodedMark(*mail_); });
-}
-
-void OpenAnswers::Answer::Stored(replog::PartitionId partition, replog::Index entry) {
-  owner_->Change([&](AnswerTable& table) { table.Stored(mail_, partition, entry); });
-}
-
-void OpenAnswers::Answer::Arrived() {
-  owner_->Change([this](AnswerTable& table) { table.Arrived(mail_, &repeats_); });
-}
-
-OpenAnswers::Answer::~Answer() {
-  if (mail_ == nullptr) return;
-  owner_->Change([this](AnswerTable& table) { table.End(mail_, repeats_); });
+std::unique_ptr<Answer> OpenAnswers::BeginFar(MailMark mark, AnswerTable::FarClient client) {
+  const base::WallTime now = clock_->WallNow();
+  // A clock that was set back is followed.
+  const bool is_taken = now <= last_date_ && last_date_ < now + std::chrono::seconds(1);
+  last_date_ = is_taken ? last_date_ + std::chrono::microseconds(1) : now;
+  return std::make_unique<Open>(this, std::move(mark),
+                                AnswerTable::Client{.connection = nullptr, .home = executor_, .far = std::move(client)},
+                                last_date_);
 }
 
 std::size_t OpenAnswers::lost() const {
@@ -69,16 +103,9 @@ std::size_t OpenAnswers::lost() const {
 
 // ---- What comes again ----
 
-bool OpenAnswers::IsFirst(const Answer& answer) const {
-  return shared_.With([&answer](const Shared& shared) { return shared.table.IsFirst(*answer.mail_); });
-}
-
-async::Task<std::vector<std::uint32_t>> OpenAnswers::TakeRepeated(Answer* answer) {
-  return async::WaitOn(executor_, [this, answer] { return FindRepeated(answer); });
-}
-
 // On the shard of the notifier: between a look at the table and the wait for its next change nothing is missed.
-async::Task<std::vector<std::uint32_t>> OpenAnswers::FindRepeated(Answer* answer) {
+async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
+    AnswerTable::Mail* mail, std::vector<AnswerTable::Repeat>* repeats) {
   struct Waiting {
     base::Guarded<Shared>* shared;
     explicit Waiting(base::Guarded<Shared>* in) : shared(in) {
@@ -90,19 +117,20 @@ async::Task<std::vector<std::uint32_t>> OpenAnswers::FindRepeated(Answer* answer
   };
   const Waiting waiting(&shared_);
   for (;;) {
-    const auto clients = shared_.With([&](const Shared& s) { return s.table.ClientsToAsk(*answer->mail_); });
+    const auto clients = shared_.With([&](const Shared& s) { return s.table.ClientsToAsk(*mail); });
     for (const AnswerTable::Present& client : clients) {
       co_await async::RunOn(client.home, [this, client] { return AskClient(client); });
     }
-    auto repeated = shared_.With([&](Shared& s) { return s.table.TakeRepeated(answer->mail_, &answer->repeats_); });
+    auto repeated = shared_.With([&](Shared& s) { return s.table.TakeRepeated(mail, repeats); });
     if (repeated.has_value()) co_return *std::move(repeated);
     co_await changed_.Wait();
   }
 }
 
 async::Task<void> OpenAnswers::AskClient(AnswerTable::Present client) {
-  shared_.With([&client](Shared& shared) { shared.table.NoteReceipt(client); });
-  co_return;
+  std::optional<net::Receipt> said;
+  if (client.far.ask) said = co_await client.far.ask();
+  shared_.With([&](Shared& shared) { shared.table.NoteReceipt(client, said); });
 }
 
 // ---- Over restarts ----

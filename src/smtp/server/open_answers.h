@@ -5,8 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
-#include <string>
-#include <utility>
+#include <memory>
 #include <vector>
 
 #include "async/asio.h"
@@ -17,6 +16,7 @@
 #include "base/result.h"
 #include "gateway/client.h"
 #include "net/connection.h"
+#include "smtp/server/answer.h"
 #include "smtp/server/answer_table.h"
 #include "smtp/server/mail_mark.h"
 
@@ -37,32 +37,8 @@ struct OpenAnswersOptions {
 // their client and the clock, which outlive it.
 // Durability: the entry that accepts a mail leaves its answer open, and a later one closes it, so that after a restart
 // all are known that may be lost. Memory: some 200 bytes a mail and 4 a recipient, `lost_max` mails and one a session.
-class OpenAnswers {
+class OpenAnswers final : public Answers {
  public:
-  // One mail of a session, from its last byte until its client has the 250: then Arrived(). Without it the answer
-  // counts as lost when this ends; if nothing was stored, nothing is open. Ends before its connection, on its shard.
-  class Answer {
-   public:
-    Answer(Answer&& other) noexcept
-        : owner_(other.owner_), mail_(std::exchange(other.mail_, nullptr)), repeats_(std::move(other.repeats_)) {}
-    Answer& operator=(Answer&&) = delete;
-    ~Answer();
-
-    // MailMark::Encode, of the recipients that are left to store the mail for.
-    std::string EncodedMark() const;
-    // It was accepted with this entry.
-    void Stored(replog::PartitionId partition, replog::Index entry);
-    void Arrived();
-
-   private:
-    friend class OpenAnswers;
-    Answer(OpenAnswers* owner, AnswerTable::Mail* mail) : owner_(owner), mail_(mail) {}
-
-    OpenAnswers* owner_;
-    AnswerTable::Mail* mail_;  // Null: moved from.
-    std::vector<AnswerTable::Repeat> repeats_;
-  };
-
   OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options = {});
 
   // What the log says to be open, and nothing else: what the last run left, or another node of the cluster. When the
@@ -73,17 +49,14 @@ class OpenAnswers {
   // Ends as a crash does, and writes nothing: for tests.
   async::Task<void> GiveUp();
 
-  // A mail has come, and is about to be stored.
-  Answer Begin(MailMark mark, net::Connection* client);
-  // Whether no older mail with an open answer has its digest and one of its recipients: the case of nearly all.
-  bool IsFirst(const Answer& answer) const;
-  // The recipients who have the mail already, since it comes again (MailMark::ChecksumOf, ascending). Its mark loses
-  // them. Waits while that is being found out.
-  async::Task<std::vector<std::uint32_t>> TakeRepeated(Answer* answer);
+  std::unique_ptr<Answer> Begin(MailMark mark, net::Connection* client) override;
+  // The same for a session on another node, on the shard of store and queue. No two of these have the same date().
+  std::unique_ptr<Answer> BeginFar(MailMark mark, AnswerTable::FarClient client);
 
   std::size_t lost() const;
 
  private:
+  class Open;
   // What the lock is in front of.
   struct Shared {
     Shared(const base::Clock* clock, AnswerTable::Limits limits) : table(clock, limits) {}
@@ -94,14 +67,17 @@ class OpenAnswers {
 
   template <class Use>
   void Change(Use use);
-  async::Task<std::vector<std::uint32_t>> FindRepeated(Answer* answer);
+  async::Task<base::Result<std::vector<std::uint32_t>>> FindRepeated(AnswerTable::Mail* mail,
+                                                                     std::vector<AnswerTable::Repeat>* repeats);
   async::Task<void> AskClient(AnswerTable::Present client);
   async::Task<void> WriteNews();
   async::Task<void> WriteNewsOf(AnswerTable::News news);
 
   async::Executor executor_;
   gateway::Client* client_;
+  const base::Clock* clock_;
   OpenAnswersOptions options_;
+  base::WallTime last_date_;
   mutable base::Guarded<Shared> shared_;
   async::Notifier changed_;
   bool is_stopping_ = false;

@@ -18,7 +18,10 @@ constexpr std::size_t kRepliesBytesMax = 16u
 }  // namespace
 
 Session::Session(std::unique_ptr<net::Connection> connection, const Settings* settings, const Services* services)
-    : connection_(std::move(connection)), settings_(settings), services_(services) {
+    : connection_(std::move(connection)),
+      settings_(settings),
+      services_(services),
+      open_answers_(AnswersOf(*services)) {
   if (services_->company != nullptr) services_->company->SessionBegins();
 }
 

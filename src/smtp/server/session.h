@@ -13,8 +13,8 @@
 #include "base/result.h"
 #include "net/connection.h"
 #include "smtp/proto/command.h"
+#include "smtp/server/answer.h"
 #include "smtp/server/incoming_body.h"
-#include "smtp/server/open_answers.h"
 #include "smtp/server/settings.h"
 #include "smtp/server/transaction.h"
 
@@ -36,6 +36,8 @@ class Session {
   async::Task<void> Run();
 
  private:
+  static constexpr std::string_view kNotLookedUp = "4.3.0 The address could not be looked up, try again later";
+
   // What has to be awaited after a command line was handled.
   enum class Next : std::uint8_t { kNothing, kAskOfAddress, kFindAccounts, kData, kBdat, kAuth, kStartTls, kClose };
   enum class AccountState : std::uint8_t { kExists, kMissing, kNotKnown };
@@ -90,7 +92,7 @@ class Session {
 
   // ---- session_recipient.cc: RCPT ----
   async::Task<void> AskOfAddress();
-  async::Task<routing::Expansion> ExpandForwarded(const mail::Address* recipient);
+  async::Task<std::optional<routing::Expansion>> ExpandForwarded(const mail::Address* recipient);
   Next Consider(RcptTo&& rcpt, routing::Expansion expansion);
   bool MayTake(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool may_relay() const;
@@ -153,6 +155,7 @@ class Session {
   async::Task<base::Result<>> Rewrite(const filter::guests::Changes* changes, replog::Body* body);
 
   // ---- session_answers.cc: whether clients know that we have their mail ----
+  static Answers* AnswersOf(const Services& services);
   MailMark MarkOfMail();
   async::Task<void> LeaveOutRepeated();
   void NoteArrival();
@@ -180,6 +183,7 @@ class Session {
   std::unique_ptr<net::Connection> connection_;
   const Settings* settings_;
   const Services* services_;
+  Answers* const open_answers_;
   base::LineBuffer input_;
   std::string out_;
   std::uint32_t bad_commands_ = 0;
@@ -198,8 +202,8 @@ class Session {
   std::optional<mail::Digest> digest_;  // Since the first mail.
   std::optional<Admission::Storing> storing_;
   // Behind the connection, which they ask: they end first.
-  std::optional<OpenAnswers::Answer> answer_;  // To the mail that is being stored.
-  std::vector<OpenAnswers::Answer> answers_;   // Given, and perhaps not yet with the client.
+  std::unique_ptr<Answer> answer_;                // To the mail that is being stored.
+  std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.
 };
 
 }  // namespace smtp

@@ -7,6 +7,11 @@
 
 namespace smtp {
 
+Answers* Session::AnswersOf(const Services& services) {
+  Answers* const far = services.far_answers ? services.far_answers() : nullptr;
+  return far != nullptr ? far : services.answers;
+}
+
 // Once a mail, behind its last byte.
 MailMark Session::MarkOfMail() {
   MailMark mark;
@@ -24,7 +29,9 @@ MailMark Session::MarkOfMail() {
 
 // The recipients who have the mail, because it was accepted before and its client has sent it again.
 async::Task<void> Session::LeaveOutRepeated() {
-  const std::vector<std::uint32_t> repeated = co_await services_->answers->TakeRepeated(&*answer_);
+  const auto found = co_await answer_->TakeRepeated();
+  if (!found) co_return body_->Refuse(RefuseFor(found.error()));
+  const std::vector<std::uint32_t>& repeated = *found;
   if (repeated.empty()) co_return;
   transaction_->RemoveRecipients([&repeated](const Accepted& accepted) {
     return std::ranges::binary_search(repeated, MailMark::ChecksumOf(accepted.recipient.address));
@@ -40,7 +47,7 @@ async::Task<void> Session::LeaveOutRepeated() {
 void Session::NoteArrival() {
   // What could not be written has not arrived either.
   if (answers_.empty() || !out_.empty() || !connection_->ReceiptOfWritten().has_all) return;
-  for (OpenAnswers::Answer& answer : answers_) answer.Arrived();
+  for (const std::unique_ptr<Answer>& answer : answers_) answer->Arrived();
   answers_.clear();
 }
 

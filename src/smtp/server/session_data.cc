@@ -196,9 +196,11 @@ async::Task<void> Session::Complete() {
     }
   }
   if (!body_->refusal()) {
-    answer_.emplace(services_->answers->Begin(MarkOfMail(), connection_.get()));
+    answer_ = open_answers_->Begin(MarkOfMail(), connection_.get());
     // Before all that may have changed since it was accepted, as the room that its recipients have.
-    if (!services_->answers->IsFirst(*answer_)) co_await LeaveOutRepeated();
+    if (!answer_->IsFirst()) co_await LeaveOutRepeated();
+  }
+  if (!body_->refusal()) {
     if (inspection_ && !transaction_->recipients().empty()) co_await AwaitJudgement(&*body);
     CheckRoom(body->size_bytes());
   }
@@ -229,7 +231,7 @@ async::Task<void> Session::Complete() {
       metrics.commit_seconds->Observe(std::chrono::duration<double>(services_->clock->SteadyNow() - began).count());
     }
     Reply(250, fmt::format("2.0.0 Ok: {}", transaction_->id()));
-    answers_.push_back(*std::move(answer_));
+    answers_.push_back(std::move(answer_));
   }
   ResetTransaction();
   // When the node stops, the session ends at its next wait: a client that is not told by then sends the mail again.
@@ -260,6 +262,7 @@ void Session::CheckHeader(const replog::Body& body) {
 }
 
 async::Task<base::Result<>> Session::Store(replog::Body body, base::SteadyTime began) {
+  if (!answer_->MayBeStored()) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
   const std::uint64_t size_bytes = body.size_bytes();
   std::string header;  // For the notice, which is written when the mail is stored.
   if (!transaction_->expanded().empty()) {
@@ -343,7 +346,7 @@ void Session::LogDirectDeliveries(base::SteadyTime began) const {
 async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::DeliveryTarget> targets, replog::Body body) {
   store::Delivery delivery;
   delivery.cls = transaction_->cls();
-  delivery.internal_date = services_->clock->WallNow();
+  delivery.internal_date = answer_->date() ? *answer_->date() : services_->clock->WallNow();
   delivery.targets = std::move(targets);
   delivery.body = std::move(body);
   store::DeliveryOrigin origin{.mail_id = transaction_->id(),
@@ -360,8 +363,9 @@ async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::Delivery
 }
 
 async::Task<base::Result<>> Session::EnqueueMail(replog::Body body) {
-  ASSIGN_OR_CO_RETURN(const queue::QueueId id,
-                      co_await services_->mail->Enqueue(MakeEnvelope(), std::move(body), answer_->EncodedMark()));
+  ASSIGN_OR_CO_RETURN(
+      const queue::QueueId id,
+      co_await services_->mail->Enqueue(MakeEnvelope(), std::move(body), answer_->EncodedMark(), answer_->date()));
   answer_->Stored(id.partition, id.index);
   co_return base::Result<>();
 }

@@ -123,15 +123,17 @@ async::Task<void> Session::AskOfAddress() {
     co_await TakeRelease(std::move(rcpt));
     co_return;
   }
-  routing::Expansion expansion = co_await ExpandForwarded(&rcpt.recipient);
-  if (Consider(std::move(rcpt), std::move(expansion)) == Next::kFindAccounts) co_await FindAccounts();
+  std::optional<routing::Expansion> expansion = co_await ExpandForwarded(&rcpt.recipient);
+  if (!expansion) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
+  if (Consider(std::move(rcpt), *std::move(expansion)) == Next::kFindAccounts) co_await FindAccounts();
 }
 
-// A notice for forwarded mail goes on to who has sent that.
-async::Task<routing::Expansion> Session::ExpandForwarded(const mail::Address* recipient) {
+// A notice for forwarded mail goes on to who has sent that. Nothing: that is not known now.
+async::Task<std::optional<routing::Expansion>> Session::ExpandForwarded(const mail::Address* recipient) {
   std::optional<base::Result<mail::Address>> original;
   if (services_->original_sender) original = co_await services_->original_sender(*recipient);
   if (!original.has_value()) co_return services_->addresses->Resolve(*recipient);
+  if (!*original && original->error().code() == base::Errc::kBusy) co_return std::nullopt;
   if (!*original) co_return routing::Expansion{.outcome = routing::Outcome::kUnknown};
   routing::Expansion expansion = services_->addresses->Resolve(**original);
   if (expansion.outcome == routing::Outcome::kNotOurs) expansion.outcome = routing::Outcome::kResolved;
@@ -236,7 +238,7 @@ async::Task<void> Session::FindAccounts() {
     AccountState state = AccountState::kExists;
     if (wanted[i].is_local()) state = co_await LookUp(&wanted[i].account);
     if (state == AccountState::kNotKnown) {
-      RefuseRecipient(pending.rcpt, 451, "4.3.0 The address could not be looked up, try again later");
+      RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
       co_return;
     }
     if (state == AccountState::kExists) {

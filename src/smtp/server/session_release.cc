@@ -25,6 +25,7 @@ async::Task<void> Session::TakeRelease(RcptTo rcpt) {
     co_return;
   }
   if (const auto found = co_await services_->check_release(rcpt.recipient); !found) {
+    if (found.error().code() == base::Errc::kBusy) co_return RefuseRecipient(rcpt, 451, kNotLookedUp);
     RefuseRecipient(rcpt, 550, "5.7.1 " + found.error().message());
     co_return;
   }

@@ -88,18 +88,20 @@ struct Services {
   // with.
   std::shared_ptr<const routing::AddressBook> addresses;
   gateway::Client* mail = nullptr;
-  OpenAnswers* answers = nullptr;
+  Answers* answers = nullptr;
+  // Those of the node that serves, while this one is a front of it: they count for a session that begins then.
+  std::function<Answers*()> far_answers{};
   filter::Judge* judge = nullptr;             // Of the sessions' thread.
   RecipientCheck* recipient_check = nullptr;  // Null: the recipients of relay domains are not asked for.
   // Who gets a notice for a sender's address, which may be an alias; at least one. Null: the address itself.
   std::function<async::Task<std::vector<mail::Recipient>>(std::string address)> notice_recipients{};
   // Whose notices come to this recipient, a sender that forwarded mail has got here. Nothing: it is none. An error: it
-  // only looks like one. Asked of what begins as such a sender does. Null: it never is.
+  // only looks like one; kBusy: that is not known now. Asked of what begins as such a sender does. Null: it never is.
   std::function<async::Task<std::optional<base::Result<mail::Address>>>(mail::Address recipient)> original_sender{};
   // Whether accounts have this domain though it is not served here: a mistake of the operator's. Null: it never is.
   std::function<bool(const std::string& domain)> is_lost_domain{};
-  // Whether a mail to this release address would let something through (deliver::held::Releases::Check). Null: no
-  // address is one.
+  // Whether a mail to this release address would let something through (deliver::held::Releases::Check); kBusy: that is
+  // not known now. Null: no address is one.
   std::function<async::Task<base::Result<>>(mail::Address address)> check_release{};
   auth::Authenticator* authenticator = nullptr;
   SubmissionLimit* submission_limit = nullptr;

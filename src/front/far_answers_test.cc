@@ -1,0 +1,125 @@
+// A mail that its client sends again is there once, and one that only looks the same is there too, whichever nodes the
+// two come to.
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "front/testing.h"
+
+namespace front {
+namespace {
+
+using smtp::kAlice;
+using smtp::kBob;
+using ::testing::StartsWith;
+
+const std::string kAlarm = "Subject: Motion\r\n\r\nMotion at the door.\r\n";
+
+// For one recipient a mail goes directly, for these two through the queue.
+class MailsAtFronts : public ::testing::TestWithParam<std::vector<std::string_view>> {
+ protected:
+  void SendAndLeave(std::size_t node) {
+    smtp::TestClient& client = cluster_.Connect(node);
+    EXPECT_THAT(client.SendMail(GetParam(), kAlarm), StartsWith("250"));
+    client.HangUp();
+    cluster_.bed().Join();
+  }
+  // Up to the final dot, from which on front 1 gets only so many more writes through.
+  smtp::TestClient& SendAtFrontThatFails(std::size_t writes) {
+    smtp::TestClient& client = cluster_.Connect(1);
+    client.BeginData(GetParam());
+    pipe().writes_max[1] = pipe().writes[1] + writes;
+    client.Send(kAlarm + ".\r\n");
+    return client;
+  }
+  cluster::member::Pipe& pipe() { return *cluster_.node(1).pipe; }
+  std::size_t Copies() { return cluster_.bed().Mails(kAlice).size() + cluster_.bed().Queued().size(); }
+
+  TestCluster cluster_;
+};
+
+TEST_P(MailsAtFronts, AreOneWhileTheAnswerIsLostAndTwoOnceItHasArrived) {
+  std::size_t copies = 0;
+  for (const std::size_t first : {0U, 1U}) {
+    for (const std::size_t again : {0U, 1U, 2U}) {
+      SCOPED_TRACE(fmt::format("at node {}, then at node {}", first, again));
+      smtp::TestClient& client = cluster_.Connect(first);
+      client.BeginData(GetParam());
+      client.Send(kAlarm + ".\r\n");
+      client.HangUp();
+      SendAndLeave(again);
+      EXPECT_EQ(Copies(), ++copies);
+      SendAndLeave(2);
+      EXPECT_EQ(Copies(), ++copies);
+    }
+  }
+}
+
+TEST_P(MailsAtFronts, AreTwoWhileTheFirstClientIsStillThere) {
+  smtp::TestClient& first = cluster_.Connect(1);
+  EXPECT_THAT(first.SendMail(GetParam(), kAlarm), StartsWith("250"));
+  cluster_.bed().Advance(std::chrono::seconds(10));
+  EXPECT_THAT(cluster_.Connect(2).SendMail(GetParam(), kAlarm), StartsWith("250"));
+  EXPECT_EQ(Copies(), 2U);
+}
+
+TEST_P(MailsAtFronts, AreTwoFromAClientThatSendsBothAndLeaves) {
+  smtp::TestClient& client = cluster_.Connect(1);
+  std::string one = "MAIL FROM:<camera@remote.test>\r\n";
+  for (const std::string_view recipient : GetParam()) one += fmt::format("RCPT TO:<{}>\r\n", recipient);
+  one += fmt::format("BDAT {} LAST\r\n{}", kAlarm.size(), kAlarm);
+  client.Ask("EHLO camera.remote.test");
+  client.Send(one + one);
+  client.HangUp();
+  cluster_.bed().Join();
+  EXPECT_EQ(Copies(), 2U);
+}
+
+TEST_P(MailsAtFronts, AreOneIfTheFrontDiesBeforeItTellsThatItHasStoredIt) {
+  smtp::TestClient& client = SendAtFrontThatFails(1);
+  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
+  pipe().Break();
+  client.HangUp();
+  SendAndLeave(2);
+  EXPECT_EQ(Copies(), 1U);
+  SendAndLeave(2);
+  EXPECT_EQ(Copies(), 2U);
+}
+
+// The answer to the earlier one is still open in its partition, and must not be taken for that of the later one.
+TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
+  cluster_.Follow(1);
+  cluster_.Run(cluster_.bed().answers().GiveUp());
+  SendAndLeave(1);
+  ASSERT_TRUE(cluster_.Until([&] { return pipe().unread[1].empty(); }));
+  const std::size_t heard = pipe().writes_max[0] = pipe().writes[0];
+  smtp::TestClient& client = SendAtFrontThatFails(1);
+  ASSERT_TRUE(cluster_.Until([&] { return pipe().writes[0] > heard; }));
+  pipe().Break();
+  EXPECT_THAT(client.ReadReply(), StartsWith("451"));
+  client.HangUp();
+  SendAndLeave(2);
+  EXPECT_EQ(Copies(), 2U);
+}
+
+INSTANTIATE_TEST_SUITE_P(DirectAndQueued, MailsAtFronts,
+                         ::testing::Values(std::vector{kAlice}, std::vector{kAlice, kBob}));
+
+TEST(FarAnswers, AMailIsNotStoredOnceTheNodeThatServesHasGone) {
+  TestCluster cluster;
+  cluster.Follow(1);
+  const auto answer = cluster.front(1).answers()->Begin({.digest = {}, .recipients = {7}}, nullptr);
+  ASSERT_TRUE(cluster.Run(answer->TakeRepeated()).has_value());
+  EXPECT_TRUE(answer->MayBeStored());
+  cluster.node(1).pipe->Break();
+  ASSERT_TRUE(cluster.Until([&] { return !cluster.node(1).graces.empty(); }));
+  cluster.Follow(1);
+  EXPECT_FALSE(answer->MayBeStored());
+}
+
+}  // namespace
+}  // namespace front

@@ -1,0 +1,78 @@
+#include "front/far_mails.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace front {
+namespace {
+
+async::Task<net::Receipt> AskFront(std::shared_ptr<Talk> talk, std::uint64_t mail) {
+  using Peer = net::Receipt::Peer;
+  const std::optional<word::Receipt> said = co_await talk->Ask<word::Receipt>(word::AskReceipt{mail});
+  if (!said || said->is_gone) co_return net::Receipt{.has_all = false, .peer = Peer::kGone};
+  co_return net::Receipt{.has_all = said->has_all, .peer = said->is_leaving ? Peer::kLeaving : Peer::kThere};
+}
+
+}  // namespace
+
+FarMails::FarMails(std::shared_ptr<Talk> talk, smtp::OpenAnswers* answers, gateway::Client* mail)
+    : talk_(std::move(talk)), answers_(answers), mail_(mail), finding_(mail->home(), "mails of a front") {}
+
+bool FarMails::Take(const word::Begin& begin, std::uint64_t question) {
+  std::optional<smtp::MailMark> mark = smtp::MailMark::Decode(begin.mark);
+  if (!mark || mails_.contains(begin.mail)) return false;
+  const auto ask = [talk = talk_, mail = begin.mail] { return AskFront(talk, mail); };
+  const std::shared_ptr<smtp::Answer> answer =
+      answers_->BeginFar(*std::move(mark), {.node = talk_.get(), .connection = begin.connection, .ask = ask});
+  mails_[begin.mail].answer = answer;
+  if (answer->IsFirst()) {
+    talk_->Say(word::Begun{.date = *answer->date(), .repeated = {}}, question);
+  } else {
+    finding_.Spawn(FindRepeated(answer, question));
+  }
+  return true;
+}
+
+async::Task<void> FarMails::FindRepeated(std::shared_ptr<smtp::Answer> answer, std::uint64_t question) {
+  auto repeated = co_await answer->TakeRepeated();
+  if (!repeated) co_return talk_->Close();
+  talk_->Say(word::Begun{.date = *answer->date(), .repeated = *std::move(repeated)}, question);
+}
+
+// A number that is not known is of a mail that began with the node that served before.
+void FarMails::Take(const word::Stored& stored) {
+  const auto found = mails_.find(stored.mail);
+  if (found == mails_.end()) return;
+  found->second.answer->Stored(stored.partition, stored.entry);
+  found->second.is_stored = true;
+}
+
+void FarMails::Take(const word::Arrived& arrived) {
+  if (const auto found = mails_.find(arrived.mail); found != mails_.end()) found->second.answer->Arrived();
+}
+
+async::Task<void> FarMails::End(bool looks_up) {
+  co_await finding_.Stop();
+  std::erase_if(mails_, [](const auto& row) { return row.second.is_stored; });
+  if (looks_up && !mails_.empty()) co_await LookUpUntold();
+  mails_.clear();
+}
+
+// What cannot be found out counts as not stored: then the mail may be there twice, and is never missing.
+async::Task<void> FarMails::LookUpUntold() {
+  const auto open = co_await mail_->SettledOpenAnswers();
+  if (!open) co_return;
+  std::multimap<base::WallTime, const replog::OpenAnswer*> by_date;
+  for (const replog::OpenAnswer& answer : *open) by_date.emplace(answer.accepted, &answer);
+  for (const auto& [number, mail] : mails_) {
+    const auto [begin, end] = by_date.equal_range(*mail.answer->date());
+    const std::string mark = mail.answer->EncodedMark();
+    const auto found = std::find_if(begin, end, [&mark](const auto& row) { return row.second->mark == mark; });
+    if (found != end) mail.answer->Stored(found->second->partition, found->second->index);
+  }
+}
+
+}  // namespace front

@@ -1,0 +1,205 @@
+#include "front/front.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+#include <variant>
+
+#include "async/deadline.h"
+#include "base/log.h"
+#include "filter/sender/dmarc_counts.h"
+#include "gateway/wire.h"
+
+namespace front {
+
+using async::Task;
+using base::Result;
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+namespace {
+
+// A node of an older version refuses each time, and says so in its log.
+constexpr milliseconds kPauseMax{60'000};
+constexpr milliseconds kBetweenLooks{100};
+constexpr std::uint32_t kLooksBetweenCounts = 10;
+constexpr std::size_t kCountsBytesMax = 16u << 20;
+// For the sessions to notice that they have ended, and for the other side to take the last words.
+constexpr milliseconds kLastWordsMax{100};
+
+}  // namespace
+
+Front::Front(World world)
+    : world_(std::move(world)),
+      answers_(world_.parts.executor),
+      left_(world_.parts.executor),
+      running_(world_.parts.executor, "front") {}
+
+Task<void> Front::Run() {
+  for (milliseconds pause = world_.pause;;) {
+    co_await async::Sleep(pause);
+    if (is_withdrawn_) continue;
+    auto home = co_await world_.reach();
+    const bool is_refused = !home && home.error().code() != base::Errc::kBusy;
+    pause = is_refused ? std::min(2 * pause, kPauseMax) : world_.pause;
+    if (home && is_withdrawn_) home->session->Close();
+    if (home && !is_withdrawn_) co_await Follow(*std::move(home));
+  }
+}
+
+// Never cancelled: Stop() waits for its end first.
+Task<void> Front::Follow(cluster::member::Reached home) {
+  talk_ = std::make_shared<Talk>(world_.parts.executor, std::move(home.session), std::move(home.said));
+  answers_.SetTalk(talk_);
+  is_leaving_ = false;
+  async::TaskGroup beside(world_.parts.executor, "beside a front");
+  beside.Spawn(talk_->KeepWriting());
+  while (std::optional<Talk::Heard> heard = co_await talk_->Next()) {
+    const Result<> taken = co_await Take(*std::move(heard), &beside);
+    if (taken) continue;
+    base::LogWarning("cluster_front_trouble", {{"why", taken.error().message()}});
+    talk_->Close();
+  }
+  is_leaving_ = true;
+  takes_clients_ = false;
+  answers_.SetTalk(nullptr);
+  if (follows_.exchange(false)) {
+    co_await world_.end_sessions({});
+    world_.parts.mail->SetFront(std::nullopt);
+    base::LogInfo("cluster_front_ended", {});
+  }
+  co_await beside.Stop();
+  talk_ = nullptr;
+  left_.NotifyAll();
+}
+
+// ---- What the node that serves says ----
+
+Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
+  if (auto* const load = std::get_if<word::Load>(&heard.word)) {
+    co_await TakeLoad(std::move(*load), beside);
+  } else if (const auto* const asked = std::get_if<word::AskReceipt>(&heard.word)) {
+    beside->Spawn(TellReceipt(asked->mail, heard.question));
+  } else if (const auto* const leave = std::get_if<word::Leave>(&heard.word)) {
+    is_leaving_ = true;
+    takes_clients_ = false;
+    beside->Spawn(Leave(milliseconds(leave->grace_ms)));
+  } else if (world_.parts.teacher != nullptr) {
+    co_return co_await Learn(std::move(heard.word));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> Front::Learn(Word word) {
+  const Parts& parts = world_.parts;
+  if (const auto* const fact = std::get_if<word::Fact>(&word)) {
+    // That an account is stopped, the node that serves tells.
+    CO_RETURN_IF_ERROR(parts.senders->Repeat(fact->bytes));
+  } else if (auto* const lesson = std::get_if<word::Lesson>(&word)) {
+    co_await parts.teacher->Repeat(std::move(lesson->mail), lesson->is_spam, std::move(lesson->account));
+  } else if (auto* const model = std::get_if<word::Model>(&word)) {
+    CO_RETURN_IF_ERROR(co_await parts.teacher->Adopt(std::move(model->bytes)));
+  } else {
+    co_return gateway::wire::Unreadable();
+  }
+  co_return Result<>();
+}
+
+Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
+  if (!follows()) co_await world_.prepare();
+  if (!follows() && is_leaving_) co_return;
+  queue_load_ = {.backlog = milliseconds(load.backlog_ms), .suspect_wait = load.suspect_wait_permille / 1000.0};
+  world_.parts.mail->SetFront(std::move(load.admissions));
+  if (!follows_.exchange(true)) {
+    // What this node has counted so far it has read from the volume, where the node that serves has it too.
+    world_.parts.tally->Take();
+    beside->Spawn(Watch());
+    base::LogInfo("cluster_front_begun", {});
+  }
+  Reconsider();
+}
+
+Task<void> Front::TellReceipt(std::uint64_t mail, std::uint64_t question) {
+  const word::Receipt receipt = co_await answers_.ReceiptOf(mail);
+  talk_->Say(receipt, question);
+}
+
+// ---- While it follows ----
+
+Task<void> Front::Watch() {
+  for (std::uint32_t looks = 1;; ++looks) {
+    co_await async::Sleep(kBetweenLooks);
+    Reconsider();
+    if (looks % kLooksBetweenCounts == 0) TellCounts();
+  }
+}
+
+void Front::Reconsider() {
+  takes_clients_ = !is_leaving_ && world_.is_fit() && world_.parts.mail->Admit(mffs::Stream::kTransit, 0).has_value();
+}
+
+void Front::Tell(const Word& word) {
+  if (follows()) talk_->Say(word);
+}
+
+void Front::TellCounts() {
+  if (!follows()) return;
+  const filter::sender::DmarcDomains counted = world_.parts.tally->Take();
+  if (counted.empty()) return;
+  word::DmarcCounts counts;
+  filter::sender::EncodeCounts(counted, kCountsBytesMax, &counts.bytes);
+  talk_->Say(std::move(counts));
+}
+
+Task<Result<>> Front::CheckRelease(mail::Address address) {
+  CO_RETURN_IF_ERROR(co_await AskOfAddress({.is_release = true, .address = address.ToString()}));
+  co_return Result<>();
+}
+
+Task<std::optional<Result<mail::Address>>> Front::OriginalSender(mail::Address recipient) {
+  auto said = co_await AskOfAddress({.is_release = false, .address = recipient.ToString()});
+  if (!said) co_return Result<mail::Address>(std::move(said).error());
+  if (!*said) co_return std::nullopt;
+  co_return mail::Address::Parse(**said, mail::kStoredAddress);
+}
+
+Task<Result<std::optional<std::string>>> Front::AskOfAddress(word::AskOfAddress question) {
+  const std::shared_ptr<Talk> talk = talk_;
+  std::optional<word::AddressSaid> said;
+  if (talk != nullptr) said = co_await talk->Ask<word::AddressSaid>(std::move(question));
+  if (!said) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
+  co_return std::move(said->original_sender);
+}
+
+// ---- The end ----
+
+// An answer whose end the node that serves does not hear of is in doubt.
+Task<void> Front::Leave(milliseconds grace) {
+  if (follows()) co_await world_.end_sessions(grace);
+  const auto end = steady_clock::now() + kLastWordsMax;
+  do {
+    co_await async::Sleep(milliseconds(1));
+  } while (answers_.HasOpen() && steady_clock::now() < end);
+  TellCounts();
+  talk_->Finish();
+}
+
+Task<void> Front::Withdraw() {
+  is_withdrawn_ = true;
+  if (talk_ == nullptr) co_return;
+  is_leaving_ = true;
+  takes_clients_ = false;
+  TellCounts();
+  talk_->Finish();
+  co_await left_.WaitFor(kLastWordsMax);
+  if (talk_ != nullptr) talk_->Close();
+  while (talk_ != nullptr) co_await left_.Wait();
+}
+
+Task<void> Front::Stop() {
+  is_stopping_ = true;
+  co_await Withdraw();
+  co_await running_.Stop();
+}
+
+}  // namespace front

@@ -1,0 +1,93 @@
+// Front: a node's part in taking mail while another one serves. docs/decisions/0090-fronts.md
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "async/asio.h"
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "base/result.h"
+#include "cluster/member/passing.h"
+#include "front/far_answers.h"
+#include "front/parts.h"
+#include "front/talk.h"
+#include "mail/address.h"
+
+namespace front {
+
+// It follows the node that serves, whichever that is: it gets what the filter knows there, and tells what is learned
+// here. While it follows, sessions of SMTP can run on this node, and their mail goes from here to its partitions. When
+// that ends, so do they.
+//
+// Thread: the engine's, but where said. Stop() before destruction: when no session is left, and while their threads
+// run.
+class Front {
+ public:
+  struct World {
+    Parts parts;
+    // A conversation with the node that serves. Errors: kBusy (no other node does); else it has refused.
+    std::function<async::Task<base::Result<cluster::member::Reached>>()> reach;
+    // Whatever else sessions need, before the first one.
+    std::function<async::Task<void>()> prepare;
+    // Whether nothing is wrong with this node itself.
+    std::function<bool()> is_fit;
+    // Those that bring mail may go on for so long.
+    std::function<async::Task<void>(std::chrono::milliseconds grace)> end_sessions;
+    // Before it looks for a node that serves: a take-over has the processors to itself.
+    std::chrono::milliseconds pause{1000};
+  };
+  explicit Front(World world);
+
+  void Start() { running_.Spawn(Run()); }
+  // This node is about to serve. Returns when it follows no other, and it does not until Resume().
+  async::Task<void> Withdraw();
+  void Resume() { is_withdrawn_ = is_stopping_; }
+  async::Task<void> Stop();
+
+  // ---- On any thread ----
+  bool follows() const { return follows_.load(std::memory_order_relaxed); }
+  // Whether new clients are to be served here. If not, they are better off with the node that serves.
+  bool takes_clients() const { return takes_clients_.load(std::memory_order_relaxed); }
+  smtp::Answers* answers() { return &answers_; }
+
+  // ---- While it follows ----
+  // What was learned here.
+  void Tell(const Word& word);
+  const QueueLoad& queue_load() const { return queue_load_; }
+  // As those of smtp::Services.
+  async::Task<base::Result<>> CheckRelease(mail::Address address);
+  async::Task<std::optional<base::Result<mail::Address>>> OriginalSender(mail::Address recipient);
+
+ private:
+  async::Task<void> Run();
+  async::Task<void> Follow(cluster::member::Reached home);
+  async::Task<base::Result<>> Take(Talk::Heard heard, async::TaskGroup* beside);
+  async::Task<base::Result<>> Learn(Word word);
+  async::Task<void> TakeLoad(word::Load load, async::TaskGroup* beside);
+  async::Task<void> TellReceipt(std::uint64_t mail, std::uint64_t question);
+  async::Task<void> Watch();
+  void Reconsider();
+  void TellCounts();
+  async::Task<void> Leave(std::chrono::milliseconds grace);
+  async::Task<base::Result<std::optional<std::string>>> AskOfAddress(word::AskOfAddress question);
+
+  const World world_;
+  FarAnswers answers_;
+  std::shared_ptr<Talk> talk_;  // Null: there is none.
+  QueueLoad queue_load_;
+  std::atomic<bool> follows_{false};
+  std::atomic<bool> takes_clients_{false};
+  bool is_leaving_ = false;
+  bool is_withdrawn_ = false;
+  bool is_stopping_ = false;
+  async::Notifier left_;
+  async::TaskGroup running_;
+};
+
+}  // namespace front

@@ -1,0 +1,105 @@
+// What a front and the node that serves say to each other. docs/format/fronts.md
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "replog/types.h"
+
+namespace front {
+
+namespace word {
+
+// ---- A front's mails, by numbers of its own: the calls of smtp::Answer ----
+
+struct Begin {
+  std::uint64_t mail = 0;
+  std::uint64_t connection = 0;  // Equal for two mails that came by the same one.
+  std::string mark;
+};
+struct Begun {
+  base::WallTime date;
+  std::vector<std::uint32_t> repeated;
+};
+struct Stored {
+  std::uint64_t mail = 0;
+  replog::PartitionId partition;
+  replog::Index entry;
+};
+struct Arrived {
+  std::uint64_t mail = 0;
+};
+struct End {
+  std::uint64_t mail = 0;
+};
+// Of the node that serves, when an equal mail comes. The answer is a net::Receipt.
+struct AskReceipt {
+  std::uint64_t mail = 0;
+};
+struct Receipt {
+  bool has_all = false;
+  bool is_leaving = false;
+  bool is_gone = false;
+};
+
+// ---- Recipients that only the secrets of the node that serves explain ----
+
+struct AskOfAddress {
+  bool is_release = false;  // Else it looks like the sender of forwarded mail.
+  std::string address;
+};
+struct AddressSaid {
+  base::Result<std::optional<std::string>> original_sender;
+};
+
+// ---- What the filter knows ----
+
+struct Model {
+  std::string bytes;
+};
+struct Lesson {
+  std::string mail;
+  bool is_spam = false;
+  std::string account;
+};
+struct Fact {
+  std::string bytes;  // filter/known_facts.h
+};
+struct DmarcCounts {
+  std::string bytes;
+};
+
+// ---- The node that serves ----
+
+// The first one also says that the front has all that it needs.
+struct Load {
+  std::vector<base::Result<>> admissions;
+  std::uint32_t backlog_ms = 0;
+  std::uint32_t suspect_wait_permille = 0;
+};
+// It is about to hand over.
+struct Leave {
+  std::uint32_t grace_ms = 0;
+};
+
+}  // namespace word
+
+// A word's number is its place here: never put one between others.
+using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
+                          word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
+                          word::DmarcCounts, word::Load, word::Leave>;
+
+// Whether it answers a question.
+bool IsReply(const Word& word);
+
+std::string Encode(const Word& word);
+// Of hostile bytes. Errors: kUnsupported.
+base::Result<Word> DecodeWord(std::string_view bytes);
+
+}  // namespace front

@@ -1,0 +1,74 @@
+#include "front/words.h"
+
+#include <limits>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "filter/known_facts.h"
+
+namespace front {
+namespace {
+
+using namespace std::string_literals;
+using filter::Encode;
+using front::Encode;
+
+// Nodes of two versions talk to each other: these bytes stay.
+const std::vector<std::pair<Word, std::string>> kWords = {
+    {word::Begin{1, 2, "m"}, "\0\1\2\1m"s},
+    {word::Begun{base::WallTimeOf(3), {4, 5}}, "\1\3\0\0\0\0\0\0\0\2\4\5"s},
+    {word::Stored{1, replog::PartitionId(2), replog::Index(3)}, "\2\1\2\3"s},
+    {word::Arrived{1}, "\3\1"s},
+    {word::End{1}, "\4\1"s},
+    {word::AskReceipt{1}, "\5\1"s},
+    {word::Receipt{true, true, false}, "\6\1\1\0"s},
+    {word::AskOfAddress{true, "x"}, "\7\1\1x"s},
+    {word::AddressSaid{"x"}, "\10\1\1\1x"s},
+    {word::Model{"x"}, "\11\1x"s},
+    {word::Lesson{"x", true, "y"}, "\12\1x\1\1y"s},
+    {word::Fact{"x"}, "\13\1x"s},
+    {word::DmarcCounts{"x"}, "\14\1x"s},
+    {word::Load{{{}, {}}, 3, 4}, "\15\2\1\1\3\4"s},
+    {word::Leave{5}, "\16\5"s},
+};
+
+const std::vector<std::pair<filter::Fact, std::string>> kFacts = {
+    {filter::fact::Outcome{{"i", "h", "d"}, true, 2}, "\0\1i\1h\1d\1\0\0\0\x40"s},
+    {filter::fact::Sent{"u", {"x", "y"}, 0, true}, "\1\1u\2\1x\1y\0\0\0\0\1"s},
+    {filter::fact::UnknownRecipient{"u", true}, "\2\1u\1"s},
+    {filter::fact::Trusted{"u", 7}, "\3\1u\7"s},
+    {filter::fact::Lists{"x"}, "\4\1x"s},
+    {filter::fact::Table{2, "x"}, "\5\2\1x"s},
+};
+
+template <class Value>
+void ExpectBytes(const std::vector<std::pair<Value, std::string>>& rows, auto decode) {
+  EXPECT_EQ(rows.size(), std::variant_size_v<Value>);
+  for (const auto& [value, bytes] : rows) {
+    SCOPED_TRACE(value.index());
+    EXPECT_EQ(Encode(value), bytes);
+    EXPECT_EQ(Encode(decode(bytes).value()), bytes);
+    for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(decode(bytes.substr(0, size)).has_value());
+    EXPECT_FALSE(decode(bytes + '\0').has_value());
+  }
+  EXPECT_FALSE(decode(std::string(1, static_cast<char>(rows.size()))).has_value());
+}
+
+TEST(Words, KeepTheirBytesAndAreReadOnlyWhole) {
+  ExpectBytes(kWords, DecodeWord);
+}
+
+TEST(Facts, KeepTheirBytesAndAreReadOnlyWhole) {
+  ExpectBytes(kFacts, filter::DecodeFact);
+}
+
+TEST(Facts, HaveNoWeightThatWouldSpoilATable) {
+  for (const float weight : {-1.0F, 1e9F, std::numeric_limits<float>::quiet_NaN()}) {
+    EXPECT_FALSE(filter::DecodeFact(filter::Encode(filter::fact::Outcome{{}, true, weight})).has_value());
+  }
+}
+
+}  // namespace
+}  // namespace front

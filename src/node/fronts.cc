@@ -1,0 +1,142 @@
+#include "node/fronts.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "async/deadline.h"
+#include "async/hop.h"
+#include "async/side_by_side.h"
+#include "front/front.h"
+#include "front/home.h"
+#include "node/admission.h"
+#include "node/cluster.h"
+#include "node/known_senders.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+using async::Task;
+using base::Result;
+using cluster::member::PeerSession;
+
+front::Parts PartsOf(Node::Parts* parts) {
+  return {.executor = parts->executor(),
+          .mail = parts->mail.get(),
+          .teacher = parts->teacher.get(),
+          .senders = parts->known_senders.get(),
+          .tally = &parts->dmarc_tally};
+}
+
+Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
+  const base::Error none(base::Errc::kBusy, "no other node serves");
+  if (!parts->cluster->IsHosting()) co_return base::Error(none);
+  ASSIGN_OR_CO_RETURN(cluster::member::Reached reached,
+                      co_await parts->cluster->Reach({.protocol = cluster::member::kFrontProtocol, .address = {}}, {}));
+  if (reached.session == nullptr) co_return base::Error(none);
+  co_return reached;
+}
+
+Task<void> PrepareForSessions(Node::Parts* parts) {
+  co_await parts->shared_config->AwaitInForce();
+  parts->lost_domains->Search(parts->config.domains);
+}
+
+// The parts of a large mail are written here before it travels.
+bool IsFit(const Node::Parts* parts) {
+  const cluster::member::Member* const member = parts->cluster->member();
+  return member != nullptr && member->IsFit() && parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
+}
+
+void MakeHome(Node::Parts* parts) {
+  parts->home = std::make_unique<front::Home>(front::Home::World{
+      .parts = PartsOf(parts),
+      .answers = parts->open_answers.get(),
+      .queue_load = [parts] { return QueueLoadOf(parts); },
+      .on_stopped = std::bind_front(NoteStopped, parts),
+      .check_release = [parts](const mail::Address& address) { return parts->held_mail->releases()->Check(address); },
+      .original_sender = [parts](const mail::Address& address) { return parts->forwarding->OriginalSender(address); }});
+  parts->cluster->SetTalker(cluster::member::kFrontProtocol, [parts](std::shared_ptr<PeerSession> session) {
+    return parts->home->Serve(std::move(session));
+  });
+}
+
+// What this node knows of an address counts only while it serves.
+template <class Answer>
+void AskHomeInstead(Node::Parts* parts, std::function<Task<Answer>(mail::Address)>* service,
+                    Task<Answer> (front::Front::*far)(mail::Address)) {
+  *service = [parts, far, own = std::move(*service)](mail::Address address) {
+    if (!parts->cluster->PassesOn()) return own(std::move(address));
+    return async::WaitOn(parts->executor(), [parts, far, address = std::move(address)]() mutable {
+      return (*parts->front.*far)(std::move(address));
+    });
+  };
+}
+
+void LetSessionsUseFront(Node::Parts* parts) {
+  smtp::Services& services = parts->smtp_services;
+  services.far_answers = [parts] { return IsFront(*parts) ? parts->front->answers() : nullptr; };
+  AskHomeInstead(parts, &services.check_release, &front::Front::CheckRelease);
+  AskHomeInstead(parts, &services.original_sender, &front::Front::OriginalSender);
+}
+
+void TellOfFact(Node::Parts* parts, std::string fact) {
+  async::PostTo(parts->executor(), [parts, word = front::Word(front::word::Fact{std::move(fact)})] {
+    parts->home->Tell(word);
+    parts->front->Tell(word);
+  });
+}
+
+}  // namespace
+
+void MakeFronts(Node::Parts* parts) {
+  parts->metrics.AddCallback("posthorn_cluster_front",
+                             "1 while this node runs sessions of SMTP beside the one that serves.",
+                             [parts] { return TakesAsFront(*parts, "smtp") ? 1.0 : 0.0; });
+  if (!MayHavePartInCluster(parts->config)) return;
+  MakeHome(parts);
+  parts->front =
+      std::make_unique<front::Front>(front::Front::World{.parts = PartsOf(parts),
+                                                         .reach = std::bind_front(ReachHome, parts),
+                                                         .prepare = std::bind_front(PrepareForSessions, parts),
+                                                         .is_fit = std::bind_front(IsFit, parts),
+                                                         .end_sessions = std::bind_front(EndOwnSessions, parts)});
+  LetSessionsUseFront(parts);
+  if (parts->known_senders) parts->known_senders->SetEcho(std::bind_front(TellOfFact, parts));
+}
+
+bool IsFront(const Node::Parts& parts) {
+  return parts.front != nullptr && parts.front->follows();
+}
+
+bool TakesAsFront(const Node::Parts& parts, std::string_view protocol) {
+  return protocol == "smtp" && parts.front != nullptr && parts.front->takes_clients();
+}
+
+void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account) {
+  if (parts->home != nullptr) parts->home->Tell(front::word::Lesson{std::string(mail), is_spam, account});
+}
+
+Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
+  constexpr std::chrono::milliseconds kBetweenLooks{2};
+  constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
+  const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
+  const auto end = std::chrono::steady_clock::now() + grace;
+  while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {
+    co_await async::Sleep(kBetweenLooks);
+  }
+  co_await parts->listeners->CloseSessions();
+}
+
+Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
+  std::vector<Task<void>> ends;
+  ends.push_back(EndOwnSessions(parts, grace));
+  if (parts->home != nullptr) ends.push_back(parts->home->Dismiss(grace));
+  return async::SideBySide(std::move(ends));
+}
+
+}  // namespace node

@@ -1,0 +1,28 @@
+// A node's part as a front, and as the node that serves fronts. docs/decisions/0090-fronts.md
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "async/asio.h"
+#include "node/node.h"
+
+namespace node {
+
+// Of a node that can come into a cluster. After the judge, held mail and forwarding were made.
+void MakeFronts(Node::Parts* parts);
+
+// On any thread.
+bool IsFront(const Node::Parts& parts);
+// Whether a new client of that protocol is served here, though another node serves.
+bool TakesAsFront(const Node::Parts& parts, std::string_view protocol);
+// The classifier has learned it.
+void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account);
+
+// Those that bring mail may go on for so long.
+async::Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace);
+// The same here and on all fronts.
+async::Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace);
+
+}  // namespace node

@@ -1,0 +1,54 @@
+// Answer: the 250 to one mail, from the mail's last byte until its client has it.
+// docs/decisions/0033-mail-that-is-sent-again.md
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "net/connection.h"
+#include "replog/types.h"
+#include "smtp/server/mail_mark.h"
+
+namespace smtp {
+
+// Without Arrived() the answer counts as lost when this ends; if nothing was stored, nothing is open.
+//
+// Thread: that of its connection, before which it ends.
+class Answer {
+ public:
+  virtual ~Answer() = default;
+
+  // Whether it is known at once that no older mail with an open answer has its digest and one of its recipients. If
+  // not, TakeRepeated() is due before the mail is stored.
+  virtual bool IsFirst() const = 0;
+  // The recipients who have the mail already, since it comes again (MailMark::ChecksumOf, ascending). Its mark loses
+  // them. Waits while that is being found out. Errors: kBusy (who knows cannot be asked).
+  virtual async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() = 0;
+
+  // False: who keeps the list of open answers has gone meanwhile. The client would send the mail again, and nobody
+  // would know it.
+  virtual bool MayBeStored() const = 0;
+  // MailMark::Encode, of the recipients that are left to store the mail for.
+  virtual std::string EncodedMark() const = 0;
+  // That the mail's entry must have, to be found if this node dies before Stored(). Nothing: any.
+  virtual std::optional<base::WallTime> date() const = 0;
+  // It was accepted with this entry.
+  virtual void Stored(replog::PartitionId partition, replog::Index entry) = 0;
+  virtual void Arrived() = 0;
+};
+
+// Thread: any. Outlives its answers.
+class Answers {
+ public:
+  virtual ~Answers() = default;
+  // A mail has come, and is about to be stored.
+  virtual std::unique_ptr<Answer> Begin(MailMark mark, net::Connection* client) = 0;
+};
+
+}  // namespace smtp

@@ -1,0 +1,103 @@
+"""Mail comes to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
+
+import smtplib
+import socket
+import struct
+
+from cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from filter_learning_test import parcel
+from posthorn_node import message, wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_ledger import close, fetch, open_inbox
+from cluster_nodes import await_fronts, form, settle
+
+
+class FrontTest(ClusterCase):
+    @staticmethod
+    def connect(node):
+        return smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE)
+
+    def hand_in(self, node, recipients, text):
+        with self.connect(node) as client:
+            self.assertEqual(client.sendmail("you@example.org", recipients, text), {})
+
+    @staticmethod
+    def subjects(node, account=ALICE, mailbox="INBOX"):
+        client, _ = open_inbox(node, account)
+        try:
+            return [subject for subject, _ in fetch(client).values()] if client.select(mailbox)[0] == "OK" else []
+        finally:
+            close(client)
+
+    def send_and_read_no_answer(self, node, home, recipients, subject):
+        """Returns the connection when the mail is there."""
+        client = self.connect(node)
+        self.addCleanup(client.close)
+        client.ehlo()
+        client.mail("you@example.org")
+        for recipient in recipients:
+            client.rcpt(recipient)
+        client.docmd("DATA")
+        client.send(message(subject) + ".\r\n")
+        client.sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        wait_until(lambda: all(subject in self.subjects(home, one) for one in recipients), subject, PATIENCE)
+        return client
+
+    def test_they_take_mail_judge_it_alike_and_know_it_when_it_comes_again(self):
+        nodes = self.make_nodes(3)
+        nodes[2].stop()
+        self.edit(nodes[2], "dev = true", "dev = true\nsession_threads = 2")
+        nodes[2].start()
+        home = form(nodes)
+        one, other = fronts = self.without(nodes, home)
+        await_fronts(fronts)
+        self.assertIn("takes mail by SMTP", one.run("status").stdout)
+
+        large = "A line of a mail.\r\n" * 40_000
+        for node in fronts:
+            self.hand_in(node, [ALICE], message(f"direct {node.number}"))
+            self.hand_in(node, [ALICE, BOB], message(f"queued {node.number}", body=large))
+            wait_until(lambda node=node: "path=queue" in node.log() and "path=direct" in node.log(), "its log", PATIENCE)
+            with self.connect(node) as client:
+                client.ehlo()
+                client.mail("you@example.org")
+                self.assertEqual(client.rcpt("nobody@example.test")[0], 550)
+                self.assertIn(b"releases no mail", client.rcpt(f"held-10000-77-0-{'a' * 26}@example.test")[1])
+        wait_until(lambda: len(self.subjects(home)) == 4 and len(self.subjects(home, BOB)) == 2, "all mails", PATIENCE)
+        self.assertNotIn("mail_accepted", home.log())
+
+        # A click at one node counts at all.
+        self.hand_in(one, [ALICE], parcel(1))
+        client, _ = open_inbox(other, ALICE)
+        client.uid("MOVE", str(self.inbox(home)["parcel 1"]), "Junk")
+        close(client)
+        wait_until(lambda: "filter_learned" in home.log(), "that it is learned", PATIENCE)
+        for number, node in enumerate(fronts, 2):
+            self.hand_in(node, [ALICE], parcel(number))
+        self.assertEqual(self.subjects(home, mailbox="Junk"), ["parcel 1", "parcel 2", "parcel 3"])
+
+        # The answer is thrown away, or the node dies that has given it.
+        for subject, recipients in (("again", [ALICE]), ("again for two", [ALICE, BOB])):
+            self.send_and_read_no_answer(other, home, recipients, subject).close()
+            self.hand_in(one, recipients, message(subject))
+        self.send_and_read_no_answer(one, home, [ALICE], "in doubt")
+        self.kill(one, [home, other])
+        self.hand_in(other, [ALICE], message("in doubt"))
+        wait_until(lambda: other.log().count("mail_repeated") == 1, "that it was known", PATIENCE)
+        self.hand_in(other, [ALICE], message("in doubt"))
+        subjects = self.subjects(home)
+        self.assertEqual([subjects.count(subject) for subject in ("again", "again for two", "in doubt")], [1, 1, 2])
+
+        # They follow whoever serves next.
+        one.start()
+        settle(nodes)
+        home.stop()
+        next_home = settle(fronts)
+        await_fronts(self.without(fronts, next_home))
+        self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
+        self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
