@@ -28,7 +28,7 @@ from load_run import percentile
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_ledger import Ledger
-from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, form, settle
+from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, settle
 
 BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000}
 PAUSE = 0.025
@@ -115,6 +115,7 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
     """The gaps of senders and of readers. The node is back when this returns."""
     home = settle(nodes)
     victim = home if case != "follower" else nodes[nodes.index(home) - 1]
+    await_fronts([node for node in nodes if node is not home])
     ledger.nodes = [node for node in nodes if node is not victim]
     ledger.await_progress(10)
     since = time.monotonic()

@@ -8,7 +8,7 @@
 #include "async/deadline.h"
 #include "base/log.h"
 #include "filter/sender/dmarc_counts.h"
-#include "gateway/wire.h"
+#include "gateway/router.h"
 
 namespace front {
 
@@ -84,6 +84,8 @@ Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
     is_leaving_ = true;
     takes_clients_ = false;
     beside->Spawn(Leave(milliseconds(leave->grace_ms)));
+  } else if (const auto* const changed = std::get_if<word::Changed>(&heard.word)) {
+    world_.parts.router->ForgetAccounts(changed->partition);
   } else if (world_.parts.teacher != nullptr) {
     co_return co_await Learn(std::move(heard.word));
   }

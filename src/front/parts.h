@@ -15,6 +15,7 @@ namespace front {
 struct Parts {
   async::Executor executor;  // The engine's.
   gateway::Client* mail = nullptr;
+  gateway::Router* router = nullptr;
   // These two are null where a test has its own judge.
   filter::Teacher* teacher = nullptr;
   filter::KnownSenders* senders = nullptr;

@@ -41,7 +41,7 @@ struct TestNode {
     senders.SetEcho([this](std::string fact) { tell(word::Fact{std::move(fact)}); });
     tally.SetOn(true);
   }
-  Parts parts() { return {mail.home(), &mail, &teacher, &senders, &tally}; }
+  Parts parts() { return {mail.home(), &mail, &router, &teacher, &senders, &tally}; }
 
   gateway::Router router;
   gateway::Client mail;

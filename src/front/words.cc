@@ -57,6 +57,9 @@ auto FieldsOf(Of<word::Load> auto& v) {
 auto FieldsOf(Of<word::Leave> auto& v) {
   return std::tie(v.grace_ms);
 }
+auto FieldsOf(Of<word::Changed> auto& v) {
+  return std::tie(v.partition);
+}
 
 }  // namespace
 

@@ -83,6 +83,10 @@ struct Load {
   std::uint32_t backlog_ms = 0;
   std::uint32_t suspect_wait_permille = 0;
 };
+// What was heard of its accounts is believed no longer.
+struct Changed {
+  replog::PartitionId partition;
+};
 // It is about to hand over.
 struct Leave {
   std::uint32_t grace_ms = 0;
@@ -93,7 +97,7 @@ struct Leave {
 // A word's number is its place here: never put one between others.
 using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
                           word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
-                          word::DmarcCounts, word::Load, word::Leave>;
+                          word::DmarcCounts, word::Load, word::Leave, word::Changed>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

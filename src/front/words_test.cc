@@ -32,6 +32,7 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::DmarcCounts{"x"}, "\14\1x"s},
     {word::Load{{{}, {}}, 3, 4}, "\15\2\1\1\3\4"s},
     {word::Leave{5}, "\16\5"s},
+    {word::Changed{replog::PartitionId(6)}, "\17\6"s},
 };
 
 const std::vector<std::pair<filter::Fact, std::string>> kFacts = {

@@ -65,6 +65,15 @@ Task<void> Router::Stop() {
   desk_.DropUploads({});
 }
 
+void Router::ForgetAccounts(PartitionId partition) {
+  if (partition.value() < leaders_.count()) far_accounts_.Forget(partition);
+}
+
+void Router::NoteChange(PartitionId partition) {
+  ForgetAccounts(partition);
+  if (world_.on_change) world_.on_change(partition);
+}
+
 // ---- One partition ----
 
 bool Router::IsForHere(const Errand& errand) const {

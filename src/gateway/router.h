@@ -46,6 +46,8 @@ class Router {
     const base::Clock* clock = nullptr;
     Send send;
     queue::MailQueue* queue = nullptr;
+    // A call from here may have changed an account of that partition, or what room it has. May be empty.
+    std::function<void(replog::PartitionId partition)> on_change{};
   };
 
   explicit Router(World world);
@@ -53,6 +55,8 @@ class Router {
 
   Leaders& leaders() { return leaders_; }
   Desk& desk() { return desk_; }
+  // Another node has had such a change.
+  void ForgetAccounts(replog::PartitionId partition);
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
@@ -81,6 +85,13 @@ class Router {
   };
   struct Wait;
 
+  // Mail from clients is not among them: each node counts its own.
+  template <class Call>
+  static constexpr bool kChangesAccounts =
+      Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::DeliverDirectly> &&
+      !std::is_same_v<Call, call::Enqueue> && !std::is_same_v<Call, call::CloseAnswers>;
+
+  void NoteChange(replog::PartitionId partition);
   bool IsForHere(const Errand& errand) const;
   // Nothing: it is for this node by now.
   async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
@@ -121,7 +132,9 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   }
   std::optional<Leaders::Visit> visit;
   if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) visit.emplace(&leaders_, errand.partition);
-  co_return co_await Call::Make(&host_, errand.is_repeat, &arguments);
+  typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
+  if (kChangesAccounts<Call> && answer) NoteChange(errand.partition);
+  co_return answer;
 }
 
 template <class Call>
@@ -135,9 +148,8 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     for (const store::DeliveryTarget& target : delivery.targets) {
       far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
     }
-  } else if constexpr (Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::CloseAnswers> &&
-                       !std::is_same_v<Call, call::Enqueue>) {
-    far_accounts_.Forget(errand.partition);
+  } else if constexpr (kChangesAccounts<Call>) {
+    NoteChange(errand.partition);
   }
 }
 

@@ -27,6 +27,7 @@ using cluster::member::PeerSession;
 front::Parts PartsOf(Node::Parts* parts) {
   return {.executor = parts->executor(),
           .mail = parts->mail.get(),
+          .router = parts->router.get(),
           .teacher = parts->teacher.get(),
           .senders = parts->known_senders.get(),
           .tally = &parts->dmarc_tally};
@@ -119,6 +120,10 @@ bool TakesAsFront(const Node::Parts& parts, std::string_view protocol) {
 
 void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account) {
   if (parts->home != nullptr) parts->home->Tell(front::word::Lesson{std::string(mail), is_spam, account});
+}
+
+void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition) {
+  if (parts->home != nullptr) parts->home->Tell(front::word::Changed{partition});
 }
 
 Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace) {

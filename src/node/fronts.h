@@ -7,6 +7,7 @@
 
 #include "async/asio.h"
 #include "node/node.h"
+#include "replog/types.h"
 
 namespace node {
 
@@ -19,6 +20,8 @@ bool IsFront(const Node::Parts& parts);
 bool TakesAsFront(const Node::Parts& parts, std::string_view protocol);
 // The classifier has learned it.
 void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account);
+// As gateway::Router::World::on_change.
+void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition);
 
 // Those that bring mail may go on for so long.
 async::Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace);

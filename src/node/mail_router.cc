@@ -7,6 +7,7 @@
 
 #include "gateway/router.h"
 #include "node/cluster.h"
+#include "node/fronts.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -29,12 +30,14 @@ void NoteLeader(Node::Parts* parts, PartitionId partition, raft::NodeId leader, 
 
 void MakeRouter(Node::Parts* parts) {
   if (!MayHavePartInCluster(parts->config)) return;
-  parts->router = std::make_unique<gateway::Router>(gateway::Router::World{.executor = parts->executor(),
-                                                                           .log = parts->log.get(),
-                                                                           .store = parts->store.get(),
-                                                                           .clock = parts->world.clock,
-                                                                           .send = std::bind_front(SendTo, parts),
-                                                                           .queue = parts->queue.get()});
+  parts->router = std::make_unique<gateway::Router>(
+      gateway::Router::World{.executor = parts->executor(),
+                             .log = parts->log.get(),
+                             .store = parts->store.get(),
+                             .clock = parts->world.clock,
+                             .send = std::bind_front(SendTo, parts),
+                             .queue = parts->queue.get(),
+                             .on_change = std::bind_front(TellFrontsOfChange, parts)});
   if (parts->replicas != nullptr) AwaitLeaders(parts);
 }
 

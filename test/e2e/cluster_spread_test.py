@@ -12,7 +12,7 @@ from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import form, settle
+from cluster_nodes import await_fronts, form, settle
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -123,6 +123,7 @@ class SpreadTest(ClusterCase):
         nodes = self.make_cluster(5)
         home = settle(nodes)
         anywhere = self.without(nodes, home)[-1]
+        await_fronts([anywhere])
         maildir = os.path.join(self.folder, "Maildir")
         self.send(home, ALICE, "imported")
         anywhere.run("export", "maildir", ALICE, maildir)

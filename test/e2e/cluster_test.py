@@ -22,7 +22,7 @@ from remote_server import RemoteServer
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, fetch, open_inbox
-from cluster_nodes import form, map_voters, settle
+from cluster_nodes import await_fronts, form, map_voters, settle
 
 OLDER = os.environ.get("OLDER_POSTHORN")
 FAKETIME = os.environ.get("FAKETIME_LIBRARY")
@@ -44,6 +44,7 @@ class ClusterTest(ClusterCase):
 
         for _ in range(2):
             home = settle(nodes)
+            await_fronts(self.without(nodes, home))
             go_on_without(home, home.kill)
         follower = self.without(nodes, settle(nodes))[0]
         go_on_without(follower, follower.kill)
