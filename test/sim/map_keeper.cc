@@ -115,7 +115,6 @@ cluster::map::Reports MapKeeper::Report() const {
     const Member& member = leader->members().at(group);
     cluster::map::PartitionReport& report = reports.partitions[group];
     report.leader = member.id.node;
-    report.load = 1 + i % 3;
     for (const MemberId id : member.members.back().All()) {
       if (planner_.HasCaughtUp(group, id)) report.copies.push_back(id.node);
     }

@@ -8,11 +8,16 @@
 #include <utility>
 
 #include "cluster/map/balance.h"
+#include "cluster/map/partition_load.h"
+#include "cluster/map/strains.h"
 
 namespace cluster::map {
 namespace {
 
 using Copies = std::vector<NodeId>;
+
+// Of a node's strain. Beside one partition that is nearly all of it, the others would be copied for nothing.
+constexpr double kReliefMin = 0.001;
 
 bool Contains(const Copies& copies, NodeId node) {
   return std::ranges::find(copies, node) != copies.end();
@@ -33,18 +38,20 @@ struct Standing {
   PartitionId id;
   const Partition& wanted;
   const PartitionReport& now;
-  double load() const { return std::max<std::uint32_t>(now.load, 1); }
+  PartitionLoad load;
 };
 
 // One plan. Each partition moves once in it at most.
 class Round {
  public:
   Round(const UserMap& map, const Reports& reports, const PlannerOptions& options)
-      : map_(map), reports_(reports), options_(options) {
+      : map_(map), reports_(reports), options_(options), strains_(options) {
     for (const auto& [id, node] : map.nodes) LookAt(id, node);
     for (const auto& [id, partition] : map.partitions) LookAt(id, partition);
-    copies_.SetTotal(load_ * static_cast<double>(std::min(Limits::kCopiesMax, lasting_.size())));
-    leads_.SetTotal(load_);
+    const auto copies = static_cast<double>(std::min(Limits::kCopiesMax, lasting_.size()));
+    copies_.SetTotal(copies * static_cast<double>(partitions_.size()));
+    leads_.SetTotal(static_cast<double>(partitions_.size()));
+    strains_.SetTotal(copies * bytes_, copies * bytes_per_second_);
   }
 
   std::vector<Move> Run() {
@@ -56,9 +63,14 @@ class Round {
     ForEach(&Round::PartZones);
     ForEach(&Round::ReturnHome);
     ForEach(&Round::LeadAtHome);
-    while (const auto shift = BestShift(copies_, &Round::MayMoveCopy, &Round::HasRoom)) {
-      const Standing& that = *shift->partition;
-      Put(that, With(Without(that.wanted.copies, shift->from), shift->to), "a node is fuller than others");
+    Relieve(Measure::kVolume, "a node's volume is nearly full");
+    while (const auto shift = BestShift(copies_, &Round::MayEvenOut, &Round::HasRoom)) {
+      Put(*shift, "a node has more partitions than its share");
+    }
+    // While a node that has joined gets its share, the others have too much of everything.
+    if (!BestShift(copies_, &Round::MayEvenOut, &Round::IsWell)) {
+      Relieve(Measure::kMail, "a node holds far more mail than its share");
+      Relieve(Measure::kWrites, "a node gets far more new mail than its share");
     }
     for (std::uint32_t left = options_.hand_overs_max; left > 0; --left) {
       const auto shift = BestShift(leads_, &Round::MayMoveLead, &Round::IsWell);
@@ -80,17 +92,18 @@ class Round {
     if (node.state != Node::State::kActive || lost_.contains(id)) return;
     lasting_.insert(id);
     zones_.insert(node.zone);
-    if (!is_known || report->second.silent_for >= options_.doubted_after) return;
-    const NodeReport& now = report->second;
+    const NodeReport now = is_known ? report->second : NodeReport();
+    const double size = now.volume_bytes > 0 ? static_cast<double>(now.volume_bytes) : MeanVolumeBytes();
+    // Also of one that is away: else the limits of the others would rise with each restart.
+    strains_.AddNode(id, node.weight, size, now);
+    if (now.gives_up_copies) giving_up_.insert(id);
+    if (!is_known || now.silent_for >= options_.doubted_after) return;
     if (now.is_slow) {
       slow_.insert(id);
       return;
     }
-    const auto size = static_cast<double>(now.volume_bytes);
-    if (size > 0 && static_cast<double>(now.volume_used_bytes) >= options_.used_max * size) full_.insert(id);
-    const double weight = node.weight * (size > 0 ? size : MeanVolumeBytes());
-    copies_.AddNode(id, weight);
-    leads_.AddNode(id, weight);
+    copies_.AddNode(id, node.weight * size);
+    leads_.AddNode(id, node.weight * size);
   }
 
   // Of those that have told theirs.
@@ -108,13 +121,31 @@ class Round {
     const auto report = reports_.partitions.find(id);
     // Without a leader nothing can be changed.
     if (report == reports_.partitions.end() || report->second.leader == NodeId()) return;
-    const Standing& standing = partitions_.emplace_back(id, partition, report->second);
-    load_ += standing.load();
-    leads_.Add(standing.now.leader, standing.load());
+    const Standing& standing =
+        partitions_.emplace_back(id, partition, report->second, LoadAt(id, report->second.copies));
+    bytes_ += static_cast<double>(standing.load.bytes);
+    bytes_per_second_ += static_cast<double>(standing.load.bytes_per_second);
+    leads_.Add(standing.now.leader, 1);
     for (const NodeId node : partition.copies) {
-      copies_.Add(node, standing.load());
-      if (!Contains(standing.now.copies, node)) ++arrivals_[node];
+      const bool has_arrived = Contains(standing.now.copies, node);
+      copies_.Add(node, 1);
+      strains_.Add(node, standing.load, has_arrived);
+      if (!has_arrived) ++arrivals_[node];
     }
+    for (const NodeId node : standing.now.copies) {
+      if (!Contains(partition.copies, node)) giving_up_.insert(node);
+    }
+  }
+
+  // The note counts a mail for each mailbox that has it, and may be old. No copy is larger than all in its volume.
+  PartitionLoad LoadAt(PartitionId id, const Copies& holders) const {
+    PartitionLoad load = LoadOf(map_, id);
+    for (const NodeId node : holders) {
+      const auto report = reports_.nodes.find(node);
+      if (report == reports_.nodes.end() || report->second.volume_bytes == 0) continue;
+      load.bytes = std::min(load.bytes, report->second.volume_used_bytes);
+    }
+    return load;
   }
 
   // Active, heard of lately, and not slow.
@@ -122,8 +153,22 @@ class Round {
 
   bool HasRoom(NodeId node) const {
     const auto arriving = arrivals_.find(node);
-    return IsWell(node) && !full_.contains(node) &&
+    return IsWell(node) && !strains_.IsFull(node) &&
            (arriving == arrivals_.end() || arriving->second < options_.arrivals_max);
+  }
+
+  bool Fits(const Standing& that, NodeId node) const {
+    return !strains_.IsFull(node) && strains_.With(Measure::kVolume, node, that.load) <= 1;
+  }
+
+  // The worst that the node would have. With `before`, only of the measures that are more urgent than that.
+  double StrainWith(const Standing& that, NodeId node, std::optional<Measure> before = {}) const {
+    double worst = 0;
+    for (const Measure measure : kMeasures) {
+      if (measure == before) break;
+      worst = std::max(worst, strains_.With(measure, node, that.load));
+    }
+    return worst;
   }
 
   // All well nodes that should have it do, and nobody else.
@@ -146,19 +191,20 @@ class Round {
   // --- Choosing ---
 
   // Who takes a copy beside `others`. Zones come first: rather nobody for now than the wrong one for good.
-  std::optional<NodeId> TakerBeside(const Copies& others, double load) const {
+  std::optional<NodeId> TakerBeside(const Standing& that, const Copies& others) const {
     std::size_t zones_most = 0;
     for (const NodeId node : lasting_) {
-      if (!IsWell(node) || full_.contains(node) || Contains(others, node)) continue;
+      if (!IsWell(node) || !Fits(that, node) || Contains(others, node)) continue;
       zones_most = std::max(zones_most, ZonesOf(With(others, node)));
     }
-    std::optional<std::pair<double, NodeId>> best;
+    std::optional<std::tuple<double, double, NodeId>> best;
     for (const NodeId node : lasting_) {
-      if (!HasRoom(node) || Contains(others, node) || ZonesOf(With(others, node)) < zones_most) continue;
-      const std::pair candidate(copies_.Fullness(node, load), node);
+      if (!HasRoom(node) || !Fits(that, node) || Contains(others, node)) continue;
+      if (ZonesOf(With(others, node)) < zones_most) continue;
+      const std::tuple candidate(std::max(StrainWith(that, node), options_.calm), copies_.Fullness(node, 1), node);
       if (!best || candidate < *best) best = candidate;
     }
-    return best ? std::optional(best->second) : std::nullopt;
+    return best ? std::optional(std::get<NodeId>(*best)) : std::nullopt;
   }
 
   void ForEach(void (Round::*step)(const Standing&)) {
@@ -170,19 +216,22 @@ class Round {
   void Put(const Standing& that, Copies copies, std::string_view why) {
     for (const NodeId node : copies) {
       if (Contains(that.wanted.copies, node)) continue;
-      copies_.Add(node, that.load());
+      copies_.Add(node, 1);
+      strains_.Add(node, that.load, false);
       ++arrivals_[node];
     }
     for (const NodeId node : that.wanted.copies) {
-      if (!Contains(copies, node)) copies_.Add(node, -that.load());
+      if (Contains(copies, node)) continue;
+      copies_.Add(node, -1);
+      strains_.Remove(node, that.load);
     }
     moved_.insert(that.id);
     moves_.push_back({Place{that.id, that.wanted.copies, std::move(copies)}, why});
   }
 
   void Lead(const Standing& that, NodeId to, std::string_view why) {
-    leads_.Add(that.now.leader, -that.load());
-    leads_.Add(to, that.load());
+    leads_.Add(that.now.leader, -1);
+    leads_.Add(to, 1);
     moved_.insert(that.id);
     moves_.push_back({HandOver{that.id, to}, why});
   }
@@ -194,7 +243,7 @@ class Round {
     for (const NodeId node : that.wanted.copies) {
       if (!lost_.contains(node)) continue;
       const Copies others = Without(that.wanted.copies, node);
-      if (const auto taker = TakerBeside(others, that.load())) {
+      if (const auto taker = TakerBeside(that, others)) {
         return Put(that, With(others, *taker), "a node is lost");
       }
     }
@@ -203,7 +252,7 @@ class Round {
   void AddMissing(const Standing& that) {
     const Copies& copies = that.wanted.copies;
     if (copies.size() >= std::min(Limits::kCopiesMax, lasting_.size()) || !IsAtRest(that)) return;
-    if (const auto taker = TakerBeside(copies, that.load())) Put(that, With(copies, *taker), "it lacks a copy");
+    if (const auto taker = TakerBeside(that, copies)) Put(that, With(copies, *taker), "it lacks a copy");
   }
 
   // Beside one slow member the other two go on as quickly as ever.
@@ -212,7 +261,7 @@ class Round {
     if (std::ranges::count_if(that.wanted.copies, is_slow) < 2 || !IsAtRest(that)) return;
     const Copies order = LeaderLast(that);
     const Copies others = Without(that.wanted.copies, *std::ranges::find_if(order, is_slow));
-    if (const auto taker = TakerBeside(others, that.load())) Put(that, With(others, *taker), "two disks are slow");
+    if (const auto taker = TakerBeside(that, others)) Put(that, With(others, *taker), "two disks are slow");
   }
 
   void RelieveLeader(const Standing& that) {
@@ -220,7 +269,7 @@ class Round {
     std::optional<std::pair<double, NodeId>> heir;
     for (const NodeId node : that.wanted.copies) {
       if (!CanHandOver(that, node)) continue;
-      const std::pair candidate(leads_.Fullness(node, that.load()), node);
+      const std::pair candidate(leads_.Fullness(node, 1), node);
       if (!heir || candidate < *heir) heir = candidate;
     }
     if (heir) Lead(that, heir->second, "its leader is to leave");
@@ -233,7 +282,7 @@ class Round {
     for (const NodeId node : copies) {
       if (map_.nodes.at(node).state == Node::State::kActive) continue;
       const Copies others = Without(copies, node);
-      if (const auto taker = TakerBeside(others, that.load())) {
+      if (const auto taker = TakerBeside(that, others)) {
         // Of fewer than three copies this may be the only one that votes: first there must be three.
         return Put(that, With(copies.size() < Limits::kCopiesMax ? copies : others, *taker), "a node is to leave");
       }
@@ -250,7 +299,7 @@ class Round {
     if (ZonesOf(copies) >= std::min(copies.size(), zones_.size())) return;
     for (const NodeId node : LeaderLast(that)) {
       const Copies others = Without(copies, node);
-      const auto taker = TakerBeside(others, that.load());
+      const auto taker = TakerBeside(that, others);
       if (!taker || !MayMoveCopy(that, node, *taker)) continue;
       const Copies after = With(others, *taker);
       if (ZonesOf(after) > ZonesOf(copies)) return Put(that, after, "two copies are in one zone");
@@ -288,6 +337,10 @@ class Round {
     NodeId to;
   };
 
+  void Put(const Shift& shift, std::string_view why) {
+    Put(*shift.partition, With(Without(shift.partition->wanted.copies, shift.from), shift.to), why);
+  }
+
   // Off the fullest node that can give anything: what leaves both as empty as possible. What the node leads goes last.
   // If its taker cannot have it now (`may_take`), it waits: another taker would have to pass it on.
   std::optional<Shift> BestShift(const Balance& balance, bool (Round::*may_move)(const Standing&, NodeId, NodeId) const,
@@ -295,16 +348,21 @@ class Round {
     const std::vector<NodeId> nodes = balance.ByFullness();
     for (const NodeId from : nodes) {
       const double fullness = balance.Fullness(from);
-      if (fullness < balance.Fullness(nodes.back()) + options_.band) break;
+      const double of_giver = balance.Fullness(from, -1);
+      std::vector<std::pair<NodeId, double>> takers;
+      for (const NodeId to : nodes) {
+        const double of_taker = balance.Fullness(to, 1);
+        // It stays less full than the giver was: so no move is ever taken back.
+        if (of_taker + options_.band <= fullness) takers.emplace_back(to, of_taker);
+      }
+      if (takers.empty()) break;
       std::optional<std::pair<std::tuple<bool, double, double>, Shift>> best;
       for (const Standing& that : partitions_) {
-        for (const NodeId to : nodes) {
-          const double of_taker = balance.Fullness(to, that.load());
-          // It stays less full than the giver was: so no move is ever taken back.
-          if (of_taker + options_.band > fullness || !(this->*may_move)(that, from, to)) continue;
-          const double of_giver = balance.Fullness(from, -that.load());
+        if (!Contains(that.wanted.copies, from)) continue;
+        for (const auto& [to, of_taker] : takers) {
           const std::tuple after(that.now.leader == from, std::max(of_giver, of_taker), of_taker);
-          if (!best || after < best->first) best = {after, Shift{&that, from, to}};
+          if (best && after >= best->first) continue;
+          if ((this->*may_move)(that, from, to)) best = {after, Shift{&that, from, to}};
         }
       }
       if (best && (this->*may_take)(best->second.to)) return best->second;
@@ -312,11 +370,16 @@ class Round {
     return std::nullopt;
   }
 
+  // Numbers of partitions matter least: for their sake no node comes near a limit, or it would give them back.
+  bool MayEvenOut(const Standing& that, NodeId from, NodeId to) const {
+    return !Contains(that.wanted.copies, to) && StrainWith(that, to) <= options_.calm && MayMoveCopy(that, from, to);
+  }
+
   bool MayMoveCopy(const Standing& that, NodeId from, NodeId to) const {
     const Copies& copies = that.wanted.copies;
-    return Contains(copies, from) && !Contains(copies, to) && !full_.contains(to) &&
-           copies.size() == Limits::kCopiesMax && that.wanted.home != from && !that.wanted.is_closing &&
-           !moved_.contains(that.id) && IsAtRest(that) && ZonesOf(With(Without(copies, from), to)) >= ZonesOf(copies);
+    return Contains(copies, from) && !Contains(copies, to) && Fits(that, to) && copies.size() == Limits::kCopiesMax &&
+           that.wanted.home != from && !that.wanted.is_closing && !moved_.contains(that.id) && IsAtRest(that) &&
+           ZonesOf(With(Without(copies, from), to)) >= ZonesOf(copies);
   }
 
   bool MayMoveLead(const Standing& that, NodeId from, NodeId to) const {
@@ -328,6 +391,40 @@ class Round {
   bool CanHandOver(const Standing& that, NodeId to) const {
     return IsWell(to) && Contains(that.now.copies, to) && that.wanted.copies.size() == Limits::kCopiesMax &&
            IsAtRest(that);
+  }
+
+  // --- What relieves a node ---
+
+  void Relieve(Measure measure, std::string_view why) {
+    for (const NodeId from : strains_.Overloaded(measure)) {
+      // What it has given is still in its volume: it would give far too much.
+      if (!IsWell(from) || (measure == Measure::kVolume && giving_up_.contains(from))) continue;
+      while (strains_.With(measure, from) > 1) {
+        const std::optional<Shift> shift = BestRelief(measure, from);
+        if (!shift || !HasRoom(shift->to)) break;
+        Put(*shift, why);
+      }
+    }
+  }
+
+  // What leaves both with as little strain as possible. The taker stays well below where the giver was, so that no
+  // wobble turns the move round; and calm in all that is more urgent.
+  std::optional<Shift> BestRelief(Measure measure, NodeId from) const {
+    const double strain = strains_.With(measure, from);
+    std::optional<std::pair<std::pair<double, double>, Shift>> best;
+    for (const Standing& that : partitions_) {
+      if (!Contains(that.wanted.copies, from)) continue;
+      const double of_giver = strains_.Without(measure, from, that.load);
+      if (of_giver > (1 - kReliefMin) * strain) continue;
+      for (const NodeId to : lasting_) {
+        const double of_taker = strains_.With(measure, to, that.load);
+        const std::pair after(std::max(of_giver, of_taker), of_taker);
+        if (of_taker > options_.calm * strain || (best && after >= best->first)) continue;
+        if (StrainWith(that, to, measure) > options_.calm) continue;
+        if (IsWell(to) && MayMoveCopy(that, from, to)) best = {after, Shift{&that, from, to}};
+      }
+    }
+    return best ? std::optional(best->second) : std::nullopt;
   }
 
   // --- What is over ---
@@ -355,13 +452,15 @@ class Round {
   const PlannerOptions& options_;
   std::set<NodeId> lost_;
   std::set<NodeId> slow_;
-  std::set<NodeId> full_;
-  std::set<NodeId> lasting_;  // Active and not lost: they keep what they have.
+  std::set<NodeId> giving_up_;  // Copies that have moved away, or are about to.
+  std::set<NodeId> lasting_;    // Active and not lost: they keep what they have.
   std::set<std::string_view> zones_;
   std::vector<Standing> partitions_;  // That somebody leads.
-  double load_ = 0;
+  double bytes_ = 0;                  // Of one copy of each.
+  double bytes_per_second_ = 0;
   Balance copies_;  // Of well nodes.
   Balance leads_;
+  Strains strains_;  // Of lasting nodes.
   std::map<NodeId, std::uint32_t> arrivals_;
   std::set<PartitionId> moved_;
   std::vector<Move> moves_;

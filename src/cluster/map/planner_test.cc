@@ -6,127 +6,12 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/map/map_testing.h"
+#include "cluster/map/planner_testing.h"
 
 namespace cluster::map {
 namespace {
 
 using std::chrono::seconds;
-
-// A cluster that does what is planned: copies arrive after a while.
-class Cluster {
- public:
-  Cluster(std::uint64_t seed, UserMap map) : random_(seed), map_(std::move(map)) {}
-
-  NodeReport& report(NodeId node) { return nodes_[node]; }
-  void SetLoad(PartitionId partition, std::uint32_t load) { now_[partition].load = load; }
-  void Lose(NodeId node) { SetSilence(node, seconds(3600)); }
-  void SetSilence(NodeId node, seconds silence) { nodes_[node].silent_for = silence; }
-  UserMap& map() { return map_; }
-  const PartitionReport& now(PartitionId partition) { return now_[partition]; }
-
-  // Until nothing is left to be done. False: it never ends.
-  bool Settle() {
-    for (int i = 0; i < 2000; ++i) {
-      const std::vector<Move> moves = Plan(map_, Report());
-      for (const Move& move : moves) {
-        std::visit([this](const auto& what) { Do(what); }, move.what);
-        all_.push_back(move);
-      }
-      if (moves.empty() && !IsMoving()) return true;
-      Arrive();
-    }
-    return false;
-  }
-
-  Reports Report() {
-    Reports reports;
-    for (const auto& [id, node] : map_.nodes) reports.nodes[id] = nodes_[id];
-    for (const auto& [id, partition] : map_.partitions) {
-      PartitionReport& now = now_[id];
-      if (now.copies.empty()) now.copies = partition.copies;  // It was just made.
-      std::erase_if(now.copies, [&](NodeId node) { return IsLost(node); });
-      now.is_empty = true;
-      const bool is_led = std::ranges::find(now.copies, now.leader) != now.copies.end();
-      if (!is_led) now.leader = now.copies.empty() ? NodeId() : now.copies[random_.Below(now.copies.size())];
-      reports.partitions[id] = now;
-    }
-    return reports;
-  }
-
-  std::set<NodeId> Lasting() {
-    std::set<NodeId> lasting;
-    for (const auto& [id, node] : map_.nodes) {
-      if (node.state == Node::State::kActive && !IsLost(id)) lasting.insert(id);
-    }
-    return lasting;
-  }
-  double CopiesOf(NodeId node) {
-    double load = 0;
-    for (const auto& [id, partition] : map_.partitions) {
-      if (std::ranges::find(partition.copies, node) != partition.copies.end()) load += now_[id].load;
-    }
-    return load;
-  }
-  // What was done since the last call.
-  std::vector<Move> Take() { return std::exchange(all_, {}); }
-  const std::string& broken() const { return broken_; }
-
- private:
-  bool IsLost(NodeId node) { return nodes_[node].silent_for >= seconds(600); }
-  std::ptrdiff_t Living(const std::vector<NodeId>& copies) {
-    return std::ranges::count_if(
-        copies, [&](NodeId node) { return !IsLost(node) && map_.nodes.at(node).state != Node::State::kRemoved; });
-  }
-
-  void Do(const Place& place) {
-    if (Living(place.copies) < Living(place.before)) broken_ = "a partition has fewer copies than before";
-    Must(place);
-  }
-  void Do(const HandOver& move) {
-    PartitionReport& now = now_[move.partition];
-    if (std::ranges::find(now.copies, move.to) == now.copies.end()) broken_ = "a lead goes where no copy is";
-    now.leader = move.to;
-  }
-  void Do(const End& end) { Must(end); }
-  void Do(const Forget& forget) { Must(forget); }
-  void Must(const Entry& entry) {
-    const auto applied = Apply(entry, &map_);
-    if (!applied.has_value()) broken_ = applied.error().message();
-  }
-
-  bool IsMoving() {
-    return std::ranges::any_of(map_.partitions,
-                               [&](const auto& row) { return now_[row.first].copies != Reachable(row.second); });
-  }
-  std::vector<NodeId> Reachable(const Partition& partition) {
-    std::vector<NodeId> copies = partition.copies;
-    std::erase_if(copies, [&](NodeId node) { return IsLost(node); });
-    return copies;
-  }
-  void Arrive() {
-    for (const auto& [id, partition] : map_.partitions) {
-      if (random_.OneIn(2)) now_[id].copies = Reachable(partition);
-    }
-  }
-
-  base::Random random_;
-  UserMap map_;
-  std::map<PartitionId, PartitionReport> now_;
-  std::map<NodeId, NodeReport> nodes_;
-  std::vector<Move> all_;
-  std::string broken_;
-};
-
-std::vector<std::string> Zones(std::size_t nodes) {
-  return std::vector<std::string>(nodes, "");
-}
-
-std::size_t ZonesOf(const UserMap& map, const auto& nodes) {
-  std::set<std::string> zones;
-  for (const NodeId node : nodes) zones.insert(map.nodes.at(node).zone);
-  return zones.size();
-}
 
 TEST(Planner, LeavesAClusterOfOneNodeAlone) {
   Cluster cluster(1, ClusterIn({"a"}, 16));
@@ -257,16 +142,13 @@ TEST(Planner, PartsTwoSlowNodesAndLeavesThemTheRest) {
   EXPECT_EQ(cluster.CopiesOf(slow[0]) + cluster.CopiesOf(slow[1]), had - shared);
 }
 
-// Nodes join, drain, end and are lost; zones, weights, loads and sizes are any.
+// Nodes join, drain, end and are lost; zones, weights and sizes are any.
 TEST(Planner, KeepsItsPromisesWhateverHappensToTheNodes) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     base::Random random(seed);
     const std::uint64_t zones = 1 + random.Below(4);
     const auto any_zone = [&] { return std::string(1, static_cast<char>('a' + random.Below(zones))); };
     Cluster cluster(seed, ClusterIn({any_zone(), any_zone(), any_zone(), any_zone()}, 16));
-    for (std::uint32_t id = 0; id < 16; ++id) {
-      cluster.SetLoad(PartitionId(id), static_cast<std::uint32_t>(1 + random.Below(5)));
-    }
     ASSERT_TRUE(cluster.Settle()) << "seed " << seed;
     for (int event = 0; event < 8; ++event) {
       const NodeId any(static_cast<std::uint32_t>(1 + random.Below(cluster.map().last_node.value())));

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "cluster/map/entries.h"
+#include "cluster/map/partition_load.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace cluster::map;
@@ -13,5 +14,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(map->Check().has_value());
   const auto same = DecodeMap(Encode(*map));
   CHECK(same.has_value() && *same == *map);
+  for (const auto& [id, partition] : map->partitions) {
+    UserMap noted;
+    const Set note = NoteOf(id, LoadOf(*map, id));
+    noted.settings[note.name] = note.value;
+    CHECK(LoadOf(noted, id) == LoadOf(*map, id));
+  }
   return 0;
 }

@@ -1,0 +1,57 @@
+// Strains: how near nodes are to what they should bear, and what a move would make of it.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "cluster/map/balance.h"
+#include "cluster/map/partition_load.h"
+#include "cluster/map/planner.h"
+
+namespace cluster::map {
+
+// The most urgent first.
+enum class Measure : std::uint8_t {
+  kVolume,  // What is in use of it.
+  kMail,    // Bytes in its partitions, beside its share.
+  kWrites,  // New mail for them, beside its share.
+};
+inline constexpr std::array kMeasures = {Measure::kVolume, Measure::kMail, Measure::kWrites};
+
+// At a strain of 1 a node is at its limit. One that was not added has none.
+//
+// A value, for one plan. Borrows the options.
+class Strains {
+ public:
+  explicit Strains(const PlannerOptions& options) : options_(options) {}
+
+  // `volume_bytes`: a guess, if it has told none.
+  void AddNode(NodeId id, std::uint32_t weight, double volume_bytes, const NodeReport& report);
+  // Of all copies together, when all nodes are added.
+  void SetTotal(double bytes, double bytes_per_second);
+  // A copy that it is to have. One that `has_arrived` is part of what the node has told of its volume.
+  void Add(NodeId id, const PartitionLoad& load, bool has_arrived);
+  void Remove(NodeId id, const PartitionLoad& load);
+
+  // By what it has told of its volume.
+  bool IsFull(NodeId id) const { return full_.contains(id); }
+  double With(Measure measure, NodeId id, const PartitionLoad& more = {}) const;
+  double Without(Measure measure, NodeId id, const PartitionLoad& less) const;
+  // Those above their limit, the worst first.
+  std::vector<NodeId> Overloaded(Measure measure) const;
+
+ private:
+  Balance& Of(Measure measure) { return balances_[static_cast<std::size_t>(measure)]; }
+  const Balance& Of(Measure measure) const { return balances_[static_cast<std::size_t>(measure)]; }
+
+  const PlannerOptions& options_;
+  std::array<Balance, kMeasures.size()> balances_;
+  std::set<NodeId> full_;
+  double nodes_ = 0;
+  double volumes_bytes_ = 0;
+  double told_volumes_bytes_ = 0;
+};
+
+}  // namespace cluster::map
