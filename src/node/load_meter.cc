@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <ctime>
+#include <string>
 #include <thread>
+#include <vector>
 
 #include "node/node_parts.h"
 
@@ -58,6 +60,18 @@ cluster::member::Load LoadMeter::Read() {
     load_.connections += parts_->listeners->sessions(protocol);
   }
   return load_;
+}
+
+async::Task<base::Result<std::uint64_t>> CountMailBytes(store::MailStore* store, replog::PartitionId partition) {
+  constexpr std::uint32_t kAccountsAtOnce = 1000;
+  const std::vector partitions{partition};
+  std::uint64_t bytes = 0;
+  for (std::string after;;) {
+    ASSIGN_OR_CO_RETURN(const auto accounts, co_await store->ListAccountsOf(partitions, after, kAccountsAtOnce));
+    for (const store::Account& account : accounts) bytes += account.usage.bytes;
+    if (accounts.size() < kAccountsAtOnce) co_return bytes;
+    after = accounts.back().address;
+  }
 }
 
 }  // namespace node

@@ -57,6 +57,7 @@ void Copies::Start() {
   tasks_.Spawn(Watch());
   tasks_.Spawn(TakeUpWork());
   tasks_.Spawn(EmptyTrash());
+  tasks_.Spawn(NoteLoads());
 }
 
 Task<void> Copies::Withdraw() {

@@ -63,6 +63,8 @@ struct Hosting {
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
   std::function<Load()> load;
+  // In the mailboxes of a partition that this node has.
+  std::function<async::Task<base::Result<std::uint64_t>>(replog::PartitionId partition)> count_mail_bytes{};
 };
 
 // What Copies needs of the member that it belongs to.
@@ -108,6 +110,8 @@ class Copies {
   CopyCounts Count() const;
   // Whether only the nodes that the user map names have it, wherever the planner puts it.
   bool IsSpread(replog::PartitionId partition) const;
+  // Whether the volume still holds copies that have moved away, or are about to.
+  bool GivesUpCopies() const;
 
   // --- What other nodes say ---
   void Hear(raft::NodeId node, Leads leads);
@@ -178,6 +182,9 @@ class Copies {
   async::Task<void> Leave(replog::PartitionId partition);
   async::Task<void> EmptyTrash();
   void TellTrouble(replog::PartitionId partition, const base::Error& error);
+
+  // --- copies_loads.cc ---
+  async::Task<void> NoteLoads();
 
   // --- copies_force.cc ---
   bool IsForced() const;

@@ -252,7 +252,8 @@ Pulse Member::OwnPulse() const {
           .attempts = copies_ ? world_.hosting.count_attempts() : 0,
           .load = copies_ ? world_.hosting.load() : Load(),
           .shuns_leads = copies_ && copies_->shuns_leads(),
-          .disk = disk_judge_.pace()};
+          .disk = disk_judge_.pace(),
+          .gives_up_copies = copies_ && copies_->GivesUpCopies()};
 }
 
 void Member::SendPulse(NodeId to) {

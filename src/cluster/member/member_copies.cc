@@ -132,13 +132,14 @@ std::vector<map::Move> Member::PlanMoves() const {
   map::Reports reports;
   for (const member::Host& host : Hosts()) {
     const bool is_well = host.is_there && !host.shuns_leads;
-    const Load load = FactsOf(host.id).pulse.value_or(Pulse()).load;
+    const Pulse pulse = FactsOf(host.id).pulse.value_or(Pulse());
     reports.nodes[host.id] = {.silent_for = host.is_lost ? kLost
                                             : is_well    ? std::chrono::seconds(0)
                                                          : kDoubted,
                               .is_slow = host.is_slow,
-                              .volume_bytes = load.volume_bytes,
-                              .volume_used_bytes = load.volume_used_bytes};
+                              .volume_bytes = pulse.load.volume_bytes,
+                              .volume_used_bytes = pulse.load.volume_used_bytes,
+                              .gives_up_copies = pulse.gives_up_copies};
   }
   for (const replog::PartitionId partition : world_.hosting.partitions) {
     std::optional<map::PartitionReport> report = copies_->reports().ReportOf(partition);

@@ -62,6 +62,7 @@ std::string Encode(const Pulse& pulse) {
   out.U8(Bits(pulse.shuns_leads, load.disk_holds_up));
   out.Varint(load.disk_bytes_per_second);
   out.U8(static_cast<std::uint8_t>(pulse.disk));
+  out.U8(pulse.gives_up_copies ? 1 : 0);
   return bytes;
 }
 
@@ -87,6 +88,7 @@ Result<Pulse> DecodePulse(std::string_view in) {
     load.disk_bytes_per_second = decoder.Varint();
     pulse.disk = std::min(static_cast<DiskPace>(decoder.U8()), DiskPace::kTooSlow);
   }
+  if (decoder.ok() && decoder.remaining() > 0) pulse.gives_up_copies = decoder.U8() != 0;
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

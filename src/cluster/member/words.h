@@ -69,6 +69,7 @@ struct Pulse {
   Load load{};
   bool shuns_leads = false;  // It stops, or does not reach the node that serves.
   DiskPace disk = DiskPace::kWell;
+  bool gives_up_copies = false;  // Its volume will have more room than `load` says.
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);

@@ -65,6 +65,7 @@ struct Copy {
   std::map<raft::Index, raft::Entry> special;
 
   std::vector<replog::ReplicaEntryPtr> queued;  // Proposed since the last turn.
+  std::uint64_t proposed_bytes = 0;             // Of mail, since Replicas::TakeProposedBytes().
   std::deque<Asked> asked;
   // Not written yet: what this node proposes, and what came.
   std::map<std::pair<raft::Index, raft::Term>, replog::ReplicaEntryPtr> came;

@@ -58,6 +58,11 @@ const Copy* Replicas::Engine::Find(PartitionId partition) const {
   return const_cast<Engine*>(this)->Find(partition);
 }
 
+std::uint64_t Replicas::Engine::TakeProposedBytes(PartitionId partition) {
+  Copy* const copy = Find(partition);
+  return copy == nullptr ? 0 : std::exchange(copy->proposed_bytes, 0);
+}
+
 // --- What is asked of it ---
 
 Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition, replog::Draft draft,
@@ -78,6 +83,7 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   entry->pending.until = until;
   entry->pending.waiter.emplace();
   copy->queued.push_back(entry);
+  copy->proposed_bytes += mail_bytes;
   queued_.insert(partition);
   PlanRun();
   intake_.Proposed(mail_bytes);

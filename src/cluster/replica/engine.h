@@ -67,6 +67,7 @@ class Replicas::Engine final : private NeighbourUser {
   void Tick();
 
   const Copy* Find(replog::PartitionId partition) const;
+  std::uint64_t TakeProposedBytes(replog::PartitionId partition);
   const std::map<replog::PartitionId, Copy>& copies() const { return copies_; }
   raft::NodeId node() const { return node_; }
   Notes* notes() { return &notes_; }

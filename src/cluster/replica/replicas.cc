@@ -101,6 +101,9 @@ std::optional<CopyEnd> Replicas::EndOf(PartitionId partition) const {
   const Copy* const copy = std::as_const(*engine_).Find(partition);
   return copy == nullptr ? std::nullopt : copy->EndIn(*engine_->log()->replicas().Of(partition));
 }
+std::uint64_t Replicas::TakeProposedBytes(PartitionId partition) {
+  return engine_->TakeProposedBytes(partition);
+}
 std::vector<PartitionId> Replicas::partitions() const {
   std::vector<PartitionId> all;
   for (const auto& [partition, copy] : engine_->copies()) {

@@ -158,6 +158,8 @@ class Replicas final : public replog::Replicator {
   // Nothing: this node has no copy, or one that has yet to get its state.
   std::optional<CopyEnd> EndOf(replog::PartitionId partition) const;
   std::vector<replog::PartitionId> partitions() const;
+  // Of the mail that was proposed here since the last call.
+  std::uint64_t TakeProposedBytes(replog::PartitionId partition);
 
   // Returns when the state here shows all that was answered, anywhere, before the call. On the leader. Errors: kBusy
   // (this node does not lead, or no majority says so).

@@ -20,6 +20,18 @@ TEST_F(ReplicasTest, BringsMailOfAllSizesToAllMembers) {
   }
 }
 
+TEST_F(ReplicasTest, ALeaderTellsOnceHowMuchMailItHasTaken) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::string small = MailText(1, 3'000);
+  const std::string large = MailText(2, kLarge);
+  PutNow(rig, kBox, "small", small);
+  PutNow(rig, kBox, "large", large);
+  Replicas& leader = *rig.at(rig.AwaitLeader(kBox)).replicas;
+  EXPECT_EQ(leader.TakeProposedBytes(kBox), small.size() + large.size());
+  EXPECT_EQ(leader.TakeProposedBytes(kBox), 0u);
+}
+
 TEST_F(ReplicasTest, AnswersOnlyWhatAMajorityHasOnItsDisks) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});

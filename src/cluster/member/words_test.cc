@@ -1,0 +1,21 @@
+#include "cluster/member/words.h"
+
+#include <gtest/gtest.h>
+
+namespace cluster::member {
+namespace {
+
+TEST(Pulse, TellsThatCopiesAreGivenUpUnlessAnOlderVersionSendsIt) {
+  Pulse pulse;
+  pulse.load = {.volume_used_bytes = 900, .volume_bytes = 1000};
+  pulse.disk = DiskPace::kSlow;
+  pulse.gives_up_copies = true;
+  std::string bytes = Encode(pulse);
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  bytes.pop_back();
+  pulse.gives_up_copies = false;
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+}
+
+}  // namespace
+}  // namespace cluster::member
