@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "cluster/map/entries.h"
+#include "cluster/map/partition_load.h"
 
 namespace admin {
 
@@ -65,6 +66,16 @@ std::string_view PartIn(const raft::Members& members, NodeId node) {
   const auto is_on = [node](raft::MemberId member) { return member.node == node; };
   if (std::ranges::any_of(members.voters, is_on)) return "votes";
   return std::ranges::any_of(members.learners, is_on) ? "follows" : "";
+}
+
+json::array LoadsJson(const UserMap& map) {
+  json::array loads;
+  for (const auto& [id, partition] : map.partitions) {
+    const cluster::map::PartitionLoad load = cluster::map::LoadOf(map, id);
+    if (load == cluster::map::PartitionLoad()) continue;
+    loads.push_back({{"partition", id.value()}, {"bytes", load.bytes}, {"bytes_per_second", load.bytes_per_second}});
+  }
+  return loads;
 }
 
 }  // namespace
@@ -148,7 +159,8 @@ json::object MapJson(const UserMap& map) {
   return {{"cluster", fmt::format("{:016x}", map.cluster)},
           {"digest", fmt::format("{:08x}", base::Crc32c(base::AsBytes(cluster::map::Encode(map))))},
           {"nodes", std::move(nodes)},
-          {"partitions", std::move(partitions)}};
+          {"partitions", std::move(partitions)},
+          {"loads", LoadsJson(map)}};
 }
 
 json::object MoveJson(const cluster::map::Move& move) {
