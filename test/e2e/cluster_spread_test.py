@@ -1,6 +1,7 @@
 """Of more than three real nodes each has a part of the mail. Clients notice neither where theirs lies nor that it moves."""
 
 import contextlib
+import itertools
 import json
 import os
 import shutil
@@ -13,6 +14,7 @@ from posthorn_node import message, wait_until
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
 from cluster_nodes import await_fronts, form, settle
+from mffs_read.wire import crc32c
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -191,6 +193,27 @@ class SpreadTest(ClusterCase):
         ledger.await_progress(2)
         second.kill()
         self.assert_kept(ledger, first)
+
+    def test_a_large_mailbox_moves_off_a_small_node(self):
+        nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
+        home = form(nodes)
+
+        def copies_of(account):
+            partition = crc32c(account.encode()) >> 24
+            return next(row["copies"] for row in home.ask("map")["partitions"] if row["first"] <= partition <= row["last"])
+
+        accounts = (f"large{number}@example.test" for number in itertools.count())
+        account = next(account for account in accounts if 4 in copies_of(account))
+        home.add_accounts([account])
+        # More than a quarter of the small volume.
+        subjects = [f"large {number}" for number in range(36)]
+        with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+            for subject in subjects:
+                client.sendmail("you@example.org", account, message(subject, body=LARGE))
+        wait_until(lambda: copies_of(account) == [1, 2, 3], "that it moves", PATIENCE)
+        settle(nodes)
+        self.assertEqual(copies_of(account), [1, 2, 3])
+        self.assertCountEqual(self.inbox(home, account), subjects)
 
     def test_the_copies_of_a_lost_node_are_made_elsewhere(self):
         nodes = self.make_cluster(4, more="lost_after = 2")
