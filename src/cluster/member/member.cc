@@ -539,6 +539,12 @@ Task<Result<std::string>> Member::TakeInvitation(Invitation invitation) {
   if (invitation.member.node != self() || invitation.life_now != map_->self().life) {
     co_return Error(Errc::kExists, "this node has another copy of the user map by now");
   }
+  // The leader of the group that this node has left by force leads on for a moment, and takes the new member for a lost
+  // one. The forced map is nowhere else.
+  const raft::Snapshot& begun = journal_->memory().copy.snapshot;
+  if ((map_->applied() < begun.index ? begun.members : map_->members()).voters == std::vector{map_->self()}) {
+    co_return Error(Errc::kExists, "this node votes alone about the user map");
+  }
   CO_RETURN_IF_ERROR(co_await map_->Join(invitation.member));
   co_return std::string();
 }
