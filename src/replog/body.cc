@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 #include <utility>
+#include <vector>
 
 #include "async/hop.h"
 #include "base/check.h"
@@ -57,15 +58,18 @@ struct BodyWriter::State {
   std::span<char> Space();
   std::uint32_t NextBytes();
   bool is_full_part() const { return pieces.size_bytes() == kPartBytes; }
-  async::Task<base::Result<>> WritePart(std::uint32_t in_flight_max);
+  async::Task<base::Result<>> WritePart(BodyPieces* part, std::uint32_t in_flight_max);
+  async::Task<base::Result<>> WriteHeld(std::size_t count, std::uint32_t in_flight_max);
   // On the log's shard.
-  base::Result<> FlushPart();
-  async::Task<base::Result<>> FlushAndWait(std::uint32_t in_flight_max);
+  base::Result<> FlushPart(BodyPieces* part);
+  async::Task<base::Result<>> FlushAndWait(BodyPieces* part, std::uint32_t in_flight_max);
 
   Context* context;
   mffs::Stream stream;
   mffs::Need need;
-  BodyPieces pieces;  // What is not in a part yet.
+  BodyPieces pieces;             // What is not in a part yet.
+  std::vector<BodyPieces> held;  // Full parts before that.
+  std::function<bool(std::uint64_t)> may_hold;
   std::uint64_t expected_bytes = mffs::BufferPool::kSmallBytes;
   std::uint64_t size_bytes = 0;
   BodyId name;  // 0: a new one.
@@ -81,7 +85,7 @@ std::span<char> BodyWriter::State::Space() {
 
 // How large the next buffer must be.
 std::uint32_t BodyWriter::State::NextBytes() {
-  if (open != nullptr) return kPartBytes;
+  if (open != nullptr || !held.empty()) return kPartBytes;
   const std::uint32_t last_bytes = pieces.last().capacity();
   if (last_bytes != 0) {
     return last_bytes < mffs::BufferPool::kMediumBytes ? mffs::BufferPool::kMediumBytes : mffs::BufferPool::kLargeBytes;
@@ -90,8 +94,8 @@ std::uint32_t BodyWriter::State::NextBytes() {
   return expected_bytes > kPartBytes ? BodyPieces::kHeadBytes : static_cast<std::uint32_t>(expected_bytes);
 }
 
-base::Result<> BodyWriter::State::FlushPart() {
-  RETURN_IF_ERROR(context->volume->Admit(stream, pieces.size_bytes(), need));
+base::Result<> BodyWriter::State::FlushPart(BodyPieces* part) {
+  RETURN_IF_ERROR(context->volume->Admit(stream, part->size_bytes(), need));
   if (open == nullptr) {
     if (context->open_bodies->Contains(name) || context->part_bodies.Contains(name)) {
       return base::Error(base::Errc::kBusy, "another copy of this mail is coming, or here");
@@ -99,20 +103,30 @@ base::Result<> BodyWriter::State::FlushPart() {
     open = context->open_bodies->Open(name);
     registry = context->open_bodies;
   }
-  context->open_bodies->AppendPart(open, stream, std::exchange(pieces, BodyPieces()));
+  context->open_bodies->AppendPart(open, stream, std::exchange(*part, BodyPieces()));
   return {};
 }
 
-async::Task<base::Result<>> BodyWriter::State::FlushAndWait(std::uint32_t in_flight_max) {
-  if (pieces.size_bytes() > 0) CO_RETURN_IF_ERROR(FlushPart());
+async::Task<base::Result<>> BodyWriter::State::FlushAndWait(BodyPieces* part, std::uint32_t in_flight_max) {
+  if (part->size_bytes() > 0) CO_RETURN_IF_ERROR(FlushPart(part));
   while (open->in_flight > in_flight_max) co_await open->changed.Wait();
   if (open->error.has_value()) co_return base::Error(*open->error);
   co_return base::Result<>();
 }
 
 // Gives what was collected to the log, and returns when at most so many parts are on their way to the disk.
-async::Task<base::Result<>> BodyWriter::State::WritePart(std::uint32_t in_flight_max) {
-  return async::WaitOn(context->executor, [this, in_flight_max] { return FlushAndWait(in_flight_max); });
+async::Task<base::Result<>> BodyWriter::State::WritePart(BodyPieces* part, std::uint32_t in_flight_max) {
+  return async::WaitOn(context->executor, [this, part, in_flight_max] { return FlushAndWait(part, in_flight_max); });
+}
+
+// The first ones. Nothing more is held from here on.
+async::Task<base::Result<>> BodyWriter::State::WriteHeld(std::size_t count, std::uint32_t in_flight_max) {
+  may_hold = nullptr;
+  for (; count > 0; --count) {
+    CO_RETURN_IF_ERROR(co_await WritePart(&held.front(), in_flight_max));
+    held.erase(held.begin());
+  }
+  co_return base::Result<>();
 }
 
 BodyWriter::BodyWriter(Log* log, mffs::Stream stream, mffs::Need need)
@@ -131,6 +145,31 @@ void BodyWriter::Expect(std::uint64_t size_bytes) {
   state_->expected_bytes = std::max<std::uint64_t>(size_bytes, mffs::BufferPool::kSmallBytes);
 }
 
+void BodyWriter::HoldWhile(std::function<bool(std::uint64_t size_bytes)> may_hold) {
+  CHECK(state_->open == nullptr);
+  state_->may_hold = std::move(may_hold);
+}
+
+bool BodyWriter::holds_parts() const {
+  return !state_->held.empty();
+}
+
+std::string_view BodyWriter::ReadHeld(std::uint64_t offset) const {
+  CHECK(state_->open == nullptr);
+  const std::uint64_t number = std::min<std::uint64_t>(offset / kPartBytes, state_->held.size());
+  offset -= number * kPartBytes;
+  for (const std::string_view view : (number < state_->held.size() ? state_->held[number] : state_->pieces).views()) {
+    if (offset < view.size()) return view.substr(offset);
+    offset -= view.size();
+  }
+  return {};
+}
+
+async::Task<base::Result<>> BodyWriter::WriteHeldPart() {
+  CHECK(holds_parts());
+  return state_->WriteHeld(1, 0);
+}
+
 bool BodyWriter::TryReserve() {
   State& s = *state_;
   if (!s.Space().empty()) return true;
@@ -144,9 +183,13 @@ bool BodyWriter::TryReserve() {
 
 async::Task<base::Result<>> BodyWriter::Reserve() {
   State* s = state_.get();
-  if (s->is_full_part()) {
-    CO_RETURN_IF_ERROR(co_await s->WritePart(State::kPartsInFlightMax));
-  }
+  if (s->is_full_part() && s->may_hold && s->may_hold(s->size_bytes))
+    s->held.push_back(std::exchange(s->pieces, BodyPieces()));
+  if (TryReserve()) co_return base::Result<>();
+  // Nobody waits for memory with parts in his hands.
+  if (s->is_full_part() || holds_parts())
+    CO_RETURN_IF_ERROR(co_await s->WriteHeld(s->held.size(), State::kPartsInFlightMax));
+  if (s->is_full_part()) CO_RETURN_IF_ERROR(co_await s->WritePart(&s->pieces, State::kPartsInFlightMax));
   if (TryReserve()) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(mffs::Buffer next, co_await s->context->pool->Acquire(s->NextBytes()));
   s->pieces.Add(std::move(next));
@@ -183,7 +226,7 @@ std::uint64_t BodyWriter::size_bytes() const {
 }
 
 bool BodyWriter::is_small() const {
-  return state_->open == nullptr;
+  return state_->open == nullptr && !holds_parts();
 }
 
 Body BodyWriter::FinishSmall() {
@@ -199,7 +242,8 @@ Body BodyWriter::FinishSmall() {
 async::Task<base::Result<Body>> BodyWriter::Finish() {
   if (is_small()) co_return FinishSmall();
   State* s = state_.get();
-  CO_RETURN_IF_ERROR(co_await s->WritePart(0));
+  CO_RETURN_IF_ERROR(co_await s->WriteHeld(s->held.size(), State::kPartsInFlightMax));
+  CO_RETURN_IF_ERROR(co_await s->WritePart(&s->pieces, 0));
   Body body;
   body.state_ = std::make_unique<Body::State>();
   body.state_->size_bytes = s->size_bytes;

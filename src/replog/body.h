@@ -2,6 +2,7 @@
 // as they come.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -66,6 +67,15 @@ class BodyWriter {
   // How long the body will be, as far as its sender says, before anything is written: its first buffer is as large as
   // that asks for.
   void Expect(std::uint64_t size_bytes);
+
+  // For a body that may turn out not to be wanted: its parts stay in memory, and none is written, as long as
+  // `may_hold` says so of each next size and the pool has buffers to spare. From the first no on all is as without.
+  void HoldWhile(std::function<bool(std::uint64_t size_bytes)> may_hold);
+  bool holds_parts() const;
+  // While none of them is written: bytes from there on, as many as lie together. None: the body ends there.
+  std::string_view ReadHeld(std::uint64_t offset) const;
+  // The next one; returns when it is durable. Finish() writes those that are left. Errors: as Reserve().
+  async::Task<base::Result<>> WriteHeldPart();
 
   // Makes sure that Space() has at least one byte; waits for memory or for the device.
   // Errors: kBusy (no memory in time), kNoSpace, kIo, kReadOnly.

@@ -36,6 +36,7 @@ constexpr std::uint64_t kPlaceBytes = 8u << 10;
 // So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
 constexpr std::uint32_t kPlacesInAnyWrite = 4;
 constexpr std::uint32_t kWaitingMost = 500;
+constexpr std::uint64_t kHeldBytesMost = 4u << 20;  // Hardly any spam is larger.
 constexpr double kMemoryForWaiting = 0.7;
 constexpr milliseconds kStep{50};
 constexpr int kSteps = 40;
@@ -115,6 +116,10 @@ seconds Admission::PatienceWith(std::string_view client_ip, seconds usual) {
 
 void Admission::Learn(std::string_view client_ip, mail::Class cls) {
   clients_.With([&](Clients& clients) { clients.memory.Learn(client_ip, cls, Now()); });
+}
+
+bool Admission::HoldsUnjudged(std::uint64_t size_bytes) const {
+  return size_bytes <= kHeldBytesMost && is_busy() && !lacks_memory_.load(kRelaxed);
 }
 
 std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mail) {

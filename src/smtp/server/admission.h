@@ -117,12 +117,15 @@ class Admission {
   std::chrono::seconds PatienceWith(std::string_view client_ip, std::chrono::seconds usual);
   // What the judge made of a mail of the client; of ours it is known good.
   void Learn(std::string_view client_ip, mail::Class cls);
+  // Whether so much of a mail is to stay in memory until it is judged: it may be one that must leave the disk to
+  // others.
+  bool HoldsUnjudged(std::uint64_t size_bytes) const;
   // Nothing: the mail has to wait, or is refused; AwaitStoring() tells.
   std::optional<Storing> BeginStoring(const MailToStore& mail);
   // Two seconds at most. Nothing: the mail is refused for now.
   async::Task<std::optional<Storing>> AwaitStoring(MailToStore mail);
 
-  // ---- Couriers ask, before each write of mail that may wait. ----
+  // ---- Couriers ask before each write of mail that may wait, and sessions before each part that they held. ----
 
   // Returns when the disk has nothing else to do; after a tenth of a second in any case.
   async::Task<void> AwaitSpareTime();

@@ -14,4 +14,8 @@ async::Task<base::Result<std::string>> BodyBytes::Read(std::uint64_t offset) {
   co_return std::string();
 }
 
+async::Task<base::Result<std::string>> HeldBytes::Read(std::uint64_t offset) {
+  co_return std::string(writer_->ReadHeld(offset + skipped_bytes_).substr(0, kPieceBytesMax));
+}
+
 }  // namespace smtp

@@ -27,4 +27,18 @@ class BodyBytes final : public filter::guests::MailBytes {
   std::uint64_t skipped_bytes_;
 };
 
+// The same of a mail that its writer still holds, all of it.
+class HeldBytes final : public filter::guests::MailBytes {
+ public:
+  HeldBytes(const replog::BodyWriter* writer, std::uint64_t skipped_bytes)
+      : writer_(writer), skipped_bytes_(skipped_bytes) {}
+
+  std::uint64_t size_bytes() const override { return writer_->size_bytes() - skipped_bytes_; }
+  async::Task<base::Result<std::string>> Read(std::uint64_t offset) override;
+
+ private:
+  const replog::BodyWriter* writer_;
+  std::uint64_t skipped_bytes_;
+};
+
 }  // namespace smtp

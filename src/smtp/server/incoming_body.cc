@@ -164,7 +164,7 @@ void IncomingBody::Refuse(Refusal refusal) {
   if (!refusal_) refusal_ = std::move(refusal);
 }
 
-async::Task<base::Result<replog::Body>> IncomingBody::Finish() {
+async::Task<base::Result<>> IncomingBody::End() {
   std::string end;
   if (options_.mends_line_ends && scanner_.has_bare_line_end()) BeginMending();
   if (normalizer_) {
@@ -183,7 +183,7 @@ async::Task<base::Result<replog::Body>> IncomingBody::Finish() {
     const std::string mended = submission_->Mend();
     CO_RETURN_IF_ERROR(co_await writer_.Write(mended));
   }
-  co_return co_await writer_.Finish();
+  co_return base::Result<>();
 }
 
 Refusal RefusalOf(const base::Error& error) {

@@ -76,9 +76,10 @@ class IncomingBody {
   // After the last byte: a line ended in a bare CR or LF, and that is not mended.
   bool has_bare_line_end() const { return !options_.mends_line_ends && scanner_.has_bare_line_end(); }
 
-  // Ends the body, and its last line if the client did not (in BDAT it may). Small bodies whose last line has ended:
-  // FinishSmall() without waiting.
-  async::Task<base::Result<replog::Body>> Finish();
+  // After the last byte: ends the last line if the client did not (in BDAT it may). Then the writer has all.
+  async::Task<base::Result<>> End();
+  replog::BodyWriter& writer() { return writer_; }
+  // In place of both End() and the writer's Finish(), without waiting: for small bodies whose last line has ended.
   bool is_small() const { return writer_.is_small() && !uses_scratch() && scanner_.at_line_start(); }
   replog::Body FinishSmall() { return writer_.FinishSmall(); }
 

@@ -336,6 +336,7 @@ void Session::ResetTransaction() {
   body_.reset();
   inspection_.reset();
   answer_.reset();
+  judged_.reset();
   special_recipient_.reset();
   pending_recipient_.reset();
 }

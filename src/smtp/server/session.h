@@ -41,6 +41,11 @@ class Session {
   // What has to be awaited after a command line was handled.
   enum class Next : std::uint8_t { kNothing, kAskOfAddress, kFindAccounts, kData, kBdat, kAuth, kStartTls, kClose };
   enum class AccountState : std::uint8_t { kExists, kMissing, kNotKnown };
+  // What is left to do of a judgement.
+  struct Judged {
+    mail::Class before = mail::Class::kNormal;
+    filter::guests::Changes changes;
+  };
   // A RCPT whose accounts are being looked up.
   struct PendingRecipient {
     RcptTo rcpt;
@@ -113,6 +118,7 @@ class Session {
   async::Task<base::Result<>> ReceiveChunk();
   async::Task<base::Result<std::size_t>> ReadInto(std::span<char> space);
   async::Task<void> Complete();
+  async::Task<base::Result<replog::Body>> FinishBody();
   void CheckHeader(const replog::Body& body);
   void LogNotStored(const base::Error& error) const;
   async::Task<base::Result<>> Store(replog::Body body, base::SteadyTime began);
@@ -135,6 +141,7 @@ class Session {
   bool IsJudged() const;
   void BeginInspection();
   bool RefusesOurFields() const;
+  async::Task<void> Judge(filter::guests::MailBytes* bytes);
   async::Task<void> AwaitJudgement(replog::Body* body);
 
   // ---- session_admission.cc: whether the node has time for it ----
@@ -142,6 +149,9 @@ class Session {
   bool IsPutOff(const MailFrom& from);
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
   MailToStore ToStore(const replog::Body& body) const;
+  MailToStore ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_bytes) const;
+  void HoldUntilJudged(replog::BodyWriter* writer) const;
+  async::Task<void> WriteInSpareTime();
   bool WaitsForCompany();
   bool GathersReplies() const;
   bool BeginStoring(const MailToStore& mail);
@@ -198,6 +208,7 @@ class Session {
   std::optional<RcptTo> special_recipient_;  // Of whose address somebody else has to be asked.
   std::optional<PendingRecipient> pending_recipient_;
   std::unique_ptr<filter::Inspection> inspection_;  // Null: nobody looks at the mail.
+  std::optional<Judged> judged_;
   std::optional<IncomingBody> body_;
   std::optional<mail::Digest> digest_;  // Since the first mail.
   std::optional<Admission::Storing> storing_;

@@ -35,10 +35,38 @@ std::chrono::seconds Session::PatienceFor(std::chrono::seconds usual) const {
 }
 
 MailToStore Session::ToStore(const replog::Body& body) const {
-  MailToStore mail{.cls = transaction_->cls(), .is_for_queue = !takes_direct_path() || !body_->is_for_mailbox()};
-  for (const std::string_view piece : body.in_memory()) mail.bytes += piece.size();
-  if (mail.is_for_queue) mail.copies_bytes = body.size_bytes() * transaction_->recipients().size();
+  std::uint64_t unwritten_bytes = 0;
+  for (const std::string_view piece : body.in_memory()) unwritten_bytes += piece.size();
+  return ToStore(body.size_bytes(), unwritten_bytes);
+}
+
+MailToStore Session::ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_bytes) const {
+  MailToStore mail{.cls = transaction_->cls(),
+                   .bytes = unwritten_bytes,
+                   .is_for_queue = !takes_direct_path() || !body_->is_for_mailbox()};
+  if (mail.is_for_queue) mail.copies_bytes = size_bytes * transaction_->recipients().size();
   return mail;
+}
+
+// The parts of a large spam would take the disk from good mail before anybody knows what it is.
+void Session::HoldUntilJudged(replog::BodyWriter* writer) const {
+  const Admission* const admission = services_->admission;
+  if (admission == nullptr || inspection_ == nullptr || may_relay()) return;
+  writer->HoldWhile([admission](std::uint64_t size_bytes) { return admission->HoldsUnjudged(size_bytes); });
+}
+
+// Of a mail that may wait, and whose parts are held. Its last part is left to write.
+async::Task<void> Session::WriteInSpareTime() {
+  replog::BodyWriter& writer = body_->writer();
+  // It asks as its first part would. Places that it kept for all of them would be missing for many small mails.
+  const MailToStore mail = ToStore(writer.size_bytes(), replog::BodyWriter::kPartBytes);
+  if (!BeginStoring(mail)) co_await AwaitStoring(mail);
+  storing_.reset();
+  while (!body_->refusal() && writer.holds_parts()) {
+    const base::Result<> written = co_await writer.WriteHeldPart();
+    if (!written) co_return body_->Refuse(RefuseFor(written.error()));
+    co_await services_->admission->AwaitSpareTime();
+  }
 }
 
 // A disk that is busy gathers mail by itself, and the sessions of what may wait would count as company that never

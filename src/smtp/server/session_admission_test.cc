@@ -88,5 +88,88 @@ TEST_F(SessionAdmissionTest, SuspectMailForTheQueueGets451WhenThatHasTooMuchOfIt
   bed_.Stop();
 }
 
+// Knows what a mail is only at its end, when it has read all of it once more, as other filters do.
+class LateJudge final : public filter::Judge {
+ public:
+  mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kNormal; }
+  std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival&) override { return std::make_unique<Look>(this); }
+
+  std::function<void(const std::string& text)> on_end = [](const std::string&) {};
+
+ private:
+  struct Look final : filter::Inspection {
+    explicit Look(LateJudge* of) : judge(of) {}
+    void Add(std::string_view) override {}
+    void ReadFrom(filter::guests::MailBytes* from) override { bytes = from; }
+    async::Task<filter::Judgement> End() override {
+      std::string text;
+      while (text.size() < bytes->size_bytes()) text += *co_await bytes->Read(text.size());
+      judge->on_end(text);
+      co_return filter::Judgement{
+          .verdict = {.cls = text.starts_with("Subject: spam") ? mail::Class::kSuspect : mail::Class::kNormal}};
+    }
+    LateJudge* judge;
+    filter::guests::MailBytes* bytes = nullptr;
+  };
+};
+
+class LargeMailOnABusyDisk : public ::testing::Test {
+ protected:
+  LargeMailOnABusyDisk() {
+    bed_.settings().message_bytes_max = 10u << 20;
+    bed_.services().admission = &admission_;
+    bed_.services().judge = &judge_;
+    // Something that may wait has found no time.
+    CHECK(!admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 100'000}).has_value());
+    has_spare_time_ = true;
+  }
+  ~LargeMailOnABusyDisk() override { bed_.Stop(); }
+
+  static std::string MailOf(std::string_view subject, std::size_t size_bytes) {
+    std::string text = fmt::format("Subject: {}\r\n\r\n", subject);
+    while (text.size() < size_bytes) text += fmt::format("line {:070}\r\n", text.size());
+    return text;
+  }
+  std::uint64_t LiveBytes() { return bed_.node().volume().Status().space.live_bytes; }
+
+  TestBed bed_;
+  LateJudge judge_;
+  bool has_spare_time_ = false;
+  Admission admission_{&bed_.node().clock(), {}, [this] { return has_spare_time_; }};
+};
+
+TEST_F(LargeMailOnABusyDisk, IsJudgedBeforeAnyOfItIsWrittenUnlessItIsVeryLarge) {
+  for (const std::size_t kibibytes : {260U, 1000U, 5000U}) {
+    for (const std::string_view subject : {"spam", "good"}) {
+      SCOPED_TRACE(fmt::format("{} of {} KiB", subject, kibibytes));
+      const std::string text = MailOf(subject, kibibytes << 10);
+      const std::uint64_t before = LiveBytes();
+      int verdicts = 0;
+      judge_.on_end = [&](const std::string& seen) {
+        verdicts += 1;
+        EXPECT_TRUE(seen == text);
+        EXPECT_EQ(LiveBytes() > before + 100'000, kibibytes == 5000);
+      };
+      EXPECT_THAT(bed_.Connect().SendMail({kAlice}, text), StartsWith("250"));
+      EXPECT_EQ(verdicts, 1);
+      EXPECT_TRUE(TestBed::OwnBytes(bed_.Mails(kAlice, subject == "spam" ? "Junk" : "INBOX").back()) == text);
+    }
+  }
+}
+
+TEST_F(LargeMailOnABusyDisk, CostsTheDiskNothingIfItIsRefused) {
+  admission_.Tick({.suspect_wait = 1});
+  const std::uint64_t before = bed_.node().volume().Status().bytes_written;
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, MailOf("spam", 1'000'000)), StartsWith("451 4.3.2"));
+  EXPECT_LT(bed_.node().volume().Status().bytes_written, before + 100'000);
+}
+
+TEST_F(LargeMailOnABusyDisk, IsWrittenAsItComesWhileMemoryIsShort) {
+  admission_.Tick({.memory = 0.8});
+  const std::uint64_t before = LiveBytes();
+  judge_.on_end = [&](const std::string&) { EXPECT_GT(LiveBytes(), before + 1'000'000); };
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice}, MailOf("good", 1'000'000)), StartsWith("250"));
+}
+
 }  // namespace
 }  // namespace smtp

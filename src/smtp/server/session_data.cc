@@ -9,6 +9,7 @@
 #include "mail/header.h"
 #include "mail/trace.h"
 #include "queue/delivery_log.h"
+#include "smtp/server/body_bytes.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
@@ -48,6 +49,7 @@ base::Result<> Session::BeginBody(DataScanner::Framing framing) {
   replog::BodyWriter writer = direct ? services_->mail->NewBody(mffs::Need::kNew, StreamOfMail())
                                      : services_->mail->NewQueuedBody(transaction_->cls());
   writer.Expect(transaction_->from().size_bytes + kTraceBytes);
+  HoldUntilJudged(&writer);
   body_.emplace(std::move(writer),
                 IncomingBody::Options{.framing = framing,
                                       .bytes_max = settings_->message_bytes_max,
@@ -187,11 +189,11 @@ async::Task<void> Session::Complete() {
     if (body_->is_small()) {
       body = body_->FinishSmall();
     } else {
-      body = co_await body_->Finish();
+      body = co_await FinishBody();
     }
     if (body) {
       CheckHeader(*body);
-    } else {
+    } else if (!body_->refusal()) {
       body_->Refuse(RefuseFor(body.error()));
     }
   }
@@ -237,6 +239,18 @@ async::Task<void> Session::Complete() {
   // When the node stops, the session ends at its next wait: a client that is not told by then sends the mail again.
   const auto cancellation = co_await asio::this_coro::cancellation_state;
   if (cancellation.cancelled() != asio::cancellation_type::none) out_.erase(0, connection_->TryWrite(out_));
+}
+
+// Errors: of the store; or the mail has its refusal.
+async::Task<base::Result<replog::Body>> Session::FinishBody() {
+  CO_RETURN_IF_ERROR(co_await body_->End());
+  if (body_->writer().holds_parts()) {
+    HeldBytes bytes(&body_->writer(), body_->trace_bytes());
+    co_await Judge(&bytes);
+    if (!body_->refusal() && mail::IsParked(transaction_->cls())) co_await WriteInSpareTime();
+    if (body_->refusal()) co_return base::Error(base::Errc::kBusy, "the mail is refused");
+  }
+  co_return co_await body_->writer().Finish();
 }
 
 // Full, latched and busy volumes say so themselves, once: not once a mail.

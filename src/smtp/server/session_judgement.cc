@@ -53,25 +53,29 @@ bool Session::RefusesOurFields() const {
 }
 
 // Its bytes lie where the first answer has put them; the way that the mail takes follows this one.
-async::Task<void> Session::AwaitJudgement(replog::Body* body) {
-  const mail::Class before = transaction_->cls();
-  BodyBytes bytes(services_->mail, body, body_->trace_bytes());
-  inspection_->ReadFrom(&bytes);
+async::Task<void> Session::Judge(filter::guests::MailBytes* bytes) {
+  inspection_->ReadFrom(bytes);
   filter::Judgement judgement = co_await inspection_->End();
+  judged_ = {.before = transaction_->cls(), .changes = std::move(judgement.changes)};
   transaction_->set_cls(judgement.verdict.cls);
   transaction_->set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_->id(), judgement.verdict);
-  if (!judgement.refusal.empty()) {
-    // Most say their own enhanced code (RFC 3463) first.
-    const std::string_view code = judgement.refusal.starts_with("5.") ? "" : "5.7.1 ";
-    body_->Refuse({550, std::string(code) + ToOneLine(judgement.refusal, kRefusalBytesMax)});
-    co_return;
-  }
-  if (const auto applied = co_await Apply(std::move(judgement.changes), body); !applied) {
+  if (judgement.refusal.empty()) co_return;
+  // Most say their own enhanced code (RFC 3463) first.
+  const std::string_view code = judgement.refusal.starts_with("5.") ? "" : "5.7.1 ";
+  body_->Refuse({550, std::string(code) + ToOneLine(judgement.refusal, kRefusalBytesMax)});
+}
+
+// And what follows from it, for the finished body.
+async::Task<void> Session::AwaitJudgement(replog::Body* body) {
+  BodyBytes bytes(services_->mail, body, body_->trace_bytes());
+  if (!judged_) co_await Judge(&bytes);
+  if (body_->refusal()) co_return;
+  if (const auto applied = co_await Apply(std::move(judged_->changes), body); !applied) {
     body_->Refuse(RefuseFor(applied.error()));
     co_return;
   }
-  if (mail::IsParked(before) || !mail::IsParked(transaction_->cls())) co_return;
+  if (mail::IsParked(judged_->before) || !mail::IsParked(transaction_->cls())) co_return;
   const auto admitted = services_->mail->Admit(mffs::Stream::kParked, body_->received_bytes());
   if (!admitted) body_->Refuse(RefuseFor(admitted.error()));
 }
