@@ -9,7 +9,6 @@
 #include "filter/client_address.h"
 #include "filter/saved_mail.h"
 #include "filter/sender/authentication_results.h"
-#include "mail/ascii.h"
 #include "mail/header.h"
 
 namespace filter {
@@ -55,21 +54,20 @@ std::array<Identity, 2> SendersOf(const Mail& mail) {
   return {AuthorOf(mail), EnvelopeSenderOf(mail)};
 }
 
-// The domain that our own fields say is proven: dmarc=pass, or else spf=pass.
-std::string ProvenDomainIn(std::string_view header, std::string_view server) {
+// The domain that our own fields say is proven: dmarc=pass, or else spf=pass. They may have the name of any node of a
+// cluster, so they are known by their place: no client writes before our Received.
+std::string ProvenDomainIn(std::string_view ours) {
+  const auto body = mail::FindHeader(ours, "Authentication-Results");
+  const auto results = sender::ParseResults(body.value_or(""));
   std::string domain;
-  for (const std::string_view body : mail::FindHeaders(header, "Authentication-Results")) {
-    const auto results = sender::ParseResults(body);
-    if (!results || !mail::EqualsIgnoreCase(results->server, server)) continue;
-    for (const auto& entry : results->entries) {
-      const bool is_dmarc = entry.method == "dmarc";
-      if (entry.result != "pass" || !(is_dmarc || (entry.method == "spf" && domain.empty()))) continue;
-      for (const auto& property : entry.properties) {
-        if (property.name != (is_dmarc ? "from" : "mailfrom")) continue;
-        domain = property.value.substr(property.value.rfind('@') + 1);
-      }
+  if (!results) return domain;
+  for (const auto& entry : results->entries) {
+    const bool is_dmarc = entry.method == "dmarc";
+    if (entry.result != "pass" || !(is_dmarc || (entry.method == "spf" && domain.empty()))) continue;
+    for (const auto& property : entry.properties) {
+      if (property.name != (is_dmarc ? "from" : "mailfrom")) continue;
+      domain = property.value.substr(property.value.rfind('@') + 1);
     }
-    break;  // Those below are others'.
   }
   return domain;
 }
@@ -164,9 +162,9 @@ void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
   TakeAndEcho(fact::Outcome{OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient});
 }
 
-void KnownSenders::LearnLabel(std::string_view message, std::string_view server, bool is_spam) {
+void KnownSenders::LearnLabel(std::string_view message, bool is_spam) {
   const SavedMail saved = ReadSavedMail(message);
-  const std::string domain = ProvenDomainIn(message.substr(0, mail::HeaderSize(message)), server);
+  const std::string domain = ProvenDomainIn(message.substr(0, message.size() - saved.text.size()));
   TakeAndEcho(fact::Outcome{OriginOf(saved.client_ip, saved.helo, domain), is_spam, kWeightOfPeople});
 }
 

@@ -177,9 +177,19 @@ TEST_F(KnownSendersTest, PeopleTeachFromTheMailsInTheirMailboxes) {
   Mail other = MailOfAnn();  // From the same domain, through another client.
   other.known.spf->domain = "bad.test";
   other.sender = "y@bad.test";
-  for (int i = 0; i < 3; ++i) senders_.LearnLabel(stored, "mx.example.test", true);
+  for (int i = 0; i < 3; ++i) senders_.LearnLabel(stored, true);
   EXPECT_TRUE(senders_.IsSuspect({.client_ip = "203.0.113.9", .helo = "mx.bad.test"}));
   EXPECT_EQ(NamesFor(other), "bad_reputation");
+}
+
+TEST_F(KnownSendersTest, WhatAClientSaysOfItsProofsHarmsNoDomainWhicheverNodeTookTheMail) {
+  const std::string stored =
+      "Authentication-Results: node2.example.test; spf=none smtp.mailfrom=x@bad.test\r\n"
+      "Received: from mx.bad.test (mx.bad.test [203.0.113.9]) by node2.example.test; now\r\n"
+      "Authentication-Results: mx.example.test; dmarc=pass header.from=remote.test\r\n"
+      "From: ann@remote.test\r\n\r\nbuy\r\n";
+  for (int i = 0; i < 3; ++i) senders_.LearnLabel(stored, true);
+  EXPECT_EQ(NamesFor(MailOfAnn()), "");
 }
 
 TEST_F(KnownSendersTest, EachPartIsReadAsItWasWritten) {
