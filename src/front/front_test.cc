@@ -133,6 +133,10 @@ TEST(Front, EndsItsSessionsBeforeAHandOverAndFollowsAgain) {
   EXPECT_EQ(cluster.home().fronts(), 0U);
   EXPECT_TRUE(cluster.Until([&] { return !cluster.front(1).follows(); }));
   EXPECT_THAT(cluster.node(1).graces, ElementsAre(60s, 0s));
+  // It is let in again, too late.
+  const auto* const last = cluster.node(1).pipe;
+  EXPECT_TRUE(cluster.Until([&] { return cluster.node(1).pipe != last && cluster.node(1).pipe->is_closed; }));
+  EXPECT_FALSE(cluster.front(1).follows());
   cluster.serves = true;
   cluster.Follow(1);
 }

@@ -29,7 +29,8 @@ std::uint32_t Bounded(double number) {
 }  // namespace
 
 Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
-  if (is_stopping_) co_return;
+  // The service may have ended since the front was let in, and nobody would dismiss it.
+  if (is_stopping_ || !world_.serves()) co_return session->Close();
   // It ends with its talk, and has to wait for its tasks then.
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
   const auto front = fronts_.emplace(fronts_.end(), std::make_shared<Talk>(world_.parts.executor, session), world_);

@@ -29,6 +29,7 @@ class Home {
  public:
   struct World {
     Parts parts;
+    std::function<bool()> serves;
     smtp::OpenAnswers* answers = nullptr;
     std::function<QueueLoad()> queue_load;
     // What a front has learned has stopped this account.

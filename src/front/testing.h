@@ -64,6 +64,7 @@ class TestCluster {
   explicit TestCluster(smtp::TestBedOptions options = {}) : bed_(std::move(options)) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) nodes_.push_back(std::make_unique<TestNode>(&bed_, &worker_, seed));
     home_.emplace(Home::World{.parts = node(kHome).parts(),
+                              .serves = [this] { return serves; },
                               .answers = &bed_.answers(),
                               .queue_load = [this] { return queue_load; },
                               .on_stopped = [this](const std::string& account) { stopped.push_back(account); },
@@ -139,7 +140,6 @@ class TestCluster {
   }
   async::Task<base::Result<cluster::member::Reached>> Reach(TestNode* one) {
     using cluster::member::PipeEnd;
-    if (!serves) co_return base::Error(base::Errc::kBusy, "nobody serves");
     one->pipe = &pipes_.emplace_back(bed_.node().executor(), 1u << 20);
     serving_.Spawn(home_->Serve(std::make_shared<PipeEnd>(one->pipe, 1)));
     co_return cluster::member::Reached{.session = std::make_shared<PipeEnd>(one->pipe, 0), .said = {}};

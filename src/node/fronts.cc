@@ -56,6 +56,7 @@ bool IsFit(const Node::Parts* parts) {
 void MakeHome(Node::Parts* parts) {
   parts->home = std::make_unique<front::Home>(front::Home::World{
       .parts = PartsOf(parts),
+      .serves = [parts] { return !parts->cluster->PassesOn(); },
       .answers = parts->open_answers.get(),
       .queue_load = [parts] { return QueueLoadOf(parts); },
       .on_stopped = std::bind_front(NoteStopped, parts),
