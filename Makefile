@@ -90,9 +90,9 @@ asan: install-test configure-asan ## run the unit and node tests under AddressSa
 TSAN_TESTS = async_test mffs_test replog_test gateway_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
 tsan: install-test configure-tsan ## run the tests of async, mffs, replog and gateway, and the program with four session threads under load, under ThreadSanitizer
-	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn
+	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn raft_engine
 	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
-	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads)$$'
+	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose

@@ -28,18 +28,20 @@ class FarAnswers::Open final : public smtp::Answer {
   async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() override {
     return async::WaitOn(owner_->executor_, [this] { return AskHome(); });
   }
-  bool MayBeStored() const override { return talk_number_ == owner_->talks_; }
   std::string EncodedMark() const override { return mark_.Encode(); }
   std::optional<base::WallTime> date() const override { return date_; }
   void Stored(replog::PartitionId partition, replog::Index entry) override {
+    entry_ = {mark_.digest, partition, entry};
     owner_->Say(word::Stored{number_, partition, entry});
   }
-  void Arrived() override { owner_->Say(word::Arrived{number_}); }
+  void Arrived() override {
+    async::PostTo(owner_->executor_,
+                  [owner = owner_, mail = number_, entry = entry_] { owner->NoteArrival(mail, entry); });
+  }
 
  private:
   async::Task<base::Result<std::vector<std::uint32_t>>> AskHome() {
     const std::shared_ptr<Talk> talk = owner_->talk_;
-    talk_number_ = owner_->talks_;
     std::optional<word::Begun> begun;
     if (talk != nullptr) begun = co_await talk->Ask<word::Begun>(word::Begin{number_, connection_, mark_.Encode()});
     if (!begun) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
@@ -53,8 +55,8 @@ class FarAnswers::Open final : public smtp::Answer {
   smtp::MailMark mark_;
   const std::uint64_t connection_;
   std::uint64_t number_ = 0;
-  std::uint64_t talk_number_ = 0;
   std::optional<base::WallTime> date_;
+  std::optional<word::HadArrived> entry_;
 };
 
 std::unique_ptr<smtp::Answer> FarAnswers::Begin(smtp::MailMark mark, net::Connection* client) {
@@ -83,6 +85,20 @@ std::optional<FarAnswers::Client> FarAnswers::ClientOf(std::uint64_t mail) const
 
 bool FarAnswers::HasOpen() const {
   return clients_.With([](const Clients& clients) { return !clients.by_mail.empty(); });
+}
+
+void FarAnswers::NoteArrival(std::uint64_t mail, std::optional<word::HadArrived> entry) {
+  constexpr std::chrono::seconds kKeptFor{10};  // Several times what a link may be silent.
+  constexpr std::size_t kArrivalsMax = 100'000;
+  Say(word::Arrived{mail});
+  if (!entry) return;
+  const auto now = std::chrono::steady_clock::now();
+  arrivals_.push_back({.at = now, .word = *entry});
+  while (arrivals_.size() > kArrivalsMax || arrivals_.front().at + kKeptFor < now) arrivals_.pop_front();
+}
+
+void FarAnswers::TellArrivalsAgain() {
+  for (const Arrival& arrival : arrivals_) Say(arrival.word);
 }
 
 void FarAnswers::Say(Word word) {

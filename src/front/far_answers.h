@@ -1,8 +1,9 @@
 // FarAnswers: the answers to a front's mails, of which the node that serves keeps the list.
 #pragma once
 
-#include <atomic>
+#include <chrono>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,10 +24,10 @@ class FarAnswers final : public smtp::Answers {
   explicit FarAnswers(async::Executor executor) : executor_(std::move(executor)) {}
 
   // Null: mails get no answer.
-  void SetTalk(std::shared_ptr<Talk> talk) {
-    talk_ = std::move(talk);
-    talks_ += 1;
-  }
+  void SetTalk(std::shared_ptr<Talk> talk) { talk_ = std::move(talk); }
+  // Of the answers that have arrived last. A talk that broke may have lost those words, and then the answers count as
+  // lost: an equal mail would be taken for their mail.
+  void TellArrivalsAgain();
 
   std::unique_ptr<smtp::Answer> Begin(smtp::MailMark mark, net::Connection* client) override;
   // What the client of that mail has received. One whose answer has ended is gone.
@@ -44,13 +45,19 @@ class FarAnswers final : public smtp::Answers {
     std::uint64_t last_mail = 0;
   };
 
+  struct Arrival {
+    std::chrono::steady_clock::time_point at;
+    word::HadArrived word;
+  };
+
+  void NoteArrival(std::uint64_t mail, std::optional<word::HadArrived> entry);
   async::Task<word::Receipt> AskClient(std::uint64_t mail);
   std::optional<Client> ClientOf(std::uint64_t mail) const;
   void Say(Word word);
 
   const async::Executor executor_;
   std::shared_ptr<Talk> talk_;
-  std::atomic<std::uint64_t> talks_{0};  // Changes with it.
+  std::deque<Arrival> arrivals_;  // The oldest first.
   mutable base::Guarded<Clients> clients_;
 };
 

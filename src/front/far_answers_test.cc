@@ -80,13 +80,27 @@ TEST_P(MailsAtFronts, AreTwoFromAClientThatSendsBothAndLeaves) {
 }
 
 TEST_P(MailsAtFronts, AreOneIfTheFrontDiesBeforeItTellsThatItHasStoredIt) {
+  cluster_.Follow(2);
   smtp::TestClient& client = SendAtFrontThatFails(1);
   EXPECT_THAT(client.ReadReply(), StartsWith("250"));
+  cluster_.serves = false;  // It does not come back.
   pipe().Break();
   client.HangUp();
   SendAndLeave(2);
   EXPECT_EQ(Copies(), 1U);
   SendAndLeave(2);
+  EXPECT_EQ(Copies(), 2U);
+}
+
+TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasArrived) {
+  smtp::TestClient& client = SendAtFrontThatFails(1);
+  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
+  EXPECT_THAT(client.Ask("QUIT"), StartsWith("221"));
+  cluster_.serves = false;
+  pipe().Break();
+  ASSERT_TRUE(cluster_.Until([&] { return cluster_.bed().answers().lost() == 1; }));
+  cluster_.serves = true;
+  SendAndLeave(1);
   EXPECT_EQ(Copies(), 2U);
 }
 
@@ -109,16 +123,17 @@ TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
 INSTANTIATE_TEST_SUITE_P(DirectAndQueued, MailsAtFronts,
                          ::testing::Values(std::vector{kAlice}, std::vector{kAlice, kBob}));
 
-TEST(FarAnswers, AMailIsNotStoredOnceTheNodeThatServesHasGone) {
+TEST(FarAnswers, AMailIsNotStoredOnceItsClientWasSentAway) {
   TestCluster cluster;
-  cluster.Follow(1);
-  const auto answer = cluster.front(1).answers()->Begin({.digest = {}, .recipients = {7}}, nullptr);
-  ASSERT_TRUE(cluster.Run(answer->TakeRepeated()).has_value());
-  EXPECT_TRUE(answer->MayBeStored());
+  cluster.bed().services().mail = &cluster.node(1).mail;
+  smtp::TestClient& client = cluster.Connect(1);
+  client.BeginData({kAlice});
   cluster.node(1).pipe->Break();
   ASSERT_TRUE(cluster.Until([&] { return !cluster.node(1).graces.empty(); }));
   cluster.Follow(1);
-  EXPECT_FALSE(answer->MayBeStored());
+  client.Send(kAlarm + ".\r\n");
+  EXPECT_THAT(client.ReadReply(), StartsWith("451"));
+  EXPECT_TRUE(cluster.bed().Mails(kAlice).empty());
 }
 
 }  // namespace

@@ -51,6 +51,7 @@ Task<void> Front::Run() {
 Task<void> Front::Follow(cluster::member::Reached home) {
   talk_ = std::make_shared<Talk>(world_.parts.executor, std::move(home.session), std::move(home.said));
   answers_.SetTalk(talk_);
+  answers_.TellArrivalsAgain();
   is_leaving_ = false;
   async::TaskGroup beside(world_.parts.executor, "beside a front");
   beside.Spawn(talk_->KeepWriting());
@@ -113,7 +114,7 @@ Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
   queue_load_ = {.backlog = milliseconds(load.backlog_ms), .suspect_wait = load.suspect_wait_permille / 1000.0};
   world_.parts.mail->SetFront(std::move(load.admissions));
   if (!follows_.exchange(true)) {
-    // What this node has counted so far it has read from the volume, where the node that serves has it too.
+    // What it has read from the volume the node that serves may have too. Better too few in a report than some twice.
     world_.parts.tally->Take();
     beside->Spawn(Watch());
     base::LogInfo("cluster_front_begun", {});

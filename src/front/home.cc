@@ -95,6 +95,8 @@ Result<> Home::Take(Served* front, const Talk::Heard& heard) {
     front->mails.Take(*arrived);
   } else if (const auto* const end = std::get_if<word::End>(&word)) {
     front->mails.Take(*end);
+  } else if (const auto* const earlier = std::get_if<word::HadArrived>(&word)) {
+    world_.answers->HadArrived(earlier->digest, earlier->partition, earlier->entry);
   } else if (const auto* const asked = std::get_if<word::AskOfAddress>(&word)) {
     front->talk->Say(Explain(*asked), heard.question);
   } else if (const auto* const counts = std::get_if<word::DmarcCounts>(&word)) {

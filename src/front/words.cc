@@ -60,6 +60,9 @@ auto FieldsOf(Of<word::Leave> auto& v) {
 auto FieldsOf(Of<word::Changed> auto& v) {
   return std::tie(v.partition);
 }
+auto FieldsOf(Of<word::HadArrived> auto& v) {
+  return std::tie(v.digest, v.partition, v.entry);
+}
 
 }  // namespace
 

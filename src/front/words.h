@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "replog/types.h"
+#include "smtp/server/mail_mark.h"
 
 namespace front {
 
@@ -37,6 +38,12 @@ struct Arrived {
 };
 struct End {
   std::uint64_t mail = 0;
+};
+// The same as Arrived, of a mail of an earlier conversation.
+struct HadArrived {
+  smtp::MailMark::Digest digest{};
+  replog::PartitionId partition;
+  replog::Index entry;
 };
 // Of the node that serves, when an equal mail comes. The answer is a net::Receipt.
 struct AskReceipt {
@@ -97,7 +104,7 @@ struct Leave {
 // A word's number is its place here: never put one between others.
 using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
                           word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
-                          word::DmarcCounts, word::Load, word::Leave, word::Changed>;
+                          word::DmarcCounts, word::Load, word::Leave, word::Changed, word::HadArrived>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

@@ -33,6 +33,7 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::Load{{{}, {}}, 3, 4}, "\15\2\1\1\3\4"s},
     {word::Leave{5}, "\16\5"s},
     {word::Changed{replog::PartitionId(6)}, "\17\6"s},
+    {word::HadArrived{{9}, replog::PartitionId(2), replog::Index(3)}, "\20\11"s + std::string(15, '\0') + "\2\3"},
 };
 
 const std::vector<std::pair<filter::Fact, std::string>> kFacts = {

@@ -111,6 +111,10 @@ Task<void> Client::KeepTelling() {
   }
 }
 
+std::uint32_t Client::era() const {
+  return engine_.router == nullptr ? 0 : engine_.router->leaders().era();
+}
+
 // ---- What is known of accounts ----
 
 std::optional<AccountId> Client::FindKnownAccount(std::string_view address) const {

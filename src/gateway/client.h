@@ -69,6 +69,8 @@ class Client {
   // Whether a mail of this size may begin: kNoSpace, kReadOnly, kBusy. Other threads hear it kToldEvery late, and
   // without regard to the size.
   base::Result<> Admit(mffs::Stream stream, std::uint64_t bytes) const;
+  // Changes when a node of a cluster sends its clients away.
+  std::uint32_t era() const;
   replog::PartitionId PartitionOf(std::string_view address) const { return engine_.store->PartitionOf(address); }
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
   bool HasRoom(std::string_view address, std::uint64_t bytes) const;

@@ -21,7 +21,7 @@ inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
 // At first this node leads all partitions and serves, as one that is alone does.
 //
-// Thread: the engine's; IsHere() on any.
+// Thread: the engine's; IsHere() and era() on any.
 class Leaders {
  public:
   // So long a call waits for a partition to have a leader, counted from when it lost the last one.
@@ -79,7 +79,7 @@ class Leaders {
   const std::function<void(replog::PartitionId)> lost_;
   bool serves_ = true;
   bool is_front_ = false;
-  std::uint32_t era_ = 0;
+  std::atomic<std::uint32_t> era_{0};
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;
   async::Notifier idle_;

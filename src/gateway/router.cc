@@ -82,12 +82,15 @@ bool Router::IsForHere(const Errand& errand) const {
   return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
 }
 
+// A client that was sent away brings its mail to another node, which may have looked for it already.
+bool Router::IsOrphaned(const Errand& errand) const {
+  const bool is_of_client =
+      errand.call == call::NumberOf<call::DeliverDirectly>() || errand.call == call::NumberOf<call::Enqueue>();
+  return is_of_client && errand.era != leaders_.era();
+}
+
 Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
   if (errand->end == steady_clock::time_point()) errand->end = steady_clock::now() + kAttemptsMax;
-  // A client that was sent away brings its mail to another node, which may have looked for it already.
-  const bool is_of_client =
-      errand->call == call::NumberOf<call::DeliverDirectly>() || errand->call == call::NumberOf<call::Enqueue>();
-  const std::uint32_t era = leaders_.era();
   while (!IsForHere(*errand)) {
     const NodeNumber leader = leaders_.Of(errand->partition);
     if ((leader == kNobody && !leaders_.IsAwaited(errand->partition)) || steady_clock::now() > errand->end) {
@@ -104,7 +107,7 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
       }
     }
     if (leaders_.Of(errand->partition) == leader) co_await leaders_.AwaitNews(kBetweenAttempts);
-    if (is_of_client && leaders_.era() != era) co_return errand->is_repeat ? InDoubt() : Unled();
+    if (IsOrphaned(*errand)) co_return errand->is_repeat ? InDoubt() : Unled();
   }
   co_return std::nullopt;
 }
@@ -116,9 +119,7 @@ Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* erran
                     .mail = {},
                     .arguments = errand->arguments};
   const replog::Body* const body = errand->mail.body;
-  if (body != nullptr && body->size_bytes() > replog::BodyWriter::kPartBytes) {
-    return SendInPieces(leader, question, body);
-  }
+  if (body != nullptr && body->has_parts()) return SendInPieces(leader, question, errand);
   std::string mail;
   if (body != nullptr) {
     for (const std::string_view piece : body->in_memory()) mail += piece;
@@ -128,7 +129,8 @@ Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* erran
 }
 
 // One after the other, each a question of its own: so the calls of others pass in between.
-Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const replog::Body* body) {
+Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const Errand* errand) {
+  const replog::Body* const body = errand->mail.body;
   Question piece{.need = question.need, .upload = base::SecureRandom64() | 1, .mail = {}, .arguments = {}};
   while (piece.offset < body->size_bytes()) {
     const auto bytes = co_await ReadParts(world_.log, body, piece.offset, replog::BodyWriter::kPartBytes);
@@ -142,6 +144,7 @@ Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question quest
     if (*answer != Answered(Result<>())) co_return answer;
     piece.offset += bytes->size();
   }
+  if (IsOrphaned(*errand)) co_return Unled();
   question.upload = piece.upload;
   question.offset = piece.offset;
   co_return co_await world_.send(leader, Encode(question));

@@ -79,6 +79,7 @@ class Router {
     std::uint8_t call = 0;
     Nature nature = Nature::kReads;
     call::Mail mail;
+    std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
     std::chrono::steady_clock::time_point end{};  // Of its attempts.
@@ -93,10 +94,11 @@ class Router {
 
   void NoteChange(replog::PartitionId partition);
   bool IsForHere(const Errand& errand) const;
+  bool IsOrphaned(const Errand& errand) const;
   // Nothing: it is for this node by now.
   async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
   async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const Errand* errand);
-  async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const replog::Body* body);
+  async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const Errand* errand);
   async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout,
                                  std::shared_ptr<Wait> wait);
   template <class Call>
@@ -117,7 +119,8 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   Errand errand{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
                 .call = call::NumberOf<Call>(),
                 .nature = Call::nature,
-                .mail = call::MailIn(&arguments)};
+                .mail = call::MailIn(&arguments),
+                .era = leaders_.era()};
   while (!IsForHere(errand)) {
     if (errand.arguments.empty()) wire::Writer(errand.arguments).PutAll(arguments);
     const std::uint64_t changes = far_accounts_.Changes(errand.partition);

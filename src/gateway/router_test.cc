@@ -105,6 +105,16 @@ TEST_F(RouterTest, MailOfAnySizeLiesAtTheLeaderAndIsReadFromThere) {
   EXPECT_EQ(near_.volume().Status().space.live_bytes, near_bytes);
 }
 
+// A session asks for more room before it sees that the mail has ended.
+TEST_F(RouterTest, AMailThatFillsOnePartExactlyArrivesWhole) {
+  const std::string text(replog::BodyWriter::kPartBytes, 'x');
+  replog::BodyWriter writer = client_.NewBody(mffs::Need::kNew, mffs::Stream::kMailbox);
+  near_.Do(writer.Write(text));
+  near_.Do(writer.Reserve());
+  near_.Do(client_.Append(inbox_, {}, {}, near_.Do(writer.Finish())));
+  EXPECT_TRUE(near_.Do(client_.ReadMessage(inbox_, 1, 0, 1u << 20)) == text);
+}
+
 TEST_F(RouterTest, WhatAClientSeesOfAMailboxIsWhatTheLeaderHas) {
   const store::Flags flags{.system = store::Flags::kSeen, .keywords = {"work"}};
   for (const char* const text : {"one", "two", "three"}) {

@@ -47,10 +47,12 @@ Task<void> PrepareForSessions(Node::Parts* parts) {
   parts->lost_domains->Search(parts->config.domains);
 }
 
-// The parts of a large mail are written here before it travels.
+// By other domains or aliases than the cluster's it would refuse mail for good. And the parts of a large mail are
+// written here before it travels.
 bool IsFit(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
-  return member != nullptr && member->IsFit() && parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
+  return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() &&
+         parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
 }
 
 void MakeHome(Node::Parts* parts) {

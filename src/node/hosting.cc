@@ -67,8 +67,7 @@ base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeI
 
 // Another node may have served before: what it has changed is read anew, before the first client comes and the queue
 // gives its first claim.
-async::Task<base::Result<>> BeginService(Node::Parts* parts) {
-  co_await parts->front->Withdraw();
+async::Task<base::Result<>> TakeOver(Node::Parts* parts) {
   parts->router->leaders().SetServes(true);
   co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
@@ -83,10 +82,19 @@ async::Task<base::Result<>> BeginService(Node::Parts* parts) {
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> BeginService(Node::Parts* parts) {
+  parts->begins_service = true;
+  co_await parts->front->Withdraw();
+  const base::Result<> begun = co_await TakeOver(parts);
+  parts->begins_service = false;
+  co_return begun;
+}
+
+// Also while the service begins, and then once more when that is over.
 void EndService(Node::Parts* parts) {
   parts->replicas->SetServes(false);
   parts->router->leaders().SetServes(false);
-  parts->front->Resume();
+  if (!parts->begins_service) parts->front->Resume();
 }
 
 cluster::member::Hosting HostingOf(Node::Parts* parts) {

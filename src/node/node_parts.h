@@ -152,6 +152,7 @@ struct Node::Parts : SessionWorld {
   async::WorkerPool handshake_workers{
       {.name = "tls", .threads = std::max(std::thread::hardware_concurrency(), 2u) - 1, .jobs_max = 10'000}};
   bool log_runs = false;
+  bool begins_service = false;
   bool is_stopping = false;
 
   async::Executor executor() const { return world.shard->executor(); }

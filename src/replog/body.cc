@@ -31,6 +31,10 @@ std::uint64_t Body::size_bytes() const {
   return state_ == nullptr ? 0 : state_->size_bytes;
 }
 
+bool Body::has_parts() const {
+  return state_ != nullptr && state_->open != nullptr;
+}
+
 BodyPieces::Views Body::in_memory() const {
   return state_ == nullptr ? BodyPieces::Views() : state_->pieces.views();
 }
@@ -69,7 +73,7 @@ struct BodyWriter::State {
   mffs::Need need;
   BodyPieces pieces;             // What is not in a part yet.
   std::vector<BodyPieces> held;  // Full parts before that.
-  std::function<bool(std::uint64_t)> may_hold;
+  std::move_only_function<bool(std::uint64_t)> may_hold;
   std::uint64_t expected_bytes = mffs::BufferPool::kSmallBytes;
   std::uint64_t size_bytes = 0;
   BodyId name;  // 0: a new one.
@@ -145,7 +149,7 @@ void BodyWriter::Expect(std::uint64_t size_bytes) {
   state_->expected_bytes = std::max<std::uint64_t>(size_bytes, mffs::BufferPool::kSmallBytes);
 }
 
-void BodyWriter::HoldWhile(std::function<bool(std::uint64_t size_bytes)> may_hold) {
+void BodyWriter::HoldWhile(std::move_only_function<bool(std::uint64_t size_bytes)> may_hold) {
   CHECK(state_->open == nullptr);
   state_->may_hold = std::move(may_hold);
 }
@@ -225,8 +229,9 @@ std::uint64_t BodyWriter::size_bytes() const {
   return state_->size_bytes;
 }
 
+// A mail of just the size of a part may have come in parts, and then its copies are so too.
 bool BodyWriter::is_small() const {
-  return state_->open == nullptr && !holds_parts();
+  return state_->open == nullptr && !holds_parts() && !(IsInParts(state_->name) && state_->size_bytes > 0);
 }
 
 Body BodyWriter::FinishSmall() {

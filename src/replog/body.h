@@ -29,6 +29,8 @@ class Body {
   ~Body();
 
   std::uint64_t size_bytes() const;
+  // Each that is larger than a part has, and one of just that size may have.
+  bool has_parts() const;
   // The bytes where they were read to, which the volume copies them from: all of a small body, nothing of one in parts.
   BodyPieces::Views in_memory() const;
   // As the entry's head has it, by which copies are compared.
@@ -49,8 +51,8 @@ class Body {
 // Thread: that of any one shard, where it fills buffers; only parts go to the log's. Memory: a buffer of the pool; when
 // it is full a larger one follows it (8, 64, 256 KiB), and nothing is moved. Each kPartBytes are appended to the volume
 // as a part, at most two in flight, and their buffers given back when that is durable, except the first: a 50 MB mail
-// takes 840 KiB (1 MiB if its sender named a wrong size). The caller reads from its socket straight into Space(), edits
-// in place (dot-stuffing) and commits what it used.
+// takes 840 KiB (1 MiB if its sender named a wrong size), beside what HoldWhile() allows. The caller reads from its
+// socket straight into Space(), edits in place (dot-stuffing) and commits what it used.
 class BodyWriter {
  public:
   static constexpr std::uint32_t kPartBytes = 256u << 10;
@@ -70,7 +72,7 @@ class BodyWriter {
 
   // For a body that may turn out not to be wanted: its parts stay in memory, and none is written, as long as
   // `may_hold` says so of each next size and the pool has buffers to spare. From the first no on all is as without.
-  void HoldWhile(std::function<bool(std::uint64_t size_bytes)> may_hold);
+  void HoldWhile(std::move_only_function<bool(std::uint64_t size_bytes)> may_hold);
   bool holds_parts() const;
   // While none of them is written: bytes from there on, as many as lie together. None: the body ends there.
   std::string_view ReadHeld(std::uint64_t offset) const;
@@ -92,7 +94,7 @@ class BodyWriter {
 
   // Ends the body. A body of parts has its last part durable after this.
   async::Task<base::Result<Body>> Finish();
-  // For a body that has no parts (size_bytes() <= kPartBytes): no waiting, no coroutine.
+  // For a body that has no parts: no waiting, no coroutine.
   bool is_small() const;
   Body FinishSmall();
 

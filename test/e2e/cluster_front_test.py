@@ -1,5 +1,6 @@
 """Mail comes to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
 
+import re
 import smtplib
 import socket
 import struct
@@ -16,6 +17,7 @@ from cluster_nodes import await_fronts, form, settle
 class FrontTest(ClusterCase):
     @staticmethod
     def connect(node):
+        await_fronts([node])
         return smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE)
 
     def hand_in(self, node, recipients, text):
@@ -67,6 +69,16 @@ class FrontTest(ClusterCase):
         wait_until(lambda: len(self.subjects(home)) == 4 and len(self.subjects(home, BOB)) == 2, "all mails", PATIENCE)
         self.assertNotIn("mail_accepted", home.log())
 
+        # With our own fields it fills the first of its parts to the last byte.
+        self.hand_in(one, [BOB], probe := message("exact"))
+        wait_until(lambda: one.log().count("mail_accepted") == 3, "its log", PATIENCE)
+        lacking = (256 << 10) - int(re.findall(r"mail_accepted .* size_bytes=(\d+)", one.log())[-1])
+        exact = probe + "x" * (lacking % 100 + 98) + "\r\n" + ("x" * 98 + "\r\n") * (lacking // 100 - 1)
+        self.hand_in(one, [BOB], exact)
+        client, _ = open_inbox(other, BOB)
+        self.assertTrue(client.fetch("4", "BODY[]")[1][0][1].decode().endswith(exact))
+        close(client)
+
         # A click at one node counts at all.
         self.hand_in(one, [ALICE], parcel(1))
         client, _ = open_inbox(other, ALICE)
@@ -94,7 +106,6 @@ class FrontTest(ClusterCase):
         settle(nodes)
         home.stop()
         next_home = settle(fronts)
-        await_fronts(self.without(fronts, next_home))
         self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
         self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
 

@@ -134,8 +134,7 @@ void Replicas::Tick() {
 
 Task<Result<replog::Committed>> Replicas::Propose(PartitionId partition, replog::Draft draft, replog::Until until) {
   const auto& outlives_lead = engine_->options().outlives_lead;
-  const bool is_small = draft.body.size_bytes() <= replog::BodyWriter::kPartBytes;
-  if (is_small && outlives_lead && outlives_lead(partition, draft.type)) {
+  if (!draft.body.has_parts() && outlives_lead && outlives_lead(partition, draft.type)) {
     return ProposeOrPassOn(partition, std::move(draft), until);
   }
   return engine_->Propose(partition, std::move(draft), until);

@@ -94,6 +94,17 @@ TEST_F(ReplicasTest, ReplacesADeadLeaderAndLosesNothing) {
   }
 }
 
+TEST_F(ReplicasTest, CopiesMailThatEndsWithOneOfItsParts) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  for (const std::uint32_t parts : {1U, 2U}) {
+    const std::string text(std::size_t{parts} * replog::BodyWriter::kPartBytes, 'x');
+    const Index index = PutNow(rig, kBox, "exact", text);
+    ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+    for (std::uint32_t node = 1; node <= 3; ++node) ExpectMail(rig, node, index, text);
+  }
+}
+
 TEST_F(ReplicasTest, BringsAFollowerThatWasAwayUpToDate) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});

@@ -37,6 +37,8 @@ constexpr std::uint64_t kPlaceBytes = 8u << 10;
 constexpr std::uint32_t kPlacesInAnyWrite = 4;
 constexpr std::uint32_t kWaitingMost = 500;
 constexpr std::uint64_t kHeldBytesMost = 4u << 20;  // Hardly any spam is larger.
+// Clients that fall silent keep what is held for them.
+constexpr std::uint64_t kHeldBytesOfAll = 32u << 20;
 constexpr double kMemoryForWaiting = 0.7;
 constexpr milliseconds kStep{50};
 constexpr int kSteps = 40;
@@ -118,8 +120,10 @@ void Admission::Learn(std::string_view client_ip, mail::Class cls) {
   clients_.With([&](Clients& clients) { clients.memory.Learn(client_ip, cls, Now()); });
 }
 
-bool Admission::HoldsUnjudged(std::uint64_t size_bytes) const {
-  return size_bytes <= kHeldBytesMost && is_busy() && !lacks_memory_.load(kRelaxed);
+bool Admission::Holding::GrowTo(std::uint64_t size_bytes) {
+  if (size_bytes > kHeldBytesMost || !admission_->is_busy() || admission_->lacks_memory_.load(kRelaxed)) return false;
+  const std::uint64_t more = size_bytes - std::exchange(bytes_, size_bytes);
+  return admission_->held_bytes_.fetch_add(more, kRelaxed) + more <= kHeldBytesOfAll;
 }
 
 std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mail) {

@@ -98,6 +98,24 @@ class Admission {
     bool is_alone_ = false;
   };
 
+  // Of one mail that is not judged yet, and may be one that must leave the disk to others: while this lives, so much of
+  // it stays in memory.
+  class Holding {
+   public:
+    explicit Holding(Admission* admission) : admission_(admission) {}
+    Holding(Holding&& other) noexcept : admission_(other.admission_), bytes_(std::exchange(other.bytes_, 0)) {}
+    Holding& operator=(Holding&&) = delete;
+    ~Holding() {
+      if (bytes_ > 0) admission_->held_bytes_.fetch_sub(bytes_, kRelaxed);
+    }
+    // False: it is to be written.
+    bool GrowTo(std::uint64_t size_bytes);
+
+   private:
+    Admission* admission_;
+    std::uint64_t bytes_ = 0;
+  };
+
   // Whether the disk has next to nothing to write now; asked on any thread. Null: it always has time.
   using HasSpareTime = std::function<bool()>;
 
@@ -117,9 +135,6 @@ class Admission {
   std::chrono::seconds PatienceWith(std::string_view client_ip, std::chrono::seconds usual);
   // What the judge made of a mail of the client; of ours it is known good.
   void Learn(std::string_view client_ip, mail::Class cls);
-  // Whether so much of a mail is to stay in memory until it is judged: it may be one that must leave the disk to
-  // others.
-  bool HoldsUnjudged(std::uint64_t size_bytes) const;
   // Nothing: the mail has to wait, or is refused; AwaitStoring() tells.
   std::optional<Storing> BeginStoring(const MailToStore& mail);
   // Two seconds at most. Nothing: the mail is refused for now.
@@ -189,6 +204,7 @@ class Admission {
   std::atomic<std::uint32_t> storing_{0};
   std::atomic<std::uint32_t> places_taken_{0};  // By what may wait.
   std::atomic<std::uint32_t> waiting_{0};
+  std::atomic<std::uint64_t> held_bytes_{0};
   std::atomic<std::uint32_t> storing_limit_{StoringLimit::kMost};
   std::atomic<int> ticks_of_waiting_{0};  // Until it is forgotten that something had to wait for the disk.
   std::atomic<std::uint64_t> stored_us_{0};

@@ -31,9 +31,6 @@ class Answer {
   // them. Waits while that is being found out. Errors: kBusy (who knows cannot be asked).
   virtual async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() = 0;
 
-  // False: who keeps the list of open answers has gone meanwhile. The client would send the mail again, and nobody
-  // would know it.
-  virtual bool MayBeStored() const = 0;
   // MailMark::Encode, of the recipients that are left to store the mail for.
   virtual std::string EncodedMark() const = 0;
   // That the mail's entry must have, to be found if this node dies before Stored(). Nothing: any.

@@ -212,6 +212,17 @@ void AnswerTable::Lose(Mail* mail) {
   mail->list = &lost_;
 }
 
+void AnswerTable::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
+  const auto [begin, end] = by_digest_.equal_range(digest);
+  const auto found = std::find_if(begin, end, [&](const auto& named) {
+    const Mail& mail = *named.second;
+    return mail.state == Mail::State::kLost && mail.partition == partition && mail.entry == entry;
+  });
+  if (found == end) return;
+  found->second->mark.recipients.clear();
+  ForgetIfDone(found->second);
+}
+
 void AnswerTable::ForgetOld() {
   const base::SteadyTime now = clock_->SteadyNow();
   while (!lost_.empty() && (lost_.size() > limits_.lost_max || lost_.front().kept_until <= now)) {

@@ -73,6 +73,8 @@ class AnswerTable {
   void Arrived(Mail* mail, std::vector<Repeat>* repeats);
   // Its session has done with it.
   void End(Mail* mail, const std::vector<Repeat>& repeats);
+  // The answer to that entry, if it counts as lost, was not.
+  void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
 
   // ---- What comes again ----
   // The older mails that look the same and whose clients are there: what those have received decides.

@@ -5,9 +5,8 @@ namespace smtp {
 async::Task<base::Result<std::string>> BodyBytes::Read(std::uint64_t offset) {
   offset += skipped_bytes_;
   if (offset >= body_->size_bytes()) co_return std::string();
-  const replog::BodyPieces::Views views = body_->in_memory();
-  if (views.front().empty()) co_return co_await mail_->ReadParts(body_, offset, kPieceBytesMax);
-  for (const std::string_view view : views) {
+  if (body_->has_parts()) co_return co_await mail_->ReadParts(body_, offset, kPieceBytesMax);
+  for (const std::string_view view : body_->in_memory()) {
     if (offset < view.size()) co_return std::string(view.substr(offset, kPieceBytesMax));
     offset -= view.size();
   }

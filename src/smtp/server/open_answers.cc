@@ -62,7 +62,6 @@ class OpenAnswers::Open final : public Answer {
   async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() override {
     return async::WaitOn(owner_->executor_, [this] { return owner_->FindRepeated(mail_, &repeats_); });
   }
-  bool MayBeStored() const override { return true; }
   std::string EncodedMark() const override {
     return owner_->shared_.With([this](const Shared&) { return AnswerTable::EncodedMark(*mail_); });
   }
@@ -95,6 +94,10 @@ std::unique_ptr<Answer> OpenAnswers::BeginFar(MailMark mark, AnswerTable::FarCli
   return std::make_unique<Open>(this, std::move(mark),
                                 AnswerTable::Client{.connection = nullptr, .home = executor_, .far = std::move(client)},
                                 last_date_);
+}
+
+void OpenAnswers::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
+  Change([&](AnswerTable& table) { table.HadArrived(digest, partition, entry); });
 }
 
 std::size_t OpenAnswers::lost() const {

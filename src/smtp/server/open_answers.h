@@ -52,6 +52,8 @@ class OpenAnswers final : public Answers {
   std::unique_ptr<Answer> Begin(MailMark mark, net::Connection* client) override;
   // The same for a session on another node, on the shard of store and queue. No two of these have the same date().
   std::unique_ptr<Answer> BeginFar(MailMark mark, AnswerTable::FarClient client);
+  // An answer that may count as lost was not.
+  void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
 
   std::size_t lost() const;
 

@@ -21,6 +21,7 @@ Session::Session(std::unique_ptr<net::Connection> connection, const Settings* se
     : connection_(std::move(connection)),
       settings_(settings),
       services_(services),
+      era_(services->mail->era()),
       open_answers_(AnswersOf(*services)) {
   if (services_->company != nullptr) services_->company->SessionBegins();
 }

@@ -167,6 +167,7 @@ class Session {
   // ---- session_answers.cc: whether clients know that we have their mail ----
   static Answers* AnswersOf(const Services& services);
   MailMark MarkOfMail();
+  bool BeginAnswer();
   async::Task<void> LeaveOutRepeated();
   void NoteArrival();
   async::Task<void> AwaitArrival();
@@ -193,6 +194,7 @@ class Session {
   std::unique_ptr<net::Connection> connection_;
   const Settings* settings_;
   const Services* services_;
+  const std::uint32_t era_;
   Answers* const open_answers_;
   base::LineBuffer input_;
   std::string out_;

@@ -50,9 +50,10 @@ MailToStore Session::ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_b
 
 // The parts of a large spam would take the disk from good mail before anybody knows what it is.
 void Session::HoldUntilJudged(replog::BodyWriter* writer) const {
-  const Admission* const admission = services_->admission;
-  if (admission == nullptr || inspection_ == nullptr || may_relay()) return;
-  writer->HoldWhile([admission](std::uint64_t size_bytes) { return admission->HoldsUnjudged(size_bytes); });
+  if (services_->admission == nullptr || inspection_ == nullptr || may_relay()) return;
+  writer->HoldWhile([holding = Admission::Holding(services_->admission)](std::uint64_t size_bytes) mutable {
+    return holding.GrowTo(size_bytes);
+  });
 }
 
 // Of a mail that may wait, and whose parts are held. Its last part is left to write.

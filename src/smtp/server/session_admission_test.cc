@@ -164,6 +164,26 @@ TEST_F(LargeMailOnABusyDisk, CostsTheDiskNothingIfItIsRefused) {
   EXPECT_LT(bed_.node().volume().Status().bytes_written, before + 100'000);
 }
 
+TEST_F(LargeMailOnABusyDisk, IsNotJudgedWhenItComesAgain) {
+  const std::string text = MailOf("spam", 1'000'000);
+  TestClient& first = bed_.Connect();
+  first.BeginData({kAlice, kBob});
+  first.Send(text + ".\r\n");
+  first.HangUp();
+  bed_.Join();
+  admission_.Tick({.suspect_wait = 1});
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+}
+
+TEST_F(LargeMailOnABusyDisk, IsHeldOnlyWhileOthersLeaveRoomForThat) {
+  std::list<Admission::Holding> others;
+  for (int i = 0; i < 8; ++i) EXPECT_TRUE(others.emplace_back(&admission_).GrowTo(4u << 20));
+  EXPECT_FALSE(Admission::Holding(&admission_).GrowTo(1));
+  others.pop_back();
+  EXPECT_TRUE(Admission::Holding(&admission_).GrowTo(4u << 20));
+}
+
 TEST_F(LargeMailOnABusyDisk, IsWrittenAsItComesWhileMemoryIsShort) {
   admission_.Tick({.memory = 0.8});
   const std::uint64_t before = LiveBytes();

@@ -27,6 +27,13 @@ MailMark Session::MarkOfMail() {
   return mark;
 }
 
+// False: the mail may be one that comes again. That is found out before all that may have changed since it was
+// accepted, as its verdict and the room that its recipients have.
+bool Session::BeginAnswer() {
+  answer_ = open_answers_->Begin(MarkOfMail(), connection_.get());
+  return answer_->IsFirst();
+}
+
 // The recipients who have the mail, because it was accepted before and its client has sent it again.
 async::Task<void> Session::LeaveOutRepeated() {
   const auto found = co_await answer_->TakeRepeated();

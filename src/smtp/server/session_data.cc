@@ -197,11 +197,7 @@ async::Task<void> Session::Complete() {
       body_->Refuse(RefuseFor(body.error()));
     }
   }
-  if (!body_->refusal()) {
-    answer_ = open_answers_->Begin(MarkOfMail(), connection_.get());
-    // Before all that may have changed since it was accepted, as the room that its recipients have.
-    if (!answer_->IsFirst()) co_await LeaveOutRepeated();
-  }
+  if (!body_->refusal() && answer_ == nullptr && !BeginAnswer()) co_await LeaveOutRepeated();
   if (!body_->refusal()) {
     if (inspection_ && !transaction_->recipients().empty()) co_await AwaitJudgement(&*body);
     CheckRoom(body->size_bytes());
@@ -245,9 +241,10 @@ async::Task<void> Session::Complete() {
 async::Task<base::Result<replog::Body>> Session::FinishBody() {
   CO_RETURN_IF_ERROR(co_await body_->End());
   if (body_->writer().holds_parts()) {
+    if (!BeginAnswer()) co_await LeaveOutRepeated();
     HeldBytes bytes(&body_->writer(), body_->trace_bytes());
-    co_await Judge(&bytes);
-    if (!body_->refusal() && mail::IsParked(transaction_->cls())) co_await WriteInSpareTime();
+    if (!body_->refusal() && !transaction_->recipients().empty()) co_await Judge(&bytes);
+    if (!body_->refusal() && judged_ && mail::IsParked(transaction_->cls())) co_await WriteInSpareTime();
     if (body_->refusal()) co_return base::Error(base::Errc::kBusy, "the mail is refused");
   }
   co_return co_await body_->writer().Finish();
@@ -276,7 +273,8 @@ void Session::CheckHeader(const replog::Body& body) {
 }
 
 async::Task<base::Result<>> Session::Store(replog::Body body, base::SteadyTime began) {
-  if (!answer_->MayBeStored()) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
+  // Its client has been sent away and comes again, at a node that would not know of this.
+  if (services_->mail->era() != era_) co_return base::Error(base::Errc::kBusy, "another node serves now");
   const std::uint64_t size_bytes = body.size_bytes();
   std::string header;  // For the notice, which is written when the mail is stored.
   if (!transaction_->expanded().empty()) {
