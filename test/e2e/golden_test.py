@@ -53,9 +53,9 @@ def without_next_ids(state):
     return {**state, "mailboxes": boxes}
 
 
-def without_map_digest(state):
-    """At each start a node writes into the user map what its configuration is."""
-    return {**state, "cluster": {**state["cluster"], "digest": None}} if "cluster" in state else state
+def without_notes_in_map(state):
+    """At each start a node writes into the user map what its configuration is, and as it runs what its partitions hold."""
+    return {**state, "cluster": {**state["cluster"], "digest": None, "loads": None}} if "cluster" in state else state
 
 
 class GoldenVolumes(unittest.TestCase):
@@ -64,7 +64,7 @@ class GoldenVolumes(unittest.TestCase):
     def assert_same(self, found, expected):
         for part in sorted(expected.keys() | found.keys()):
             with self.subTest(part=part):
-                self.assertEqual(*(without_map_digest(state).get(part) for state in (found, expected)))
+                self.assertEqual(*(without_notes_in_map(state).get(part) for state in (found, expected)))
 
     def assert_quiet(self, node):
         """What cannot be read is told of in the log."""

@@ -159,6 +159,8 @@ class ClusterRig {
   bool AreEqual(replog::PartitionId partition);
 
   OutcomePtr Put(std::uint32_t node, replog::PartitionId partition, std::string name, std::string mail);
+  // From now on Put() asks for room behind a mail, as a session does that has not seen its end yet.
+  void WriteAsSessionsDo() { writes_as_sessions_do_ = true; }
   OutcomePtr Remove(std::uint32_t node, replog::PartitionId partition, replog::Index index);
   // Replicas::Change on that node.
   async::Task<void> Change(std::uint32_t node, replog::PartitionId partition, std::vector<raft::MemberChange> changes,
@@ -191,6 +193,7 @@ class ClusterRig {
   const std::uint64_t seed_;
   const std::function<std::unique_ptr<raft::Core>()> cores_;
   const MachineKind machines_;
+  bool writes_as_sessions_do_ = false;
   std::uint64_t cuts_ = 0;
   Digests digests_;
   asio::io_context context_{1};

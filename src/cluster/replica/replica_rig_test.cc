@@ -404,8 +404,7 @@ Task<void> ClusterRig::PutTask(Site* site, PartitionId partition, replog::Draft 
                                OutcomePtr outcome) {
   replog::BodyWriter writer(site->log.get(), mffs::Stream::kMailbox);
   Result<> written = co_await writer.Write(mail);
-  // As a session does, which sees only then that the mail has ended.
-  if (written.has_value() && !mail.empty()) written = co_await writer.Reserve();
+  if (written.has_value() && writes_as_sessions_do_) written = co_await writer.Reserve();
   Result<replog::Body> body = replog::Body();
   if (written.has_value()) body = co_await writer.Finish();
   if (!written.has_value() || !body.has_value()) {

@@ -97,6 +97,7 @@ TEST_F(ReplicasTest, ReplacesADeadLeaderAndLosesNothing) {
 TEST_F(ReplicasTest, CopiesMailThatEndsWithOneOfItsParts) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});
+  rig.WriteAsSessionsDo();
   for (const std::uint32_t parts : {1U, 2U}) {
     const std::string text(std::size_t{parts} * replog::BodyWriter::kPartBytes, 'x');
     const Index index = PutNow(rig, kBox, "exact", text);
