@@ -93,36 +93,41 @@ struct Authenticator::State {
         clock(with),
         options(std::move(by)),
         rules(options.rules),
+        scram_secret(options.scram_secret.empty() ? RandomBytes(kScramHashBytes) : options.scram_secret),
         memory(options),
         hashing({.threads = options.hashing_threads,
                  .jobs_max = options.hashing_jobs_max,
                  .jobs_per_network_max = options.hashing_jobs_per_network_max}) {
     base::SecureRandom(key);
-    if (options.scram_secret.empty()) secret = RandomBytes(kScramHashBytes);
     if (!options.known_clients_file.empty()) ReadKnownClients();
   }
 
   LoginRules Rules() {
     return rules.With([](const LoginRules& now) { return now; });
   }
+  std::string ScramSecret() const {
+    return scram_secret.With([](const std::string& now) { return now; });
+  }
   std::string AccountOf(const std::string& name) { return Canonical(name, Rules().domain); }
-  GuessingLimit::Attempt AttemptOf(const std::string& account, const std::string& client_ip);
+  Attempt AttemptOf(const std::string& account, const std::string& client_ip);
   void ReadKnownClients();
-  void KeepKnownClient(const GuessingLimit::Attempt& attempt);
+  void KeepKnownClient(const Attempt& attempt);
   // A hash that only this process can make.
   std::string KeyedHash(std::initializer_list<std::string_view> texts) const;
   bool IsCached(const std::string& cache_key);
   // Whether the password was refused lately, and would be again.
-  Task<bool> IsRefusedAgain(const GuessingLimit::Attempt* attempt, std::string guess);
+  Task<bool> IsRefusedAgain(const Attempt* attempt, std::string guess);
   // False: it was already.
   bool Refuse(const std::string& guess, std::size_t of_credentials);
   // Waits for as long as the attempt has to.
-  Task<Result<>> WaitForTurn(const GuessingLimit::Attempt* attempt);
-  void Count(const GuessingLimit::Attempt& attempt, bool is_right);
+  Task<Result<>> WaitForTurn(const Attempt* attempt);
+  Result<std::chrono::milliseconds> Reserve(const Attempt& attempt);
+  // On all nodes.
+  void Count(const Attempt& attempt, bool is_right);
+  void CountHere(const Attempt& attempt, bool is_right);
   // Empty: no such account.
   Task<Result<std::optional<Credentials>>> Find(std::string account);
-  Task<Result<bool>> Matches(const GuessingLimit::Attempt* attempt, std::string password,
-                             std::optional<Credentials> credentials);
+  Task<Result<bool>> Matches(const Attempt* attempt, std::string password, std::optional<Credentials> credentials);
   Task<void> AddScramKeys(std::string account, Credentials credentials);
   // Those of the account, or made up ones that nobody can prove a password of.
   ScramKeys KeysOf(const std::string& account, const std::optional<Credentials>& credentials) const;
@@ -131,11 +136,12 @@ struct Authenticator::State {
   const base::Clock* clock;
   const AuthenticatorOptions options;  // But for `rules`, which are below.
   base::Guarded<LoginRules> rules;
-  std::string secret = options.scram_secret;
+  mutable base::Guarded<std::string> scram_secret;
   std::array<std::byte, 32> key;  // Of this process only: what a core dump shows of the cache cannot be looked up.
   base::Guarded<Memory> memory;
   HashingQueue hashing;
   std::optional<KnownClients> known_clients;
+  std::optional<OtherNodes> others;
 };
 
 Authenticator::Authenticator(Directory* directory, const base::Clock* clock, AuthenticatorOptions options)
@@ -146,7 +152,7 @@ Authenticator::~Authenticator() = default;
 Task<Result<std::string>> Authenticator::Verify(std::string address, std::string password, std::string client_ip) {
   State& state = *state_;
   const std::string account = state.AccountOf(address);
-  const GuessingLimit::Attempt attempt = state.AttemptOf(account, client_ip);
+  const Attempt attempt = state.AttemptOf(account, client_ip);
   const std::string guess = state.KeyedHash({account, attempt.network, password});
   if (co_await state.IsRefusedAgain(&attempt, guess)) co_return Wrong();
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
@@ -186,7 +192,7 @@ Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const Scram
                                                                      std::string client_final, std::string client_ip) {
   State& state = *state_;
   const std::string account = state.AccountOf(exchange->username());
-  const GuessingLimit::Attempt attempt = state.AttemptOf(account, client_ip);
+  const Attempt attempt = state.AttemptOf(account, client_ip);
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
   // Once more: the password may have been changed, or the account removed, since the challenge.
   ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.Find(account));
@@ -217,8 +223,28 @@ void Authenticator::Forget(const std::string& address) {
   });
 }
 
-GuessingLimit::Attempt Authenticator::State::AttemptOf(const std::string& account, const std::string& client_ip) {
-  GuessingLimit::Attempt attempt = GuessingLimit::MakeAttempt(account, client_ip);
+void Authenticator::SetOtherNodes(OtherNodes others) {
+  state_->others = std::move(others);
+}
+
+Result<std::chrono::milliseconds> Authenticator::Reserve(const Attempt& attempt) {
+  return state_->Reserve(attempt);
+}
+
+void Authenticator::Repeat(const Attempt& attempt, bool is_right) {
+  state_->CountHere(attempt, is_right);
+}
+
+std::string Authenticator::scram_secret() const {
+  return state_->ScramSecret();
+}
+
+void Authenticator::SetScramSecret(std::string secret) {
+  state_->scram_secret.With([&secret](std::string& now) { now.swap(secret); });
+}
+
+Attempt Authenticator::State::AttemptOf(const std::string& account, const std::string& client_ip) {
+  Attempt attempt = GuessingLimit::MakeAttempt(account, client_ip);
   const LoginRules now = Rules();
   attempt.is_shared = now.is_shared && now.is_shared(client_ip);
   return attempt;
@@ -235,14 +261,14 @@ void Authenticator::State::ReadKnownClients() {
   }
 }
 
-void Authenticator::State::KeepKnownClient(const GuessingLimit::Attempt& attempt) {
+void Authenticator::State::KeepKnownClient(const Attempt& attempt) {
   if (!known_clients.has_value()) return;
   known_clients->Keep({.account = attempt.account,
                        .network = attempt.network,
                        .last = std::chrono::floor<std::chrono::seconds>(clock->WallNow())});
 }
 
-Task<bool> Authenticator::State::IsRefusedAgain(const GuessingLimit::Attempt* attempt, std::string guess) {
+Task<bool> Authenticator::State::IsRefusedAgain(const Attempt* attempt, std::string guess) {
   const auto find = [&](Memory& m) -> std::optional<std::size_t> {
     const Refused* const refused = m.refused.Find(guess);
     if (refused == nullptr || clock->SteadyNow() - refused->last >= options.failures_ttl) return std::nullopt;
@@ -268,9 +294,10 @@ bool Authenticator::State::Refuse(const std::string& guess, std::size_t of_crede
   });
 }
 
-Task<Result<>> Authenticator::State::WaitForTurn(const GuessingLimit::Attempt* attempt) {
-  ASSIGN_OR_CO_RETURN(const std::chrono::milliseconds delay,
-                      memory.With([&](Memory& m) { return m.guessing.Reserve(*attempt, clock->SteadyNow()); }));
+Task<Result<>> Authenticator::State::WaitForTurn(const Attempt* attempt) {
+  std::optional<Result<std::chrono::milliseconds>> decided;
+  if (others) decided = co_await others->reserve(*attempt);
+  ASSIGN_OR_CO_RETURN(const std::chrono::milliseconds delay, decided ? *std::move(decided) : Reserve(*attempt));
   if (delay <= std::chrono::milliseconds(0)) co_return Result<>();
   if (options.wait) {
     co_await options.wait(delay);
@@ -280,7 +307,16 @@ Task<Result<>> Authenticator::State::WaitForTurn(const GuessingLimit::Attempt* a
   co_return Result<>();
 }
 
-void Authenticator::State::Count(const GuessingLimit::Attempt& attempt, bool is_right) {
+Result<std::chrono::milliseconds> Authenticator::State::Reserve(const Attempt& attempt) {
+  return memory.With([&](Memory& m) { return m.guessing.Reserve(attempt, clock->SteadyNow()); });
+}
+
+void Authenticator::State::Count(const Attempt& attempt, bool is_right) {
+  CountHere(attempt, is_right);
+  if (others) others->tell(attempt, is_right);
+}
+
+void Authenticator::State::CountHere(const Attempt& attempt, bool is_right) {
   const bool is_news = memory.With([&](Memory& m) {
     if (is_right) return m.guessing.Succeeded(attempt, clock->SteadyNow());
     m.guessing.Failed(attempt, clock->SteadyNow());
@@ -296,7 +332,7 @@ Task<Result<std::optional<Credentials>>> Authenticator::State::Find(std::string 
   co_return std::move(found).error().In("look up the account");
 }
 
-Task<Result<bool>> Authenticator::State::Matches(const GuessingLimit::Attempt* attempt, std::string password,
+Task<Result<bool>> Authenticator::State::Matches(const Attempt* attempt, std::string password,
                                                  std::optional<Credentials> credentials) {
   if (!credentials.has_value()) {
     co_return co_await hashing.Run(attempt->network, [password] {
@@ -344,6 +380,7 @@ Task<void> Authenticator::State::AddScramKeys(std::string account, Credentials c
 
 ScramKeys Authenticator::State::KeysOf(const std::string& account,
                                        const std::optional<Credentials>& credentials) const {
+  const std::string secret = ScramSecret();
   // Made up in any case, so that it takes its time in any case. The salt stays: a name that has another one each time
   // would be known to have no account (RFC 5802 §9).
   ScramKeys keys{.iterations = options.scram_iterations,

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -34,6 +35,21 @@ class Directory {
   virtual async::Task<base::Result<>> AddScramKeys(std::string address, Credentials credentials) = 0;
   // Whether everybody who can log in with a password can with SCRAM too. Asked for at every greeting.
   virtual bool AllHaveScramKeys() const = 0;
+};
+
+// To log in.
+struct Attempt {
+  std::string account;
+  std::string network;
+  bool is_shared = false;  // The operator says so of the network: its own failures are not counted.
+};
+
+// The other nodes of a cluster, with which an authenticator counts guesses as one. Called on any shard.
+struct OtherNodes {
+  // What Authenticator::Reserve() says at the node that decides. Nothing: that is this one.
+  std::function<async::Task<std::optional<base::Result<std::chrono::milliseconds>>>(Attempt attempt)> reserve;
+  // For their Authenticator::Repeat().
+  std::function<void(const Attempt& attempt, bool is_right)> tell;
 };
 
 enum class ScramOffer : std::uint8_t {
@@ -129,6 +145,17 @@ class Authenticator {
 
   // Forgets what is cached for an account whose password or existence changed.
   void Forget(const std::string& address);
+
+  // ---- In a cluster ----
+  // Before the first login.
+  void SetOtherNodes(OtherNodes others);
+  // How long the attempt has to wait. Errors: kBusy.
+  base::Result<std::chrono::milliseconds> Reserve(const Attempt& attempt);
+  // It was made at another node.
+  void Repeat(const Attempt& attempt, bool is_right);
+  // All nodes need the same, or the salts that they give would tell which names have no account.
+  std::string scram_secret() const;
+  void SetScramSecret(std::string secret);
 
  private:
   struct State;

@@ -23,7 +23,7 @@ GuessingLimit::GuessingLimit(const AuthenticatorOptions& options)
       pairs_(options.failures_tracked_max),
       known_(options.failures_tracked_max) {}
 
-GuessingLimit::Attempt GuessingLimit::MakeAttempt(std::string account, const std::string& client_ip) {
+Attempt GuessingLimit::MakeAttempt(std::string account, const std::string& client_ip) {
   // No account has a longer name, so what is remembered of one is enough; else strangers would choose how much memory
   // each of their failures takes.
   account.resize(std::min(account.size(), kNameBytesMax));

@@ -26,11 +26,6 @@ class GuessingLimit {
  public:
   explicit GuessingLimit(const AuthenticatorOptions& options);
 
-  struct Attempt {
-    std::string account;
-    std::string network;
-    bool is_shared = false;  // The operator says so of the network: its own failures are not counted.
-  };
   static Attempt MakeAttempt(std::string account, const std::string& client_ip);
 
   // What the attempt has to wait before it is verified: at most delay_max, and 2 x delay_max in the row of a pair.

@@ -10,15 +10,15 @@ using std::chrono::milliseconds;
 
 class GuessingLimitTest : public testing::Test {
  protected:
-  static GuessingLimit::Attempt From(const std::string& ip, const std::string& account = "alice@example.test") {
+  static Attempt From(const std::string& ip, const std::string& account = "alice@example.test") {
     return GuessingLimit::MakeAttempt(account, ip);
   }
-  milliseconds Wait(const GuessingLimit::Attempt& attempt) {
+  milliseconds Wait(const Attempt& attempt) {
     const auto delay = limit_.Reserve(attempt, clock_.SteadyNow());
     return delay.has_value() ? *delay : milliseconds(-1);
   }
   // A wrong password, after the wait it was given.
-  milliseconds Fail(const GuessingLimit::Attempt& attempt) {
+  milliseconds Fail(const Attempt& attempt) {
     const milliseconds delay = Wait(attempt);
     if (delay < 0ms) return delay;
     clock_.Advance(delay);
@@ -106,7 +106,7 @@ TEST_F(GuessingLimitTest, OneAccountThatFailsAgainAndAgainDelaysNobodyElseOfItsN
 
 TEST_F(GuessingLimitTest, InASharedNetworkOnlyTheAccountCounts) {
   const auto shared = [](const std::string& account) {
-    GuessingLimit::Attempt attempt = From("192.0.2.1", account);
+    Attempt attempt = From("192.0.2.1", account);
     attempt.is_shared = true;
     return attempt;
   };

@@ -32,6 +32,7 @@ constexpr milliseconds kLastWordsMax{100};
 Front::Front(World world)
     : world_(std::move(world)),
       answers_(world_.parts.executor),
+      users_(world_.parts.executor),
       left_(world_.parts.executor),
       running_(world_.parts.executor, "front") {}
 
@@ -64,14 +65,23 @@ Task<void> Front::Follow(cluster::member::Reached home) {
   is_leaving_ = true;
   takes_clients_ = false;
   answers_.SetTalk(nullptr);
+  users_.SetTalk(nullptr);
   if (follows_.exchange(false)) {
     co_await world_.end_sessions({});
     world_.parts.mail->SetFront(std::nullopt);
     base::LogInfo("cluster_front_ended", {});
+    running_.Spawn(KeepReaders(follows_begun_));
   }
   co_await beside.Stop();
   talk_ = nullptr;
   left_.NotifyAll();
+}
+
+Task<void> Front::KeepReaders(std::uint64_t after_follows) {
+  co_await async::Sleep(world_.readers_stay);
+  if (follows_begun_ != after_follows) co_return;
+  if (!world_.serves()) co_await world_.end_readers();
+  if (follows_begun_ == after_follows) world_.parts.router->leaders().SetHasReaders(false);
 }
 
 // ---- What the node that serves says ----
@@ -85,9 +95,9 @@ Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
     is_leaving_ = true;
     takes_clients_ = false;
     beside->Spawn(Leave(milliseconds(leave->grace_ms)));
-  } else if (const auto* const changed = std::get_if<word::Changed>(&heard.word)) {
-    world_.parts.router->ForgetAccounts(changed->partition);
-  } else if (world_.parts.teacher != nullptr) {
+  } else if (auto* const secret = std::get_if<word::ScramSecret>(&heard.word)) {
+    world_.parts.authenticator->SetScramSecret(std::move(secret->bytes));
+  } else if (!TakeNews(world_.parts, heard.word) && world_.parts.teacher != nullptr) {
     co_return co_await Learn(std::move(heard.word));
   }
   co_return Result<>();
@@ -114,6 +124,9 @@ Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
   queue_load_ = {.backlog = milliseconds(load.backlog_ms), .suspect_wait = load.suspect_wait_permille / 1000.0};
   world_.parts.mail->SetFront(std::move(load.admissions));
   if (!follows_.exchange(true)) {
+    follows_begun_ += 1;
+    world_.parts.router->leaders().SetHasReaders(true);
+    users_.SetTalk(talk_);
     // What it has read from the volume the node that serves may have too. Better too few in a report than some twice.
     world_.parts.tally->Take();
     beside->Spawn(Watch());
@@ -167,10 +180,8 @@ Task<std::optional<Result<mail::Address>>> Front::OriginalSender(mail::Address r
 }
 
 Task<Result<std::optional<std::string>>> Front::AskOfAddress(word::AskOfAddress question) {
-  const std::shared_ptr<Talk> talk = talk_;
-  std::optional<word::AddressSaid> said;
-  if (talk != nullptr) said = co_await talk->Ask<word::AddressSaid>(std::move(question));
-  if (!said) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
+  std::optional<word::AddressSaid> said = co_await AskIn<word::AddressSaid>(talk_, std::move(question));
+  if (!said) co_return HomeHasGone();
   co_return std::move(said->original_sender);
 }
 

@@ -1,4 +1,4 @@
-// Front: a node's part in taking mail while another one serves. docs/decisions/0090-fronts.md
+// Front: a node's part in serving clients while another one serves. docs/decisions/0090-fronts.md
 #pragma once
 
 #include <atomic>
@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "cluster/member/passing.h"
 #include "front/far_answers.h"
+#include "front/far_users.h"
 #include "front/parts.h"
 #include "front/talk.h"
 #include "mail/address.h"
@@ -22,8 +23,9 @@
 namespace front {
 
 // It follows the node that serves, whichever that is: it gets what the filter knows there, and tells what is learned
-// here. While it follows, sessions of SMTP can run on this node, and their mail goes from here to its partitions. When
-// that ends, so do they.
+// here. While it follows, sessions can run on this node, and their calls go from here to the partitions. When that
+// ends, so do they. Only readers (sessions of IMAP) stay for a while, since they need nothing of that node but its
+// mailboxes.
 //
 // Thread: the engine's, but where said. Stop() before destruction: when no session is left, and while their threads
 // run.
@@ -37,10 +39,15 @@ class Front {
     std::function<async::Task<void>()> prepare;
     // Whether nothing is wrong with this node itself.
     std::function<bool()> is_fit;
-    // Those that bring mail may go on for so long.
+    // Whether this node serves: then its sessions end with the service.
+    std::function<bool()> serves;
+    // All but readers. Those that bring mail may go on for so long.
     std::function<async::Task<void>(std::chrono::milliseconds grace)> end_sessions;
+    std::function<async::Task<void>()> end_readers;
     // Before it looks for a node that serves: a take-over has the processors to itself.
     std::chrono::milliseconds pause{1000};
+    // So long readers stay while it follows nobody. Then they may be better off at another node.
+    std::chrono::milliseconds readers_stay{5000};
   };
   explicit Front(World world);
 
@@ -56,6 +63,8 @@ class Front {
   bool takes_clients() const { return takes_clients_.load(std::memory_order_relaxed); }
   smtp::Answers* answers() { return &answers_; }
 
+  FarUsers& users() { return users_; }
+
   // ---- While it follows ----
   // What was learned here.
   void Tell(const Word& word);
@@ -67,6 +76,7 @@ class Front {
  private:
   async::Task<void> Run();
   async::Task<void> Follow(cluster::member::Reached home);
+  async::Task<void> KeepReaders(std::uint64_t after_follows);
   async::Task<base::Result<>> Take(Talk::Heard heard, async::TaskGroup* beside);
   async::Task<base::Result<>> Learn(Word word);
   async::Task<void> TakeLoad(word::Load load, async::TaskGroup* beside);
@@ -79,10 +89,12 @@ class Front {
 
   const World world_;
   FarAnswers answers_;
+  FarUsers users_;
   std::shared_ptr<Talk> talk_;  // Null: there is none.
   QueueLoad queue_load_;
   std::atomic<bool> follows_{false};
   std::atomic<bool> takes_clients_{false};
+  std::uint64_t follows_begun_ = 0;
   bool is_leaving_ = false;
   bool is_withdrawn_ = false;
   bool is_stopping_ = false;

@@ -56,6 +56,7 @@ Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
 
 Task<Result<>> Home::TellAll(Served* front) {
   const Parts& parts = world_.parts;
+  front->talk->Say(word::ScramSecret{parts.authenticator->scram_secret()});
   if (parts.teacher != nullptr) {
     ASSIGN_OR_CO_RETURN(std::string model, co_await parts.teacher->Copy());
     front->talk->Say(word::Model{std::move(model)});
@@ -103,7 +104,9 @@ Result<> Home::Take(Served* front, const Talk::Heard& heard) {
     return TakeCounts(*counts);
   } else if (std::holds_alternative<word::Fact>(word)) {
     return TakeFact(front, word);
-  } else {
+  } else if (TakeNews(world_.parts, word)) {
+    TellBut(front, word);
+  } else if (!front->users.Take(heard)) {
     return gateway::wire::Unreadable();
   }
   return {};

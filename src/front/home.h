@@ -16,13 +16,14 @@
 #include "front/far_mails.h"
 #include "front/parts.h"
 #include "front/talk.h"
+#include "front/users_at_front.h"
 #include "mail/address.h"
 #include "smtp/server/open_answers.h"
 
 namespace front {
 
-// It keeps their open answers, gives each what the filter knows and all that is learned from then on, wherever that
-// is, and tells them when it has no room or no time for mail.
+// It keeps their open answers and what their users share, gives each what the filter knows and all that is learned from
+// then on, wherever that is, and tells them when it has no room or no time for mail.
 //
 // Thread: the engine's. Stop() before destruction, and before that of the world's parts.
 class Home {
@@ -31,6 +32,8 @@ class Home {
     Parts parts;
     std::function<bool()> serves;
     smtp::OpenAnswers* answers = nullptr;
+    imap::RecentTracker* recent = nullptr;
+    pop3::MaildropLocks* maildrops = nullptr;
     std::function<QueueLoad()> queue_load;
     // What a front has learned has stopped this account.
     std::function<void(const std::string& account)> on_stopped;
@@ -53,9 +56,12 @@ class Home {
  private:
   struct Served {
     Served(std::shared_ptr<Talk> by, const World& world)
-        : talk(std::move(by)), mails(talk, world.answers, world.parts.mail) {}
+        : talk(std::move(by)),
+          mails(talk, world.answers, world.parts.mail),
+          users(talk, &world.parts, world.recent, world.maildrops) {}
     const std::shared_ptr<Talk> talk;
     FarMails mails;
+    UsersAtFront users;
     bool knows_all = false;  // Until now: so it hears what is new.
     bool is_dismissed = false;
   };

@@ -4,10 +4,14 @@
 #include <chrono>
 
 #include "async/asio.h"
+#include "auth/authenticator.h"
+#include "base/clock.h"
 #include "filter/known_senders.h"
 #include "filter/learn_teacher.h"
 #include "filter/sender/dmarc_tally.h"
+#include "front/words.h"
 #include "gateway/client.h"
+#include "smtp/server/submission_limit.h"
 
 namespace front {
 
@@ -20,7 +24,13 @@ struct Parts {
   filter::Teacher* teacher = nullptr;
   filter::KnownSenders* senders = nullptr;
   filter::sender::DmarcTally* tally = nullptr;
+  auth::Authenticator* authenticator = nullptr;
+  smtp::SubmissionLimit* submissions = nullptr;
+  const base::Clock* clock = nullptr;
 };
+
+// Some words tell what has happened at one node, and all others take them alike. False: it is none of those.
+bool TakeNews(const Parts& parts, const Word& word);
 
 // How far the queue is behind, as in smtp::LoadReadings. Only the node that serves knows.
 struct QueueLoad {

@@ -76,4 +76,16 @@ async::Task<std::optional<Reply>> Talk::Ask(Word question) {
   co_return std::nullopt;
 }
 
+// The same in a talk that may be null.
+template <class Reply>
+async::Task<std::optional<Reply>> AskIn(std::shared_ptr<Talk> talk, Word question) {
+  if (talk == nullptr) co_return std::nullopt;
+  co_return co_await talk->Ask<Reply>(std::move(question));
+}
+
+// For who has got no reply.
+inline base::Error HomeHasGone() {
+  return {base::Errc::kBusy, "the node that serves has gone"};
+}
+
 }  // namespace front

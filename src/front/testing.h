@@ -21,12 +21,26 @@
 
 namespace front {
 
+class NoAccounts final : public auth::Directory {
+ public:
+  async::Task<base::Result<auth::Credentials>> Find(std::string /*address*/) override { co_return None(); }
+  async::Task<base::Result<>> AddScramKeys(std::string /*address*/, auth::Credentials /*credentials*/) override {
+    co_return None();
+  }
+  bool AllHaveScramKeys() const override { return true; }
+
+ private:
+  static base::Error None() { return {base::Errc::kNotFound, "no such account"}; }
+};
+
 // What each of the three has.
 struct TestNode {
   TestNode(smtp::TestBed* bed, async::WorkerPool* worker, std::uint64_t seed)
       : router({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->node().clock(), nullptr,
                 &bed->queue()}),
         mail({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->queue(), &router}),
+        authenticator(&directory, &bed->node().clock(), {.wait = std::bind_front(Wait, this)}),
+        clock(&bed->node().clock()),
         classifier(filter::learn::Classifier(seed)),
         senders(&bed->node().clock()),
         teacher({.executor = mail.home(),
@@ -40,11 +54,33 @@ struct TestNode {
                  }}) {
     senders.SetEcho([this](std::string fact) { tell(word::Fact{std::move(fact)}); });
     tally.SetOn(true);
+    authenticator.SetOtherNodes(
+        {.reserve = std::bind_front(Reserve, this),
+         .tell = [this](const auth::Attempt& attempt, bool is_right) { tell(word::Login{attempt, is_right}); }});
+    submissions.SetEcho([this](std::string_view account, std::uint64_t recipients, const auto& rates) {
+      tell(word::Submitted{std::string(account), recipients, rates});
+    });
   }
-  Parts parts() { return {mail.home(), &mail, &router, &teacher, &senders, &tally}; }
+  Parts parts() {
+    return {mail.home(), &mail, &router, &teacher, &senders, &tally, &authenticator, &submissions, clock};
+  }
+  static async::Task<void> Wait(TestNode* node, std::chrono::milliseconds time) {
+    node->waits.push_back(time);
+    co_return;
+  }
+  static async::Task<std::optional<base::Result<std::chrono::milliseconds>>> Reserve(TestNode* node,
+                                                                                     auth::Attempt attempt) {
+    if (!node->front) co_return std::nullopt;
+    co_return co_await node->front->users().Reserve(std::move(attempt));
+  }
 
   gateway::Router router;
   gateway::Client mail;
+  NoAccounts directory;
+  auth::Authenticator authenticator;
+  std::vector<std::chrono::milliseconds> waits;  // Of logins.
+  smtp::SubmissionLimit submissions;
+  const base::Clock* clock;
   filter::SharedClassifier classifier;
   filter::KnownSenders senders;
   filter::Teacher teacher;
@@ -55,17 +91,21 @@ struct TestNode {
   cluster::member::Pipe* pipe = nullptr;  // The last one. The node that serves has side 1.
   bool is_fit = true;
   std::vector<std::chrono::milliseconds> graces;  // With which its sessions were ended.
+  int readers_ended = 0;
 };
 
 class TestCluster {
  public:
   static constexpr std::size_t kHome = 0;
+  static constexpr std::chrono::milliseconds kReadersStay{1000};
 
   explicit TestCluster(smtp::TestBedOptions options = {}) : bed_(std::move(options)) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) nodes_.push_back(std::make_unique<TestNode>(&bed_, &worker_, seed));
     home_.emplace(Home::World{.parts = node(kHome).parts(),
                               .serves = [this] { return serves; },
                               .answers = &bed_.answers(),
+                              .recent = &recent,
+                              .maildrops = &maildrops,
                               .queue_load = [this] { return queue_load; },
                               .on_stopped = [this](const std::string& account) { stopped.push_back(account); },
                               .check_release = CheckRelease,
@@ -76,8 +116,11 @@ class TestCluster {
                                       .reach = std::bind_front(&TestCluster::Reach, this, one),
                                       .prepare = Nothing,
                                       .is_fit = [one] { return one->is_fit; },
+                                      .serves = [] { return false; },
                                       .end_sessions = std::bind_front(EndSessions, one),
-                                      .pause = std::chrono::milliseconds(1)});
+                                      .end_readers = std::bind_front(EndReaders, one),
+                                      .pause = std::chrono::milliseconds(1),
+                                      .readers_stay = kReadersStay});
       one->tell = [one](const Word& word) { one->front->Tell(word); };
     }
   }
@@ -122,6 +165,8 @@ class TestCluster {
   QueueLoad queue_load;
   std::vector<std::string> stopped;
   bool serves = true;
+  imap::RecentTracker recent;
+  pop3::MaildropLocks maildrops;
 
  private:
   static base::Result<> CheckRelease(const mail::Address& address) {
@@ -136,6 +181,10 @@ class TestCluster {
   static async::Task<void> Nothing() { co_return; }
   static async::Task<void> EndSessions(TestNode* one, std::chrono::milliseconds grace) {
     one->graces.push_back(grace);
+    co_return;
+  }
+  static async::Task<void> EndReaders(TestNode* one) {
+    one->readers_ended += 1;
     co_return;
   }
   async::Task<base::Result<cluster::member::Reached>> Reach(TestNode* one) {

@@ -6,6 +6,15 @@
 #include "base/alternative.h"
 #include "gateway/wire.h"
 
+namespace filter {
+
+// For gateway::wire.
+constexpr Label LastOf(Label /*any*/) {
+  return Label::kNotSpam;
+}
+
+}  // namespace filter
+
 namespace front {
 namespace {
 
@@ -63,12 +72,46 @@ auto FieldsOf(Of<word::Changed> auto& v) {
 auto FieldsOf(Of<word::HadArrived> auto& v) {
   return std::tie(v.digest, v.partition, v.entry);
 }
+auto FieldsOf(Of<word::AskTurn> auto& v) {
+  return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared);
+}
+auto FieldsOf(Of<word::Turn> auto& v) {
+  return std::tie(v.wait_ms);
+}
+auto FieldsOf(Of<word::Login> auto& v) {
+  return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared, v.is_right);
+}
+auto FieldsOf(Of<word::ScramSecret> auto& v) {
+  return std::tie(v.bytes);
+}
+auto FieldsOf(Of<word::Submitted> auto& v) {
+  return std::tie(v.account, v.recipients, v.rates.mails_per_hour, v.rates.recipients_per_hour);
+}
+auto FieldsOf(Of<word::AskRecent> auto& v) {
+  return std::tie(v.mailbox, v.claimed_below);
+}
+auto FieldsOf(Of<word::Recent> auto& v) {
+  return std::tie(v.first);
+}
+auto FieldsOf(Of<word::AskMaildrop> auto& v) {
+  return std::tie(v.account);
+}
+auto FieldsOf(Of<word::Maildrop> auto& v) {
+  return std::tie(v.is_given);
+}
+auto FieldsOf(Of<word::MaildropLeft> auto& v) {
+  return std::tie(v.account);
+}
+auto FieldsOf(Of<word::Labelled> auto& v) {
+  return std::tie(v.mails.account, v.mails.mailbox, v.mails.uids, v.mails.label);
+}
 
 }  // namespace
 
 bool IsReply(const Word& word) {
   return std::holds_alternative<word::Begun>(word) || std::holds_alternative<word::Receipt>(word) ||
-         std::holds_alternative<word::AddressSaid>(word);
+         std::holds_alternative<word::AddressSaid>(word) || std::holds_alternative<word::Turn>(word) ||
+         std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word);
 }
 
 std::string Encode(const Word& word) {

@@ -8,10 +8,14 @@
 #include <variant>
 #include <vector>
 
+#include "auth/authenticator.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "filter/learn_labels.h"
 #include "replog/types.h"
 #include "smtp/server/mail_mark.h"
+#include "smtp/server/submission_limit.h"
+#include "store/types.h"
 
 namespace front {
 
@@ -82,6 +86,46 @@ struct DmarcCounts {
   std::string bytes;
 };
 
+// ---- What the sessions of users share ----
+
+struct AskTurn {
+  auth::Attempt attempt;
+};
+struct Turn {
+  base::Result<std::uint32_t> wait_ms;
+};
+struct Login {
+  auth::Attempt attempt;
+  bool is_right = false;
+};
+struct ScramSecret {
+  std::string bytes;
+};
+struct Submitted {
+  std::string account;
+  std::uint64_t recipients = 0;
+  smtp::SubmissionLimit::Rates rates;
+};
+struct AskRecent {
+  store::MailboxId mailbox;
+  std::optional<std::uint32_t> claimed_below;
+};
+struct Recent {
+  std::uint32_t first = 0;
+};
+struct AskMaildrop {
+  store::AccountId account;
+};
+struct Maildrop {
+  bool is_given = false;
+};
+struct MaildropLeft {
+  store::AccountId account;
+};
+struct Labelled {
+  filter::LabelledMails mails;
+};
+
 // ---- The node that serves ----
 
 // The first one also says that the front has all that it needs.
@@ -104,7 +148,9 @@ struct Leave {
 // A word's number is its place here: never put one between others.
 using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
                           word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
-                          word::DmarcCounts, word::Load, word::Leave, word::Changed, word::HadArrived>;
+                          word::DmarcCounts, word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn,
+                          word::Turn, word::Login, word::ScramSecret, word::Submitted, word::AskRecent, word::Recent,
+                          word::AskMaildrop, word::Maildrop, word::MaildropLeft, word::Labelled>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

@@ -34,6 +34,17 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::Leave{5}, "\16\5"s},
     {word::Changed{replog::PartitionId(6)}, "\17\6"s},
     {word::HadArrived{{9}, replog::PartitionId(2), replog::Index(3)}, "\20\11"s + std::string(15, '\0') + "\2\3"},
+    {word::AskTurn{{"u", "n", true}}, "\21\1u\1n\1"s},
+    {word::Turn{7U}, "\22\1\7"s},
+    {word::Login{{"u", "n", false}, true}, "\23\1u\1n\0\1"s},
+    {word::ScramSecret{"x"}, "\24\1x"s},
+    {word::Submitted{"u", 2, {3, 4}}, "\25\1u\2\3\4"s},
+    {word::AskRecent{store::MailboxId(2), 3}, "\26\2\1\3"s},
+    {word::Recent{2}, "\27\2"s},
+    {word::AskMaildrop{store::AccountId(2)}, "\30\2"s},
+    {word::Maildrop{true}, "\31\1"s},
+    {word::MaildropLeft{store::AccountId(2)}, "\32\2"s},
+    {word::Labelled{{"u", store::MailboxId(2), {3}, filter::Label::kGood}}, "\33\1u\2\1\3\1"s},
 };
 
 const std::vector<std::pair<filter::Fact, std::string>> kFacts = {

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "async/deadline.h"
+#include "async/given.h"
 #include "async/side_by_side.h"
 #include "async/turn.h"
 #include "gateway/calls.h"
@@ -26,11 +27,6 @@ using Uids = std::vector<std::uint32_t>;
 namespace {
 
 constexpr std::size_t kSiftedByStoreMin = 64;
-
-template <class T>
-Task<Result<T>> Given(T known) {
-  co_return std::move(known);
-}
 
 bool FitsInto(const FarAccounts::Known& account, const store::Usage& usage, std::uint64_t bytes,
               const store::QuotaRule& rule) {
@@ -59,7 +55,7 @@ template <class Call, class T, class... Params, class Key, class... Args>
 Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Params...) const, Key key, Args... args) {
   if (async::IsElsewhere(engine_.executor) && IsHere(store::PartitionOf(key))) {
     auto known = (engine_.store->known_mailboxes().*look)(key, args...);
-    if (known.has_value()) return Given(*std::move(known));
+    if (known.has_value()) return async::Given<Result<T>>(*std::move(known));
   }
   return Ask<Call>(key, std::move(args)...);
 }

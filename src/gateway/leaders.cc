@@ -37,6 +37,11 @@ void Leaders::SetIsFront(bool is_front) {
   changed_.NotifyAll();
 }
 
+void Leaders::SetHasReaders(bool has_readers) {
+  has_readers_ = has_readers;
+  changed_.NotifyAll();
+}
+
 async::Task<void> Leaders::AwaitIdle(PartitionId partition) {
   struct Awaiting {
     std::uint32_t* count;

@@ -37,6 +37,8 @@ class Leaders {
   // has them.
   void SetServes(bool serves);
   void SetIsFront(bool is_front);
+  // Sessions that read mailboxes are clients too, and may outlast both.
+  void SetHasReaders(bool has_readers);
   // Changes when the node's clients are sent away, since it ceases to be the one or the other.
   std::uint32_t era() const { return era_; }
   // Returns when no call is under way here, or after a second.
@@ -73,12 +75,13 @@ class Leaders {
     std::chrono::steady_clock::time_point unled_since;
   };
 
-  bool HasClients() const { return serves_ || is_front_; }
+  bool HasClients() const { return serves_ || is_front_ || has_readers_; }
 
   std::vector<Row> rows_;
   const std::function<void(replog::PartitionId)> lost_;
   bool serves_ = true;
   bool is_front_ = false;
+  bool has_readers_ = false;
   std::atomic<std::uint32_t> era_{0};
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;

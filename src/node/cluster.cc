@@ -81,7 +81,7 @@ base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts
 // Runs on the shard of the connection.
 bool PassOn(Node::Parts* parts, const std::string& protocol, int descriptor, const net::PeerAddress& client,
             net::ConnectionLimit::Slot* slot) {
-  if (!parts->cluster->PassesOn() || TakesAsFront(*parts, protocol)) return false;
+  if (!parts->cluster->PassesOn() || TakesAsFront(*parts)) return false;
   async::PostTo(parts->executor(), [parts, passed = cluster::member::PassedClient{protocol, client}, descriptor,
                                     taken = std::move(*slot)]() mutable {
     parts->cluster->PassOn(std::move(passed), descriptor, std::move(taken));

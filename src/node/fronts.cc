@@ -14,6 +14,7 @@
 #include "front/home.h"
 #include "node/admission.h"
 #include "node/cluster.h"
+#include "node/front_users.h"
 #include "node/known_senders.h"
 #include "node/node_parts.h"
 
@@ -30,7 +31,10 @@ front::Parts PartsOf(Node::Parts* parts) {
           .router = parts->router.get(),
           .teacher = parts->teacher.get(),
           .senders = parts->known_senders.get(),
-          .tally = &parts->dmarc_tally};
+          .tally = &parts->dmarc_tally,
+          .authenticator = parts->authenticator.get(),
+          .submissions = &parts->submission_limit,
+          .clock = parts->world.clock};
 }
 
 Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
@@ -60,6 +64,8 @@ void MakeHome(Node::Parts* parts) {
       .parts = PartsOf(parts),
       .serves = [parts] { return !parts->cluster->PassesOn(); },
       .answers = parts->open_answers.get(),
+      .recent = &parts->recent,
+      .maildrops = &parts->maildrop_locks,
       .queue_load = [parts] { return QueueLoadOf(parts); },
       .on_stopped = std::bind_front(NoteStopped, parts),
       .check_release = [parts](const mail::Address& address) { return parts->held_mail->releases()->Check(address); },
@@ -88,48 +94,11 @@ void LetSessionsUseFront(Node::Parts* parts) {
   AskHomeInstead(parts, &services.original_sender, &front::Front::OriginalSender);
 }
 
-void TellOfFact(Node::Parts* parts, std::string fact) {
-  async::PostTo(parts->executor(), [parts, word = front::Word(front::word::Fact{std::move(fact)})] {
-    parts->home->Tell(word);
-    parts->front->Tell(word);
-  });
+bool IsOfReaders(std::string_view protocol) {
+  return protocol.starts_with("imap");
 }
 
-}  // namespace
-
-void MakeFronts(Node::Parts* parts) {
-  parts->metrics.AddCallback("posthorn_cluster_front",
-                             "1 while this node runs sessions of SMTP beside the one that serves.",
-                             [parts] { return TakesAsFront(*parts, "smtp") ? 1.0 : 0.0; });
-  if (!MayHavePartInCluster(parts->config)) return;
-  MakeHome(parts);
-  parts->front =
-      std::make_unique<front::Front>(front::Front::World{.parts = PartsOf(parts),
-                                                         .reach = std::bind_front(ReachHome, parts),
-                                                         .prepare = std::bind_front(PrepareForSessions, parts),
-                                                         .is_fit = std::bind_front(IsFit, parts),
-                                                         .end_sessions = std::bind_front(EndOwnSessions, parts)});
-  LetSessionsUseFront(parts);
-  if (parts->known_senders) parts->known_senders->SetEcho(std::bind_front(TellOfFact, parts));
-}
-
-bool IsFront(const Node::Parts& parts) {
-  return parts.front != nullptr && parts.front->follows();
-}
-
-bool TakesAsFront(const Node::Parts& parts, std::string_view protocol) {
-  return protocol == "smtp" && parts.front != nullptr && parts.front->takes_clients();
-}
-
-void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account) {
-  if (parts->home != nullptr) parts->home->Tell(front::word::Lesson{std::string(mail), is_spam, account});
-}
-
-void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition) {
-  if (parts->home != nullptr) parts->home->Tell(front::word::Changed{partition});
-}
-
-Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
+Task<void> EndOwnSessions(Node::Parts* parts, Listeners::IsOf is_of, std::chrono::milliseconds grace) {
   constexpr std::chrono::milliseconds kBetweenLooks{2};
   constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
   const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
@@ -137,12 +106,62 @@ Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
   while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {
     co_await async::Sleep(kBetweenLooks);
   }
-  co_await parts->listeners->CloseSessions();
+  co_await parts->listeners->CloseSessions(is_of);
+}
+
+void MakeFront(Node::Parts* parts) {
+  const auto is_of_others = [](std::string_view protocol) { return !IsOfReaders(protocol); };
+  parts->front = std::make_unique<front::Front>(
+      front::Front::World{.parts = PartsOf(parts),
+                          .reach = std::bind_front(ReachHome, parts),
+                          .prepare = std::bind_front(PrepareForSessions, parts),
+                          .is_fit = std::bind_front(IsFit, parts),
+                          .serves = [parts] { return !parts->cluster->PassesOn(); },
+                          .end_sessions = std::bind_front(EndOwnSessions, parts, is_of_others),
+                          .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); }});
+}
+
+}  // namespace
+
+void MakeFronts(Node::Parts* parts) {
+  parts->metrics.AddCallback("posthorn_cluster_front", "1 while this node runs sessions beside the one that serves.",
+                             [parts] { return TakesAsFront(*parts) ? 1.0 : 0.0; });
+  if (!MayHavePartInCluster(parts->config)) return;
+  MakeHome(parts);
+  MakeFront(parts);
+  LetSessionsUseFront(parts);
+  LetUsersUseFront(parts);
+  if (!parts->known_senders) return;
+  parts->known_senders->SetEcho(
+      [parts](std::string fact) { TellOtherNodes(parts, front::word::Fact{std::move(fact)}); });
+}
+
+bool IsFront(const Node::Parts& parts) {
+  return parts.front != nullptr && parts.front->follows();
+}
+
+bool TakesAsFront(const Node::Parts& parts) {
+  return parts.front != nullptr && parts.front->takes_clients();
+}
+
+void TellOtherNodes(Node::Parts* parts, front::Word word) {
+  async::PostTo(parts->executor(), [parts, word = std::move(word)] {
+    parts->home->Tell(word);
+    parts->front->Tell(word);
+  });
+}
+
+void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account) {
+  if (parts->home != nullptr) parts->home->Tell(front::word::Lesson{std::string(mail), is_spam, account});
+}
+
+void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition) {
+  if (parts->home != nullptr) TellOtherNodes(parts, front::word::Changed{partition});
 }
 
 Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
   std::vector<Task<void>> ends;
-  ends.push_back(EndOwnSessions(parts, grace));
+  ends.push_back(EndOwnSessions(parts, [](std::string_view) { return true; }, grace));
   if (parts->home != nullptr) ends.push_back(parts->home->Dismiss(grace));
   return async::SideBySide(std::move(ends));
 }

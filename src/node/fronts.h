@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "async/asio.h"
+#include "front/words.h"
 #include "node/node.h"
 #include "replog/types.h"
 
@@ -16,16 +17,16 @@ void MakeFronts(Node::Parts* parts);
 
 // On any thread.
 bool IsFront(const Node::Parts& parts);
-// Whether a new client of that protocol is served here, though another node serves.
-bool TakesAsFront(const Node::Parts& parts, std::string_view protocol);
+// Whether a new client is served here, though another node serves.
+bool TakesAsFront(const Node::Parts& parts);
+// To all other nodes that run sessions.
+void TellOtherNodes(Node::Parts* parts, front::Word word);
 // The classifier has learned it.
 void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account);
 // As gateway::Router::World::on_change.
 void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition);
 
-// Those that bring mail may go on for so long.
-async::Task<void> EndOwnSessions(Node::Parts* parts, std::chrono::milliseconds grace);
-// The same here and on all fronts.
+// Here, and on all fronts but for their readers. Those that bring mail may go on for so long.
 async::Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace);
 
 }  // namespace node

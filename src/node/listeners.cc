@@ -186,8 +186,8 @@ void Listeners::Start() {
   }
 }
 
-async::Task<void> Listeners::CloseSessions() {
-  for (const auto& place : places_) co_await RunAt(place.get(), CloseSessionsAt);
+async::Task<void> Listeners::CloseSessions(IsOf is_of) {
+  for (const auto& place : places_) co_await RunAt(place.get(), std::bind_front(CloseSessionsAt, is_of));
 }
 
 async::Task<void> Listeners::Stop() {
@@ -200,11 +200,13 @@ async::Task<void> Listeners::Stop() {
 // Before the start no other shard runs, and nothing is there to be stopped.
 async::Task<void> Listeners::RunAt(Place* place, Step step) const {
   if (!has_started_) return step(place);
-  return async::RunOn(place->executor, [place, step] { return step(place); });
+  return async::RunOn(place->executor, [place, step = std::move(step)] { return step(place); });
 }
 
-async::Task<void> Listeners::CloseSessionsAt(Place* place) {
-  for (const OpenListener& open : place->open) open.listener->CloseSessions();
+async::Task<void> Listeners::CloseSessionsAt(IsOf is_of, Place* place) {
+  for (const OpenListener& open : place->open) {
+    if (is_of(open.protocol)) open.listener->CloseSessions();
+  }
   co_return;
 }
 

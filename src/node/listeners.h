@@ -1,6 +1,7 @@
 // Listeners: all addresses a node listens on, and the sessions behind them.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -68,8 +69,9 @@ class Listeners {
   void SetPassOn(PassOn pass_on) { pass_on_ = std::move(pass_on); }
   // Serves a connection that came another way. False: this node has no such service; the descriptor is the caller's.
   bool Take(const std::string& protocol, int descriptor, net::PeerAddress client);
-  // Ends the sessions of users and other servers; new ones may come. Only with SetPassOn().
-  async::Task<void> CloseSessions();
+  // Ends the sessions of users and other servers by those protocols; new ones may come. Only with SetPassOn().
+  using IsOf = bool (*)(std::string_view protocol);
+  async::Task<void> CloseSessions(IsOf is_of);
   // For connections from now on.
   void SetLimits(const net::ConnectionLimitOptions& limits) { limit_.SetOptions(limits); }
   async::Task<void> Stop();
@@ -95,13 +97,13 @@ class Listeners {
     net::DeadlineSweep sweep;
     std::vector<OpenListener> open;
   };
-  using Step = async::Task<void> (*)(Place*);
+  using Step = std::function<async::Task<void>(Place*)>;
 
   std::size_t SocketsFor(bool is_on_node_shard) const { return is_on_node_shard ? 1 : session_places_.size(); }
   base::Result<Sockets> TakeBound(const std::string& text, std::size_t count);
   void Listen(const Service& service, net::ListenSocket socket, Place* place);
   async::Task<void> RunAt(Place* place, Step step) const;
-  static async::Task<void> CloseSessionsAt(Place* place);
+  static async::Task<void> CloseSessionsAt(IsOf is_of, Place* place);
   static async::Task<void> StopAccepting(Place* place);
   static async::Task<void> StopSessions(Place* place);
 

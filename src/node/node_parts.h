@@ -134,6 +134,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.
   std::unique_ptr<front::Home> home;            // Null likewise.
   std::unique_ptr<front::Front> front;          // Null likewise.
+  std::unique_ptr<filter::Labels> far_labels;   // Null likewise.
 
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;

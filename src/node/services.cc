@@ -231,9 +231,8 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> notes;
   if (parts->cluster->PassesOn()) {
-    const std::string clients =
-        TakesAsFront(*parts, "smtp") ? ", takes mail by SMTP, and passes its other" : " and passes its";
-    notes.push_back({"cluster", "this node has copies" + clients + " clients on; see `posthorn cluster status`"});
+    const std::string clients = TakesAsFront(*parts) ? "serves its clients as a front" : "passes its clients on";
+    notes.push_back({"cluster", "this node has copies and " + clients + "; see `posthorn cluster status`"});
   }
   if (parts->config.dev) co_return notes;
   if (std::string why = co_await parts->outgoing->WhyNoDane(); !why.empty()) {

@@ -1,5 +1,7 @@
-"""Mail comes to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
+"""Mail and users come to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
 
+import base64
+import poplib
 import re
 import smtplib
 import socket
@@ -11,7 +13,7 @@ from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, fetch, open_inbox
-from cluster_nodes import await_fronts, form, settle
+from cluster_nodes import PASSWORD, await_fronts, form, settle
 
 
 class FrontTest(ClusterCase):
@@ -46,7 +48,41 @@ class FrontTest(ClusterCase):
         wait_until(lambda: all(subject in self.subjects(home, one) for one in recipients), subject, PATIENCE)
         return client
 
-    def test_they_take_mail_judge_it_alike_and_know_it_when_it_comes_again(self):
+    def open_maildrop(self, node):
+        client = poplib.POP3(node.ip, node.ports["pop3"], PATIENCE)
+        self.addCleanup(client.close)
+        client.user(BOB)
+        client.pass_(PASSWORD)
+        return client
+
+    def made_up_salt(self, node):
+        with smtplib.SMTP(node.ip, node.ports["submission"], "client.test", PATIENCE) as client:
+            client.ehlo()
+            _, challenge = client.docmd("AUTH", "SCRAM-SHA-256 " + base64.b64encode(b"n,,n=nobody@example.test,r=x").decode())
+            client.docmd("*")
+            return re.search(rb",s=([^,]+)", base64.b64decode(challenge))[1]
+
+    def check_users(self, home, one, other):
+        """Their sessions run where they come, and share what those of one server share."""
+        self.assertEqual(len({self.made_up_salt(node) for node in (home, one, other)}), 1)
+        with smtplib.SMTP(other.ip, other.ports["submission"], "client.test", PATIENCE) as client:
+            client.login(ALICE, PASSWORD)
+            client.sendmail(ALICE, [BOB], message("submitted"))
+        wait_until(lambda: "login protocol=smtp" in other.log(), "its log", PATIENCE)
+        for node, recent in ((one, b"1"), (other, b"0"), (home, b"0")):
+            client, _ = open_inbox(node, BOB)
+            self.assertEqual(client.response("RECENT")[1], [recent])
+            found = client.search(None, "TEXT", "submitted")[1]
+            self.assertEqual(len(found[0].split()), 1)
+            close(client)
+        for first, second in ((one, other), (other, home), (home, one)):
+            maildrop = self.open_maildrop(first)
+            with self.assertRaisesRegex(poplib.error_proto, "IN-USE"):
+                self.open_maildrop(second)
+            maildrop.quit()
+        wait_until(lambda: all("protocol=pop3" in node.log() for node in (one, other)), "their logs", PATIENCE)
+
+    def test_they_serve_clients_as_one_server_judge_mail_alike_and_know_it_when_it_comes_again(self):
         nodes = self.make_nodes(3)
         nodes[2].stop()
         self.edit(nodes[2], "dev = true", "dev = true\nsession_threads = 2")
@@ -54,7 +90,7 @@ class FrontTest(ClusterCase):
         home = form(nodes)
         one, other = fronts = self.without(nodes, home)
         await_fronts(fronts)
-        self.assertIn("takes mail by SMTP", one.run("status").stdout)
+        self.assertIn("as a front", one.run("status").stdout)
 
         large = "A line of a mail.\r\n" * 40_000
         for node in fronts:
@@ -79,6 +115,8 @@ class FrontTest(ClusterCase):
         self.assertTrue(client.fetch("4", "BODY[]")[1][0][1].decode().endswith(exact))
         close(client)
 
+        self.check_users(home, one, other)
+
         # A click at one node counts at all.
         self.hand_in(one, [ALICE], parcel(1))
         client, _ = open_inbox(other, ALICE)
@@ -101,11 +139,20 @@ class FrontTest(ClusterCase):
         subjects = self.subjects(home)
         self.assertEqual([subjects.count(subject) for subject in ("again", "again for two", "in doubt")], [1, 1, 2])
 
-        # They follow whoever serves next.
+        # They follow whoever serves next, and mail programs that wait for news stay connected.
         one.start()
         settle(nodes)
-        home.stop()
+        await_fronts(fronts)
+        readers = [open_inbox(node, BOB)[0] for node in fronts]
+        for reader in readers:
+            self.addCleanup(close, reader)
+            reader.send(b"w IDLE\r\n")
+            self.assertTrue(reader.readline().startswith(b"+"))
+        self.kill(home, fronts)
         next_home = settle(fronts)
+        self.hand_in(self.without(fronts, next_home)[0], [BOB], message("news"))
+        for reader in readers:
+            self.assertEqual(reader.readline(), b"* 7 EXISTS\r\n")
         self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
         self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
 

@@ -215,6 +215,7 @@ class Copies {
   bool is_stopping_ = false;
   bool shuns_leads_ = false;
   bool has_new_leads_ = false;  // Whose work is not taken up.
+  bool heeds_force_ = false;
   bool is_forcing_ = false;
   std::string told_;  // The last trouble: it would come back with each tick.
   async::Notifier heard_;

@@ -102,7 +102,7 @@ Task<void> Copies::ForceOne(Survivors survivors, Result<>* all) {
 // --- Each node that is left ---
 
 Survey Copies::SurveyHere() const {
-  Survey survey{.is_forced = IsForced(), .copies = {}};
+  Survey survey{.is_forced = heeds_force_ && IsForced(), .copies = {}};
   for (const PartitionId partition : replicas_->partitions()) {
     const std::optional<replica::CopyEnd> end = replicas_->EndOf(partition);
     raft::Members members = replicas_->MembersOf(partition);

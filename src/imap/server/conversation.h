@@ -57,6 +57,10 @@ struct Conversation {
 // client is gone, and nobody waits for the rest.
 async::Task<bool> MayGoOn(Conversation* c);
 
+// As RecentTracker::First, for the sessions of all nodes.
+async::Task<std::uint32_t> FirstRecent(const Conversation* c, store::MailboxId mailbox,
+                                       std::optional<std::uint32_t> claimed_below);
+
 // From now on the client is told MODSEQs; how far it knows the selected mailbox, at once. Any number of times.
 void EnableCondstore(Conversation* c);
 

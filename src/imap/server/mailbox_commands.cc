@@ -51,6 +51,14 @@ void TellState(Conversation* c, const Selected* selected, const store::Mailbox* 
   tell(CodeHighestModseq(selected->view.modseq()), "highest");
 }
 
+async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const store::Mailbox* state) {
+  const std::uint32_t first = co_await FirstRecent(c, state->id, std::nullopt);
+  // Nobody has opened it since the start: no message has to be looked at.
+  if (first <= 1) co_return state->messages;
+  if (first >= state->uid_next) co_return 0;
+  co_return co_await c->store()->CountFrom(state->id, first);
+}
+
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Select select) {
@@ -63,8 +71,8 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   if (!listing.has_value() && listing.error().code() != base::Errc::kNotFound) co_return ReplyTo(listing.error());
   if (!listing.has_value()) co_return NoMailbox();
   const store::Mailbox& state = listing->mailbox;
-  RecentTracker& recent = *c->services->recent;
-  const std::uint32_t first_recent = select.read_only ? recent.Peek(state.id) : recent.Claim(state.id, state.uid_next);
+  const std::uint32_t first_recent =
+      co_await FirstRecent(c, state.id, select.read_only ? std::nullopt : std::optional(state.uid_next));
   Selected selected{.id = state.id,
                     .use = state.use,
                     .read_only = select.read_only,
@@ -132,12 +140,8 @@ async::Task<Reply> Run(Conversation* c, Status status) {
                        .size_bytes = state->bytes,
                        .highest_modseq = state->highest_modseq};
   if (std::ranges::find(status.items, StatusItem::kHighestModseq) != status.items.end()) EnableCondstore(c);
-  const std::uint32_t first_recent = c->services->recent->Peek(state->id);
-  const bool wants_recent = std::ranges::find(status.items, StatusItem::kRecent) != status.items.end();
-  if (wants_recent && first_recent <= 1) {
-    counts.recent = state->messages;  // Nobody has opened it since the start: no message has to be looked at.
-  } else if (wants_recent && first_recent < state->uid_next) {
-    const auto recent = co_await c->store()->CountFrom(state->id, first_recent);
+  if (std::ranges::find(status.items, StatusItem::kRecent) != status.items.end()) {
+    const auto recent = co_await CountRecent(c, &*state);
     if (!recent.has_value()) co_return ReplyTo(recent.error());
     counts.recent = *recent;
   }

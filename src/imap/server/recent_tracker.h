@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <unordered_map>
 
 #include "base/guarded.h"
@@ -39,6 +40,11 @@ class RecentTracker {
       if (uid_next > first) first = uid_next;
       return claimed;
     });
+  }
+
+  // The one or the other.
+  std::uint32_t First(store::MailboxId mailbox, std::optional<std::uint32_t> claimed_below) {
+    return claimed_below ? Claim(mailbox, *claimed_below) : Peek(mailbox);
   }
 
  private:

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 
 #include "auth/authenticator.h"
@@ -51,6 +53,8 @@ struct Services {
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
   RecentTracker* recent = nullptr;
+  // RecentTracker::First at another node of a cluster; 0: none keeps it now. Null: the node is alone.
+  std::function<async::Task<std::uint32_t>(store::MailboxId, std::optional<std::uint32_t> claimed_below)> far_recent{};
   filter::Labels* labels = nullptr;  // Hears what users say of their mail by what they do with it. Null: nobody does.
   SessionMetrics metrics{};
 };

@@ -1,6 +1,7 @@
 // MaildropLocks: one POP3 session an account at a time (RFC 1939 §4).
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <unordered_set>
 #include <utility>
@@ -19,23 +20,22 @@ class MaildropLocks {
   // Held until it dies.
   class Lock {
    public:
-    Lock(MaildropLocks* locks, store::AccountId account) : locks_(locks), account_(account) {}
-    Lock(Lock&& other) noexcept : locks_(std::exchange(other.locks_, nullptr)), account_(other.account_) {}
+    explicit Lock(std::function<void()> release) : release_(std::move(release)) {}
+    Lock(Lock&& other) noexcept : release_(std::exchange(other.release_, nullptr)) {}
     Lock& operator=(Lock&&) = delete;
     ~Lock() {
-      if (locks_ != nullptr) locks_->held_.With([this](Accounts& held) { held.erase(account_); });
+      if (release_) release_();
     }
 
    private:
-    MaildropLocks* locks_;
-    store::AccountId account_;
+    std::function<void()> release_;
   };
 
   // None when another session holds it.
   std::optional<Lock> TryLock(store::AccountId account) {
     const bool is_free = held_.With([account](Accounts& held) { return held.insert(account).second; });
     if (!is_free) return std::nullopt;
-    return Lock(this, account);
+    return Lock([this, account] { held_.With([account](Accounts& held) { held.erase(account); }); });
   }
 
  private:

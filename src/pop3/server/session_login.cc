@@ -21,6 +21,11 @@ void Count(base::Counter* counter) {
   if (counter != nullptr) counter->Add();
 }
 
+Task<Result<std::optional<MaildropLocks::Lock>>> TryLock(const Services* services, store::AccountId account) {
+  if (services->lock_everywhere) co_return co_await services->lock_everywhere(account);
+  co_return services->locks->TryLock(account);
+}
+
 }  // namespace
 
 Task<Session::Next> Session::Handle(Capa) {
@@ -177,14 +182,15 @@ Session::Next Session::RefuseLogin(std::string_view address, const base::Error& 
 Task<Session::Next> Session::OpenMaildrop(std::string address) {
   const auto account = co_await services_->mail->FindAccount(address);
   if (!account.has_value()) co_return RefuseLogin(address, account.error());
-  auto lock = services_->locks->TryLock(account->id);
-  if (!lock.has_value()) {
+  auto lock = co_await TryLock(services_, account->id);
+  if (!lock.has_value()) co_return RefuseLogin(address, lock.error());
+  if (!lock->has_value()) {
     Refuse("[IN-USE] another POP3 session has this maildrop open");
     co_return Next::kGoOn;
   }
   const auto inbox = co_await services_->mail->FindMailbox(account->id, "INBOX");
   if (!inbox.has_value()) co_return RefuseLogin(address, inbox.error());
-  Maildrop drop(*std::move(lock), inbox->id, inbox->uid_validity, &settings_->uidl_format);
+  Maildrop drop(**std::move(lock), inbox->id, inbox->uid_validity, &settings_->uidl_format);
   const auto listed = co_await ListMaildrop(&drop);
   if (!listed.has_value()) co_return RefuseLogin(address, listed.error());
 

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 
 #include "auth/authenticator.h"
@@ -39,6 +41,8 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;  // Null: no STLS.
   MaildropLocks* locks = nullptr;
+  // In their place, for the sessions of all nodes of a cluster. Errors: kBusy. Null: the node is alone.
+  std::function<async::Task<base::Result<std::optional<MaildropLocks::Lock>>>(store::AccountId)> lock_everywhere{};
   SessionMetrics metrics{};
 };
 

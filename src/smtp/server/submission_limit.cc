@@ -17,23 +17,39 @@ double Filled(double tokens, std::uint64_t per_hour, double hours) {
 SubmissionLimit::Verdict SubmissionLimit::Take(std::string_view account, std::uint64_t recipients, const Rates& rates,
                                                base::SteadyTime now) {
   if (rates.recipients_per_hour != 0 && recipients > rates.recipients_per_hour) return Verdict::kNever;
-  return buckets_.With([&](base::BoundedTable<Buckets>& table) {
+  const Verdict verdict = buckets_.With([&](base::BoundedTable<Buckets>& table) {
     Buckets& buckets = table.Touch(account);
     Fill(&buckets, rates, now);
-    return TakeFrom(&buckets, recipients, rates);
+    const Verdict found = Judge(buckets, recipients, rates);
+    if (found == Verdict::kMaySend) TakeFrom(&buckets, recipients, rates);
+    return found;
+  });
+  if (verdict == Verdict::kMaySend && echo_) echo_(account, recipients, rates);
+  return verdict;
+}
+
+void SubmissionLimit::Repeat(std::string_view account, std::uint64_t recipients, const Rates& rates,
+                             base::SteadyTime now) {
+  buckets_.With([&](base::BoundedTable<Buckets>& table) {
+    Buckets& buckets = table.Touch(account);
+    Fill(&buckets, rates, now);
+    TakeFrom(&buckets, recipients, rates);
   });
 }
 
-SubmissionLimit::Verdict SubmissionLimit::TakeFrom(Buckets* buckets, std::uint64_t recipients, const Rates& rates) {
+SubmissionLimit::Verdict SubmissionLimit::Judge(const Buckets& buckets, std::uint64_t recipients, const Rates& rates) {
   // Sums of parts of a token come to a hair less than the whole.
   constexpr double kHair = 1e-6;
-  if (rates.mails_per_hour != 0 && buckets->mails + kHair < 1) return Verdict::kTooManyMails;
-  if (rates.recipients_per_hour != 0 && buckets->recipients + kHair < static_cast<double>(recipients)) {
+  if (rates.mails_per_hour != 0 && buckets.mails + kHair < 1) return Verdict::kTooManyMails;
+  if (rates.recipients_per_hour != 0 && buckets.recipients + kHair < static_cast<double>(recipients)) {
     return Verdict::kTooManyRecipients;
   }
+  return Verdict::kMaySend;
+}
+
+void SubmissionLimit::TakeFrom(Buckets* buckets, std::uint64_t recipients, const Rates& rates) {
   if (rates.mails_per_hour != 0) buckets->mails -= 1;
   if (rates.recipients_per_hour != 0) buckets->recipients -= static_cast<double>(recipients);
-  return Verdict::kMaySend;
 }
 
 void SubmissionLimit::Fill(Buckets* buckets, const Rates& rates, base::SteadyTime now) {

@@ -3,7 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string_view>
+#include <utility>
 
 #include "base/bounded_table.h"
 #include "base/clock.h"
@@ -31,6 +33,13 @@ class SubmissionLimit {
   // Takes one mail to so many recipients out of the account's buckets, or nothing when one of them holds too little.
   Verdict Take(std::string_view account, std::uint64_t recipients, const Rates& rates, base::SteadyTime now);
 
+  // ---- In a cluster, whose nodes count as one ----
+  // Before the first mail: who hears of each that was taken, on its thread.
+  using Echo = std::function<void(std::string_view account, std::uint64_t recipients, const Rates& rates)>;
+  void SetEcho(Echo echo) { echo_ = std::move(echo); }
+  // Another node has taken it. What two nodes have given at the same moment the account owes.
+  void Repeat(std::string_view account, std::uint64_t recipients, const Rates& rates, base::SteadyTime now);
+
  private:
   struct Buckets {
     bool is_new = true;
@@ -39,9 +48,11 @@ class SubmissionLimit {
     base::SteadyTime filled{};
   };
   static void Fill(Buckets* buckets, const Rates& rates, base::SteadyTime now);
-  static Verdict TakeFrom(Buckets* buckets, std::uint64_t recipients, const Rates& rates);
+  static Verdict Judge(const Buckets& buckets, std::uint64_t recipients, const Rates& rates);
+  static void TakeFrom(Buckets* buckets, std::uint64_t recipients, const Rates& rates);
 
   base::Guarded<base::BoundedTable<Buckets>> buckets_{kAccountsMax};
+  Echo echo_;
 };
 
 }  // namespace smtp

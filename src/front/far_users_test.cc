@@ -1,0 +1,148 @@
+// To users all nodes are one server, wherever their sessions run.
+#include "front/far_users.h"
+
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "front/testing.h"
+
+namespace front {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::ElementsAre;
+
+const std::string kAnn = "ann@example.test";
+constexpr store::AccountId kAccount{7};
+constexpr store::MailboxId kMailbox{9};
+
+class UsersAtFronts : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    cluster_.Follow(1);
+    cluster_.Follow(2);
+  }
+
+  FarUsers& At(std::size_t node) { return cluster_.front(node).users(); }
+  // Words keep their order: with the reply the node that serves has heard all before it, and the front too.
+  void Settle(std::size_t node) {
+    for (const std::size_t one : {node, std::size_t{1}, std::size_t{2}}) {
+      if (one != TestCluster::kHome) cluster_.Run(At(one).FirstRecent(kMailbox, std::nullopt));
+    }
+  }
+  void Guess(std::size_t node) {
+    auto verified = cluster_.node(node).authenticator.Verify(kAnn, std::to_string(guesses_++), "192.0.2.1");
+    EXPECT_EQ(cluster_.Run(std::move(verified)).error().code(), base::Errc::kDenied);
+    Settle(node);
+  }
+  void Break(std::size_t node) {
+    cluster_.serves = false;
+    cluster::member::PipeEnd(cluster_.node(node).pipe, 0).Close();
+    ASSERT_TRUE(cluster_.Until([&] { return !cluster_.front(node).follows() && cluster_.home().fronts() == 1; }));
+  }
+
+  TestCluster cluster_;
+  int guesses_ = 0;
+};
+
+TEST_F(UsersAtFronts, GuessesAtAllNodesStandInOneRow) {
+  for (const std::size_t node : {1U, 2U, 0U}) Guess(node);
+  for (const std::size_t node : {1U, 2U, 0U}) EXPECT_THAT(cluster_.node(node).waits, ElementsAre());
+  const auth::Attempt attempt{.account = kAnn, .network = "192.0.2.0/24"};
+  const auto first = cluster_.Run(At(1).Reserve(attempt)).value().value();
+  EXPECT_GT(first, 0ms);
+  EXPECT_GT(cluster_.Run(At(2).Reserve(attempt)).value().value(), first);
+  Guess(2);
+  EXPECT_THAT(cluster_.node(2).waits, ElementsAre(::testing::Gt(2 * first)));
+}
+
+TEST_F(UsersAtFronts, GuessesAtOtherNodesCountStillWhenNobodyServes) {
+  for (int i = 0; i < 3; ++i) Guess(2);
+  Break(1);
+  Guess(1);
+  EXPECT_THAT(cluster_.node(1).waits, ElementsAre(::testing::Gt(0ms)));
+}
+
+TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSalts) {
+  for (const std::size_t node : {1U, 2U}) {
+    EXPECT_EQ(cluster_.node(node).authenticator.scram_secret(),
+              cluster_.node(TestCluster::kHome).authenticator.scram_secret());
+  }
+}
+
+TEST_F(UsersAtFronts, AnAccountHasOneAllowanceAndOwesWhatItGotTwice) {
+  using Verdict = smtp::SubmissionLimit::Verdict;
+  const auto send = [this](std::size_t node, std::chrono::minutes later) {
+    return cluster_.node(node).submissions.Take(kAnn, 1, {.mails_per_hour = 2},
+                                                cluster_.node(0).clock->SteadyNow() + later);
+  };
+  EXPECT_EQ(send(1, 0min), Verdict::kMaySend);
+  Settle(1);
+  for (const std::size_t node : {0U, 2U}) EXPECT_EQ(send(node, 0min), Verdict::kMaySend);
+  Settle(2);
+  for (const std::size_t node : {0U, 1U, 2U}) {
+    EXPECT_EQ(send(node, 59min), Verdict::kTooManyMails) << node;
+  }
+  EXPECT_EQ(send(1, 60min), Verdict::kMaySend);
+}
+
+TEST_F(UsersAtFronts, AMessageIsRecentForOneSessionOfAllNodes) {
+  EXPECT_EQ(cluster_.Run(At(1).FirstRecent(kMailbox, 5)), 1U);
+  EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, std::nullopt)), 5U);
+  EXPECT_EQ(cluster_.recent.Claim(kMailbox, 8), 5U);
+  EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, 9)), 8U);
+}
+
+TEST_F(UsersAtFronts, AMaildropIsOpenAtOneNode) {
+  auto lock = cluster_.Run(At(1).TryLock(kAccount)).value();
+  EXPECT_TRUE(lock.has_value());
+  EXPECT_FALSE(cluster_.Run(At(2).TryLock(kAccount)).value().has_value());
+  EXPECT_FALSE(cluster_.maildrops.TryLock(kAccount).has_value());
+  lock.reset();
+  Settle(1);
+  EXPECT_TRUE(cluster_.Run(At(2).TryLock(kAccount)).value().has_value());
+}
+
+TEST_F(UsersAtFronts, AMaildropIsFreeWhenItsFrontHasGoneAndAnOldLockFreesNoNewOne) {
+  auto old = cluster_.Run(At(1).TryLock(kAccount)).value();
+  Break(1);
+  EXPECT_EQ(cluster_.Run(At(1).TryLock(kAccount)).error().code(), base::Errc::kBusy);
+  cluster_.serves = true;
+  cluster_.Follow(1);
+  const auto lock = cluster_.Run(At(1).TryLock(kAccount)).value();
+  EXPECT_TRUE(lock.has_value());
+  old.reset();
+  Settle(1);
+  EXPECT_FALSE(cluster_.maildrops.TryLock(kAccount).has_value());
+}
+
+TEST_F(UsersAtFronts, TheirClicksComeToTheTeacherOfTheNodeThatServes) {
+  cluster_.front(1).Tell(word::Labelled{{.account = kAnn, .mailbox = kMailbox, .uids = {1, 2}}});
+  Settle(1);
+  EXPECT_EQ(cluster_.node(TestCluster::kHome).teacher.waiting(), 2U);
+}
+
+TEST_F(UsersAtFronts, ReadersStayIfAnotherNodeServesSoonAndNeverSeeTheOwnCopy) {
+  const replog::PartitionId partition(1);
+  gateway::Leaders& leaders = cluster_.node(1).router.leaders();
+  leaders.SetServes(false);
+  Break(1);
+  EXPECT_FALSE(leaders.ShowsOwnCopy(partition));
+  cluster_.serves = true;
+  cluster_.Follow(1);
+
+  // The time of the other front began later, so that of the first is over when this one's is.
+  cluster_.serves = false;
+  Break(2);
+  EXPECT_TRUE(cluster_.Until([&] { return cluster_.node(2).readers_ended == 1; }));
+  EXPECT_EQ(cluster_.node(1).readers_ended, 0);
+
+  cluster::member::PipeEnd(cluster_.node(1).pipe, 0).Close();
+  EXPECT_TRUE(cluster_.Until([&] { return leaders.ShowsOwnCopy(partition); }));
+  EXPECT_EQ(cluster_.node(1).readers_ended, 1);
+}
+
+}  // namespace
+}  // namespace front

@@ -1,0 +1,22 @@
+#include "front/parts.h"
+
+#include <variant>
+
+#include "gateway/router.h"
+
+namespace front {
+
+bool TakeNews(const Parts& parts, const Word& word) {
+  if (const auto* const changed = std::get_if<word::Changed>(&word)) {
+    parts.router->ForgetAccounts(changed->partition);
+  } else if (const auto* const login = std::get_if<word::Login>(&word)) {
+    parts.authenticator->Repeat(login->attempt, login->is_right);
+  } else if (const auto* const mail = std::get_if<word::Submitted>(&word)) {
+    parts.submissions->Repeat(mail->account, mail->recipients, mail->rates, parts.clock->SteadyNow());
+  } else {
+    return false;
+  }
+  return true;
+}
+
+}  // namespace front
