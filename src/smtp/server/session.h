@@ -160,8 +160,8 @@ class Session {
   // ---- session_changes.cc: what other filters change ----
   async::Task<base::Result<>> Apply(filter::guests::Changes changes, replog::Body* body);
   void ChangeSender(const std::string& sender);
-  async::Task<void> AddRecipient(std::string address);
-  void RemoveRecipients(const std::vector<std::string>& addresses);
+  async::Task<base::Result<bool>> AddRecipient(std::string address);
+  void RemoveRecipients(const std::vector<std::string>& addresses, bool leads_nowhere);
   async::Task<base::Result<>> Rewrite(const filter::guests::Changes* changes, replog::Body* body);
 
   // ---- session_answers.cc: whether clients know that we have their mail ----

@@ -13,12 +13,17 @@ namespace smtp {
 
 using filter::guests::Changes;
 
-// Errors: those of the store; the mail must not be taken as it is then.
+// Errors: those of the store, and kBusy; the mail must not be taken as it is then.
 async::Task<base::Result<>> Session::Apply(Changes changes, replog::Body* body) {
   if (changes.empty()) co_return base::Result<>();
   if (changes.sender) ChangeSender(*changes.sender);
-  for (const std::string& address : changes.added) co_await AddRecipient(address);
-  RemoveRecipients(changes.removed);
+  bool is_any_taken = false;
+  for (const std::string& address : changes.added) {
+    ASSIGN_OR_CO_RETURN(const bool is_taken, co_await AddRecipient(address));
+    is_any_taken = is_any_taken || is_taken;
+  }
+  const bool leads_nowhere = !changes.added.empty() && !is_any_taken && !changes.removed.empty();
+  RemoveRecipients(changes.removed, leads_nowhere);
   if (changes.header) CO_RETURN_IF_ERROR(co_await Rewrite(&changes, body));
   co_return base::Result<>();
 }
@@ -32,33 +37,41 @@ void Session::ChangeSender(const std::string& sender) {
                                              {"do", "look at the milter that changes senders"}});
 }
 
-// As if the client had named it, whose ears the answer is not for.
-async::Task<void> Session::AddRecipient(std::string address) {
+// As if the client had named it, whose ears the answer is not for. False: there is no such recipient. Errors: kBusy
+// (it cannot be taken now).
+async::Task<base::Result<bool>> Session::AddRecipient(std::string address) {
   const std::size_t said_bytes = out_.size();
   auto recipient = mail::Address::Parse(address, mail::kStoredAddress);
   if (recipient) {
     routing::Expansion expansion = services_->addresses->Resolve(*recipient);
-    pending_recipient_ = {RcptTo{.recipient = *std::move(recipient)}, std::move(expansion), services_->addresses};
-    co_await FindAccounts();
+    RcptTo rcpt{.recipient = *std::move(recipient)};
+    if (!RefusesTable(rcpt, expansion)) {
+      pending_recipient_ = {std::move(rcpt), std::move(expansion), services_->addresses};
+      co_await FindAccounts();
+    }
   }
-  const bool is_taken = std::string_view(out_).substr(said_bytes).starts_with("250");
   const std::string reply = out_.substr(said_bytes);
   out_.resize(said_bytes);
-  if (is_taken) co_return;
+  if (reply.starts_with("250")) co_return true;
+  if (reply.starts_with('4')) {
+    co_return base::Error(base::Errc::kBusy, fmt::format("a milter adds {}: {}", address, mail::Trim(reply)));
+  }
   base::LogWarning("milter_recipient_ignored", {{"id", transaction_->id()},
                                                 {"to", address},
                                                 {"reason", reply.empty() ? "this is no address" : mail::Trim(reply)},
                                                 {"do", "look at the milter that adds recipients"}});
+  co_return false;
 }
 
-// Somebody must get the mail: without anybody it waits for an operator.
-void Session::RemoveRecipients(const std::vector<std::string>& addresses) {
+// Somebody must get the mail: without anybody it waits for an operator. So it does if none of those is there who were
+// to get it in their place.
+void Session::RemoveRecipients(const std::vector<std::string>& addresses, bool leads_nowhere) {
   const auto is_removed = [&addresses](const Accepted& accepted) {
     return std::ranges::any_of(addresses, [&accepted](const std::string& address) {
       return mail::EqualsIgnoreCase(address, accepted.recipient.address);
     });
   };
-  if (std::ranges::all_of(transaction_->recipients(), is_removed)) {
+  if (leads_nowhere || std::ranges::all_of(transaction_->recipients(), is_removed)) {
     transaction_->set_cls(mail::Class::kHeld);
   } else {
     transaction_->RemoveRecipients(is_removed);

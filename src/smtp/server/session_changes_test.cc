@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/guests/changed_mail.h"
+#include "routing/testing.h"
 #include "smtp/server/testing.h"
 
 namespace smtp {
@@ -36,9 +37,14 @@ class JudgeThatChanges final : public filter::Judge {
     filter::guests::MailBytes* mail_ = nullptr;
   };
 
-  mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kNormal; }
-  std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival&) override { return std::make_unique<Look>(this); }
+  mail::Class AtEnvelope(const filter::Arrival&) override { return at_envelope; }
+  std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival& arrival) override {
+    inspected_as = arrival.cls;
+    return std::make_unique<Look>(this);
+  }
 
+  mail::Class at_envelope = mail::Class::kNormal;
+  mail::Class inspected_as = mail::Class::kNormal;
   filter::Judgement judgement;
   std::string seen;
 };
@@ -47,13 +53,23 @@ class SessionChanges : public ::testing::Test {
  protected:
   SessionChanges() { bed_.services().judge = &judge_; }
 
+  TestBedOptions Options() const {
+    TestBedOptions options;
+    options.addresses.alias_files = {
+        folder_.Write("aliases", "round: about\nabout: round\nteam: carol\nowner-team: alice\n")};
+    options.addresses.relay_domains = {"relay.test"};
+    options.recipient_answers["silent@relay.test"] = {.verdict = RecipientAnswer::Verdict::kNotKnown, .words = {}};
+    return options;
+  }
+
   std::string Send(std::string bytes, const std::vector<std::string_view>& recipients = {kAlice}) {
     return bed_.Connect().SendMail(recipients, std::move(bytes));
   }
   filter::guests::Changes& changes() { return judge_.judgement.changes; }
 
   JudgeThatChanges judge_;
-  TestBed bed_;
+  const routing::TableFolder folder_;
+  TestBed bed_{Options()};
 };
 
 // A small mail is in memory, a larger one in several buffers, and one of more than 256 KiB lies on the disk already.
@@ -101,6 +117,32 @@ TEST_F(SessionChanges, ARefusalIsToldInOneLine) {
   EXPECT_EQ(Send("Subject: s\r\n\r\n"), "550 5.7.9 no");
   EXPECT_THAT(bed_.Mails(kAlice), IsEmpty());
   EXPECT_THAT(bed_.Queued(), IsEmpty());
+}
+
+TEST_F(SessionChanges, MailIsPutOffWhileAnAddedRecipientCannotBeTaken) {
+  for (const char* const added : {"round@example.test", "silent@relay.test"}) {
+    changes() = {.added = {added}, .removed = {std::string(kAlice)}};
+    EXPECT_THAT(Send("Subject: s\r\n\r\n", {kAlice, kCarol}), StartsWith("451")) << added;
+  }
+  EXPECT_THAT(bed_.Mails(kCarol), IsEmpty());
+  EXPECT_THAT(bed_.Queued(), IsEmpty());
+}
+
+TEST_F(SessionChanges, MailThatIsLedToNobodyInThePlaceOfOneRecipientIsHeld) {
+  changes() = {.added = {"nobody@example.test"}, .removed = {std::string(kAlice)}};
+  ASSERT_THAT(Send("Subject: s\r\n\r\n", {kAlice, kCarol}), StartsWith("250"));
+  ASSERT_THAT(bed_.Queued(), SizeIs(1));
+  EXPECT_EQ(bed_.Queued().front().cls, mail::Class::kHeld);
+  EXPECT_THAT(bed_.Queued().front().envelope.recipients, SizeIs(2));
+}
+
+// The queue has the owner in the sender's place.
+TEST_F(SessionChanges, MailToAnAliasWithAnOwnerIsJudgedAtOnce) {
+  judge_.at_envelope = mail::Class::kUnjudged;
+  ASSERT_THAT(Send("Subject: s\r\n\r\n"), StartsWith("250"));
+  EXPECT_EQ(judge_.inspected_as, mail::Class::kUnjudged);
+  ASSERT_THAT(Send("Subject: s\r\n\r\n", {"team@example.test"}), StartsWith("250"));
+  EXPECT_EQ(judge_.inspected_as, mail::Class::kNormal);
 }
 
 }  // namespace

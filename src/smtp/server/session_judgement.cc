@@ -42,6 +42,9 @@ void Session::BeginInspection() {
   filter::Arrival arrival = ArrivalOfMail();
   if (arrival.account.empty() && arrival.is_trusted && !settings_->judges_trusted) return;
   arrival.cls = services_->judge->AtEnvelope(arrival);
+  // The queue would know only the owner of its alias, and the filter would take that for a forged sender.
+  const bool keeps_sender = transaction_->return_path() == transaction_->sender();
+  if (arrival.cls == mail::Class::kUnjudged && !keeps_sender) arrival.cls = mail::Class::kNormal;
   transaction_->set_cls(arrival.cls);
   inspection_ = services_->judge->Inspect(arrival);
 }
