@@ -337,6 +337,7 @@ bool MailQueue::EndPause(const std::string& destination) {
 SettledMail MailQueue::Settled(replog::PartitionId id, std::size_t except_max) const {
   const QueuePartition* partition = state_->Find(id);
   CHECK(partition != nullptr);
+  if (partition->is_loading()) return {};
   SettledMail settled{.below = partition->reached().Next(), .except = {}};
   replog::Index at;
   while (const MailState* mail = partition->mails().Next(at)) {

@@ -159,6 +159,7 @@ void MailQueue::BeginReplay(replog::PartitionId, replog::Index) {
 bool MailQueue::BeginSnapshot(replog::PartitionId id, replog::Index reached) {
   state_->Empty(id);
   state_->Find(id)->set_reached(reached);
+  state_->Find(id)->set_is_loading(true);
   return true;
 }
 
@@ -197,7 +198,8 @@ void MailQueue::SnapshotInForce(replog::PartitionId id, replog::Index) {
   state_->Find(id)->SnapshotInForce();
 }
 
-async::Task<base::Result<>> MailQueue::EndSnapshot(replog::PartitionId) {
+async::Task<base::Result<>> MailQueue::EndSnapshot(replog::PartitionId id) {
+  state_->Find(id)->set_is_loading(false);
   co_return base::Result<>();
 }
 

@@ -264,6 +264,15 @@ TEST_F(MailQueueTest, ToldIsWhatCanNeverBeClaimedAgain) {
   }
 }
 
+// A courier of a node that has served may still ask, while the node gets the queue from its successor.
+TEST_F(MailQueueTest, NothingIsSettledInAPartitionThatIsBeingLoaded) {
+  const replog::PartitionId partition = Add({"a@x.test"}).partition;
+  ASSERT_TRUE(queue().BeginSnapshot(partition, replog::Index(10'000)));
+  EXPECT_EQ(queue().Settled(partition, 100).below, replog::Index());
+  ASSERT_TRUE(Run(queue().EndSnapshot(partition)).has_value());
+  EXPECT_EQ(queue().Settled(partition, 100).below, replog::Index(10'001));
+}
+
 TEST_F(MailQueueTest, RetriesDoubleAndEndHeldWithTheReason) {
   const QueueId id = Add({"a@x.test"});
   std::chrono::seconds delay(60);

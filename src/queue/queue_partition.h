@@ -32,6 +32,9 @@ class QueuePartition {
   const MailTable& mails() const { return mails_; }
   replog::Index reached() const { return reached_; }
   void set_reached(replog::Index index) { reached_ = index; }
+  // From a snapshot: it lacks mails yet.
+  bool is_loading() const { return is_loading_; }
+  void set_is_loading(bool is_loading) { is_loading_ = is_loading; }
 
   // Each returns the mail if it exists now; nullptr: it was removed before.
   MailState* Enqueue(replog::Index index, const EnqueueEntry& entry, mail::Class cls, replog::BodyRef body);
@@ -88,6 +91,7 @@ class QueuePartition {
   MailTable mails_;
   std::map<replog::Index, Accepted> answers_;  // Open ones, by the entry that brought the mail.
   replog::Index reached_;
+  bool is_loading_ = false;
   SnapshotPieces in_force_;
   SnapshotPieces latest_;  // Of the snapshot being written, or written last.
   std::unique_ptr<RunningSnapshot> snapshot_;
