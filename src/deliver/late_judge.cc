@@ -13,6 +13,11 @@ namespace {
 constexpr int kAttempts = 4;
 // After a mail that could not be read, or a verdict that could not be written, since the volume has no room.
 constexpr std::chrono::seconds kAgainAfter{15};
+constexpr std::chrono::seconds kBetweenLooks{1};
+
+bool IsUnjudged(const std::optional<queue::QueuedMail>& mail) {
+  return mail && mail->cls == mail::Class::kUnjudged;
+}
 
 }  // namespace
 
@@ -37,6 +42,8 @@ async::Task<void> LateJudge::Work() {
 
 async::Task<void> LateJudge::JudgeUntilDone(queue::QueueId id) {
   for (int attempt = 1;; ++attempt) {
+    // As when another node serves by now. Each look counts for the sender's reputation.
+    while (judging_.queue->IsReadOnly() && IsUnjudged(judging_.queue->Show(id))) co_await async::Sleep(kBetweenLooks);
     const base::Result<> judged = co_await Judge(id, attempt >= kAttempts);
     // One that was removed meanwhile is no error. One whose bytes the disk has lost says kNotFound too, and must go on.
     if (judged || !judging_.queue->Contains(id)) co_return;
@@ -49,7 +56,7 @@ async::Task<void> LateJudge::JudgeUntilDone(queue::QueueId id) {
 
 async::Task<base::Result<>> LateJudge::Judge(queue::QueueId id, bool goes_unread) {
   const std::optional<queue::QueuedMail> mail = judging_.queue->Show(id);
-  if (!mail || mail->cls != mail::Class::kUnjudged) co_return base::Result<>();
+  if (!IsUnjudged(mail)) co_return base::Result<>();
   base::Result<std::optional<filter::Judgement>> judgement = co_await JudgeQueued(&judging_, &*mail);
   if (!judgement && !goes_unread) co_return std::move(judgement).error();
   // Or the filter was turned off meanwhile.

@@ -149,5 +149,20 @@ TEST_F(LateJudgeTest, MailGoesAsItIsWhenTheFilterIsOffMeanwhile) {
   EXPECT_EQ(courier_.got, (Texts{"normal "}));
 }
 
+// As on a node that no longer serves: each look would count for the sender's reputation once more.
+TEST_F(LateJudgeTest, JudgesNothingWhileNoVerdictCanBeWritten) {
+  async::RunTask(rig_.context, dispatcher_.Stop());
+  Add("normal");
+  const queue::Claim claim = async::RunTask(rig_.context, rig_.queue->NextClaim());
+  rig_.device.Plant({.times = mffs::PlantedFault::kAlways});
+  ASSERT_FALSE(
+      async::RunTask(rig_.context, queue::EnqueueText(rig_.queue.get(), queue::EnvelopeTo({"a@x.test"}), "x")));
+  ASSERT_TRUE(rig_.queue->IsReadOnly());
+  late_judge_.Take(claim);
+  rig_.context.restart();
+  rig_.context.poll();
+  EXPECT_EQ(judge_.judged, 0);
+}
+
 }  // namespace
 }  // namespace deliver
