@@ -84,6 +84,7 @@ using ListUids = Call<&MailStore::ListUids, kReads>;
 using ListStates = Call<&MailStore::ListStates, kReads>;
 using CountFrom = Call<&MailStore::CountFrom, kReads>;
 using ReadMany = Call<&MailStore::ReadMany, kReads>;
+using Sift = Call<&Host::Sift, kReads>;
 using ReadMessage = Call<&MailStore::ReadMessage, kReads>;
 using Append = Call<&MailStore::Append, kChangesAgain>;
 // The second answer of these would not tell what the first attempt has changed.
@@ -111,7 +112,7 @@ using All =
                FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
                MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
-               ImportFlags, SetUids, FindOrigins, Enqueue>;
+               ImportFlags, SetUids, FindOrigins, Enqueue, Sift>;
 
 template <class One, std::size_t kPlace = 0>
 constexpr std::uint8_t NumberOf() {
@@ -120,6 +121,12 @@ constexpr std::uint8_t NumberOf() {
   } else {
     return NumberOf<One, kPlace + 1>();
   }
+}
+
+// A mail is refused for good by it, so it never rests on an earlier confirmation of the lead.
+template <class One>
+bool IsFinalNo(const typename One::Answer& answer) {
+  return std::is_same_v<One, FindAccount> && !answer && answer.error().code() == base::Errc::kNotFound;
 }
 
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----

@@ -53,7 +53,7 @@ Task<typename Call::Answer> Client::Ask(Args... args) {
 
 template <class Call, class T, class... Params, class Key, class... Args>
 Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Params...) const, Key key, Args... args) {
-  if (async::IsElsewhere(engine_.executor) && IsHere(store::PartitionOf(key))) {
+  if (async::IsElsewhere(engine_.executor) && MayRead(store::PartitionOf(key))) {
     auto known = (engine_.store->known_mailboxes().*look)(key, args...);
     if (known.has_value()) return async::Given<Result<T>>(*std::move(known));
   }
@@ -62,6 +62,10 @@ Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Param
 
 bool Client::IsHere(replog::PartitionId partition) const {
   return engine_.router == nullptr || engine_.router->leaders().IsHere(partition);
+}
+
+bool Client::MayRead(replog::PartitionId partition) const {
+  return engine_.router == nullptr || engine_.router->leaders().MayRead(partition);
 }
 
 Client::Client(const Engine& engine) : engine_(engine), telling_(engine.executor, "admission") {}
@@ -314,9 +318,14 @@ Task<Result<std::vector<std::optional<std::string>>>> Client::ReadMany(MailboxId
 
 Task<Result<std::vector<store::SiftedMail>>> Client::Sift(MailboxId mailbox, Uids uids,
                                                           std::shared_ptr<const mail::TextSieve> sieve) {
-  // Another node sends all. And a few are often in memory, where they are read without a hop.
-  if (uids.size() >= kSiftedByStoreMin && IsHere(store::PartitionOf(mailbox))) {
+  // A few are often in memory, where they are read without a hop.
+  if (uids.size() >= kSiftedByStoreMin && MayRead(store::PartitionOf(mailbox))) {
     co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(sieve));
+  }
+  if (uids.size() >= kSiftedByStoreMin) {
+    auto sifted = co_await AskPart(engine_.router, &Router::Ask<call::Sift>, std::tuple(mailbox, uids, sieve->texts()));
+    // A leader with an older program does not know the call.
+    if (sifted || sifted.error().code() != base::Errc::kUnsupported) co_return sifted;
   }
   ASSIGN_OR_CO_RETURN(auto texts, co_await ReadMany(mailbox, std::move(uids), store::MailPart::kWhole));
   std::vector<store::SiftedMail> mails(texts.size());
@@ -387,7 +396,7 @@ Task<Result<store::Changes>> Client::ChangesSince(MailboxId mailbox, std::uint64
 }
 
 Task<std::optional<store::Changes>> Client::ChangesAtHand(MailboxId mailbox, std::uint64_t modseq) {
-  if (!IsHere(store::PartitionOf(mailbox))) co_return std::nullopt;
+  if (!MayRead(store::PartitionOf(mailbox))) co_return std::nullopt;
   if (async::IsElsewhere(engine_.executor)) co_return engine_.store->known_mailboxes().ChangesSince(mailbox, modseq);
   co_return co_await engine_.store->ChangesAtHand(mailbox, modseq);
 }

@@ -180,6 +180,8 @@ class Client {
   // Whether this node's store speaks for the partition.
   bool IsHere(replog::PartitionId partition) const;
   bool IsHere(std::string_view address) const { return engine_.router == nullptr || IsHere(PartitionOf(address)); }
+  // And whether what it has may be shown without asking the others.
+  bool MayRead(replog::PartitionId partition) const;
   // Calls a method of a part on the engine's thread.
   template <class Part, class T, class... Params, class... Args>
   async::Task<T> AskPart(Part* part, async::Task<T> (Part::*method)(Params...), Args... args);

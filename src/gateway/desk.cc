@@ -49,10 +49,16 @@ Task<std::string> Desk::AnswerCall(const Question* question) {
     *body = *std::move(mail);
   }
   const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
+  if (Call::nature == Nature::kReads && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
+    if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
+  }
   if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);
   std::optional<Leaders::Visit> visit;
   if (Call::nature != Nature::kWaits) visit.emplace(leaders_, partition);
   const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
+  if (call::IsFinalNo<Call>(answer)) {
+    if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
+  }
   const bool is_in_doubt = !answer && IsOfLeads(answer.error()) && !leaders_->IsHere(partition);
   co_return is_in_doubt ? Say(Verdict::kLeadLost) : Answered(answer);
 }

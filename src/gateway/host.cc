@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
 namespace gateway {
@@ -48,6 +49,13 @@ Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modse
   co_return Result<>();
 }
 
+Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox, std::vector<std::uint32_t> uids,
+                                                        std::vector<mail::TextSieve::Text> texts) {
+  auto sieve = std::make_shared<mail::TextSieve>();
+  for (const mail::TextSieve::Text& one : texts) sieve->Add(one.text, one.in_header);
+  return store_->Sift(mailbox, std::move(uids), std::move(sieve));
+}
+
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {
   Share<store::Account> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
   ASSIGN_OR_CO_RETURN(share.rows, co_await store_->ListAccountsOf(share.partitions, std::move(after), limit));
@@ -63,7 +71,10 @@ Task<Result<Share<replog::OpenAnswer>>> Host::OpenAnswers(Partitions partitions)
 }
 
 Host::Partitions Host::ReadableOf(Partitions partitions) const {
-  std::erase_if(partitions, [this](PartitionId one) { return !leaders_->IsHere(one) && !leaders_->ShowsOwnCopy(one); });
+  // Who asks a leader wants no copy that may be behind.
+  const bool is_leader = !partitions.empty() && leaders_->IsHere(partitions.front());
+  std::erase_if(partitions,
+                [&](PartitionId one) { return !leaders_->IsHere(one) && (is_leader || !leaders_->ShowsOwnCopy(one)); });
   return partitions;
 }
 

@@ -36,6 +36,9 @@ class Host {
   async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                                     std::optional<base::WallTime> date);
   async::Task<base::Result<>> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms);
+  async::Task<base::Result<std::vector<store::SiftedMail>>> Sift(store::MailboxId mailbox,
+                                                                 std::vector<std::uint32_t> uids,
+                                                                 std::vector<mail::TextSieve::Text> texts);
 
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,

@@ -1,5 +1,7 @@
 #include "gateway/leaders.h"
 
+#include <algorithm>
+#include <ctime>
 #include <utility>
 
 namespace gateway {
@@ -10,6 +12,13 @@ using std::chrono::steady_clock;
 namespace {
 
 constexpr std::chrono::seconds kIdleAwaitedMax{1};
+
+// It goes on while the process is stopped, and while the machine sleeps.
+std::chrono::nanoseconds SinceBoot() {
+  timespec now{};
+  ::clock_gettime(CLOCK_BOOTTIME, &now);
+  return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
+}
 
 }  // namespace
 
@@ -58,6 +67,19 @@ async::Task<void> Leaders::AwaitIdle(PartitionId partition) {
 NodeNumber Leaders::Of(PartitionId partition) const {
   if (partition.value() >= rows_.size()) return kNobody;
   return NodeNumber(rows_[partition.value()].leader.load(std::memory_order_acquire));
+}
+
+bool Leaders::MayRead(PartitionId partition) const {
+  return IsHere(partition) && (!confirming_.ask || SinceBoot() < rows_[partition.value()].confirmed_until.load());
+}
+
+async::Task<bool> Leaders::Confirm(PartitionId partition) {
+  if (!confirming_.ask) co_return true;
+  const std::chrono::nanoseconds until = SinceBoot() + confirming_.holds_for;
+  if (!co_await confirming_.ask(partition)) co_return false;
+  Row& row = rows_.at(partition.value());
+  row.confirmed_until = std::max(row.confirmed_until.load(), until);
+  co_return true;
 }
 
 bool Leaders::ShowsOwnCopy(PartitionId partition) const {

@@ -6,11 +6,13 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "base/id.h"
+#include "base/result.h"
 #include "replog/types.h"
 
 namespace gateway {
@@ -39,6 +41,13 @@ class Leaders {
   void SetIsFront(bool is_front);
   // Sessions that read mailboxes are clients too, and may outlast both.
   void SetHasReaders(bool has_readers);
+  // How a majority confirms a lead, as cluster::replica::Replicas::Confirm. Until this is set, none has to. Before
+  // there are other threads.
+  struct Confirming {
+    std::function<async::Task<base::Result<>>(replog::PartitionId partition)> ask;
+    std::chrono::milliseconds holds_for{1000};
+  };
+  void SetConfirming(Confirming confirming) { confirming_ = std::move(confirming); }
   // Changes when the node's clients are sent away, since it ceases to be the one or the other.
   std::uint32_t era() const { return era_; }
   // Returns when no call is under way here, or after a second.
@@ -49,6 +58,10 @@ class Leaders {
   // Of a partition that there is not: nobody.
   NodeNumber Of(replog::PartitionId partition) const;
   bool IsHere(replog::PartitionId partition) const { return Of(partition) == kThisNode; }
+  // It is here, and that was confirmed a moment ago: docs/decisions/0092-confirmed-reads.md. From any thread.
+  bool MayRead(replog::PartitionId partition) const;
+  // False: another node may lead by now.
+  async::Task<bool> Confirm(replog::PartitionId partition);
   bool ShowsOwnCopy(replog::PartitionId partition) const;
   // Whether a leader may still come in time.
   bool IsAwaited(replog::PartitionId partition) const;
@@ -70,6 +83,7 @@ class Leaders {
  private:
   struct Row {
     std::atomic<std::uint32_t> leader{kThisNode.value()};
+    std::atomic<std::chrono::nanoseconds> confirmed_until{};  // Since the machine's start.
     bool has_copy = true;
     std::uint32_t visits = 0;
     std::chrono::steady_clock::time_point unled_since;
@@ -79,6 +93,7 @@ class Leaders {
 
   std::vector<Row> rows_;
   const std::function<void(replog::PartitionId)> lost_;
+  Confirming confirming_;
   bool serves_ = true;
   bool is_front_ = false;
   bool has_readers_ = false;

@@ -22,11 +22,7 @@ constexpr std::chrono::seconds kAttemptsMax{10};
 // News of leads comes sooner, as a rule. This is for a leader that has not yet heard it itself.
 constexpr milliseconds kBetweenAttempts{20};
 // Nobody tells the leader that a client has left its IDLE.
-constexpr milliseconds kWaitAtLeaderMax{30'000};
-
-Error Unled() {
-  return {Errc::kBusy, "no node of the cluster has this mailbox in its care now; see `posthorn cluster status`"};
-}
+constexpr std::uint32_t kWaitAtLeaderMs = 30'000;
 
 Error InDoubt() {
   return {Errc::kTimeout, "the node that had this mailbox in its care went away; look whether this took effect"};
@@ -45,10 +41,15 @@ void TakeShare(Share<Row> share, Host::Partitions* left, std::vector<Row>* rows)
 
 }  // namespace
 
-// Shared by who waits and by the question, which may outlive it.
+Error Router::Unled() {
+  return {Errc::kBusy, "no node of the cluster has this mailbox in its care now; see `posthorn cluster status`"};
+}
+
+// Shared by all who wait and by the question, which may outlive it.
 struct Router::Wait {
   explicit Wait(async::Executor executor) : ended(executor) {}
   async::Notifier ended;
+  bool is_over = false;
 };
 
 Router::Router(World world)
@@ -78,7 +79,9 @@ void Router::NoteChange(PartitionId partition) {
 
 bool Router::IsForHere(const Errand& errand) const {
   // The store says what is wrong with a call that names no partition.
-  if (errand.partition.value() >= leaders_.count() || leaders_.IsHere(errand.partition)) return true;
+  if (errand.partition.value() >= leaders_.count()) return true;
+  const bool lacks_confirmation = errand.nature == Nature::kReads && !errand.is_confirmed;
+  if (lacks_confirmation ? leaders_.MayRead(errand.partition) : leaders_.IsHere(errand.partition)) return true;
   return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
 }
 
@@ -96,7 +99,10 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
     if ((leader == kNobody && !leaders_.IsAwaited(errand->partition)) || steady_clock::now() > errand->end) {
       co_return errand->is_repeat ? InDoubt() : Unled();
     }
-    if (leader != kNobody) {
+    if (leader == kThisNode) {
+      errand->is_confirmed = co_await leaders_.Confirm(errand->partition);
+      if (errand->is_confirmed) continue;
+    } else if (leader != kNobody) {
       Result<std::string> answer = co_await Attempt(leader, errand);
       if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);
       const bool did_nothing = Says(answer, Verdict::kNotLed) || (!answer && answer.error().code() == Errc::kBusy);
@@ -181,16 +187,19 @@ Task<void> Router::WaitForChange(store::MailboxId mailbox, std::uint64_t modseq,
   if (leaders_.IsHere(store::PartitionOf(mailbox))) {
     co_return co_await world_.store->WaitForChange(mailbox, modseq, timeout);
   }
-  const auto wait = std::make_shared<Wait>(world_.executor);
-  waits_.Spawn(WaitAtLeader(mailbox, modseq, std::min(timeout, kWaitAtLeaderMax), wait));
-  co_await wait->ended.WaitFor(timeout);
+  // No question can be taken back, so a client that begins and ends its IDLE again and again must not add any.
+  const auto [place, is_new] = open_waits_.try_emplace({mailbox, modseq});
+  if (is_new) place->second = std::make_shared<Wait>(world_.executor);
+  const std::shared_ptr<Wait> wait = place->second;
+  if (is_new) waits_.Spawn(WaitAtLeader(mailbox, modseq));
+  if (!wait->is_over) co_await wait->ended.WaitFor(timeout);
 }
 
-Task<void> Router::WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq, milliseconds timeout,
-                                std::shared_ptr<Wait> wait) {
-  const auto timeout_ms = static_cast<std::uint32_t>(std::max<milliseconds::rep>(timeout.count(), 0));
+Task<void> Router::WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq) {
   // What went wrong the caller learns from its next call.
-  base::Ignore(co_await Ask<call::WaitForChange>({mailbox, modseq, timeout_ms}));
+  base::Ignore(co_await Ask<call::WaitForChange>({mailbox, modseq, kWaitAtLeaderMs}));
+  const std::shared_ptr<Wait> wait = open_waits_.extract({mailbox, modseq}).mapped();
+  wait->is_over = true;
   wait->ended.NotifyAll();
 }
 

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -82,6 +83,7 @@ class Router {
     std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
+    bool is_confirmed = false;                    // That this node leads, since the call began.
     std::chrono::steady_clock::time_point end{};  // Of its attempts.
   };
   struct Wait;
@@ -90,17 +92,18 @@ class Router {
   template <class Call>
   static constexpr bool kChangesAccounts =
       Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::DeliverDirectly> &&
+      !std::is_same_v<Call, call::StoreFlags> && !std::is_same_v<Call, call::StoreFlagsIf> &&
       !std::is_same_v<Call, call::Enqueue> && !std::is_same_v<Call, call::CloseAnswers>;
 
   void NoteChange(replog::PartitionId partition);
+  static base::Error Unled();
   bool IsForHere(const Errand& errand) const;
   bool IsOrphaned(const Errand& errand) const;
   // Nothing: it is for this node by now.
   async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
   async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const Errand* errand);
   async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const Errand* errand);
-  async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout,
-                                 std::shared_ptr<Wait> wait);
+  async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq);
   template <class Call>
   void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
              std::uint64_t changes_before);
@@ -111,6 +114,7 @@ class Router {
   Desk desk_;
   FarAccounts far_accounts_;
   std::atomic<bool> others_lack_scram_keys_{false};
+  std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.
   async::TaskGroup waits_;
 };
 
@@ -136,6 +140,9 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   std::optional<Leaders::Visit> visit;
   if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) visit.emplace(&leaders_, errand.partition);
   typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
+  if (visit && call::IsFinalNo<Call>(answer)) {
+    if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();
+  }
   if (kChangesAccounts<Call> && answer) NoteChange(errand.partition);
   co_return answer;
 }

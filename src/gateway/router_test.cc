@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "async/deadline.h"
+#include "async/given.h"
 #include "gateway/client.h"
 #include "store/inbox_testing.h"
 #include "store/testing.h"
@@ -248,6 +249,118 @@ TEST_F(RouterTest, TheBytesOfACallAndOfItsAnswerStayAsTheyAre) {
   EXPECT_EQ(hex(questions_.at(0)), "1e00000000016d81808080300101016b0200000000000000");
   near_.Do(client_.ListMessages(inbox_, 1, 1, 1));
   EXPECT_EQ(hex(last_answer_), "0001010102000101016b02000000000000000100000301");
+}
+
+Task<Result<std::string>> NoAnswer(async::Notifier* never) {
+  co_await never->Wait();
+  co_return Error(Errc::kClosed, "the link has ended");
+}
+
+// It has no clients while the next node begins to serve, and that one asks for all open answers just then.
+TEST_F(RouterTest, ALeaderAnswersForNoPartitionThatItOnlyFollows) {
+  const Host::Partitions asked = {PartitionId(0), PartitionId(1)};
+  far_router_.leaders().SetServes(false);
+  far_router_.leaders().Set(asked.back(), kNobody, true);
+  EXPECT_THAT(near_.Do(router_.Ask<call::OpenAnswers>({asked})).partitions, ElementsAre(asked.front()));
+}
+
+TEST_F(RouterTest, AllWhoWaitForTheSameNewsShareOneQuestion) {
+  int asked = 0;
+  async::Notifier never(near_.executor());
+  Router router(WorldOf(&near_, [&](NodeNumber, const std::string&) {
+    asked += 1;
+    return NoAnswer(&never);
+  }));
+  router.leaders().Set(partition(), kFar, false);
+  for (int i = 0; i < 20; ++i) near_.Run(router.WaitForChange(inbox_, 1, std::chrono::milliseconds(1)));
+  EXPECT_EQ(asked, 1);
+  near_.Run(router.WaitForChange(inbox_, 2, std::chrono::milliseconds(1)));
+  EXPECT_EQ(asked, 2);
+  near_.Run(router.Stop());
+}
+
+TEST_F(RouterTest, AWaitThatNobodyCanAnswerEndsAtOnce) {
+  router_.leaders().SetServes(false);
+  router_.leaders().Set(partition(), kNobody, false);
+  const auto began = std::chrono::steady_clock::now();
+  near_.Run(router_.WaitForChange(inbox_, 1, std::chrono::seconds(10)));
+  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(9));
+}
+
+TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
+  std::vector<std::uint32_t> uids;
+  while (uids.size() < 64) {
+    const std::string text =
+        fmt::format("Subject: s\r\n\r\n{} {}\r\n", uids.size() == 9 ? "needle" : "hay", std::string(900, 'x'));
+    uids.push_back(near_.Do(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).uid);
+  }
+  const auto sieve = std::make_shared<mail::TextSieve>();
+  sieve->Add("needle", false);
+  const std::vector<store::SiftedMail> sifted = near_.Do(client_.Sift(inbox_, uids, sieve));
+  EXPECT_EQ(std::ranges::count(sifted, true, &store::SiftedMail::is_ruled_out), 63);
+  EXPECT_THAT(sifted.at(9).text.value(), testing::HasSubstr("needle"));
+  EXPECT_LT(last_answer_.size(), 2000U);
+}
+
+// The far node leads, and the near one would, if their majorities said so.
+class ConfirmedReads : public RouterTest {
+ protected:
+  Leaders::Confirming Majority(std::chrono::milliseconds holds_for) {
+    return {.ask =
+                [this](PartitionId) {
+                  rounds_ += 1;
+                  return async::Given(confirms_ ? Result<>() : Result<>(Error(Errc::kBusy, "no majority")));
+                },
+            .holds_for = holds_for};
+  }
+  Task<void> PassLeadAfterRounds(int rounds, NodeNumber to) {
+    while (rounds_ < rounds) co_await async::Sleep(std::chrono::milliseconds(1));
+    router_.leaders().Set(partition(), to, true);
+  }
+  // At a leader that has no majority any more, until the near node hears who has.
+  template <class T>
+  Result<T> ReadWhileTheLeadPasses(Task<Result<T>> read, NodeNumber to) {
+    confirms_ = false;
+    async::TaskGroup tasks(near_.executor(), "test");
+    tasks.Spawn(PassLeadAfterRounds(rounds_ + 2, to));
+    Result<T> answer = near_.Run(std::move(read));
+    near_.Run(tasks.Stop());
+    return answer;
+  }
+
+  bool confirms_ = true;
+  int rounds_ = 0;
+};
+
+TEST_F(ConfirmedReads, ALeaderWithoutAMajorityShowsItsOwnSessionsNothing) {
+  router_.leaders().SetConfirming(Majority({}));
+  router_.leaders().Set(partition(), kThisNode, true);
+  EXPECT_FALSE(router_.leaders().MayRead(partition()));
+  // Only the far node has the mailbox.
+  EXPECT_TRUE(ReadWhileTheLeadPasses(client_.FindMailbox(account_, "INBOX"), kFar).has_value());
+}
+
+TEST_F(ConfirmedReads, ALeaderWithoutAMajorityShowsOtherNodesNothing) {
+  far_router_.leaders().SetConfirming(Majority({}));
+  EXPECT_TRUE(near_.Run(client_.FindMailbox(account_, "INBOX")).has_value());
+  EXPECT_EQ(ReadWhileTheLeadPasses(client_.FindMailbox(account_, "INBOX"), kThisNode).error().code(), Errc::kNotFound);
+}
+
+TEST_F(ConfirmedReads, OneRoundServesAllReadsForAWhileButNoUnknownRecipient) {
+  const std::string nobody = "nobody@example.test";
+  const PartitionId own = near_.store().PartitionOf(nobody);
+  far_router_.leaders().SetConfirming(Majority(std::chrono::hours(1)));
+  router_.leaders().SetConfirming(Majority(std::chrono::hours(1)));
+  for (const NodeNumber leader : {kFar, kThisNode}) {
+    router_.leaders().Set(own, leader, true);
+    rounds_ = 0;
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(near_.Run(client_.FindCredentials(nobody)).error().code(), Errc::kNotFound);
+    EXPECT_EQ(rounds_, 1);
+    EXPECT_EQ(near_.Run(client_.FindAccount(nobody)).error().code(), Errc::kNotFound);
+    EXPECT_EQ(rounds_, 2);
+  }
+  confirms_ = false;
+  EXPECT_EQ(near_.Run(client_.FindAccount(nobody)).error().code(), Errc::kBusy);
 }
 
 }  // namespace

@@ -21,6 +21,7 @@
 #include "base/id.h"
 #include "base/result.h"
 #include "mail/envelope.h"
+#include "mail/text_sieve.h"
 #include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
@@ -72,6 +73,12 @@ auto Fields(Of<store::Message> auto& v) {
 }
 auto Fields(Of<store::Changes> auto& v) {
   return std::tie(v.highest_modseq, v.uid_next, v.changed, v.expunged, v.left, v.mailbox_gone);
+}
+auto Fields(Of<mail::TextSieve::Text> auto& v) {
+  return std::tie(v.text, v.in_header);
+}
+auto Fields(Of<store::SiftedMail> auto& v) {
+  return std::tie(v.is_ruled_out, v.text);
 }
 auto Fields(Of<store::FlagsStored> auto& v) {
   return std::tie(v.changed, v.modified);

@@ -1,6 +1,7 @@
 // TextSieve: sorts out the messages that have none of some texts.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -14,8 +15,18 @@ namespace mail {
 // Pure. A look takes a millisecond or two at most: what would take longer is not ruled out.
 class TextSieve {
  public:
+  struct Text {
+    std::string text;
+    bool in_header = false;
+  };
+
   // The headers of parts and of enclosed messages always count; that of the message itself with `in_header`.
-  void Add(std::string_view text, bool in_header) { sought_.push_back({WordProbe(text), TextSearch(text), in_header}); }
+  void Add(std::string_view text, bool in_header) {
+    texts_.push_back({std::string(text), in_header});
+    sought_.push_back({WordProbe(text), TextSearch(text), in_header});
+  }
+  // All that were added: they make the same sieve elsewhere.
+  const std::vector<Text>& texts() const { return texts_; }
 
   // True: the message has none of the texts. False: it may have.
   bool RulesOut(std::string_view message) const;
@@ -29,6 +40,7 @@ class TextSieve {
 
   class Look;
 
+  std::vector<Text> texts_;
   std::vector<Sought> sought_;
 };
 

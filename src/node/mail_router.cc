@@ -21,6 +21,11 @@ async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeN
   co_return co_await member->AskOfMailboxes(raft::NodeId(node.value()), std::move(question));
 }
 
+async::Task<base::Result<>> ConfirmLead(Node::Parts* parts, PartitionId partition) {
+  if (parts->cluster == nullptr || !parts->cluster->IsHosting()) co_return base::Result<>();
+  co_return co_await parts->replicas->Confirm(partition);
+}
+
 void NoteLeader(Node::Parts* parts, PartitionId partition, raft::NodeId leader, bool has_copy) {
   const bool is_here = leader == parts->replicas->node();
   parts->router->leaders().Set(partition, is_here ? gateway::kThisNode : gateway::NodeNumber(leader.value()), has_copy);
@@ -38,6 +43,7 @@ void MakeRouter(Node::Parts* parts) {
                              .send = std::bind_front(SendTo, parts),
                              .queue = parts->queue.get(),
                              .on_change = std::bind_front(TellFrontsOfChange, parts)});
+  parts->router->leaders().SetConfirming({.ask = std::bind_front(ConfirmLead, parts)});
   if (parts->replicas != nullptr) AwaitLeaders(parts);
 }
 
