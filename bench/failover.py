@@ -7,8 +7,8 @@ mails that were taken, or between two reads, of one client in one round: it incl
 Cases: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop (SIGTERM: it
 hands over), follower (kill -9 of another node).
 
-All readers log in anew at the next node, one after the other. So that this does not measure the hashing of their
-passwords, those have hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
+A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
+hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
 
 Usage: failover.py [--rounds 20] [--accounts 8] [--real-passwords] [CASE ...]
 """

@@ -1,6 +1,6 @@
 // imap_load: mail programs that ask as fast as they are answered. For bench/imap.py; its answer is one line of JSON.
 //
-// Usage: imap_load PORT POP3_PORT CLIENTS SECONDS SEED HABIT USER PASSWORD
+// Usage: imap_load PORT POP3_PORT CLIENTS SECONDS SEED HABIT USER PASSWORD [IP]
 // HABIT: `mailbox` (all in one, they read and change it), `day` (what mail programs do all day, by POP3 too unless its
 // port is 0), `reads`, or `fill` (each client appends SECONDS mails and leaves). A `%` in USER stands for the client's
 // number.
@@ -71,10 +71,11 @@ void RunAll(const Task& task, std::uint64_t seed) {
 }  // namespace imap_load
 
 int main(int argc, char** argv) {
-  if (argc != 9) {
-    imap_load::Die("usage: imap_load PORT POP3_PORT CLIENTS SECONDS SEED mailbox|day|reads|fill USER PASSWORD");
+  if (argc != 9 && argc != 10) {
+    imap_load::Die("usage: imap_load PORT POP3_PORT CLIENTS SECONDS SEED mailbox|day|reads|fill USER PASSWORD [IP]");
   }
-  imap_load::RunAll({.port = std::atoi(argv[1]),
+  imap_load::RunAll({.ip = argc == 10 ? argv[9] : "127.0.0.1",
+                     .port = std::atoi(argv[1]),
                      .pop3_port = std::atoi(argv[2]),
                      .clients = std::atoi(argv[3]),
                      .amount = std::atoi(argv[4]),

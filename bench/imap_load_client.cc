@@ -40,7 +40,7 @@ void Client::Readable() {
 }
 
 void Client::Connect() {
-  socket_ = ConnectTo(task_->port);
+  socket_ = ConnectTo(task_->ip, task_->port);
   poller_->Watch(socket_, this);
   received_.clear();
   next_.clear();

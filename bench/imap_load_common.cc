@@ -32,12 +32,12 @@ void Statistics::Fault(const std::string& kind, const std::string& what) {
   if (faults++ == 0) first_fault = kind + ": " + what;
 }
 
-int ConnectTo(int port) {
+int ConnectTo(const std::string& ip, int port) {
   const int descriptor = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(static_cast<std::uint16_t>(port));
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  if (::inet_pton(AF_INET, ip.c_str(), &address.sin_addr) != 1) Die("that is no address: " + ip);
   if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) Die("cannot connect");
   const int on = 1;
   ::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

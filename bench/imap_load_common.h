@@ -14,6 +14,7 @@ using Clock = std::chrono::steady_clock;
 using Random = std::mt19937_64;
 
 struct Task {
+  std::string ip;  // IPv4.
   int port = 0;
   int pop3_port = 0;  // 0: nobody reads by POP3.
   int clients = 0;
@@ -38,7 +39,7 @@ struct Statistics {
 };
 
 // A connection to this machine that sends what is written at once.
-int ConnectTo(int port);
+int ConnectTo(const std::string& ip, int port);
 void Send(int socket, const std::string& text);
 
 // Tells whose socket has something to read. One thread: as little of the machine as can be, since the server runs on it

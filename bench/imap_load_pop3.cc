@@ -17,7 +17,7 @@ void Pop3Visit::Begin(std::function<void()> done) {
   received_.clear();
   step_ = Step::kGreeting;
   said_ = Clock::now();
-  socket_ = ConnectTo(task_->pop3_port);
+  socket_ = ConnectTo(task_->ip, task_->pop3_port);
   poller_->Watch(socket_, this);
 }
 
