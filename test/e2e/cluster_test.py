@@ -350,7 +350,7 @@ class ClusterTest(ClusterCase):
         wait_until(lambda: "far@remote.test" in other.run("trace", waiting, check=False).stdout, "its trace", PATIENCE)
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
-        self.assertIn("clients on; see", one.run("status").stdout)
+        self.assertIn("this node has copies and", one.run("status").stdout)
 
     def test_the_configuration_is_changed_once_and_holds_after_a_take_over(self):
         aliases = pathlib.Path(self.folder, "aliases")
