@@ -1,5 +1,6 @@
 #include "front/far_users.h"
 
+#include "async/deadline.h"
 #include "async/hop.h"
 
 namespace front {
@@ -17,9 +18,11 @@ Task<std::optional<Result<milliseconds>>> FarUsers::Reserve(auth::Attempt attemp
 }
 
 Task<std::uint32_t> FarUsers::FirstRecent(store::MailboxId mailbox, std::optional<std::uint32_t> claimed_below) {
-  const std::optional<word::Recent> recent =
-      co_await AskIn<word::Recent>(talk_, word::AskRecent{mailbox, claimed_below});
-  co_return recent ? recent->first : 0;
+  // No command waits long for a flag that may be given twice (RFC 3501 §2.3.2).
+  constexpr milliseconds kPatience{250};
+  const auto recent =
+      co_await async::WithDeadline(AskIn<word::Recent>(talk_, word::AskRecent{mailbox, claimed_below}), kPatience);
+  co_return recent && *recent ? (*recent)->first : 0;
 }
 
 Task<Result<std::optional<Lock>>> FarUsers::TryLock(store::AccountId account) {

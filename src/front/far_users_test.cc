@@ -65,10 +65,11 @@ TEST_F(UsersAtFronts, GuessesAtOtherNodesCountStillWhenNobodyServes) {
   EXPECT_THAT(cluster_.node(1).waits, ElementsAre(::testing::Gt(0ms)));
 }
 
-TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSalts) {
+TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSaltsAlsoAfterARestart) {
+  const std::string secret = cluster_.node(TestCluster::kHome).authenticator.scram_secret();
   for (const std::size_t node : {1U, 2U}) {
-    EXPECT_EQ(cluster_.node(node).authenticator.scram_secret(),
-              cluster_.node(TestCluster::kHome).authenticator.scram_secret());
+    EXPECT_EQ(cluster_.node(node).authenticator.scram_secret(), secret);
+    EXPECT_EQ(cluster_.node(node).kept_secret, secret);
   }
 }
 
@@ -93,6 +94,15 @@ TEST_F(UsersAtFronts, AMessageIsRecentForOneSessionOfAllNodes) {
   EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, std::nullopt)), 5U);
   EXPECT_EQ(cluster_.recent.Claim(kMailbox, 8), 5U);
   EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, 9)), 8U);
+}
+
+TEST(UsersAtAFront, WaitNotLongForWhatIsRecent) {
+  TestCluster cluster;
+  const async::Executor executor = cluster.bed().node().executor();
+  cluster::member::Pipe nobody_listens(executor, 1u << 20);
+  FarUsers users(executor);
+  users.SetTalk(std::make_shared<Talk>(executor, std::make_shared<cluster::member::PipeEnd>(&nobody_listens, 0)));
+  EXPECT_EQ(cluster.Run(users.FirstRecent(kMailbox, 5)), 0U);
 }
 
 TEST_F(UsersAtFronts, AMaildropIsOpenAtOneNode) {
@@ -130,6 +140,7 @@ TEST_F(UsersAtFronts, ReadersStayIfAnotherNodeServesSoonAndNeverSeeTheOwnCopy) {
   leaders.SetServes(false);
   Break(1);
   EXPECT_FALSE(leaders.ShowsOwnCopy(partition));
+  EXPECT_TRUE(leaders.HasOnlyReaders());
   cluster_.serves = true;
   cluster_.Follow(1);
 

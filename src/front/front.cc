@@ -81,7 +81,7 @@ Task<void> Front::KeepReaders(std::uint64_t after_follows) {
   co_await async::Sleep(world_.readers_stay);
   if (follows_begun_ != after_follows) co_return;
   if (!world_.serves()) co_await world_.end_readers();
-  if (follows_begun_ == after_follows) world_.parts.router->leaders().SetHasReaders(false);
+  if (follows_begun_ == after_follows) readers_.reset();
 }
 
 // ---- What the node that serves says ----
@@ -95,12 +95,19 @@ Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
     is_leaving_ = true;
     takes_clients_ = false;
     beside->Spawn(Leave(milliseconds(leave->grace_ms)));
-  } else if (auto* const secret = std::get_if<word::ScramSecret>(&heard.word)) {
-    world_.parts.authenticator->SetScramSecret(std::move(secret->bytes));
+  } else if (const auto* const site = std::get_if<word::Site>(&heard.word)) {
+    Adopt(*site);
   } else if (!TakeNews(world_.parts, heard.word) && world_.parts.teacher != nullptr) {
     co_return co_await Learn(std::move(heard.word));
   }
   co_return Result<>();
+}
+
+void Front::Adopt(const word::Site& site) {
+  has_same_uidls_ = site.uidl_format == world_.parts.uidl_format;
+  if (site.scram_secret == world_.parts.authenticator->scram_secret()) return;
+  world_.parts.authenticator->SetScramSecret(site.scram_secret);
+  world_.keep_scram_secret(site.scram_secret);
 }
 
 Task<Result<>> Front::Learn(Word word) {
@@ -125,7 +132,7 @@ Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
   world_.parts.mail->SetFront(std::move(load.admissions));
   if (!follows_.exchange(true)) {
     follows_begun_ += 1;
-    world_.parts.router->leaders().SetHasReaders(true);
+    readers_.emplace(&world_.parts.router->leaders());
     users_.SetTalk(talk_);
     // What it has read from the volume the node that serves may have too. Better too few in a report than some twice.
     world_.parts.tally->Take();

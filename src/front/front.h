@@ -18,6 +18,7 @@
 #include "front/far_users.h"
 #include "front/parts.h"
 #include "front/talk.h"
+#include "gateway/leaders.h"
 #include "mail/address.h"
 
 namespace front {
@@ -44,6 +45,8 @@ class Front {
     // All but readers. Those that bring mail may go on for so long.
     std::function<async::Task<void>(std::chrono::milliseconds grace)> end_sessions;
     std::function<async::Task<void>()> end_readers;
+    // For the next start.
+    std::function<void(std::string secret)> keep_scram_secret;
     // Before it looks for a node that serves: a take-over has the processors to itself.
     std::chrono::milliseconds pause{1000};
     // So long readers stay while it follows nobody. Then they may be better off at another node.
@@ -61,6 +64,8 @@ class Front {
   bool follows() const { return follows_.load(std::memory_order_relaxed); }
   // Whether new clients are to be served here. If not, they are better off with the node that serves.
   bool takes_clients() const { return takes_clients_.load(std::memory_order_relaxed); }
+  // If not, clients of POP3 would fetch all mail anew whenever they come to another node.
+  bool has_same_uidls() const { return has_same_uidls_.load(std::memory_order_relaxed); }
   smtp::Answers* answers() { return &answers_; }
 
   FarUsers& users() { return users_; }
@@ -78,6 +83,7 @@ class Front {
   async::Task<void> Follow(cluster::member::Reached home);
   async::Task<void> KeepReaders(std::uint64_t after_follows);
   async::Task<base::Result<>> Take(Talk::Heard heard, async::TaskGroup* beside);
+  void Adopt(const word::Site& site);
   async::Task<base::Result<>> Learn(Word word);
   async::Task<void> TakeLoad(word::Load load, async::TaskGroup* beside);
   async::Task<void> TellReceipt(std::uint64_t mail, std::uint64_t question);
@@ -94,6 +100,8 @@ class Front {
   QueueLoad queue_load_;
   std::atomic<bool> follows_{false};
   std::atomic<bool> takes_clients_{false};
+  std::atomic<bool> has_same_uidls_{false};
+  std::optional<gateway::Leaders::Readers> readers_;
   std::uint64_t follows_begun_ = 0;
   bool is_leaving_ = false;
   bool is_withdrawn_ = false;

@@ -56,7 +56,7 @@ Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
 
 Task<Result<>> Home::TellAll(Served* front) {
   const Parts& parts = world_.parts;
-  front->talk->Say(word::ScramSecret{parts.authenticator->scram_secret()});
+  front->talk->Say(word::Site{parts.authenticator->scram_secret(), parts.uidl_format});
   if (parts.teacher != nullptr) {
     ASSIGN_OR_CO_RETURN(std::string model, co_await parts.teacher->Copy());
     front->talk->Say(word::Model{std::move(model)});

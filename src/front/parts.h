@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <string>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
@@ -27,6 +28,7 @@ struct Parts {
   auth::Authenticator* authenticator = nullptr;
   smtp::SubmissionLimit* submissions = nullptr;
   const base::Clock* clock = nullptr;
+  std::string uidl_format{};
 };
 
 // Some words tell what has happened at one node, and all others take them alike. False: it is none of those.

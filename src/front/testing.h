@@ -92,6 +92,7 @@ struct TestNode {
   bool is_fit = true;
   std::vector<std::chrono::milliseconds> graces;  // With which its sessions were ended.
   int readers_ended = 0;
+  std::string kept_secret;
 };
 
 class TestCluster {
@@ -112,15 +113,17 @@ class TestCluster {
                               .original_sender = OriginalSender});
     node(kHome).tell = [this](const Word& word) { home_->Tell(word); };
     for (TestNode* const one : {&node(1), &node(2)}) {
-      one->front.emplace(Front::World{.parts = one->parts(),
-                                      .reach = std::bind_front(&TestCluster::Reach, this, one),
-                                      .prepare = Nothing,
-                                      .is_fit = [one] { return one->is_fit; },
-                                      .serves = [] { return false; },
-                                      .end_sessions = std::bind_front(EndSessions, one),
-                                      .end_readers = std::bind_front(EndReaders, one),
-                                      .pause = std::chrono::milliseconds(1),
-                                      .readers_stay = kReadersStay});
+      one->front.emplace(
+          Front::World{.parts = one->parts(),
+                       .reach = std::bind_front(&TestCluster::Reach, this, one),
+                       .prepare = Nothing,
+                       .is_fit = [one] { return one->is_fit; },
+                       .serves = [] { return false; },
+                       .end_sessions = std::bind_front(EndSessions, one),
+                       .end_readers = std::bind_front(EndReaders, one),
+                       .keep_scram_secret = [one](std::string secret) { one->kept_secret = std::move(secret); },
+                       .pause = std::chrono::milliseconds(1),
+                       .readers_stay = kReadersStay});
       one->tell = [one](const Word& word) { one->front->Tell(word); };
     }
   }

@@ -81,8 +81,8 @@ auto FieldsOf(Of<word::Turn> auto& v) {
 auto FieldsOf(Of<word::Login> auto& v) {
   return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared, v.is_right);
 }
-auto FieldsOf(Of<word::ScramSecret> auto& v) {
-  return std::tie(v.bytes);
+auto FieldsOf(Of<word::Site> auto& v) {
+  return std::tie(v.scram_secret, v.uidl_format);
 }
 auto FieldsOf(Of<word::Submitted> auto& v) {
   return std::tie(v.account, v.recipients, v.rates.mails_per_hour, v.rates.recipients_per_hour);

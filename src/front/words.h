@@ -98,8 +98,10 @@ struct Login {
   auth::Attempt attempt;
   bool is_right = false;
 };
-struct ScramSecret {
-  std::string bytes;
+// What must not differ between nodes, though no reload can change it.
+struct Site {
+  std::string scram_secret;
+  std::string uidl_format;
 };
 struct Submitted {
   std::string account;
@@ -149,7 +151,7 @@ struct Leave {
 using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
                           word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
                           word::DmarcCounts, word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn,
-                          word::Turn, word::Login, word::ScramSecret, word::Submitted, word::AskRecent, word::Recent,
+                          word::Turn, word::Login, word::Site, word::Submitted, word::AskRecent, word::Recent,
                           word::AskMaildrop, word::Maildrop, word::MaildropLeft, word::Labelled>;
 
 // Whether it answers a question.

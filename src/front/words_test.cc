@@ -37,7 +37,7 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::AskTurn{{"u", "n", true}}, "\21\1u\1n\1"s},
     {word::Turn{7U}, "\22\1\7"s},
     {word::Login{{"u", "n", false}, true}, "\23\1u\1n\0\1"s},
-    {word::ScramSecret{"x"}, "\24\1x"s},
+    {word::Site{"x", "y"}, "\24\1x\1y"s},
     {word::Submitted{"u", 2, {3, 4}}, "\25\1u\2\3\4"s},
     {word::AskRecent{store::MailboxId(2), 3}, "\26\2\1\3"s},
     {word::Recent{2}, "\27\2"s},

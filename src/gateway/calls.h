@@ -123,6 +123,11 @@ constexpr std::uint8_t NumberOf() {
   }
 }
 
+// The bytes of a message never change, and no UID is given twice: any copy that has them is as good as the leader's.
+template <class One>
+constexpr bool kReadsBytes =
+    std::is_same_v<One, ReadMessage> || std::is_same_v<One, ReadMany> || std::is_same_v<One, Sift>;
+
 // A mail is refused for good by it, so it never rests on an earlier confirmation of the lead.
 template <class One>
 bool IsFinalNo(const typename One::Answer& answer) {

@@ -78,15 +78,22 @@ void Client::Start() {
 }
 
 Result<> Client::Admit(mffs::Stream stream, std::uint64_t bytes) const {
-  if (!async::IsElsewhere(engine_.executor) && !is_front_) return engine_.log->Admit(stream, bytes);
+  if (!async::IsElsewhere(engine_.executor) && !is_front_) return AdmitHere(stream, bytes);
   const auto index = static_cast<std::size_t>(stream);
   return told_.With([index](const Admissions& told) { return index < told.size() ? told[index] : Result<>(); });
+}
+
+// While no node serves, a mail program's APPEND waits for the leader of its mailbox, who decides.
+Result<> Client::AdmitHere(mffs::Stream stream, std::uint64_t bytes) const {
+  if (stream == mffs::Stream::kMailbox && engine_.router != nullptr && engine_.router->leaders().HasOnlyReaders())
+    return {};
+  return engine_.log->Admit(stream, bytes);
 }
 
 Client::Admissions Client::OwnAdmissions() const {
   Admissions admissions(mffs::kStreamCount);
   for (const mffs::Stream stream : {mffs::Stream::kTransit, mffs::Stream::kParked, mffs::Stream::kMailbox}) {
-    admissions[static_cast<std::size_t>(stream)] = engine_.log->Admit(stream, 0);
+    admissions[static_cast<std::size_t>(stream)] = AdmitHere(stream, 0);
   }
   return admissions;
 }

@@ -77,6 +77,8 @@ class Client {
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;
   bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const;
   bool AllHaveScramKeys() const;
+  // Whether it is read without a word with another node.
+  bool MayRead(replog::PartitionId partition) const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
   mffs::Stream StreamOf(store::MailboxId mailbox) const { return engine_.store->StreamOf(mailbox); }
   mffs::Stream StreamOfDelivery(std::span<const std::string> addresses) const {
@@ -180,8 +182,7 @@ class Client {
   // Whether this node's store speaks for the partition.
   bool IsHere(replog::PartitionId partition) const;
   bool IsHere(std::string_view address) const { return engine_.router == nullptr || IsHere(PartitionOf(address)); }
-  // And whether what it has may be shown without asking the others.
-  bool MayRead(replog::PartitionId partition) const;
+  base::Result<> AdmitHere(mffs::Stream stream, std::uint64_t bytes) const;
   // Calls a method of a part on the engine's thread.
   template <class Part, class T, class... Params, class... Args>
   async::Task<T> AskPart(Part* part, async::Task<T> (Part::*method)(Params...), Args... args);

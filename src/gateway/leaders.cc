@@ -46,11 +46,6 @@ void Leaders::SetIsFront(bool is_front) {
   changed_.NotifyAll();
 }
 
-void Leaders::SetHasReaders(bool has_readers) {
-  has_readers_ = has_readers;
-  changed_.NotifyAll();
-}
-
 async::Task<void> Leaders::AwaitIdle(PartitionId partition) {
   struct Awaiting {
     std::uint32_t* count;
@@ -82,8 +77,12 @@ async::Task<bool> Leaders::Confirm(PartitionId partition) {
   co_return true;
 }
 
+bool Leaders::HasCopy(PartitionId partition) const {
+  return partition.value() < rows_.size() && rows_[partition.value()].has_copy;
+}
+
 bool Leaders::ShowsOwnCopy(PartitionId partition) const {
-  return !HasClients() && partition.value() < rows_.size() && rows_[partition.value()].has_copy;
+  return !HasClients() && HasCopy(partition);
 }
 
 bool Leaders::IsAwaited(PartitionId partition) const {

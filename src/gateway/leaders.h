@@ -39,8 +39,17 @@ class Leaders {
   // has them.
   void SetServes(bool serves);
   void SetIsFront(bool is_front);
-  // Sessions that read mailboxes are clients too, and may outlast both.
-  void SetHasReaders(bool has_readers);
+  // Sessions that read mailboxes are clients too, and may outlast both: for as long as one of these lives.
+  class Readers {
+   public:
+    explicit Readers(Leaders* leaders) : leaders_(leaders) { leaders_->readers_ += 1; }
+    ~Readers() { leaders_->readers_ -= 1; }
+    Readers(const Readers&) = delete;
+    Readers& operator=(const Readers&) = delete;
+
+   private:
+    Leaders* leaders_;
+  };
   // How a majority confirms a lead, as cluster::replica::Replicas::Confirm. Until this is set, none has to. Before
   // there are other threads.
   struct Confirming {
@@ -62,6 +71,8 @@ class Leaders {
   bool MayRead(replog::PartitionId partition) const;
   // False: another node may lead by now.
   async::Task<bool> Confirm(replog::PartitionId partition);
+  bool HasOnlyReaders() const { return readers_ > 0 && !serves_ && !is_front_; }
+  bool HasCopy(replog::PartitionId partition) const;
   bool ShowsOwnCopy(replog::PartitionId partition) const;
   // Whether a leader may still come in time.
   bool IsAwaited(replog::PartitionId partition) const;
@@ -89,14 +100,14 @@ class Leaders {
     std::chrono::steady_clock::time_point unled_since;
   };
 
-  bool HasClients() const { return serves_ || is_front_ || has_readers_; }
+  bool HasClients() const { return serves_ || is_front_ || readers_ > 0; }
 
   std::vector<Row> rows_;
   const std::function<void(replog::PartitionId)> lost_;
   Confirming confirming_;
   bool serves_ = true;
   bool is_front_ = false;
-  bool has_readers_ = false;
+  std::uint32_t readers_ = 0;
   std::atomic<std::uint32_t> era_{0};
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;

@@ -125,6 +125,13 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                 .nature = Call::nature,
                 .mail = call::MailIn(&arguments),
                 .era = leaders_.era()};
+  if constexpr (call::kReadsBytes<Call>) {
+    if (!leaders_.MayRead(errand.partition) && leaders_.HasCopy(errand.partition)) {
+      typename Call::Arguments the_same = arguments;
+      typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
+      if (own) co_return own;
+    }
+  }
   while (!IsForHere(errand)) {
     if (errand.arguments.empty()) wire::Writer(errand.arguments).PutAll(arguments);
     const std::uint64_t changes = far_accounts_.Changes(errand.partition);

@@ -81,7 +81,7 @@ base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts
 // Runs on the shard of the connection.
 bool PassOn(Node::Parts* parts, const std::string& protocol, int descriptor, const net::PeerAddress& client,
             net::ConnectionLimit::Slot* slot) {
-  if (!parts->cluster->PassesOn() || TakesAsFront(*parts)) return false;
+  if (!parts->cluster->PassesOn() || TakesAsFront(*parts, protocol)) return false;
   async::PostTo(parts->executor(), [parts, passed = cluster::member::PassedClient{protocol, client}, descriptor,
                                     taken = std::move(*slot)]() mutable {
     parts->cluster->PassOn(std::move(passed), descriptor, std::move(taken));
@@ -188,6 +188,11 @@ std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
         fmt::format("this node's files say something else of {} than the cluster goes by; make them the "
                     "same and reload, or `posthorn cluster share` if these are right",
                     fmt::join(keys, ", ")));
+  }
+  if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
+    warnings.emplace_back(
+        "pop3.uidl_format is not that of the node that serves, so clients of POP3 will fetch all mail again when this "
+        "one serves; make it the same on all nodes, and restart");
   }
   if (parts.shared_config != nullptr) {
     for (std::string& trouble : parts.shared_config->Troubles()) warnings.push_back(std::move(trouble));

@@ -14,6 +14,7 @@
 #include "front/front.h"
 #include "node/fronts.h"
 #include "node/node_parts.h"
+#include "node/secret_file.h"
 
 namespace node {
 namespace {
@@ -76,6 +77,17 @@ void LetUsersUseFront(Node::Parts* parts) {
   if (parts->teacher == nullptr) return;
   parts->far_labels = std::make_unique<FarLabels>(parts);
   parts->imap_services.labels = parts->far_labels.get();
+}
+
+std::string ScramSecretPath(const NodeConfig& config) {
+  return config.data_folder + "/scram.secret";
+}
+
+void KeepScramSecret(Node::Parts* parts, std::string secret) {
+  // If that fails, the node that serves tells it again after the next start.
+  parts->file_worker.Post([path = ScramSecretPath(parts->config), secret = std::move(secret)] {
+    base::Ignore(WriteSecretFile(path, secret));
+  });
 }
 
 }  // namespace node

@@ -12,6 +12,7 @@
 #include "async/side_by_side.h"
 #include "front/front.h"
 #include "front/home.h"
+#include "gateway/router.h"
 #include "node/admission.h"
 #include "node/cluster.h"
 #include "node/front_users.h"
@@ -34,7 +35,8 @@ front::Parts PartsOf(Node::Parts* parts) {
           .tally = &parts->dmarc_tally,
           .authenticator = parts->authenticator.get(),
           .submissions = &parts->submission_limit,
-          .clock = parts->world.clock};
+          .clock = parts->world.clock,
+          .uidl_format = parts->config.pop3_uidl_format};
 }
 
 Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
@@ -118,7 +120,8 @@ void MakeFront(Node::Parts* parts) {
                           .is_fit = std::bind_front(IsFit, parts),
                           .serves = [parts] { return !parts->cluster->PassesOn(); },
                           .end_sessions = std::bind_front(EndOwnSessions, parts, is_of_others),
-                          .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); }});
+                          .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); },
+                          .keep_scram_secret = std::bind_front(KeepScramSecret, parts)});
 }
 
 }  // namespace
@@ -144,6 +147,10 @@ bool TakesAsFront(const Node::Parts& parts) {
   return parts.front != nullptr && parts.front->takes_clients();
 }
 
+bool TakesAsFront(const Node::Parts& parts, std::string_view protocol) {
+  return TakesAsFront(parts) && (parts.front->has_same_uidls() || !protocol.starts_with("pop3"));
+}
+
 void TellOtherNodes(Node::Parts* parts, front::Word word) {
   async::PostTo(parts->executor(), [parts, word = std::move(word)] {
     parts->home->Tell(word);
@@ -160,10 +167,12 @@ void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition) {
 }
 
 Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
+  // Until they have all ended they must not be shown this node's own copies, though it serves no more.
+  const gateway::Leaders::Readers readers(&parts->router->leaders());
   std::vector<Task<void>> ends;
   ends.push_back(EndOwnSessions(parts, [](std::string_view) { return true; }, grace));
   if (parts->home != nullptr) ends.push_back(parts->home->Dismiss(grace));
-  return async::SideBySide(std::move(ends));
+  co_await async::SideBySide(std::move(ends));
 }
 
 }  // namespace node

@@ -19,6 +19,7 @@ void MakeFronts(Node::Parts* parts);
 bool IsFront(const Node::Parts& parts);
 // Whether a new client is served here, though another node serves.
 bool TakesAsFront(const Node::Parts& parts);
+bool TakesAsFront(const Node::Parts& parts, std::string_view protocol);
 // To all other nodes that run sessions.
 void TellOtherNodes(Node::Parts* parts, front::Word word);
 // The classifier has learned it.

@@ -187,10 +187,14 @@ void Listeners::Start() {
 }
 
 async::Task<void> Listeners::CloseSessions(IsOf is_of) {
-  for (const auto& place : places_) co_await RunAt(place.get(), std::bind_front(CloseSessionsAt, is_of));
+  for (const auto& place : places_) {
+    if (is_stopping_) co_return;  // Its shard may run no more.
+    co_await RunAt(place.get(), std::bind_front(CloseSessionsAt, is_of));
+  }
 }
 
 async::Task<void> Listeners::Stop() {
+  is_stopping_ = true;
   for (const auto& place : places_) co_await RunAt(place.get(), StopAccepting);
   std::vector<async::Task<void>> stopping;
   for (const auto& place : places_) stopping.push_back(RunAt(place.get(), StopSessions));

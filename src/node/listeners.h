@@ -115,6 +115,7 @@ class Listeners {
   // By the text of the configuration and their number, until a service takes them.
   std::multimap<std::pair<std::string, std::size_t>, Sockets> bound_;
   bool has_started_ = false;
+  bool is_stopping_ = false;
 };
 
 }  // namespace node

@@ -13,6 +13,7 @@
 #include "mail/address.h"
 #include "net/self_signed.h"
 #include "node/allocator.h"
+#include "node/front_users.h"
 #include "node/hosting.h"
 #include "node/kept_state.h"
 #include "node/mail_filter.h"
@@ -265,7 +266,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
   auth_options.rules = LoginRulesOf(config);
   auth_options.known_clients_file = config.data_folder + "/known-clients";
-  ASSIGN_OR_CO_RETURN(auth_options.scram_secret, EnsureSecretFile(config.data_folder + "/scram.secret"));
+  ASSIGN_OR_CO_RETURN(auth_options.scram_secret, EnsureSecretFile(ScramSecretPath(config)));
   parts->authenticator =
       std::make_unique<auth::Authenticator>(parts->directory.get(), parts->world.clock, auth_options);
   co_return base::Result<>();

@@ -55,6 +55,12 @@ class FrontTest(ClusterCase):
         client.pass_(PASSWORD)
         return client
 
+    def uidls(self, node):
+        maildrop = self.open_maildrop(node)
+        _, lines, _ = maildrop.uidl()
+        maildrop.quit()
+        return lines
+
     def made_up_salt(self, node):
         with smtplib.SMTP(node.ip, node.ports["submission"], "client.test", PATIENCE) as client:
             client.ehlo()
@@ -140,15 +146,24 @@ class FrontTest(ClusterCase):
         self.assertEqual([subjects.count(subject) for subject in ("again", "again for two", "in doubt")], [1, 1, 2])
 
         # They follow whoever serves next, and mail programs that wait for news stay connected.
+        self.edit(one, "[pop3]", '[pop3]\nuidl_format = "other-%v-%u"')
         one.start()
         settle(nodes)
         await_fronts(fronts)
+        self.assertEqual(self.uidls(one), self.uidls(home))
+        self.assertIn("pop3.uidl_format is not that", one.run("status", check=False).stdout)
         readers = [open_inbox(node, BOB)[0] for node in fronts]
         for reader in readers:
             self.addCleanup(close, reader)
             reader.send(b"w IDLE\r\n")
             self.assertTrue(reader.readline().startswith(b"+"))
-        self.kill(home, fronts)
+        writers = [open_inbox(node, ALICE)[0] for node in fronts]
+        home.kill()
+        for writer in writers:
+            self.addCleanup(close, writer)
+            # A change that is on its way to a leader that dies fails; a read waits for the next one.
+            self.assertEqual(writer.status("INBOX", "(MESSAGES)")[0], "OK")
+            self.assertEqual(writer.append("INBOX", None, None, message("saved").encode())[0], "OK")
         next_home = settle(fronts)
         self.hand_in(self.without(fronts, next_home)[0], [BOB], message("news"))
         for reader in readers:

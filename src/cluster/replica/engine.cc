@@ -133,7 +133,10 @@ Health Replicas::Engine::HealthOf(PartitionId partition, raft::MemberId member) 
 }
 
 Task<Result<>> Replicas::Engine::Confirm(PartitionId partition) {
-  if (Find(partition) == nullptr || is_stopping_) co_return NotLed();
+  const Copy* const copy = Find(partition);
+  if (copy == nullptr || is_stopping_) co_return NotLed();
+  // Nobody can succeed it. The engine would answer only after the write that is under way, however long that hangs.
+  if (copy->VotesAlone()) co_return Result<>();
   const auto waiter = std::make_shared<async::OneShot<Result<>>>();
   confirming_.emplace(++last_token_, waiter);
   driver_.Read(GroupId(partition.value()), last_token_);

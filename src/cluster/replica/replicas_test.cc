@@ -74,6 +74,17 @@ TEST_F(ReplicasTest, ALeaderIsConfirmedOnlyWhileAMajorityFollowsIt) {
   EXPECT_FALSE(IsConfirmed(rig, leader));
 }
 
+TEST_F(ReplicasTest, WhoVotesAloneIsConfirmedWhileItsDiskHangs) {
+  ClusterRig rig = Make(1);
+  rig.Found(kBox, {1});
+  rig.AwaitLeader(kBox);
+  rig.at(1).device->Plant({.kind = mffs::PlantedFault::Kind::kHang});
+  rig.Put(1, kBox, "hangs", "x");
+  rig.Step();
+  EXPECT_TRUE(IsConfirmed(rig, 1));
+  rig.at(1).device->Unhang();
+}
+
 TEST_F(ReplicasTest, ReplacesADeadLeaderAndLosesNothing) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});

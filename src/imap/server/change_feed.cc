@@ -19,8 +19,9 @@ async::Task<ChangeFeed::Answer> ChangeFeed::Ask(store::MailboxId mailbox, std::u
   reading_ = true;
   asked_ = {mailbox, modseq};
   answer_.reset();
+  const bool is_near = store_->MayRead(store::PartitionOf(mailbox));
   reads_.Spawn(Read(asked_));
-  co_await done_.WaitFor(kPatience);
+  if (reading_) co_await done_.WaitFor(is_near ? kPatience : kPatienceWithOtherNodes);
   if (reading_) co_return std::nullopt;
   co_return std::exchange(answer_, std::nullopt);
 }

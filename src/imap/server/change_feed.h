@@ -20,6 +20,7 @@ namespace imap {
 class ChangeFeed {
  public:
   static constexpr std::chrono::milliseconds kPatience{20};
+  static constexpr std::chrono::milliseconds kPatienceWithOtherNodes{500};
 
   ChangeFeed(async::Executor executor, gateway::Client* store)
       : store_(store), reads_(executor, "imap changes"), done_(executor) {}
