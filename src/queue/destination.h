@@ -17,6 +17,8 @@ inline constexpr std::size_t kLaneCount = 2;
 // How many claims of a destination are under way at once. A local one may have claims_max from the beginning.
 struct DestinationLimits {
   std::uint32_t claims_max = 20;
+  // So many more of a local one: for those that wait at partitions which are held up, without a worker.
+  std::uint32_t claims_held_up = 0;
   // Of a server that has not said a word yet: of those that never will, each holds up no more than that.
   std::uint32_t claims_unanswered = 1;
   // Of a server that was just reached, and of one that is slow; a quick one gets more the more it takes.

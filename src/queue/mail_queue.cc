@@ -19,6 +19,9 @@ namespace {
 // thousand states and the envelope of a notice.
 constexpr std::size_t kOutcomeWordsMax = 176u << 10;
 
+constexpr std::chrono::microseconds kPutOffMin = std::chrono::milliseconds(250);
+constexpr std::chrono::microseconds kPutOffMax = std::chrono::minutes(1);
+
 void Shorten(OutcomeEntry::Recipient* recipient, std::size_t bytes_max) {
   for (std::string* words : {&recipient->cipher, &recipient->relay, &recipient->answer}) {
     words->resize(std::min(words->size(), bytes_max));
@@ -238,13 +241,18 @@ void MailQueue::GiveBack(const Claim& claim) {
   EndClaim(claim);
 }
 
+void MailQueue::PutOff(const Claim& claim) {
+  const base::WallTime now = state_->clock->WallNow();
+  EndClaim(claim, true, now + std::clamp((now - claim.queued_at) / 4, kPutOffMin, kPutOffMax));
+}
+
 void MailQueue::PutAside(const Claim& claim) {
   // What has changed since it was claimed would wait for nothing.
   const MailState* mail = state_->FindMail(claim.id);
   EndClaim(claim, mail == nullptr || mail->cls != claim.cls);
 }
 
-void MailQueue::EndClaim(const Claim& claim, bool comes_again) {
+void MailQueue::EndClaim(const Claim& claim, bool comes_again, base::WallTime not_before) {
   state_->recipients_claimed -= claim.recipients.size();
   MailState* mail = state_->FindMail(claim.id);
   // With the mail went its items.
@@ -255,7 +263,8 @@ void MailQueue::EndClaim(const Claim& claim, bool comes_again) {
   // The clock may have been set back since the scheduler was told of it.
   state_->scheduler.Advance(state_->clock->WallNow());
   // Asked anew: an operator may have held the recipients meanwhile.
-  state_->scheduler.SetDue(item, comes_again ? state_->DueOf(*mail, item) : std::nullopt);
+  const std::optional<base::WallTime> due = comes_again ? state_->DueOf(*mail, item) : std::nullopt;
+  state_->scheduler.SetDue(item, due ? std::optional(std::max(*due, not_before)) : std::nullopt);
   // Once, but for what is given up: that comes until it is recorded.
   state_->scheduler.SetPressing(item, comes_again && state_->IsTooOld(*mail, item));
   state_->scheduler.EndClaim(item);

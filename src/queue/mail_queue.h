@@ -212,6 +212,8 @@ class MailQueue final : public replog::StateMachine {
   replog::BodyWriter NewNoticeBody();
   // Ends a claim of which nothing is recorded: it is due again at once.
   void GiveBack(const Claim& claim);
+  // The same, but it is due after a quarter of the mail's age: a quarter of a second at least, a minute at most.
+  void PutOff(const Claim& claim);
   // The same, but it is not due before something changes the mail, as its verdict; or after a restart.
   void PutAside(const Claim& claim);
 
@@ -297,7 +299,7 @@ class MailQueue final : public replog::StateMachine {
   QueuedMail Describe(QueueId id, const MailState& mail) const;
   Claim MakeClaim(std::uint32_t item) const;
   // It comes again when its recipients are due, or not at all by itself.
-  void EndClaim(const Claim& claim, bool comes_again = true);
+  void EndClaim(const Claim& claim, bool comes_again = true, base::WallTime not_before = base::WallTime::min());
   async::Task<base::Result<>> Control(QueueId id, Operation operation, mail::Class cls,
                                       std::vector<std::uint32_t> recipients = {}, std::string fields = {});
   // One entry. Claim and decisions outlive the task.

@@ -173,6 +173,21 @@ TEST_F(MailQueueTest, AClaimGivenBackIsDueAgainAtOnce) {
   EXPECT_EQ(Take().recipients, (std::vector<std::uint32_t>{0}));
 }
 
+TEST_F(MailQueueTest, AClaimPutOffIsDueAfterAQuarterOfItsAgeWithinLimits) {
+  using std::chrono::milliseconds;
+  const QueueId id = Add({"a@x.test"});
+  Claim claim = Take();
+  for (const auto& [older_by, due_in] : {std::pair(0, 250), {7'750, 2'000}, {3'600'000, 60'000}}) {
+    clock_.Advance(milliseconds(older_by));
+    queue().PutOff(claim);
+    clock_.Advance(milliseconds(due_in - 1));
+    ExpectNothingDue();
+    clock_.Advance(milliseconds(1));
+    claim = Take();
+  }
+  EXPECT_EQ(queue().Show(id)->recipients[0].attempts, 0u);
+}
+
 TEST_F(MailQueueTest, AClaimGivenBackThatWasHeldMeanwhileStaysHeld) {
   const QueueId id = Add({"a@x.test"});
   const Claim claim = Take();

@@ -252,7 +252,7 @@ std::vector<StringId> Scheduler::Destinations() const {
 
 std::uint32_t Scheduler::ClaimsAllowed(const Destination& destination) const {
   // Mailboxes are always reached, and nobody reports about them.
-  if (destination.lane == Lane::kLocal) return limits_.claims_max;
+  if (destination.lane == Lane::kLocal) return limits_.claims_max + limits_.claims_held_up;
   return std::min(destination.health.ClaimsAllowed(limits_, now_), limits_.claims_max);
 }
 
