@@ -122,12 +122,23 @@ std::uint32_t Client::era() const {
   return engine_.router == nullptr ? 0 : engine_.router->leaders().era();
 }
 
+bool Client::IsHeldUp(replog::PartitionId partition) const {
+  return engine_.router != nullptr && engine_.router->IsHeldUp(partition);
+}
+
 // ---- What is known of accounts ----
 
 std::optional<AccountId> Client::FindKnownAccount(std::string_view address) const {
   if (IsHere(address)) return engine_.store->FindCachedAccount(address);
-  const auto known = engine_.router->far_accounts().Find(address);
-  return known ? std::optional(known->id) : std::nullopt;
+  if (const auto known = engine_.router->far_accounts().Find(address)) return known->id;
+  const replog::PartitionId partition = PartitionOf(address);
+  if (!IsHeldUp(partition)) return std::nullopt;
+  // Old news is good for a yes only: whether a mailbox is still full its leader has to say.
+  const auto own =
+      engine_.router->leaders().HasCopy(partition) ? engine_.store->FindCachedAccount(address) : std::nullopt;
+  if (own) return engine_.store->HasRoom(address, 1) ? own : std::nullopt;
+  const auto recalled = engine_.router->far_accounts().Recall(address);
+  return recalled && FitsInto(*recalled, recalled->usage, 1, quota_rule()) ? std::optional(recalled->id) : std::nullopt;
 }
 
 bool Client::HasRoom(std::string_view address, std::uint64_t bytes) const {
@@ -164,7 +175,7 @@ Task<Result<std::string>> Client::ReadParts(const replog::Body* body, std::uint6
 
 Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin) {
   if (engine_.router != nullptr) {
-    return AskPart(engine_.router, &Router::Ask<call::DeliverDirectly>,
+    return AskPart(engine_.router, &Router::Bring<call::DeliverDirectly>,
                    std::tuple(std::move(delivery), std::move(origin)));
   }
   return AskPart(engine_.store, &MailStore::DeliverDirectly, std::move(delivery), std::move(origin));
@@ -172,8 +183,8 @@ Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery,
 
 Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                              std::optional<base::WallTime> date) {
-  if (is_front_) {
-    return AskPart(engine_.router, &Router::Ask<call::Enqueue>,
+  if (engine_.router != nullptr) {
+    return AskPart(engine_.router, is_front_ ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
                    std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
   }
   return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark),
@@ -181,7 +192,8 @@ Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Bo
 }
 
 Task<Result<std::vector<std::size_t>>> Client::Deliver(store::Delivery delivery) {
-  return Ask<call::Deliver>(std::move(delivery));
+  if (engine_.router == nullptr) return Ask<call::Deliver>(std::move(delivery));
+  return AskPart(engine_.router, &Router::Bring<call::Deliver>, std::tuple(std::move(delivery)));
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::OpenAnswers() {

@@ -72,6 +72,8 @@ class Client {
   // Changes when a node of a cluster sends its clients away.
   std::uint32_t era() const;
   replog::PartitionId PartitionOf(std::string_view address) const { return engine_.store->PartitionOf(address); }
+  // Nobody leads it, or mail for it waits far longer than for the queue. Never on a node that leads all.
+  bool IsHeldUp(replog::PartitionId partition) const;
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
   bool HasRoom(std::string_view address, std::uint64_t bytes) const;
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;

@@ -8,7 +8,8 @@ std::optional<FarAccounts::Known> FarAccounts::Find(std::string_view address) co
     const auto found = table.rows.find(address);
     if (found == table.rows.end()) return std::nullopt;
     const Row& row = found->second;
-    const bool holds = now < row.until && row.changes == table.changes.at(store::PartitionOf(row.known.id).value());
+    const bool holds =
+        now < row.heard + kBelievedFor && row.changes == table.changes.at(store::PartitionOf(row.known.id).value());
     return holds ? std::optional(row.known) : std::nullopt;
   });
 }
@@ -20,6 +21,15 @@ std::optional<FarAccounts::Known> FarAccounts::FindOlder(std::string_view addres
   });
 }
 
+std::optional<FarAccounts::Known> FarAccounts::Recall(std::string_view address) const {
+  const base::SteadyTime now = clock_->SteadyNow();
+  return table_.With([&](const Table& table) {
+    const auto found = table.rows.find(address);
+    const bool holds = found != table.rows.end() && now < found->second.heard + kRecalledFor;
+    return holds ? std::optional(found->second.known) : std::nullopt;
+  });
+}
+
 std::uint64_t FarAccounts::Changes(replog::PartitionId partition) const {
   return table_.With([partition](const Table& table) -> std::uint64_t {
     return partition.value() < table.changes.size() ? table.changes[partition.value()] : 0;
@@ -28,7 +38,7 @@ std::uint64_t FarAccounts::Changes(replog::PartitionId partition) const {
 
 void FarAccounts::Keep(const store::Account& account, std::uint64_t changes_before) {
   const Row row{.known = {.id = account.id, .usage = account.usage, .own_quota = account.own_quota},
-                .until = clock_->SteadyNow() + kBelievedFor,
+                .heard = clock_->SteadyNow(),
                 .changes = changes_before};
   table_.With([&](Table& table) {
     if (store::PartitionOf(account.id).value() >= table.changes.size()) return;
@@ -41,6 +51,10 @@ void FarAccounts::AddUsage(std::string_view address, const store::Usage& more) {
   table_.With([&](Table& table) {
     if (const auto found = table.rows.find(address); found != table.rows.end()) found->second.known.usage += more;
   });
+}
+
+void FarAccounts::Drop(const std::string& address) {
+  table_.With([&address](Table& table) { table.rows.erase(address); });
 }
 
 void FarAccounts::Forget(replog::PartitionId partition) {

@@ -25,6 +25,7 @@ namespace gateway {
 class FarAccounts {
  public:
   static constexpr std::chrono::seconds kBelievedFor{5};
+  static constexpr std::chrono::hours kRecalledFor{1};
   static constexpr std::size_t kAccountsMax = 100'000;
 
   struct Known {
@@ -38,17 +39,21 @@ class FarAccounts {
   std::optional<Known> Find(std::string_view address) const;
   // Also what is no longer believed: for a mail whose recipients were found when it began.
   std::optional<Known> FindOlder(std::string_view address) const;
+  // What was heard within kRecalledFor, whatever has changed since: for when the leader is not to be waited for.
+  std::optional<Known> Recall(std::string_view address) const;
   // Before the question. Its answer is kept only if nothing was forgotten in between.
   std::uint64_t Changes(replog::PartitionId partition) const;
   void Keep(const store::Account& account, std::uint64_t changes_before);
   void AddUsage(std::string_view address, const store::Usage& more);
+  // There is no such account any more.
+  void Drop(const std::string& address);
   // Something else has changed there, or may have.
   void Forget(replog::PartitionId partition);
 
  private:
   struct Row {
     Known known;
-    base::SteadyTime until;
+    base::SteadyTime heard;
     std::uint64_t changes = 0;
   };
   struct Hash {

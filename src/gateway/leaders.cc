@@ -32,7 +32,11 @@ void Leaders::Set(PartitionId partition, NodeNumber leader, bool has_copy) {
   if (before == leader) return;
   row.leader.store(leader.value(), std::memory_order_release);
   if (leader == kNobody) row.unled_since = steady_clock::now();
-  if (before == kThisNode) lost_(partition);
+  if (leader == kThisNode) not_here_ -= 1;
+  if (before == kThisNode) {
+    not_here_ += 1;
+    lost_(partition);
+  }
   changed_.NotifyAll();
 }
 

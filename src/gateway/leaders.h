@@ -23,7 +23,7 @@ inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
 // At first this node leads all partitions and serves, as one that is alone does.
 //
-// Thread: the engine's; IsHere() and era() on any.
+// Thread: the engine's; Of(), IsHere(), AreAllHere(), HasCopy() and era() on any.
 class Leaders {
  public:
   // So long a call waits for a partition to have a leader, counted from when it lost the last one.
@@ -72,6 +72,7 @@ class Leaders {
   // False: another node may lead by now.
   async::Task<bool> Confirm(replog::PartitionId partition);
   bool HasOnlyReaders() const { return readers_ > 0 && !serves_ && !is_front_; }
+  bool AreAllHere() const { return not_here_.load(std::memory_order_relaxed) == 0; }
   bool HasCopy(replog::PartitionId partition) const;
   bool ShowsOwnCopy(replog::PartitionId partition) const;
   // Whether a leader may still come in time.
@@ -95,7 +96,7 @@ class Leaders {
   struct Row {
     std::atomic<std::uint32_t> leader{kThisNode.value()};
     std::atomic<std::chrono::nanoseconds> confirmed_until{};  // Since the machine's start.
-    bool has_copy = true;
+    std::atomic<bool> has_copy{true};
     std::uint32_t visits = 0;
     std::chrono::steady_clock::time_point unled_since;
   };
@@ -109,6 +110,7 @@ class Leaders {
   bool is_front_ = false;
   std::uint32_t readers_ = 0;
   std::atomic<std::uint32_t> era_{0};
+  std::atomic<std::uint32_t> not_here_{0};  // Of the partitions.
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;
   async::Notifier idle_;

@@ -59,6 +59,7 @@ Router::Router(World world)
       host_(world_.store, world_.queue, &leaders_),
       desk_(&host_, &leaders_),
       far_accounts_(world_.clock, leaders_.count()),
+      hold_ups_(world_.clock, leaders_.count()),
       waits_(world_.executor, "waits at other nodes") {}
 
 Task<void> Router::Stop() {
@@ -73,6 +74,24 @@ void Router::ForgetAccounts(PartitionId partition) {
 void Router::NoteChange(PartitionId partition) {
   ForgetAccounts(partition);
   if (world_.on_change) world_.on_change(partition);
+}
+
+// ---- Partitions that are held up ----
+
+// Where one node leads all, their voters are those of the queue.
+bool Router::IsHeldUp(PartitionId partition) const {
+  return !leaders_.AreAllHere() && (leaders_.Of(partition) == kNobody || hold_ups_.IsHeldUp(partition));
+}
+
+Task<Result<queue::QueueId>> Router::EnqueueHere(call::Enqueue::Arguments arguments) {
+  const std::uint64_t size_bytes = call::MailIn(&arguments).body->size_bytes();
+  auto bringing = call::Enqueue::MakeAt(&host_, &arguments);
+  if (leaders_.AreAllHere()) return bringing;
+  return Watch(replog::kFirstQueuePartition, size_bytes, std::move(bringing));
+}
+
+bool Router::RefusesAll(const Error& error) {
+  return error.code() == Errc::kNoSpace || error.code() == Errc::kBusy || error.code() == Errc::kReadOnly;
 }
 
 // ---- One partition ----

@@ -23,6 +23,7 @@
 #include "gateway/desk.h"
 #include "gateway/errand.h"
 #include "gateway/far_accounts.h"
+#include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
 #include "replog/log.h"
@@ -60,11 +61,17 @@ class Router {
   void ForgetAccounts(replog::PartitionId partition);
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
+  bool IsHeldUp(replog::PartitionId partition) const;
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
   void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
 
   template <class Call>
   async::Task<typename Call::Answer> Ask(typename Call::Arguments arguments);
+  // The same for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
+  template <class Call>
+  async::Task<typename Call::Answer> Bring(typename Call::Arguments arguments);
+  // As Bring(), to this node's own queue.
+  async::Task<base::Result<queue::QueueId>> EnqueueHere(call::Enqueue::Arguments arguments);
 
   // As in store::MailStore, of all partitions.
   async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
@@ -95,6 +102,10 @@ class Router {
       !std::is_same_v<Call, call::StoreFlags> && !std::is_same_v<Call, call::StoreFlagsIf> &&
       !std::is_same_v<Call, call::Enqueue> && !std::is_same_v<Call, call::CloseAnswers>;
 
+  template <class Answer>
+  async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
+  // Whether the error is of the partition, and not of one mail or account.
+  static bool RefusesAll(const base::Error& error);
   void NoteChange(replog::PartitionId partition);
   static base::Error Unled();
   bool IsForHere(const Errand& errand) const;
@@ -113,6 +124,7 @@ class Router {
   Host host_;
   Desk desk_;
   FarAccounts far_accounts_;
+  HoldUps hold_ups_;
   std::atomic<bool> others_lack_scram_keys_{false};
   std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.
   async::TaskGroup waits_;
@@ -155,10 +167,32 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
 }
 
 template <class Call>
+async::Task<typename Call::Answer> Router::Bring(typename Call::Arguments arguments) {
+  if (leaders_.AreAllHere()) return Ask<Call>(std::move(arguments));
+  const replog::PartitionId partition = std::is_same_v<Call, call::Enqueue>
+                                            ? replog::kFirstQueuePartition
+                                            : call::PartitionIn(*world_.store, std::get<0>(arguments));
+  const std::uint64_t size_bytes = call::MailIn(&arguments).body->size_bytes();
+  return Watch(partition, size_bytes, Ask<Call>(std::move(arguments)));
+}
+
+template <class Answer>
+async::Task<Answer> Router::Watch(replog::PartitionId partition, std::uint64_t size_bytes,
+                                  async::Task<Answer> bringing) {
+  HoldUps::Passage passage(&hold_ups_, partition, size_bytes);
+  const std::uint32_t era = leaders_.era();
+  Answer answer = co_await std::move(bringing);
+  // Mail of clients that were sent away is refused by this node.
+  if (!answer && RefusesAll(answer.error()) && era == leaders_.era()) passage.WasRefused();
+  co_return answer;
+}
+
+template <class Call>
 void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
                    std::uint64_t changes_before) {
   if constexpr (std::is_same_v<Call, call::FindAccount>) {
-    if (answer) far_accounts_.Keep(*answer, changes_before);
+    if (answer) return far_accounts_.Keep(*answer, changes_before);
+    if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
   } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
     if (!answer) return far_accounts_.Forget(errand.partition);
     const auto& delivery = std::get<store::Delivery>(arguments);
@@ -166,6 +200,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
       far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
     }
   } else if constexpr (kChangesAccounts<Call>) {
+    if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));
     NoteChange(errand.partition);
   }
 }

@@ -1,0 +1,67 @@
+// HoldUps: how long mail from this node waits at each mailbox partition, beside what it waits at the queue.
+// docs/decisions/0091-held-up-partitions.md
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "base/clock.h"
+#include "replog/types.h"
+
+namespace gateway {
+
+// What a mail waits at a partition is told by the oldest one that is on its way there, and by the last one that has
+// ended. That it waits as long everywhere says nothing against a partition: the queue would only double the work.
+//
+// Thread: the engine's; IsHeldUp() on any. Borrows the clock. Memory: a few words for each mail that is on its way.
+class HoldUps {
+  struct Row;
+
+ public:
+  static constexpr std::chrono::seconds kLongWait{1};
+  static constexpr int kSlowerBy = 4;  // Than the queue.
+  static constexpr std::chrono::seconds kRemembered{10};
+  // So much more a mail may take for each of its parts.
+  static constexpr std::chrono::milliseconds kForAPart{250};
+
+  HoldUps(const base::Clock* clock, std::uint32_t partitions) : clock_(clock), rows_(partitions + 1) {}
+
+  bool IsHeldUp(replog::PartitionId partition) const;
+
+  // While it lives a mail is on its way. Each number beyond those of the mailbox partitions stands for the queue.
+  class Passage {
+   public:
+    Passage(HoldUps* hold_ups, replog::PartitionId partition, std::uint64_t size_bytes);
+    ~Passage();
+    Passage(const Passage&) = delete;
+    Passage& operator=(const Passage&) = delete;
+
+    // The next mail would be too, whoever it is for.
+    void WasRefused();
+
+   private:
+    const base::Clock* const clock_;
+    Row* const row_;
+    const std::multiset<base::SteadyTime>::iterator begun_;
+  };
+
+ private:
+  using Duration = base::SteadyTime::duration;
+  struct Row {
+    std::multiset<base::SteadyTime> begun;
+    std::atomic<base::SteadyTime> oldest{base::SteadyTime::max()};
+    std::atomic<Duration> last_took{};
+    std::atomic<base::SteadyTime> last_counts_until{};
+    std::atomic<base::SteadyTime> refuses_until{};
+  };
+
+  static Duration WaitAt(const Row& row, base::SteadyTime now);
+
+  const base::Clock* const clock_;
+  std::vector<Row> rows_;  // The last is the queue's.
+};
+
+}  // namespace gateway
