@@ -16,7 +16,8 @@ class Courier {
   virtual ~Courier() = default;
   // Tries every recipient of the claim; never fails as a whole. Adds to `outcomes`, which outlives the task, what
   // became of each as soon as it is known: what stands there when the task is cancelled did happen, except that a
-  // kRetryLater may be the cancellation's doing.
+  // kRetryLater may be the cancellation's doing. The courier of mailboxes leaves out recipients whose turn has not
+  // come.
   virtual async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) = 0;
 };
 

@@ -11,6 +11,7 @@
 #include "deliver/dispatcher.h"
 #include "deliver/local_courier.h"
 #include "deliver/testing.h"
+#include "gateway/testing.h"
 
 namespace deliver {
 namespace {
@@ -90,6 +91,71 @@ class DeliveryTest : public ::testing::Test {
   std::optional<Notices> notices_;
   std::optional<Dispatcher> dispatcher_;
 };
+
+// Another node leads the partition of alice, and lets all that comes wait.
+class HeldUpDeliveryTest : public DeliveryTest {
+ protected:
+  HeldUpDeliveryTest() {
+    far_.SetStalls(true);
+    Start(&courier_, {.workers = 2, .away_max = LocalCourier::kHeldUpMax});
+    courier_.SetWorkplaces(dispatcher_->workplaces());
+  }
+  ~HeldUpDeliveryTest() override {
+    far_.SetStalls(false);
+    Stop();
+  }
+
+  // With time that passes.
+  bool DeliversAll() {
+    far_.SetStalls(false);
+    return RunUntil([this] {
+      bed_.node().clock().Advance(10ms);
+      return QueueIsEmpty();
+    });
+  }
+
+  gateway::FarPartition far_{&bed_.node(), bed_.queue(), kAlice};
+  LocalCourier courier_{bed_.queue(), far_.client(), &bed_.node().clock(), {}};
+};
+
+TEST_F(HeldUpDeliveryTest, OtherMailboxesGetTheirMailThoughAllWorkersWentThere) {
+  for (int i = 0; i < 30; ++i) bed_.Enqueue({kAlice});
+  far_.AwaitStalled(2);
+  bed_.node().clock().Advance(gateway::HoldUps::kLongWait);
+  for (int i = 0; i < 10; ++i) bed_.Enqueue({kAlice, kBob});
+  ASSERT_TRUE(RunUntil([&] { return bed_.Mails(kBob).size() == 10; })) << Waiting();
+  // Those two, and one since it is held up.
+  EXPECT_EQ(far_.stalled(), 3);
+  ASSERT_TRUE(DeliversAll()) << Waiting();
+  EXPECT_THAT(bed_.Mails(kAlice), SizeIs(40));
+  EXPECT_THAT(bed_.Mails(kBob), SizeIs(10));
+}
+
+TEST_F(HeldUpDeliveryTest, MailThatWaitsForItsTurnTakesNoWorkerAndNoAttempt) {
+  far_.SetLeader(gateway::kNobody);
+  for (int i = 0; i < 30; ++i) bed_.Enqueue({kAlice});
+  ASSERT_TRUE(RunUntil([&] { return bed_.queue()->Status().recipients_claimed == 1; })) << Waiting();
+  EXPECT_EQ(dispatcher_->workplaces()->away(), 1u);
+  for (const queue::QueuedMail& mail : bed_.queue()->List({}, 30)) EXPECT_EQ(mail.recipients.at(0).attempts, 0u);
+  far_.SetLeader(gateway::FarPartition::kFar);
+  ASSERT_TRUE(DeliversAll()) << Waiting();
+  EXPECT_THAT(bed_.Mails(kAlice), SizeIs(30));
+}
+
+TEST_F(HeldUpDeliveryTest, APartitionThatRefusesCostsOneMailASecondAnAttempt) {
+  far_.SetStalls(false);
+  far_.refusal = base::Error(base::Errc::kBusy, "the indexes do not keep up");
+  const auto tried = [this] {
+    return std::ranges::count_if(bed_.queue()->List({}, 30),
+                                 [](const auto& mail) { return mail.recipients[0].attempts > 0; });
+  };
+  bed_.Enqueue({kAlice});
+  ASSERT_TRUE(RunUntil([&] { return tried() == 1; }));
+  for (int i = 0; i < 20; ++i) bed_.Enqueue({kAlice});
+  bed_.node().clock().Advance(1s);
+  ASSERT_TRUE(RunUntil([&] { return tried() > 1 && bed_.queue()->Status().recipients_claimed == 0; }));
+  EXPECT_EQ(tried(), 2);
+}
 
 TEST_F(DeliveryTest, BringsQueuedMailToItsMailboxes) {
   for (int i = 0; i < 50; ++i) bed_.Enqueue({kAlice, kBob});

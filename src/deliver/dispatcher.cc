@@ -24,7 +24,7 @@ class HeldClaim {
   HeldClaim(const HeldClaim&) = delete;
   HeldClaim& operator=(const HeldClaim&) = delete;
   const queue::Claim& claim() const { return *claim_; }
-  // It was recorded.
+  // It was recorded, or put off.
   void Ended() { claim_.reset(); }
 
  private:
@@ -81,7 +81,10 @@ void Dispatcher::SetWorkers(std::uint32_t workers) {
 
 void Dispatcher::FillWorkers() {
   if (is_draining_) return;  // A worker would end at once, and another would be made for it.
-  for (; worker_count_ < workplaces_.deliveries_max(); ++worker_count_) workers_.Spawn(Work());
+  while (worker_count_ < workplaces_.deliveries_max()) {
+    worker_count_ += 1;  // First: it may begin at once, and come here itself.
+    workers_.Spawn(Work());
+  }
 }
 
 async::Task<void> Dispatcher::SweepWorkplaces() {
@@ -154,6 +157,7 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
   if (workers_.stopping()) {
     std::erase_if(outcomes, [](const auto& outcome) { return outcome.outcome == queue::Outcome::kRetryLater; });
   }
+  const bool is_untried = outcomes.empty() && options_.lane == queue::Lane::kLocal && !workers_.stopping();
   if (!outcomes.empty()) {
     options_.metrics.Count(held.claim(), outcomes);
     const bool is_recorded = co_await Record(&held.claim(), std::move(outcomes));
@@ -161,6 +165,10 @@ async::Task<void> Dispatcher::Serve(queue::Claim claim) {
   }
   co_await asio::this_coro::reset_cancellation_state(asio::enable_terminal_cancellation());
   if (unwound) std::rethrow_exception(unwound);
+  if (!is_untried) co_return;
+  queue_->PutOff(held.claim());
+  held.Ended();
+  if (turn_.IsOver()) co_await turn_.Pass();
 }
 
 async::Task<bool> Dispatcher::Record(const queue::Claim* claim, std::vector<queue::RecipientOutcome> outcomes) {

@@ -23,7 +23,8 @@ struct DispatcherOptions {
   // Claims that are worked at at once. Mailboxes need few, since nothing there waits but for the disk. Next hops need
   // many: most of a dialogue is waiting.
   std::uint32_t workers = 8;
-  // So many more whose next hop keeps silent. 0: those keep their workers (and the courier knows no Workplaces).
+  // So many more whose next hop keeps silent, or whose partition is held up. 0: those keep their workers (and the
+  // courier knows no Workplaces).
   std::uint32_t away_max = 0;
   // After an outcome could not be written, since the volume has no room or is busy.
   std::chrono::milliseconds record_retry{1000};
@@ -76,7 +77,7 @@ class Dispatcher {
   Courier* courier_;
   Notices* notices_;
   LateJudge* late_judge_ = nullptr;
-  async::Turn turn_;  // Of handing mail to the late judge.
+  async::Turn turn_;  // Of claims for which nothing is waited for.
   DispatcherOptions options_;
   async::TaskGroup workers_;
   async::Notifier ended_;  // Of each claim, once it is draining.

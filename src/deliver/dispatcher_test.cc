@@ -17,7 +17,7 @@ namespace {
 using queue::Outcome;
 
 // Answers by the local part of the recipient: "ok", "later", "no", "hang" (until released or cancelled), "cut" (waits;
-// its cancellation looks like a failure that passes).
+// its cancellation looks like a failure that passes). With `workplaces` each delivery leaves its place at once.
 class FakeCourier final : public Courier {
  public:
   explicit FakeCourier(async::Executor executor) : released_(executor) {}
@@ -30,6 +30,8 @@ class FakeCourier final : public Courier {
       ~Leave() { *under_way -= 1; }
     };
     const Leave leave{&under_way};
+    Workplaces::Place place(workplaces);
+    place.Go();
     for (const std::uint32_t recipient : claim.recipients) {
       const std::string& address = claim.envelope.recipients[recipient].address;
       while (address.starts_with("hang") && !is_released) co_await released_.Wait();
@@ -49,6 +51,7 @@ class FakeCourier final : public Courier {
     released_.NotifyAll();
   }
 
+  Workplaces* workplaces = nullptr;
   std::map<std::string, int> attempts;
   int under_way = 0;
   int under_way_max = 0;
@@ -108,6 +111,20 @@ TEST_F(DispatcherTest, DeliversWhatIsQueuedBeforeAndAfterItsStart) {
   Add({"ok@b.test", "ok@c.test"});
   RunUntil([this] { return Status().mails == 0; });
   EXPECT_EQ(courier_.attempts, (std::map<std::string, int>{{"ok@a.test", 1}, {"ok@b.test", 1}, {"ok@c.test", 1}}));
+}
+
+// A worker may begin within the call that makes it, and then makes the next one itself.
+TEST_F(DispatcherTest, DeliveriesThatLeaveTheirPlacesAtOnceMakeNoMoreWorkersThanMayBe) {
+  for (int i = 0; i < 10; ++i) Add({"hang@" + std::to_string(i) + ".test"});
+  Dispatcher dispatcher(rig_.context.get_executor(), rig_.queue.get(), &courier_, &notices_,
+                        {.workers = 1, .away_max = 3});
+  courier_.workplaces = dispatcher.workplaces();
+  dispatcher.Start();
+  RunUntil([this] { return courier_.under_way == 4; });
+  courier_.ReleaseAll();
+  RunUntil([this] { return Status().mails == 0; });
+  EXPECT_EQ(courier_.under_way_max, 4);
+  Run(dispatcher.Stop());
 }
 
 TEST_F(DispatcherTest, EachRecipientGetsItsOwnEnd) {

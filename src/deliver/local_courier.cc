@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <utility>
@@ -25,6 +26,7 @@ constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its pr
 constexpr std::uint64_t kCopiesAtOnceMin = 8;
 constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
 constexpr std::uint64_t kParkedBytesAtOnce = 48u << 10;  // Of the copies of a mail that may wait.
+constexpr std::chrono::seconds kRestAfterFailure{1};
 
 // Copies that are made at the same time share the next write to the disk: one after the other each would wait for one
 // of its own, and all of them for whatever else is written. Large mails and mails to many would take too much of each
@@ -75,6 +77,21 @@ queue::RecipientOutcome Merge(std::vector<queue::RecipientOutcome> outcomes) {
   return std::move(*std::ranges::min_element(outcomes, {}, rank));
 }
 
+// While it lives no other copy goes to that partition.
+class OnlyCopy {
+ public:
+  OnlyCopy(std::set<replog::PartitionId>* tried, replog::PartitionId partition) : tried_(tried), partition_(partition) {
+    tried_->insert(partition_);
+  }
+  ~OnlyCopy() { tried_->erase(partition_); }
+  OnlyCopy(const OnlyCopy&) = delete;
+  OnlyCopy& operator=(const OnlyCopy&) = delete;
+
+ private:
+  std::set<replog::PartitionId>* tried_;
+  replog::PartitionId partition_;
+};
+
 }  // namespace
 
 async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
@@ -89,20 +106,40 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
     Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
     stops_of[mailboxes_->PartitionOf(stop.account)].push_back(std::move(stop));
   }
-  std::deque<Stops> entries;
-  for (auto& [partition, stops] : stops_of) {
-    for (Stops& entry : CutToEntries(std::move(stops))) entries.push_back(std::move(entry));
-  }
+  std::deque<Entry> entries = LineUp(&stops_of);
+  Workplaces::Place place(workplaces_, [this, &stops_of] {
+    return std::ranges::any_of(stops_of, [this](const auto& row) { return mailboxes_->IsHeldUp(row.first); });
+  });
   std::vector<async::Task<void>> copies;
   for (std::size_t i = std::min(entries.size(), CopiesAtOnce(claim)); i > 0; --i) {
-    copies.push_back(DeliverOneByOne(&claim, &entries, outcomes));
+    copies.push_back(DeliverOneByOne(&claim, &entries, &place, outcomes));
   }
-  co_await async::SideBySide(std::move(copies));
+  {
+    const Workplaces::Place::Waiting waiting(&place);
+    co_await async::SideBySide(std::move(copies));
+  }
   for (std::size_t i = before; i < outcomes->size(); ++i) {
     queue::RecipientOutcome& outcome = (*outcomes)[i];
     outcome.relay = "local";
     LogDelivery(claim, outcome, clock_->WallNow());
   }
+  if (place.is_away()) co_await place.Return();
+}
+
+std::deque<LocalCourier::Entry> LocalCourier::LineUp(std::map<replog::PartitionId, Stops>* stops_of) const {
+  std::deque<Entry> entries;
+  std::vector<Entry> held_up;
+  for (auto& [partition, stops] : *stops_of) {
+    for (Stops& some : CutToEntries(std::move(stops))) {
+      if (mailboxes_->IsHeldUp(partition)) {
+        held_up.push_back({partition, std::move(some)});
+      } else {
+        entries.push_back({partition, std::move(some)});
+      }
+    }
+  }
+  std::ranges::move(held_up, std::back_inserter(entries));
+  return entries;
 }
 
 std::vector<LocalCourier::Stops> LocalCourier::CutToEntries(Stops stops) {
@@ -125,12 +162,26 @@ std::vector<LocalCourier::Stops> LocalCourier::CutToEntries(Stops stops) {
   return entries;
 }
 
-async::Task<void> LocalCourier::DeliverOneByOne(const queue::Claim* claim, std::deque<Stops>* entries,
+// One that refuses at once would else cost each mail an attempt, and with it the delay of a retry.
+bool LocalCourier::MayTry(replog::PartitionId partition) const {
+  const auto failed = failed_at_.find(partition);
+  const bool rests = failed != failed_at_.end() && clock_->SteadyNow() < failed->second + kRestAfterFailure;
+  return !rests && !tried_.contains(partition);
+}
+
+async::Task<void> LocalCourier::DeliverOneByOne(const queue::Claim* claim, std::deque<Entry>* entries,
+                                                Workplaces::Place* place,
                                                 std::vector<queue::RecipientOutcome>* outcomes) {
   while (!entries->empty()) {
-    Stops entry = std::move(entries->front());
+    Entry entry = std::move(entries->front());
     entries->pop_front();
-    co_await DeliverToPartition(claim, std::move(entry), outcomes);
+    std::optional<OnlyCopy> only;
+    if (mailboxes_->IsHeldUp(entry.partition)) {
+      if (!MayTry(entry.partition)) continue;
+      only.emplace(&tried_, entry.partition);
+      place->Go();
+    }
+    co_await DeliverToPartition(claim, std::move(entry.stops), outcomes);
   }
 }
 
@@ -146,6 +197,7 @@ async::Task<void> LocalCourier::DeliverToPartition(const queue::Claim* claim, St
     if (stops.size() == stops_before) break;
     delivered = co_await DeliverTogether(claim, stops);
   }
+  if (!delivered) failed_at_[mailboxes_->PartitionOf(stops.front().account)] = clock_->SteadyNow();
   AddOutcomes(*claim, stops, delivered, outcomes);
 }
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "base/clock.h"
 #include "deliver/courier.h"
 #include "deliver/settled_marks.h"
+#include "deliver/workplaces.h"
 #include "gateway/client.h"
 #include "mail/address.h"
 #include "routing/address_book.h"
@@ -34,6 +36,9 @@ struct LocalCourierOptions {
 // the tables again; where nobody is found, mail that is older than the domain's being served here waits for the account
 // to be made.
 //
+// A partition that is held up gets one copy at a time, and after a failure none for a second. Such a delivery leaves
+// its workplace to others. Further recipients there get no outcome (docs/decisions/0091-held-up-partitions.md).
+//
 // Thread: the shard of the queue. Borrows that and the client. Memory: one piece of a body (256 KiB) for each copy
 // under way.
 class LocalCourier final : public Courier {
@@ -42,6 +47,9 @@ class LocalCourier final : public Courier {
   using Tables = std::function<std::shared_ptr<const routing::AddressBook>()>;
   // Returns when the disk has time for a write of mail that may wait.
   using AwaitSpareTime = std::function<async::Task<void>()>;
+
+  // Deliveries that wait at such partitions without a workplace, at most.
+  static constexpr std::uint32_t kHeldUpMax = 256;
 
   // Without tables an address is an account's or nobody's.
   LocalCourier(queue::MailQueue* queue, gateway::Client* mailboxes, const base::Clock* clock,
@@ -57,6 +65,8 @@ class LocalCourier final : public Courier {
 
   async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) override;
 
+  // Of the dispatcher that it works for; they outlive its deliveries.
+  void SetWorkplaces(Workplaces* workplaces) { workplaces_ = workplaces; }
   // For attempts from now on; but `settled` stays as it was.
   void SetOptions(LocalCourierOptions options);
 
@@ -71,11 +81,19 @@ class LocalCourier final : public Courier {
     std::string prefix;
   };
   using Stops = std::vector<Stop>;
+  struct Entry {
+    replog::PartitionId partition;
+    Stops stops;
+  };
 
   // Those of one account stay together, which gets one copy.
   static std::vector<Stops> CutToEntries(Stops stops);
+  // Those of partitions that are held up come last. Takes the stops, and leaves the partitions.
+  std::deque<Entry> LineUp(std::map<replog::PartitionId, Stops>* stops_of) const;
+  // Of a partition that is held up.
+  bool MayTry(replog::PartitionId partition) const;
   // Until none is left of `entries`, which several of these may share.
-  async::Task<void> DeliverOneByOne(const queue::Claim* claim, std::deque<Stops>* entries,
+  async::Task<void> DeliverOneByOne(const queue::Claim* claim, std::deque<Entry>* entries, Workplaces::Place* place,
                                     std::vector<queue::RecipientOutcome>* outcomes);
   async::Task<void> DeliverToPartition(const queue::Claim* claim, Stops stops,
                                        std::vector<queue::RecipientOutcome>* outcomes);
@@ -108,6 +126,9 @@ class LocalCourier final : public Courier {
   base::WallTime started_at_;
   std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
   SettledMarks settled_;
+  Workplaces* workplaces_ = nullptr;                           // Null: each delivery keeps its worker.
+  std::set<replog::PartitionId> tried_;                        // Held up, and a copy is on its way there.
+  std::map<replog::PartitionId, base::SteadyTime> failed_at_;  // The last copy that did.
 };
 
 }  // namespace deliver

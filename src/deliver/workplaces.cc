@@ -27,14 +27,18 @@ void Workplaces::Sweep() {
   for (auto next = waiting_.begin(); next != waiting_.end() && away_ < away_max_;) {
     Place& place = *next++;
     if (!std::exchange(place.was_seen_, true)) continue;
-    place.unlink();
-    place.is_away_ = true;
-    working_ -= 1;
-    away_ += 1;
+    if (!place.may_go_ || place.may_go_()) SendAway(&place);
   }
   if (away_ == away_before) return;
   GivePlaces();
   on_left_();
+}
+
+void Workplaces::SendAway(Place* place) {
+  place->unlink();
+  place->is_away_ = true;
+  working_ -= 1;
+  away_ += 1;
 }
 
 void Workplaces::GivePlaces() {
@@ -53,6 +57,13 @@ Workplaces::Place::~Place() {
   if (!is_away_) return;
   places_->away_ -= 1;
   places_->working_ += 1;
+}
+
+void Workplaces::Place::Go() {
+  if (places_ == nullptr || is_away_ || places_->away_ >= places_->away_max_) return;
+  places_->SendAway(this);
+  places_->GivePlaces();
+  places_->on_left_();
 }
 
 void Workplaces::Place::BeginWaiting() {

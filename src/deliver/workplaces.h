@@ -48,6 +48,7 @@ class Workplaces {
   using Hook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
   using Places =
       boost::intrusive::list<Place, boost::intrusive::base_hook<Hook>, boost::intrusive::constant_time_size<false>>;
+  void SendAway(Place* place);
   void GivePlaces();
 
   async::Executor executor_;
@@ -63,12 +64,16 @@ class Workplaces {
 // One delivery's. Without workplaces it is never away.
 class Workplaces::Place : public Workplaces::Hook {
  public:
-  explicit Place(Workplaces* places) : places_(places) {}
+  // `may_go`: a sweep sends it away only when that says so. Empty: always.
+  explicit Place(Workplaces* places, std::function<bool()> may_go = nullptr)
+      : places_(places), may_go_(std::move(may_go)) {}
   ~Place();
   Place(const Place&) = delete;
   Place& operator=(const Place&) = delete;
 
   bool is_away() const { return is_away_; }
+  // It knows that it will wait for long, and so does not wait for the sweeps.
+  void Go();
   // Waits until it has a place again.
   async::Task<void> Return();
   // Runs what waits for the other side, then returns.
@@ -101,6 +106,7 @@ class Workplaces::Place : public Workplaces::Hook {
   }
 
   Workplaces* places_;
+  std::function<bool()> may_go_;
   bool is_away_ = false;
   bool was_seen_ = false;                // By a sweep, waiting.
   async::Notifier* returned_ = nullptr;  // While it stands in `returning_`.

@@ -42,6 +42,25 @@ class WorkplacesTest : public ::testing::Test {
   Workplaces workplaces_{context_.get_executor(), 3, [this] { left_ += 1; }};
 };
 
+TEST_F(WorkplacesTest, WhoMayNotGoKeepsItsPlaceHoweverLongItWaits) {
+  bool may_go = false;
+  workplaces_.Begin();
+  Workplaces::Place place(&workplaces_, [&may_go] { return may_go; });
+  const Waiting waiting(&place);
+  SweepTwice();
+  EXPECT_FALSE(place.is_away());
+  may_go = true;
+  workplaces_.Sweep();
+  EXPECT_TRUE(place.is_away());
+}
+
+TEST_F(WorkplacesTest, WhoKnowsThatItWillWaitGoesAtOnceUnlessTooManyAreAway) {
+  std::vector<std::unique_ptr<Delivery>> deliveries;
+  for (int i = 0; i < 4; ++i) deliveries.emplace_back(Begin())->place.Go();
+  EXPECT_EQ(workplaces_.away(), 3u);
+  EXPECT_EQ(left_, 3);
+}
+
 TEST_F(WorkplacesTest, WhoWaitsAtTwoSweepsLeavesItsPlaceToAnother) {
   const auto first = Begin();
   workplaces_.Sweep();

@@ -13,6 +13,7 @@
 #include "mail/address.h"
 #include "net/self_signed.h"
 #include "node/allocator.h"
+#include "node/cluster.h"
 #include "node/front_users.h"
 #include "node/hosting.h"
 #include "node/kept_state.h"
@@ -202,6 +203,7 @@ queue::MailQueueOptions QueueOptions(const NodeConfig& config) {
   options.retry = RetryOf(config);
   options.delay_notice_after = config.delay_notice_after;
   options.served_within = config.served_within;
+  if (MayHavePartInCluster(config)) options.destinations.claims_held_up = deliver::LocalCourier::kHeldUpMax;
   options.lane_of = [](const std::string& destination) {
     return deliver::IsRemoteDestination(destination) ? queue::Lane::kRemote : queue::Lane::kLocal;
   };

@@ -490,7 +490,9 @@ void StartServices(Node::Parts* parts) {
   parts->dispatcher = std::make_unique<deliver::Dispatcher>(
       parts->executor(), parts->queue.get(), parts->held_mail->Wrap(parts->courier.get()), parts->notices.get(),
       deliver::DispatcherOptions{.workers = static_cast<std::uint32_t>(parts->config.deliver_workers),
+                                 .away_max = parts->router != nullptr ? deliver::LocalCourier::kHeldUpMax : 0,
                                  .metrics = AddDeliveryMetrics(&parts->metrics, parts->world.clock, "mailbox")});
+  if (parts->router != nullptr) parts->courier->SetWorkplaces(parts->dispatcher->workplaces());
   parts->dispatcher->SetLateJudge(parts->late_judge.get());
   parts->dispatcher->Start();
   parts->load_watch->Start();
