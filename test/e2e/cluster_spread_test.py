@@ -242,12 +242,23 @@ class SpreadTest(ClusterCase):
         for node in lost:
             self.kill(node, left)
         wait_until(lambda: "nobody leads" in home.run("cluster", "status").stdout, "a warning", PATIENCE)
-        # Who has lost nothing is served meanwhile; for the others mail is put off.
-        wait_until(lambda: {self.answer_to(home, user) for user in USERS} == {250, 451}, "both answers", PATIENCE)
+        # Who has lost nothing is served meanwhile. Of the other partitions nobody knows whether they have such an account.
+        wait_until(lambda: {self.answer_to(home, "no" + user) for user in USERS} == {550, 451}, "both answers", PATIENCE)
+        # For those that this node has heard of the queue takes the mail.
+        taken = set()
+        for user in USERS:
+            with contextlib.suppress(smtplib.SMTPException), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test") as client:
+                client.sendmail("you@example.org", user, message("meanwhile"))
+                taken.add(user)
+        self.assertNotEqual(home.run("queue", "list", "--json").stdout, "")
 
         self.assertEqual([row["node"] for row in left[2].ask("force", "--yes")["nodes"]], [1, 2, 3])
         home = settle(left)
-        self.assertEqual({user: self.inbox(home, user) for user in USERS}, known)
+        home.run("queue", "flush")
+        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        before, known = known, {user: self.inbox(home, user) for user in USERS}
+        self.assertEqual({user: {"kept": known[user]["kept"]} for user in USERS}, before)
+        self.assertLessEqual(taken, {user for user in USERS if "meanwhile" in known[user]})
 
         # Of the partitions that only the three had no copy is left.
         sixth = self.make_node(6)

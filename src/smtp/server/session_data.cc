@@ -44,7 +44,7 @@ mffs::Stream Session::StreamOfMail() const {
 // Errors: there is no room for a mail of this class. BDAT has the refusal wait for the chunk's end.
 base::Result<> Session::BeginBody(DataScanner::Framing framing) {
   BeginInspection();
-  const bool direct = takes_direct_path();
+  const bool direct = takes_direct_path() && !services_->mail->IsHeldUp(*transaction_->CommonPartition());
   if (!digest_) digest_.emplace();
   replog::BodyWriter writer = direct ? services_->mail->NewBody(mffs::Need::kNew, StreamOfMail())
                                      : services_->mail->NewQueuedBody(transaction_->cls());
@@ -327,6 +327,8 @@ std::string Session::PrefixOf(const Accepted& accepted) const {
 std::vector<store::DeliveryTarget> Session::DirectTargets(std::uint64_t size_bytes) const {
   // A reload may have opened the direct path since the mail began: its bytes lie with those of the queue.
   if (!takes_direct_path() || !body_->is_for_mailbox()) return {};
+  // Now or never: an attempt that has begun may take effect at any later time.
+  if (services_->mail->IsHeldUp(*transaction_->CommonPartition())) return {};
   std::vector<store::DeliveryTarget> targets;
   for (const Accepted& accepted : transaction_->recipients()) {
     store::DeliveryTarget target;

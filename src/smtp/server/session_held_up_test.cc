@@ -1,0 +1,188 @@
+// Mail for a partition that has no leader, or keeps mail waiting. docs/decisions/0091-held-up-partitions.md
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "gateway/testing.h"
+#include "smtp/server/testing.h"
+
+namespace smtp {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
+using ::testing::StartsWith;
+
+// Another node leads the partition of alice and carol. This one has heard of alice.
+class HeldUpPartition : public ::testing::Test {
+ protected:
+  HeldUpPartition() {
+    bed_.services().mail = far_.client();
+    HearOf(kAlice);
+  }
+  ~HeldUpPartition() override {
+    far_.SetStalls(false);
+    bed_.Stop();
+  }
+
+  void HearOf(std::string_view address) { bed_.node().Do(far_.client()->FindAccount(std::string(address))); }
+  std::string Send(std::string_view recipient) { return bed_.Connect().SendMail({recipient}, std::string(kNamed)); }
+  std::string AnswerTo(std::string_view recipient) {
+    TestClient& client = bed_.Connect();
+    client.Ask("EHLO client.remote.test");
+    client.Ask("MAIL FROM:<sender@remote.test>");
+    return client.Ask(fmt::format("RCPT TO:<{}>", recipient));
+  }
+  // The client of a mail for alice that has been on its way for a second.
+  TestClient& Stall() {
+    TestClient& client = bed_.Connect();
+    client.BeginData({kAlice});
+    far_.SetStalls(true);
+    client.Send("Subject: first\r\n\r\n.\r\n");
+    far_.AwaitStalled(1);
+    bed_.Advance(1s);
+    return client;
+  }
+  void LoseLeader() { far_.SetLeader(gateway::kNobody); }
+  void SendAndLoseTheAnswer() {
+    TestClient& client = bed_.Connect();
+    client.BeginData({kAlice});
+    client.Send(std::string(kNamed) + ".\r\n");
+    client.HangUp();
+    bed_.Join();
+  }
+
+  TestBed bed_;
+  gateway::FarPartition far_{&bed_.node(), &bed_.queue(), kAlice};
+};
+
+TEST_F(HeldUpPartition, WithoutALeaderItsMailIsQueuedAndWithOneDeliveredDirectly) {
+  LoseLeader();
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+  far_.SetLeader(gateway::FarPartition::kFar);
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+  EXPECT_THAT(bed_.Mails(kAlice), SizeIs(1));
+}
+
+TEST_F(HeldUpPartition, TheMailThatWaitsStaysOnItsWayAndTheNextIsQueued) {
+  TestClient& first = Stall();
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(Send(kBob), StartsWith("250"));
+  EXPECT_THAT(bed_.Mails(kBob), SizeIs(1));
+  far_.SetStalls(false);
+  EXPECT_THAT(first.ReadReply(), StartsWith("250"));
+  EXPECT_THAT(bed_.Mails(kAlice), ::testing::ElementsAre(::testing::HasSubstr("Subject: first")));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+}
+
+TEST_F(HeldUpPartition, AfterOneMailForWhichItHadNoRoomTheNextIsQueued) {
+  far_.refusal = base::Error(base::Errc::kNoSpace, "two volumes are full");
+  EXPECT_THAT(Send(kAlice), StartsWith("452"));
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+}
+
+TEST_F(HeldUpPartition, AMailOfAnySizeIsQueuedWholeThoughItBeganForTheMailbox) {
+  constexpr std::size_t kPart = replog::BodyWriter::kPartBytes;
+  LoseLeader();
+  ASSERT_THAT(Send(kAlice), StartsWith("250"));
+  const std::size_t trace_bytes = bed_.Queued().at(0).size_bytes - kNamed.size();
+  for (const std::size_t size_bytes : {kPart - 1, kPart, kPart + 1, 3 * kPart}) {
+    std::string text = "Subject: s\r\n\r\n";
+    while (text.size() + 200 + trace_bytes < size_bytes) text += fmt::format("{:>98}\r\n", text.size());
+    text += std::string(size_bytes - trace_bytes - text.size() - 2, 'x') + "\r\n";
+    far_.SetLeader(gateway::FarPartition::kFar);
+    TestClient& client = bed_.Connect();
+    client.BeginData({kAlice});
+    client.Send(text);
+    LoseLeader();
+    ASSERT_THAT(client.Ask("."), StartsWith("250")) << size_bytes;
+    const auto queued = bed_.Queued();
+    const auto mail = std::ranges::find(queued, size_bytes, &queue::QueuedMail::size_bytes);
+    ASSERT_NE(mail, queued.end()) << size_bytes;
+    EXPECT_TRUE(TestBed::OwnBytes(bed_.node().Do(bed_.queue().ReadBody(mail->id, 0, size_bytes))) == text);
+  }
+  EXPECT_THAT(bed_.Mails(kAlice), IsEmpty());
+}
+
+TEST_F(HeldUpPartition, AMailThatWasDeliveredAndComesAgainIsNotQueuedButAnEqualOneIs) {
+  SendAndLoseTheAnswer();
+  LoseLeader();
+  TestClient& client = bed_.Connect();
+  EXPECT_THAT(client.SendMail({kAlice}, std::string(kNamed)), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), IsEmpty());
+  EXPECT_THAT(client.SendMail({kAlice}, std::string(kNamed)), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+  EXPECT_THAT(bed_.Mails(kAlice), SizeIs(1));
+}
+
+TEST_F(HeldUpPartition, AMailThatWasQueuedAndComesAgainIsNotDelivered) {
+  LoseLeader();
+  SendAndLoseTheAnswer();
+  far_.SetLeader(gateway::FarPartition::kFar);
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+  EXPECT_THAT(bed_.Mails(kAlice), IsEmpty());
+}
+
+TEST_F(HeldUpPartition, ARecipientThatWasHeardOfWithinAnHourIsTakenWithoutAQuestion) {
+  far_.refusal = base::Error(base::Errc::kBusy, "no answer");
+  EXPECT_THAT(Send(kAlice), StartsWith("451"));
+  EXPECT_THAT(AnswerTo(kAlice), StartsWith("250"));
+  EXPECT_THAT(AnswerTo(kCarol), StartsWith("451"));
+  LoseLeader();
+  bed_.Advance(gateway::FarAccounts::kRecalledFor - 1s);
+  EXPECT_THAT(AnswerTo(kAlice), StartsWith("250"));
+  bed_.Advance(1s);
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
+}
+
+TEST_F(HeldUpPartition, ARecipientWithRoomIsFoundInThisNodesCopy) {
+  bed_.node().Do(bed_.node().store().FindAccount(std::string(kCarol)));
+  far_.SetLeader(gateway::kNobody, true);
+  EXPECT_THAT(Send(kCarol), StartsWith("250"));
+  bed_.node().Deliver(std::string(kCarol), "text");
+  bed_.node().Do(bed_.node().store().SetQuota(std::string(kCarol), {.mails = 1}));
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kCarol).has_value());
+}
+
+TEST_F(HeldUpPartition, AnAccountThatIsKnownToBeGoneIsNotRecalled) {
+  HearOf(kCarol);
+  bed_.node().Do(far_.client()->RemoveAccount(std::string(kAlice)));
+  bed_.node().Do(bed_.node().store().RemoveAccount(std::string(kCarol)));
+  EXPECT_THAT(AnswerTo(kCarol), StartsWith("550"));
+  LoseLeader();
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kCarol).has_value());
+}
+
+TEST_F(HeldUpPartition, WhatIsKnownOfAQuotaStillRefuses) {
+  bed_.node().Do(far_.client()->SetQuota(std::string(kAlice), {.bytes = 10}));
+  HearOf(kAlice);
+  LoseLeader();
+  EXPECT_THAT(Send(kAlice), StartsWith("552"));
+  EXPECT_THAT(bed_.Queued(), IsEmpty());
+}
+
+TEST_F(HeldUpPartition, AMailboxThatWasFullIsAskedAboutAgain) {
+  ASSERT_THAT(Send(kAlice), StartsWith("250"));
+  bed_.node().Do(far_.client()->SetQuota(std::string(kAlice), {.mails = 1}));
+  HearOf(kAlice);
+  bed_.Advance(gateway::FarAccounts::kBelievedFor);
+  LoseLeader();
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
+}
+
+TEST_F(HeldUpPartition, NoneIsOnANodeThatLeadsAll) {
+  TestClient& first = Stall();
+  far_.SetLeader(gateway::kThisNode);
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), IsEmpty());
+  far_.SetStalls(false);
+  EXPECT_THAT(first.ReadReply(), StartsWith("250"));
+}
+
+}  // namespace
+}  // namespace smtp
