@@ -3,6 +3,10 @@
 
 All nodes share this machine's processors, so each node's disk is limited to the same few bytes a second. The load is
 Postfix's smtp-source at the node that serves: mails of 4 KiB to 1,000 accounts over connections that are kept.
+The case slow has a client of its own for the same load, whose sessions go on whatever becomes of the others.
+
+"Mails a second" are those that got their 250, be they in a mailbox or in the queue by then. After each load all must
+reach their mailboxes.
 
 Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
 tenth of the speed).
@@ -11,8 +15,11 @@ Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
 """
 
 import argparse
+import asyncio
+import collections
 import concurrent.futures
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -46,9 +53,18 @@ CASES = ("grow", "join", "slow")
 
 
 class Figures(NamedTuple):
-    rate: float  # Mails a second.
+    rate: float  # Mails a second that were accepted.
+    queued: float  # The part of them that went into the queue.
     processor_us: float  # Of all nodes.
     idle: float  # The part of the time for which this machine's processors had nothing to do.
+
+
+class Answers(NamedTuple):
+    accepted: int
+    refused: int
+
+
+Sender = Callable[[ClusterNode, threading.Event], Answers]  # Sends until the event is set.
 
 
 @contextlib.contextmanager
@@ -81,39 +97,74 @@ def all_are_led(home: ClusterNode) -> bool:
     return bool(counts["led"] == counts["all"])
 
 
-@contextlib.contextmanager
-def loaded(home: ClusterNode, may_refuse: bool = False) -> Iterator[None]:
-    """Meanwhile it gets all the mail that it takes. In the end each must be in a mailbox."""
-    done = threading.Event()
-
+def send_batches(home: ClusterNode, done: threading.Event) -> Answers:
     def send() -> int:
         mails = 0
         while not done.is_set():
-            with contextlib.suppress(SystemExit) if may_refuse else contextlib.nullcontext():
-                mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
+            mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
         return mails
 
-    before = stored(home)
     with concurrent.futures.ThreadPoolExecutor(SOURCES) as pool:
         sources = [pool.submit(send) for _ in range(SOURCES)]
+    return Answers(sum(source.result() for source in sources), 0)
+
+
+def send_apart(home: ClusterNode, done: threading.Event) -> Answers:
+    """As many sessions, of which none waits for another. In smtp-source one late answer stops a batch, and one 451 ends it."""
+    numbers = itertools.count()
+    codes: collections.Counter[bytes] = collections.Counter()
+    body = (b"X" * 62 + b"\r\n") * (SIZE // 64)
+
+    async def converse() -> None:
+        reader, writer = await asyncio.open_connection(home.ip, home.ports["smtp"])
+
+        async def ask(text: bytes, replies: int = 1) -> bytes:
+            writer.write(text)
+            return [await reader.readline() for _ in range(replies)][-1][:3]
+
+        await ask(b"")
+        await ask(b"HELO src.test\r\n")
+        while not done.is_set():
+            number = next(numbers)
+            code = await ask(b"MAIL FROM:<from@src.test>\r\nRCPT TO:<%duser@example.test>\r\n" % (number % ACCOUNTS + 1), 2)
+            if code == b"250" and (code := await ask(b"DATA\r\n")) == b"354":
+                code = await ask(b"From: <from@src.test>\r\nMessage-Id: <%d@src.test>\r\n\r\n%b.\r\n" % (number, body))
+            codes[code] += 1
+            if code != b"250" and await ask(b"RSET\r\n") != b"250":
+                sys.exit(f"a session ended after the answer {code!r}")
+        await ask(b"QUIT\r\n")
+        writer.close()
+
+    async def converse_all() -> None:
+        await asyncio.gather(*(converse() for _ in range(SOURCES * SESSIONS)))
+
+    asyncio.run(converse_all())
+    return Answers(codes[b"250"], codes.total() - codes[b"250"])
+
+
+@contextlib.contextmanager
+def loaded(home: ClusterNode, send: Sender = send_batches) -> Iterator[concurrent.futures.Future[Answers]]:
+    """Meanwhile it gets all the mail that it takes. In the end the queue must be empty, and each mail in a mailbox."""
+    done = threading.Event()
+    before = stored(home)
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        answers = pool.submit(send, home, done)
         try:
             time.sleep(WARM_UP)
-            yield
+            yield answers
         finally:
             done.set()
-    sent = sum(source.result() for source in sources)
-    seconds_until(lambda: all_are_led(home), 4 * SLOW_PATIENCE)
-    end = time.monotonic() + 120
-    while (kept := stored(home) - before) < sent and time.monotonic() < end:
-        time.sleep(1)
-    # Of a batch that a refusal has ended nobody knows how many were acknowledged.
-    if kept < sent or (kept > sent and not may_refuse):
-        sys.exit(f"{sent} mails were acknowledged, {kept} are in mailboxes")
+    sent, refused = answers.result()
+    seconds_until(lambda: all_are_led(home) and not home.run("queue", "list", "--json").stdout, 4 * SLOW_PATIENCE)
+    kept = stored(home) - before
+    # A mail whose leader went away meanwhile gets 451, and may be stored.
+    if not sent <= kept <= sent + refused:
+        sys.exit(f"{sent} mails were acknowledged and {refused} refused, {kept} are in mailboxes")
 
 
-def accepted(node: ClusterNode) -> float:
+def accepted(node: ClusterNode, path: str = "") -> float:
     with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}/metrics") as page:
-        return sum(map(float, re.findall(r"^posthorn_smtp_mails_accepted\S* (\S+)", page.read().decode(), re.MULTILINE)))
+        return sum(map(float, re.findall(rf"^posthorn_smtp_mails_accepted\S*{path}\S* (\S+)", page.read().decode(), re.MULTILINE)))
 
 
 def idle_seconds() -> float:
@@ -125,16 +176,16 @@ def idle_seconds() -> float:
 
 def measure(home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
     def totals() -> tuple[float, ...]:
-        return accepted(home), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
+        return accepted(home), accepted(home, "queue"), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
 
     before = totals()
     time.sleep(seconds)
-    mails, took, processor, idle = (now - then for now, then in zip(totals(), before))
-    return Figures(mails / took, processor / max(mails, 1) * 1e6, idle / took)
+    mails, queued, took, processor, idle = (now - then for now, then in zip(totals(), before))
+    return Figures(mails / took, queued / max(mails, 1), processor / max(mails, 1) * 1e6, idle / took)
 
 
-def run(speeds: Sequence[int], seconds: float) -> Figures:
-    with cluster(speeds) as (home, nodes), loaded(home):
+def run(speeds: Sequence[int], seconds: float, send: Sender = send_batches) -> Figures:
+    with cluster(speeds) as (home, nodes), loaded(home, send):
         return measure(home, nodes, seconds)
 
 
@@ -195,20 +246,27 @@ def slow_down(node: ClusterNode, speed: int) -> None:
 
 
 def slow(results: Results, speed: int, seconds: float) -> None:
-    """They become slow when they have their share. Mail for a partition with both is put off until one of its copies has moved."""
-    six = run([speed] * 6, seconds).rate
+    """They become slow when they have their share. Mail for a partition with both waits in the queue until one of its copies has moved."""
+    six = run([speed] * 6, seconds, send_apart)
     with cluster([speed] * 8) as (_, nodes):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: slow_down(node, speed // 10), nodes[6:]))
         home = settle(nodes, 600)
-        with loaded(home, may_refuse=True):
-            at_first = measure(home, nodes, seconds).rate
+        with loaded(home, send_apart) as answers:
+            at_first = measure(home, nodes, seconds)
             took = WARM_UP + seconds + seconds_until(lambda: are_parted(home, {7, 8}) and all_are_led(home), SLOW_PATIENCE)
-            eight = measure(home, nodes, seconds).rate
-    results.add("2 of 8 disks slow", "mails/s at first", at_first, "mails/s", "six nodes", six, at_first / six)
+            eight = measure(home, nodes, seconds)
+            ended = time.monotonic()
+        drained = time.monotonic() - ended
+    results.add("six nodes", "into the queue", 100 * six.queued, "%")
+    for when, figures in (("at first", at_first), ("then", eight)):
+        ratio = figures.rate / six.rate
+        results.add("2 of 8 disks slow", f"mails/s {when}", figures.rate, "mails/s", "six nodes", six.rate, ratio, SLOW_BAR,
+                    ratio >= SLOW_BAR)
+        results.add("2 of 8 disks slow", f"into the queue {when}", 100 * figures.queued, "%")
+    results.add("2 of 8 disks slow", "refused of all", 100 * answers.result().refused / sum(answers.result()), "%")
     results.add("2 of 8 disks slow", "until no partition has both", took, "s")
-    results.add("2 of 8 disks slow", "mails/s then", eight, "mails/s", "six nodes", six, eight / six, SLOW_BAR,
-                eight / six >= SLOW_BAR)
+    results.add("2 of 8 disks slow", "then until all is delivered", drained, "s")
 
 
 def main() -> None:
@@ -218,7 +276,7 @@ def main() -> None:
     parser.add_argument("cases", nargs="*", choices=[[], *CASES])
     arguments = parser.parse_args()
     speed = int(arguments.mebibytes * (1 << 20))
-    print(f"each disk reads and writes {speed / 1e6:.1f} MB/s", flush=True)
+    print(f"each disk reads and writes {speed / 1e6:.1f} MB/s; mails count when they are accepted", flush=True)
     results = Results("scale")
     cases = arguments.cases or CASES
     if "grow" in cases:
