@@ -301,7 +301,8 @@ async::Task<base::Result<>> Snapshots::Write(Partition* partition) {
   CHECK(!busy_);
   // An earlier one that no checkpoint has put in force yet is as good.
   if (partition->written != nullptr) co_return base::Result<>();
-  if (partition->writing != nullptr) co_return base::Error(base::Errc::kBusy, "its state is coming from another node");
+  if (partition->writing != nullptr || partition->is_loading)
+    co_return base::Error(base::Errc::kBusy, "its state is coming from another node");
   if (partition->lost_state.has_value()) co_return base::Error(base::Errc::kBusy, "this copy waits to be made anew");
   struct Busy {
     Snapshots* snapshots;

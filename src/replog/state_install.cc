@@ -165,7 +165,9 @@ async::Task<base::Result<>> StateInstall::Finish(Index reached) {
   ReplaceOlderState(reached);
   CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
   ForgetOlderMails(reached);
-  co_return co_await Load();
+  CO_RETURN_IF_ERROR(co_await Load());
+  partition_->is_loading = false;
+  co_return base::Result<>();
 }
 
 async::Task<base::Result<>> StateInstall::FinishWithNothing() {
@@ -181,7 +183,9 @@ async::Task<base::Result<>> StateInstall::FinishWithNothing() {
   constexpr Index kAll(std::numeric_limits<std::uint64_t>::max());
   for (const BodyId id : context_->part_bodies.Of(partition_->id, kAll)) context_->part_bodies.Erase(id);
   context_->replicas.erase(partition_->id);
-  co_return co_await context_->MachineOf(partition_->id)->ErasePartition(partition_->id);
+  CO_RETURN_IF_ERROR(co_await context_->MachineOf(partition_->id)->ErasePartition(partition_->id));
+  partition_->is_loading = false;
+  co_return base::Result<>();
 }
 
 // Nothing is released before the checkpoint: until then a start finds the older state and its log.
@@ -196,6 +200,7 @@ void StateInstall::ReplaceOlderState(Index reached) {
   }
   std::erase_if(replaced, [](const mffs::Location& place) { return place.IsNowhere(); });
   partition_->written = std::move(partition_->writing);
+  partition_->is_loading = true;
   partition_->epoch = std::max(partition_->epoch, kEpoch);
   partition_->next = reached.Next();
   partition_->commit.Durable(kSelf, reached);

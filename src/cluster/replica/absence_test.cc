@@ -86,6 +86,21 @@ TEST_F(Absence, TheMemberGetsTheStateWithOnlyTheMailsThatItLacks) {
   ExpectAllAndNoMore();
 }
 
+async::Task<void> TrySnapshot(replog::Log* log, std::string* refusal) {
+  const base::Result<> taken = co_await log->SnapshotNow(kBox);
+  *refusal = taken ? "none" : taken.error().message();
+}
+
+// A damaged record may ask for one at any time. It would have half of the mails.
+TEST_F(Absence, NoSnapshotIsBegunWhileTheStateIsLoaded) {
+  Begin(1);
+  rig().Start(away_);
+  std::string refusal;
+  rig().at(away_).keeper->while_loading = std::bind_front(TrySnapshot, rig().at(away_).log.get(), &refusal);
+  ExpectAllAndNoMore();
+  EXPECT_EQ(refusal, "its state is coming from another node");
+}
+
 TEST_F(Absence, TheMemberCatchesUpAndMakesAMajorityWhenAnotherOneHasDied) {
   Begin(2);
   rig().CutPower(away_ % 3 + 1);

@@ -67,13 +67,17 @@ class Keeper final : public replog::StateMachine {
                                                          replog::SnapshotWriter* writer) override;
   bool BeginSnapshot(replog::PartitionId partition, replog::Index reached) override;
   base::Result<> LoadSnapshotPiece(replog::PartitionId partition, std::string_view piece) override;
-  async::Task<base::Result<>> EndSnapshot(replog::PartitionId) override { co_return base::Result<>(); }
+  async::Task<base::Result<>> EndSnapshot(replog::PartitionId) override {
+    if (while_loading) co_await while_loading();
+    co_return base::Result<>();
+  }
   async::Task<base::Result<>> Recovered() override { co_return base::Result<>(); }
 
   // Meanwhile it says of no entry that it is applied.
   void Hold(bool holds);
 
   std::map<replog::PartitionId, State> states;
+  std::function<async::Task<void>()> while_loading;
 
  private:
   replog::Log* log_;
