@@ -81,6 +81,9 @@ Task<Result<Answer>> ReadAnswer(net::Connection* connection, HttpsOptions option
     if (code && code != http::error::need_more) {
       co_return Error(Errc::kInvalid, "the server's answer cannot be read: " + code.message());
     }
+    // The parser's limits do not hold for the line before a chunk, nor for what follows the last one.
+    if (heard.size() > options.header_bytes_max)
+      co_return Error(Errc::kInvalid, "a line of the server's answer is too long");
     if (parser.is_done()) co_return parser.release();
     if (!size.has_value()) co_return Error(Errc::kClosed, "the server closed the connection");
   }

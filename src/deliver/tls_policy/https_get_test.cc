@@ -119,6 +119,17 @@ TEST_F(HttpsGetTest, RefusesWhatIsNoPolicyFile) {
   }
 }
 
+// The parser has no limit for these.
+TEST_F(HttpsGetTest, KeepsNoEndlessLineOfAChunkOrTrailer) {
+  const std::string head = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
+  const std::string endless(1u << 20, 'a');
+  for (const std::string& rest : {"1;" + endless + "\r\nx\r\n0\r\n\r\n", "0\r\nX: " + endless + "\r\n\r\n"}) {
+    const auto text = Get(head + rest);
+    ASSERT_FALSE(text.has_value());
+    EXPECT_THAT(text.error().message(), HasSubstr("too long"));
+  }
+}
+
 TEST_F(HttpsGetTest, GoesOnToTheNextAddressAndNeverToThisMachine) {
   bed_.dns.AddIp("mta-sts.a.test", "127.0.0.1");
   bed_.dns.AddIp("mta-sts.a.test", "192.0.2.2");
