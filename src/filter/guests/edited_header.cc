@@ -30,7 +30,10 @@ base::Result<> EditedHeader::Apply(const HeaderEdit& edit, bool has_space) {
   }
   Field field{edit.name, TextOf(edit, has_space)};
   if (edit.kind == HeaderEdit::Kind::kInsert) {
-    const std::size_t place = std::min<std::size_t>(edit.index == 0 ? 0 : edit.index - 1, fields_.size());
+    // A first line that begins with a blank would go on what stands before it, under the name of the site's filter.
+    const bool has_stray =
+        !fields_.empty() && (fields_.front().text.starts_with(' ') || fields_.front().text.starts_with('\t'));
+    const std::size_t place = std::min((edit.index == 0 ? 0 : edit.index - 1) + std::size_t{has_stray}, fields_.size());
     fields_.insert(fields_.begin() + static_cast<std::ptrdiff_t>(place), std::move(field));
     return {};
   }

@@ -73,5 +73,13 @@ TEST(EditedHeader, StaysAHeaderWhateverTheValuesAre) {
   }
 }
 
+TEST(EditedHeader, AFirstLineWithABlankGoesOnNoFieldOfAMilter) {
+  for (const std::uint32_t index : {0U, 1U}) {
+    EditedHeader edited(" ; dkim=pass\r\nFrom: a\r\n\r\n");
+    ASSERT_TRUE(edited.Apply({Kind::kInsert, index, "Authentication-Results", "here; dkim=none"}, false));
+    EXPECT_EQ(edited.ToText(), " ; dkim=pass\r\nAuthentication-Results: here; dkim=none\r\nFrom: a\r\n\r\n");
+  }
+}
+
 }  // namespace
 }  // namespace filter::guests
