@@ -35,6 +35,10 @@ class Leaders {
   // ---- What the cluster tells ----
   // kNobody also while this node hands the partition over: then no call begins here.
   void Set(replog::PartitionId partition, NodeNumber leader, bool has_copy);
+  // Whether the own copy keeps up, as its leader says. One on a disk that is slow or hangs does not.
+  void SetIsInStep(replog::PartitionId partition, bool is_in_step) {
+    rows_.at(partition.value()).is_in_step = is_in_step;
+  }
   // A node that neither serves nor is a front has no clients. It waits for no leader, and shows its own copies where it
   // has them.
   void SetServes(bool serves);
@@ -74,6 +78,9 @@ class Leaders {
   bool HasOnlyReaders() const { return readers_ > 0 && !serves_ && !is_front_; }
   bool AreAllHere() const { return not_here_.load(std::memory_order_relaxed) == 0; }
   bool HasCopy(replog::PartitionId partition) const;
+  bool IsInStep(replog::PartitionId partition) const {
+    return HasCopy(partition) && rows_[partition.value()].is_in_step;
+  }
   bool ShowsOwnCopy(replog::PartitionId partition) const;
   // Whether a leader may still come in time.
   bool IsAwaited(replog::PartitionId partition) const;
@@ -97,6 +104,7 @@ class Leaders {
     std::atomic<std::uint32_t> leader{kThisNode.value()};
     std::atomic<std::chrono::nanoseconds> confirmed_until{};  // Since the machine's start.
     std::atomic<bool> has_copy{true};
+    bool is_in_step = false;
     std::uint32_t visits = 0;
     std::chrono::steady_clock::time_point unled_since;
   };

@@ -138,7 +138,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                 .mail = call::MailIn(&arguments),
                 .era = leaders_.era()};
   if constexpr (call::kReadsBytes<Call>) {
-    if (!leaders_.MayRead(errand.partition) && leaders_.HasCopy(errand.partition)) {
+    if (!leaders_.MayRead(errand.partition) && leaders_.IsInStep(errand.partition)) {
       typename Call::Arguments the_same = arguments;
       typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
       if (own) co_return own;

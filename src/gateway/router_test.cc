@@ -302,12 +302,14 @@ TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
   EXPECT_LT(last_answer_.size(), 2000U);
 }
 
-TEST_F(RouterTest, TheBytesOfAMailComeFromTheOwnCopyIfThatHasThem) {
+TEST_F(RouterTest, TheBytesOfAMailComeFromTheOwnCopyIfThatIsInStepAndHasThem) {
   ASSERT_EQ(near_.AddAccount(kAnn).id, account_);
   near_.Do(near_.store().Append(inbox_, {}, {}, near_.MakeBody("near")));
   for (const char* const text : {"far", "later"}) far_.Do(far_.store().Append(inbox_, {}, {}, far_.MakeBody(text)));
   EXPECT_EQ(near_.Do(client_.ReadMessage(inbox_, 1, 0, 100)), "far");
   router_.leaders().Set(partition(), kFar, true);
+  EXPECT_EQ(near_.Do(client_.ReadMessage(inbox_, 1, 0, 100)), "far");
+  router_.leaders().SetIsInStep(partition(), true);
   EXPECT_EQ(near_.Do(client_.ReadMessage(inbox_, 1, 0, 100)), "near");
   EXPECT_EQ(near_.Do(client_.ReadMessage(inbox_, 2, 0, 100)), "later");
   EXPECT_THAT(near_.Do(client_.ReadMany(inbox_, {1, 2}, store::MailPart::kWhole)), ElementsAre("near", std::nullopt));

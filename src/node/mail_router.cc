@@ -26,9 +26,11 @@ async::Task<base::Result<>> ConfirmLead(Node::Parts* parts, PartitionId partitio
   co_return co_await parts->replicas->Confirm(partition);
 }
 
-void NoteLeader(Node::Parts* parts, PartitionId partition, raft::NodeId leader, bool has_copy) {
-  const bool is_here = leader == parts->replicas->node();
-  parts->router->leaders().Set(partition, is_here ? gateway::kThisNode : gateway::NodeNumber(leader.value()), has_copy);
+void NoteLeader(Node::Parts* parts, PartitionId partition, cluster::member::Mailboxes::Lead lead) {
+  gateway::Leaders& leaders = parts->router->leaders();
+  const bool is_here = lead.leader == parts->replicas->node();
+  leaders.Set(partition, is_here ? gateway::kThisNode : gateway::NodeNumber(lead.leader.value()), lead.has_copy);
+  leaders.SetIsInStep(partition, lead.is_in_step);
 }
 
 }  // namespace

@@ -33,8 +33,13 @@ inline bool IsSitePartition(replog::PartitionId partition) {
 
 // What a node does for the partitions of mailboxes that it leads, and needs to reach those that others lead.
 struct Mailboxes {
-  // Zero: nobody, or this node hands it over. Told again and again.
-  std::function<void(replog::PartitionId partition, raft::NodeId leader, bool has_copy)> led_by;
+  struct Lead {
+    raft::NodeId leader;  // Zero: nobody, or this node hands it over.
+    bool has_copy = false;
+    bool is_in_step = false;  // That copy, as the leader says.
+  };
+  // Told again and again.
+  std::function<void(replog::PartitionId partition, Lead lead)> led_by;
   // Returns when no call for the partition is under way here, or after a second.
   std::function<async::Task<void>(replog::PartitionId partition)> await_calls;
   std::function<async::Task<std::string>(std::string question)> answer;

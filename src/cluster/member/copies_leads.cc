@@ -161,7 +161,12 @@ void Copies::LinkClosed(NodeId node) {
 void Copies::TellMailboxes() {
   for (const PartitionId partition : hosting_->partitions) {
     if (partition >= replog::kFirstQueuePartition) break;
-    hosting_->mailboxes.led_by(partition, reports_.Of(partition).node, replicas_->EndOf(partition).has_value());
+    const auto report = reports_.Of(partition);
+    const auto is_own = [this](const Led::Holder& holder) { return holder.member.node == self_ && holder.is_in_step; };
+    hosting_->mailboxes.led_by(
+        partition, {.leader = report.node,
+                    .has_copy = replicas_->EndOf(partition).has_value(),
+                    .is_in_step = report.led != nullptr && std::ranges::any_of(report.led->holders, is_own)});
   }
   hosting_->mailboxes.others_lack_scram_keys(reports_.AnotherLacksScramKeys(self_));
 }

@@ -23,7 +23,8 @@ struct StructureScannerLimits {
 // short message, and its offsets and line counts are moved back to where they belong.
 //
 // The result equals that of ScanMime on the whole message unless a part's headers are longer than `part_bytes` (the
-// rest counts as body), or the message has more parts than fit into `kept_bytes_max`. Memory: kept_bytes_max at most.
+// rest counts as body), or more than `kept_bytes_max` follow lines that begin with "--", as with very many parts or
+// a huge text with such lines. Memory: kept_bytes_max at most.
 class StructureScanner {
  public:
   explicit StructureScanner(const StructureScannerLimits& limits = {}) : limits_(limits), budget_(limits.head_bytes) {}
