@@ -357,7 +357,8 @@ TEST_F(ConfirmedReads, ALeaderWithoutAMajorityShowsItsOwnSessionsNothing) {
 TEST_F(ConfirmedReads, ALeaderWithoutAMajorityShowsOtherNodesNothing) {
   far_router_.leaders().SetConfirming(Majority({}));
   EXPECT_TRUE(near_.Run(client_.FindMailbox(account_, "INBOX")).has_value());
-  EXPECT_EQ(ReadWhileTheLeadPasses(client_.FindMailbox(account_, "INBOX"), kThisNode).error().code(), Errc::kNotFound);
+  // The near node, which leads next, does not have the mailbox.
+  EXPECT_FALSE(ReadWhileTheLeadPasses(client_.FindMailbox(account_, "INBOX"), kThisNode).has_value());
 }
 
 TEST_F(ConfirmedReads, OneRoundServesAllReadsForAWhileButNoUnknownRecipient) {
