@@ -37,6 +37,20 @@ double WeightOf(Dmarc::Policy policy) {
   return 0;
 }
 
+// A result that is missing leaves open whether its own domain vouches for the author, and no more: else slow name
+// servers of any domain would hide a forgery.
+sender::DmarcQuestion QuestionOf(const Mail& mail) {
+  const Findings& known = mail.known;
+  sender::DmarcQuestion question{.authors = sender::FindAuthors(mail.header()),
+                                 .spf = known.spf ? *known.spf : sender::UnknownSpf(mail.sender, mail.helo)};
+  if (known.signatures) {
+    question.dkim = known.signatures->dkim;
+  } else if (mail.signatures != nullptr) {
+    question.dkim = mail.signatures->ResultsSoFar();
+  }
+  return question;
+}
+
 // Says what takes their weight back.
 void AddPass(const Dmarc& dmarc, const Findings& known, Findings* findings) {
   double overruled = 0;
@@ -86,12 +100,8 @@ bool DmarcStep::MayWait(const Mail& mail) const {
 
 async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
   if (!MayWait(*mail)) co_return;
-  // Without their answers it is not known whether somebody vouches for the author.
   const Findings& known = mail->known;
-  const std::vector<sender::DkimResult> unknown = {{.state = sender::DkimResult::State::kTempError}};
-  Dmarc dmarc = co_await sender::CheckDmarc(resolver, {.authors = sender::FindAuthors(mail->header()),
-                                                       .spf = known.spf.value_or(Spf{.state = Spf::State::kTempError}),
-                                                       .dkim = known.signatures ? known.signatures->dkim : unknown});
+  Dmarc dmarc = co_await sender::CheckDmarc(resolver, QuestionOf(*mail));
   if (dmarc.state == Dmarc::State::kPass) AddPass(dmarc, known, findings);
   if (dmarc.state == Dmarc::State::kFail) {
     // Both together would make mail suspect that our users have sent to lists.

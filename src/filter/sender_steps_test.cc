@@ -27,18 +27,27 @@ class SenderStepsTest : public ::testing::Test {
     dns_.Add("list.test", net::DnsType::kTxt, net::EncodeTxt("v=spf1 ip4:192.0.2.8 -all"));
   }
 
-  Judgement Judge(std::string_view client, std::string_view sender, const std::string& author) {
+  Judgement Judge(std::string_view client, std::string_view sender, const std::string& author,
+                  const std::vector<sender::DkimSigner>& signers = {}) {
     Rules rules{.dns_wait = std::chrono::milliseconds(200), .server = "mx.example.test"};
     rules.steps.push_back(std::make_shared<HeaderStep>(HeaderStep::Options{.domains = {"x.test"}}));
     rules.steps.push_back(std::make_shared<SpfStep>("mx.example.test"));
     rules.steps.push_back(std::make_shared<DkimStep>());
     rules.steps.push_back(std::make_shared<DmarcStep>());
+    std::erase_if(rules.steps, [this](const auto& step) { return step->name() == step_off_; });
     Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_}, std::move(rules));
     const auto inspection = filter.Inspect({.client_ip = client, .helo = "mx.remote.test", .sender = sender});
-    inspection->Add("From: " + author + "\r\nDate: x\r\nMessage-ID: <1@x.test>\r\n\r\nbody\r\n");
+    std::string mail = "From: " + author + "\r\nDate: x\r\nMessage-ID: <1@x.test>\r\n\r\nbody\r\n";
+    for (const sender::DkimSigner& signer : signers) mail = sender::Signed(signer, mail);
+    inspection->Add(mail);
     Judgement judgement = async::RunTask(context_, inspection->End());
     async::RunTask(context_, filter.Stop());
     return judgement;
+  }
+  // Whose name servers do not answer when they are asked for its key.
+  sender::DkimSigner SlowSigner(std::string_view domain, std::string_view selector = "slow") {
+    dns_.Hang(sender::KeyRecordName(selector, domain), net::DnsType::kTxt);
+    return *sender::DkimSigner::Make(sender::TestEd25519Key(), domain, selector);
   }
   // Of mail that a client in our network hands on, which may relay.
   std::unique_ptr<Inspection> InspectTrusted(Filter* filter, std::string_view client) {
@@ -46,6 +55,7 @@ class SenderStepsTest : public ::testing::Test {
   }
   static std::string Names(const Judgement& judgement) { return filter::Names({.reasons = judgement.verdict.reasons}); }
 
+  std::string_view step_off_;
   asio::io_context context_{1};
   base::SystemClock clock_;
   net::DnsTable dns_;
@@ -82,6 +92,17 @@ TEST_F(SenderStepsTest, NothingIsSaidAgainstMailWhenTheDnsDoesNotAnswer) {
   dns_.Hang("x.test", net::DnsType::kTxt);
   const Judgement judgement = Judge("192.0.2.66", "ann@x.test", "ann@x.test");
   EXPECT_EQ(Names(judgement), "own_domain");
+}
+
+TEST_F(SenderStepsTest, DmarcFailsNoMailThatAStepWhichIsOffCouldHaveProven) {
+  step_off_ = "spf";
+  EXPECT_THAT(Judge("192.0.2.7", "ann@x.test", "ann@x.test").fields, HasSubstr("dmarc=temperror"));
+  EXPECT_THAT(Judge("192.0.2.8", "ann@list.test", "ann@x.test").fields, HasSubstr("dmarc=fail"));
+  step_off_ = "dkim";
+  EXPECT_THAT(Judge("192.0.2.8", "ann@list.test", "ann@x.test", {SlowSigner("x.test")}).fields,
+              HasSubstr("dmarc=temperror"));
+  EXPECT_THAT(Judge("192.0.2.8", "ann@list.test", "ann@x.test", {SlowSigner("list.test")}).fields,
+              HasSubstr("dmarc=fail"));
 }
 
 TEST_F(SenderStepsTest, ClientsOfOurOwnNetworkAreNotAskedFor) {

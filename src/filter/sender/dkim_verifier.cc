@@ -1,6 +1,7 @@
 #include "filter/sender/dkim_verifier.h"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -39,6 +40,8 @@ struct DkimVerifier::Mail {
   std::vector<SignatureCheck> checks;
   ArcChain chain;
   bool is_signed = false;
+  std::vector<std::string> key_names;  // Each once: signatures and seals of one handler have the same key.
+  std::vector<std::optional<KeyAnswer>> key_answers;  // In their order.
 
   // Those that the body has not settled.
   std::vector<SignatureCheck*> OpenChecks(base::WallTime now);
@@ -58,6 +61,7 @@ void DkimVerifier::Header(std::string_view header) {
   mail.checks.clear();
   mail.chain = {};
   mail.is_signed = false;
+  mail.key_names.clear();
   mail.mail.bodies.Begin();
   if (header.size() > mail.limits.header_bytes_max) return;
   mail.mail.header.Read(header);
@@ -83,7 +87,7 @@ async::Task<MailSignatures> DkimVerifier::Finish(net::Resolver* resolver, base::
   mail.mail.bodies.Finish();
   const std::vector<SignatureCheck*> open = mail.OpenChecks(now);
   if (open.empty()) co_return mail.Results();
-  std::vector<std::string> names;  // Each once: signatures and seals of one handler have the same key.
+  std::vector<std::string>& names = mail.key_names;
   std::vector<std::size_t> name_of;
   for (const SignatureCheck* const check : open) {
     std::string name = KeyRecordName(check->field().selector, check->field().domain);
@@ -91,13 +95,29 @@ async::Task<MailSignatures> DkimVerifier::Finish(net::Resolver* resolver, base::
     name_of.push_back(static_cast<std::size_t>(known - names.begin()));
     if (known == names.end()) names.push_back(std::move(name));
   }
-  const std::vector<KeyAnswer> answers = co_await LookUpKeys(resolver, std::move(names), mail.limits.time_max);
+  co_await LookUpKeys(resolver, &names, mail.limits.time_max, &mail.key_answers);
   async::Turn turn;
   for (std::size_t i = 0; i < open.size(); ++i) {
-    open[i]->JudgeKey(answers[name_of[i]], mail.keys);
+    open[i]->JudgeKey(*mail.key_answers[name_of[i]], mail.keys);
     if (i % kChecksInARow == kChecksInARow - 1 && turn.IsOver()) co_await turn.Pass();
   }
   co_return mail.Results();
+}
+
+std::vector<DkimResult> DkimVerifier::ResultsSoFar() const {
+  const Mail& mail = *mail_;
+  const KeyAnswer missing{.records = {},
+                          .fault = SignatureFault{DkimResult::State::kTempError, "the key has not come"}};
+  std::vector<DkimResult> results;
+  for (SignatureCheck check : mail.checks) {
+    if (!check.fault().has_value()) {
+      const auto name = std::ranges::find(mail.key_names, KeyRecordName(check.field().selector, check.field().domain));
+      const auto index = static_cast<std::size_t>(name - mail.key_names.begin());
+      check.JudgeKey(name == mail.key_names.end() ? missing : mail.key_answers[index].value_or(missing), mail.keys);
+    }
+    results.push_back(ResultOf(check));
+  }
+  return results;
 }
 
 std::vector<SignatureCheck*> DkimVerifier::Mail::OpenChecks(base::WallTime now) {

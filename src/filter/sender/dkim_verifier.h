@@ -51,6 +51,8 @@ class DkimVerifier {
   void Body(std::string_view piece);
   // Once a mail, at its end. Errors are results; none throws but cancellation, which is safe at any moment.
   async::Task<MailSignatures> Finish(net::Resolver* resolver, base::WallTime now);
+  // For who cannot wait for Finish(), or does not call it: a signature whose key has not come is kTempError.
+  std::vector<DkimResult> ResultsSoFar() const;
 
  private:
   struct Mail;

@@ -17,9 +17,10 @@ struct KeyAnswer {
   std::optional<SignatureFault> fault;  // Why there is none.
 };
 
-// An answer for each of `names`, in their order. A few questions at a time; what was not asked after `time_max` is a
-// fault, as a question without an answer is. Cancellation is safe at any moment.
-async::Task<std::vector<KeyAnswer>> LookUpKeys(net::Resolver* resolver, std::vector<std::string> names,
-                                               std::chrono::milliseconds time_max);
+// Puts an answer for each of `names` into `answers`, in their order, as soon as it comes: until then it has none. A few
+// questions at a time; what was not asked after `time_max` is a fault, as a question without an answer is. Both outlive
+// the task. Cancellation is safe at any moment.
+async::Task<void> LookUpKeys(net::Resolver* resolver, const std::vector<std::string>* names,
+                             std::chrono::milliseconds time_max, std::vector<std::optional<KeyAnswer>>* answers);
 
 }  // namespace filter::sender

@@ -19,12 +19,10 @@ async::Task<Spf> CheckSpf(net::Resolver* resolver, SpfQuestion question) {
   // RFC 7208 §2.4 and §4.3: without an address it is the postmaster of the client.
   const std::size_t at = question.sender.rfind('@');
   const std::string local = at == std::string::npos || at == 0 ? "postmaster" : question.sender.substr(0, at);
-  Spf spf;
-  spf.is_of_helo = at == std::string::npos;
-  spf.domain = CanonicalName(spf.is_of_helo ? std::string_view(question.helo)
-                                            : std::string_view(question.sender).substr(at + 1));
+  Spf spf = UnknownSpf(question.sender, question.helo);
   const auto client = IpAddress::Parse(question.client_ip);
   if (!client.has_value() || !IsDnsName(spf.domain) || LabelsOf(spf.domain) < 2 || spf.domain.starts_with('[')) {
+    spf.state = Spf::State::kNone;
     spf.detail = client.has_value() ? fmt::format("\"{}\" is no domain that could be asked", spf.domain)
                                     : "the client has no IP address";
     co_return spf;
@@ -41,6 +39,15 @@ async::Task<Spf> CheckSpf(net::Resolver* resolver, SpfQuestion question) {
   spf.detail = Describe(spf, client->Undressed().ToString(), outcome.why);
   if (outcome.state == Spf::State::kFail) spf.explanation = co_await evaluation.Explain(&outcome);
   co_return spf;
+}
+
+Spf UnknownSpf(std::string_view sender, std::string_view helo) {
+  const std::size_t at = sender.rfind('@');
+  Spf spf;
+  spf.state = Spf::State::kTempError;
+  spf.is_of_helo = at == std::string_view::npos;
+  spf.domain = CanonicalName(spf.is_of_helo ? helo : sender.substr(at + 1));
+  return spf;
 }
 
 namespace {

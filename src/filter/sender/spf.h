@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <string>
+#include <string_view>
 
 #include "async/asio.h"
 #include "base/clock.h"
@@ -32,5 +33,8 @@ struct SpfQuestion {
 //
 // Thread: the caller's shard. `resolver` outlives the task; cancelling is safe.
 async::Task<Spf> CheckSpf(net::Resolver* resolver, SpfQuestion question);
+
+// In place of a result that is missing: kTempError, of the domain that CheckSpf() asks about.
+Spf UnknownSpf(std::string_view sender, std::string_view helo);
 
 }  // namespace filter::sender
