@@ -70,7 +70,9 @@ MailState* QueuePartition::Record(const OutcomeEntry& entry) {
     RecipientSlot& slot = mail->recipients()[outcome.recipient];
     if (IsOver(slot.state)) continue;
     slot.attempts += 1;
-    slot.told_of_delay = slot.told_of_delay || outcome.told;
+    // Held by the filter while the attempt was made: from then on the bit speaks of digests.
+    const bool awaits_digest = mail->cls == mail::Class::kHeld && slot.state == RecipientState::kHeld;
+    if (outcome.told && !awaits_digest) slot.told_of_delay = true;
     const StringId answer = strings_->Add(outcome.answer);
     strings_->Drop(slot.answer);
     slot.answer = answer;
@@ -95,6 +97,10 @@ MailState* QueuePartition::Control(const ControlEntry& entry) {
   const bool names_recipients = !entry.recipients.empty();
   if (judges || entry.operation == Operation::kReclass ||
       (names_recipients && entry.operation == Operation::kRelease)) {
+    if (entry.cls == mail::Class::kHeld && mail->cls != mail::Class::kHeld) {
+      // That was word of a delay. No digest has named the mail.
+      for (RecipientSlot& slot : mail->recipients()) slot.told_of_delay = false;
+    }
     mail->cls = entry.cls;
   }
   if (!names_recipients) {

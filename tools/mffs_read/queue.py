@@ -172,7 +172,8 @@ class QueueState:
                 continue
             recipient = mail.recipients[number]
             is_news = is_news or (told and not (state == WAITING and recipient.told_of_delay))
-            recipient.told_of_delay = recipient.told_of_delay or told
+            if told and not (mail.mail_class == CLASS_HELD and recipient.state == HELD):
+                recipient.told_of_delay = True
             recipient.attempts += 1
             recipient.answer = answer
             if recipient.state != HELD or state == DELIVERED or (state == BOUNCED and told):
@@ -196,7 +197,7 @@ class QueueState:
         elif operation == HOLD:
             self._hold(mail)
         elif operation == RECLASS or (operation == JUDGE and mail.mail_class == CLASS_UNJUDGED):
-            mail.mail_class = mail_class
+            self._set_class(mail, mail_class)
             if mail_class == CLASS_HELD:
                 self._hold(mail)
         elif operation == JUDGE:
@@ -212,13 +213,20 @@ class QueueState:
 
     def _control_named(self, mail, operation, mail_class, time, named):
         if operation in (RELEASE, RECLASS):
-            mail.mail_class = mail_class
+            self._set_class(mail, mail_class)
         for recipient in [mail.recipients[number] for number in named if number < len(mail.recipients)]:
             if recipient.state == HELD and operation == REMOVE:
                 recipient.state = BOUNCED
             elif recipient.state == HELD and operation == RELEASE:
                 recipient.state, recipient.attempts, recipient.next_attempt, recipient.told_of_delay = WAITING, 0, time, False
         self._drop_if_done(mail)
+
+    @staticmethod
+    def _set_class(mail, mail_class):
+        if mail_class == CLASS_HELD and mail.mail_class != CLASS_HELD:
+            for recipient in mail.recipients:
+                recipient.told_of_delay = False
+        mail.mail_class = mail_class
 
     @staticmethod
     def _hold(mail):

@@ -227,6 +227,28 @@ TEST_F(HeldMailTest, IsKeptForEverUnlessADigestHasNamedItsEnd) {
   EXPECT_THAT(StatesOf(elsewhere), SizeIs(1));
 }
 
+TEST_F(HeldMailTest, MailWhoseSenderWasToldOfADelayIsNamedBeforeItGoes) {
+  SetRules({.at = rules_.at, .keep = days(1)});
+  for (const bool is_held_during_attempt : {false, true}) {
+    SCOPED_TRACE(is_held_during_attempt);
+    const queue::QueueId id = node_.Do(
+        queue::EnqueueText(queue_, {.recipients = {{.address = std::string(kAlice)}}}, "Subject: late\r\n\r\n"));
+    queue::Claim claim = node_.Run(queue_->NextClaim());
+    std::vector<queue::Decision> decisions = queue_->Decide(claim, {{0, queue::Outcome::kRetryLater, "452 full"}});
+    decisions[0].told = true;
+    replog::BodyWriter writer = queue_->NewNoticeBody();
+    node_.Do(writer.Write("Subject: delayed\r\n\r\n"));
+    queue::Notice notice{{.recipients = {{.address = "sender@remote.test"}}}, node_.Do(writer.Finish())};
+    if (is_held_during_attempt) node_.Do(queue_->Reclass(id, mail::Class::kHeld));
+    node_.Do(queue_->Record(std::move(claim), std::move(decisions), std::move(notice)));
+    if (!is_held_during_attempt) node_.Do(queue_->Reclass(id, mail::Class::kHeld));
+    node_.clock().Advance(days(1));
+    EXPECT_THAT(NextDay(), ::testing::Contains(::testing::Pair(kAlice, HasSubstr("1. late\r\n"))));
+    ASSERT_THAT(StatesOf(id), SizeIs(1));
+    node_.Do(queue_->Remove(id));
+  }
+}
+
 TEST_F(HeldMailTest, WhoHasManyGetsSeveralDigests) {
   for (std::size_t i = 0; i < Digests::kItemsMax + 1; ++i) Hold({kAlice});
   const auto digests = NextDay();
