@@ -17,7 +17,7 @@ void Inquiry::StartAsking(Step::Phase phase) {
   for (Run& run : runs_) {
     if (run.step->phase() != phase || !run.step->MayWait(mail_)) continue;
     run.has_begun = true;
-    run.is_apart = true;
+    run.is_awaited = true;
     asking_ += 1;
     world_.asking->Spawn(Execute(shared_from_this(), &run));
   }
@@ -25,9 +25,13 @@ void Inquiry::StartAsking(Step::Phase phase) {
 
 async::Task<void> Inquiry::RunToEnd() {
   const base::SteadyTime until = world_.clock->SteadyNow() + rules_->dns_wait;
-  for (const Step::Phase phase : {Step::Phase::kContent, Step::Phase::kSender, Step::Phase::kLast}) {
-    co_await RunPhase(phase, until);
-  }
+  co_await RunPhase(Step::Phase::kContent, until);
+  // The name servers of whoever sends the mail may have taken all of the time, and those of its author have not been
+  // asked.
+  const base::SteadyTime now = world_.clock->SteadyNow();
+  mail_.dmarc_wait = std::max(std::chrono::duration_cast<std::chrono::milliseconds>(until - now), rules_->dns_wait / 2);
+  co_await RunPhase(Step::Phase::kSender, now + mail_.dmarc_wait);
+  co_await RunPhase(Step::Phase::kLast, until);
   if (world_.metrics->unanswered == nullptr) co_return;
   const auto late = std::ranges::count_if(runs_, [](const Run& run) { return run.has_begun && !run.has_ended; });
   if (late > 0) world_.metrics->unanswered->Add(static_cast<std::uint64_t>(late));
@@ -45,13 +49,15 @@ async::Task<void> Inquiry::RunPhase(Step::Phase phase, base::SteadyTime until) {
   Gather();
 }
 
-// Until all have their answers, or the time is over.
+// Until all have their answers, or the time is over. No later phase waits for those that are late.
 async::Task<void> Inquiry::Await(base::SteadyTime until) {
   while (asking_ > 0) {
     const base::SteadyTime now = world_.clock->SteadyNow();
-    if (now >= until) co_return;
+    if (now >= until) break;
     co_await answered_.WaitFor(until - now);
   }
+  for (Run& run : runs_) run.is_awaited = false;
+  asking_ = 0;
 }
 
 void Inquiry::Gather() {
@@ -70,7 +76,7 @@ async::Task<void> Inquiry::Execute(std::shared_ptr<Inquiry> self, Run* run) {
   const auto& seconds = self->world_.metrics->step_seconds;
   const auto histogram = seconds.find(run->step->name());
   if (histogram != seconds.end()) histogram->second->Observe(run->resolver.computed().count());
-  if (!run->is_apart) co_return;
+  if (!run->is_awaited) co_return;
   self->asking_ -= 1;
   if (self->asking_ == 0) self->answered_.NotifyAll();
 }

@@ -40,7 +40,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     Findings findings;
     TimedResolver resolver;
     bool has_begun = false;
-    bool is_apart = false;  // In a task of its own, as it may wait.
+    bool is_awaited = false;  // It is in a task of its own, and its time is not over.
     bool has_ended = false;
     bool is_counted = false;  // Its findings are among those known.
   };
@@ -54,7 +54,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   std::shared_ptr<const Rules> rules_;
   Mail mail_;
   std::vector<Run> runs_;   // Its size stays: tasks have pointers to them.
-  std::size_t asking_ = 0;  // Runs that wait for the DNS.
+  std::size_t asking_ = 0;  // Runs that are awaited.
   async::Notifier answered_;
 };
 

@@ -43,6 +43,8 @@ sender::DmarcQuestion QuestionOf(const Mail& mail) {
   const Findings& known = mail.known;
   sender::DmarcQuestion question{.authors = sender::FindAuthors(mail.header()),
                                  .spf = known.spf ? *known.spf : sender::UnknownSpf(mail.sender, mail.helo)};
+  // What is found of some must be there in time, though the name servers of another one hang.
+  if (question.authors.domains.size() > 1) question.deadline = mail.dmarc_wait * 3 / 4;
   if (known.signatures) {
     question.dkim = known.signatures->dkim;
   } else if (mail.signatures != nullptr) {

@@ -105,6 +105,28 @@ TEST_F(SenderStepsTest, DmarcFailsNoMailThatAStepWhichIsOffCouldHaveProven) {
               HasSubstr("dmarc=fail"));
 }
 
+TEST_F(SenderStepsTest, DmarcFailsNoMailThatALateAnswerCouldHaveProven) {
+  EXPECT_THAT(Judge("192.0.2.8", "ann@list.test", "ann@x.test", {SlowSigner("x.test")}).fields,
+              HasSubstr("dmarc=temperror"));
+  dns_.Hang("x.test", net::DnsType::kTxt);
+  EXPECT_THAT(Judge("192.0.2.7", "ann@x.test", "ann@x.test").fields, HasSubstr("dmarc=temperror"));
+}
+
+TEST_F(SenderStepsTest, SlowNameServersOfAForgerDoNotHideThatDmarcFails) {
+  dns_.Hang("slow.test", net::DnsType::kTxt);
+  EXPECT_THAT(Judge("192.0.2.66", "a@slow.test", "ann@x.test").fields, HasSubstr("dmarc=fail")) << "for SPF";
+  // The last signer's field is the first: the one that he has made up comes behind all of his own.
+  std::vector<sender::DkimSigner> signers = {*sender::DkimSigner::Make(sender::TestEd25519Key(), "x.test", "none")};
+  while (signers.size() < sender::DkimLimits().signatures_max) {
+    signers.push_back(SlowSigner("slow.test", "s" + std::to_string(signers.size())));
+  }
+  EXPECT_THAT(Judge("192.0.2.66", "a@y.test", "ann@x.test", signers).fields, HasSubstr("dmarc=fail")) << "for keys";
+  dns_.Hang("_dmarc.slow.test", net::DnsType::kTxt);
+  for (const char* const authors : {"a@slow.test, ann@x.test", "ann@x.test, a@slow.test"}) {
+    EXPECT_THAT(Judge("192.0.2.66", "a@y.test", authors).fields, HasSubstr("dmarc=fail")) << authors;
+  }
+}
+
 TEST_F(SenderStepsTest, ClientsOfOurOwnNetworkAreNotAskedFor) {
   const Judgement judgement = Judge("127.0.0.1", "ann@x.test", "ann@x.test");
   EXPECT_EQ(Names(judgement), "own_domain");

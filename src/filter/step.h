@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <iterator>
 #include <memory>
@@ -68,6 +69,7 @@ struct Mail {
   Findings known{};              // What the steps of earlier phases have found out.
   // Has seen all of the mail. Null: nobody asks, or the header does not fit into `text`.
   std::unique_ptr<sender::DkimVerifier> signatures{};
+  std::chrono::milliseconds dmarc_wait{};  // How long the steps of Phase::kSender are waited for.
 
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }
 };

@@ -198,7 +198,8 @@ std::vector<ConfigKey> FilterTableKeys() {
       {"filter.held_at", &C::filter_held_at,
        "From so many points on a mail is held in the queue until an operator releases or removes it.", kReload},
       {"filter.dns_wait", &C::filter_dns_wait,
-       "How long a mail waits for the DNS, at most, before it is judged without what is missing.", kReload},
+       "How long a mail waits for the DNS before it is judged without what is missing. DMARC may take half as long again.",
+       kReload},
       OneOf(
           {"never", "under_load", "always"},
           {"filter.after_commit", &C::filter_after_commit,

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "async/deadline.h"
 #include "filter/sender/dmarc_tree.h"
 #include "filter/sender/dns_name.h"
 #include "filter/sender/timely_resolver.h"
@@ -32,6 +33,8 @@ class Evaluation {
   Evaluation(net::Resolver* resolver, const DmarcQuestion& question);
 
   async::Task<Dmarc> Check(std::string author);
+  // The same, and a question that is under way when the time is over is given up.
+  async::Task<Dmarc> CheckWithin(std::string author, std::chrono::milliseconds time);
 
  private:
   // Whether the identifier is of the author's organisation, or the very domain when the record wants that.
@@ -60,10 +63,11 @@ async::Task<Dmarc> CheckDmarc(net::Resolver* resolver, DmarcQuestion question) {
   const auto share = question.deadline / question.authors.domains.size();
   TimelyResolver timely(resolver, share);
   Evaluation evaluation(&timely, question);
+  const bool is_alone = question.authors.domains.size() == 1;
   std::optional<Dmarc> dmarc;
   for (const std::string& author : question.authors.domains) {
     timely.Allow(share);
-    Dmarc one = co_await evaluation.Check(author);
+    Dmarc one = co_await (is_alone ? evaluation.Check(author) : evaluation.CheckWithin(author, share));
     if (!dmarc.has_value() || Outweighs(one, *dmarc)) dmarc = std::move(one);
   }
   co_return *std::move(dmarc);
@@ -145,6 +149,14 @@ async::Task<Dmarc> Evaluation::Check(std::string author) {
     dmarc.detail = DescribeFailure(dmarc);
   }
   co_return dmarc;
+}
+
+async::Task<Dmarc> Evaluation::CheckWithin(std::string author, std::chrono::milliseconds time) {
+  Result<Dmarc> dmarc = co_await async::WithDeadline(Check(author), time);
+  if (dmarc.has_value()) co_return *std::move(dmarc);
+  co_return Dmarc{.state = Dmarc::State::kTempError,
+                  .domain = author,
+                  .detail = fmt::format("the DNS does not say in time what {} asks for", author)};
 }
 
 async::Task<Result<bool>> Evaluation::IsAligned(const Identifier* identifier, std::string author,
