@@ -110,6 +110,8 @@ async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Fin
     findings->Add("dmarc_fail", WeightOf(dmarc.policy) - WeightOf(kOwnDomain, known),
                   fmt::format("nobody vouches for {}, which asks for \"{}\"", dmarc.domain, ToString(dmarc.policy)));
   }
+  // The one that is forged may be among those that nobody has checked.
+  if (dmarc.state == Dmarc::State::kPermError) findings->Add("too_many_authors", 6, dmarc.detail);
   findings->dmarc = std::move(dmarc);
 }
 

@@ -127,6 +127,14 @@ TEST_F(SenderStepsTest, SlowNameServersOfAForgerDoNotHideThatDmarcFails) {
   }
 }
 
+TEST_F(SenderStepsTest, MailWithMoreAuthorsThanDmarcChecksIsSuspect) {
+  const std::string authors = "a@1.test, a@2.test, a@3.test, a@4.test";
+  EXPECT_EQ(Names(Judge("192.0.2.66", "a@y.test", authors)), "");
+  const Judgement judgement = Judge("192.0.2.66", "a@y.test", authors + ", a@5.test");
+  EXPECT_EQ(Names(judgement), "too_many_authors");
+  EXPECT_EQ(judgement.verdict.cls, mail::Class::kSuspect);
+}
+
 TEST_F(SenderStepsTest, ClientsOfOurOwnNetworkAreNotAskedFor) {
   const Judgement judgement = Judge("127.0.0.1", "ann@x.test", "ann@x.test");
   EXPECT_EQ(Names(judgement), "own_domain");

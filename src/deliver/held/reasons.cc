@@ -24,6 +24,7 @@ constexpr PlainWords kPlainWords[] = {
     {"dmarc_fail", "Nobody vouches that it is from whom it says."},
     {"spf_", "It does not come from a server of its sender."},
     {"several_from", "It names several authors."},
+    {"too_many_authors", "It names several authors."},
     {"no_from", "It does not say who wrote it."},
     {"no_date", "It lacks what every mail program writes."},
     {"no_message_id", "It lacks what every mail program writes."},
