@@ -68,6 +68,9 @@ std::vector<std::string_view> HeaderStep::LookAtFields(const Mail& mail, Finding
     has_date = has_date || mail::EqualsIgnoreCase(field->name, "Date");
     has_message_id = has_message_id || mail::EqualsIgnoreCase(field->name, "Message-ID");
   }
+  // Whatever stands behind, another From field or the text, no step sees.
+  const bool is_cut = reader.position() == mail.text.size() && mail.size_bytes > mail.text.size();
+  if (is_cut) findings->Add("header_too_long", 6);
   // RFC 5322 §3.6: Date and From have to be there, and one of each.
   if (!has_date) findings->Add("no_date", 1);
   if (authors.empty()) findings->Add("no_from", 1.5);

@@ -135,6 +135,16 @@ TEST_F(SenderStepsTest, MailWithMoreAuthorsThanDmarcChecksIsSuspect) {
   EXPECT_EQ(judgement.verdict.cls, mail::Class::kSuspect);
 }
 
+TEST_F(SenderStepsTest, MailWhoseHeaderGoesOnBehindWhatIsLookedAtIsSuspect) {
+  std::string padding;
+  while (padding.size() < Mail::kTextBytesMax) padding += "\r\nX-Padding: " + std::string(60, 'x');
+  const Judgement judgement = Judge("192.0.2.66", "a@y.test", "a@y.test" + padding + "\r\nFrom: ann@x.test");
+  EXPECT_THAT(Names(judgement), HasSubstr("header_too_long"));
+  EXPECT_EQ(judgement.verdict.cls, mail::Class::kSuspect);
+  EXPECT_THAT(Names(Judge("192.0.2.66", "a@y.test", "a@y.test\r\n" + padding)), Not(HasSubstr("header_too_long")))
+      << "the same as its body";
+}
+
 TEST_F(SenderStepsTest, ClientsOfOurOwnNetworkAreNotAskedFor) {
   const Judgement judgement = Judge("127.0.0.1", "ann@x.test", "ann@x.test");
   EXPECT_EQ(Names(judgement), "own_domain");

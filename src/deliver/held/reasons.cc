@@ -25,6 +25,7 @@ constexpr PlainWords kPlainWords[] = {
     {"spf_", "It does not come from a server of its sender."},
     {"several_from", "It names several authors."},
     {"too_many_authors", "It names several authors."},
+    {"header_too_long", "It hides who wrote it and what it says."},
     {"no_from", "It does not say who wrote it."},
     {"no_date", "It lacks what every mail program writes."},
     {"no_message_id", "It lacks what every mail program writes."},
