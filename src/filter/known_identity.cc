@@ -62,8 +62,9 @@ Identity AuthorOf(const Mail& mail) {
 Identity EnvelopeSenderOf(const Mail& mail) {
   Identity sender{.address = CanonicalAddress(mail.sender)};
   const std::optional<Spf>& spf = mail.known.spf;
+  // No signature covers the envelope: who has a signed mail of the domain may send it on with any sender.
   const bool lets_send = spf && spf->state == Spf::State::kPass && !spf->is_of_helo && spf->domain == sender.domain();
-  sender.is_proven = !sender.address.empty() && (lets_send || IsProven(sender.domain(), mail.known));
+  sender.is_proven = !sender.address.empty() && lets_send;
   return sender;
 }
 

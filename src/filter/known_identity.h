@@ -10,7 +10,7 @@ namespace filter {
 
 struct Identity {
   std::string address{};   // As mail::Address::CanonicalKey(); empty: there is none, or there are several.
-  bool is_proven = false;  // SPF or a signature vouches for its domain.
+  bool is_proven = false;  // SPF vouches for its domain, or a signature for an author's.
 
   std::string_view domain() const { return std::string_view(address).substr(address.rfind('@') + 1); }
 };

@@ -103,6 +103,19 @@ TEST_F(KnownSendersTest, AGoodSenderCountsOnlyIfItIsProven) {
   EXPECT_EQ(forged.reasons.front().weight, 0);
 }
 
+// Anybody at her provider gets its signature, and sends the mail on with any envelope.
+TEST_F(KnownSendersTest, NoSignatureProvesTheEnvelopeSender) {
+  List("", "ann@remote.test", Opinion::kGood);
+  Mail mail = MailOf("From: spammer@remote.test\r\n\r\n");
+  mail.known.signatures =
+      sender::MailSignatures{.dkim = {{.state = sender::DkimResult::State::kPass, .domain = "remote.test"}}};
+  EXPECT_EQ(NamesFor(mail), "good_sender_unproven");
+  mail.known.dmarc = sender::Dmarc{.state = sender::Dmarc::State::kPass, .domain = "remote.test"};
+  EXPECT_EQ(NamesFor(mail), "good_sender_unproven");
+  mail.known.spf = sender::Spf{.state = sender::Spf::State::kPass, .domain = "remote.test"};
+  EXPECT_EQ(NamesFor(mail), "good_sender");
+}
+
 TEST_F(KnownSendersTest, ABadSenderGoesToJunkWhateverSpeaksForIt) {
   List(kAlice, "ann@remote.test", Opinion::kBad);
   const Findings findings = FindingsFor(MailOfAnn());
