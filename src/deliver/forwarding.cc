@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "filter/sender/srs.h"
+#include "mail/ascii.h"
 #include "mail/delivery_status.h"
 
 namespace deliver {
@@ -33,11 +35,31 @@ std::string DomainOf(std::string_view address) {
   return mail::CanonicalDomain(address.substr(at + 1), mail::kStoredAddress).value_or("");
 }
 
+// Empty: it has no other name.
+std::string OriginalOf(const mail::Recipient& recipient) {
+  return mail::FromXtext(recipient.original.substr(recipient.original.find(';') + 1));
+}
+
 // What the client, or one before it, has called the recipient: the address that led to it is among these.
 std::vector<std::string> NamesOf(const mail::Envelope& envelope, const mail::Recipient& recipient) {
-  std::vector<std::string> names = {mail::FromXtext(recipient.original.substr(recipient.original.find(';') + 1))};
+  std::vector<std::string> names = {OriginalOf(recipient)};
   names.insert(names.end(), envelope.aliases.begin(), envelope.aliases.end());
   return names;
+}
+
+// False only if the tables tell that the alias leads to none of the claim's recipients, and to which others of the
+// mail.
+bool MayLeadTo(const routing::AddressBook& book, const std::string& alias, const queue::Claim& claim) {
+  const auto address = mail::Address::Parse(alias, mail::kStoredAddress);
+  if (!address) return true;
+  const routing::Expansion expansion = book.Resolve(*address);
+  if (expansion.outcome == routing::Outcome::kNotOurs) return false;
+  std::set<std::string> targets;
+  for (const routing::Destination& destination : expansion.destinations) targets.insert(destination.address.ToString());
+  const auto is_target = [&targets](const mail::Recipient& recipient) { return targets.contains(recipient.address); };
+  const std::vector<mail::Recipient>& all = claim.envelope.recipients;
+  return std::ranges::any_of(claim.recipients, [&](std::uint32_t index) { return is_target(all[index]); }) ||
+         std::ranges::none_of(all, is_target);
 }
 
 }  // namespace
@@ -101,6 +123,19 @@ std::string Forwarding::SenderFor(const queue::Claim& claim, const std::string& 
   auto rewritten =
       filter::sender::RewriteSender({.domain = forwarder, .keys = secrets_}, claim.envelope.sender, claim.queued_at);
   return rewritten.value_or(claim.envelope.sender);
+}
+
+// An alias that keeps a copy for itself ("ann: ann, ben@far.test") stands only in the recipient. That alone will not
+// do: a client may say any ORCPT.
+bool Forwarding::MayBeLedAway(const queue::Claim& claim) const {
+  const auto has_other_name = [&claim](std::uint32_t index) {
+    const mail::Recipient& recipient = claim.envelope.recipients[index];
+    const std::string original = OriginalOf(recipient);
+    return !original.empty() && !mail::EqualsIgnoreCase(original, recipient.address);
+  };
+  const auto may_lead_there = [&](const std::string& alias) { return MayLeadTo(*world_.tables(), alias, claim); };
+  return std::ranges::any_of(claim.recipients, has_other_name) ||
+         std::ranges::any_of(claim.envelope.aliases, may_lead_there);
 }
 
 std::string Forwarding::SealingDomain(const queue::Claim& claim) const {

@@ -66,6 +66,8 @@ class Forwarding {
   // How the recipients of a claim leave: mostly all together, with the sender that the mail came with. `claim` outlives
   // the task.
   async::Task<std::vector<Departure>> DeparturesOf(const queue::Claim* claim);
+  // False: the client has named each recipient of the claim itself, whatever aliases the mail's other recipients have.
+  bool MayBeLedAway(const queue::Claim& claim) const;
   // The domain that answers for the mail as its forwarder; empty: it is not forwarded, or not to be sealed.
   std::string SealingDomain(const queue::Claim& claim) const;
   void CountSealed() const { world_.metrics.sealed->Add(); }

@@ -9,8 +9,6 @@
 #include "filter/sender/arc_chain.h"
 #include "mail/address.h"
 #include "mail/address_list.h"
-#include "mail/ascii.h"
-#include "mail/delivery_status.h"
 #include "mail/header.h"
 #include "mail/submitted_field.h"
 
@@ -23,18 +21,6 @@ namespace {
 // A mail with a longer header goes unsigned.
 constexpr std::size_t kHeaderBytesMax = 512u << 10;
 constexpr std::string_view kHeaderEnd = "\r\n\r\n";
-
-// It came from a server that may relay, to an address of ours that leads elsewhere. That server may be a filter, which
-// hands on what strangers have sent.
-bool MayBeForwarded(const mail::Envelope& envelope) {
-  // An alias that keeps a copy for itself ("ann: ann, ben@far.test") stands only there.
-  const auto has_other_name = [](const mail::Recipient& recipient) {
-    const std::string original = mail::FromXtext(recipient.original.substr(recipient.original.find(';') + 1));
-    return !original.empty() && !mail::EqualsIgnoreCase(original, recipient.address);
-  };
-  return envelope.auth_account.empty() && !envelope.client_ip.empty() &&
-         (!envelope.aliases.empty() || std::ranges::any_of(envelope.recipients, has_other_name));
-}
 
 // A mail as its signature sees it: the header whole, the body in pieces.
 struct LeavingHeader {
@@ -90,9 +76,11 @@ class MailSigner::Making {
 
 async::Task<Result<std::string>> MailSigner::Sign(const queue::Claim* claim, smtp::LeavingMail* mail) {
   if (world_.keys->is_empty()) co_return std::string();
-  const std::string forwarder = world_.forwarding == nullptr ? "" : world_.forwarding->SealingDomain(*claim);
+  const std::string forwarder = world_.forwarding->SealingDomain(*claim);
   if (forwarder.empty() && !IsOurs(claim->envelope)) co_return std::string();
-  const std::string name = claim->id.ToString() + (mail->is_converted() ? "/7bit" : "") + forwarder;
+  const Way way{.forwarder = forwarder, .may_be_forwarded = MayBeForwarded(*claim)};
+  const std::string name =
+      claim->id.ToString() + (mail->is_converted() ? "/7bit" : "") + (way.may_be_forwarded ? "/on/" : "/") + forwarder;
   for (;;) {
     const std::shared_ptr<Signature>* const found = signatures_.Find(name);
     if (found == nullptr) break;
@@ -101,7 +89,7 @@ async::Task<Result<std::string>> MailSigner::Sign(const queue::Claim* claim, smt
     co_await signature->made->Wait();
   }
   Making making(this, name);
-  ASSIGN_OR_CO_RETURN(std::string fields, co_await Make(&claim->envelope, forwarder, mail));
+  ASSIGN_OR_CO_RETURN(std::string fields, co_await Make(&claim->envelope, way, mail));
   if (fields.starts_with(filter::sender::kArcSeal)) {
     world_.forwarding->CountSealed();
   } else if (!fields.empty()) {
@@ -115,11 +103,18 @@ bool MailSigner::IsOurs(const mail::Envelope& envelope) const {
   return !envelope.auth_account.empty() || envelope.client_ip.empty() || world_.is_trusted(envelope.client_ip);
 }
 
-async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope, std::string forwarder,
+// A server that may relay may be a filter, which hands on what strangers have sent to an address of ours.
+bool MailSigner::MayBeForwarded(const queue::Claim& claim) const {
+  const mail::Envelope& envelope = claim.envelope;
+  if (!envelope.auth_account.empty() || envelope.client_ip.empty()) return false;
+  return world_.forwarding->MayBeLedAway(claim);
+}
+
+async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope, Way way,
                                                   smtp::LeavingMail* mail) const {
   ASSIGN_OR_CO_RETURN(LeavingHeader read, co_await ReadHeader(mail));
   const bool is_whole = read.header.ends_with(kHeaderEnd);
-  const Pen pen = is_whole ? PenFor(*envelope, forwarder, read.header) : nullptr;
+  const Pen pen = is_whole ? PenFor(*envelope, way, read.header) : nullptr;
   if (!pen) co_return std::string();
   filter::sender::SignedBody body;
   async::Turn turn;
@@ -133,11 +128,10 @@ async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope
                                          now = world_.clock->WallNow()] { return pen(header, digest, now); });
 }
 
-MailSigner::Pen MailSigner::PenFor(const mail::Envelope& envelope, const std::string& forwarder,
-                                   const std::string& header) const {
-  const bool begins_here = IsOurs(envelope) && (!MayBeForwarded(envelope) || mail::BeginsHere(header));
+MailSigner::Pen MailSigner::PenFor(const mail::Envelope& envelope, const Way& way, const std::string& header) const {
+  const bool begins_here = IsOurs(envelope) && (!way.may_be_forwarded || mail::BeginsHere(header));
   if (begins_here) return PenOfSigners(header);
-  return forwarder.empty() ? nullptr : PenOfSealer(forwarder, envelope.fields);
+  return way.forwarder.empty() ? nullptr : PenOfSealer(way.forwarder, envelope.fields);
 }
 
 MailSigner::Pen MailSigner::PenOfSigners(const std::string& header) const {

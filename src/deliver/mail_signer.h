@@ -27,8 +27,8 @@ namespace deliver {
 // also not by way of a filter in front of us and an alias. What an address of ours leads to another server is sealed
 // instead: that says what we found in it (arc_statement.h).
 //
-// Each mail is signed once for all its recipients and attempts, as long as it is remembered, and once more for servers
-// that get it converted.
+// Each mail is signed once for all recipients that it comes to in the same way and for all attempts, as long as it is
+// remembered, and once more for servers that get it converted.
 //
 // Thread: the queue's shard. Borrows the world. Memory: 1 KiB for each mail that is remembered, and the header of the
 // mail at work.
@@ -41,7 +41,7 @@ class MailSigner {
     async::WorkerPool* worker = nullptr;                    // An RSA signature takes a millisecond.
     std::function<bool(const std::string& ip)> is_trusted;  // See AddressBook::IsTrusted.
     base::Counter* signed_mails;
-    const Forwarding* forwarding = nullptr;  // Null: what goes on to others gets no seal.
+    const Forwarding* forwarding = nullptr;
   };
   explicit MailSigner(World world) : world_(std::move(world)) {}
 
@@ -59,14 +59,18 @@ class MailSigner {
     bool is_made = false;
     std::shared_ptr<async::Notifier> made;
   };
+  // How a mail comes to the recipients of one claim.
+  struct Way {
+    std::string forwarder;  // The domain that seals it; empty: none does.
+    bool may_be_forwarded = false;
+  };
   class Making;
 
   bool IsOurs(const mail::Envelope& envelope) const;
-  // `forwarder`: the domain that seals it; empty: none does.
-  async::Task<base::Result<std::string>> Make(const mail::Envelope* envelope, std::string forwarder,
-                                              smtp::LeavingMail* mail) const;
+  bool MayBeForwarded(const queue::Claim& claim) const;
+  async::Task<base::Result<std::string>> Make(const mail::Envelope* envelope, Way way, smtp::LeavingMail* mail) const;
   // Null: the mail leaves as it is.
-  Pen PenFor(const mail::Envelope& envelope, const std::string& forwarder, const std::string& header) const;
+  Pen PenFor(const mail::Envelope& envelope, const Way& way, const std::string& header) const;
   Pen PenOfSigners(const std::string& header) const;
   Pen PenOfSealer(const std::string& forwarder, const std::string& fields) const;
 

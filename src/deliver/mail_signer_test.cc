@@ -4,6 +4,7 @@
 
 #include "deliver/key_ring_testing.h"
 #include "filter/sender/signature_testing.h"
+#include "routing/testing.h"
 #include "store/testing.h"
 
 namespace deliver {
@@ -70,13 +71,22 @@ class MailSignerTest : public testing::Test {
                  .clock = &node_.clock(),
                  .worker = &worker_,
                  .fresh_resolver = {}}};
-  base::Counter signed_mails_;
+  base::Counter signed_mails_, rewritten_, returned_, refused_, sealed_;
+  const routing::TableFolder folder_;
+  const std::shared_ptr<const routing::AddressBook> book_ = *routing::AddressBook::Load(
+      {.domains = {"example.org"}, .alias_files = {folder_.Write("aliases", "info: ben@other.test\n")}});
+  Forwarding forwarding_{{.executor = node_.executor(),
+                          .store = &node_.store(),
+                          .clock = &node_.clock(),
+                          .tables = [this] { return book_; },
+                          .metrics = {&rewritten_, &returned_, &refused_, &sealed_}}};
   MailSigner signer_{{.executor = node_.executor(),
                       .keys = &ring_,
                       .clock = &node_.clock(),
                       .worker = &worker_,
                       .is_trusted = [](const std::string& ip) { return ip == "127.0.0.1"; },
-                      .signed_mails = &signed_mails_}};
+                      .signed_mails = &signed_mails_,
+                      .forwarding = &forwarding_}};
 };
 
 TEST_F(MailSignerTest, SignsMailThatBeginsHereAndIsFromOneOfOurDomains) {
@@ -122,28 +132,28 @@ TEST_F(MailSignerTest, SignsNothingThatAnotherServerHadAndAnAliasSendsOn) {
   EXPECT_TRUE(Sign(claim, twice_received).empty());
   claim = ClaimOf(4, "127.0.0.1");
   claim.envelope.recipients = {{.address = "who@far.test", .original = "rfc822;ann@example.org"}};
+  claim.recipients = {0};
   EXPECT_TRUE(Sign(claim, twice_received).empty()) << "an alias that keeps a copy for itself";
   claim.envelope.aliases = {"ann@example.org"};
   claim.id.index = replog::Index(3);
   EXPECT_FALSE(Sign(claim, MailFrom("ann@example.org")).empty()) << "a program's mail, to an alias";
 }
 
+TEST_F(MailSignerTest, DecidesByTheRecipientsOfTheClaim) {
+  queue::Claim claim = ClaimOf(1, "127.0.0.1");
+  claim.envelope.aliases = {"info@example.org"};
+  // The client has said the ORCPT of both.
+  claim.envelope.recipients = {{.address = "ben@other.test", .original = "rfc822;ben@other.test"},
+                               {.address = "who@far.test", .original = "rfc822;who@far.test"}};
+  const std::string twice_received = "Received: from inner by us\r\n" + MailFrom("ann@example.org");
+  for (const std::uint32_t recipient : {0, 1, 0}) {
+    claim.recipients = {recipient};
+    EXPECT_EQ(!Sign(claim, twice_received).empty(), recipient == 1);
+  }
+}
+
 // What the filter found when the mail came is told to the next server, in the name of the address that led there.
 TEST_F(MailSignerTest, SealsMailOfOthersThatAnAddressOfOursSendsOn) {
-  const auto book = *routing::AddressBook::Load({.domains = {"example.org"}});
-  base::Counter rewritten, returned, refused, sealed;
-  Forwarding forwarding({.executor = node_.executor(),
-                         .store = &node_.store(),
-                         .clock = &node_.clock(),
-                         .tables = [book] { return book; },
-                         .metrics = {&rewritten, &returned, &refused, &sealed}});
-  MailSigner signer({.executor = node_.executor(),
-                     .keys = &ring_,
-                     .clock = &node_.clock(),
-                     .worker = &worker_,
-                     .is_trusted = [](const std::string&) { return false; },
-                     .signed_mails = &signed_mails_,
-                     .forwarding = &forwarding});
   queue::Claim claim = ClaimOf(1, "192.0.2.1");
   claim.envelope.recipients = {{.address = "who@far.test"}};
   claim.envelope.aliases = {"info@example.org"};
@@ -151,7 +161,7 @@ TEST_F(MailSignerTest, SealsMailOfOthersThatAnAddressOfOursSendsOn) {
   const std::string text = MailFrom("ann@example.net");
   const auto seal = [&] {
     CutMail mail(claim.envelope.fields + text);
-    return node_.Do(signer.Sign(&claim, &mail));
+    return node_.Do(signer_.Sign(&claim, &mail));
   };
   EXPECT_EQ(seal(), "") << "nobody has looked at it";
   claim.id.index = replog::Index(2);
@@ -163,7 +173,7 @@ TEST_F(MailSignerTest, SealsMailOfOthersThatAnAddressOfOursSendsOn) {
   ASSERT_EQ(chain.sets.size(), 1u);
   EXPECT_EQ(chain.sets[0].domain, "example.org");
   EXPECT_EQ(chain.sets[0].results, "mx.example.org; spf=pass smtp.mailfrom=ann@example.net");
-  EXPECT_EQ(sealed.value(), 1u);
+  EXPECT_EQ(sealed_.value(), 1u);
   EXPECT_EQ(signed_mails_.value(), 0u);
 }
 

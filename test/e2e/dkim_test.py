@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import smtplib
 import subprocess
 import tempfile
 import unittest
@@ -70,6 +71,29 @@ class DkimTest(unittest.TestCase):
         self.node.start()
         self.assertEqual(self.signers(), [second["selector"]])
         self.assertEqual(self.dkim("remove", "example.test", second["selector"], "--yes")[0]["selector"], second["selector"])
+
+    def start_with_inner_server(self, top=""):
+        """This machine may relay, and info leads elsewhere."""
+        aliases = os.path.join(self.node.folder, "virtual")
+        with open(aliases, "w") as file:
+            file.write("info@example.test ann@other.test\n")
+        self.node.change_config("dns.servers", f"{top}\ndns.servers")
+        self.node.change_config("[mail]", f'[mail]\ntrusted_networks = ["127.0.0.1"]\nvirtual_files = ["{aliases}"]')
+        self.node.change_config('routes = ["*', f'routes = ["other.test smtp:localhost:{self.remote.port}", "*')
+        self.node.start()
+        self.publish(*self.dkim("add", "example.test", "--selector", "one"))
+        self.dkim("check")
+
+    def hand_on(self, *recipients):
+        """Whether each recipient gets a mail with our signature that another server had before."""
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], "inner.example.test") as smtp:
+            smtp.sendmail("alice@example.test", recipients, "Received: from pc by inner; now\r\n" + TEXT.format("handed on"))
+        wait_until(lambda: len(self.remote.mails) == len(recipients), "the mails")
+        return {mail.recipients[0]: bool(signatures(mail.text, self.records)) for mail in self.remote.mails}
+
+    def test_mail_of_an_inner_server_is_signed_for_whom_no_alias_leads_to(self):
+        self.start_with_inner_server()
+        self.assertEqual(self.hand_on("info@example.test", "who@far.test"), {"ann@other.test": False, "who@far.test": True})
 
     def test_both_types_sign_and_are_there_after_a_backup_and_a_restore(self):
         self.node.start()
