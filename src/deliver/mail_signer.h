@@ -38,8 +38,9 @@ class MailSigner {
     async::Executor executor;
     const KeyRing* keys = nullptr;
     const base::Clock* clock = nullptr;
-    async::WorkerPool* worker = nullptr;                    // An RSA signature takes a millisecond.
-    std::function<bool(const std::string& ip)> is_trusted;  // See AddressBook::IsTrusted.
+    async::WorkerPool* worker = nullptr;  // An RSA signature takes a millisecond.
+    // It may relay without a login, and is not known to hand on what strangers have sent.
+    std::function<bool(const std::string& ip)> is_trusted;
     base::Counter* signed_mails;
     const Forwarding* forwarding = nullptr;
   };

@@ -43,6 +43,12 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
   return rules;
 }
 
+routing::Networks NetworksOf(const std::vector<std::string>& texts) {
+  routing::Networks networks;
+  for (const std::string& text : texts) base::Ignore(networks.Add(text));  // Checked before.
+  return networks;
+}
+
 FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
   return {.classifier = parts->classifier, .own_rules = parts->filter_rules};
 }
@@ -89,9 +95,7 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
                       .puts_off = puts_off,
                       .enforces_dmarc = enforces_dmarc};
   if (!relays_in_front.empty()) {
-    routing::Networks relays;
-    for (const std::string& network : relays_in_front) base::Ignore(relays.Add(network));  // Checked before.
-    rules.is_in_front = [relays](const std::string& ip) { return relays.Contains(ip); };
+    rules.is_in_front = [relays = NetworksOf(relays_in_front)](const std::string& ip) { return relays.Contains(ip); };
   }
   rules.steps.push_back(std::make_shared<filter::HeaderStep>(
       filter::HeaderStep::Options{.hostname = hostname, .domains = {domains.begin(), domains.end()}}));
@@ -112,6 +116,10 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
   }
   std::erase_if(rules.steps, [this](const auto& step) { return std::ranges::count(steps_off, step->name()) > 0; });
   return rules;
+}
+
+bool IsInFront(const NodeConfig& config, const std::string& ip) {
+  return NetworksOf(config.filter_relays_in_front).Contains(ip);
 }
 
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id) {

@@ -41,6 +41,9 @@ struct FilterKeys {
 };
 FilterKeys FilterKeysOf(const NodeConfig& config);
 
+// Whether a server that hands on what strangers have sent has the address.
+bool IsInFront(const NodeConfig& config, const std::string& ip);
+
 // What an operator releases was good mail: the classifier learns that.
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id);
 

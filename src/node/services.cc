@@ -369,7 +369,10 @@ void MakeSigner(Node::Parts* parts) {
       .keys = parts->signing_keys.get(),
       .clock = parts->world.clock,
       .worker = &parts->signing_worker,
-      .is_trusted = [parts](const std::string& ip) { return parts->smtp_services.addresses->IsTrusted(ip); },
+      .is_trusted =
+          [parts](const std::string& ip) {
+            return parts->smtp_services.addresses->IsTrusted(ip) && !IsInFront(parts->config, ip);
+          },
       .signed_mails = &parts->metrics.AddCounter("posthorn_dkim_signed_mails",
                                                  "Mails that got a signature of ours on their way out."),
       .forwarding = parts->forwarding.get()});

@@ -95,6 +95,10 @@ class DkimTest(unittest.TestCase):
         self.start_with_inner_server()
         self.assertEqual(self.hand_on("info@example.test", "who@far.test"), {"ann@other.test": False, "who@far.test": True})
 
+    def test_nothing_is_signed_that_a_server_in_front_hands_on(self):
+        self.start_with_inner_server('filter.relays_in_front = ["127.0.0.1"]')
+        self.assertEqual(self.hand_on("who@far.test"), {"who@far.test": False})
+
     def test_both_types_sign_and_are_there_after_a_backup_and_a_restore(self):
         self.node.start()
         for key in self.dkim("add", "example.test", "--ed25519", "--now"):
