@@ -24,8 +24,9 @@ constexpr std::string_view kHeaderEnd = "\r\n\r\n";
 
 // A mail as its signature sees it: the header whole, the body in pieces.
 struct LeavingHeader {
-  std::string header;      // With its empty line.
+  std::string header;      // With its empty line, if the mail has one.
   std::string body_begin;  // What was read behind it.
+  bool is_too_long = false;
 };
 
 async::Task<Result<LeavingHeader>> ReadHeader(smtp::LeavingMail* mail) {
@@ -40,7 +41,8 @@ async::Task<Result<LeavingHeader>> ReadHeader(smtp::LeavingMail* mail) {
       read.header.resize(end + kHeaderEnd.size());
       co_return read;
     }
-    if (piece.empty() || read.header.size() > kHeaderBytesMax) co_return read;
+    read.is_too_long = read.header.size() > kHeaderBytesMax;
+    if (piece.empty() || read.is_too_long) co_return read;
   }
 }
 
@@ -113,8 +115,7 @@ bool MailSigner::MayBeForwarded(const queue::Claim& claim) const {
 async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope, Way way,
                                                   smtp::LeavingMail* mail) const {
   ASSIGN_OR_CO_RETURN(LeavingHeader read, co_await ReadHeader(mail));
-  const bool is_whole = read.header.ends_with(kHeaderEnd);
-  const Pen pen = is_whole ? PenFor(*envelope, way, read.header) : nullptr;
+  const Pen pen = read.is_too_long ? nullptr : PenFor(*envelope, way, read.header);
   if (!pen) co_return std::string();
   filter::sender::SignedBody body;
   async::Turn turn;

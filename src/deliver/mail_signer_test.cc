@@ -122,6 +122,13 @@ TEST_F(MailSignerTest, SignsMailThatBeginsHereAndIsFromOneOfOurDomains) {
   EXPECT_EQ(signed_mails_.value(), count);
 }
 
+TEST_F(MailSignerTest, SignsAMailThatIsAllHeader) {
+  const std::string mail = "From: ann@example.org\r\nSubject: nothing more\r\n";
+  const auto results = Verify(Sign(ClaimOf(1, ""), mail) + mail);
+  ASSERT_EQ(results.size(), 1u);
+  EXPECT_EQ(results[0].state, DkimState::kPass) << results[0].detail;
+}
+
 // "A filter in front" sends all mail from an address that may relay.
 TEST_F(MailSignerTest, SignsNothingThatAnotherServerHadAndAnAliasSendsOn) {
   queue::Claim claim = ClaimOf(1, "127.0.0.1");
