@@ -22,8 +22,10 @@ std::uint8_t NotifyOf(const queue::Claim& claim, std::uint32_t recipient) {
   return claim.envelope.recipients[recipient].notify;
 }
 
-// Its sender is most often somebody who never sent it: to answer would make us the spammer.
+// Its sender is most often somebody who never sent it: to answer would make us the spammer. Who has logged in is
+// known to have sent it.
 bool IsSenderDoubtful(const queue::Claim& claim) {
+  if (!claim.envelope.auth_account.empty()) return false;
   return claim.cls == mail::Class::kSuspect || claim.cls == mail::Class::kHeld;
 }
 

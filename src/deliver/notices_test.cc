@@ -336,6 +336,16 @@ TEST_F(NoticesTest, MailOfDoubtfulSendersIsHeldInsteadOfBounced) {
   }
 }
 
+TEST_F(NoticesTest, AUserHearsWhatBecameOfHisMailThatWasHeld) {
+  mail::Envelope envelope = queue::EnvelopeTo({"a@x.test"}, mail::Class::kHeld);
+  envelope.auth_account = "sender@example.test";
+  const queue::QueueId id = Add(envelope);
+  ASSERT_TRUE(Run(queue().Release(id)).has_value());
+  Record(Take(), {Rejected(0)});
+  ASSERT_FALSE(queue().Show(id).has_value());
+  EXPECT_THAT(TextOf(Take()), HasSubstr("Action: failed"));
+}
+
 TEST_F(NoticesTest, ADelayIsToldOnceToWhoWantsIt) {
   struct Row {
     std::string_view name;
