@@ -13,6 +13,12 @@ namespace {
 
 constexpr std::uint64_t kPieceBytes = 64u << 10;  // Many mails are judged at once.
 
+// As the client named it.
+std::string_view SenderOf(const mail::Envelope& envelope) {
+  const std::string_view path = mail::Trim(mail::FindHeader(envelope.fields, filter::kJudgedSenderField).value_or(""));
+  return path.size() < 2 ? envelope.sender : path.substr(1, path.size() - 2);
+}
+
 }  // namespace
 
 async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const QueuedJudging* judging,
@@ -21,7 +27,7 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
   filter::Arrival arrival{.client_ip = envelope.client_ip,
                           .helo = envelope.helo,
                           .account = envelope.auth_account,
-                          .sender = envelope.sender,
+                          .sender = SenderOf(envelope),
                           .recipients = {},
                           .cls = mail->cls,
                           .id = envelope.id,

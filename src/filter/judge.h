@@ -15,6 +15,10 @@
 
 namespace filter {
 
+// Of a mail that is stored with another sender than the one that it was judged by: that one, in angle brackets. It
+// stands behind the fields of the verdict.
+inline constexpr std::string_view kJudgedSenderField = "X-Posthorn-Sender";
+
 struct Judgement {
   mail::Verdict verdict;
   std::string fields{};       // Header fields that tell it, with their CRLFs: they are put before the mail.

@@ -3,12 +3,13 @@ releases it, or lets the filter judge it anew."""
 
 import datetime
 import email.policy
+import os
 import re
 import smtplib
 import unittest
 import urllib.request
 
-from filter_test import ALICE, mails, rows, send, spam
+from filter_test import ALICE, GOOD, mails, rows, send, spam
 from posthorn_node import Node, wait_until
 
 BOB = "bob@example.test"
@@ -107,6 +108,19 @@ class HeldMail(unittest.TestCase):
             self.assertIn("1 released to Junk", node.run("filter", "replay").stdout)
             wait_until(lambda: "worst" in mails(node, "Junk"), "what is only suspect is in Junk")
             self.assertEqual(mails(node, "INBOX"), {})
+
+    def test_a_replay_judges_the_sender_and_not_the_owner_of_an_alias(self):
+        node = Node()
+        self.addCleanup(node.__exit__)
+        aliases, rules = (os.path.join(node.folder, name) for name in ("aliases", "rules"))
+        with open(aliases, "w") as file:
+            file.write("team: alice\nowner-team: bob\n")
+        with open(rules, "w") as file:
+            file.write("not_ann 50 sender ^ann@\n")
+        node.change_config("[mail]", f'[filter]\nrules = "{rules}"\n[mail]\nalias_files = ["{aliases}"]')
+        node.start()
+        send(node, GOOD, recipients=("team@example.test",))
+        self.assertEqual([(answer["judged"], answer["held"]) for answer in rows(node, "filter", "replay")], [(1, 1)])
 
 
 if __name__ == "__main__":

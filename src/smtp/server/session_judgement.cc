@@ -1,4 +1,6 @@
 // How soon a mail goes: the judge's answers, and what they change.
+#include <fmt/format.h>
+
 #include "filter/client_address.h"
 #include "filter/verdict_log.h"
 #include "smtp/proto/reply_parser.h"
@@ -74,9 +76,15 @@ async::Task<void> Session::AwaitJudgement(replog::Body* body) {
   BodyBytes bytes(services_->mail, body, body_->trace_bytes());
   if (!judged_) co_await Judge(&bytes);
   if (body_->refusal()) co_return;
+  const std::string sender = transaction_->sender();
   if (const auto applied = co_await Apply(std::move(judged_->changes), body); !applied) {
     body_->Refuse(RefuseFor(applied.error()));
     co_return;
+  }
+  // Who judges it anew would take the owner of its alias for its sender.
+  if (const std::string& fields = transaction_->verdict_fields();
+      !fields.empty() && transaction_->return_path() != sender) {
+    transaction_->set_verdict_fields(fmt::format("{}{}: <{}>\r\n", fields, filter::kJudgedSenderField, sender));
   }
   if (mail::IsParked(judged_->before) || !mail::IsParked(transaction_->cls())) co_return;
   const auto admitted = services_->mail->Admit(mffs::Stream::kParked, body_->received_bytes());
