@@ -10,6 +10,7 @@
 
 #include "async/side_by_side.h"
 #include "base/check.h"
+#include "filter/guests/reasons.h"
 #include "filter/inquiry.h"
 #include "filter/learn_step.h"
 #include "filter/sender/authentication_results.h"
@@ -163,11 +164,21 @@ class RunningInspection final : public Inspection {
     verdict.cls = is_held || is_refused_too_late ? mail::Class::kHeld : ClassOf(verdict, mail.known);
     if (!is_queued_ && !refusal.empty()) judgement->refusal = std::move(refusal);
     judgement->fields = SenderFields(mail, rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from);
+    if (!judgement->changes.removed.empty()) judgement->fields_if_left = FieldsIfLeft(verdict);
     if (is_judged_anew_) return;
     if (world_->senders != nullptr) world_->senders->Learn(mail, verdict, rules_->suspect_from);
     const auto counter = world_->metrics.mails.find(verdict.cls);
     if (counter != world_->metrics.mails.end()) counter->second->Add();
     CountForAuthor(mail, *judgement);
+  }
+  // By this reason it stays held when it is judged anew.
+  std::string FieldsIfLeft(mail::Verdict verdict) const {
+    const mail::Reason reason{.name = std::string(guests::kMilterReason),
+                              .weight = rules_->held_from,
+                              .detail = "it has taken recipients away, and nobody is in their place"};
+    verdict = AddUp(std::move(verdict.reasons), {reason});
+    verdict.cls = mail::Class::kHeld;
+    return SenderFields(inquiry_->mail(), rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from);
   }
   mail::Class ClassOf(const mail::Verdict& verdict, const Findings& known) const {
     const mail::Class cls = rules_->ClassOf(verdict.score);

@@ -24,6 +24,8 @@ struct Judgement {
   std::string fields{};       // Header fields that tell it, with their CRLFs: they are put before the mail.
   std::string refusal{};      // What its client is told, in place of taking the mail; empty: it is taken.
   guests::Changes changes{};  // Of the mail that is stored.
+  // In place of `fields`, should the changes leave the mail to nobody. Empty unless they remove recipients.
+  std::string fields_if_left{};
 };
 
 // One mail that is looked at, from its envelope to its last byte.

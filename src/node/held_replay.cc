@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -14,6 +13,7 @@
 #include "async/notifier.h"
 #include "base/log.h"
 #include "deliver/held/held_mail.h"
+#include "filter/guests/reasons.h"
 #include "mail/verdict_fields.h"
 
 namespace node {
@@ -44,22 +44,13 @@ bool HasWaiting(const QueuedMail& mail) {
   });
 }
 
-// Reasons that other filters gave, which are not asked again (docs/filter.md, "Other filters").
-constexpr std::string_view kOthersReasons[] = {"rspamd", "virus_found", "milter"};
-
-bool IsBlamedByOthers(const mail::Verdict& verdict) {
-  return std::ranges::any_of(verdict.reasons, [](const mail::Reason& reason) {
-    return reason.weight > 0 && std::ranges::find(kOthersReasons, reason.name) != std::end(kOthersReasons);
-  });
-}
-
 // Only what the filter alone has judged when it came. Mail of our own accounts has a verdict only if somebody has to
 // look into it.
 bool IsToBeJudged(const QueuedMail& mail) {
   // What is unjudged gets its verdict anyway.
   if (!mail.envelope.auth_account.empty() || mail.cls == mail::Class::kUnjudged) return false;
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
-  if (!verdict || IsBlamedByOthers(*verdict)) return false;
+  if (!verdict || filter::guests::IsBlamedByGuests(*verdict)) return false;
   return mail.cls == mail::Class::kHeld ? !HeldRecipients(mail).empty() : HasWaiting(mail);
 }
 

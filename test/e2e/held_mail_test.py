@@ -6,6 +6,9 @@ import email.policy
 import os
 import re
 import smtplib
+import socketserver
+import struct
+import threading
 import unittest
 import urllib.request
 
@@ -30,6 +33,15 @@ def write(node, recipient, text="", sender="alice.private@remote.test"):
 
 def part(digest, kind):
     return email.message_from_bytes(digest.as_bytes(), policy=email.policy.default).get_body((kind,)).get_content()
+
+
+class MilterThatRemovesAlice(socketserver.StreamRequestHandler):
+    def handle(self):
+        answers = {b"O": [b"O" + struct.pack(">III", 6, 0x1FF, 0)], b"E": [f"-<{ALICE}>\0".encode(), b"c"], b"D": [], b"A": [], b"Q": []}
+        while size := self.rfile.read(4):
+            command = self.rfile.read(int.from_bytes(size, "big"))[:1]
+            for answer in answers.get(command, [b"c"]):
+                self.wfile.write(struct.pack(">I", len(answer)) + answer)
 
 
 class HeldMail(unittest.TestCase):
@@ -121,6 +133,15 @@ class HeldMail(unittest.TestCase):
         node.start()
         send(node, GOOD, recipients=("team@example.test",))
         self.assertEqual([(answer["judged"], answer["held"]) for answer in rows(node, "filter", "replay")], [(1, 1)])
+
+    def test_a_replay_leaves_what_a_milter_has_taken_all_recipients_from(self):
+        milter = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), MilterThatRemovesAlice))
+        threading.Thread(target=milter.serve_forever).start()
+        self.addCleanup(milter.shutdown)
+        with Node(top=f'filter.milters = ["127.0.0.1:{milter.server_address[1]}"]') as node:
+            held = hold(node, GOOD, recipients=(ALICE,))
+            self.assertEqual(rows(node, "filter", "replay")[0]["judged"], 0)
+            self.assertEqual((held["verdict"]["class"], held["verdict"]["reasons"][0]["name"]), ("held", "milter"))
 
 
 if __name__ == "__main__":

@@ -45,6 +45,7 @@ class Session {
   struct Judged {
     mail::Class before = mail::Class::kNormal;
     filter::guests::Changes changes;
+    std::string fields_if_left;  // As in filter::Judgement.
   };
   // A RCPT whose accounts are being looked up.
   struct PendingRecipient {

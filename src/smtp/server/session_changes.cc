@@ -73,6 +73,7 @@ void Session::RemoveRecipients(const std::vector<std::string>& addresses, bool l
   };
   if (leads_nowhere || std::ranges::all_of(transaction_->recipients(), is_removed)) {
     transaction_->set_cls(mail::Class::kHeld);
+    transaction_->set_verdict_fields(std::move(judged_->fields_if_left));
   } else {
     transaction_->RemoveRecipients(is_removed);
   }

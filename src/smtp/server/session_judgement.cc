@@ -61,7 +61,9 @@ bool Session::RefusesOurFields() const {
 async::Task<void> Session::Judge(filter::guests::MailBytes* bytes) {
   inspection_->ReadFrom(bytes);
   filter::Judgement judgement = co_await inspection_->End();
-  judged_ = {.before = transaction_->cls(), .changes = std::move(judgement.changes)};
+  judged_ = {.before = transaction_->cls(),
+             .changes = std::move(judgement.changes),
+             .fields_if_left = std::move(judgement.fields_if_left)};
   transaction_->set_cls(judgement.verdict.cls);
   transaction_->set_verdict_fields(std::move(judgement.fields));
   filter::LogVerdict(transaction_->id(), judgement.verdict);
