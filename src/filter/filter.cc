@@ -316,6 +316,8 @@ bool Filter::LooksAt(const Arrival& arrival) const {
 // for mail that nobody has looked at.
 bool Filter::IsPutOff(const Arrival& arrival) {
   if (rules_->puts_off == PutsOff::kNone || !arrival.account.empty() || !LooksAt(arrival)) return false;
+  // The queue has the mail as they have changed it, and no signature holds for that.
+  if (!rules_->guests.milters.empty()) return false;
   if (rules_->puts_off == PutsOff::kAll) return true;
   if (!load_.IsBusy() || (world_.has_disk_time && !world_.has_disk_time())) return false;
   if (world_.senders != nullptr && (world_.senders->IsGood(arrival) || world_.senders->IsSuspect(arrival)))

@@ -36,5 +36,18 @@ TEST(OtherFilters, AreAskedAboutMailFromOutsideThatTheyCanReadAndMissedByNobody)
   async::RunTask(context, filter.Stop());
 }
 
+// The queue has the mail as they have changed it, which no signature holds for.
+TEST(OtherFilters, NoMailIsJudgedLaterWhileThereAreMilters) {
+  asio::io_context context{1};
+  const base::SystemClock clock;
+  const guests::Endpoint nowhere{.path = "/nonexistent/socket"};
+  Filter filter({.executor = context.get_executor(), .clock = &clock},
+                {.guests = {.clamd = nowhere}, .puts_off = PutsOff::kAll});
+  EXPECT_EQ(filter.AtEnvelope({.client_ip = "192.0.2.7"}), mail::Class::kUnjudged);
+  filter.SetRules({.guests = {.milters = {nowhere}}, .puts_off = PutsOff::kAll});
+  EXPECT_EQ(filter.AtEnvelope({.client_ip = "192.0.2.7"}), mail::Class::kNormal);
+  async::RunTask(context, filter.Stop());
+}
+
 }  // namespace
 }  // namespace filter
