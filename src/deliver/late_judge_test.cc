@@ -10,6 +10,7 @@
 
 #include "async/notifier.h"
 #include "deliver/dispatcher.h"
+#include "filter/filter.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
 
@@ -140,6 +141,33 @@ TEST_F(LateJudgeTest, KnowsWhatOtherFiltersHaveFoundBefore) {
   Add("normal", {"a@x.test"}, "X-Posthorn-Verdict: unjudged; score 3.0; rspamd 3.0\r\n");
   RunUntilEmpty();
   EXPECT_EQ(judge_.found, "rspamd");
+}
+
+// A signature that has expired since was good then.
+TEST_F(LateJudgeTest, StepsSeeAQueuedMailWithTheTimeAtWhichItCame) {
+  class TimeStep final : public filter::Step {
+   public:
+    explicit TimeStep(base::WallTime* seen) : seen_(seen) {}
+    std::string_view name() const override { return "dkim"; }
+    Phase phase() const override { return Phase::kContent; }
+    async::Task<void> Look(const filter::Mail* mail, net::Resolver*, filter::Findings*) const override {
+      *seen_ = mail->received;
+      co_return;
+    }
+
+   private:
+    base::WallTime* seen_;
+  };
+  base::WallTime seen;
+  filter::Filter filter({.executor = rig_.context.get_executor(), .clock = &clock_},
+                        {.steps = {std::make_shared<TimeStep>(&seen)}});
+  const QueuedJudging judging{.queue = rig_.queue.get(), .judge = &filter, .account_of = {}};
+  queue::QueuedMail mail;
+  mail.envelope.received = clock_.WallNow();
+  clock_.Advance(std::chrono::hours(100));
+  ASSERT_TRUE(async::RunTask(rig_.context, JudgeQueued(&judging, &mail)).has_value());
+  EXPECT_EQ(seen, mail.envelope.received);
+  async::RunTask(rig_.context, filter.Stop());
 }
 
 TEST_F(LateJudgeTest, MailGoesAsItIsWhenTheFilterIsOffMeanwhile) {

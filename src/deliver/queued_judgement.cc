@@ -31,7 +31,8 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
                           .recipients = {},
                           .cls = mail->cls,
                           .id = envelope.id,
-                          .is_queued = true};
+                          .is_queued = true,
+                          .received = envelope.received};
   std::vector<std::string> accounts;
   accounts.reserve(envelope.recipients.size());
   for (const mail::Recipient& recipient : envelope.recipients) {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.h"
 #include "mail/class.h"
 #include "mail/verdict.h"
 
@@ -24,6 +25,7 @@ struct Arrival {
   const std::vector<mail::Reason>* found = nullptr;  // What was found in it before that; null: nothing.
   bool is_trial = false;  // Somebody only wants to know its verdict: nothing is learned from it.
   bool may_ask_dns = true;
+  base::WallTime received{};  // Of a mail in the queue; else it comes now.
 };
 
 }  // namespace filter

@@ -26,7 +26,7 @@ Mail MailOf(const Arrival& arrival, base::WallTime now) {
           .sender = std::string(arrival.sender),
           .recipients = {arrival.recipients.begin(), arrival.recipients.end()},
           .accounts = {arrival.accounts.begin(), arrival.accounts.end()},
-          .received = now};
+          .received = arrival.is_queued ? arrival.received : now};
 }
 
 // Authentication-Results, with what was asked and answered; empty: nothing was.
