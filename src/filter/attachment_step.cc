@@ -73,7 +73,10 @@ void LookAtPart(const mail::MimePart& part, std::string_view text, Worst* worst)
 async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
   if (IsPlainText(mail->header())) co_return;
   Worst worst;
-  LookAtPart(mail::ScanMime(mail->text, {.depth_max = 10, .parts_max = 100}), mail->text, &worst);
+  const std::string& later = mail->later_parts.text();
+  const std::string joined = later.empty() ? std::string() : mail->text + later;
+  const std::string_view text = later.empty() ? mail->text : joined;
+  LookAtPart(mail::ScanMime(text, {.depth_max = 10, .parts_max = 100}), text, &worst);
   // One is enough.
   if (worst.kind.points > 0) {
     findings->Add(worst.kind.reason, worst.kind.points, fmt::format("\"{}\" {}", worst.file, worst.kind.what));

@@ -7,7 +7,7 @@
 
 namespace filter {
 
-// Looks at what of the mail is in Mail::text: of a large mail the first attachments.
+// Looks at what of the mail is in Mail::text, and at how its later parts begin.
 class AttachmentStep final : public Step {
  public:
   std::string_view name() const override { return "attachment"; }

@@ -78,6 +78,7 @@ class RunningInspection final : public Inspection {
     mail.size_bytes += bytes.size();
     const std::size_t before = mail.text.size();
     mail.text.append(bytes.substr(0, Mail::kTextBytesMax - before));
+    if (mail.size_bytes > mail.text.size()) mail.later_parts.Add(bytes.substr(mail.text.size() - before));
     if (mail.header_bytes == 0) {
       mail.header_bytes = EndOfHeader(mail.text, before);
       if (mail.header_bytes == 0) return;

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "filter/attachment_step.h"
 #include "filter/forged_fields.h"
 #include "filter/saved_mail.h"
 #include "filter/testing.h"
@@ -258,6 +259,28 @@ TEST_F(FilterTest, KeepsOnlyTheBeginOfALargeMail) {
   };
   rules_.steps.push_back(std::make_shared<SizeStep>());
   EXPECT_EQ(Judge(std::string(100'000, 'x')).verdict.reasons.front().detail, "65536 of 100000");
+}
+
+TEST_F(FilterTest, SeesAProgramBehindLargePictures) {
+  rules_.steps = {std::make_shared<AttachmentStep>()};
+  const auto mail_with = [](std::size_t pictures, std::size_t lines, std::string_view last) {
+    std::string text = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
+    const std::string part = "--b\r\nContent-Type: image/png; name=a.png\r\nContent-Transfer-Encoding: base64\r\n\r\n";
+    for (std::size_t i = 0; i < pictures; ++i) {
+      text += part;
+      for (std::size_t line = 0; line < lines; ++line) text += std::string(60, 'A') + "\r\n";
+    }
+    return text + part + std::string(last) + std::string(96, 'A') + "\r\n--b--\r\n";
+  };
+  constexpr std::string_view kProgram = "TVqQ";  // "MZ".
+  EXPECT_THAT(NamesOf(Judge(mail_with(1, 2000, "AAAA"))), ElementsAre());
+  // Its part begins before, at and behind the end of the text, and where the first piece that is kept of the rest ends.
+  for (const std::size_t lines : {1053, 1054, 1055, 1056, 1120, 1121, 1122, 2000}) {
+    EXPECT_THAT(NamesOf(Judge(mail_with(1, lines, kProgram))), ElementsAre("program_attached")) << lines;
+  }
+  const auto at_once = filter_->Inspect({.client_ip = "192.0.2.7"});
+  at_once->Add(mail_with(20, 2000, kProgram));
+  EXPECT_THAT(NamesOf(async::RunTask(context_, at_once->End())), ElementsAre("program_attached"));
 }
 
 TEST(ForgedFields, AreThoseThatReadersWouldTakeForOurs) {

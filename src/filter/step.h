@@ -14,6 +14,7 @@
 
 #include "async/asio.h"
 #include "base/clock.h"
+#include "filter/later_parts.h"
 #include "filter/sender/dkim_verifier.h"
 #include "filter/sender/dmarc_result.h"
 #include "filter/sender/spf_result.h"
@@ -64,6 +65,7 @@ struct Mail {
 
   // From here on nothing is there yet at Phase::kEnvelope.
   std::string text{};            // The first kTextBytesMax of the mail: its header, and as much of its body.
+  LaterParts later_parts{};      // Of what follows `text`.
   std::size_t header_bytes = 0;  // Of `text`, with the empty line.
   std::uint64_t size_bytes = 0;  // Of the whole mail.
   Findings known{};              // What the steps of earlier phases have found out.
