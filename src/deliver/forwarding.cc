@@ -11,9 +11,12 @@
 #include "base/base64.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "filter/sender/authentication_results.h"
+#include "filter/sender/dns_name.h"
 #include "filter/sender/srs.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
+#include "mail/header.h"
 
 namespace deliver {
 
@@ -47,6 +50,19 @@ std::vector<std::string> NamesOf(const mail::Envelope& envelope, const mail::Rec
   return names;
 }
 
+// The author's domain, if our filter has found that nobody vouches for it (DMARC); else empty.
+std::string ForgedDomainOf(const mail::Envelope& envelope) {
+  using Results = filter::sender::AuthenticationResults;
+  if (!envelope.fields.contains("dmarc=fail")) return {};  // Most mail is spared the rest.
+  const auto results =
+      filter::sender::ParseResults(mail::FindHeader(envelope.fields, "Authentication-Results").value_or(""));
+  if (!results) return {};
+  const auto dmarc = std::ranges::find(results->entries, "dmarc", &Results::Entry::method);
+  if (dmarc == results->entries.end() || dmarc->result != "fail") return {};
+  const auto from = std::ranges::find(dmarc->properties, "from", &Results::Property::name);
+  return from == dmarc->properties.end() ? std::string() : from->value;
+}
+
 // False only if the tables tell that the alias leads to none of the claim's recipients, and to which others of the
 // mail.
 bool MayLeadTo(const routing::AddressBook& book, const std::string& alias, const queue::Claim& claim) {
@@ -70,12 +86,17 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
   const mail::Envelope& envelope = claim->envelope;
   std::vector<Departure> departures;
   const bool may_be_rewritten = settings_.rewrites_sender && MustBeRewritten(envelope);
+  const std::string forged = settings_.rewrites_sender ? ForgedDomainOf(envelope) : "";
   for (const std::uint32_t recipient : claim->recipients) {
     std::string sender = envelope.sender;
-    if (may_be_rewritten) {
-      const std::string forwarder = ForwarderOf(envelope, envelope.recipients[recipient]);
-      if (!forwarder.empty() && secrets_.empty()) co_await EnsureSecret();
-      if (!forwarder.empty()) sender = SenderFor(*claim, forwarder);
+    const bool may_change = may_be_rewritten || !forged.empty();
+    const std::string forwarder = may_change ? ForwarderOf(envelope, envelope.recipients[recipient]) : "";
+    if (!forwarder.empty() && IsOurName(forged, forwarder)) {
+      // With any sender of ours SPF would vouch for the forgery at the next server.
+      if (IsOurName(DomainOf(sender), forwarder)) sender.clear();
+    } else if (!forwarder.empty() && may_be_rewritten) {
+      if (secrets_.empty()) co_await EnsureSecret();
+      sender = SenderFor(*claim, forwarder);
     }
     auto departure = std::ranges::find(departures, sender, &Departure::sender);
     if (departure == departures.end()) {
@@ -95,6 +116,12 @@ async::Task<std::vector<Departure>> Forwarding::DeparturesOf(const queue::Claim*
 bool Forwarding::MustBeRewritten(const mail::Envelope& envelope) const {
   const bool is_from_outside = envelope.auth_account.empty() && !envelope.client_ip.empty();
   return is_from_outside && !envelope.sender.empty() && !world_.tables()->IsOwnDomain(DomainOf(envelope.sender));
+}
+
+bool Forwarding::IsOurName(const std::string& domain, const std::string& forwarder) const {
+  using filter::sender::IsWithin;
+  if (domain.empty()) return false;
+  return world_.tables()->IsOwnDomain(domain) || IsWithin(domain, forwarder) || IsWithin(forwarder, domain);
 }
 
 std::string Forwarding::ForwarderOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const {

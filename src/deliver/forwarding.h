@@ -83,6 +83,8 @@ class Forwarding {
   std::string ForwarderOf(const mail::Envelope& envelope, const mail::Recipient& recipient) const;
   std::string SenderFor(const queue::Claim& claim, const std::string& forwarder) const;
   bool MustBeRewritten(const mail::Envelope& envelope) const;
+  // One of our domains, or one that DMARC may take for the forwarder's.
+  bool IsOurName(const std::string& domain, const std::string& forwarder) const;
   async::Task<void> EnsureSecret();
   async::Task<base::Result<>> MakeSecret();
 

@@ -97,6 +97,29 @@ TEST_F(ForwardingTest, MailLeavesWithASenderOfTheAddressThatLedItAway) {
   EXPECT_EQ(rewritten_.value(), 5u);
 }
 
+// SPF would pass at the next server, for the very domain that is forged.
+TEST_F(ForwardingTest, MailThatIsForgedInOurNameLeavesWithNoSenderOfOurs) {
+  Forwarding forwarding = Make();
+  const struct {
+    const char* sender;
+    const char* found;
+    const char* leaves_as;  // A pattern.
+  } rows[] = {
+      {kSender, "fail header.from=example.test", kSender},
+      {kSender, "fail header.from=staff.example.test", kSender},
+      {"ceo@example.test", "fail header.from=example.test", "^$"},
+      {"ceo@example.test", "pass header.from=example.test", "ceo@example.test"},
+      {kSender, "pass header.from=example.test", "SRS0=.*"},
+      {kSender, "none header.from=example.test", "SRS0=.*"},
+      {kSender, "fail header.from=outside.test", "SRS0=.*"},
+  };
+  for (const auto& row : rows) {
+    queue::Claim claim = ClaimOf(row.sender, kStranger, {"info@example.test"});
+    claim.envelope.fields = std::string("Authentication-Results: mx.example.test; dmarc=") + row.found + "\r\n";
+    EXPECT_THAT(SenderOf(&forwarding, claim), ::testing::MatchesRegex(row.leaves_as)) << row.found;
+  }
+}
+
 TEST_F(ForwardingTest, AUserMaySendAsWhomItIsAllowedTo) {
   Forwarding forwarding = Make();
   queue::Claim claim = ClaimOf(kSender, kStranger, {"info@example.test"});

@@ -315,7 +315,7 @@ void RemoteCourier::Attempt::Settle(const HopSession& session, const std::vector
                                     .handover = HandoverOf(hop_, fate)};
     // The trace shows it: notices of that server and others come to this address.
     if (rewritten_.has_value() && fate.fate == smtp::Fate::kAccepted) {
-      outcome.answer += fmt::format(", sent as {}", rewritten_->sender);
+      outcome.answer += fmt::format(", sent as {}", rewritten_->sender.empty() ? "<>" : rewritten_->sender);
     }
     if (MayGoOn(fate)) {
       put_off_[fate.recipient] = std::move(outcome);
