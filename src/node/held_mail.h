@@ -28,7 +28,8 @@ class HeldMail {
     base::MetricsRegistry* metrics = nullptr;
     filter::Judge* judge = nullptr;
     deliver::held::AccountOf account_of;
-    std::function<async::Task<void>(queue::QueueId)> before_release{};  // As in Releases::World.
+    // As in Releases::World.
+    std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
   };
   HeldMail(World world, const NodeConfig& config);
 

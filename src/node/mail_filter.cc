@@ -122,12 +122,12 @@ bool IsInFront(const NodeConfig& config, const std::string& ip) {
   return NetworksOf(config.filter_relays_in_front).Contains(ip);
 }
 
-async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id) {
+async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::string account) {
   const auto mail = parts->queue->Show(id);
   // Others were held by an operator, or could not be delivered.
   if (!mail || mail->cls != mail::Class::kHeld) co_return;
   const auto bytes = co_await parts->queue->ReadBody(id, 0, filter::kKeptBytesRead);
-  if (bytes) co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood);
+  if (bytes) co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
 }
 
 void MakeJudge(Node::Parts* parts) {

@@ -44,8 +44,8 @@ FilterKeys FilterKeysOf(const NodeConfig& config);
 // Whether a server that hands on what strangers have sent has the address.
 bool IsInFront(const NodeConfig& config, const std::string& ip);
 
-// What an operator releases was good mail: the classifier learns that.
-async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id);
+// What is released was good mail: the classifier learns that, as the word of `account`. Empty: of an operator, for all.
+async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::string account);
 
 // Gives the sessions their judge, and the classifier its teacher. After the resolver was made.
 void MakeJudge(Node::Parts* parts);

@@ -251,7 +251,7 @@ std::vector<net::ListenAddress> HttpAddresses(const Node::Parts& parts) {
 
 // What an operator lets go was good mail, and so is its sender.
 async::Task<void> BeforeRelease(Node::Parts* parts, queue::QueueId id) {
-  co_await LearnFromReleased(parts, id);
+  co_await LearnFromReleased(parts, id, {});
   co_await TrustSenderOf(parts, id);
 }
 
@@ -431,7 +431,7 @@ void MakeHeldMail(Node::Parts* parts) {
     return is_elsewhere ? std::string() : parts->courier->AccountOf(recipient);
   };
   // A user who wants a mail says that it is good, but vouches for no account of ours that was stopped.
-  std::function<async::Task<void>(queue::QueueId)> before_release;
+  std::function<async::Task<void>(queue::QueueId, std::string account)> before_release;
   if (parts->teacher) before_release = std::bind_front(LearnFromReleased, parts);
   parts->held_mail = std::make_unique<HeldMail>(HeldMail::World{.executor = parts->executor(),
                                                                 .queue = parts->queue.get(),

@@ -70,9 +70,9 @@ class HeldMailTest : public ::testing::Test {
             .account_of = AccountOf},
         rules_);
   }
-  async::Task<void> Hear(queue::QueueId id) {
+  async::Task<void> Hear(queue::QueueId id, std::string account) {
     EXPECT_EQ(queue_->Show(id)->recipients.back().state, queue::RecipientState::kHeld);
-    wanted_.push_back(id);
+    wanted_.emplace_back(id, std::move(account));
     co_return;
   }
   void SetRules(DigestRules rules) { digests_->SetRules(rules_ = rules); }
@@ -118,7 +118,7 @@ class HeldMailTest : public ::testing::Test {
   std::unique_ptr<ReleaseKey> key_;
   std::unique_ptr<Releases> releases_;
   std::unique_ptr<Digests> digests_;
-  std::vector<queue::QueueId> wanted_;  // What a filter would learn from.
+  std::vector<std::pair<queue::QueueId, std::string>> wanted_;  // What a filter would learn from.
 };
 
 TEST_F(HeldMailTest, EachUserIsToldOnceWhatIsNew) {
@@ -178,7 +178,7 @@ TEST_F(HeldMailTest, AMailToTheAddressReleasesItForThatUserAlone) {
   EXPECT_EQ(releases_->Check(forged).error().code(), base::Errc::kDenied);
   EXPECT_EQ(node_.Run(releases_->Release(forged)).error().code(), base::Errc::kDenied);
   EXPECT_THAT(StatesOf(id), ElementsAre(kHeld, kWaiting, kWaiting));
-  EXPECT_THAT(wanted_, ElementsAre(id));
+  EXPECT_THAT(wanted_, ElementsAre(::testing::Pair(id, kAlice)));
   // What an operator stops after that, its user does not release.
   node_.Do(queue_->Hold(id));
   EXPECT_EQ(releases_->Check(address).error().code(), base::Errc::kNotFound);

@@ -38,7 +38,7 @@ base::Result<Releases::Held> Releases::Find(const mail::Address& address) const 
 
 async::Task<base::Result<>> Releases::Release(mail::Address address) {
   ASSIGN_OR_CO_RETURN(const Held held, Find(address));
-  if (world_.before_release) co_await world_.before_release(held.mail);
+  if (world_.before_release) co_await world_.before_release(held.mail, held.account);
   // Still of class held: others may wait for it, and whoever has it released finds it in the INBOX.
   CO_RETURN_IF_ERROR(co_await world_.queue->Release(held.mail, held.recipients, mail::Class::kHeld));
   if (world_.released != nullptr) world_.released->Add();

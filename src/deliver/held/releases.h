@@ -24,8 +24,8 @@ class Releases {
     const ReleaseKey* key = nullptr;
     AccountOf account_of;
     base::Counter* released = nullptr;  // Mails, each for one user.
-    // Hears of a mail that somebody wants, while it is still held: a filter can learn from it. Null: nobody does.
-    std::function<async::Task<void>(queue::QueueId)> before_release{};
+    // Hears of a mail that a user wants, while it is still held: a filter can learn from it. Null: nobody does.
+    std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
   };
   explicit Releases(World world) : world_(std::move(world)) {}
 
