@@ -105,6 +105,11 @@ class Filter(unittest.TestCase):
             self.assertEqual({mail["events"][0]["class"] for mail in traced}, {"suspect", "normal"})
             self.assertRegex(node.run("trace", ALICE).stdout, r"verdict \d+\.\d, suspect: program_attached 5\.0")
 
+    def test_mail_of_a_server_in_front_stays_as_the_filter_saw_it(self):
+        with Node(top='filter.relays_in_front = ["127.0.0.1"]', mail='trusted_networks = ["127.0.0.1"]') as node:
+            send(node, GOOD.replace("Ann <ann@remote.test>", "ceo"))
+            self.assertEqual(mails(node, "INBOX")["good"]["From"], "ceo")
+
     def test_a_reload_turns_it_off(self):
         with Node(top="filter.enabled = true") as node:
             node.change_config("filter.enabled = true", "filter.enabled = false")

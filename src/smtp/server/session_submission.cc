@@ -43,7 +43,9 @@ std::optional<Refusal> Session::TakeFromAllowance() {
 // through us are treated the same, docs/configuration.md says. Nothing: it is a stranger's mail, and stays as it is
 // (RFC 5321 §6.4).
 std::optional<MissingFields> Session::FieldsForSubmission() const {
-  if (!may_relay()) return std::nullopt;
+  // Of trusted clients the filter looks only at those that hand on mail of strangers.
+  const bool is_handed_on = account_.empty() && inspection_ != nullptr;
+  if (!may_relay() || is_handed_on) return std::nullopt;
   const base::WallTime now = services_->clock->WallNow();
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
   const std::string& sender = transaction_->sender();
