@@ -56,7 +56,7 @@ class SessionChanges : public ::testing::Test {
   TestBedOptions Options() const {
     TestBedOptions options;
     options.addresses.alias_files = {
-        folder_.Write("aliases", "round: about\nabout: round\nteam: carol\nowner-team: alice\n")};
+        folder_.Write("aliases", "round: about\nabout: round\nteam: carol\nowner-team: alice\nboth: alice, carol\n")};
     options.addresses.relay_domains = {"relay.test"};
     options.recipient_answers["silent@relay.test"] = {.verdict = RecipientAnswer::Verdict::kNotKnown, .words = {}};
     return options;
@@ -143,6 +143,22 @@ TEST_F(SessionChanges, MailToAnAliasWithAnOwnerIsJudgedAtOnce) {
   EXPECT_EQ(judge_.inspected_as, mail::Class::kUnjudged);
   ASSERT_THAT(Send("Subject: s\r\n\r\n", {"team@example.test"}), StartsWith("250"));
   EXPECT_EQ(judge_.inspected_as, mail::Class::kNormal);
+}
+
+TEST_F(SessionChanges, TheSenderOfSpamIsNotToldThatAnAliasWasExpanded) {
+  judge_.at_envelope = mail::Class::kUnjudged;
+  for (const mail::Class cls : {mail::Class::kSuspect, mail::Class::kHeld, mail::Class::kNormal}) {
+    judge_.judgement.verdict.cls = cls;
+    TestClient& client = bed_.Connect();
+    for (const char* const line :
+         {"EHLO c.test", "MAIL FROM:<a@remote.test>", "RCPT TO:<both@example.test> NOTIFY=SUCCESS", "DATA"}) {
+      client.Ask(line);
+    }
+    ASSERT_THAT(client.Ask("Subject: s\r\n\r\n."), StartsWith("250"));
+    EXPECT_EQ(judge_.inspected_as, mail::Class::kNormal) << "the notice cannot wait for a later verdict";
+    const auto is_notice = [](const queue::QueuedMail& mail) { return mail.envelope.sender.empty(); };
+    EXPECT_EQ(std::ranges::count_if(bed_.Queued(), is_notice), cls == mail::Class::kNormal ? 1 : 0) << ToString(cls);
+  }
 }
 
 }  // namespace

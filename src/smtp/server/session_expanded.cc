@@ -10,6 +10,9 @@ namespace smtp {
 // Before the 250: a client that is cut off before it sends the mail again, and is told again.
 async::Task<base::Result<>> Session::TellExpanded(std::string header) {
   if (transaction_->sender().empty()) co_return base::Result<>();  // Nobody is to hear of it (RFC 5321 §4.5.5).
+  // The sender of spam is most often somebody who never sent it.
+  const bool is_spam = transaction_->cls() == mail::Class::kSuspect || transaction_->cls() == mail::Class::kHeld;
+  if (is_spam && account_.empty()) co_return base::Result<>();
   const base::WallTime now = services_->clock->WallNow();
   mail::DeliveryStatus status{.hostname = settings_->hostname,
                               .to = transaction_->sender(),

@@ -46,7 +46,9 @@ void Session::BeginInspection() {
   arrival.cls = services_->judge->AtEnvelope(arrival);
   // The queue would know only the owner of its alias, and the filter would take that for a forged sender.
   const bool keeps_sender = transaction_->return_path() == transaction_->sender();
-  if (arrival.cls == mail::Class::kUnjudged && !keeps_sender) arrival.cls = mail::Class::kNormal;
+  // Whether its sender hears that an alias was expanded depends on the verdict.
+  const bool may_wait = keeps_sender && transaction_->expanded().empty();
+  if (arrival.cls == mail::Class::kUnjudged && !may_wait) arrival.cls = mail::Class::kNormal;
   transaction_->set_cls(arrival.cls);
   inspection_ = services_->judge->Inspect(arrival);
 }
