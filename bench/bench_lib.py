@@ -84,6 +84,21 @@ def stolen_seconds() -> float:
         return int(file.readline().split()[8]) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
 
 
+class HostTheft:
+    """What the host has taken of the cores since this was made. Then a thread that sleeps wakes late, and no ratio is fair."""
+
+    def __init__(self) -> None:
+        self._began, self._before = time.monotonic(), stolen_seconds()
+
+    def share(self) -> float:
+        return (stolen_seconds() - self._before) / (time.monotonic() - self._began)
+
+    def remark(self) -> str:
+        """For the end of a line; empty if it is next to nothing."""
+        share = self.share()
+        return f"; the host took {share:.0%} of the cores" if share >= 0.02 else ""
+
+
 def median(values):
     return statistics.median(values)
 

@@ -21,7 +21,7 @@ import time
 import urllib.request
 
 import good_mail
-from bench_lib import ROOT, WORK, Results, cpu_seconds, load, median, settle_disk, spread
+from bench_lib import ROOT, WORK, HostTheft, Results, cpu_seconds, load, median, settle_disk, spread
 from filtering_peer import filtering_postfix
 from node import FILTER_OFF, BenchNode
 from peers import SESSIONS
@@ -113,11 +113,12 @@ def compare_cost(results, arguments):
         on, off, peers = [], [], []
         for number in range(arguments.pairs):
             settle_disk()
+            theft = HostTheft()
             off.append(run(FILTER_OFF, dns, arguments.seconds))
             on.append(run("", dns, arguments.seconds, lessons))
             peers.append(peer.run(arguments.seconds, 4096, False, sender=SENDER, file=MAIL))
             print(f"  round {number + 1}: off {off[-1][0]:,.0f}/s ({off[-1][1]:.1f} us/mail), on {on[-1][0]:,.0f}/s ({on[-1][1]:.1f} us/mail), "
-                  f"{peer.name} {peers[-1]:,.0f}/s", flush=True)
+                  f"{peer.name} {peers[-1]:,.0f}/s{theft.remark()}", flush=True)
     rate = median([rate for rate, *_ in on])
     for name, others, bar in (("without it", [rate for rate, *_ in off], BAR), (peer.name, peers, PEER_BAR)):
         ratios = [with_it[0] / other for with_it, other in zip(on, others)]

@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from bench_lib import ROOT, WORK, stolen_seconds
+from bench_lib import ROOT, WORK, HostTheft
 
 MAIL_LOAD = os.environ.get("MAIL_LOAD", os.path.join(ROOT, "build/release/bench/load/mail_load"))
 LEDGER = os.path.join(WORK, "ledger.csv")
@@ -152,9 +152,9 @@ def load(server, seconds, beside=(), **options):
     os.makedirs(WORK, exist_ok=True)
     written_before = server.written_bytes()
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    began, stolen_before = time.monotonic(), stolen_seconds()
+    theft = HostTheft()
     done = subprocess.run(command_of(server, seconds, **options), capture_output=True, text=True, check=False)
-    stolen = (stolen_seconds() - stolen_before) / (time.monotonic() - began)
+    stolen = theft.share()
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     if done.returncode != 0:
         sys.exit(f"mail_load failed: {done.stderr[:500]}")

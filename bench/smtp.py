@@ -13,7 +13,7 @@ import os
 import sys
 import time
 
-from bench_lib import WORK, Results, cpu_seconds, load, median, settle_disk, spread
+from bench_lib import WORK, HostTheft, Results, cpu_seconds, load, median, settle_disk, spread
 from node import BenchNode
 from peers import SESSIONS, Postfix, Sink
 
@@ -48,6 +48,7 @@ def measure(results, case, seconds, pairs):
         figures = {"posthorn": [], "cpu": [], sink.name: [], postfix.name: []}
         for number in range(pairs):
             settle_disk()
+            theft = HostTheft()
             with BenchNode(path) as node:
                 rate, cpu = run_posthorn(node, seconds, size, kept)
             figures["posthorn"].append(rate)
@@ -55,7 +56,7 @@ def measure(results, case, seconds, pairs):
             figures[sink.name].append(sink.run(seconds, size, kept))
             figures[postfix.name].append(postfix.run(seconds, size, kept))
             print(f"  {case} pair {number + 1}: posthorn {rate:,.0f}/s ({cpu:.1f} us/mail), smtp-sink {figures[sink.name][-1]:,.0f}/s,"
-                  f" Postfix {figures[postfix.name][-1]:,.0f}/s", flush=True)
+                  f" Postfix {figures[postfix.name][-1]:,.0f}/s{theft.remark()}", flush=True)
     ours = figures["posthorn"]
     for peer, bar in ((sink.name, sink_bar), (postfix.name, postfix_bar)):
         ratios = [mine / theirs for mine, theirs in zip(ours, figures[peer])]
