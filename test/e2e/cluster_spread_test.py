@@ -247,7 +247,7 @@ class SpreadTest(ClusterCase):
         # For those that this node has heard of the queue takes the mail.
         taken = set()
         for user in USERS:
-            with contextlib.suppress(smtplib.SMTPException), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test") as client:
+            with contextlib.suppress(OSError), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", timeout=2) as client:
                 client.sendmail("you@example.org", user, message("meanwhile"))
                 taken.add(user)
         self.assertNotEqual(home.run("queue", "list", "--json").stdout, "")
