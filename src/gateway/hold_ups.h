@@ -1,5 +1,5 @@
 // HoldUps: how long mail from this node waits at each mailbox partition, beside what it waits at the queue.
-// docs/decisions/0091-held-up-partitions.md
+// docs/decisions/0093-held-up-partitions.md
 #pragma once
 
 #include <atomic>

@@ -89,8 +89,14 @@ class ClusterCase(unittest.TestCase):
         wait_until(is_taken, f"that {subject} is taken", PATIENCE)
 
     @staticmethod
-    def inbox(node, account=ALICE):
+    def await_queue(node, account):
+        """Mail for a partition that was held up for a moment takes that way. Mail that stays there is the test's affair."""
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: f'"{account}"' not in node.run("queue", "list", "--json", check=False).stdout, "the queue", 5)
+
+    def inbox(self, node, account=ALICE):
         """UIDs by subject."""
+        self.await_queue(node, account)
         found = []
 
         def is_read():

@@ -25,6 +25,8 @@ class FrontTest(ClusterCase):
     def hand_in(self, node, recipients, text):
         with self.connect(node) as client:
             self.assertEqual(client.sendmail("you@example.org", recipients, text), {})
+        for recipient in recipients:
+            self.await_queue(node, recipient)
 
     @staticmethod
     def subjects(node, account=ALICE, mailbox="INBOX"):
