@@ -7,6 +7,7 @@
 
 #include "auth/login_testing.h"
 #include "auth/password_hash.h"
+#include "base/check.h"
 
 namespace auth {
 namespace {
