@@ -66,13 +66,6 @@ def wait_until_listening(port, seconds=20):
     sys.exit(f"no server on port {port}")
 
 
-def free_port():
-    """A port where nobody listens."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def settle_disk() -> None:
     """What the run before has left in the page cache is written now, and not during the next one."""
     os.sync()

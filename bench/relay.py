@@ -13,10 +13,11 @@ import os
 import sys
 import time
 
-from bench_lib import WORK, Results, cpu_seconds, free_port, load, median, memory_bytes, spread
+from bench_lib import WORK, Results, cpu_seconds, load, median, memory_bytes, spread
 from node import BenchNode
 from peers import SESSIONS, Postfix, Sink
 from reopen import BYTES_A_MAIL_BAR, recipient_bytes
+from ports import free_port  # In tools/, where node.py looks.  pylint: disable=wrong-import-order
 
 SIZE = 4096
 BAR_POSTFIX = 5.0

@@ -27,10 +27,11 @@ import threading
 import time
 from collections.abc import Callable
 
-from bench_lib import ROOT, WORK, Results, free_port, load, median, spread
+from bench_lib import ROOT, WORK, Results, load, median, spread
 from imap_client import ImapClient
 from node import BenchNode
 import node_process  # In tools/, where node.py looks.  pylint: disable=wrong-import-order
+from ports import free_port  # pylint: disable=wrong-import-order
 
 CASES = ("log", "mailbox", "delete", "search", "tenfold", "start")
 USERS = ("large", "small", "other")

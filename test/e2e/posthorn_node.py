@@ -2,13 +2,13 @@
 
 import os
 import shutil
-import socket
 import sys
 import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../tools"))
 from node_process import POSTHORN, ROOT, NodeProcess  # pylint: disable=wrong-import-position
+from ports import free_port  # pylint: disable=wrong-import-position,unused-import
 
 PEERS = os.path.join(ROOT, "build/peers/bin")
 
@@ -95,9 +95,3 @@ def wait_until(condition, what, seconds=20):
             return
         time.sleep(0.02)
     raise AssertionError(f"not within {seconds} s: {what}")
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]

@@ -20,7 +20,7 @@ fail() {
 }
 
 free_port() {
-  python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
+  PYTHONPATH=tools python3 -c 'import ports; print(ports.free_port())'
 }
 
 port=$(free_port)
