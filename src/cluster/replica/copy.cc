@@ -58,6 +58,11 @@ std::optional<CopyEnd> Copy::EndIn(const replog::Partition& log) const {
   return CopyEnd{.term = std::max(TermAt(last), note.points.back().term), .last = last};
 }
 
+bool Copy::MayHaveOnlyCopy() const {
+  const bool voted_alone = members.outgoing.size() == 1 && members.outgoing.front() == note.member;
+  return VotesAlone() || (voted_alone && (lead.leader == note.member || lead.leader == raft::MemberId()));
+}
+
 Index Copy::OthersHave() const {
   Index most;
   for (const auto& [member, index] : have) most = std::max(most, index);

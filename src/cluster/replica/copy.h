@@ -84,7 +84,7 @@ struct Copy {
   raft::Index applied_lately;
   raft::Index applied_before;
 
-  // While this member votes alone.
+  // While this member may have the only copy.
   std::vector<Unshared> unshared;
   raft::Index overdue;         // The others have not taken it in time.
   raft::Index answered_alone;  // The last one that was answered without them.
@@ -116,6 +116,9 @@ struct Copy {
   std::optional<CopyEnd> EndIn(const replog::Partition& log) const;
   // It leads, and needs nobody else for a majority.
   bool VotesAlone() const { return lead.is_ours && members.voters.size() == 1 && members.outgoing.size() <= 1; }
+  // What it has committed may lie on no other node: it votes alone, or did so before the change of members that is
+  // under way. Nobody else gets the lead without all of that.
+  bool MayHaveOnlyCopy() const;
   // Whether that member need not be told now that the entries behind `told` are committed, up to `commit`. The next
   // entries or the next heartbeat say it too, and a packet of its own would double the packets of each mail.
   bool MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const;

@@ -90,7 +90,7 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   Result<replog::Committed> committed = co_await entry->pending.waiter->Wait();
   intake_.Answered(mail_bytes);
   const Copy* const after = Find(partition);
-  if (!committed.has_value() || after == nullptr || !after->VotesAlone()) co_return committed;
+  if (!committed.has_value() || after == nullptr || !after->MayHaveOnlyCopy()) co_return committed;
   Result<> shared = co_await AwaitSecond(partition, Index(committed->index.value()));
   // Other changes go on: what has become of a mail that was sent must be recorded.
   const bool may_be_alone = copies_min_ < 2 || !is_new_mail;

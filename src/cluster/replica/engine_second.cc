@@ -33,7 +33,7 @@ Result<> Replicas::Engine::AdmitWithoutSecond() const {
 Task<Result<>> Replicas::Engine::AwaitSecond(replog::PartitionId partition, Index index) {
   Copy* const copy = Find(partition);
   if (copy->OthersHave() >= index) co_return Result<>();
-  if (goes_on_alone_ || copy->members.learners.empty()) {
+  if (goes_on_alone_ || copy->members.All().size() == 1) {
     copy->answered_alone = std::max(copy->answered_alone, index);
     co_return OneCopy(Errc::kTimeout);
   }
@@ -46,8 +46,8 @@ Task<Result<>> Replicas::Engine::AwaitSecond(replog::PartitionId partition, Inde
 void Replicas::Engine::SettleUnshared(Copy* copy) {
   const Index have = copy->OthersHave();
   std::erase_if(copy->unshared, [&](const Unshared& unshared) {
-    // Nobody gets the lead, nor a vote, without all entries before that.
-    if (unshared.index <= have || !copy->VotesAlone()) {
+    // No change of members ends, and nobody gets the lead, before another node has all entries up to there.
+    if (unshared.index <= have || !copy->MayHaveOnlyCopy()) {
       Tell(unshared.waiter, {});
       return true;
     }
@@ -64,13 +64,14 @@ void Replicas::Engine::WatchSecond() {
   bool follows = true;
   bool has_all = true;
   for (auto& [partition, copy] : copies_) {
-    if (!copy.VotesAlone()) continue;
+    if (!copy.MayHaveOnlyCopy()) continue;
     if (!copy.unshared.empty() && ticks_ - copy.unshared.front().since_tick >= kSecondTicks) {
       copy.overdue = copy.unshared.front().index;
       goes_on_alone_ = true;
     }
     const auto is_in_step = [&](raft::MemberId id) { return HealthOf(copy.partition, id) == Health::kInStep; };
-    const std::vector<raft::MemberId>& others = copy.members.learners;
+    std::vector<raft::MemberId> others = copy.members.All();
+    std::erase(others, copy.note.member);
     has_second = has_second || !others.empty();
     follows = follows && std::ranges::any_of(others, is_in_step) && copy.OthersHave() >= copy.overdue;
     has_all = has_all && copy.OthersHave() >= copy.answered_alone;

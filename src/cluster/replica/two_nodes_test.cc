@@ -87,5 +87,54 @@ TEST_F(TwoNodes, WithTwoCopiesAtLeastMailIsRefusedMeanwhileAndOtherChangesGoOn) 
   PutNow(rig(), kBox, "taken again", "x");
 }
 
+// Both learners get their votes while their disks take nothing.
+class ThirdNode : public TwoNodes {
+ protected:
+  void SetUp() override {
+    ReplicasTest::SetUp();
+    if (IsSkipped()) return;
+    rig_.emplace(3, 1, [] { return MakeCore(); });
+    rig().Found(kBox, {1});
+    PutNow(rig(), kBox, "first", "x");
+    for (const std::uint32_t node : {2u, 3u}) LetJoin(rig(), kBox, node);
+    AwaitBoth();
+    HoldLearners(true);
+    before_ = rig().Put(1, kBox, "before the change", "x");
+    rig().Step();
+    tasks_.emplace(rig().executor(), "change");
+    constexpr auto kVoter = raft::MemberChange::Kind::kVoter;
+    tasks_->Spawn(rig().Change(1, kBox, {{kVoter, {raft::NodeId(2), 1}}, {kVoter, {raft::NodeId(3), 1}}}, &changed_));
+    ASSERT_TRUE(rig().RunUntil([&] { return first().MembersOf(kBox).IsJoint(); }));
+  }
+  void TearDown() override {
+    if (!tasks_) return;
+    HoldLearners(false);
+    rig().Run(tasks_->Stop());
+  }
+  void HoldLearners(bool holds) {
+    for (const std::uint32_t node : {2u, 3u}) rig().at(node).device->HoldSyncs(holds);
+  }
+
+  OutcomePtr before_;
+  std::optional<base::Result<>> changed_;
+  std::optional<async::TaskGroup> tasks_;
+};
+
+TEST_F(ThirdNode, WhatWasCommittedAloneStillWaitsForASecondDisk) {
+  for (int step = 0; step < 15; ++step) rig().Step();
+  EXPECT_FALSE(before_->IsDone());
+  HoldLearners(false);
+  StepsUntilDone(before_);
+  EXPECT_TRUE(before_->IsGood());
+  EXPECT_GE(before_->copies, 2u);
+}
+
+TEST_F(ThirdNode, TheWaitEndsAfterTwoSecondsWithTheAlarm) {
+  EXPECT_NEAR(StepsUntilDone(before_), 20, 2);
+  EXPECT_TRUE(first().LacksSecondCopy());
+  HoldLearners(false);
+  EXPECT_TRUE(rig().RunUntil([&] { return !first().LacksSecondCopy(); }));
+}
+
 }  // namespace
 }  // namespace cluster::replica
