@@ -1,7 +1,6 @@
 #include "cluster/replica/engine.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "base/check.h"
@@ -291,9 +290,19 @@ void Replicas::Engine::Apply(const raft::Committed& committed) {
   Copy* const copy = Find(PartitionId(committed.group.value()));
   if (copy == nullptr) return;
   log_->replicas().Apply(copy->partition, replog::Index(committed.index.value()));
-  const raft::Term any(std::numeric_limits<std::uint64_t>::max());
-  copy->came.erase(copy->came.begin(), copy->came.upper_bound({committed.index, any}));
+  // These will never be written: others have their places, or a newer term lies before them.
+  std::erase_if(copy->came, [&](const auto& row) {
+    const auto& [index, term] = row.first;
+    const bool is_passed = index <= committed.index || term < committed.term;
+    if (is_passed) ReplicaLog::Answer(executor_, row.second, NotLed());
+    return is_passed;
+  });
   Settle(copy);
+}
+
+// What was proposed here and never written has not left this node either, so it is safe to try again.
+void Replicas::Engine::DropUnwritten(Copy* copy) {
+  for (const auto& [place, entry] : std::exchange(copy->came, {})) ReplicaLog::Answer(executor_, entry, NotLed());
 }
 
 void Replicas::Engine::Settle(Copy* copy) {

@@ -122,6 +122,7 @@ class Replicas::Engine final : private NeighbourUser {
   replog::ReplicaEntryPtr InMemory(const Copy& copy, raft::Index index, raft::Term term) const;
   void SendEntries(Neighbour* to, Copy* copy, raft::Packet packet);
   void Apply(const raft::Committed& committed);
+  void DropUnwritten(Copy* copy);
   void Settle(Copy* copy);
   void FollowLead(const raft::LeadChange& lead);
   void Answer(const raft::ReadAnswer& answer);

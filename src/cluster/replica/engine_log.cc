@@ -136,7 +136,7 @@ Result<> Replicas::Engine::Open(Copy* copy) {
 }
 
 void Replicas::Engine::OpenAnew(Copy* copy) {
-  copy->came.clear();
+  DropUnwritten(copy);
   if (const Result<> opened = Open(copy); !opened.has_value()) GiveUp(copy->partition, opened.error().message());
 }
 

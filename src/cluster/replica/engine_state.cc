@@ -167,7 +167,7 @@ Task<Result<>> Replicas::Engine::BeginInstall(Copy* copy, Index reached, raft::T
     co_return Result<>();
   }
   if (!options_.change_bodies) co_return Error(Errc::kUnsupported, "this copy is older than the logs of the others");
-  copy->came.clear();  // Their mails may be among those of the state.
+  DropUnwritten(copy);  // Their mails may be among those of the state.
   CO_RETURN_IF_ERROR(co_await AwaitSnapshot(copy->partition));
   std::unique_ptr<replog::StateInstall> install = log_->replicas().Install(copy->partition, options_.change_bodies);
   // As an index that has no room for now.

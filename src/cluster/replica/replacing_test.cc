@@ -72,6 +72,32 @@ TEST_F(Replacing, AStartTakesNoOldEntryBehindThoseOfTheNewLeader) {
   RestartWriterAndExpectItsLog();
 }
 
+TEST_F(Replacing, AProposalThatWasReplacedBeforeItsWriteIsAnsweredThoughTheLeadComesBack) {
+  rig_.emplace(3, 1, [] { return MakeCore(); });
+  rig_->Found(kBox, {1, 2, 3});
+  const std::uint32_t first = rig_->AwaitLeader(kBox);
+  ASSERT_TRUE(rig_->RunUntil([&] { return rig_->AreEqual(kBox); }));
+  rig_->at(first).device->Plant({.kind = mffs::PlantedFault::Kind::kHang});
+  std::vector<OutcomePtr> puts;
+  // The first one hangs in its write. The last one lies behind the end of the next leader's log.
+  for (int n = 0; n < 6; ++n) {
+    puts.push_back(rig_->Put(first, kBox, "stalled", "x"));
+    Settle();
+  }
+  const auto has_heir = [&] { return rig_->LeaderOf(kBox) != first && rig_->LeaderOf(kBox) != 0; };
+  ASSERT_TRUE(rig_->RunUntil(has_heir));
+  const std::uint32_t heir = rig_->LeaderOf(kBox);
+  rig_->at(first).device->Unhang();
+  ASSERT_TRUE(rig_->RunUntil([&] { return rig_->AreEqual(kBox); }));
+  rig_->Step();  // Only a tick tells it that its disk is back.
+  rig_->at(heir).replicas->HandOver(kBox, raft::NodeId(first));
+  ASSERT_TRUE(rig_->RunUntil([&] { return rig_->LeaderOf(kBox) == first; }));
+  for (std::size_t n = 1; n < puts.size(); ++n) {
+    ASSERT_TRUE(puts[n]->IsDone()) << n;
+    EXPECT_EQ(puts[n]->result->error().code(), base::Errc::kBusy);
+  }
+}
+
 // Each entry goes to the stream that stands beside its name.
 void Write(ClusterRig& rig, replog::Epoch epoch, const std::vector<std::pair<std::string, mffs::Stream>>& entries) {
   replog::ReplicaLog::Batch batch{.epoch = epoch, .committed = {}, .first = Index(1), .entries = {}};
