@@ -464,7 +464,10 @@ void Replicas::Engine::Take(NodeId from, raft::Packet packet, std::vector<Replic
   if (copy->is_catching_up) return;
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const Index index(message.index.value() + 1 + i);
-    if (entries[i] != nullptr) copy->came[{index, message.entries[i].term}] = std::move(entries[i]);
+    const raft::Entry& entry = message.entries[i];
+    // The group's own too: the next packet may follow on one of them before that is written.
+    if (entry.kind != raft::Entry::Kind::kPlain) entries[i] = OwnEntryOf(entry);
+    if (entries[i] != nullptr) copy->came[{index, entry.term}] = std::move(entries[i]);
   }
   driver_.Receive(from, {&packet, 1});
   PlanRun();

@@ -55,17 +55,25 @@ Task<Result<>> Receiver::Receive() {
   Packet packet{.packet = std::move(packets.front()), .entries = {}, .is_whole = true};
   is_fetched_ = !packet.packet.message.context.empty();
   if (is_fetched_) takers_->FetchedBytesCome(link_->peer());
-  const std::size_t count = packet.packet.message.entries.size();
+  const raft::Message& message = packet.packet.message;
+  // The engine will refuse it. Its mail would keep the memory that the packet before it needs when that comes again.
+  const bool is_behind_gap = !is_fetched_ && !takers_->Has(packet.packet.group, message.index, message.log_term);
+  packet.is_whole = !is_behind_gap;
+  const std::size_t count = message.entries.size();
   packet.entries.resize(count);
   bool is_gone = false;
   for (std::size_t i = 0; i < count && !is_gone; ++i) {
-    if (packet.packet.message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
+    if (message.entries[i].kind != raft::Entry::Kind::kPlain) continue;
     const Result<> entry = co_await ReceiveEntry(i, &packet);
     is_gone = !entry.has_value() && entry.error().code() == Errc::kNotFound;
     if (!is_gone) CO_RETURN_IF_ERROR(entry);
   }
   is_fetched_ = false;
-  if (!is_gone && packet.is_whole) {
+  if (is_behind_gap) {
+    packet.packet.message.entries.clear();
+    packet.entries.clear();
+  }
+  if (is_behind_gap || (!is_gone && packet.is_whole)) {
     const raft::GroupId group = packet.packet.group;
     takers_->Take(link_->peer(), std::move(packet.packet), std::move(packet.entries));
     co_await takers_->AwaitRoom(group);

@@ -28,6 +28,7 @@ class Takers {
 
 // One channel of a link (Sender). Large mails are written in parts as they come, small ones are in memory: so a packet
 // is passed on with all its mail, or, when this node has no room for it, not at all. The group sends it again.
+// One that does not follow on what this node has is passed on without its entries, so that its sender hears of the gap.
 //
 // Thread: the log's shard. Borrows link, log and takers.
 class Receiver {

@@ -137,6 +137,29 @@ TEST_F(ReplicasTest, BringsAFollowerThatWasAwayUpToDate) {
   for (const auto& [index, mail] : mails) ExpectMail(rig, away, index, mail);
 }
 
+// The packet that was lost needs that memory when it comes again.
+TEST_F(ReplicasTest, MailBehindALostPacketTakesNoMemory) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  const std::uint32_t follower = leader % 3 + 1;
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  // Its refusals wait for this write, so the leader goes on sending.
+  rig.at(follower).device->Plant({.kind = mffs::PlantedFault::Kind::kHang});
+  PutNow(rig, kBox, "hangs", "x");
+  rig.Cut(leader, follower);
+  PutNow(rig, kBox, "lost", "x");
+  rig.Mend(leader, follower);
+  rig.Step();
+  const std::uint64_t used_bytes = rig.at(follower).pool->used_bytes();
+  Index last;
+  for (int n = 0; n < 8; ++n) last = PutNow(rig, kBox, "behind the gap", kBrief);
+  EXPECT_EQ(rig.at(follower).pool->used_bytes(), used_bytes);
+  rig.at(follower).device->Unhang();
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  ExpectMail(rig, follower, last, kBrief);
+}
+
 TEST_F(ReplicasTest, HandsTheLeadOver) {
   ClusterRig rig = Make(3);
   rig.Found(kBox, {1, 2, 3});
