@@ -40,6 +40,8 @@ replog::Index IndexAt(const raft::Packet& packet, std::size_t at) {
 
 void Sender::Put(raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) {
   if (is_closed_ || parcels_.size() >= kParcelsMax) return;
+  // The engine repeats a probe with each heartbeat, and each would be read from the disk anew.
+  if (const std::optional<Start> start = StartOf(packet); start && !under_way_.insert(*start).second) return;
   Parcel parcel{.packet = std::move(packet), .entries = {}, .loads = {}, .held_bytes = 0};
   for (replog::ReplicaEntryPtr& entry : entries) {
     const std::uint64_t bytes = entry == nullptr ? 0 : entry->pending.draft.body.size_bytes();
@@ -75,7 +77,9 @@ Task<void> Sender::Run() {
     parcels_.pop_front();
     if (!parcel.loads.empty()) with_loads_ -= 1;
     const std::uint64_t held = parcel.held_bytes;
+    const std::optional<Start> start = StartOf(parcel.packet);
     const Result<> sent = co_await Send(std::move(parcel));
+    if (start) under_way_.erase(*start);
     held_bytes_ -= held;
     if (sent.has_value()) continue;
     gathered_.clear();
@@ -84,6 +88,12 @@ Task<void> Sender::Run() {
     if (channel_) link_->Reset(*std::exchange(channel_, std::nullopt));
   }
   parcels_.clear();
+}
+
+std::optional<Sender::Start> Sender::StartOf(const raft::Packet& packet) {
+  const raft::Message& message = packet.message;
+  if (message.entries.empty() || !message.context.empty()) return std::nullopt;
+  return Start(packet.group, message.to, message.term, message.index);
 }
 
 Task<Result<>> Sender::Send(Parcel parcel) {

@@ -4,9 +4,11 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "async/notifier.h"
@@ -47,7 +49,8 @@ class Sender {
  public:
   Sender(async::Executor executor, peer::Link* link, replog::Log* log) : link_(link), log_(log), changed_(executor) {}
 
-  // `entries`: what is in memory of those of the message, in their order.
+  // `entries`: what is in memory of those of the message, in their order. Entries for a member are dropped while
+  // a packet that begins at the same place waits or is being sent.
   void Put(raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries);
   // An entry that is not in the log.
   struct Load {
@@ -65,6 +68,8 @@ class Sender {
   void Close();
 
  private:
+  // Where the entries of a packet begin, and for whom they are.
+  using Start = std::tuple<raft::GroupId, raft::MemberId, raft::Term, raft::Index>;
   struct Parcel {
     raft::Packet packet;
     std::vector<HeldEntry> entries;
@@ -73,6 +78,8 @@ class Sender {
     std::map<std::size_t, Load> read{};  // Of the entries, by their places.
   };
 
+  // Nothing: it has no entries, or they were asked for.
+  static std::optional<Start> StartOf(const raft::Packet& packet);
   async::Task<base::Result<>> Send(Parcel parcel);
   async::Task<base::Result<>> SendEntries(Parcel* parcel);
   // Whether it must be sent before more is gathered.
@@ -100,6 +107,7 @@ class Sender {
   async::Notifier changed_;
   std::optional<peer::ChannelId> channel_;
   std::deque<Parcel> parcels_;
+  std::set<Start> under_way_;
   std::string gathered_;  // Of several parcels, for one write.
   std::uint64_t held_bytes_ = 0;
   std::size_t with_loads_ = 0;

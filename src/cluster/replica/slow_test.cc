@@ -51,5 +51,23 @@ TEST_F(SlowNode, GetsAllThatNeedsIt) {
   EXPECT_TRUE(rig.RunUntil([&] { return puts.back()->IsGood(); }));
 }
 
+TEST_F(ReplicasTest, ALeaderWhoseReadsAreSlowReadsOnceWhatAMemberLacks) {
+  constexpr std::uint64_t kMails = 10;
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  rig.CutPower(leader % 3 + 1);
+  for (std::uint64_t n = 0; n < kMails; ++n) PutNow(rig, kBox, "missed", "x");
+  mffs::SimDevice& disk = *rig.at(leader).device;
+  const std::uint64_t reads = disk.counters().reads;
+  disk.Plant({.kind = mffs::PlantedFault::Kind::kHang, .on = mffs::SimOperation::kRead});
+  rig.Start(leader % 3 + 1);
+  for (int step = 0; step < 20; ++step) rig.Step();
+  disk.Unhang();
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  EXPECT_LE(disk.counters().reads - reads, kMails + 1);
+}
+
 }  // namespace
 }  // namespace cluster::replica
