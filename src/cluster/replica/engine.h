@@ -144,7 +144,9 @@ class Replicas::Engine final : private NeighbourUser {
   void WatchIntake();
 
   // --- What goes to a slow node (engine_slow.cc) ---
-  bool CanDoWithout(const Copy& copy, raft::MemberId member) const;
+  bool CanDoWithout(const Copy& copy, raft::NodeId node) const;
+  // How many entries go there at most when it asks for them.
+  std::uint64_t AllowFetch(const Copy& copy, raft::NodeId node) const;
   // How many of the entries behind `after` go there now.
   std::size_t AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
 

@@ -21,7 +21,6 @@ using replog::ReplicaEntryPtr;
 namespace {
 
 constexpr std::uint64_t kEntriesAPacket = 32;
-constexpr std::uint64_t kEntriesAnAnswer = 8192;
 // Partitions at a time: each has some packets in memory, on both nodes.
 constexpr std::ptrdiff_t kFetchesMax = 16;
 constexpr std::uint32_t kAskAgainTicks = 20;
@@ -207,7 +206,7 @@ void Replicas::Engine::Take(NodeId from, const EntriesWanted& wanted) {
   if (wanted.after >= wanted.upto) return PlanNewerPoint(copy);
   copy->fetching[from] = ticks_;
   const Index upto =
-      std::min({wanted.upto, Index(log.applied.value()), Index(wanted.after.value() + kEntriesAnAnswer)});
+      std::min({wanted.upto, Index(log.applied.value()), Index(wanted.after.value() + AllowFetch(*copy, from))});
   KeepBehind(copy, std::max(wanted.after, Index(log.in_force.reached.value())));
   // A new member would get all mail that has come and gone since, for nothing.
   const bool may_be_cut = wanted.after == Index() && (log.writing != nullptr || log.written != nullptr);

@@ -7,25 +7,31 @@ namespace cluster::replica {
 
 namespace {
 
+constexpr std::uint64_t kEntriesAnAnswer = 8192;
 constexpr std::size_t kTrickleEntries = 8;
 constexpr std::uint32_t kTrickleTicks = 100;
 
 }  // namespace
 
-bool Replicas::Engine::CanDoWithout(const Copy& copy, raft::MemberId member) const {
+bool Replicas::Engine::CanDoWithout(const Copy& copy, raft::NodeId node) const {
   const auto are_enough = [&](const std::vector<raft::MemberId>& voters) {
     const auto quick = std::ranges::count_if(voters, [&](raft::MemberId voter) {
-      return voter != member && !slow_.contains(voter.node) && HealthOf(copy.partition, voter) == Health::kInStep;
+      return voter.node != node && !slow_.contains(voter.node) && HealthOf(copy.partition, voter) == Health::kInStep;
     });
     return voters.empty() || 2 * static_cast<std::size_t>(quick) > voters.size();
   };
   return are_enough(copy.members.voters) && are_enough(copy.members.outgoing);
 }
 
+// Packets that wait for its disk would hold up those of all other groups in their lane.
+std::uint64_t Replicas::Engine::AllowFetch(const Copy& copy, raft::NodeId node) const {
+  return slow_.contains(node) && CanDoWithout(copy, node) ? kTrickleEntries : kEntriesAnAnswer;
+}
+
 // What is held back the engine offers again with each heartbeat. The disk there is kept at work, so it is known when it
 // is quick again.
 std::size_t Replicas::Engine::AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
-  if (count == 0 || !CanDoWithout(*copy, member)) return count;
+  if (count == 0 || !CanDoWithout(*copy, member.node)) return count;
   Trickle& trickle = trickles_[member.node];
   Copy* const before = Find(trickle.partition);
   const bool is_under_way = ticks_ < trickle.until_tick && before != nullptr && before->lead.is_ours &&

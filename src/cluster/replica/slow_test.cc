@@ -51,6 +51,29 @@ TEST_F(SlowNode, GetsAllThatNeedsIt) {
   EXPECT_TRUE(rig.RunUntil([&] { return puts.back()->IsGood(); }));
 }
 
+TEST_F(SlowNode, FetchesAFewEntriesAtATime) {
+  ClusterRig rig = Make(4);
+  rig.Found(kBox, {1, 2, 3});
+  for (int n = 0; n < 100; ++n) PutNow(rig, kBox, "many", "x");
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  const std::uint32_t leader = rig.LeaderOf(kBox);
+  rig.at(leader).replicas->SetSlow({raft::NodeId(4)});
+  const raft::MemberId learner{raft::NodeId(4), 1};
+  ASSERT_TRUE(rig.Run(rig.at(4).replicas->Join(kBox, learner)).has_value());
+  const replog::Partition* const log = rig.at(4).log->replicas().Of(kBox);
+  std::optional<base::Result<>> changed;
+  async::TaskGroup tasks(rig.executor(), "change");
+  tasks.Spawn(rig.Change(leader, kBox, {{raft::MemberChange::Kind::kLearner, learner}}, &changed));
+  // Its first write is the note of the term.
+  rig.at(4).device->Plant({.kind = mffs::PlantedFault::Kind::kHang, .skip = 1});
+  const std::uint64_t reads = rig.at(leader).device->counters().reads;
+  ASSERT_TRUE(rig.RunUntil([&] { return log->next > Index(1); }));
+  EXPECT_LE(rig.at(leader).device->counters().reads - reads, 8u);
+  rig.at(4).device->Unhang();
+  EXPECT_TRUE(rig.RunUntil([&] { return log->applied > Index(100) && rig.AreEqual(kBox); }));
+  rig.Run(tasks.Stop());
+}
+
 TEST_F(ReplicasTest, ALeaderWhoseReadsAreSlowReadsOnceWhatAMemberLacks) {
   constexpr std::uint64_t kMails = 10;
   ClusterRig rig = Make(3);
