@@ -147,7 +147,8 @@ class Replicas::Engine final : private NeighbourUser {
   bool CanDoWithout(const Copy& copy, raft::NodeId node) const;
   // How many entries go there at most when it asks for them.
   std::uint64_t AllowFetch(const Copy& copy, raft::NodeId node) const;
-  // How many of the entries behind `after` go there now.
+  // How many of the entries behind `after` go there now: to any member, and to one on a slow node.
+  std::size_t AllowBacklog(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
   std::size_t AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
 
   // --- Where one member votes alone (engine_second.cc) ---

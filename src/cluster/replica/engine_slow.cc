@@ -1,4 +1,4 @@
-// What Replicas::Engine sends to a node whose disk is slow. docs/decisions/0088-a-slow-disk.md
+// What Replicas::Engine sends to a node whose disk is slow, or may be. docs/decisions/0088-a-slow-disk.md
 #include <algorithm>
 
 #include "cluster/replica/engine.h"
@@ -8,6 +8,7 @@ namespace cluster::replica {
 namespace {
 
 constexpr std::uint64_t kEntriesAnAnswer = 8192;
+constexpr std::size_t kBacklogEntries = 32;
 constexpr std::size_t kTrickleEntries = 8;
 constexpr std::uint32_t kTrickleTicks = 100;
 
@@ -26,6 +27,13 @@ bool Replicas::Engine::CanDoWithout(const Copy& copy, raft::NodeId node) const {
 // Packets that wait for its disk would hold up those of all other groups in their lane.
 std::uint64_t Replicas::Engine::AllowFetch(const Copy& copy, raft::NodeId node) const {
   return slow_.contains(node) && CanDoWithout(copy, node) ? kTrickleEntries : kEntriesAnAnswer;
+}
+
+// Applied entries are read from this node's disk, which new mail needs too. The engine would send thousands at once,
+// long before their receiver counts as slow. So they go as fast as that acknowledges them.
+std::size_t Replicas::Engine::AllowBacklog(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
+  if (count == 0 || after.value() >= LogOf(*copy).applied.value() || !CanDoWithout(*copy, member.node)) return count;
+  return after > copy->have[member] ? 0 : std::min(count, kBacklogEntries);
 }
 
 // What is held back the engine offers again with each heartbeat. The disk there is kept at work, so it is known when it
