@@ -24,6 +24,20 @@ TEST(Gathering, AnIdleWriterWritesAtOnce) {
   EXPECT_EQ(appender.done().size(), 1u);
 }
 
+// Else a short write with a long one behind it would make a slow disk look quick.
+TEST(Gathering, TheBytesOfAWriteCountWhenItEndsAsItsTimeDoes) {
+  OpenVolume open;
+  TestAppender appender(open.machine.volume.get(), 3000);
+  const std::uint64_t before = open.machine.volume->Status().bytes_written;
+  open.machine.device.HoldSyncs(true);
+  appender.Append(Stream::kTransit, 1);
+  RunUntil(open.machine.context, [&] { return open.machine.device.held() == 1; });
+  EXPECT_EQ(open.machine.volume->Status().bytes_written, before);
+  open.machine.device.HoldSyncs(false);
+  RunUntil(open.machine.context, [&] { return appender.done().size() == 1; });
+  EXPECT_GE(open.machine.volume->Status().bytes_written, before + 3000);
+}
+
 TEST(Gathering, WhatArrivesDuringAWriteGoesIntoTheNextOne) {
   OpenVolume open;
   TestAppender appender(open.machine.volume.get(), 3000);

@@ -376,11 +376,13 @@ void GatheringWriter::StartWrite(std::uint64_t number) {
   lane.next_sector += builder.sector_count();
   lane.next_ordinal += builder.record_count();
   lane.summary_bytes += builder.summary_bytes();
-  bytes_written_ += bytes.size();
   block.operation = std::make_shared<WriteOperation>(this, block.buffer, number, place.segment, clock_->SteadyNow());
   device_->Write(geometry_.SectorOffset(place.segment, with_header ? 0 : place.first_sector), bytes, Sync::kYes,
-                 [operation = block.operation](base::Result<> result) {
-                   if (operation->writer != nullptr) operation->writer->OnWriteEnd(operation, std::move(result));
+                 [operation = block.operation, size_bytes = bytes.size()](base::Result<> result) {
+                   if (operation->writer == nullptr) return;
+                   // At its end, as its time is: the two together tell how quick the disk is.
+                   operation->writer->bytes_written_ += size_bytes;
+                   operation->writer->OnWriteEnd(operation, std::move(result));
                  });
 }
 
