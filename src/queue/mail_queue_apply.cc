@@ -93,10 +93,13 @@ base::Result<> MailQueue::ApplyControl(const replog::EntryView& entry, QueuePart
     Erase(entry.partition, partition, mail);
     return {};
   }
+  const bool gets_verdict = control.operation == Operation::kJudge && mail->cls == mail::Class::kUnjudged;
   state_->CountOut(*mail);
   mail = partition->Control(control);
   state_->CountIn(*mail);
+  const bool stays = !QueuePartition::IsDone(*mail);
   AfterChange(entry.partition, partition, mail);
+  if (gets_verdict && stays) state_->PutBehind(*mail);
   return {};
 }
 

@@ -55,6 +55,20 @@ TEST_F(MailQueueSharesTest, AMailboxThatGetsAFloodKeepsNoOtherWaiting) {
   EXPECT_EQ(PlaceOf(order, "ann@x.test"), 50u);  // After what is within the budget of the busy one.
 }
 
+TEST_F(MailQueueSharesTest, NorDoesOneWhoseMailIsJudgedFromTheQueue) {
+  std::vector<QueueId> ids;
+  for (int i = 0; i <= 80; ++i) {
+    mail::Envelope envelope = EnvelopeTo({i < 80 ? "busy@x.test" : "ann@x.test"}, mail::Class::kUnjudged);
+    envelope.sender = "sender" + std::to_string(i) + "@far.test";
+    ids.push_back(*async::RunTask(rig_.context, EnqueueText(rig_.queue.get(), std::move(envelope), "text")));
+    clock_.Advance(std::chrono::microseconds(1));
+  }
+  for (const QueueId id : ids) {
+    ASSERT_TRUE(async::RunTask(rig_.context, rig_.queue->Judge(id, mail::Class::kNormal, "")).has_value());
+  }
+  EXPECT_EQ(PlaceOf(Order(), "ann@x.test"), 50u);
+}
+
 TEST_F(MailQueueSharesTest, ASenderOfMuchMailKeepsNoOtherWaiting) {
   for (int i = 0; i < 80; ++i) Add("list@far.test", {"user" + std::to_string(i) + "@x.test"});
   Add("bob@far.test", {"ann@x.test"});

@@ -143,8 +143,18 @@ void MailQueue::State::ScheduleOne(replog::PartitionId partition, MailState* mai
   Poke();
 }
 
+void MailQueue::State::PutBehind(const MailState& mail) {
+  std::map<ItemId, std::uint32_t> counts;
+  for (const RecipientSlot& slot : mail.recipients()) {
+    if (slot.item != kNoItem && slot.state == RecipientState::kWaiting) counts[slot.item] += 1;
+  }
+  const mail::Envelope envelope = mail.Envelope(strings);
+  for (const auto& [item, count] : counts) PutBehind(item, mail, envelope, count);
+}
+
 void MailQueue::State::PutBehind(ItemId item, const MailState& mail, const mail::Envelope& envelope,
                                  std::uint32_t recipients) {
+  if (mail.cls == mail::Class::kUnjudged) return;  // It gets its place with its verdict.
   const std::chrono::microseconds behind_max = options.served_within / 4;
   const base::SteadyTime now = clock->SteadyNow();
   // A flood of suspect mail puts no other mail of the same names behind.

@@ -76,6 +76,8 @@ class MailQueue::State {
   }
   // Its recipients are not to be tried any more.
   bool IsTooOld(const MailState& mail, ItemId item) const;
+  // Charges the budgets for a mail that has just got its verdict.
+  void PutBehind(const MailState& mail);
   // Of a mail that goes.
   void Unschedule(const MailState& mail);
   // Forgets all of a partition, and releases nothing: another state takes its place.

@@ -115,12 +115,13 @@ void Scheduler::PutBehind(ItemId id, std::chrono::microseconds by) {
 
 std::optional<ItemId> Scheduler::Claim(base::WallTime now, Lane lane) {
   Advance(now);
-  const std::size_t heap = NextHeap(lane);
+  std::size_t heap = NextHeap(lane);
   if (heap == kHeaps) return std::nullopt;
   LaneState& state = LaneOf(lane);
-  state.shares.TakeTurn(heap, StrideOf(state, heap));
   const StringId id = state.ready[heap].begin()->second;
   Destination& destination = destinations_.at(id);
+  if (lane != Lane::kLocal && destination.claims + 1 == ClaimsAllowed(destination)) heap = TakeTurnAt(&destination);
+  state.shares.TakeTurn(heap, StrideOf(heap, IsOld(state, heap)));
   const ItemId item = destination.ready[heap].front();
   Take(&destination.ready[heap], item);
   state.waiting[heap] -= 1;
@@ -167,7 +168,7 @@ std::size_t Scheduler::NextHeap(Lane lane) const {
   std::uint64_t least = 0;
   for (std::size_t heap = 0; heap < kHeaps; ++heap) {
     if (state.ready[heap].empty() || !MayClaim(lane, heap)) continue;
-    const std::uint64_t after = state.shares.AfterTurn(heap, StrideOf(state, heap));
+    const std::uint64_t after = state.shares.AfterTurn(heap, StrideOf(heap, IsOld(state, heap)));
     if (next != kHeaps && after >= least) continue;
     next = heap;
     least = after;
@@ -175,9 +176,25 @@ std::size_t Scheduler::NextHeap(Lane lane) const {
   return next;
 }
 
-// Half of the time is left to serve what has become old.
+// The lane's turns cannot decide: a class has used them up with mail for other destinations, which waits for nothing.
+std::size_t Scheduler::TakeTurnAt(Destination* destination) {
+  const auto stride = [&](std::size_t heap) { return StrideOf(heap, IsOld(*destination->listed[heap])); };
+  const auto after = [&](std::size_t heap) { return destination->shares.AfterTurn(heap, stride(heap)); };
+  std::size_t next = kHeaps;
+  for (std::size_t heap = 0; heap < kHeaps; ++heap) {
+    if (destination->listed[heap].has_value() && (next == kHeaps || after(heap) < after(next))) next = heap;
+  }
+  destination->shares.TakeTurn(next, stride(next));
+  return next;
+}
+
 bool Scheduler::IsOld(const LaneState& state, std::size_t heap) const {
-  return !state.ready[heap].empty() && now_ - state.ready[heap].begin()->first >= served_within_ / 2;
+  return !state.ready[heap].empty() && IsOld(state.ready[heap].begin()->first);
+}
+
+// Half of the time is left to serve what has become old.
+bool Scheduler::IsOld(base::WallTime due) const {
+  return now_ - due >= served_within_ / 2;
 }
 
 // Where something may not be claimed a claim is under way, and whoever ends it looks for more.
@@ -185,13 +202,13 @@ bool Scheduler::MayClaim(Lane lane, std::size_t heap) const {
   // One next hop that is silent for minutes would hold up the mail for all others.
   if (lane != Lane::kLocal) return true;
   const LaneState& state = lanes_[static_cast<std::size_t>(lane)];
-  if (heap == kLarge) return state.claims[heap] < kLargeAtOnce;
+  if (heap == kLarge || heap == kLargeBulk) return state.claims[heap] < kLargeAtOnce;
   const bool may_wait = heap < kRanks && heap > RankOf(mail::Class::kNormal);
   return !is_overloaded_ || !may_wait || state.claims[heap] < (IsOld(state, heap) ? kOldAtOnce : 1);
 }
 
-std::uint32_t Scheduler::StrideOf(const LaneState& state, std::size_t heap) const {
-  return IsOld(state, heap) ? std::min(kStrides[heap], kStrideOfOld) : kStrides[heap];
+std::uint32_t Scheduler::StrideOf(std::size_t heap, bool is_old) {
+  return is_old ? std::min(kStrides[heap], kStrideOfOld) : kStrides[heap];
 }
 
 std::chrono::microseconds Scheduler::WaitOf(mail::Class cls, Lane lane) const {

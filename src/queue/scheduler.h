@@ -37,7 +37,8 @@ struct ItemOwner {
 // Large mails, those to many recipients, are a kind of their own among the classes: small ones go before them.
 //
 // How many claims a destination has at a time follows what its attempts meet (DestinationHealth), and what waits for it
-// keeps no other destination waiting. Every call costs O(log n) of what waits.
+// keeps no other destination waiting. Where these claims are what lacks, the classes share them in the same way. Every
+// call costs O(log n) of what waits.
 //
 // A pressing item comes even while its destination is paused: not to be tried, but since its sender must be told of the
 // delay, or that the mail is given up.
@@ -116,22 +117,23 @@ class Scheduler {
  private:
   static constexpr std::size_t kRanks = mail::kClassRanks;
   // What is ready stands in a heap for each rank. Others behind them are for what is unjudged, so that mail which has
-  // its verdict does not wait once more behind mail without; for large mails but those of the last rank; and for what
-  // is pressing: its mail is not.
+  // its verdict does not wait once more behind mail without; for large mails that are good, and those that are bulk;
+  // and for what is pressing: its mail is not.
   static constexpr std::size_t kUnjudged = kRanks;
   static constexpr std::size_t kLarge = kRanks + 1;
-  static constexpr std::size_t kPressing = kRanks + 2;
-  static constexpr std::size_t kHeaps = kRanks + 3;
+  static constexpr std::size_t kLargeBulk = kRanks + 2;
+  static constexpr std::size_t kPressing = kRanks + 3;
+  static constexpr std::size_t kHeaps = kRanks + 4;
   // Of the heaps, in their order, as Shares has them: known mail has twice the share of normal mail, and so on.
-  static constexpr std::array<std::uint32_t, kHeaps> kStrides{1, 2, 8, 32, 2, 8, 8};
+  static constexpr std::array<std::uint32_t, kHeaps> kStrides{1, 2, 8, 32, 2, 8, 8, 8};
   static constexpr std::uint32_t kStrideOfOld = 2;
   static_assert(kHeaps <= Shares::kKindsMax && kRanks == 4);
-  // Large mails that are put into mailboxes at once: the other workers are for small ones.
+  // Large mails of each of the two kinds that are put into mailboxes at once: the other workers are for small ones.
   static constexpr std::uint32_t kLargeAtOnce = 2;
   // The same of each kind that may wait and is old, while there is too much to do.
   static constexpr std::uint32_t kOldAtOnce = 2;
   // Or kUnjudged.
-  static std::uint8_t RankOf(mail::Class cls) {
+  static constexpr std::uint8_t RankOf(mail::Class cls) {
     return cls == mail::Class::kUnjudged ? std::uint8_t{kUnjudged} : RuleOf(cls).rank;
   }
 
@@ -167,6 +169,7 @@ class Scheduler {
     Heap ready[kHeaps];
     // Under which it stands in ready_destinations_.
     std::optional<base::WallTime> listed[kHeaps];
+    Shares shares;       // Of its last place.
     bool wakes = false;  // It stands in paused_.
   };
   using ByTime = std::set<std::pair<base::WallTime, StringId>>;
@@ -196,14 +199,18 @@ class Scheduler {
   void Change(ItemId item, F change);
   static std::size_t HeapOf(const Item& item) {
     if (item.pressing) return kPressing;
-    return item.large && item.rank != kRanks - 1 ? kLarge : item.rank;
+    if (!item.large || item.rank == RankOf(mail::Class::kSuspect)) return item.rank;
+    return item.rank == RankOf(mail::Class::kBulk) ? kLargeBulk : kLarge;
   }
   LaneState& LaneOf(Lane lane) { return lanes_[static_cast<std::size_t>(lane)]; }
   // From which heap the next claim of a lane comes; kHeaps: there is none now.
   std::size_t NextHeap(Lane lane) const;
+  // The same for the last place of a destination; takes the turn.
+  std::size_t TakeTurnAt(Destination* destination);
   bool IsOld(const LaneState& state, std::size_t heap) const;
+  bool IsOld(base::WallTime due) const;
   bool MayClaim(Lane lane, std::size_t heap) const;
-  std::uint32_t StrideOf(const LaneState& state, std::size_t heap) const;
+  static std::uint32_t StrideOf(std::size_t heap, bool is_old);
   std::uint32_t ClaimsAllowed(const Destination& destination) const;
   void SetWake(StringId id, Destination* destination, bool wakes);
   void List(StringId id, Destination* destination, std::size_t heap);

@@ -63,6 +63,32 @@ TEST_F(SchedulerDestinationsTest, ARemoteDestinationBeginsSmallAndGrowsWithSucce
   EXPECT_EQ(scheduler_.StatusOf(kOther).claims, 4u);
 }
 
+TEST_F(SchedulerDestinationsTest, AtAFullDestinationEachClassHasItsShareWhateverGoesElsewhere) {
+  for (const mail::Class elsewhere : {mail::Class::kSuspect, mail::Class::kNormal}) {
+    SCOPED_TRACE(ToString(elsewhere));
+    constexpr StringId kFull = 3;
+    Scheduler scheduler({.claims_max = 1});
+    scheduler.Advance(kNow);
+    std::uint64_t mails = 0;
+    const auto add = [&](StringId destination, mail::Class cls) {
+      const ItemOwner owner{replog::kFirstQueuePartition, replog::Index(mails++)};
+      scheduler.SetDue(scheduler.Add(owner, destination, cls, Lane::kRemote), kNow);
+    };
+    for (int i = 0; i < 400; ++i) add(kFull, i % 2 == 0 ? mail::Class::kNormal : mail::Class::kSuspect);
+    int suspect = 0;
+    for (int turn = 0; turn < 170; ++turn) {
+      const ItemId item = *scheduler.Claim(kNow, Lane::kRemote);
+      suspect += static_cast<int>(scheduler.OwnerOf(item).mail.value() % 2);
+      for (int i = 0; i < 20; ++i) {
+        add(kOther, elsewhere);
+        scheduler.Remove(*scheduler.Claim(kNow, Lane::kRemote));
+      }
+      scheduler.Remove(item);
+    }
+    EXPECT_NEAR(suspect, 10, 1);
+  }
+}
+
 TEST_F(SchedulerDestinationsTest, MoreIsTriedOnceTheServerHasSaidAWord) {
   Scheduler scheduler({.claims_max = 4, .claims_unanswered = 1, .claims_initial = 3});
   for (std::uint64_t n = 0; n < 20; ++n) {

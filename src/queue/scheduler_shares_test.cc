@@ -251,6 +251,14 @@ TEST_F(SchedulerOverloadTest, WhatMayWaitGoesOneAtATime) {
   EXPECT_EQ(ClaimAll().size(), 6u);
 }
 
+TEST_F(SchedulerOverloadTest, ALargeMailDoesNotWaitBehindLargeNewsletters) {
+  for (int i = 0; i < 10; ++i) scheduler_.SetLarge(Add(mail::Class::kBulk, kBegin - seconds(60)), true);
+  EXPECT_EQ(ClaimAll().size(), 2u);
+  const ItemId known = Add(mail::Class::kKnown);
+  scheduler_.SetLarge(known, true);
+  EXPECT_EQ(ClaimAll(), std::vector{known});
+}
+
 // But not all at once: the other workers are for other mail.
 TEST_F(SchedulerOverloadTest, OfWhatHasWaitedForHalfOfTheBoundTwoGoAtATime) {
   scheduler_.SetOverloaded(true);
