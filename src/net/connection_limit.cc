@@ -6,15 +6,24 @@
 #include "net/network.h"
 
 namespace net {
+namespace {
+
+std::uint32_t CountOf(Places places, std::uint32_t all) {
+  constexpr std::uint32_t kNeverKept = 200;
+  constexpr std::uint32_t kOneKeptIn = 20;
+  return places == Places::kAll || all <= kNeverKept ? all : all - (all - kNeverKept) / kOneKeptIn;
+}
+
+}  // namespace
 
 void ConnectionLimit::SetOptions(ConnectionLimitOptions options) {
   counts_.With([&](Counts& counts) { counts.most = options; });
 }
 
-std::expected<ConnectionLimit::Slot, Refusal> ConnectionLimit::Admit(const PeerAddress& peer) {
+std::expected<ConnectionLimit::Slot, Refusal> ConnectionLimit::Admit(const PeerAddress& peer, Places places) {
   std::string client = ClientNetwork(peer.ip, NetworkBits{});
   const auto refusal = counts_.With([&](Counts& counts) -> std::optional<Refusal> {
-    if (counts.total >= counts.most.connections_max) return Refusal::kTooManyConnections;
+    if (counts.total >= CountOf(places, counts.most.connections_max)) return Refusal::kTooManyConnections;
     const auto [entry, is_new] = counts.by_client.try_emplace(client, 0);
     if (entry->second >= counts.most.connections_per_client_max) {
       if (is_new) counts.by_client.erase(entry);

@@ -18,9 +18,11 @@ struct ConnectionLimitOptions {
   friend bool operator==(const ConnectionLimitOptions&, const ConnectionLimitOptions&) = default;
 };
 
+enum class Places : std::uint8_t { kAll, kNotTheKept };
 enum class Refusal { kTooManyConnections, kTooManyFromClient };
 
-// Counts connections across all listeners that share it.
+// Counts connections across all listeners that share it. Of the places beyond the first 200 a twentieth is kept for
+// clients that are known.
 //
 // Thread: any. Outlives its slots.
 class ConnectionLimit {
@@ -45,7 +47,7 @@ class ConnectionLimit {
   // For connections from now on: those that are open stay, however many they are.
   void SetOptions(ConnectionLimitOptions options);
 
-  std::expected<Slot, Refusal> Admit(const PeerAddress& peer);
+  std::expected<Slot, Refusal> Admit(const PeerAddress& peer, Places places = Places::kAll);
   std::uint32_t connections() {
     return counts_.With([](const Counts& counts) { return counts.total; });
   }

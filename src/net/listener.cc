@@ -135,10 +135,16 @@ void Listener::Take(int descriptor, PeerAddress peer) {
 }
 
 std::optional<Listener::Admitted> Listener::Admit(int descriptor, PeerAddress peer) {
-  auto slot = limit_->Admit(peer);
+  auto slot = TakePlace(peer);
   if (slot.has_value()) return Admitted{base::Descriptor(descriptor), std::move(peer), *std::move(slot)};
   Refuse(descriptor, peer, slot.error());
   return std::nullopt;
+}
+
+std::expected<ConnectionLimit::Slot, Refusal> Listener::TakePlace(const PeerAddress& peer) {
+  auto slot = limit_->Admit(peer, Places::kNotTheKept);
+  if (slot.has_value() || (options_.has_kept_place && !options_.has_kept_place(peer))) return slot;
+  return limit_->Admit(peer, Places::kAll);
 }
 
 void Listener::BeginOrWait(Admitted client, std::uint32_t before) {

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -34,6 +35,8 @@ struct ListenerOptions {
   PassOn pass_on = nullptr;  // Asked before anything is said.
   // Asked where many come at once, and wait in a Lobby: for its row. Null: nobody waits there.
   std::function<bool(const PeerAddress&)> goes_first = nullptr;
+  // Asked where only the places are left that the limit keeps. Null: anybody may have them.
+  std::function<bool(const PeerAddress&)> has_kept_place = nullptr;
 
   std::string protocol;                               // For log lines: "smtp".
   TlsContext* implicit_tls = nullptr;                 // TLS from the first byte (RFC 8314); null: plain. Borrowed.
@@ -81,6 +84,7 @@ class Listener {
   Accepted AcceptOne(std::uint32_t before);
   // Nothing: it is refused, and closed.
   std::optional<Admitted> Admit(int descriptor, PeerAddress peer);
+  std::expected<ConnectionLimit::Slot, Refusal> TakePlace(const PeerAddress& peer);
   void BeginOrWait(Admitted client, std::uint32_t before);
   void Begin(Admitted client, const PassOn& pass_on);
   void Refuse(int descriptor, const PeerAddress& peer, Refusal refusal);

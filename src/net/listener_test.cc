@@ -72,6 +72,7 @@ class ListenerTest : public testing::Test {
     ListenerOptions options{.session = session,
                             .refusal_line = [](Refusal) { return std::string("421 too many\r\n"); },
                             .goes_first = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
+                            .has_kept_place = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
                             .protocol = "echo",
                             .implicit_tls = implicit_tls,
                             .accept_error_delay = 1ms};
@@ -80,8 +81,9 @@ class ListenerTest : public testing::Test {
     listener_->Start();
   }
 
-  std::unique_ptr<TcpConnection> Connect() {
-    auto connection = RunTask(context_, net::Connect({.ip = "127.0.0.1", .port = listener_->address().port}, &sweep_));
+  std::unique_ptr<TcpConnection> Connect(const char* from = "127.0.0.1") {
+    auto connection = RunTask(
+        context_, net::Connect({.ip = "127.0.0.1", .port = listener_->address().port, .source_ip = from}, &sweep_));
     EXPECT_TRUE(connection.has_value());
     return *std::move(connection);
   }
@@ -158,6 +160,14 @@ TEST_F(ListenerTest, RefusesWithALineWhatIsOverTheLimit) {
   while (limit_->connections() > 0) context_.run_one();
   const auto third = Connect();
   EXPECT_EQ(RunTask(context_, ReadLine(third.get())), "hello\n");
+}
+
+TEST_F(ListenerTest, KeepsTheLastPlacesForKnownClients) {
+  Listen({.connections_max = 220, .connections_per_client_max = 1000});
+  std::vector<ConnectionLimit::Slot> elsewhere;
+  while (limit_->connections() < 219) elsewhere.push_back(*limit_->Admit({.ip = "192.0.2.1"}));
+  EXPECT_EQ(RunTask(context_, ReadLine(Connect().get())), "421 too many\r\n");
+  EXPECT_EQ(RunTask(context_, ReadLine(Connect(kKnownClient).get())), "hello\n");
 }
 
 TEST_F(ListenerTest, StopEndsAllSessionsAndFreesThePort) {

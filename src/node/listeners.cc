@@ -154,6 +154,7 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
   options.session = service.session;
   options.refusal_line = service.refusal_line;
   options.goes_first = service.goes_first;
+  if (!service.is_for_operators && !service.is_for_nodes) options.has_kept_place = is_known_;
   options.protocol = service.protocol;
   options.implicit_tls = service.implicit_tls;
   if (pass_on_ && !service.is_for_operators && !service.is_for_nodes) {

@@ -58,6 +58,9 @@ class Listeners {
   // Takes all addresses of the configuration, without listening yet: before root's rights are given up, and before
   // anything that takes long. Errors: one sentence that names the address.
   base::Result<> Bind(const NodeConfig& config);
+  // Of the services that are opened afterwards only these clients get the last places; those for operators get them
+  // anyway. Asked on the shards of sessions.
+  void KeepPlacesFor(std::function<bool(const net::PeerAddress&)> is_known) { is_known_ = std::move(is_known); }
   // Opens the sockets of a service: all are open before any session starts. Errors: one sentence that names the
   // address.
   base::Result<> Open(const Service& service);
@@ -110,6 +113,7 @@ class Listeners {
   net::ConnectionLimit limit_;
   net::ConnectionLimit nodes_limit_{{.connections_max = 1000, .connections_per_client_max = 1000}};
   PassOn pass_on_;
+  std::function<bool(const net::PeerAddress&)> is_known_;
   std::vector<std::unique_ptr<Place>> places_;  // The node's own first.
   std::vector<Place*> session_places_;
   // By the text of the configuration and their number, until a service takes them.

@@ -104,12 +104,13 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
   const auto refusal_line = [](net::Refusal) {
     return std::string("421 4.7.0 Too many connections, try again later\r\n");
   };
-  RETURN_IF_ERROR(
-      parts->listeners->Open({.protocol = "smtp",
-                              .addresses = parts->config.smtp_listen,
-                              .session = StartOfSmtp(&parts->session_threads),
-                              .refusal_line = refusal_line,
-                              .goes_first = WhoGoesFirst(&parts->session_threads, parts->admission.get())}));
+  const auto goes_first = WhoGoesFirst(&parts->session_threads, parts->admission.get());
+  parts->listeners->KeepPlacesFor(goes_first);
+  RETURN_IF_ERROR(parts->listeners->Open({.protocol = "smtp",
+                                          .addresses = parts->config.smtp_listen,
+                                          .session = StartOfSmtp(&parts->session_threads),
+                                          .refusal_line = refusal_line,
+                                          .goes_first = goes_first}));
   return OpenPlainAndTls(parts,
                          {.protocol = "submission",
                           .addresses = parts->config.submission_listen,
