@@ -44,7 +44,9 @@ front::QueueLoad QueueLoadOf(Node::Parts* parts) {
   const std::chrono::duration<double> within = parts->queue->served_within();
   // An operator who has stopped deliveries wants the queue to grow.
   const bool delivers = parts->config.deliver_workers > 0;
-  return {.backlog = delivers ? parts->queue->WaitOf(mail::Class::kNormal) : std::chrono::microseconds(0),
+  const std::chrono::microseconds good_wait =
+      std::max(parts->queue->WaitOf(mail::Class::kKnown), parts->queue->WaitOf(mail::Class::kNormal));
+  return {.backlog = delivers ? good_wait : std::chrono::microseconds(0),
           .suspect_wait = parts->queue->WaitOf(mail::Class::kSuspect) / within};
 }
 

@@ -61,11 +61,20 @@ class OverloadTest(unittest.TestCase):
         self.addCleanup(stranger.close)
         known = [self.enterContext(self.connect(KNOWN)) for _ in range(PLACES - 4)]
         wait_until(lambda: metric(self.node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
-        stranger.noop()
         began = time.monotonic()
         self.assertEqual(stranger.getreply()[0], 421)
         self.assertLess(time.monotonic() - began, 30)
         self.assertEqual(known[-1].noop()[0], 250)
+
+    def test_strangers_who_fill_another_port_leave_places_to_known_senders_and_the_operator(self):
+        self.node.change_config(f"limits.connections = {PLACES}", "limits.connections = 300")
+        self.node.run("reload")
+        self.send_known()
+        address = ("127.0.0.1", self.node.ports["pop3"])
+        strangers = [self.enterContext(socket.create_connection(address, 30, ("127.0.0.4", 0))) for _ in range(300)]
+        self.assertIn(b"Too many connections", b"".join(stranger.recv(200) for stranger in strangers))
+        self.send_known()
+        self.assertEqual(metric(self.node, 'posthorn_overload_refusals_total{at="greeting"}'), 0)
 
 
 if __name__ == "__main__":

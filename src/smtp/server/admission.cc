@@ -27,10 +27,13 @@ constexpr std::chrono::duration<double> kBacklogMost = std::chrono::minutes(15);
 
 constexpr microseconds kBusyFrom = milliseconds(20);
 constexpr std::uint64_t kBusyFromTimesAlone = 3;
+constexpr microseconds kStallFrom = milliseconds(100);
 constexpr double kOverloadedFrom = 10;  // Times as much.
 constexpr int kSilentTicksMost = 10;
 // From half of its time on the queue gives suspect mail as much as normal mail: before that none comes in any more.
 constexpr double kSuspectWait = 0.25;
+constexpr double kSuspectWaitOfRepeated = 0.4;
+constexpr double kSuspectWaitMost = 0.5;
 constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
 // So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
@@ -96,12 +99,17 @@ bool Admission::TakesSender(std::string_view client_ip, bool is_ours) {
 
 bool Admission::Takes(double pressure, std::string_view client_ip, bool is_ours) {
   return clients_.With([&](Clients& clients) {
-    Standing standing = clients.memory.Ask(client_ip, Now());
-    if (standing == Standing::kStranger && clients.strangers.size() < kStrangersMost) {
-      clients.strangers.emplace(client_ip);
-    }
+    auto [standing, is_greedy] = clients.memory.Ask(client_ip, Now());
+    const bool is_little_known = standing == Standing::kStranger || standing == Standing::kSeen;
+    if (is_little_known && clients.strangers.size() < kStrangersMost) clients.strangers.emplace(client_ip);
     if (is_ours) standing = Standing::kOurs;
-    return !Draw((pressure - kRefusedFrom[static_cast<std::size_t>(standing)]) / kWidth, &clients.random);
+    const auto step = static_cast<std::size_t>(standing);
+    double excess = pressure - kRefusedFrom[step];
+    // A step lower where its requests are work. They take no places from others.
+    if (is_greedy && !is_ours && step > 0) {
+      excess = std::max(excess, std::min(pressure, of_work_.load(kRelaxed)) - kRefusedFrom[step - 1]);
+    }
+    return !Draw(excess / kWidth, &clients.random);
   });
 }
 
@@ -131,15 +139,16 @@ std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mai
     const bool is_alone = storing_.fetch_add(1, kRelaxed) == 0 && places_taken_.load(kRelaxed) == 0;
     return Storing(this, 0, is_alone);
   }
-  if (RefusedOf(mail) > 0) return std::nullopt;
+  if (RefusedOf(mail, false) > 0) return std::nullopt;
   return TakePlaces(mail, false);
 }
 
-double Admission::RefusedOf(const MailToStore& mail) const {
+double Admission::RefusedOf(const MailToStore& mail, bool is_repeated) const {
   if (mail.cls != mail::Class::kSuspect || !mail.is_for_queue) return 0;
   // One that takes the disk as long as a hundred others is refused at a hundredth of their backlog.
-  const double weight = std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
-  return std::clamp(4 * (weight * suspect_wait_.load(kRelaxed) - kSuspectWait), 0.0, 1.0);
+  const double weight = is_repeated ? 1 : std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
+  const double from = is_repeated ? kSuspectWaitOfRepeated : kSuspectWait;
+  return std::clamp((weight * suspect_wait_.load(kRelaxed) - from) / (kSuspectWaitMost - from), 0.0, 1.0);
 }
 
 std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail, bool has_waited) {
@@ -155,12 +164,15 @@ std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail,
 
 async::Task<std::optional<Admission::Storing>> Admission::AwaitStoring(MailToStore mail) {
   const base::ScopedCount waiter(&waiting_);
-  const double refused = RefusedOf(mail);
+  const bool is_repeated =
+      clients_.With([&mail](const Clients& clients) { return clients.refused.Contains(mail.name); });
+  const double refused = RefusedOf(mail, is_repeated);
   const bool is_refused =
       refused > 0 && clients_.With([refused](Clients& clients) { return Draw(refused, &clients.random); });
+  const std::uint32_t waiting_most = is_repeated ? 2 * kWaitingMost : kWaitingMost;
   for (int step = 0; step < kSteps && !is_refused; ++step) {
-    if (waiting_.load(kRelaxed) > kWaitingMost || lacks_memory_.load(kRelaxed)) break;
-    if (std::optional<Storing> storing = TakePlaces(mail, step >= kSteps / 2); storing.has_value()) {
+    if (waiting_.load(kRelaxed) > waiting_most || lacks_memory_.load(kRelaxed)) break;
+    if (std::optional<Storing> storing = TakePlaces(mail, is_repeated || step >= kSteps / 2); storing.has_value()) {
       if (step > 0) Count(metrics_.delayed_mails);
       co_return storing;
     }
@@ -168,6 +180,7 @@ async::Task<std::optional<Admission::Storing>> Admission::AwaitStoring(MailToSto
     co_await async::Sleep(kStep);
   }
   Count(metrics_.refused_mails);
+  clients_.With([&mail](Clients& clients) { clients.refused.Add(mail.name); });
   co_return std::nullopt;
 }
 
@@ -193,7 +206,9 @@ void Admission::End(const Storing& storing) {
   stored_.fetch_add(1, kRelaxed);
   if (!storing.is_alone_) return;
   const std::uint64_t before = alone_us_.load(kRelaxed);
-  alone_us_.store(before == 0 ? us : (before * 15 + us) / 16, kRelaxed);
+  // In the overload that follows a stall no mail is alone, so nothing would put the figure right.
+  const std::uint64_t usual_us = std::min(us, std::max<std::uint64_t>(kStallFrom.count(), 2 * before));
+  alone_us_.store(before == 0 ? usual_us : (before * 15 + usual_us) / 16, kRelaxed);
 }
 
 // ---- The node ----
@@ -230,10 +245,13 @@ void Admission::Tick(const LoadReadings& readings) {
   storing_limit_.store(is_on ? limit_.value() : StoringLimit::kMost, kRelaxed);
   lacks_memory_.store(readings.memory > kMemoryForWaiting, kRelaxed);
   suspect_wait_.store(is_on ? readings.suspect_wait : 0, kRelaxed);
+  of_work_.store(std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kDisk),
+                           pressure(Scarce::kWorkers)}),
+                 kRelaxed);
   const double at_greeting =
       std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kConnections)});
   at_greeting_.store(at_greeting, kRelaxed);
-  at_sender_.store(std::max({at_greeting, pressure(Scarce::kDisk), pressure(Scarce::kWorkers)}), kRelaxed);
+  at_sender_.store(std::max(at_greeting, of_work_.load(kRelaxed)), kRelaxed);
   if (++ticks_ % kTicksToCompare != 0 || at_sender_.load(kRelaxed) == 0) return;
   clients_.With([this](Clients& clients) { clients.memory.Compare(Now()); });
 }

@@ -20,6 +20,7 @@
 #include "mail/class.h"
 #include "smtp/server/client_memory.h"
 #include "smtp/server/pressure.h"
+#include "smtp/server/refused_mails.h"
 
 namespace smtp {
 
@@ -35,7 +36,7 @@ struct LoadReadings {
   double connections = 0;
   // How long suspect mail in the queue has waited, as a part of the time within which it is to be served.
   double suspect_wait = 0;
-  // How long normal mail waits in the queue for a worker that puts it into mailboxes.
+  // How long good mail waits in the queue for a worker that puts it into mailboxes.
   std::chrono::microseconds backlog{0};
 };
 
@@ -45,6 +46,7 @@ struct MailToStore {
   std::uint64_t bytes = 0;         // That are not on the disk yet.
   bool is_for_queue = false;       // Else for mailboxes, where nothing more has to be done for it.
   std::uint64_t copies_bytes = 0;  // That are written when it leaves the queue, at most.
+  std::uint64_t name = 0;          // A hash, the same at each attempt of its sender. Only AwaitStoring() needs it.
 };
 
 // Null where nobody counts.
@@ -59,7 +61,8 @@ struct AdmissionMetrics {
 // as early as possible where processor, memory or places for connections lack; before DATA where the disk or workers
 // do. Of mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the
 // disk has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused
-// then. Only a few small ones at a time go along with any write.
+// then, and goes before others of its kind when it comes again. Only a few small ones at a time go along with any
+// write.
 //
 // How long mail waits for the disk is measured here, by how long it takes to be stored. From 20 ms on average on, or
 // three times what a mail takes for which nothing else is in the way, what may wait is also stored a few at a time,
@@ -150,7 +153,7 @@ class Admission {
   // Off: it measures, and lets all in.
   void SetOn(bool is_on) { is_on_ = is_on; }
   void Tick(const LoadReadings& readings);
-  // Clients that asked under pressure and are strangers here; a few at a time. LearnReputation() makes them known.
+  // Clients that asked under pressure and are hardly known here; a few at a time. LearnReputation() makes them known.
   std::set<std::string> TakeStrangers();
   void LearnReputation(std::string_view client_ip, double points);
 
@@ -174,6 +177,7 @@ class Admission {
     ClientMemory memory;
     base::Random random;
     std::set<std::string> strangers;
+    RefusedMails refused;
   };
 
   bool Takes(double pressure, std::string_view client_ip, bool is_ours);
@@ -182,7 +186,7 @@ class Admission {
   // For a mail that may wait. One that has waited for long goes as soon as any place is free, however large it is.
   std::optional<Storing> TakePlaces(const MailToStore& mail, bool has_waited);
   // The part that is refused of such mail, since the queue has too much of it.
-  double RefusedOf(const MailToStore& mail) const;
+  double RefusedOf(const MailToStore& mail, bool is_repeated) const;
   // In parts of where the disk begins to be busy.
   double DiskLoad();
   void End(const Storing& storing);
@@ -197,6 +201,7 @@ class Admission {
   std::array<std::atomic<double>, kScarceCount> pressures_{};
   std::atomic<double> at_greeting_{0};  // The greatest of those that count there.
   std::atomic<double> at_sender_{0};
+  std::atomic<double> of_work_{0};         // Of all but places.
   std::atomic<double> suspect_wait_{0};    // As in LoadReadings.
   std::atomic<bool> lacks_memory_{false};  // So nothing waits with a mail in its hands.
 

@@ -148,6 +148,31 @@ TEST_F(AdmissionTest, RefusesBadClientsFirstThenStrangersAndThoseWhoAreKnownLast
   EXPECT_EQ(Taken("192.0.2.9", true), kAsked);
 }
 
+TEST_F(AdmissionTest, WhoHasJustBecomeKnownIsSoADayLater) {
+  Learn("192.0.2.4", mail::Class::kKnown, 1);
+  admission_.LearnReputation("192.0.2.5", -1.5);
+  Learn("192.0.2.6", mail::Class::kNormal, 1);
+  clock_.Advance(24h);
+  Press(0.49);
+  EXPECT_EQ(Taken("192.0.2.4"), kAsked);
+  EXPECT_EQ(Taken("192.0.2.5"), kAsked);
+  EXPECT_TRUE(admission_.GoesFirst("192.0.2.6"));
+}
+
+TEST_F(AdmissionTest, WhoIsKnownAndBusyIsNotRefusedForWantOfPlaces) {
+  Learn("192.0.2.4", mail::Class::kNormal, 10);
+  Tick({.connections = 1});
+  EXPECT_EQ(Taken("192.0.2.4", false, 10 * kAsked), 10 * kAsked);
+}
+
+TEST_F(AdmissionTest, ADiskThatHasStoodStillOnceIsStillSeenToBeBusy) {
+  Store(1ms);
+  Store(10s);
+  Tick({}, 100);
+  MakeBusy(600ms, 50);
+  EXPECT_GT(admission_.pressure(Scarce::kDisk), 0.3);
+}
+
 TEST_F(AdmissionTest, WhoSendsGoodMailAndSpamIsKnown) {
   Learn("192.0.2.4", mail::Class::kNormal, 20);
   Learn("192.0.2.4", mail::Class::kSuspect, 40);

@@ -18,6 +18,8 @@ constexpr Minute kHalfLifeOfRequests = 2;
 constexpr float kMailsMost = 100;
 // Less is no more than chance.
 constexpr float kEnough = 3;
+// Counts fade from the first minute on, so they are rounded.
+constexpr float kHalfAMail = 0.5;
 // Of one that sends good mail too, so much spam for each.
 constexpr float kSpamOfKnown = 4;
 constexpr double kPointsOfGood = -0.5;
@@ -52,13 +54,11 @@ void ClientMemory::LearnReputation(std::string_view client_ip, double points, Mi
   count = std::max(count, kEnough);
 }
 
-Standing ClientMemory::Ask(std::string_view client_ip, Minute now) {
+ClientMemory::Asker ClientMemory::Ask(std::string_view client_ip, Minute now) {
   Client& client = clients_.Touch(KeyOf(client_ip), now);
   client = client.At(now);
   client.asked += 1;
-  const Standing standing = StandingOf(client);
-  if (client.asked <= much_ || standing == Standing::kBad) return standing;
-  return static_cast<Standing>(static_cast<std::uint8_t>(standing) - 1);
+  return {.standing = StandingOf(client), .is_greedy = client.asked > much_};
 }
 
 Standing ClientMemory::StandingOf(std::string_view client_ip, Minute now) const {
@@ -84,9 +84,10 @@ std::uint64_t ClientMemory::KeyOf(std::string_view client_ip) const {
 }
 
 Standing ClientMemory::StandingOf(const Client& client) {
-  if (client.good >= kEnough && client.bad <= kSpamOfKnown * client.good) return Standing::kKnown;
-  if (client.bad >= kEnough && client.bad > kSpamOfKnown * client.good) return Standing::kBad;
-  return client.good >= 1 ? Standing::kSeen : Standing::kStranger;
+  const bool is_mostly_bad = client.bad > kSpamOfKnown * client.good;
+  if (client.good + kHalfAMail >= kEnough && !is_mostly_bad) return Standing::kKnown;
+  if (client.bad + kHalfAMail >= kEnough && is_mostly_bad) return Standing::kBad;
+  return client.good >= kHalfAMail ? Standing::kSeen : Standing::kStranger;
 }
 
 ClientMemory::Client ClientMemory::Client::At(Minute now) const {

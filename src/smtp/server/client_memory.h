@@ -25,14 +25,19 @@ enum class Standing : std::uint8_t {
 // Thread: the owner's. Memory: 24 bytes a client, 1.5 MiB at most; who is known least gives way.
 class ClientMemory {
  public:
+  struct Asker {
+    Standing standing = Standing::kStranger;
+    bool is_greedy = false;  // It asks for much more than the others.
+  };
+
   ClientMemory() : key_(filter::known::HashKey::Random()) {}
 
   // A mail of the client got this class.
   void Learn(std::string_view client_ip, mail::Class cls, filter::known::Minute now);
   // What the filter remembers, from -2 (good) to 4 (bad), of a client that is a stranger here since the start.
   void LearnReputation(std::string_view client_ip, double points, filter::known::Minute now);
-  // It asks for something. Who asks for much more than the others stands one step lower.
-  Standing Ask(std::string_view client_ip, filter::known::Minute now);
+  // It asks for something.
+  Asker Ask(std::string_view client_ip, filter::known::Minute now);
   // Without counting it.
   Standing StandingOf(std::string_view client_ip, filter::known::Minute now) const;
   // Sees anew how much the others ask for: now and then, since it looks at all.

@@ -43,7 +43,7 @@ async::Task<void> Session::Run() {
     if (GathersReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
     base::Result<> flushed;
     if (!TryFlush()) flushed = co_await Flush();
-    if (flushed) flushed = co_await Fill(PatienceFor(settings_->command_timeout));
+    if (flushed) flushed = co_await Fill();
     if (!flushed) {
       co_await SayGoodbye(std::move(flushed).error());
       co_return;
@@ -91,10 +91,8 @@ async::Task<bool> Session::HandleBufferedLines() {
   }
 }
 
-async::Task<base::Result<>> Session::Fill(std::chrono::seconds timeout) {
-  connection_->SetDeadline(timeout);
-  ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await connection_->Read(input_.Space()));
-  NoteArrival();
+async::Task<base::Result<>> Session::Fill() {
+  ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await ReadPatiently(input_.Space(), settings_->command_timeout));
   input_.Commit(bytes);
   co_return base::Result<>();
 }
@@ -107,7 +105,7 @@ bool Session::TryFlush() {
 
 async::Task<base::Result<>> Session::Flush() {
   if (TryFlush()) co_return base::Result<>();
-  connection_->SetDeadline(settings_->command_timeout);
+  connection_->SetDeadline(PatienceFor(settings_->command_timeout));
   CO_RETURN_IF_ERROR(co_await connection_->Write(out_));
   out_.clear();
   co_return base::Result<>();

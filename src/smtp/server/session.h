@@ -15,6 +15,7 @@
 #include "smtp/proto/command.h"
 #include "smtp/server/answer.h"
 #include "smtp/server/incoming_body.h"
+#include "smtp/server/patience.h"
 #include "smtp/server/settings.h"
 #include "smtp/server/transaction.h"
 
@@ -56,7 +57,7 @@ class Session {
 
   // ---- session.cc: the dialogue ----
   async::Task<bool> HandleBufferedLines();
-  async::Task<base::Result<>> Fill(std::chrono::seconds timeout);
+  async::Task<base::Result<>> Fill();
   bool TryFlush();
   async::Task<base::Result<>> Flush();
   Next HandleLine(std::string_view line);
@@ -149,6 +150,7 @@ class Session {
   bool IsRefusedAtGreeting();
   bool IsPutOff(const MailFrom& from);
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
+  async::Task<base::Result<std::size_t>> ReadPatiently(std::span<char> into, std::chrono::seconds usual);
   MailToStore ToStore(const replog::Body& body) const;
   MailToStore ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_bytes) const;
   void HoldUntilJudged(replog::BodyWriter* writer) const;
@@ -200,6 +202,7 @@ class Session {
   base::LineBuffer input_;
   std::string out_;
   std::uint32_t bad_commands_ = 0;
+  Patience patience_;
 
   std::string helo_;  // Empty: the client has not said who it is.
   bool extended_ = false;

@@ -1,4 +1,7 @@
 // Whether the node has time for a client and its mail, and what it is told if not.
+#include <algorithm>
+#include <functional>
+
 #include <fmt/format.h>
 
 #include "base/log.h"
@@ -8,6 +11,8 @@ namespace smtp {
 namespace {
 
 constexpr std::string_view kBusy = "4.3.2 Too much to do for now, try again later";
+// Places may begin to lack while a client is silent.
+constexpr std::chrono::seconds kLookAgainAfter{10};
 
 }  // namespace
 
@@ -32,6 +37,22 @@ bool Session::IsPutOff(const MailFrom& from) {
 std::chrono::seconds Session::PatienceFor(std::chrono::seconds usual) const {
   if (services_->admission == nullptr || !services_->admission->lacks_places() || may_relay()) return usual;
   return services_->admission->PatienceWith(connection_->peer().ip, usual);
+}
+
+async::Task<base::Result<std::size_t>> Session::ReadPatiently(std::span<char> into, std::chrono::seconds usual) {
+  const base::SteadyTime began = services_->clock->SteadyNow();
+  Patience::Duration silent{0};
+  for (;;) {
+    const Patience::Duration left = patience_.Left(usual, PatienceFor(usual), silent);
+    if (left <= Patience::Duration::zero()) co_return base::Error(base::Errc::kTimeout, "the client took too long");
+    connection_->SetDeadline(std::min(std::chrono::ceil<std::chrono::seconds>(left), kLookAgainAfter));
+    base::Result<std::size_t> bytes = co_await connection_->Read(into);
+    silent = std::chrono::duration_cast<Patience::Duration>(services_->clock->SteadyNow() - began);
+    if (!bytes && bytes.error().code() == base::Errc::kTimeout) continue;
+    patience_.NotePause(silent);
+    if (bytes) NoteArrival();
+    co_return bytes;
+  }
 }
 
 MailToStore Session::ToStore(const replog::Body& body) const {
@@ -91,6 +112,7 @@ bool Session::BeginStoring(const MailToStore& mail) {
 }
 
 async::Task<void> Session::AwaitStoring(MailToStore mail) {
+  mail.name = std::hash<std::string>()(answer_->EncodedMark());
   storing_ = co_await services_->admission->AwaitStoring(mail);
   if (!storing_) body_->Refuse({451, std::string(kBusy)});
 }

@@ -70,6 +70,34 @@ TEST_F(SessionAdmissionTest, AStrangersMailGets450WhileTheQueueIsFarBehind) {
   EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test>"), StartsWith("250")) << "it is known by now";
 }
 
+TEST_F(SessionAdmissionTest, AStrangerWhoFellSilentBeforePlacesLackedGivesHisBack) {
+  TestClient& client = bed_.Connect();
+  EXPECT_THAT(client.Ask("NOOP"), StartsWith("250"));
+  Tick({.connections = 1});
+  bed_.Advance(12s);
+  EXPECT_THAT(client.ReadLine(1s), StartsWith("421 4.4.2"));
+}
+
+TEST_F(SessionAdmissionTest, AStrangerKeepsNoPlaceBySayingSomethingNowAndThen) {
+  TestClient& idle = bed_.Connect();
+  TestClient& slow = bed_.Connect();
+  TestClient& brisk = bed_.Connect();
+  slow.BeginData({kAlice});
+  brisk.BeginData({kAlice});
+  Tick({.connections = 1});
+  std::string lines;
+  while (lines.size() < 200'000) lines += std::string(70, 'x') + "\r\n";
+  bed_.Advance(7s);
+  EXPECT_THAT(idle.Ask("NOOP"), StartsWith("250"));
+  slow.Send("Subject: s\r\n");
+  brisk.Send("Subject: s\r\n\r\n" + lines);
+  EXPECT_EQ(brisk.ReadLine(1ms), "<silence>");
+  bed_.Advance(7s);
+  EXPECT_THAT(idle.ReadLine(1s), StartsWith("421 4.4.2"));
+  EXPECT_THAT(slow.ReadLine(1s), StartsWith("421 4.4.2"));
+  EXPECT_THAT(brisk.Ask("."), StartsWith("250"));
+}
+
 class Suspicious final : public filter::Judge {
  public:
   mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kSuspect; }
@@ -162,6 +190,18 @@ TEST_F(LargeMailOnABusyDisk, CostsTheDiskNothingIfItIsRefused) {
   const std::uint64_t before = bed_.node().volume().Status().bytes_written;
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, MailOf("spam", 1'000'000)), StartsWith("451 4.3.2"));
   EXPECT_LT(bed_.node().volume().Status().bytes_written, before + 100'000);
+}
+
+// It may be good mail, whose sender would else try in vain for as long as a flood lasts.
+TEST_F(LargeMailOnABusyDisk, IsTakenAtItsSecondAttemptUnlessTheQueueIsFarBehind) {
+  const std::string text = MailOf("spam", 1'000'000);
+  admission_.Tick({.suspect_wait = 0.2});
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("451 4.3.2"));
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, MailOf("spam too", 1'000'000)), StartsWith("451 4.3.2"));
+  admission_.Tick({.suspect_wait = 0.5});
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("451 4.3.2"));
+  admission_.Tick({.suspect_wait = 0.2});
+  EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("250"));
 }
 
 TEST_F(LargeMailOnABusyDisk, IsNotJudgedWhenItComesAgain) {

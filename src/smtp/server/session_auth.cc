@@ -14,7 +14,7 @@ async::Task<bool> Session::UpgradeToTls() {
   // RFC 3207 §4.2: nothing said in plaintext counts, and nothing that was sent behind STARTTLS may be read as if it had
   // come through TLS (CVE-2011-0411).
   input_.Clear();
-  connection_->SetDeadline(settings_->command_timeout);
+  connection_->SetDeadline(PatienceFor(settings_->command_timeout));
   // Users' passwords come over the one; other servers would send their mail without TLS.
   const auto upgraded =
       co_await connection_->StartTls(settings_->submission ? services_->tls : services_->tls->opportunistic());
@@ -65,7 +65,7 @@ async::Task<base::Result<std::optional<std::string>>> Session::AskClient(std::st
       Reply(501, "5.5.2 That was no base64");
       co_return std::nullopt;
     }
-    CO_RETURN_IF_ERROR(co_await Fill(settings_->command_timeout));
+    CO_RETURN_IF_ERROR(co_await Fill());
   }
 }
 

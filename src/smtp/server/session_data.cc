@@ -174,9 +174,8 @@ async::Task<base::Result<std::size_t>> Session::ReadInto(std::span<char> space) 
     co_return bytes;
   }
   if (!out_.empty()) CO_RETURN_IF_ERROR(co_await Flush());
-  connection_->SetDeadline(PatienceFor(settings_->data_timeout));
-  ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await connection_->Read(space));
-  NoteArrival();
+  ASSIGN_OR_CO_RETURN(const std::size_t bytes, co_await ReadPatiently(space, settings_->data_timeout));
+  patience_.NoteBytesOfMail(bytes);
   co_return bytes;
 }
 
@@ -230,6 +229,7 @@ async::Task<void> Session::Complete() {
     }
     Reply(250, fmt::format("2.0.0 Ok: {}", transaction_->id()));
     answers_.push_back(std::move(answer_));
+    patience_.NoteMailAccepted();
   }
   ResetTransaction();
   // When the node stops, the session ends at its next wait: a client that is not told by then sends the mail again.
