@@ -18,13 +18,14 @@ WARM_UP = 0.1  # So much of a run does not count for delays: caches are cold.
 class Mail:
     """A line of the ledger. Times are microseconds since 1970."""
 
-    __slots__ = ("is_spam", "looks_like_spam", "size", "due", "answered", "is_accepted", "phase", "code", "recipients", "placed", "in_junk")
+    __slots__ = ("is_spam", "looks_like_spam", "size", "due", "attempts", "offered", "answered", "is_accepted", "phase", "code", "recipients", "placed", "in_junk")
 
     def __init__(self, row):
         self.is_spam = row["kind"] == "spam"
         self.looks_like_spam = row["verdict"] == "spam"
         self.size = int(row["size"])
         self.due, self.answered = int(row["due"]), int(row["answered"])
+        self.attempts, self.offered = int(row["attempts"]), int(row["offered"])  # When the last one began.
         self.phase, self.code = row["phase"], row["code"]
         self.is_accepted = row["phase"] == "accepted"
         self.recipients = int(row["recipients"])
@@ -75,10 +76,10 @@ class Run:
         took = (max(max(mail.placed) for mail in self.accepted() if mail.placed) - self.began) / 1e6
         return len(self.accepted()) / took, self.written_bytes / took
 
-    def delays(self, chosen):
+    def delays(self, chosen, since=lambda mail: mail.due):
         """Of accepted mails that `chosen` picks, behind the warm-up."""
         begin = self.began + self.seconds * WARM_UP * 1e6
-        return [mail.delay for mail in self.accepted() if mail.due >= begin and mail.placed and chosen(mail)]
+        return [(max(mail.placed) - since(mail)) / 1e6 for mail in self.accepted() if mail.due >= begin and mail.placed and chosen(mail)]
 
     def lost(self):
         """Recipients for whom a mail was accepted and who do not have it; below 0: what somebody has twice, or was not told of."""
@@ -115,8 +116,9 @@ class Run:
         """What benchmarks keep of a run: numbers only, times in seconds."""
         good = [mail for mail in self.mails if not mail.is_spam]
         right = self.delays(lambda mail: not mail.is_spam and not mail.looks_like_spam)
-        suspect = self.delays(lambda mail: mail.looks_like_spam)
+        suspect = self.delays(lambda mail: mail.looks_like_spam, since=lambda mail: mail.offered)  # The pauses before are its sender's.
         return {"offered": len(self.mails) / self.seconds, "accepted": self.accepted_rate(), "delivered": self.delivered_rate(), "good_offered": len(good), "good_accepted": len(self.accepted(False)),
+                "good_at_once": sum(mail.attempts == 1 for mail in self.accepted(False)), "attempts_max": max((mail.attempts for mail in good), default=0),
                 "good_p50": percentile(right, 50), "good_p99": percentile(right, 99), "suspect_p99": percentile(suspect, 99), "suspect_max": max(suspect, default=0.0),
                 "lost": self.lost(), "untimed": self.untimed(), "refusals": self.refusals(), "spam_in_inbox": self.spam_in_inbox(), "load_us": self.load_us,
                 "stolen": self.stolen, "series": {"good": self.by_second(False), "spam": self.by_second(True)}}

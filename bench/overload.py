@@ -4,7 +4,8 @@
 Three servers in turn: one FIFO queue on MFFS (Posthorn without classes), Postfix -> Maildir, and Posthorn. First each one's capacity: the highest rate at
 which it puts mail without spam into mailboxes. Then mail comes at 80, 100 and 120 % of it, with 0 to 80 % spam, in an open loop: each mail when it is due
 (Poisson arrivals, sizes and recipients of SPECmail2001), however late the server is. Spam and good mail come from the same clients, and an oracle gives the
-verdict after DATA, wrong for a share of the mails. A mail's delay counts from when it was due until it is in the last mailbox.
+verdict after DATA, wrong for a share of the mails. A mail's delay counts from when it was due until it is in the last mailbox. Good mail that gets 4xx
+is offered again a second later, five times at most; spam is not.
 
 Load and server share the processors, so the disk is what an overload hits: it is throttled to half of the bytes a second that Posthorn writes when it can.
 
@@ -26,6 +27,7 @@ from servers import PostfixServer, PosthornServer, oracle
 
 SESSIONS = 100
 CAPACITY_RUNS = 3
+ATTEMPTS = 6
 SUSPECT_WITHIN = 10  # Seconds.
 BAR_ACCEPTED = 0.95
 BAR_P99 = 1.2
@@ -48,7 +50,8 @@ class Overload:
     def __init__(self, arguments):
         self.seconds = arguments.seconds
         self.mails, self.teach = prepare() if arguments.filter else (None, None)
-        self.kept = Kept("overload-filter" if arguments.filter else "overload", {"seconds": arguments.seconds, "seed": arguments.seed}, arguments.fresh)
+        self.kept = Kept("overload-filter" if arguments.filter else "overload", {"seconds": arguments.seconds, "seed": arguments.seed, "attempts": ATTEMPTS},
+                         arguments.fresh)
         self.seed = arguments.seed
         self.limit = 0
         self.capacities = {}
@@ -85,9 +88,11 @@ class Overload:
     def run(self, name, percent, spam, misjudged, number=0):
         """A summary (load_run.Run) at so many percent of the capacity."""
         def measure():
-            run, why_unlimited = self.load(name, self.limit, rate=self.capacities[name] * percent / 100, spam=spam / 100, misjudged=misjudged / 100, seed=self.seed + number)
+            run, why_unlimited = self.load(name, self.limit, rate=self.capacities[name] * percent / 100, spam=spam / 100, misjudged=misjudged / 100,
+                                           attempts=ATTEMPTS, seed=self.seed + number)
             right = [mail for mail in run.mails if not mail.is_spam and not mail.looks_like_spam]
-            return {**run.summary(), "why_unlimited": why_unlimited, "right_offered": len(right), "right_accepted": sum(mail.is_accepted for mail in right)}
+            return {**run.summary(), "why_unlimited": why_unlimited, "right_offered": len(right),
+                    "right_at_once": sum(mail.is_accepted and mail.attempts == 1 for mail in right)}
         result = self.kept.get(f"{name} {percent:g} {spam} {misjudged} {number}", measure)
         print(f"  {SERVERS[name][0]:<15} {percent:>4g} % load, {spam:>2} % spam, {misjudged} % misjudged: {result['accepted']:>7,.0f} of {result['offered']:>7,.0f} mails/s"
               f" accepted, good mail {share(result):.1%}, p50 {result['good_p50'] * 1e3:,.0f} ms, p99 {result['good_p99'] * 1e3:,.0f} ms;"
@@ -119,8 +124,10 @@ def report(results, overload, name, case, result):
     is_good_below = percent * (100 - spam) < 100 * 100
     results.add(label, "good mail accepted", share(result) * 100, "%", bar=100 if has_bars and is_good_below else None,
                 holds=result["good_accepted"] == result["good_offered"] if has_bars and is_good_below else None)
+    results.add(label, "at the first attempt", result["good_at_once"] / max(1, result["good_offered"]) * 100, "%")
+    results.add(label, "attempts at most", result["attempts_max"], "")
     # The rest of it the server has to take for spam, by its oracle.
-    results.add(label, "the same, judged right", result["right_accepted"] / max(1, result["right_offered"]) * 100, "%")
+    results.add(label, "judged right, at once", result["right_at_once"] / max(1, result["right_offered"]) * 100, "%")
     results.add(label, "p99 of good mail", result["good_p99"] * 1e3, "ms", series=result["series"], is_limited=result["why_unlimited"] is None)
     results.add(label, "slowest suspect mail", result["suspect_max"], "s", bar=SUSPECT_WITHIN if has_bars else None,
                 holds=result["suspect_max"] <= SUSPECT_WITHIN if has_bars else None)

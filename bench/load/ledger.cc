@@ -19,8 +19,8 @@ std::string_view NameOf(Kind kind) {
 
 }  // namespace
 
-void Ledger::Add(const PlannedMail& mail, Answer answer, std::chrono::nanoseconds answered) {
-  rows_.push_back({mail, answer, answered});
+void Ledger::Add(const PlannedMail& mail, Attempt attempt, std::chrono::nanoseconds answered) {
+  rows_.push_back({mail, attempt, answered});
 }
 
 base::Result<> Ledger::WriteTo(const std::string& path) const {
@@ -28,11 +28,13 @@ base::Result<> Ledger::WriteTo(const std::string& path) const {
     return std::chrono::duration_cast<std::chrono::microseconds>(began_.time_since_epoch() + since).count();
   };
   std::ofstream file(path, std::ios::trunc);
-  file << "number,kind,verdict,size,client,due,answered,phase,code,recipients\n";
+  file << "number,kind,verdict,size,client,due,answered,phase,code,recipients,attempts,offered\n";
   for (const Row& row : rows_) {
-    file << fmt::format("{},{},{},{},{},{},{},{},{},{}\n", row.mail.number, NameOf(row.mail.kind),
+    const Answer& answer = row.attempt.answer;
+    file << fmt::format("{},{},{},{},{},{},{},{},{},{},{},{}\n", row.mail.number, NameOf(row.mail.kind),
                         NameOf(row.mail.verdict), row.mail.size_bytes, row.mail.client, microseconds(row.mail.due),
-                        microseconds(row.answered), NameOf(row.answer.phase), row.answer.code, row.answer.recipients);
+                        microseconds(row.answered), NameOf(answer.phase), answer.code, answer.recipients,
+                        row.attempt.number, microseconds(row.attempt.began));
   }
   file.close();
   if (!file) return base::Error(base::Errc::kIo, "cannot write " + path);

@@ -19,6 +19,15 @@ struct Answer {
   Phase phase = Phase::kConnect;
   int code = 0;                  // Of the reply that decided; 0: there was none.
   std::uint32_t recipients = 0;  // That the server took.
+
+  bool is_put_off() const { return phase != Phase::kAccepted && code / 100 == 4; }
+};
+
+// The last one of a mail.
+struct Attempt {
+  std::uint32_t number = 1;
+  std::chrono::nanoseconds began{0};
+  Answer answer;
 };
 
 // Thread: one.
@@ -27,7 +36,7 @@ class Ledger {
   // `began`: the time of what is due at 0.
   explicit Ledger(base::WallTime began) : began_(began) {}
 
-  void Add(const PlannedMail& mail, Answer answer, std::chrono::nanoseconds answered);
+  void Add(const PlannedMail& mail, Attempt attempt, std::chrono::nanoseconds answered);
   std::size_t size() const { return rows_.size(); }
 
   // A line a mail, with a line of names first (CSV). Times are microseconds since 1970. Errors: kIo.
@@ -36,7 +45,7 @@ class Ledger {
  private:
   struct Row {
     PlannedMail mail;
-    Answer answer;
+    Attempt attempt;
     std::chrono::nanoseconds answered;
   };
   base::WallTime began_;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "async/deadline.h"
 #include "async/run_to_end.h"
 #include "async/task_group.h"
 #include "base/clock.h"
@@ -23,12 +24,15 @@ using async::Task;
 using std::chrono::nanoseconds;
 using std::chrono::steady_clock;
 
+constexpr std::chrono::seconds kAgainAfter{1};
+
 struct Arguments {
   bench::PlanOptions plan;
   bench::SenderOptions sender;
   double seconds = 10;
   std::uint32_t sessions = 0;
   std::uint32_t connections_max = 0;
+  std::uint32_t attempts_max = 1;
   std::string ledger;
   std::string name = "m";
   std::string mails;
@@ -93,8 +97,14 @@ class Load {
   }
 
   Task<void> Send(bench::PlannedMail mail) {
-    const bench::Answer answer = co_await sender_.Send(mail);
-    ledger_.Add(mail, answer, Now());
+    bench::Attempt attempt{.began = mail.due, .answer = co_await sender_.Send(mail)};
+    while (mail.kind == bench::Kind::kGood && attempt.answer.is_put_off() && attempt.number < arguments_.attempts_max) {
+      co_await async::Sleep(kAgainAfter);
+      attempt.number += 1;
+      attempt.began = Now();
+      attempt.answer = co_await sender_.Send(mail);
+    }
+    ledger_.Add(mail, attempt, Now());
   }
 
   Arguments arguments_;
@@ -118,6 +128,7 @@ void AddOptions(CLI::App* app, Arguments* arguments) {
   app->add_option("--sessions", arguments->sessions, "so many clients without a pause, in place of --rate");
   app->add_option("--spam", arguments->plan.spam_share, "share of spam, 0 to 1");
   app->add_option("--misjudged", arguments->plan.misjudged_share, "share of mails whose verdict is wrong, 0 to 1");
+  app->add_option("--attempts", arguments->attempts_max, "of good mail that gets 4xx, with a second in between");
   app->add_option("--size", arguments->plan.size_bytes, "bytes of each mail; 0: the sizes of SPECmail2001");
   app->add_option("--recipients", arguments->plan.recipients, "of each mail; 0: as SPECmail2001");
   app->add_option("--accounts", arguments->plan.accounts, "that get mail: 1user@bench.test and on");

@@ -26,7 +26,7 @@ class Sender {
   Sender(SenderOptions options, const MailText* text, net::DeadlineSweep* sweep)
       : options_(options), text_(text), sweep_(sweep) {}
 
-  // Envelope and DATA go in one piece, as servers send them (RFC 2920). A mail that is refused is not tried again.
+  // Envelope and DATA go in one piece, as servers send them (RFC 2920).
   async::Task<Answer> Send(PlannedMail mail) const;
 
  private:
