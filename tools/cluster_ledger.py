@@ -107,6 +107,7 @@ class Ledger:
                 faults = [f"the mailboxes cannot be read: {error}"]
             if not faults or time.monotonic() > end:
                 return faults
+            node.run("queue", "flush", check=False)  # An attempt that met a dying node is repeated only a minute later.
             time.sleep(0.2)
 
     def _compare(self, node: ClusterNode) -> list[str]:

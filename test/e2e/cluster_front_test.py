@@ -57,8 +57,21 @@ class FrontTest(ClusterCase):
         client.pass_(PASSWORD)
         return client
 
+    def await_maildrop(self, node):
+        """Other nodes hear of a QUIT a moment after its client has the answer."""
+        opened = []
+
+        def is_free():
+            try:
+                opened.append(self.open_maildrop(node))
+            except poplib.error_proto as refusal:
+                self.assertIn("IN-USE", str(refusal))
+            return opened
+        wait_until(is_free, "the maildrop", 5)
+        return opened[0]
+
     def uidls(self, node):
-        maildrop = self.open_maildrop(node)
+        maildrop = self.await_maildrop(node)
         _, lines, _ = maildrop.uidl()
         maildrop.quit()
         return lines
@@ -77,6 +90,7 @@ class FrontTest(ClusterCase):
             client.login(ALICE, PASSWORD)
             client.sendmail(ALICE, [BOB], message("submitted"))
         wait_until(lambda: "login protocol=smtp" in other.log(), "its log", PATIENCE)
+        self.await_queue(other, BOB)
         for node, recent in ((one, b"1"), (other, b"0"), (home, b"0")):
             client, _ = open_inbox(node, BOB)
             self.assertEqual(client.response("RECENT")[1], [recent])
@@ -84,7 +98,7 @@ class FrontTest(ClusterCase):
             self.assertEqual(len(found[0].split()), 1)
             close(client)
         for first, second in ((one, other), (other, home), (home, one)):
-            maildrop = self.open_maildrop(first)
+            maildrop = self.await_maildrop(first)
             with self.assertRaisesRegex(poplib.error_proto, "IN-USE"):
                 self.open_maildrop(second)
             maildrop.quit()

@@ -43,6 +43,10 @@ class SpreadTest(ClusterCase):
             client.mail("you@example.org")
             return client.rcpt(recipient)[0]
 
+    def await_refusal(self, node, recipient, code=452):
+        """A front hears of a change a moment after the command's end, and sooner than it would ask again by itself."""
+        wait_until(lambda: self.answer_to(node, recipient) == code, f"{code} for {recipient}", 3)
+
     @staticmethod
     def await_trash(nodes):
         """Until each has left what its group does without."""
@@ -79,8 +83,7 @@ class SpreadTest(ClusterCase):
                 wait_until(lambda user=user: "for those who wait" in self.inbox(home, user), "the mail", PATIENCE)
                 news = f"* {len(self.inbox(home, user))} EXISTS".encode()
                 client.sock.settimeout(10)
-                while client.readline().strip() != news:
-                    pass
+                self.assertIn(news, (line.strip() for line in iter(client.readline, b"")))
         self.assertEqual(ledger.refusals, [])
         self.assertEqual(ledger.faults(home), [])
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
@@ -128,12 +131,15 @@ class SpreadTest(ClusterCase):
         await_fronts([anywhere])
         maildir = os.path.join(self.folder, "Maildir")
         self.send(home, ALICE, "imported")
+        self.await_queue(home, ALICE)
         anywhere.run("export", "maildir", ALICE, maildir)
         with smtplib.SMTP(anywhere.ip, anywhere.ports["smtp"], "client.test") as client:
             for user in USERS:
                 anywhere.run("import", "maildir", user, maildir)
                 client.sendmail("you@example.org", user, message("large", body=LARGE))
+                self.await_queue(home, user)
                 anywhere.run("user", "quota", user, "--mails", "2")
+                self.await_refusal(anywhere, user)
                 with self.assertRaises(smtplib.SMTPRecipientsRefused):
                     client.sendmail("you@example.org", user, message("too much"))
         listed = [json.loads(line) for line in anywhere.run("user", "list", "--json").stdout.splitlines()]
@@ -146,7 +152,7 @@ class SpreadTest(ClusterCase):
             self.assertTrue(client.fetch("2", "BODY[TEXT]")[1][0][1].decode().startswith(LARGE))
             self.assertEqual(len(anywhere.run("trace", "--to", user, "--json").stdout.splitlines()), 1)
             anywhere.run("user", "remove", user, "--yes")
-            self.assertEqual(self.answer_to(anywhere, user), 550)
+            self.await_refusal(anywhere, user, 550)
 
     def test_nodes_are_drained_removed_and_replaced(self):
         first, second, third, fourth = nodes = self.make_cluster(4)
@@ -254,8 +260,11 @@ class SpreadTest(ClusterCase):
 
         self.assertEqual([row["node"] for row in left[2].ask("force", "--yes")["nodes"]], [1, 2, 3])
         home = settle(left)
-        home.run("queue", "flush")
-        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+
+        def is_empty():
+            home.run("queue", "flush")
+            return not home.run("queue", "list", "--json").stdout
+        wait_until(is_empty, "an empty queue", PATIENCE)
         before, known = known, {user: self.inbox(home, user) for user in USERS}
         self.assertEqual({user: {"kept": known[user]["kept"]} for user in USERS}, before)
         self.assertLessEqual(taken, {user for user in USERS if "meanwhile" in known[user]})

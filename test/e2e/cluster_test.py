@@ -339,6 +339,7 @@ class ClusterTest(ClusterCase):
             client.sendmail("you@example.org", ALICE, message("large", body="A line of a mail.\r\n" * 100_000))
             client.mail("you@example.org")
             self.assertEqual(client.rcpt("nobody@example.test")[0], 550)
+        self.await_queue(one, ALICE)
 
         maildir = os.path.join(self.folder, "Maildir")
         one.run("export", "maildir", ALICE, maildir)
