@@ -247,7 +247,8 @@ Body BodyWriter::FinishSmall() {
 async::Task<base::Result<Body>> BodyWriter::Finish() {
   if (is_small()) co_return FinishSmall();
   State* s = state_.get();
-  CO_RETURN_IF_ERROR(co_await s->WriteHeld(s->held.size(), State::kPartsInFlightMax));
+  // All at once: they are in memory anyway, and the disk would else wait for this thread between them.
+  CO_RETURN_IF_ERROR(co_await s->WriteHeld(s->held.size(), static_cast<std::uint32_t>(s->held.size())));
   CO_RETURN_IF_ERROR(co_await s->WritePart(&s->pieces, 0));
   Body body;
   body.state_ = std::make_unique<Body::State>();
