@@ -12,6 +12,7 @@
 
 #include "async/one_shot.h"
 #include "base/result.h"
+#include "cluster/replica/backlog_pace.h"
 #include "cluster/replica/notes.h"
 #include "cluster/replica/replicas.h"
 #include "replog/replica_log.h"
@@ -79,6 +80,7 @@ struct Copy {
   std::set<raft::MemberId> heard;                     // Since the link to their node was opened.
   std::set<raft::MemberId> refusing;                  // The last entries that they were sent did not fit to their logs.
   std::map<raft::MemberId, raft::Index> told_commit;  // By the last packet of entries that was meant for each.
+  std::map<raft::MemberId, BacklogPace> backlog_pace;
   raft::Index all_have;
   // How far this copy had come at the last look, and at the one before it. Who has less than that is behind.
   raft::Index applied_lately;

@@ -330,6 +330,7 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   if (lead == copy->lead) return;
   if (lead.leader != copy->lead.leader) copy->have.clear();
   copy->told_commit.clear();
+  copy->backlog_pace.clear();
   copy->lead = lead;
   copy->ticks_without_lead = 0;
   news_.NotifyAll();

@@ -8,7 +8,6 @@ namespace cluster::replica {
 namespace {
 
 constexpr std::uint64_t kEntriesAnAnswer = 8192;
-constexpr std::size_t kBacklogEntries = 32;
 constexpr std::size_t kTrickleEntries = 8;
 constexpr std::uint32_t kTrickleTicks = 100;
 
@@ -32,8 +31,9 @@ std::uint64_t Replicas::Engine::AllowFetch(const Copy& copy, raft::NodeId node) 
 // Applied entries are read from this node's disk, which new mail needs too. The engine would send thousands at once,
 // long before their receiver counts as slow. So they go as fast as that acknowledges them.
 std::size_t Replicas::Engine::AllowBacklog(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
-  if (count == 0 || after.value() >= LogOf(*copy).applied.value() || !CanDoWithout(*copy, member.node)) return count;
-  return after > copy->have[member] ? 0 : std::min(count, kBacklogEntries);
+  const bool is_backlog = count > 0 && after.value() < LogOf(*copy).applied.value();
+  if (!is_backlog || copy->MayHaveOnlyCopy() || !CanDoWithout(*copy, member.node)) return count;
+  return copy->backlog_pace[member].Allow(after, count, copy->have[member], ticks_);
 }
 
 // What is held back the engine offers again with each heartbeat. The disk there is kept at work, so it is known when it
