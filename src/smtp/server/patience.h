@@ -23,6 +23,7 @@ class Patience {
     return granted < usual ? granted - pauses_ - silent : usual - silent;
   }
 
+  // Only those that end while less is granted.
   void NotePause(Duration pause) { pauses_ += pause; }
   void NoteBytesOfMail(std::size_t bytes) {
     const Duration earned = Duration(std::chrono::seconds(static_cast<std::int64_t>(bytes))) / kBytesASecond;

@@ -49,7 +49,7 @@ async::Task<base::Result<std::size_t>> Session::ReadPatiently(std::span<char> in
     base::Result<std::size_t> bytes = co_await connection_->Read(into);
     silent = std::chrono::duration_cast<Patience::Duration>(services_->clock->SteadyNow() - began);
     if (!bytes && bytes.error().code() == base::Errc::kTimeout) continue;
-    patience_.NotePause(silent);
+    if (PatienceFor(usual) < usual) patience_.NotePause(silent);
     if (bytes) NoteArrival();
     co_return bytes;
   }

@@ -98,6 +98,16 @@ TEST_F(SessionAdmissionTest, AStrangerKeepsNoPlaceBySayingSomethingNowAndThen) {
   EXPECT_THAT(brisk.Ask("."), StartsWith("250"));
 }
 
+TEST_F(SessionAdmissionTest, PausesOfCalmTimesAreNotHeldAgainstAStranger) {
+  TestClient& client = bed_.Connect();
+  for (int i = 0; i < 3; ++i) {
+    bed_.Advance(60s);
+    EXPECT_THAT(client.Ask("NOOP"), StartsWith("250"));
+  }
+  Tick({.connections = 1});
+  for (int i = 0; i < 2; ++i) EXPECT_THAT(client.Ask("NOOP"), StartsWith("250"));
+}
+
 class Suspicious final : public filter::Judge {
  public:
   mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kSuspect; }

@@ -234,7 +234,9 @@ async::Task<void> Session::Complete() {
   ResetTransaction();
   // When the node stops, the session ends at its next wait: a client that is not told by then sends the mail again.
   const auto cancellation = co_await asio::this_coro::cancellation_state;
-  if (cancellation.cancelled() != asio::cancellation_type::none) out_.erase(0, connection_->TryWrite(out_));
+  if (cancellation.cancelled() == asio::cancellation_type::none) co_return;
+  connection_->SetDeadline(std::chrono::seconds(1));  // That of the last read may have passed.
+  out_.erase(0, connection_->TryWrite(out_));
 }
 
 // Errors: of the store; or the mail has its refusal.

@@ -56,6 +56,7 @@ TEST_P(WithEachPath, AClientIsToldOfMailThatIsStoredWhileTheNodeStops) {
   bed.node().device().HoldSyncs(true);
   client.Send(std::string(kNameless) + ".\r\n");
   EXPECT_EQ(client.ReadLine(50ms), "<silence>");
+  bed.Advance(12s);  // The deadline of its last read passes.
   async::SteadyTimer disk(bed.node().executor(), 50ms);
   disk.async_wait([&bed](boost::system::error_code) { bed.node().device().HoldSyncs(false); });
   bed.Stop();
