@@ -36,8 +36,8 @@ def free_port() -> int:
     """A port where nobody listens, and which neither the kernel nor this function gives to another."""
     automatic = automatic_ports()
     ports = [port for port in range(LOWEST, 65536) if port not in automatic]
-    random.SystemRandom().shuffle(ports)
-    for port in ports:
+    first = random.SystemRandom().randrange(len(ports) or 1)
+    for port in ports[first:] + ports[:first]:
         if reserve(port):
             return port
     raise OSError(f"no port from {LOWEST} on is free outside net.ipv4.ip_local_port_range; make that range smaller")
