@@ -154,10 +154,11 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
   options.session = service.session;
   options.refusal_line = service.refusal_line;
   options.goes_first = service.goes_first;
-  if (!service.is_for_operators && !service.is_for_nodes) options.has_kept_place = is_known_;
   options.protocol = service.protocol;
   options.implicit_tls = service.implicit_tls;
-  if (pass_on_ && !service.is_for_operators && !service.is_for_nodes) {
+  const bool is_for_clients = !service.is_for_operators && !service.is_for_nodes;
+  if (is_for_clients) options.has_kept_place = is_known_;
+  if (is_for_clients && pass_on_) {
     options.pass_on = [this, protocol = service.protocol](int descriptor, const net::PeerAddress& client,
                                                           net::ConnectionLimit::Slot* slot) {
       return pass_on_(protocol, descriptor, client, slot);
