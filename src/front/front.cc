@@ -128,7 +128,7 @@ Task<Result<>> Front::Learn(Word word) {
 Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
   if (!follows()) co_await world_.prepare();
   if (!follows() && is_leaving_) co_return;
-  queue_load_ = {.backlog = milliseconds(load.backlog_ms), .suspect_wait = load.suspect_wait_permille / 1000.0};
+  queue_load_ = {.backlog = milliseconds(load.backlog_ms), .parked_wait = load.parked_wait_permille / 1000.0};
   world_.parts.mail->SetFront(std::move(load.admissions));
   if (!follows_.exchange(true)) {
     follows_begun_ += 1;

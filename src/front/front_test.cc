@@ -107,9 +107,9 @@ TEST(Front, WhatItCountsForReportsGoesToTheNodeThatServes) {
 TEST(Front, HearsHowFarTheQueueIsBehind) {
   TestCluster cluster;
   cluster.Follow(1);
-  cluster.queue_load = {.backlog = 2s, .suspect_wait = 0.5};
+  cluster.queue_load = {.backlog = 2s, .parked_wait = 0.5};
   EXPECT_TRUE(cluster.Until([&] { return cluster.front(1).queue_load().backlog == 2s; }));
-  EXPECT_EQ(cluster.front(1).queue_load().suspect_wait, 0.5);
+  EXPECT_EQ(cluster.front(1).queue_load().parked_wait, 0.5);
 }
 
 TEST(Front, TakesNoClientsWhileItIsUnfitOrTheNodeThatServesTakesNoMail) {

@@ -72,7 +72,7 @@ Task<void> Home::KeepTellingLoad(Talk* talk) {
     const Word load =
         word::Load{.admissions = world_.parts.mail->OwnAdmissions(),
                    .backlog_ms = Bounded(std::chrono::duration<double, std::milli>(queue.backlog).count()),
-                   .suspect_wait_permille = Bounded(1000 * queue.suspect_wait)};
+                   .parked_wait_permille = Bounded(1000 * queue.parked_wait)};
     if (const std::string now = Encode(load); std::exchange(told, now) != now) talk->Say(load);
     co_await async::Sleep(kLoadToldEvery);
   }

@@ -37,7 +37,7 @@ bool TakeNews(const Parts& parts, const Word& word);
 // How far the queue is behind, as in smtp::LoadReadings. Only the node that serves knows.
 struct QueueLoad {
   std::chrono::microseconds backlog{0};
-  double suspect_wait = 0;
+  double parked_wait = 0;
 };
 
 }  // namespace front

@@ -61,7 +61,7 @@ auto FieldsOf(Of<word::DmarcCounts> auto& v) {
   return std::tie(v.bytes);
 }
 auto FieldsOf(Of<word::Load> auto& v) {
-  return std::tie(v.admissions, v.backlog_ms, v.suspect_wait_permille);
+  return std::tie(v.admissions, v.backlog_ms, v.parked_wait_permille);
 }
 auto FieldsOf(Of<word::Leave> auto& v) {
   return std::tie(v.grace_ms);

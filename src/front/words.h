@@ -134,7 +134,7 @@ struct Labelled {
 struct Load {
   std::vector<base::Result<>> admissions;
   std::uint32_t backlog_ms = 0;
-  std::uint32_t suspect_wait_permille = 0;
+  std::uint32_t parked_wait_permille = 0;
 };
 // What was heard of its accounts is believed no longer.
 struct Changed {

@@ -37,22 +37,30 @@ double MemoryInUse(const Node::Parts& parts) {
   return static_cast<double>(used - kept) / static_cast<double>(parts.buffers->budget_bytes());
 }
 
+double SpaceInUse(const Node::Parts& parts) {
+  const mffs::SpaceStatus space = parts.volume->Status().space;
+  return static_cast<double>(space.live_bytes) / static_cast<double>(space.capacity_bytes);
+}
+
 }  // namespace
 
 front::QueueLoad QueueLoadOf(Node::Parts* parts) {
   if (IsFront(*parts)) return parts->front->queue_load();
-  const std::chrono::duration<double> within = parts->queue->served_within();
   // An operator who has stopped deliveries wants the queue to grow.
-  const bool delivers = parts->config.deliver_workers > 0;
-  const std::chrono::microseconds good_wait =
-      std::max(parts->queue->WaitOf(mail::Class::kKnown), parts->queue->WaitOf(mail::Class::kNormal));
-  return {.backlog = delivers ? good_wait : std::chrono::microseconds(0),
-          .suspect_wait = parts->queue->WaitOf(mail::Class::kSuspect) / within};
+  if (parts->config.deliver_workers == 0) return {};
+  const queue::MailQueue& queue = *parts->queue;
+  const std::chrono::duration<double> within = queue.served_within();
+  return {.backlog = std::max({queue.WaitOf(mail::Class::kKnown), queue.WaitOf(mail::Class::kNormal),
+                               queue.WaitOf(mail::Class::kUnjudged)}),
+          .parked_wait =
+              std::max({queue.WaitOf(mail::Class::kSuspect), queue.WaitOf(mail::Class::kBulk), queue.WaitOfLarge()}) /
+              within};
 }
 
 void MakeAdmission(Node::Parts* parts) {
-  parts->admission = std::make_unique<smtp::Admission>(parts->world.clock, AddAdmissionMetrics(&parts->metrics),
-                                                       [parts] { return parts->volume->HasSpareTime(); });
+  parts->admission = std::make_unique<smtp::Admission>(
+      parts->world.clock, AddAdmissionMetrics(&parts->metrics), [parts] { return parts->volume->HasSpareTime(); },
+      parts->buffers->budget_bytes());
   parts->load_watch = std::make_unique<LoadWatch>(
       LoadWatch::World{.executor = parts->executor(),
                        .clock = parts->world.clock,
@@ -60,6 +68,7 @@ void MakeAdmission(Node::Parts* parts) {
                        .queue = parts->queue.get(),
                        .memory = [parts] { return MemoryInUse(*parts); },
                        .connections = [parts] { return ConnectionsInUse(parts); },
+                       .space = [parts] { return SpaceInUse(*parts); },
                        .queue_load = [parts] { return QueueLoadOf(parts); },
                        .lobby_wait = [parts] { return parts->listeners->LobbyWait(); },
                        .reputation =

@@ -15,8 +15,8 @@ namespace {
 
 using smtp::Scarce;
 
-constexpr std::array kAllScarce{Scarce::kDisk, Scarce::kProcessor, Scarce::kMemory, Scarce::kConnections,
-                                Scarce::kWorkers};
+constexpr std::array kAllScarce{Scarce::kDisk,        Scarce::kProcessor, Scarce::kMemory,
+                                Scarce::kConnections, Scarce::kWorkers,   Scarce::kSpace};
 
 // Whoever is ready to go on waits so long for the processor when it has too much to do.
 constexpr std::chrono::duration<double> kTurnLateMost = std::chrono::milliseconds(250);
@@ -40,6 +40,8 @@ std::string_view WhatToDo(Scarce what) {
       return "raise limits.connections, and LimitNOFILE of the service if that is lower";
     case Scarce::kWorkers:
       return "raise deliver.workers, and see in `posthorn queue list --by sender` who sends so much";
+    case Scarce::kSpace:
+      return "let users remove mail, or make the volume larger with `posthorn mffs grow`";
   }
   return "";
 }
@@ -89,11 +91,12 @@ void LoadWatch::Look(double processor) {
   world_.admission->Tick({.processor = processor,
                           .memory = world_.memory() / kMemoryMost,
                           .connections = world_.connections(),
-                          .suspect_wait = queue.suspect_wait,
+                          .space = world_.space(),
+                          .parked_wait = queue.parked_wait,
                           .backlog = queue.backlog});
   const bool is_busy = world_.admission->is_busy();
   if (std::exchange(is_queue_told_, is_busy) != is_busy) world_.queue->SetOverloaded(is_busy);
-  for (const std::string& client : world_.admission->TakeStrangers()) {
+  for (const std::string& client : world_.admission->TakeLittleKnown()) {
     world_.admission->LearnReputation(client, world_.reputation(client));
   }
   Tell();
@@ -120,6 +123,10 @@ std::optional<std::string> LoadWatch::Warning() const {
     if (!world_.admission->delays_mail()) return std::nullopt;
     return fmt::format("the disk is busy: bulk and suspect mail waits, so that other mail does not; {}",
                        WhatToDo(Scarce::kDisk));
+  }
+  if (what == Scarce::kSpace) {
+    return fmt::format("the last space of the volume is kept for known clients: others are put off; {}",
+                       WhatToDo(what));
   }
   return fmt::format("too much to do for the {}: clients are put off, strangers first; {}",
                      what == Scarce::kConnections ? "places for connections" : ToString(what), WhatToDo(what));

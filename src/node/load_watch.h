@@ -34,6 +34,7 @@ class LoadWatch {
     // In use, as a part of what may be.
     std::function<double()> memory;
     std::function<double()> connections;
+    std::function<double()> space;
     std::function<front::QueueLoad()> queue_load;
     // How long clients wait for their greeting.
     std::function<std::chrono::steady_clock::duration()> lobby_wait;

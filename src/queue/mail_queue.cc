@@ -318,6 +318,10 @@ std::chrono::microseconds MailQueue::WaitOf(mail::Class cls, Lane lane) const {
   return state_->scheduler.WaitOf(cls, lane);
 }
 
+std::chrono::microseconds MailQueue::WaitOfLarge() const {
+  return state_->scheduler.WaitOfLarge();
+}
+
 std::chrono::seconds MailQueue::served_within() const {
   return state_->options.served_within;
 }

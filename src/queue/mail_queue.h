@@ -233,6 +233,7 @@ class MailQueue final : public replog::StateMachine {
   void SetOverloaded(bool is_overloaded);
   // How long mail of a class waits where only workers lack (Scheduler::WaitOf).
   std::chrono::microseconds WaitOf(mail::Class cls, Lane lane = Lane::kLocal) const;
+  std::chrono::microseconds WaitOfLarge() const;
   std::chrono::seconds served_within() const;
   // Router answers otherwise than before: mail that waits goes the new way from its next attempt on, mail that is with
   // a courier if he brings it back. Lets other tasks have their turns.

@@ -99,7 +99,7 @@ base::Result<> MailQueue::ApplyControl(const replog::EntryView& entry, QueuePart
   state_->CountIn(*mail);
   const bool stays = !QueuePartition::IsDone(*mail);
   AfterChange(entry.partition, partition, mail);
-  if (gets_verdict && stays) state_->PutBehind(*mail);
+  if (gets_verdict && stays) state_->PutBehind(*mail, mail->Envelope(state_->strings));
   return {};
 }
 

@@ -55,6 +55,12 @@ TEST_F(MailQueueSharesTest, AMailboxThatGetsAFloodKeepsNoOtherWaiting) {
   EXPECT_EQ(PlaceOf(order, "ann@x.test"), 50u);  // After what is within the budget of the busy one.
 }
 
+TEST_F(MailQueueSharesTest, NorDoTwoThatGetItTogether) {
+  for (int i = 0; i < 80; ++i) Add("sender" + std::to_string(i) + "@far.test", {"busy@x.test", "deputy@x.test"});
+  Add("bob@far.test", {"ann@x.test", "busy@x.test"});
+  EXPECT_EQ(PlaceOf(Order(), "ann@x.test"), 50u);
+}
+
 TEST_F(MailQueueSharesTest, NorDoesOneWhoseMailIsJudgedFromTheQueue) {
   std::vector<QueueId> ids;
   for (int i = 0; i <= 80; ++i) {

@@ -1,6 +1,7 @@
 #include "queue/mail_queue_state.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <map>
 #include <set>
@@ -117,17 +118,15 @@ void MailQueue::State::Schedule(replog::PartitionId partition, MailState* mail, 
     return;
   }
   std::map<std::string, ItemId> items;
-  std::map<ItemId, std::uint32_t> counts;
   for (std::size_t i = 0; i < recipients.size(); ++i) {
     RecipientSlot& slot = mail->recipients()[i];
     if (IsOver(slot.state)) continue;
     const auto [found, is_new] = items.try_emplace(router(recipients[i].address), kNoItem);
     if (is_new) found->second = AddItem(partition, *mail, found->first);
     slot.item = found->second;
-    counts[slot.item] += 1;
   }
   Reschedule(*mail);
-  for (const auto& [item, count] : counts) PutBehind(item, *mail, envelope, count);
+  PutBehind(*mail, envelope);
 }
 
 // As Schedule, without what only several recipients need: most mails have one, and a start schedules a million.
@@ -138,39 +137,43 @@ void MailQueue::State::ScheduleOne(replog::PartitionId partition, MailState* mai
   scheduler.Advance(clock->WallNow());  // So that what is due now does not count as put off.
   if (slot.state == RecipientState::kWaiting) {
     scheduler.SetDue(slot.item, DueOf(slot));
-    PutBehind(slot.item, *mail, envelope, 1);
+    PutBehind(slot.item, *mail, envelope, std::array<std::string_view, 1>{envelope.recipients.front().address});
   }
   Poke();
 }
 
-void MailQueue::State::PutBehind(const MailState& mail) {
-  std::map<ItemId, std::uint32_t> counts;
-  for (const RecipientSlot& slot : mail.recipients()) {
-    if (slot.item != kNoItem && slot.state == RecipientState::kWaiting) counts[slot.item] += 1;
+void MailQueue::State::PutBehind(const MailState& mail, const mail::Envelope& envelope) {
+  std::map<ItemId, std::vector<std::string_view>> items;
+  for (std::size_t i = 0; i < envelope.recipients.size(); ++i) {
+    const RecipientSlot& slot = mail.recipients()[i];
+    if (slot.item == kNoItem || slot.state != RecipientState::kWaiting) continue;
+    items[slot.item].emplace_back(envelope.recipients[i].address);
   }
-  const mail::Envelope envelope = mail.Envelope(strings);
-  for (const auto& [item, count] : counts) PutBehind(item, mail, envelope, count);
+  for (const auto& [item, recipients] : items) PutBehind(item, mail, envelope, recipients);
 }
 
 void MailQueue::State::PutBehind(ItemId item, const MailState& mail, const mail::Envelope& envelope,
-                                 std::uint32_t recipients) {
+                                 std::span<const std::string_view> recipients) {
   if (mail.cls == mail::Class::kUnjudged) return;  // It gets its place with its verdict.
   const std::chrono::microseconds behind_max = options.served_within / 4;
   const base::SteadyTime now = clock->SteadyNow();
   // A flood of suspect mail puts no other mail of the same names behind.
   const std::uint32_t group = RuleOf(mail.cls).rank;
+  const auto count = static_cast<std::uint32_t>(recipients.size());
   std::chrono::microseconds behind{0};
   if (!envelope.auth_account.empty()) {
-    behind = sent_.Charge(envelope.auth_account, group, recipients, behind_max, now);
+    behind = sent_.Charge(envelope.auth_account, group, count, behind_max, now);
   } else if (!envelope.sender.empty()) {  // Notices are from nobody, and nobody's fault.
     // Anybody can write a sender's address: who does so from elsewhere does not put the true one's mail behind.
     const std::uint64_t client = std::hash<std::string>()(envelope.client_ip) & ~std::uint64_t{0xff};
-    behind = sent_.Charge(envelope.sender, client | group, recipients, behind_max, now);
+    behind = sent_.Charge(envelope.sender, client | group, count, behind_max, now);
   }
-  if (envelope.recipients.size() == 1) {
-    behind = std::max(behind, received_.Charge(envelope.recipients.front().address, group, 1, behind_max, now));
+  // They get it together, and none of them waits for what another one gets.
+  std::chrono::microseconds least = behind_max;
+  for (const std::string_view recipient : recipients) {
+    least = std::min(least, received_.Charge(recipient, group, 1, behind_max, now));
   }
-  scheduler.PutBehind(item, behind);
+  scheduler.PutBehind(item, std::max(behind, least));
 }
 
 ItemId MailQueue::State::AddItem(replog::PartitionId partition, const MailState& mail, const std::string& destination) {

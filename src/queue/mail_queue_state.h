@@ -76,8 +76,8 @@ class MailQueue::State {
   }
   // Its recipients are not to be tried any more.
   bool IsTooOld(const MailState& mail, ItemId item) const;
-  // Charges the budgets for a mail that has just got its verdict.
-  void PutBehind(const MailState& mail);
+  // Charges the budgets for a mail that is new, or has just got its verdict.
+  void PutBehind(const MailState& mail, const mail::Envelope& envelope);
   // Of a mail that goes.
   void Unschedule(const MailState& mail);
   // Forgets all of a partition, and releases nothing: another state takes its place.
@@ -89,8 +89,9 @@ class MailQueue::State {
 
  private:
   void ScheduleOne(replog::PartitionId partition, MailState* mail, const mail::Envelope& envelope);
-  // Has others' mail go first if its sender, or its one recipient, has more than his part. For a new item.
-  void PutBehind(ItemId item, const MailState& mail, const mail::Envelope& envelope, std::uint32_t recipients);
+  // Has others' mail go first if its sender, or each of these recipients, has more than his part.
+  void PutBehind(ItemId item, const MailState& mail, const mail::Envelope& envelope,
+                 std::span<const std::string_view> recipients);
   ItemId AddItem(replog::PartitionId partition, const MailState& mail, const std::string& destination);
   void RemoveItem(ItemId item);
   // Where its item goes is not where the router sends it.

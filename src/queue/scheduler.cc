@@ -212,8 +212,15 @@ std::uint32_t Scheduler::StrideOf(std::size_t heap, bool is_old) {
 }
 
 std::chrono::microseconds Scheduler::WaitOf(mail::Class cls, Lane lane) const {
+  return WaitIn(RankOf(cls), lane);
+}
+
+std::chrono::microseconds Scheduler::WaitOfLarge() const {
+  return std::max(WaitIn(kLarge, Lane::kLocal), WaitIn(kLargeBulk, Lane::kLocal));
+}
+
+std::chrono::microseconds Scheduler::WaitIn(std::size_t heap, Lane lane) const {
   const LaneState& state = lanes_[static_cast<std::size_t>(lane)];
-  const std::size_t heap = RankOf(cls);
   if (state.ready[heap].empty()) return std::chrono::microseconds(0);
   const std::chrono::microseconds so_far = now_ - state.ready[heap].begin()->first;
   return std::max({so_far, state.paces[heap].TimeFor(state.waiting[heap]), std::chrono::microseconds(0)});

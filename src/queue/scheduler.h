@@ -94,6 +94,8 @@ class Scheduler {
   // How long the first mail of a class has been due that could go if the lane had workers for it; or how long one that
   // comes now will wait for those before it, if that is more.
   std::chrono::microseconds WaitOf(mail::Class cls, Lane lane = Lane::kLocal) const;
+  // The same of large mails for mailboxes that are not suspect, which WaitOf() leaves out.
+  std::chrono::microseconds WaitOfLarge() const;
   // The earliest time in the future at which something becomes due.
   std::optional<base::WallTime> NextDue() const;
 
@@ -207,6 +209,7 @@ class Scheduler {
   std::size_t NextHeap(Lane lane) const;
   // The same for the last place of a destination; takes the turn.
   std::size_t TakeTurnAt(Destination* destination);
+  std::chrono::microseconds WaitIn(std::size_t heap, Lane lane) const;
   bool IsOld(const LaneState& state, std::size_t heap) const;
   bool IsOld(base::WallTime due) const;
   bool MayClaim(Lane lane, std::size_t heap) const;

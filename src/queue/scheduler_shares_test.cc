@@ -272,6 +272,17 @@ TEST_F(SchedulerOverloadTest, OfWhatHasWaitedForHalfOfTheBoundTwoGoAtATime) {
   EXPECT_EQ(scheduler_.WaitOf(mail::Class::kSuspect), seconds(0));
 }
 
+TEST_F(SchedulerOverloadTest, LargeMailsHaveAWaitOfTheirOwn) {
+  for (const mail::Class cls : {mail::Class::kNormal, mail::Class::kBulk}) {
+    const ItemId item = Add(cls, kBegin - hours(1));
+    scheduler_.SetLarge(item, true);
+    scheduler_.Advance(kBegin);
+    EXPECT_EQ(scheduler_.WaitOf(cls), seconds(0));
+    EXPECT_EQ(scheduler_.WaitOfLarge(), hours(1));
+    scheduler_.Remove(item);
+  }
+}
+
 // Else a flood would be taken in for as long as its first mail has not waited for long.
 TEST_F(SchedulerOverloadTest, TheWaitIsThatOfTheNextMailToCome) {
   for (int i = 0; i < 200; ++i) Add(mail::Class::kSuspect);

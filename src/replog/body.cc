@@ -229,6 +229,10 @@ std::uint64_t BodyWriter::size_bytes() const {
   return state_->size_bytes;
 }
 
+std::uint64_t BodyWriter::buffer_bytes() const {
+  return state_->pieces.capacity_bytes() + (state_->open != nullptr ? BodyPieces::kHeadBytes : 0);
+}
+
 // A mail of just the size of a part may have come in parts, and then its copies are so too.
 bool BodyWriter::is_small() const {
   return state_->open == nullptr && !holds_parts() && !(IsInParts(state_->name) && state_->size_bytes > 0);

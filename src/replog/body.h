@@ -91,6 +91,8 @@ class BodyWriter {
   async::Task<base::Result<>> Write(std::string_view bytes);
 
   std::uint64_t size_bytes() const;
+  // Of the pool: about what it keeps for as long as nothing more is written, beside the parts that it holds.
+  std::uint64_t buffer_bytes() const;
 
   // Ends the body. A body of parts has its last part durable after this.
   async::Task<base::Result<Body>> Finish();

@@ -21,6 +21,12 @@ mffs::Buffer& BodyPieces::last() {
   return buffers_[at];
 }
 
+std::uint32_t BodyPieces::capacity_bytes() const {
+  std::uint32_t bytes = 0;
+  for (const mffs::Buffer& buffer : buffers_) bytes += buffer.capacity();
+  return bytes;
+}
+
 std::uint32_t BodyPieces::size_bytes() const {
   std::uint32_t bytes = 0;
   for (const mffs::Buffer& buffer : buffers_) bytes += buffer.size();

@@ -26,6 +26,7 @@ class BodyPieces {
   mffs::Buffer& last();
 
   std::uint32_t size_bytes() const;
+  std::uint32_t capacity_bytes() const;
   Views views() const;  // In order, the empty ones last.
   std::uint32_t Checksum() const;
   std::string CopyHead() const;

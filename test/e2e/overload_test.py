@@ -1,4 +1,4 @@
-"""Places for connections run short at a real node: whom it puts off, and where the operator sees that."""
+"""Places, memory and space run short at a real node: whom it puts off, and where the operator sees that."""
 
 import re
 import smtplib
@@ -12,6 +12,8 @@ from run_tests import run_tests
 
 PLACES = 40
 KNOWN = ("127.0.0.2", 0)
+STRANGER = ("127.0.0.4", 0)
+LINES = ("x" * 998 + "\r\n") * 100
 
 
 def metric(node, row):
@@ -19,16 +21,56 @@ def metric(node, row):
         return float(re.search(rf"^{re.escape(row)} (\S+)$", page.read().decode(), re.MULTILINE)[1])
 
 
-class OverloadTest(unittest.TestCase):
-    def setUp(self):
-        self.node = self.enterContext(Node(top=f"limits.connections = {PLACES}"))
+class Clients(unittest.TestCase):
+    node = None
 
     def connect(self, source):
         return smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], source_address=source, timeout=120)
 
-    def send_known(self):
+    def send_known(self, text=None):
         with self.connect(KNOWN) as client:
-            client.sendmail("you@example.org", ["alice@example.test"], message("good"))
+            client.sendmail("you@example.org", ["alice@example.test"], text or message("good"))
+
+    def warnings(self):
+        return " ".join(self.node.run("status").stdout.split())
+
+
+class MemoryAndSpaceTest(Clients):
+    def test_strangers_who_stop_in_large_mails_leave_buffers_to_known_clients(self):
+        self.node = node = self.enterContext(Node(top='memory.mail_buffers = "8MiB"'))
+        for _ in range(3):
+            self.send_known()
+        strangers = [self.connect(STRANGER) for _ in range(60)]
+        for stranger in strangers:
+            self.addCleanup(stranger.close)
+            stranger.ehlo("stranger.example.org")
+            stranger.mail("spam@example.org")
+            stranger.rcpt("alice@example.test")
+        for stranger in strangers:
+            self.assertEqual(stranger.docmd("DATA")[0], 354)
+            stranger.send(message("large", LINES))
+        wait_until(lambda: metric(node, 'posthorn_overload_refusals_total{at="data"}') > 40, "most have lost their buffers")
+        wait_until(lambda: "raise memory.mail_buffers" in self.warnings(), "the advice")
+        self.send_known(message("large", 20 * LINES))
+        self.assertEqual(strangers[0].docmd(".")[0], 250)
+        self.assertEqual(strangers[-1].docmd(".")[0], 451)
+
+    def test_the_last_space_is_for_known_clients(self):
+        self.node = node = self.enterContext(Node(volume_size="256MiB", segment_size="1MiB"))
+        large = message("large", 5 * LINES)
+        while metric(node, 'posthorn_volume_bytes{kind="live"}') < 0.915 * metric(node, 'posthorn_volume_bytes{kind="capacity"}'):
+            self.send_known(large)
+        wait_until(lambda: metric(node, 'posthorn_overload_pressure{of="space"}') > 0.3, "the pressure")
+        with self.connect(STRANGER) as stranger:
+            stranger.ehlo("stranger.example.org")
+            self.assertEqual(stranger.mail("you@example.org")[0], 450)
+        self.send_known()
+        self.assertIn("kept for known clients", self.warnings())
+
+
+class PlacesTest(Clients):
+    def setUp(self):
+        self.node = self.enterContext(Node(top=f"limits.connections = {PLACES}"))
 
     def test_strangers_make_room_and_the_operator_is_told(self):
         node = self.node
@@ -39,18 +81,18 @@ class OverloadTest(unittest.TestCase):
         wait_until(lambda: metric(node, 'posthorn_overload_pressure{of="connections"}') > 0.3, "the pressure")
 
         with self.assertRaises(smtplib.SMTPConnectError) as refused:
-            self.connect(("127.0.0.4", 0))
+            self.connect(STRANGER)
         self.assertEqual(refused.exception.smtp_code, 421)
         self.assertEqual(metric(node, 'posthorn_overload_refusals_total{at="greeting"}'), 1)
         self.send_known()
         advice = "raise limits.connections"
-        self.assertIn(advice, " ".join(node.run("status").stdout.split()))
+        self.assertIn(advice, self.warnings())
         wait_until(lambda: re.search(f" warning overload .*{advice}", node.log()), "the line of the log")
 
         for other in others:
             other.close()
-        wait_until(lambda: advice not in " ".join(node.run("status").stdout.split()), "the warning ends")
-        self.connect(("127.0.0.4", 0)).quit()
+        wait_until(lambda: advice not in self.warnings(), "the warning ends")
+        self.connect(STRANGER).quit()
 
     def test_silent_strangers_are_waited_for_less_long(self):
         self.node.change_config("[smtp]", "[smtp]\ncommand_timeout = 40")
@@ -71,7 +113,7 @@ class OverloadTest(unittest.TestCase):
         self.node.run("reload")
         self.send_known()
         address = ("127.0.0.1", self.node.ports["pop3"])
-        strangers = [self.enterContext(socket.create_connection(address, 30, ("127.0.0.4", 0))) for _ in range(300)]
+        strangers = [self.enterContext(socket.create_connection(address, 30, STRANGER)) for _ in range(300)]
         self.assertIn(b"Too many connections", b"".join(stranger.recv(200) for stranger in strangers))
         self.send_known()
         self.assertEqual(metric(self.node, 'posthorn_overload_refusals_total{at="greeting"}'), 0)

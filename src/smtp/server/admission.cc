@@ -17,13 +17,16 @@ constexpr std::array<double, 5> kRefusedFrom{0, 0.1, 0.3, 0.5, 0.75};
 constexpr double kWidth = 0.2;
 
 // Of all places for connections, how many are taken before strangers are refused. Those who are known are never refused
-// for want of places: the last ones are kept for them.
-constexpr double kConnectionsBegin = 0.6;
+// for want of places: the last ones are kept for them. The same of the buffers for mail that is coming.
+constexpr double kPlacesBegin = 0.6;
 constexpr double kPressureBelowKnown = kRefusedFrom[static_cast<std::size_t>(Standing::kKnown)];
 
 // The same for mail that waits for workers: a burst is worked off sooner, and others try again after about so long.
 constexpr std::chrono::duration<double> kBacklogBegin = std::chrono::minutes(5);
 constexpr std::chrono::duration<double> kBacklogMost = std::chrono::minutes(15);
+// And for the volume, which takes no more suspect mail when 88 % of it are used, and no mail at all at 93 %.
+constexpr double kSpaceBegin = 0.9;
+constexpr double kSpaceMost = 0.92;
 
 constexpr microseconds kBusyFrom = milliseconds(20);
 constexpr std::uint64_t kBusyFromTimesAlone = 3;
@@ -34,6 +37,8 @@ constexpr int kSilentTicksMost = 10;
 constexpr double kSuspectWait = 0.25;
 constexpr double kSuspectWaitOfRepeated = 0.4;
 constexpr double kSuspectWaitMost = 0.5;
+// What is behind all the same is bulk mail, or mail to many.
+constexpr double kBulkWait = 0.75;
 constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
 // So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
@@ -51,11 +56,18 @@ constexpr int kCourierSteps = 100;
 constexpr int kTicksOfWaiting = 5;
 
 constexpr seconds kPatienceLeast{10};
-constexpr std::size_t kStrangersMost = 100;
+constexpr std::size_t kLittleKnownMost = 100;
 constexpr std::uint32_t kTicksToCompare = 50;
 
-double PressureBelowKnown(double part) {
-  return kPressureBelowKnown * std::clamp(part, 0.0, 1.0);
+// How much of the way from `begin` to `end` the value has come: 0 to 1.
+template <class T>
+double PartOfTheWay(T value, T begin, T end) {
+  return std::clamp((value - begin) / (end - begin), 0.0, 1.0);
+}
+
+template <class T>
+double PressureBelowKnown(T value, T begin, T most) {
+  return kPressureBelowKnown * PartOfTheWay(value, begin, most);
 }
 
 void Count(base::Counter* counter) {
@@ -71,16 +83,19 @@ bool Draw(double part, base::Random* random) {
 }  // namespace
 
 std::string_view ToString(Scarce what) {
-  constexpr std::array<std::string_view, kScarceCount> kNames{"disk", "processor", "memory", "connections", "workers"};
+  constexpr std::array<std::string_view, kScarceCount> kNames{"disk",        "processor", "memory",
+                                                              "connections", "workers",   "space"};
   return kNames[static_cast<std::size_t>(what)];
 }
 
 // ---- Sessions ----
 
 bool Admission::GoesFirst(std::string_view client_ip) {
-  if (!is_on_.load(kRelaxed)) return true;
-  return clients_.With([&](Clients& clients) { return clients.memory.StandingOf(client_ip, Now()); }) >=
-         Standing::kSeen;
+  return !is_on_.load(kRelaxed) || StandingOf(client_ip) >= Standing::kSeen;
+}
+
+Standing Admission::StandingOf(std::string_view client_ip) {
+  return clients_.With([&](Clients& clients) { return clients.memory.StandingOf(client_ip, Now()); });
 }
 
 bool Admission::TakesConnection(std::string_view client_ip, bool is_ours) {
@@ -101,7 +116,7 @@ bool Admission::Takes(double pressure, std::string_view client_ip, bool is_ours)
   return clients_.With([&](Clients& clients) {
     auto [standing, is_greedy] = clients.memory.Ask(client_ip, Now());
     const bool is_little_known = standing == Standing::kStranger || standing == Standing::kSeen;
-    if (is_little_known && clients.strangers.size() < kStrangersMost) clients.strangers.emplace(client_ip);
+    if (is_little_known && clients.little_known.size() < kLittleKnownMost) clients.little_known.emplace(client_ip);
     if (is_ours) standing = Standing::kOurs;
     const auto step = static_cast<std::size_t>(standing);
     double excess = pressure - kRefusedFrom[step];
@@ -116,9 +131,7 @@ bool Admission::Takes(double pressure, std::string_view client_ip, bool is_ours)
 seconds Admission::PatienceWith(std::string_view client_ip, seconds usual) {
   const double pressure = at_greeting_.load(kRelaxed);
   if (pressure == 0 || usual <= kPatienceLeast) return usual;
-  const Standing standing =
-      clients_.With([&](Clients& clients) { return clients.memory.StandingOf(client_ip, Now()); });
-  if (standing >= Standing::kKnown) return usual;
+  if (StandingOf(client_ip) >= Standing::kKnown) return usual;
   const double left = std::max(0.0, 1 - pressure / kPressureBelowKnown);
   return kPatienceLeast +
          seconds(static_cast<std::int64_t>(static_cast<double>((usual - kPatienceLeast).count()) * left));
@@ -131,24 +144,40 @@ void Admission::Learn(std::string_view client_ip, mail::Class cls) {
 bool Admission::Holding::GrowTo(std::uint64_t size_bytes) {
   if (size_bytes > kHeldBytesMost || !admission_->is_busy() || admission_->lacks_memory_.load(kRelaxed)) return false;
   const std::uint64_t more = size_bytes - std::exchange(bytes_, size_bytes);
-  return admission_->held_bytes_.fetch_add(more, kRelaxed) + more <= kHeldBytesOfAll;
+  return admission_->held_bytes_.fetch_add(more, kRelaxed) + more <=
+         std::min(kHeldBytesOfAll, admission_->receiving_bytes_most_ / 2);
+}
+
+bool Admission::Receiving::Keeps(std::uint64_t buffer_bytes, std::string_view client_ip) {
+  if (buffer_bytes <= bytes_) return true;
+  const std::uint64_t more = buffer_bytes - std::exchange(bytes_, buffer_bytes);
+  if (admission_->receiving_bytes_.fetch_add(more, kRelaxed) + more <= admission_->receiving_bytes_most_) return true;
+  if (!admission_->is_on_.load(kRelaxed) || admission_->StandingOf(client_ip) >= Standing::kKnown) return true;
+  Count(admission_->metrics_.refused_mails);
+  return false;
 }
 
 std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mail) {
-  if (!mail::IsParked(mail.cls)) {
-    const bool is_alone = storing_.fetch_add(1, kRelaxed) == 0 && places_taken_.load(kRelaxed) == 0;
-    return Storing(this, 0, is_alone);
-  }
   if (RefusedOf(mail, false) > 0) return std::nullopt;
-  return TakePlaces(mail, false);
+  return mail::IsParked(mail.cls) ? TakePlaces(mail, false) : StoreAtOnce();
+}
+
+Admission::Storing Admission::StoreAtOnce() {
+  const bool is_alone = storing_.fetch_add(1, kRelaxed) == 0 && places_taken_.load(kRelaxed) == 0;
+  return Storing(this, 0, is_alone);
 }
 
 double Admission::RefusedOf(const MailToStore& mail, bool is_repeated) const {
-  if (mail.cls != mail::Class::kSuspect || !mail.is_for_queue) return 0;
-  // One that takes the disk as long as a hundred others is refused at a hundredth of their backlog.
-  const double weight = is_repeated ? 1 : std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
-  const double from = is_repeated ? kSuspectWaitOfRepeated : kSuspectWait;
-  return std::clamp((weight * suspect_wait_.load(kRelaxed) - from) / (kSuspectWaitMost - from), 0.0, 1.0);
+  if (!mail.is_for_queue) return 0;
+  const double wait = parked_wait_.load(kRelaxed);
+  if (mail.cls == mail::Class::kSuspect) {
+    // One that takes the disk as long as a hundred others is refused at a hundredth of their backlog.
+    const double weight = is_repeated ? 1 : std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
+    return PartOfTheWay(weight * wait, is_repeated ? kSuspectWaitOfRepeated : kSuspectWait, kSuspectWaitMost);
+  }
+  const bool has_share_of_bulk =
+      mail.cls == mail::Class::kBulk || (mail.is_to_many && mail.cls == mail::Class::kNormal);
+  return has_share_of_bulk ? PartOfTheWay(wait, kBulkWait, 1.0) : 0;
 }
 
 std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail, bool has_waited) {
@@ -169,6 +198,7 @@ async::Task<std::optional<Admission::Storing>> Admission::AwaitStoring(MailToSto
   const double refused = RefusedOf(mail, is_repeated);
   const bool is_refused =
       refused > 0 && clients_.With([refused](Clients& clients) { return Draw(refused, &clients.random); });
+  if (!is_refused && !mail::IsParked(mail.cls)) co_return StoreAtOnce();
   const std::uint32_t waiting_most = is_repeated ? 2 * kWaitingMost : kWaitingMost;
   for (int step = 0; step < kSteps && !is_refused; ++step) {
     if (waiting_.load(kRelaxed) > waiting_most || lacks_memory_.load(kRelaxed)) break;
@@ -236,29 +266,34 @@ void Admission::Tick(const LoadReadings& readings) {
   disk_.Tick(load / kOverloadedFrom);
   processor_.Tick(readings.processor);
   memory_.Tick(readings.memory);
+  const double receiving =
+      static_cast<double>(receiving_bytes_.load(kRelaxed)) / static_cast<double>(receiving_bytes_most_);
   const std::array<double, kScarceCount> now{
-      disk_.value(), processor_.value(), memory_.value(),
-      PressureBelowKnown((readings.connections - kConnectionsBegin) / (1 - kConnectionsBegin)),
-      PressureBelowKnown((readings.backlog - kBacklogBegin) / (kBacklogMost - kBacklogBegin))};
+      disk_.value(),
+      processor_.value(),
+      std::max(memory_.value(), PressureBelowKnown(receiving, kPlacesBegin, 1.0)),
+      PressureBelowKnown(readings.connections, kPlacesBegin, 1.0),
+      PressureBelowKnown<std::chrono::duration<double>>(readings.backlog, kBacklogBegin, kBacklogMost),
+      PressureBelowKnown(readings.space, kSpaceBegin, kSpaceMost)};
   for (std::size_t i = 0; i < kScarceCount; ++i) pressures_[i].store(is_on ? now[i] : 0, kRelaxed);
 
   storing_limit_.store(is_on ? limit_.value() : StoringLimit::kMost, kRelaxed);
   lacks_memory_.store(readings.memory > kMemoryForWaiting, kRelaxed);
-  suspect_wait_.store(is_on ? readings.suspect_wait : 0, kRelaxed);
-  of_work_.store(std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kDisk),
-                           pressure(Scarce::kWorkers)}),
-                 kRelaxed);
+  parked_wait_.store(is_on ? readings.parked_wait : 0, kRelaxed);
+  // What keeps places, buffers or space for known clients is not for a busy one of them to be refused by.
+  const double of_work = std::max({disk_.value(), processor_.value(), memory_.value(), pressure(Scarce::kWorkers)});
+  of_work_.store(is_on ? of_work : 0, kRelaxed);
   const double at_greeting =
       std::max({pressure(Scarce::kProcessor), pressure(Scarce::kMemory), pressure(Scarce::kConnections)});
   at_greeting_.store(at_greeting, kRelaxed);
-  at_sender_.store(std::max(at_greeting, of_work_.load(kRelaxed)), kRelaxed);
+  at_sender_.store(std::max({at_greeting, of_work_.load(kRelaxed), pressure(Scarce::kSpace)}), kRelaxed);
   if (++ticks_ % kTicksToCompare != 0 || at_sender_.load(kRelaxed) == 0) return;
   clients_.With([this](Clients& clients) { clients.memory.Compare(Now()); });
 }
 
-std::set<std::string> Admission::TakeStrangers() {
+std::set<std::string> Admission::TakeLittleKnown() {
   if (at_sender_.load(kRelaxed) == 0) return {};
-  return clients_.With([](Clients& clients) { return std::exchange(clients.strangers, {}); });
+  return clients_.With([](Clients& clients) { return std::exchange(clients.little_known, {}); });
 }
 
 void Admission::LearnReputation(std::string_view client_ip, double points) {

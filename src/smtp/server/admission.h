@@ -18,6 +18,7 @@
 #include "base/metrics.h"
 #include "base/random.h"
 #include "mail/class.h"
+#include "mffs/buffer_pool.h"
 #include "smtp/server/client_memory.h"
 #include "smtp/server/pressure.h"
 #include "smtp/server/refused_mails.h"
@@ -25,8 +26,8 @@
 namespace smtp {
 
 // What can run short.
-enum class Scarce : std::uint8_t { kDisk, kProcessor, kMemory, kConnections, kWorkers };
-inline constexpr std::size_t kScarceCount = 5;
+enum class Scarce : std::uint8_t { kDisk, kProcessor, kMemory, kConnections, kWorkers, kSpace };
+inline constexpr std::size_t kScarceCount = 6;
 std::string_view ToString(Scarce what);
 
 // What the node measures each Pressure::kTick: what is in use, as a part of what may be.
@@ -34,9 +35,11 @@ struct LoadReadings {
   double processor = 0;
   double memory = 0;
   double connections = 0;
-  // How long suspect mail in the queue has waited, as a part of the time within which it is to be served.
-  double suspect_wait = 0;
-  // How long good mail waits in the queue for a worker that puts it into mailboxes.
+  double space = 0;  // Of the volume.
+  // How long suspect mail, bulk mail or mail to many waits in the queue, whichever waits longest, as a part of the time
+  // within which it is to be served.
+  double parked_wait = 0;
+  // How long good or unjudged mail waits in the queue for a worker that puts it into mailboxes.
   std::chrono::microseconds backlog{0};
 };
 
@@ -46,6 +49,7 @@ struct MailToStore {
   std::uint64_t bytes = 0;         // That are not on the disk yet.
   bool is_for_queue = false;       // Else for mailboxes, where nothing more has to be done for it.
   std::uint64_t copies_bytes = 0;  // That are written when it leaves the queue, at most.
+  bool is_to_many = false;         // It has a small share in the queue for that, and is none of our users'.
   std::uint64_t name = 0;          // A hash, the same at each attempt of its sender. Only AwaitStoring() needs it.
 };
 
@@ -58,11 +62,11 @@ struct AdmissionMetrics {
 };
 
 // Nobody is refused on a node that has time for all. Where it has not, clients are refused in the order of Standing:
-// as early as possible where processor, memory or places for connections lack; before DATA where the disk or workers
-// do. Of mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments in which the
-// disk has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds is refused
-// then, and goes before others of its kind when it comes again. Only a few small ones at a time go along with any
-// write.
+// as early as possible where processor, memory or places for connections lack; before DATA where the disk, its space
+// or workers do. Of mail, whose class is known after DATA, what may wait (bulk and suspect) is stored only in moments
+// in which the disk has nothing else to do, so that it takes what other mail leaves; what finds none within two seconds
+// is refused then, and goes before others of its kind when it comes again. Only a few small ones at a time go along
+// with any write.
 //
 // How long mail waits for the disk is measured here, by how long it takes to be stored. From 20 ms on average on, or
 // three times what a mail takes for which nothing else is in the way, what may wait is also stored a few at a time,
@@ -119,13 +123,31 @@ class Admission {
     std::uint64_t bytes_ = 0;
   };
 
+  // Of one mail from another server whose last byte has not come. Such mails may have half of the buffers together, and
+  // a quarter for what is held of them: the rest is kept for those of known clients, and for all else.
+  class Receiving {
+   public:
+    explicit Receiving(Admission* admission) : admission_(admission) {}
+    Receiving(const Receiving&) = delete;
+    Receiving& operator=(const Receiving&) = delete;
+    ~Receiving() { admission_->receiving_bytes_.fetch_sub(bytes_, kRelaxed); }
+    // It has so many bytes of buffers now. False: it must give them back.
+    bool Keeps(std::uint64_t buffer_bytes, std::string_view client_ip);
+
+   private:
+    Admission* admission_;
+    std::uint64_t bytes_ = 0;
+  };
+
   // Whether the disk has next to nothing to write now; asked on any thread. Null: it always has time.
   using HasSpareTime = std::function<bool()>;
 
-  explicit Admission(const base::Clock* clock, AdmissionMetrics metrics = {}, HasSpareTime has_spare_time = nullptr)
+  explicit Admission(const base::Clock* clock, AdmissionMetrics metrics = {}, HasSpareTime has_spare_time = nullptr,
+                     std::uint64_t buffer_bytes = mffs::BufferPool::Options().budget_bytes)
       : clock_(clock),
         metrics_(metrics),
         has_spare_time_(std::move(has_spare_time)),
+        receiving_bytes_most_(buffer_bytes / 2),
         clients_(base::SecureRandom64()) {}
 
   // ---- Sessions ask. `is_ours`: the client has logged in, or is trusted. ----
@@ -154,7 +176,7 @@ class Admission {
   void SetOn(bool is_on) { is_on_ = is_on; }
   void Tick(const LoadReadings& readings);
   // Clients that asked under pressure and are hardly known here; a few at a time. LearnReputation() makes them known.
-  std::set<std::string> TakeStrangers();
+  std::set<std::string> TakeLittleKnown();
   void LearnReputation(std::string_view client_ip, double points);
 
   // From 0 (nothing is refused for it) to 1.
@@ -176,11 +198,13 @@ class Admission {
     explicit Clients(std::uint64_t seed) : random(seed) {}
     ClientMemory memory;
     base::Random random;
-    std::set<std::string> strangers;
+    std::set<std::string> little_known;
     RefusedMails refused;
   };
 
   bool Takes(double pressure, std::string_view client_ip, bool is_ours);
+  Standing StandingOf(std::string_view client_ip);
+  Storing StoreAtOnce();
   // For what may wait. If not, the disk counts as busy for a moment.
   bool MayWrite();
   // For a mail that may wait. One that has waited for long goes as soon as any place is free, however large it is.
@@ -195,14 +219,15 @@ class Admission {
   const base::Clock* clock_;
   AdmissionMetrics metrics_;
   HasSpareTime has_spare_time_;
+  std::uint64_t receiving_bytes_most_;
   base::Guarded<Clients> clients_;
 
   std::atomic<bool> is_on_{true};
   std::array<std::atomic<double>, kScarceCount> pressures_{};
   std::atomic<double> at_greeting_{0};  // The greatest of those that count there.
   std::atomic<double> at_sender_{0};
-  std::atomic<double> of_work_{0};         // Of all but places.
-  std::atomic<double> suspect_wait_{0};    // As in LoadReadings.
+  std::atomic<double> of_work_{0};         // Of all but what is kept for known clients.
+  std::atomic<double> parked_wait_{0};     // As in LoadReadings.
   std::atomic<bool> lacks_memory_{false};  // So nothing waits with a mail in its hands.
 
   // What is being stored, and how long that took since the last tick.
@@ -210,6 +235,7 @@ class Admission {
   std::atomic<std::uint32_t> places_taken_{0};  // By what may wait.
   std::atomic<std::uint32_t> waiting_{0};
   std::atomic<std::uint64_t> held_bytes_{0};
+  std::atomic<std::uint64_t> receiving_bytes_{0};
   std::atomic<std::uint32_t> storing_limit_{StoringLimit::kMost};
   std::atomic<int> ticks_of_waiting_{0};  // Until it is forgotten that something had to wait for the disk.
   std::atomic<std::uint64_t> stored_us_{0};

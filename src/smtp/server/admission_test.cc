@@ -120,7 +120,7 @@ class AdmissionTest : public ::testing::Test {
 TEST_F(AdmissionTest, LetsAllInWhileThereIsTimeForAll) {
   Learn("192.0.2.66", mail::Class::kSuspect, 50);
   MakeBusy(15ms);
-  Tick({.processor = 0.9, .memory = 0.9, .connections = 0.5, .suspect_wait = 0.2}, 100);
+  Tick({.processor = 0.9, .memory = 0.9, .connections = 0.5, .parked_wait = 0.2}, 100);
   for (const std::string ip : {"192.0.2.66", "192.0.2.1"}) {
     EXPECT_TRUE(admission_.TakesConnection(ip, false));
     EXPECT_TRUE(admission_.TakesSender(ip, false));
@@ -322,29 +322,79 @@ TEST_F(AdmissionTest, AMailWaitsForItsPlaceAndThenIsStored) {
 
 TEST_F(AdmissionTest, SuspectMailIsRefusedWhenTheQueueCannotServeItInTime) {
   asio::io_context context;
-  Tick({.suspect_wait = 0.75});
+  Tick({.parked_wait = 0.75});
   EXPECT_FALSE(admission_.BeginStoring(kQueuedSuspect).has_value());
   EXPECT_FALSE(async::RunTask(context, admission_.AwaitStoring(kQueuedSuspect)).has_value());
   EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kBulk, .is_for_queue = true}).has_value());
   EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kSuspect}).has_value()) << "it goes straight to Junk";
-  Tick({.suspect_wait = 0.25});
+  Tick({.parked_wait = 0.25});
   EXPECT_TRUE(admission_.BeginStoring(kQueuedSuspect).has_value());
 }
 
 TEST_F(AdmissionTest, SuspectMailThatMakesMuchWorkIsRefusedLongBeforeOther) {
   constexpr MailToStore kToMany{.cls = mail::Class::kSuspect, .is_for_queue = true, .copies_bytes = 8u << 20};
   EXPECT_TRUE(admission_.BeginStoring(kToMany).has_value()) << "nothing waits in the queue";
-  Tick({.suspect_wait = 0.01});
+  Tick({.parked_wait = 0.01});
   EXPECT_TRUE(admission_.BeginStoring(kQueuedSuspect).has_value());
   asio::io_context context;
   EXPECT_FALSE(async::RunTask(context, admission_.AwaitStoring(kToMany)).has_value());
 }
 
+TEST_F(AdmissionTest, BulkMailAndMailToManyAreRefusedLaterThanSuspectMail) {
+  asio::io_context context;
+  const auto is_taken = [&](mail::Class cls, bool is_to_many) {
+    const MailToStore mail{.cls = cls, .is_for_queue = true, .is_to_many = is_to_many};
+    return admission_.BeginStoring(mail) || async::RunTask(context, admission_.AwaitStoring(mail));
+  };
+  Tick({.parked_wait = 0.7});
+  EXPECT_FALSE(is_taken(mail::Class::kSuspect, false));
+  EXPECT_TRUE(is_taken(mail::Class::kBulk, false));
+  EXPECT_TRUE(is_taken(mail::Class::kNormal, true));
+  Tick({.parked_wait = 0.875});
+  int taken = 0;
+  for (int i = 0; i < 1000; ++i) taken += is_taken(mail::Class::kNormal, true) ? 1 : 0;
+  EXPECT_NEAR(taken, 500, 120);
+  Tick({.parked_wait = 1});
+  EXPECT_FALSE(is_taken(mail::Class::kBulk, false));
+  EXPECT_FALSE(is_taken(mail::Class::kNormal, true));
+  EXPECT_TRUE(is_taken(mail::Class::kNormal, false));
+  EXPECT_TRUE(is_taken(mail::Class::kKnown, true));
+}
+
+TEST_F(AdmissionTest, KeepsTheLastSpaceForKnownClientsAndUsers) {
+  Learn("192.0.2.66", mail::Class::kSuspect, 50);
+  Learn("192.0.2.7", mail::Class::kNormal, 3);
+  Tick({.space = 0.9});
+  EXPECT_EQ(Taken("192.0.2.66"), kAsked);
+  Tick({.space = 0.9085});
+  EXPECT_EQ(Taken("192.0.2.66"), 0);
+  EXPECT_GT(Taken(stranger_), 0);
+  Tick({.space = 0.93});
+  EXPECT_EQ(Taken(stranger_), 0);
+  EXPECT_EQ(Taken("192.0.2.7", false, 10 * kAsked), 10 * kAsked);
+  EXPECT_EQ(Taken(stranger_, true), kAsked);
+  EXPECT_TRUE(admission_.TakesConnection(stranger_, false)) << "it may be a user who has yet to log in";
+}
+
+TEST_F(AdmissionTest, MailThatIsComingLeavesHalfOfTheBuffersToKnownClients) {
+  Learn("192.0.2.7", mail::Class::kNormal, 3);
+  std::optional<Admission::Receiving> stalled(&admission_);
+  EXPECT_TRUE(stalled->Keeps(128u << 20, stranger_));
+  EXPECT_FALSE(Admission::Receiving(&admission_).Keeps(1, stranger_));
+  EXPECT_TRUE(Admission::Receiving(&admission_).Keeps(1u << 20, "192.0.2.7"));
+  Tick({.memory = 0.55});
+  EXPECT_FALSE(admission_.TakesConnection(stranger_, false));
+  EXPECT_EQ(admission_.PatienceWith(stranger_, 300s), 10s);
+  EXPECT_EQ(Taken("192.0.2.7", false, 10 * kAsked), 10 * kAsked);
+  stalled.reset();
+  EXPECT_TRUE(Admission::Receiving(&admission_).Keeps(1u << 20, stranger_));
+}
+
 TEST_F(AdmissionTest, KnowsAfterAStartWhomTheFilterRemembers) {
   Press(0.4);
   EXPECT_EQ(Taken(stranger_, false, 10), 0);
-  EXPECT_EQ(admission_.TakeStrangers(), (std::set<std::string>{stranger_}));
-  EXPECT_TRUE(admission_.TakeStrangers().empty());
+  EXPECT_EQ(admission_.TakeLittleKnown(), (std::set<std::string>{stranger_}));
+  EXPECT_TRUE(admission_.TakeLittleKnown().empty());
   admission_.LearnReputation(stranger_, -1.5);
   Press(0.49);
   EXPECT_TRUE(admission_.TakesSender(stranger_, false));
@@ -354,7 +404,7 @@ TEST_F(AdmissionTest, LetsAllInWhenItIsOff) {
   admission_.SetOn(false);
   has_spare_time_ = false;
   MakeBusy(500ms, 50);
-  Tick({.processor = 5, .connections = 1, .suspect_wait = 1}, 50);
+  Tick({.processor = 5, .connections = 1, .parked_wait = 1}, 50);
   EXPECT_EQ(Taken(stranger_), kAsked);
   EXPECT_TRUE(admission_.TakesConnection(stranger_, false));
   EXPECT_FALSE(admission_.is_busy());

@@ -164,6 +164,11 @@ void IncomingBody::Refuse(Refusal refusal) {
   if (!refusal_) refusal_ = std::move(refusal);
 }
 
+void IncomingBody::Abandon(Refusal refusal) {
+  Refuse(std::move(refusal));
+  const replog::BodyWriter gone = std::move(writer_);
+}
+
 async::Task<base::Result<>> IncomingBody::End() {
   std::string end;
   if (options_.mends_line_ends && scanner_.has_bare_line_end()) BeginMending();

@@ -65,6 +65,8 @@ class IncomingBody {
   std::string TakeFollowing() { return std::exchange(following_, {}); }
 
   void Refuse(Refusal refusal);
+  // The same, and its buffers are given back at once. The writer is gone then.
+  void Abandon(Refusal refusal);
   const std::optional<Refusal>& refusal() const { return refusal_; }
   bool is_for_mailbox() const { return options_.is_for_mailbox; }
   std::uint64_t received_bytes() const { return received_bytes_; }

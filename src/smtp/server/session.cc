@@ -333,6 +333,7 @@ bool Session::MayLog() const {
 void Session::ResetTransaction() {
   transaction_.reset();
   body_.reset();
+  receiving_.reset();
   inspection_.reset();
   answer_.reset();
   judged_.reset();

@@ -151,6 +151,8 @@ class Session {
   bool IsPutOff(const MailFrom& from);
   std::chrono::seconds PatienceFor(std::chrono::seconds usual) const;
   async::Task<base::Result<std::size_t>> ReadPatiently(std::span<char> into, std::chrono::seconds usual);
+  bool KeepBuffers();
+  std::span<char> SpaceForMail();
   MailToStore ToStore(const replog::Body& body) const;
   MailToStore ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_bytes) const;
   void HoldUntilJudged(replog::BodyWriter* writer) const;
@@ -217,6 +219,7 @@ class Session {
   std::optional<Judged> judged_;
   std::optional<IncomingBody> body_;
   std::optional<mail::Digest> digest_;  // Since the first mail.
+  std::optional<Admission::Receiving> receiving_;
   std::optional<Admission::Storing> storing_;
   // Behind the connection, which they ask: they end first.
   std::unique_ptr<Answer> answer_;                // To the mail that is being stored.

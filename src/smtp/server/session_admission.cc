@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "queue/scheduler.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
@@ -55,6 +56,20 @@ async::Task<base::Result<std::size_t>> Session::ReadPatiently(std::span<char> in
   }
 }
 
+// Before the client is waited for. False: the mail has lost them, and is refused.
+bool Session::KeepBuffers() {
+  if (!receiving_ || body_->refusal()) return true;
+  if (receiving_->Keeps(body_->writer().buffer_bytes(), connection_->peer().ip)) return true;
+  body_->Abandon({451, std::string(kBusy)});
+  receiving_.reset();
+  return false;
+}
+
+std::span<char> Session::SpaceForMail() {
+  const std::span<char> space = body_->Space();
+  return KeepBuffers() ? space : body_->Space();
+}
+
 MailToStore Session::ToStore(const replog::Body& body) const {
   std::uint64_t unwritten_bytes = 0;
   for (const std::string_view piece : body.in_memory()) unwritten_bytes += piece.size();
@@ -65,7 +80,10 @@ MailToStore Session::ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_b
   MailToStore mail{.cls = transaction_->cls(),
                    .bytes = unwritten_bytes,
                    .is_for_queue = !takes_direct_path() || !body_->is_for_mailbox()};
-  if (mail.is_for_queue) mail.copies_bytes = size_bytes * transaction_->recipients().size();
+  if (!mail.is_for_queue) return mail;
+  const auto recipients = static_cast<std::uint32_t>(transaction_->recipients().size());
+  mail.copies_bytes = size_bytes * recipients;
+  mail.is_to_many = queue::Scheduler::IsLarge(recipients, size_bytes) && !may_relay();
   return mail;
 }
 

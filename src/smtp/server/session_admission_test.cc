@@ -108,6 +108,26 @@ TEST_F(SessionAdmissionTest, PausesOfCalmTimesAreNotHeldAgainstAStranger) {
   for (int i = 0; i < 2; ++i) EXPECT_THAT(client.Ask("NOOP"), StartsWith("250"));
 }
 
+TEST_F(SessionAdmissionTest, AMailThatMayNotKeepItsBuffersGets451AfterItsLastByte) {
+  std::optional<Admission::Receiving> others(&admission_);
+  ASSERT_TRUE(others->Keeps((128u << 20) - 100'000, "198.51.100.1"));
+  std::string text = "Subject: s\r\n\r\n";
+  while (text.size() < 200'000) text += std::string(70, 'x') + "\r\n";
+  TestClient& client = bed_.Connect();
+  EXPECT_THAT(client.SendMail({kAlice}, text), StartsWith("451 4.3.2"));
+  EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test>"), StartsWith("250"));
+  EXPECT_THAT(client.Ask(fmt::format("RCPT TO:<{}>", kAlice)), StartsWith("250"));
+  client.Send(fmt::format("BDAT {} LAST\r\n{}", text.size(), text));
+  EXPECT_THAT(client.ReadReply(), StartsWith("451 4.3.2"));
+  EXPECT_THAT(client.Ask("MAIL FROM:<sender@remote.test> SIZE=200000"), StartsWith("250"));
+  EXPECT_THAT(client.Ask(fmt::format("RCPT TO:<{}>", kAlice)), StartsWith("250"));
+  EXPECT_THAT(client.Ask("BDAT 0"), StartsWith("451 4.3.2"));
+  EXPECT_THAT(client.SendMail({kAlice}, "Subject: s\r\n\r\nsmall\r\n"), StartsWith("250"));
+  others.reset();
+  EXPECT_THAT(client.SendMail({kAlice}, text), StartsWith("250"));
+  EXPECT_THAT(bed_.Mails(kAlice), SizeIs(2));
+}
+
 class Suspicious final : public filter::Judge {
  public:
   mail::Class AtEnvelope(const filter::Arrival&) override { return mail::Class::kSuspect; }
@@ -119,7 +139,7 @@ TEST_F(SessionAdmissionTest, SuspectMailForTheQueueGets451WhenThatHasTooMuchOfIt
   TestClient& client = bed_.Connect();
   const std::vector<std::string_view> in_two_partitions{kAlice, kBob};
   EXPECT_THAT(client.SendMail(in_two_partitions, "Subject: s\r\n\r\nhello\r\n"), StartsWith("250"));
-  Tick({.suspect_wait = 1});
+  Tick({.parked_wait = 1});
   EXPECT_THAT(client.SendMail(in_two_partitions, "Subject: s\r\n\r\nhello\r\n"), StartsWith("451 4.3.2"));
   EXPECT_THAT(client.SendMail({kAlice}, "Subject: s\r\n\r\nhello\r\n"), StartsWith("250"));
   EXPECT_THAT(bed_.Queued(), SizeIs(1));
@@ -196,7 +216,7 @@ TEST_F(LargeMailOnABusyDisk, IsJudgedBeforeAnyOfItIsWrittenUnlessItIsVeryLarge) 
 }
 
 TEST_F(LargeMailOnABusyDisk, CostsTheDiskNothingIfItIsRefused) {
-  admission_.Tick({.suspect_wait = 1});
+  admission_.Tick({.parked_wait = 1});
   const std::uint64_t before = bed_.node().volume().Status().bytes_written;
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, MailOf("spam", 1'000'000)), StartsWith("451 4.3.2"));
   EXPECT_LT(bed_.node().volume().Status().bytes_written, before + 100'000);
@@ -205,12 +225,12 @@ TEST_F(LargeMailOnABusyDisk, CostsTheDiskNothingIfItIsRefused) {
 // It may be good mail, whose sender would else try in vain for as long as a flood lasts.
 TEST_F(LargeMailOnABusyDisk, IsTakenAtItsSecondAttemptUnlessTheQueueIsFarBehind) {
   const std::string text = MailOf("spam", 1'000'000);
-  admission_.Tick({.suspect_wait = 0.2});
+  admission_.Tick({.parked_wait = 0.2});
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("451 4.3.2"));
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, MailOf("spam too", 1'000'000)), StartsWith("451 4.3.2"));
-  admission_.Tick({.suspect_wait = 0.5});
+  admission_.Tick({.parked_wait = 0.5});
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("451 4.3.2"));
-  admission_.Tick({.suspect_wait = 0.2});
+  admission_.Tick({.parked_wait = 0.2});
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("250"));
 }
 
@@ -221,7 +241,7 @@ TEST_F(LargeMailOnABusyDisk, IsNotJudgedWhenItComesAgain) {
   first.Send(text + ".\r\n");
   first.HangUp();
   bed_.Join();
-  admission_.Tick({.suspect_wait = 1});
+  admission_.Tick({.parked_wait = 1});
   EXPECT_THAT(bed_.Connect().SendMail({kAlice, kBob}, text), StartsWith("250"));
   EXPECT_THAT(bed_.Queued(), SizeIs(1));
 }

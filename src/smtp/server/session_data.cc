@@ -50,6 +50,7 @@ base::Result<> Session::BeginBody(DataScanner::Framing framing) {
                                      : services_->mail->NewQueuedBody(transaction_->cls());
   writer.Expect(transaction_->from().size_bytes + kTraceBytes);
   HoldUntilJudged(&writer);
+  if (services_->admission != nullptr && !may_relay()) receiving_.emplace(services_->admission);
   body_.emplace(std::move(writer),
                 IncomingBody::Options{.framing = framing,
                                       .bytes_max = settings_->message_bytes_max,
@@ -108,7 +109,7 @@ async::Task<base::Result<>> Session::ReceiveData() {
     if (!TryFlush()) CO_RETURN_IF_ERROR(co_await Flush());
   }
   for (bool at_end = false; !at_end;) {
-    std::span<char> space = body_->Space();
+    std::span<char> space = SpaceForMail();
     if (space.empty()) {
       co_await body_->Reserve();
       continue;
@@ -135,7 +136,7 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
   }
   std::vector<char> discarded(in_order ? 0 : 16u << 10);
   for (std::uint64_t left = chunk_.size_bytes; left > 0;) {
-    std::span<char> space = in_order ? body_->Space() : std::span<char>(discarded);
+    std::span<char> space = in_order ? SpaceForMail() : std::span<char>(discarded);
     if (space.empty()) {
       co_await body_->Reserve();
       continue;
@@ -145,6 +146,7 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
     left -= bytes;
     if (in_order) co_await body_->Take(bytes);
   }
+  if (in_order && !chunk_.last) KeepBuffers();
   if (chunk_.malformed) {
     // Whatever of the mail came before: it must not be ended without this chunk.
     ResetTransaction();
@@ -182,6 +184,7 @@ async::Task<base::Result<std::size_t>> Session::ReadInto(std::span<char> space) 
 // All bytes are here: store them and answer.
 async::Task<void> Session::Complete() {
   const base::SteadyTime began = services_->clock->SteadyNow();
+  receiving_.reset();
   if (body_->has_bare_line_end()) body_->Refuse({550, "5.6.11 Lines must end in CRLF; this mail has a bare CR or LF"});
   base::Result<replog::Body> body = replog::Body();
   if (!body_->refusal()) {
