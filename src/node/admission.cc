@@ -50,11 +50,12 @@ front::QueueLoad QueueLoadOf(Node::Parts* parts) {
   if (parts->config.deliver_workers == 0) return {};
   const queue::MailQueue& queue = *parts->queue;
   const std::chrono::duration<double> within = queue.served_within();
+  const double suspect_wait =
+      std::min(queue.WaitOf(mail::Class::kSuspect) / within, smtp::LoadReadings::kSuspectWaitMost);
+  const double bulk_wait = std::max(queue.WaitOf(mail::Class::kBulk), queue.WaitOfLarge()) / within;
   return {.backlog = std::max({queue.WaitOf(mail::Class::kKnown), queue.WaitOf(mail::Class::kNormal),
                                queue.WaitOf(mail::Class::kUnjudged)}),
-          .parked_wait =
-              std::max({queue.WaitOf(mail::Class::kSuspect), queue.WaitOf(mail::Class::kBulk), queue.WaitOfLarge()}) /
-              within};
+          .parked_wait = std::max(suspect_wait, bulk_wait)};
 }
 
 void MakeAdmission(Node::Parts* parts) {

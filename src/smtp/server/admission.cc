@@ -36,9 +36,7 @@ constexpr int kSilentTicksMost = 10;
 // From half of its time on the queue gives suspect mail as much as normal mail: before that none comes in any more.
 constexpr double kSuspectWait = 0.25;
 constexpr double kSuspectWaitOfRepeated = 0.4;
-constexpr double kSuspectWaitMost = 0.5;
-// What is behind all the same is bulk mail, or mail to many.
-constexpr double kBulkWait = 0.75;
+constexpr double kBulkWait = 0.75;  // And of mail to many.
 constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
 // So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
@@ -173,7 +171,8 @@ double Admission::RefusedOf(const MailToStore& mail, bool is_repeated) const {
   if (mail.cls == mail::Class::kSuspect) {
     // One that takes the disk as long as a hundred others is refused at a hundredth of their backlog.
     const double weight = is_repeated ? 1 : std::max(1.0, static_cast<double>(mail.copies_bytes) / kUsualCopiesBytes);
-    return PartOfTheWay(weight * wait, is_repeated ? kSuspectWaitOfRepeated : kSuspectWait, kSuspectWaitMost);
+    return PartOfTheWay(weight * wait, is_repeated ? kSuspectWaitOfRepeated : kSuspectWait,
+                        LoadReadings::kSuspectWaitMost);
   }
   const bool has_share_of_bulk =
       mail.cls == mail::Class::kBulk || (mail.is_to_many && mail.cls == mail::Class::kNormal);

@@ -32,12 +32,15 @@ std::string_view ToString(Scarce what);
 
 // What the node measures each Pressure::kTick: what is in use, as a part of what may be.
 struct LoadReadings {
+  // From here on all suspect mail for the queue is refused, and for its sake nothing else is.
+  static constexpr double kSuspectWaitMost = 0.5;
+
   double processor = 0;
   double memory = 0;
   double connections = 0;
   double space = 0;  // Of the volume.
   // How long suspect mail, bulk mail or mail to many waits in the queue, whichever waits longest, as a part of the time
-  // within which it is to be served.
+  // within which it is to be served. Suspect mail counts up to kSuspectWaitMost.
   double parked_wait = 0;
   // How long good or unjudged mail waits in the queue for a worker that puts it into mailboxes.
   std::chrono::microseconds backlog{0};
