@@ -11,6 +11,7 @@
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/mime.h"
+#include "mail/text.h"
 
 namespace filter {
 namespace {
@@ -63,9 +64,9 @@ struct Worst {
 void LookAtPart(const mail::MimePart& part, std::string_view text, Worst* worst) {
   for (const mail::MimePart& child : part.children) LookAtPart(child, text, worst);
   if (!part.children.empty()) return;
-  const std::string_view name = NameOf(part);
+  std::string name = mail::DecodeHeaderText(NameOf(part));
   FileKind kind = KindOfFile(name, DecodedBegin(part, text));
-  if (kind.points > worst->kind.points) *worst = {.kind = std::move(kind), .file = std::string(name)};
+  if (kind.points > worst->kind.points) *worst = {.kind = std::move(kind), .file = std::move(name)};
 }
 
 }  // namespace

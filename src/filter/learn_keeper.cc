@@ -65,6 +65,7 @@ async::Task<base::Result<std::optional<learn::Classifier>>> ModelKeeper::LoadKep
     auto part = co_await store_->GetSiteValue(NameOfPart(static_cast<std::uint32_t>(parts.size())));
     if (!part && part.error().code() == base::Errc::kNotFound) break;
     const bool is_last = !part;
+    if (!part && part.error().code() != base::Errc::kCorrupt) unread_ = part.error();
     // One that cannot be read is a damaged one, and what comes after it is of no use.
     parts.push_back(std::move(part).value_or(std::string()));
     if (is_last) break;

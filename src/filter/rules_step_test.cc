@@ -77,10 +77,23 @@ TEST(RulesStep, RefusesOnlyWhereARuleSaysSo) {
 }
 
 TEST(RulesStep, LooksAtMailWithoutAnything) {
-  const RulesStep step = StepOf("a 1 body ^$\nb 1 header .\nc 1 file .\nd 1 sender ^$\ne 1 url .\n");
+  const RulesStep step =
+      StepOf("a 1 body ^$\nb 1 header .\nc 1 file .\nd 1 sender ^$\ne 1 url .\nf 1 file .*\ng 1 url ^[^.]*$\n");
   Mail mail = MailOf("");
   mail.sender = "";
   EXPECT_EQ(Names(Look(step, mail)), "a d");
+}
+
+TEST(RulesStep, NoClientPassesForAnAddressByItsName) {
+  const RulesStep step = StepOf("four -10 client ^192\\.0\\.2\\.\nsix -10 client ^2001:db8:\nname 1 client ^4mail\n");
+  Mail mail = MailOf("");
+  mail.client_ip = "203.0.113.9";
+  for (const std::string_view helo : {"192.0.2.7", "192.0.2.evil.test", "2001:db8::1", "[192.0.2.7]"}) {
+    mail.helo = helo;
+    EXPECT_EQ(Names(Look(step, mail)), "") << helo;
+  }
+  mail.helo = "4mail.test";
+  EXPECT_EQ(Names(Look(step, mail)), "name");
 }
 
 TEST(FindUrls, FindsAddressesInText) {

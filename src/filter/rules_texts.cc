@@ -64,6 +64,13 @@ std::size_t BeginOfUrl(std::string_view word) {
   return begin;
 }
 
+// Anybody can say any name, and must not pass for the address that a rule trusts.
+std::string UnlikeAnAddress(const std::string& helo) {
+  const std::size_t behind_digits = helo.find_first_not_of("0123456789");
+  const bool begins_with_number = behind_digits > 0 && behind_digits != std::string::npos && helo[behind_digits] == '.';
+  return begins_with_number || (helo.contains(':') && !helo.starts_with('[')) ? '[' + helo + ']' : helo;
+}
+
 }  // namespace
 
 std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail) {
@@ -71,7 +78,8 @@ std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail)
   const auto add = [&](Place place, std::string text) {
     // Without the last line's end: '$' stands before it, and an empty line would be behind it.
     if (text.ends_with('\n')) text.pop_back();
-    if (rules.LooksAt(place)) texts.push_back({.place = place, .text = std::move(text)});
+    const bool is_empty_list = text.empty() && (place == Place::kFile || place == Place::kUrl);
+    if (rules.LooksAt(place) && !is_empty_list) texts.push_back({.place = place, .text = std::move(text)});
   };
   AddFields(rules, mail, &texts);
   if (rules.LooksAt(Place::kBody) || rules.LooksAt(Place::kUrl)) {
@@ -87,7 +95,7 @@ std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail)
     add(Place::kType, std::move(types));
   }
   add(Place::kSender, mail.sender);
-  add(Place::kClient, mail.client_ip + '\n' + mail.helo);
+  add(Place::kClient, mail.client_ip + '\n' + UnlikeAnAddress(mail.helo));
   return texts;
 }
 

@@ -112,6 +112,7 @@ TEST(AttachmentStep, KnowsProgramsByTheirBytesAndScriptsByTheirNames) {
       {"notes.txt", "MZ is what my notes begin with, and there is much more of them behind this line.", ""},
       {"tool", "\x7f"s + "ELF\2\1\1", "program_attached"},
       {"letter.txt.JS", "x", "script_attached"},
+      {"=?utf-8?Q?M=C3=A4rz.js?=", "x", "script_attached"},
       {"letter.exe. ", "x", "script_attached"},
       {"google.com!example.org!1!2.xml", "x", ""},
       {"photos.zip", Zip("photo.jpg"), ""},

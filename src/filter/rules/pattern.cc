@@ -17,6 +17,8 @@ std::string Advice(RE2::ErrorCode code) {
   switch (code) {
     case RE2::ErrorPatternTooLarge:
       return "it repeats too much: write smaller numbers in {}";
+    case RE2::ErrorBadUTF8:
+      return "save the file as UTF-8; in a spreadsheet that is \"CSV UTF-8\"";
     case RE2::ErrorBadPerlOp:
     case RE2::ErrorRepeatArgument:
       return R"(write \ before a sign that stands for itself; there is no look-ahead or look-behind, but a rule may )"
@@ -32,6 +34,7 @@ RE2::Options PatternOptions() {
   RE2::Options options;
   options.set_case_sensitive(false);
   options.set_never_capture(true);
+  options.set_never_nl(true);  // Each name or address of a list is a line.
   options.set_log_errors(false);
   options.set_max_mem(kPatternMemoryMax);
   return options;

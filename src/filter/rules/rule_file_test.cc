@@ -113,6 +113,7 @@ TEST(RuleFile, SaysWhatIsWrongInWhichLineAndKeepsTheOthers) {
       {"a 3 body seo(", "the pattern cannot be read (missing ): seo()"},
       {"a 3 body (?!seo)", "no look-ahead"},
       {"a 3 body +seo", "write \\ before a sign that stands for itself"},
+      {"a 3 body m\xe4rz", "UTF-8"},
       {"a 3 body (seo.{900}){900}", "cannot be read"},
       {"a 3 body \\p{Han}{900}", "write smaller numbers"},
       {"a 3 body seo|", "hits every mail"},

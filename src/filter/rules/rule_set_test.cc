@@ -53,6 +53,7 @@ TEST(RuleSet, FindsWhatStandsInItsPlace) {
       {"a 1 subject: (?-i)SEO", {Subject("seo")}, {}},
       {"a 1 subject: \xc3\xa4rger", {Subject("\xc3\x84RGER")}, {"a: \xc3\x84RGER in Subject"}},
       {R"(a 1 file \.exe$)", {{.place = Place::kFile, .text = "a.txt\nb.EXE\nc.exe.txt"}}, {"a: .EXE in file"}},
+      {"a 1 url ^https://[^/]*@", {{.place = Place::kUrl, .text = "https://a.test\nmailto:ann@a.test"}}, {}},
       {"a 1 sender ^$", {{.place = Place::kSender, .text = ""}}, {"a:  in sender"}},
       {R"(a 1 client ^192\.0\.2\.)",
        {{.place = Place::kClient, .text = "192.0.2.7\nmx.test"}},
