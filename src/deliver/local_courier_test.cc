@@ -74,10 +74,11 @@ TEST_F(LocalCourierTest, WhatMayWaitWaitsForSpareTimeUntilItIsOld) {
   int waits = 0;
   LocalCourier courier(bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}, nullptr,
                        [&waits] { return CountWait(&waits); });
-  const auto waits_of = [&](mail::Class cls, std::chrono::seconds age) {
+  const auto waits_of = [&](mail::Class cls, std::chrono::seconds age, std::size_t bytes = 50'000) {
     mail::Envelope envelope{.id = "m1", .sender = "", .recipients = {{.address = std::string(kAlice)}}};
     envelope.cls = cls;
-    bed_.node().Do(queue::EnqueueText(bed_.queue(), envelope, "Subject: one\r\n\r\n"));
+    bed_.node().Do(
+        queue::EnqueueText(bed_.queue(), envelope, "Subject: one\r\n\r\n" + std::string(bytes, 'x') + "\r\n"));
     queue::Claim claim = bed_.NextClaim();
     claim.queued_at -= age;
     std::vector<queue::RecipientOutcome> outcomes;
@@ -88,6 +89,7 @@ TEST_F(LocalCourierTest, WhatMayWaitWaitsForSpareTimeUntilItIsOld) {
   const auto within = std::chrono::duration_cast<std::chrono::seconds>(bed_.queue()->served_within());
   EXPECT_EQ(waits_of(mail::Class::kNormal, {}), 0);
   EXPECT_EQ(waits_of(mail::Class::kSuspect, {}), 1);
+  EXPECT_EQ(waits_of(mail::Class::kSuspect, {}, 40'000), 0);
   EXPECT_EQ(waits_of(mail::Class::kBulk, within / 2), 0);
 }
 

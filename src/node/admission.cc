@@ -53,8 +53,8 @@ front::QueueLoad QueueLoadOf(Node::Parts* parts) {
   const double suspect_wait =
       std::min(queue.WaitOf(mail::Class::kSuspect) / within, smtp::LoadReadings::kSuspectWaitMost);
   const double bulk_wait = std::max(queue.WaitOf(mail::Class::kBulk), queue.WaitOfLarge()) / within;
-  return {.backlog = std::max({queue.WaitOf(mail::Class::kKnown), queue.WaitOf(mail::Class::kNormal),
-                               queue.WaitOf(mail::Class::kUnjudged)}),
+  return {.backlog = std::max({queue.AgeOfFirst(mail::Class::kKnown), queue.AgeOfFirst(mail::Class::kNormal),
+                               queue.AgeOfFirst(mail::Class::kUnjudged)}),
           .parked_wait = std::max(suspect_wait, bulk_wait)};
 }
 

@@ -491,6 +491,7 @@ void StartServices(Node::Parts* parts) {
   parts->courier = std::make_unique<deliver::LocalCourier>(
       parts->queue.get(), parts->mail.get(), parts->world.clock, LocalCourierOptionsOf(parts->config),
       [parts] { return parts->smtp_services.addresses; }, [parts] { return parts->admission->AwaitSpareTime(); });
+  parts->queue->SetLocalWorkers(static_cast<std::uint32_t>(parts->config.deliver_workers));
   parts->dispatcher = std::make_unique<deliver::Dispatcher>(
       parts->executor(), parts->queue.get(), parts->held_mail->Wrap(parts->courier.get()), parts->notices.get(),
       deliver::DispatcherOptions{.workers = static_cast<std::uint32_t>(parts->config.deliver_workers),

@@ -76,7 +76,10 @@ constexpr std::tuple kOfParts{
     Setting{LocalCourierOptionsOf,
             [](Node::Parts* parts, const auto& options) { parts->courier->SetOptions(options); }},
     Setting{[](const NodeConfig& config) { return static_cast<std::uint32_t>(config.deliver_workers); },
-            [](Node::Parts* parts, std::uint32_t workers) { parts->dispatcher->SetWorkers(workers); }},
+            [](Node::Parts* parts, std::uint32_t workers) {
+              parts->queue->SetLocalWorkers(workers);
+              parts->dispatcher->SetWorkers(workers);
+            }},
     Setting{OutgoingLimitsOf, [](Node::Parts* parts, const auto& limits) { parts->outgoing->SetLimits(limits); }},
     Setting{FilterKeysOf, SetFilterRules},
     Setting{DigestRulesOf, [](Node::Parts* parts, const auto& rules) { parts->held_mail->SetRules(rules); }},

@@ -318,6 +318,15 @@ std::chrono::microseconds MailQueue::WaitOf(mail::Class cls, Lane lane) const {
   return state_->scheduler.WaitOf(cls, lane);
 }
 
+void MailQueue::SetLocalWorkers(std::uint32_t workers) {
+  state_->scheduler.SetLocalWorkers(workers);
+  state_->Poke();
+}
+
+std::chrono::microseconds MailQueue::AgeOfFirst(mail::Class cls) const {
+  return state_->scheduler.AgeOfFirst(cls);
+}
+
 std::chrono::microseconds MailQueue::WaitOfLarge() const {
   return state_->scheduler.WaitOfLarge();
 }

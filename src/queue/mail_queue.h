@@ -234,6 +234,9 @@ class MailQueue final : public replog::StateMachine {
   // How long mail of a class waits where only workers lack (Scheduler::WaitOf).
   std::chrono::microseconds WaitOf(mail::Class cls, Lane lane = Lane::kLocal) const;
   std::chrono::microseconds WaitOfLarge() const;
+  std::chrono::microseconds AgeOfFirst(mail::Class cls) const;
+  // Scheduler::SetLocalWorkers.
+  void SetLocalWorkers(std::uint32_t workers);
   std::chrono::seconds served_within() const;
   // Router answers otherwise than before: mail that waits goes the new way from its next attempt on, mail that is with
   // a courier if he brings it back. Lets other tasks have their turns.

@@ -222,11 +222,23 @@ std::chrono::microseconds Scheduler::WaitOfLarge() const {
 std::chrono::microseconds Scheduler::WaitIn(std::size_t heap, Lane lane) const {
   const LaneState& state = lanes_[static_cast<std::size_t>(lane)];
   if (state.ready[heap].empty()) return std::chrono::microseconds(0);
-  const std::chrono::microseconds so_far = now_ - state.ready[heap].begin()->first;
-  return std::max({so_far, state.paces[heap].TimeFor(state.waiting[heap]), std::chrono::microseconds(0)});
+  return std::max(AgeOfFirstIn(heap, lane), state.paces[heap].TimeFor(state.waiting[heap]));
+}
+
+std::chrono::microseconds Scheduler::AgeOfFirstIn(std::size_t heap, Lane lane) const {
+  const ByTime& ready = lanes_[static_cast<std::size_t>(lane)].ready[heap];
+  if (ready.empty() || ready.begin()->first > now_) return std::chrono::microseconds(0);
+  return now_ - ready.begin()->first;
 }
 
 // --- Destinations ---
+
+void Scheduler::SetLocalWorkers(std::uint32_t workers) {
+  local_workers_ = workers;
+  for (auto& [id, destination] : destinations_) {
+    if (destination.lane == Lane::kLocal) ListAll(id, &destination);
+  }
+}
 
 void Scheduler::Report(StringId id, Reach reach, const std::string& reason, base::WallTime now) {
   Advance(now);
@@ -275,8 +287,11 @@ std::vector<StringId> Scheduler::Destinations() const {
 }
 
 std::uint32_t Scheduler::ClaimsAllowed(const Destination& destination) const {
-  // Mailboxes are always reached, and nobody reports about them.
-  if (destination.lane == Lane::kLocal) return limits_.claims_max + limits_.claims_held_up;
+  // Mailboxes are always reached, and nobody reports about them. With a claim to spare their mail counts as waiting for
+  // workers.
+  if (destination.lane == Lane::kLocal) {
+    return std::max(limits_.claims_max, local_workers_ + 1) + limits_.claims_held_up;
+  }
   return std::min(destination.health.ClaimsAllowed(limits_, now_), limits_.claims_max);
 }
 

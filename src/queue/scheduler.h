@@ -61,6 +61,8 @@ class Scheduler {
       : limits_(limits), served_within_(served_within) {}
 
   void SetServedWithin(std::chrono::seconds served_within) { served_within_ = served_within; }
+  // So many put mail into mailboxes. No local destination runs out of claims before they are all at work.
+  void SetLocalWorkers(std::uint32_t workers);
   // While the node has more to do than it can, bulk and suspect mail is put into mailboxes one at a time, so that it
   // takes neither workers nor disk from other mail; of what has waited for long two go at a time.
   void SetOverloaded(bool is_overloaded) { is_overloaded_ = is_overloaded; }
@@ -96,6 +98,9 @@ class Scheduler {
   std::chrono::microseconds WaitOf(mail::Class cls, Lane lane = Lane::kLocal) const;
   // The same of large mails for mailboxes that are not suspect, which WaitOf() leaves out.
   std::chrono::microseconds WaitOfLarge() const;
+  // How long the first mail of a class for mailboxes has been due. What is put behind does not count before its time:
+  // mail that comes now goes before it.
+  std::chrono::microseconds AgeOfFirst(mail::Class cls) const { return AgeOfFirstIn(RankOf(cls), Lane::kLocal); }
   // The earliest time in the future at which something becomes due.
   std::optional<base::WallTime> NextDue() const;
 
@@ -209,6 +214,7 @@ class Scheduler {
   std::size_t NextHeap(Lane lane) const;
   // The same for the last place of a destination; takes the turn.
   std::size_t TakeTurnAt(Destination* destination);
+  std::chrono::microseconds AgeOfFirstIn(std::size_t heap, Lane lane) const;
   std::chrono::microseconds WaitIn(std::size_t heap, Lane lane) const;
   bool IsOld(const LaneState& state, std::size_t heap) const;
   bool IsOld(base::WallTime due) const;
@@ -221,6 +227,7 @@ class Scheduler {
 
   DestinationLimits limits_;
   std::chrono::seconds served_within_;
+  std::uint32_t local_workers_ = 0;
   bool is_overloaded_ = false;
   base::ChunkedVector<Item> items_;
   std::vector<ItemId> free_;

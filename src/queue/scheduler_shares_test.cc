@@ -58,6 +58,7 @@ struct Load {
   std::uint32_t destinations = 5;
   std::uint32_t large_a_second = 0;  // Normal mails to many, which take 2 s.
   seconds length{60};
+  bool is_overloaded = false;
 };
 
 class Simulation {
@@ -66,6 +67,7 @@ class Simulation {
       : load_(load), random_(load.seed), scheduler_({.claims_max = 3}, load.served_within), now_(kBegin) {}
 
   void Run() {
+    scheduler_.SetOverloaded(load_.is_overloaded);
     for (; now_ < kBegin + load_.length; now_ += milliseconds(1)) {
       scheduler_.Advance(now_);
       Arrive();
@@ -168,6 +170,7 @@ TEST(SchedulerShares, NoMailWaitsLongerThanTheBoundWhateverTheOthersDo) {
     // The good mail alone is more than the workers can take; a tenth of what they can is suspect.
     Load load{.seed = seed, .served_within = seconds(10), .always = {true, true, false, false}};
     load.a_second = {0, 0, 5, 20};
+    load.is_overloaded = seed % 2 == 0;
     Simulation simulation(load);
     simulation.Run();
     EXPECT_GT(simulation.served[3], 900u);
@@ -281,6 +284,26 @@ TEST_F(SchedulerOverloadTest, LargeMailsHaveAWaitOfTheirOwn) {
     EXPECT_EQ(scheduler_.WaitOfLarge(), hours(1));
     scheduler_.Remove(item);
   }
+}
+
+TEST_F(SchedulerOverloadTest, WhatIsPutBehindIsNoBacklogOfOthers) {
+  for (int i = 0; i < 100; ++i) scheduler_.PutBehind(Add(mail::Class::kNormal), hours(1));
+  scheduler_.Advance(kBegin + seconds(600));
+  EXPECT_EQ(scheduler_.AgeOfFirst(mail::Class::kNormal), seconds(0));
+  Add(mail::Class::kNormal);
+  EXPECT_EQ(scheduler_.AgeOfFirst(mail::Class::kNormal), seconds(600));
+}
+
+TEST(Scheduler, AllWorkersGetClaimsAndWhatWaitsForThemIsSeen) {
+  Scheduler scheduler({});
+  scheduler.Advance(kBegin);
+  for (int i = 0; i < 40; ++i) {
+    scheduler.SetDue(scheduler.Add({replog::kFirstQueuePartition, replog::Index(1)}, 1, mail::Class::kNormal), kBegin);
+  }
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(scheduler.Claim(kBegin).has_value());
+  scheduler.SetLocalWorkers(32);
+  for (int i = 20; i < 32; ++i) ASSERT_TRUE(scheduler.Claim(kBegin + hours(1)).has_value());
+  EXPECT_EQ(scheduler.AgeOfFirst(mail::Class::kNormal), hours(1));
 }
 
 // Else a flood would be taken in for as long as its first mail has not waited for long.

@@ -1,4 +1,4 @@
-"""Places, memory and space run short at a real node: whom it puts off, and where the operator sees that."""
+"""Places, memory, space and workers run short at a real node: whom it puts off, and where the operator sees that."""
 
 import re
 import smtplib
@@ -16,9 +16,13 @@ STRANGER = ("127.0.0.4", 0)
 LINES = ("x" * 998 + "\r\n") * 100
 
 
+def page(node, name):
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/{name}", timeout=10) as answer:
+        return answer.read().decode()
+
+
 def metric(node, row):
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/metrics", timeout=10) as page:
-        return float(re.search(rf"^{re.escape(row)} (\S+)$", page.read().decode(), re.MULTILINE)[1])
+    return float(re.search(rf"^{re.escape(row)} (\S+)$", page(node, "metrics"), re.MULTILINE)[1])
 
 
 class Clients(unittest.TestCase):
@@ -68,6 +72,24 @@ class MemoryAndSpaceTest(Clients):
         self.assertIn("kept for known clients", self.warnings())
 
 
+class BacklogTest(Clients):
+    def test_a_backlog_of_mail_to_many_costs_only_such_mail(self):
+        self.node = self.enterContext(Node(volume="bytes_per_second = 2000000", queue="served_within = 2", mail='auto_create_accounts = ["example.test"]'))
+        members = [f"member{number}@example.test" for number in range(60)]
+        client = self.enterContext(self.connect(STRANGER))
+
+        def is_put_off():
+            try:
+                client.sendmail("list@example.org", members, message("news", LINES[:20_000]))
+            except smtplib.SMTPDataError as refusal:
+                self.assertEqual(refusal.smtp_code, 451)
+                return True
+            return False
+        self.assertFalse(is_put_off())
+        wait_until(is_put_off, "the queue is too far behind")
+        client.sendmail("you@example.org", members[:2], message("good"))
+
+
 class PlacesTest(Clients):
     def setUp(self):
         self.node = self.enterContext(Node(top=f"limits.connections = {PLACES}"))
@@ -87,6 +109,7 @@ class PlacesTest(Clients):
         self.send_known()
         advice = "raise limits.connections"
         self.assertIn(advice, self.warnings())
+        self.assertIn(advice, page(node, "queue"))
         wait_until(lambda: re.search(f" warning overload .*{advice}", node.log()), "the line of the log")
 
         for other in others:

@@ -16,10 +16,14 @@ using std::chrono::seconds;
 constexpr std::array<double, 5> kRefusedFrom{0, 0.1, 0.3, 0.5, 0.75};
 constexpr double kWidth = 0.2;
 
+constexpr double RefusedFrom(Standing standing) {
+  return kRefusedFrom[static_cast<std::size_t>(standing)];
+}
+
 // Of all places for connections, how many are taken before strangers are refused. Those who are known are never refused
 // for want of places: the last ones are kept for them. The same of the buffers for mail that is coming.
 constexpr double kPlacesBegin = 0.6;
-constexpr double kPressureBelowKnown = kRefusedFrom[static_cast<std::size_t>(Standing::kKnown)];
+constexpr double kPressureBelowKnown = RefusedFrom(Standing::kKnown);
 
 // The same for mail that waits for workers: a burst is worked off sooner, and others try again after about so long.
 constexpr std::chrono::duration<double> kBacklogBegin = std::chrono::minutes(5);
@@ -39,8 +43,10 @@ constexpr double kSuspectWaitOfRepeated = 0.4;
 constexpr double kBulkWait = 0.75;  // And of mail to many.
 constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
-// So many small mails make a write of others longer by next to nothing. Nine in ten mails are small.
-constexpr std::uint32_t kPlacesInAnyWrite = 4;
+// So much of small mails makes a write of others longer by next to nothing. Nine in ten mails are small.
+constexpr std::uint64_t kSmallBytes = 16u << 10;
+constexpr std::uint64_t kBytesInAnyWrite = 48u << 10;
+constexpr std::uint64_t kBytesBesideAMail = 1u << 10;  // Its entry and its verdict.
 constexpr std::uint32_t kWaitingMost = 500;
 constexpr std::uint64_t kHeldBytesMost = 4u << 20;  // Hardly any spam is larger.
 // Clients that fall silent keep what is held for them.
@@ -112,17 +118,17 @@ bool Admission::TakesSender(std::string_view client_ip, bool is_ours) {
 
 bool Admission::Takes(double pressure, std::string_view client_ip, bool is_ours) {
   return clients_.With([&](Clients& clients) {
-    auto [standing, is_greedy] = clients.memory.Ask(client_ip, Now());
+    auto [standing, excess] = clients.memory.Ask(client_ip, Now());
     const bool is_little_known = standing == Standing::kStranger || standing == Standing::kSeen;
     if (is_little_known && clients.little_known.size() < kLittleKnownMost) clients.little_known.emplace(client_ip);
     if (is_ours) standing = Standing::kOurs;
-    const auto step = static_cast<std::size_t>(standing);
-    double excess = pressure - kRefusedFrom[step];
-    // A step lower where its requests are work. They take no places from others.
-    if (is_greedy && !is_ours && step > 0) {
-      excess = std::max(excess, std::min(pressure, of_work_.load(kRelaxed)) - kRefusedFrom[step - 1]);
+    double over = pressure - RefusedFrom(standing);
+    // What is beyond its part is a stranger's, or worse, where requests are work. They take no places from others.
+    if (!is_ours && Draw(excess, &clients.random)) {
+      const Standing lower = standing > Standing::kStranger ? Standing::kStranger : Standing::kBad;
+      over = std::max(over, std::min(pressure, of_work_.load(kRelaxed)) - RefusedFrom(lower));
     }
-    return !Draw(excess / kWidth, &clients.random);
+    return !Draw(over / kWidth, &clients.random);
   });
 }
 
@@ -161,7 +167,8 @@ std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mai
 }
 
 Admission::Storing Admission::StoreAtOnce() {
-  const bool is_alone = storing_.fetch_add(1, kRelaxed) == 0 && places_taken_.load(kRelaxed) == 0;
+  const bool is_alone =
+      storing_.fetch_add(1, kRelaxed) == 0 && places_taken_.load(kRelaxed) == 0 && along_bytes_.load(kRelaxed) == 0;
   return Storing(this, 0, is_alone);
 }
 
@@ -179,13 +186,22 @@ double Admission::RefusedOf(const MailToStore& mail, bool is_repeated) const {
   return has_share_of_bulk ? PartOfTheWay(wait, kBulkWait, 1.0) : 0;
 }
 
+std::optional<Admission::Storing> Admission::GoAlong(const MailToStore& mail) {
+  const std::uint64_t bytes = mail.bytes + kBytesBesideAMail;
+  if (mail.bytes > kSmallBytes || along_bytes_.load(kRelaxed) + bytes > kBytesInAnyWrite) return std::nullopt;
+  along_bytes_.fetch_add(bytes, kRelaxed);
+  Storing storing(this, 0, false);
+  storing.along_bytes_ = bytes;
+  return storing;
+}
+
 std::optional<Admission::Storing> Admission::TakePlaces(const MailToStore& mail, bool has_waited) {
+  if (std::optional<Storing> storing = GoAlong(mail)) return storing;
   const std::uint64_t places = std::clamp<std::uint64_t>(mail.bytes / kPlaceBytes, 1, StoringLimit::kMost);
   const std::uint32_t taken = places_taken_.load(kRelaxed);
   // A large mail goes alone if it must. More than the limit for a moment, when two come at once, does no harm.
   if (taken > 0 && taken + (has_waited ? 1 : places) > storing_limit_.load(kRelaxed)) return std::nullopt;
-  const bool goes_along = mail.bytes <= kPlaceBytes && taken < kPlacesInAnyWrite;
-  if (!goes_along && !MayWrite()) return std::nullopt;
+  if (!MayWrite()) return std::nullopt;
   places_taken_.fetch_add(static_cast<std::uint32_t>(places), kRelaxed);
   return Storing(this, static_cast<std::uint32_t>(places), false);
 }
@@ -224,7 +240,8 @@ bool Admission::MayWrite() {
 }
 
 void Admission::End(const Storing& storing) {
-  if (storing.places_ > 0) {
+  if (storing.places_ > 0 || storing.along_bytes_ > 0) {
+    along_bytes_.fetch_sub(storing.along_bytes_, kRelaxed);
     places_taken_.fetch_sub(storing.places_, kRelaxed);
     return;
   }

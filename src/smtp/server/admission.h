@@ -99,12 +99,14 @@ class Admission {
       std::swap(admission_, other->admission_);
       std::swap(began_, other->began_);
       std::swap(places_, other->places_);
+      std::swap(along_bytes_, other->along_bytes_);
       std::swap(is_alone_, other->is_alone_);
     }
 
     Admission* admission_ = nullptr;
     base::SteadyTime began_;
-    std::uint32_t places_ = 0;  // Of those for what may wait; 0: it needs none.
+    std::uint32_t places_ = 0;       // Of those for what may wait; 0: it needs none.
+    std::uint64_t along_bytes_ = 0;  // In place of those, of one that goes along with any write.
     bool is_alone_ = false;
   };
 
@@ -210,6 +212,8 @@ class Admission {
   Storing StoreAtOnce();
   // For what may wait. If not, the disk counts as busy for a moment.
   bool MayWrite();
+  // For a small mail that may wait, if there is room for it in any write.
+  std::optional<Storing> GoAlong(const MailToStore& mail);
   // For a mail that may wait. One that has waited for long goes as soon as any place is free, however large it is.
   std::optional<Storing> TakePlaces(const MailToStore& mail, bool has_waited);
   // The part that is refused of such mail, since the queue has too much of it.
@@ -236,6 +240,7 @@ class Admission {
   // What is being stored, and how long that took since the last tick.
   std::atomic<std::uint32_t> storing_{0};
   std::atomic<std::uint32_t> places_taken_{0};  // By what may wait.
+  std::atomic<std::uint64_t> along_bytes_{0};
   std::atomic<std::uint32_t> waiting_{0};
   std::atomic<std::uint64_t> held_bytes_{0};
   std::atomic<std::uint64_t> receiving_bytes_{0};

@@ -195,8 +195,20 @@ TEST_F(AdmissionTest, AClientThatAsksForMuchMoreThanTheOthersGoesBeforeThem) {
   for (int i = 1; i <= 50; ++i) Learn("198.51.100." + std::to_string(i), mail::Class::kNormal, 5);
   Press(0.49);
   for (int i = 1; i <= 50; ++i) EXPECT_TRUE(admission_.TakesSender("198.51.100." + std::to_string(i), false));
-  EXPECT_LT(Taken("198.51.100.1", false, 300), 150);
+  EXPECT_LT(Taken("198.51.100.1", false, 1000), 450);
   EXPECT_TRUE(admission_.TakesSender("198.51.100.2", false));
+}
+
+TEST_F(AdmissionTest, AKnownClientThatFloodsKeepsItsPartAndNoMoreBesideASingleOther) {
+  for (const std::string_view known : {"192.0.2.4", "192.0.2.5"}) Learn(known, mail::Class::kNormal, 10);
+  Press(0.3);
+  Taken("192.0.2.4", false, 10'000);
+  Taken("192.0.2.5", false, 250);
+  Tick({.processor = 1.01}, 50);
+  ASSERT_LT(admission_.pressure(Scarce::kProcessor), 0.5);
+  Press(0.3);
+  EXPECT_NEAR(Taken("192.0.2.4", false, 1000), 100, 60);
+  EXPECT_EQ(Taken("192.0.2.5"), kAsked);
 }
 
 TEST_F(AdmissionTest, ClientsFromWhichGoodMailHasComeGoFirst) {
@@ -249,8 +261,8 @@ TEST_F(AdmissionTest, WhatMayWaitIsStoredOnlyWhenTheDiskHasNothingElseToDo) {
   has_spare_time_ = false;
   EXPECT_TRUE(admission_.BeginStoring({.cls = mail::Class::kNormal}).has_value());
   EXPECT_FALSE(admission_.is_busy()) << "nothing has had to wait";
-  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 9000}).has_value());
-  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kBulk, .bytes = 9000}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 17'000}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kBulk, .bytes = 17'000}).has_value());
   EXPECT_TRUE(admission_.is_busy());
   asio::io_context context;
   async::SteadyTimer later(context.get_executor(), 10ms);
@@ -261,13 +273,15 @@ TEST_F(AdmissionTest, WhatMayWaitIsStoredOnlyWhenTheDiskHasNothingElseToDo) {
   EXPECT_FALSE(admission_.is_busy());
 }
 
-TEST_F(AdmissionTest, FourSmallMailsThatMayWaitGoAlongWithAnyWrite) {
+TEST_F(AdmissionTest, SmallMailsThatMayWaitGoAlongWithAnyWriteUpTo48KiB) {
   has_spare_time_ = false;
-  std::vector<std::optional<Admission::Storing>> small;
-  do {
-    small.push_back(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 8000}));
-  } while (small.back().has_value());
-  EXPECT_EQ(small.size() - 1, 4u);
+  for (const auto& [kibibytes, count] : {std::pair(3u, 12u), {15u, 3u}, {17u, 0u}}) {
+    std::vector<std::optional<Admission::Storing>> small;
+    do {
+      small.push_back(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = kibibytes << 10}));
+    } while (small.back().has_value());
+    EXPECT_EQ(small.size() - 1, count);
+  }
 }
 
 TEST_F(AdmissionTest, ACourierWaitsForSpareTimeButNotForEver) {
@@ -285,12 +299,12 @@ TEST_F(AdmissionTest, MoreSmallMailsThanLargeOnesAreStoredAtOnceWhileTheDiskIsBu
   do {
     small.push_back(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 3000}));
   } while (small.back().has_value());
-  EXPECT_EQ(small.size() - 1, StoringLimit::kLeast);
+  EXPECT_EQ(small.size() - 1, StoringLimit::kLeast + 12) << "with those that go along";
   small.clear();
   // However large it is: it goes alone.
   const auto large = admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 50u << 20});
   EXPECT_TRUE(large.has_value());
-  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect}).has_value());
+  EXPECT_FALSE(admission_.BeginStoring({.cls = mail::Class::kSuspect, .bytes = 17'000}).has_value());
 }
 
 TEST_F(AdmissionTest, ClientsAreRefusedOnlyWhenMailWaitsMuchLonger) {

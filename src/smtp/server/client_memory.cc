@@ -58,7 +58,7 @@ ClientMemory::Asker ClientMemory::Ask(std::string_view client_ip, Minute now) {
   Client& client = clients_.Touch(KeyOf(client_ip), now);
   client = client.At(now);
   client.asked += 1;
-  return {.standing = StandingOf(client), .is_greedy = client.asked > much_};
+  return {.standing = StandingOf(client), .excess = std::max(0.0F, 1 - much_ / client.asked)};
 }
 
 Standing ClientMemory::StandingOf(std::string_view client_ip, Minute now) const {
@@ -68,15 +68,19 @@ Standing ClientMemory::StandingOf(std::string_view client_ip, Minute now) const 
 
 void ClientMemory::Compare(Minute now) {
   float asked = 0;
+  float most = 0;
   float clients = 0;
   clients_.ForEach(now, [&](std::uint64_t, const Client& client) {
     const float lately = client.At(now).asked;
     if (lately < 1) return;
     asked += lately;
+    most = std::max(most, lately);
     clients += 1;
   });
   constexpr float kTimesTheOthers = 4;
-  much_ = clients == 0 ? kMuchLeast : std::max(kMuchLeast, kTimesTheOthers * asked / clients);
+  // Among a few, the one who asks for most would make the mean. Alone it takes from nobody.
+  const float usual = clients > 1 ? (asked - most) / (clients - 1) : most;
+  much_ = std::max(kMuchLeast, kTimesTheOthers * usual);
 }
 
 std::uint64_t ClientMemory::KeyOf(std::string_view client_ip) const {

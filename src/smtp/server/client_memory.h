@@ -27,7 +27,7 @@ class ClientMemory {
  public:
   struct Asker {
     Standing standing = Standing::kStranger;
-    bool is_greedy = false;  // It asks for much more than the others.
+    double excess = 0;  // The part of its requests that is beyond four times those of the others: 0 to 1.
   };
 
   ClientMemory() : key_(filter::known::HashKey::Random()) {}
