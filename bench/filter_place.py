@@ -15,17 +15,18 @@ Usage: filter_place.py [--seconds 20] [--rounds 3] [--loads 100,120] [--seed 1]
 import argparse
 import os
 
-from bench_lib import WORK, Results, median, spread
+from bench_lib import WORK, Results, median, settle_disk, spread
 from load_run import load
 from real_mail import prepare, teach_filter
 from servers import PosthornServer
 
 SESSIONS = 50
+# The two that are compared run one after the other, and first in turns.
 PLACES = {
     "MTA": {"filter.after_commit": "never"},
+    "adaptive": {"filter.after_commit": "under_load"},
     "MDA": {"filter.after_commit": "always"},
     "MUA": {"filter.after_commit": "never", "filter.steps_off": ["header", "attachment", "reverse_dns", "spf", "dkim", "dmarc"]},
-    "adaptive": {"filter.after_commit": "under_load"},
 }
 BAR = 0.95
 
@@ -38,6 +39,7 @@ class Places:
     def run(self, place, **options):
         with PosthornServer(0, PLACES[place]) as server:
             teach_filter(server, self.teach)
+            settle_disk()
             return load(server, self.seconds, mails=self.mails, recipients=1, spam=0.5, **options)
 
 
@@ -56,11 +58,12 @@ def main():
     for percent in arguments.loads:
         rounds = {place: [] for place in PLACES}
         for number in range(arguments.rounds):
-            for place in PLACES:
+            for place in reversed(PLACES) if number % 2 else PLACES:
                 summary = places.run(place, rate=capacity * percent / 100, seed=arguments.seed + number).summary()
                 rounds[place].append(summary)
                 print(f"  {percent} % load, {place:<8}: {summary['delivered']:>6,.0f} of {summary['offered']:>6,.0f} mails/s delivered, good mail's p99 {summary['good_p99'] * 1e3:>7,.0f} ms,"
-                      f" spam in the INBOX {summary['spam_in_inbox']:.0%}, lost {summary['lost']}", flush=True)
+                      f" spam in the INBOX {summary['spam_in_inbox']:.0%}, lost {summary['lost']},"
+                      f" not accepted {sum(summary['refusals'].values()):,}", flush=True)
         report(results, percent, rounds)
 
 

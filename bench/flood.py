@@ -14,7 +14,7 @@ import os
 import subprocess
 
 from bench_lib import ROOT, WORK, Results, median, spread
-from load_run import load, percentile
+from load_run import WARM_UP, load, percentile
 from servers import PosthornServer, oracle
 
 ILL_CLIENTS = os.path.join(ROOT, "build/release/bench/load/ill_clients")
@@ -36,10 +36,9 @@ def run_round(seconds, rate, connections, seed):
     for mail in run.accepted():
         at = (mail.due - run.began) / 1e6
         phase = [name for name, begin in begins.items() if at >= begin][-1]
-        if mail.placed:
+        if mail.placed and at >= WARM_UP * seconds:
             delays[phase].append(mail.delay)
-    refused = len(run.mails) - len(run.accepted())
-    return {phase: percentile(values, 99) for phase, values in delays.items()}, refused + max(0, run.lost()), counts
+    return {phase: percentile(values, 99) for phase, values in delays.items()}, run.faults(), counts
 
 
 def main():

@@ -12,6 +12,7 @@ from bench_lib import ROOT, WORK, HostTheft
 
 MAIL_LOAD = os.environ.get("MAIL_LOAD", os.path.join(ROOT, "build/release/bench/load/mail_load"))
 LEDGER = os.path.join(WORK, "ledger.csv")
+BUSY_CLIENTS = 100  # Of a run at full speed.
 WARM_UP = 0.1  # So much of a run does not count for delays: caches are cold.
 
 
@@ -89,6 +90,10 @@ class Run:
         """Accepted mails of which it is not known when they came: a node under load drops lines of its log."""
         return sum(len(mail.placed) < mail.recipients for mail in self.accepted())
 
+    def faults(self):
+        """What must be 0 where every mail has to come in: mails that were refused, and those that are not in each of their mailboxes once."""
+        return len(self.mails) - len(self.accepted()) + max(abs(self.lost()), self.untimed())
+
     def by_second(self, is_spam):
         """The mean delay of the mails that were due in each second; None where none was accepted."""
         seconds = [[] for _ in range(int(self.seconds + 0.999))]
@@ -122,6 +127,13 @@ class Run:
                 "good_p50": percentile(right, 50), "good_p99": percentile(right, 99), "suspect_p99": percentile(suspect, 99), "suspect_max": max(suspect, default=0.0),
                 "lost": self.lost(), "untimed": self.untimed(), "refusals": self.refusals(), "spam_in_inbox": self.spam_in_inbox(), "load_us": self.load_us,
                 "stolen": self.stolen, "series": {"good": self.by_second(False), "spam": self.by_second(True)}}
+
+
+def half_of(written: float) -> int:
+    """The limit for a disk that is to be what is short, where Posthorn writes so many bytes a second without one."""
+    limit = max(1 << 20, int(written / 2))
+    print(f"  Posthorn writes {written / 1e6:.0f} MB/s when it can; the disk gives {limit / 1e6:.0f} MB/s from here on", flush=True)
+    return limit
 
 
 def read_ledger(path=LEDGER):

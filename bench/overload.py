@@ -2,18 +2,19 @@
 """More mail than a node can take, a part of it spam: how long good mail waits, and what is accepted at all.
 
 Three servers in turn: one FIFO queue on MFFS (Posthorn without classes), Postfix -> Maildir, and Posthorn. First each one's capacity: the highest rate at
-which it puts mail without spam into mailboxes. Then mail comes at 80, 100 and 120 % of it, with 0 to 80 % spam, in an open loop: each mail when it is due
+which it puts mail without spam into mailboxes, first with busy clients, then with 15 % more each time until it falls behind. Then mail comes at 80, 100 and 120 % of it, with 0 to 80 % spam, in an open loop: each mail when it is due
 (Poisson arrivals, sizes and recipients of SPECmail2001), however late the server is. Spam and good mail come from the same clients, and an oracle gives the
 verdict after DATA, wrong for a share of the mails. A mail's delay counts from when it was due until it is in the last mailbox. Good mail that gets 4xx
-is offered again a second later, five times at most; spam is not.
+is offered again each second, for a minute at most; spam is not. What is judged right must be taken at its first attempt.
 
 Load and server share the processors, so the disk is what an overload hits: it is throttled to half of the bytes a second that Posthorn writes when it can.
 
-With --filter the real filter is in the oracle's place, with real mail, and the disk is as fast as it is; these figures have no bars.
+In a second table the real filter is in the oracle's place, with real mail, and the disk is as fast as it is; these figures have no bars. --filter makes
+only that one, --no-filter only the first.
 
 What was measured is kept: stopped, it goes on where it was.
 
-Usage: overload.py [--seconds 30] [--pairs 5] [--loads 80,100,120] [--spam 0,30,50,80] [--servers fifo,postfix,classes] [--filter] [--fresh]
+Usage: overload.py [--seconds 30] [--pairs 5] [--loads 80,100,120] [--spam 0,30,50,80] [--servers fifo,postfix,classes] [--[no-]filter] [--fresh]
 """
 
 import argparse
@@ -21,13 +22,15 @@ import os
 
 from bench_lib import WORK, Results, median, spread
 from kept import Kept
-from load_run import load
+from load_run import BUSY_CLIENTS, half_of, load
 from real_mail import prepare, teach_filter
 from servers import PostfixServer, PosthornServer, oracle
 
-SESSIONS = 100
-CAPACITY_RUNS = 3
-ATTEMPTS = 6
+CAPACITY_RUNS = 3  # Usually.
+CAPACITY_RUNS_MAX = 8
+CAPACITY_STEP = 1.15
+KEEPS_UP = 0.95  # With so much of what is offered.
+ATTEMPTS = 60
 SUSPECT_WITHIN = 10  # Seconds.
 BAR_ACCEPTED = 0.95
 BAR_P99 = 1.2
@@ -67,21 +70,26 @@ class Overload:
             return load(server, self.seconds, **options), server.why_unlimited
 
     def full_speed(self, name, limit, number):
-        """(mails a second, bytes a second) with all clients busy."""
+        """(mails a second, bytes a second). Busy clients leave the queue no time while they send: mail that comes at random can go faster."""
+        clients = {"rate": CAPACITY_STEP * self.capacities[name]} if number > 0 else {"sessions": BUSY_CLIENTS}
+
         def measure():
-            return self.load(name, limit, sessions=SESSIONS, seed=self.seed + number)[0].full_speed()
+            return self.load(name, limit, seed=self.seed, **clients)[0].full_speed()
         return self.kept.get(f"{'full speed' if limit else 'unlimited'} {name} {number}", measure)
 
     def find_limits(self, names):
         """Of the disk, then each server's capacity at it."""
         if not self.mails:
-            _, written = self.full_speed("classes", 0, 0)
-            self.limit = max(1 << 20, int(written / 2))
-            print(f"  Posthorn writes {written / 1e6:.0f} MB/s when it can; the disk gives {self.limit / 1e6:.0f} MB/s from here on", flush=True)
-        for number in range(CAPACITY_RUNS):
-            for name in names:
+            self.limit = half_of(self.full_speed("classes", 0, 0)[1])
+        keep_up = list(names)
+        for number in range(CAPACITY_RUNS_MAX):
+            for name in list(keep_up):
+                before = self.capacities.get(name, 0)
                 rate, _ = self.full_speed(name, self.limit, number)
-                self.capacities[name] = max(rate, self.capacities.get(name, 0))
+                self.capacities[name] = max(rate, before)
+                print(f"  {SERVERS[name][0]}: {rate:,.0f} mails/s", flush=True)
+                if rate < KEEPS_UP * CAPACITY_STEP * before:
+                    keep_up.remove(name)
         for name in names:
             print(f"  capacity of {SERVERS[name][0]}: {self.capacities[name]:,.0f} mails/s", flush=True)
 
@@ -113,6 +121,11 @@ def share(result):
     return result["good_accepted"] / max(1, result["good_offered"])
 
 
+def lost(result):
+    """Or doubled: by the count of the mailboxes, and mail by mail by the ledger."""
+    return max(abs(result["lost"]), result["untimed"])
+
+
 def report(results, overload, name, case, result):
     """The rows of one run; the bars are those of Posthorn."""
     has_bars = name == "classes" and not overload.mails
@@ -121,17 +134,18 @@ def report(results, overload, name, case, result):
     possible = min(result["offered"], overload.capacities[name])
     ratio = result["accepted"] / possible
     results.add(label, "accepted", result["accepted"], "mails/s", "possible", possible, ratio, BAR_ACCEPTED if has_bars else None, ratio >= BAR_ACCEPTED if has_bars else None)
-    is_good_below = percent * (100 - spam) < 100 * 100
-    results.add(label, "good mail accepted", share(result) * 100, "%", bar=100 if has_bars and is_good_below else None,
-                holds=result["good_accepted"] == result["good_offered"] if has_bars and is_good_below else None)
+    must_take_good = has_bars and percent * (100 - spam) < 100 * 100
+    results.add(label, "good mail accepted", share(result) * 100, "%", bar=100 if must_take_good else None,
+                holds=result["good_accepted"] == result["good_offered"] if must_take_good else None)
     results.add(label, "at the first attempt", result["good_at_once"] / max(1, result["good_offered"]) * 100, "%")
     results.add(label, "attempts at most", result["attempts_max"], "")
     # The rest of it the server has to take for spam, by its oracle.
-    results.add(label, "judged right, at once", result["right_at_once"] / max(1, result["right_offered"]) * 100, "%")
+    results.add(label, "judged right, at once", result["right_at_once"] / max(1, result["right_offered"]) * 100, "%", bar=100 if must_take_good else None,
+                holds=result["right_at_once"] == result["right_offered"] if must_take_good else None)
     results.add(label, "p99 of good mail", result["good_p99"] * 1e3, "ms", series=result["series"], is_limited=result["why_unlimited"] is None)
     results.add(label, "slowest suspect mail", result["suspect_max"], "s", bar=SUSPECT_WITHIN if has_bars else None,
                 holds=result["suspect_max"] <= SUSPECT_WITHIN if has_bars else None)
-    results.add(label, "lost", result["lost"], "mails", bar=0 if has_bars else None, holds=result["lost"] <= 0 if has_bars else None)
+    results.add(label, "lost", lost(result), "mails", bar=0 if has_bars else None, holds=lost(result) == 0 if has_bars else None)
 
 
 def compare_with_calm(results, overload, pairs):
@@ -147,6 +161,8 @@ def compare_with_calm(results, overload, pairs):
     print(f"  p99 of good mail with and without spam: ratios {spread(ratios)}")
     results.add("good-mail-in-a-flood", "p99", median([run["good_p99"] for run in flood]) * 1e3, "ms", "without spam", median([run["good_p99"] for run in calm]) * 1e3,
                 median(ratios), BAR_P99, median(ratios) <= BAR_P99, pairs)
+    faults = sum(lost(run) + run["right_offered"] - run["right_at_once"] for run in flood + calm)
+    results.add("good-mail-in-a-flood", "lost or put off", faults, "mails", bar=0, holds=faults == 0, runs=pairs)
 
 
 def runs_of(arguments):
@@ -172,6 +188,17 @@ def tell_missed(results):
         results.print_row(row)
 
 
+def make_table(results, arguments):
+    overload = Overload(arguments)
+    has_pairs = arguments.pairs > 0 and "classes" in arguments.servers and not arguments.filter
+    tell_length(arguments, has_pairs, overload.kept)
+    overload.find_limits(arguments.servers)
+    if has_pairs:
+        compare_with_calm(results, overload, arguments.pairs)
+    for name, percent, spam, misjudged in runs_of(arguments):
+        report(results, overload, name, (percent, spam, misjudged), overload.run(name, percent, spam, misjudged))
+
+
 def numbers(text):
     return [int(number) for number in text.split(",")]
 
@@ -184,7 +211,7 @@ def main():
     parser.add_argument("--spam", type=numbers, default=[0, 30, 50, 80])
     parser.add_argument("--servers", type=lambda text: text.split(","), default=list(SERVERS))
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--filter", action="store_true")
+    parser.add_argument("--filter", action=argparse.BooleanOptionalAction)
     parser.add_argument("--fresh", action="store_true")
     arguments = parser.parse_args()
     os.makedirs(WORK, exist_ok=True)
@@ -192,14 +219,9 @@ def main():
     if unknown:
         parser.error(f"no server {', '.join(sorted(unknown))}; there are {', '.join(SERVERS)}")
     results = Results("overload")
-    overload = Overload(arguments)
-    has_pairs = arguments.pairs > 0 and "classes" in arguments.servers and not arguments.filter
-    tell_length(arguments, has_pairs, overload.kept)
-    overload.find_limits(arguments.servers)
-    for name, percent, spam, misjudged in runs_of(arguments):
-        report(results, overload, name, (percent, spam, misjudged), overload.run(name, percent, spam, misjudged))
-    if has_pairs:
-        compare_with_calm(results, overload, arguments.pairs)
+    for has_filter in (False, True) if arguments.filter is None else (arguments.filter,):
+        arguments.filter = has_filter
+        make_table(results, arguments)
     tell_missed(results)
 
 

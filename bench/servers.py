@@ -15,6 +15,7 @@ DELIVERED = re.compile(r"^(\S{19})\.(\d{3})(\S+) \S+ delivery .*\bfrom=m(\d+)@sr
 # The verdict comes from a field of the mail: the node knows it no sooner than after DATA.
 ORACLE = "oracle_spam 100 X-Oracle: ^spam$\noracle_good -100 X-Oracle: ^good$\n"
 RULES = os.path.join(WORK, "oracle.rules")
+OTHER_STEPS = ["header", "attachment", "reverse_dns", "spf", "dkim", "dmarc", "learn"]
 NEVER = 100_000  # Points that no mail gets.
 
 
@@ -56,7 +57,7 @@ def oracle(has_classes=True):
     """Keys that put an oracle in the place of the filter. Without classes every mail is as good as any other."""
     with open(RULES, "w") as file:
         file.write(ORACLE)
-    return {"filter.rules": RULES, "filter.suspect_at": 6 if has_classes else NEVER, "filter.held_at": NEVER}
+    return {"filter.rules": RULES, "filter.steps_off": OTHER_STEPS, "filter.suspect_at": 6 if has_classes else NEVER, "filter.held_at": NEVER}
 
 
 class PosthornServer(BenchNode):
