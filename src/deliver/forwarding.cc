@@ -152,8 +152,8 @@ std::string Forwarding::SenderFor(const queue::Claim& claim, const std::string& 
   return rewritten.value_or(claim.envelope.sender);
 }
 
-// An alias that keeps a copy for itself ("ann: ann, ben@far.test") stands only in the recipient. That alone will not
-// do: a client may say any ORCPT.
+// In envelopes of older versions an alias that keeps a copy for itself ("ann: ann, ben@far.test") stands only in the
+// recipient. That alone will not do: a client may say any ORCPT.
 bool Forwarding::MayBeLedAway(const queue::Claim& claim) const {
   const auto has_other_name = [&claim](std::uint32_t index) {
     const mail::Recipient& recipient = claim.envelope.recipients[index];

@@ -1,9 +1,11 @@
 #include "deliver/queued_judgement.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
+#include "filter/guests/reasons.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/verdict_fields.h"
@@ -41,9 +43,9 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
   }
   arrival.accounts.assign(accounts.begin(), accounts.end());
   // What other filters have found while its client waited. They are not asked again.
-  std::optional<mail::Verdict> before;
-  if (mail->cls == mail::Class::kUnjudged) before = mail::ReadVerdict(mail::FindVerdict(envelope.fields));
-  if (before) arrival.found = &before->reasons;
+  mail::Verdict before = mail::ReadVerdict(mail::FindVerdict(envelope.fields)).value_or(mail::Verdict());
+  std::erase_if(before.reasons, std::not_fn(filter::guests::IsOfGuests));
+  arrival.found = &before.reasons;
   const std::unique_ptr<filter::Inspection> inspection = judging->judge->Inspect(arrival);
   if (inspection == nullptr) co_return std::nullopt;
   // Unjudged mails lie together, and each is read, here and by its courier.

@@ -20,12 +20,20 @@
 namespace filter {
 namespace {
 
+std::vector<std::string> UsersOf(const Arrival& arrival) {
+  std::vector<std::string> users(arrival.accounts.begin(), arrival.accounts.end());
+  std::erase(users, std::string_view());
+  std::ranges::sort(users);
+  users.erase(std::ranges::unique(users).begin(), users.end());
+  return users;
+}
+
 Mail MailOf(const Arrival& arrival, base::WallTime now) {
   return {.client_ip = std::string(arrival.client_ip),
           .helo = std::string(arrival.helo),
           .sender = std::string(arrival.sender),
           .recipients = {arrival.recipients.begin(), arrival.recipients.end()},
-          .accounts = {arrival.accounts.begin(), arrival.accounts.end()},
+          .accounts = UsersOf(arrival),
           .received = arrival.is_queued ? arrival.received : now};
 }
 

@@ -53,7 +53,7 @@ struct FilterMetrics {
 };
 FilterMetrics AddFilterMetrics(base::MetricsRegistry* registry);
 
-// Thread: one shard. Memory: of each mail that is being looked at 192 KiB at most, which the buffers of mail
+// Thread: one shard. Memory: of each mail that is being looked at 320 KiB at most, which the buffers of mail
 // in flight hold too, and so their limit is its. Stop() before the end.
 class Filter final : public Judge {
  public:

@@ -278,9 +278,31 @@ TEST_F(FilterTest, SeesAProgramBehindLargePictures) {
   for (const std::size_t lines : {1053, 1054, 1055, 1056, 1120, 1121, 1122, 2000}) {
     EXPECT_THAT(NamesOf(Judge(mail_with(1, lines, kProgram))), ElementsAre("program_attached")) << lines;
   }
-  const auto at_once = filter_->Inspect({.client_ip = "192.0.2.7"});
-  at_once->Add(mail_with(20, 2000, kProgram));
-  EXPECT_THAT(NamesOf(async::RunTask(context_, at_once->End())), ElementsAre("program_attached"));
+  const auto names_for = [this](const std::string& text) {
+    const auto at_once = filter_->Inspect({.client_ip = "192.0.2.7"});
+    at_once->Add(text);
+    return NamesOf(async::RunTask(context_, at_once->End()));
+  };
+  EXPECT_THAT(names_for(mail_with(20, 2000, kProgram)), ElementsAre("program_attached"));
+  EXPECT_THAT(names_for(mail_with(200, 100, kProgram)), ElementsAre("program_attached"));
+  EXPECT_THAT(names_for(mail_with(200, 100, "AAAA")), ElementsAre());
+  EXPECT_THAT(names_for(mail_with(400, 100, kProgram)), ElementsAre("parts_unread"));
+}
+
+TEST_F(FilterTest, StepsSeeEachUserOnceAndNoRecipientElsewhere) {
+  class UsersStep final : public Step {
+   public:
+    std::string_view name() const override { return "header"; }
+    Phase phase() const override { return Phase::kContent; }
+    async::Task<void> Look(const Mail* mail, net::Resolver*, Findings* findings) const override {
+      for (const std::string& account : mail->accounts) findings->Add(account, 0);
+      co_return;
+    }
+  };
+  rules_.steps = {std::make_shared<UsersStep>()};
+  Judge();
+  const auto inspection = filter_->Inspect({.client_ip = "192.0.2.7", .accounts = {"bob", "", "ann", "bob"}});
+  EXPECT_THAT(NamesOf(async::RunTask(context_, inspection->End())), ElementsAre("ann", "bob"));
 }
 
 TEST(ForgedFields, AreThoseThatReadersWouldTakeForOurs) {

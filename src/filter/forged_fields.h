@@ -8,8 +8,12 @@
 
 namespace filter {
 
+// Whether the X-Spam fields of a mail are taken for forged too.
+enum class SpamFields : bool { kHonest, kForged };
+
 // Those in which mail programs look for our verdict, and the Authentication-Results that say `server`, our name, for
 // their author (RFC 8601 §5). Views into `header`, in their order.
-std::vector<mail::HeaderField> FindForgedFields(std::string_view header, std::string_view server);
+std::vector<mail::HeaderField> FindForgedFields(std::string_view header, std::string_view server,
+                                                SpamFields spam_fields = SpamFields::kForged);
 
 }  // namespace filter

@@ -9,6 +9,7 @@
 #include "filter/client_address.h"
 #include "filter/saved_mail.h"
 #include "filter/sender/authentication_results.h"
+#include "filter/sender/received_from.h"
 #include "mail/header.h"
 
 namespace filter {
@@ -104,9 +105,8 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
 // Of several recipients half must know him.
 std::size_t KnownSenders::CountFriends(const Mail& mail, const std::string& author) const {
   const known::Minute now = Now();
-  return static_cast<std::size_t>(std::ranges::count_if(mail.accounts, [&](const std::string& account) {
-    return !account.empty() && correspondents_.Knows(account, author, now);
-  }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      mail.accounts, [&](const std::string& account) { return correspondents_.Knows(account, author, now); }));
 }
 
 // A mail has one class for all its recipients: half must call its sender good, or all of them bad.
@@ -162,10 +162,13 @@ void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
   TakeAndEcho(fact::Outcome{OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient});
 }
 
-void KnownSenders::LearnLabel(std::string_view message, bool is_spam) {
+void KnownSenders::LearnLabel(std::string_view message, bool is_spam,
+                              const std::function<bool(const std::string& ip)>& is_in_front) {
   const SavedMail saved = ReadSavedMail(message);
+  sender::ReceivedFrom client{.client_ip = saved.client_ip, .helo = saved.helo};
+  if (is_in_front && is_in_front(client.client_ip)) client = sender::FindOutsideClient(saved.text, is_in_front);
   const std::string domain = ProvenDomainIn(message.substr(0, message.size() - saved.text.size()));
-  TakeAndEcho(fact::Outcome{OriginOf(saved.client_ip, saved.helo, domain), is_spam, kWeightOfPeople});
+  TakeAndEcho(fact::Outcome{OriginOf(client.client_ip, client.helo, domain), is_spam, kWeightOfPeople});
 }
 
 void KnownSenders::Take(const fact::Outcome& outcome) {

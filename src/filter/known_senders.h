@@ -51,8 +51,9 @@ class KnownSenders {
   void Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from);
   void LearnUnknownRecipient(const Arrival& arrival);
   // Somebody has said what a mail is that we have delivered: for all who learn from people. `message` is the mail as it
-  // lies in a mailbox.
-  void LearnLabel(std::string_view message, bool is_spam);
+  // lies in a mailbox. `is_in_front` tells the servers that hand on mail from outside; null: there are none.
+  void LearnLabel(std::string_view message, bool is_spam,
+                  const std::function<bool(const std::string& ip)>& is_in_front = nullptr);
 
   // ---- Mail of our users: `spam` says how likely it is that, from 0 to 1 ----
 

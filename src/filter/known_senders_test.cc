@@ -195,6 +195,16 @@ TEST_F(KnownSendersTest, PeopleTeachFromTheMailsInTheirMailboxes) {
   EXPECT_EQ(NamesFor(other), "bad_reputation");
 }
 
+TEST_F(KnownSendersTest, WhatPeopleSayIsOfTheClientAndNotOfAServerInFront) {
+  const std::string stored =
+      "Received: from front.example.test (front.example.test [198.51.100.1]) by mx.example.test; now\r\n"
+      "Received: from mx.bad.test (mx.bad.test [203.0.113.9]) by front.example.test; now\r\n"
+      "From: x@bad.test\r\n\r\nbuy\r\n";
+  for (int i = 0; i < 3; ++i) senders_.LearnLabel(stored, true, [](const auto& ip) { return ip == "198.51.100.1"; });
+  EXPECT_TRUE(senders_.IsSuspect({.client_ip = "203.0.113.9", .helo = "mx.bad.test"}));
+  EXPECT_FALSE(senders_.IsSuspect({.client_ip = "198.51.100.1", .helo = "front.example.test"}));
+}
+
 TEST_F(KnownSendersTest, WhatAClientSaysOfItsProofsHarmsNoDomainWhicheverNodeTookTheMail) {
   const std::string stored =
       "Authentication-Results: node2.example.test; spf=none smtp.mailfrom=x@bad.test\r\n"

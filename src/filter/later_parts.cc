@@ -7,15 +7,15 @@ namespace filter {
 
 void LaterParts::Add(std::string_view bytes) {
   constexpr std::string_view kUpToSecondDash = "\r\n-";
-  const auto has_room = [this, kUpToSecondDash] { return text_.size() + kUpToSecondDash.size() < kBytesMax; };
-  if (bytes.empty() || !has_room()) return;
+  if (bytes.empty() || is_cut_) return;
   std::size_t from = 0;
   for (std::size_t at = bytes.find('-'); at != std::string_view::npos; at = bytes.find('-', at + 1)) {
     if (Before(bytes, at, 1) != '-' || Before(bytes, at, 2) != '\n') continue;
     Keep(bytes.substr(from, at - from));
-    if (!has_room()) return;
+    is_cut_ = text_.size() + kUpToSecondDash.size() + kLatePartBytesMax > kBytesMax;
+    if (is_cut_) return;
     if (std::exchange(has_gap_, false)) text_ += kUpToSecondDash;
-    left_bytes_ = kPartBytesMax;
+    left_bytes_ = text_.size() < kBytesMax / 2 ? kPartBytesMax : kLatePartBytesMax;
     from = at;
   }
   Keep(bytes.substr(from));
@@ -29,7 +29,7 @@ char LaterParts::Before(std::string_view bytes, std::size_t at, std::size_t back
 }
 
 void LaterParts::Keep(std::string_view bytes) {
-  const std::size_t size = std::min({bytes.size(), left_bytes_, kBytesMax - text_.size()});
+  const std::size_t size = std::min(bytes.size(), left_bytes_);
   text_ += bytes.substr(0, size);
   left_bytes_ -= size;
   has_gap_ = has_gap_ || size < bytes.size();

@@ -15,10 +15,13 @@ namespace filter {
 class LaterParts {
  public:
   static constexpr std::size_t kPartBytesMax = 4u << 10;  // With its header.
-  static constexpr std::size_t kBytesMax = 128u << 10;
+  static constexpr std::size_t kBytesMax = 256u << 10;
+  static constexpr std::size_t kLatePartBytesMax = 512;  // Once half of kBytesMax is taken.
 
   void Add(std::string_view bytes);
   const std::string& text() const { return text_; }
+  // A line that may be a boundary came when there was no room for its part.
+  bool is_cut() const { return is_cut_; }
 
  private:
   // The byte that stands `back` before `at`, which may be one of the pieces before.
@@ -28,7 +31,8 @@ class LaterParts {
   std::string text_;
   std::size_t left_bytes_ = kPartBytesMax;  // That are still kept of this part.
   bool has_gap_ = false;                    // Something was left out behind `text_`.
-  char last_ = 0;                           // Of the pieces before.
+  bool is_cut_ = false;
+  char last_ = 0;  // Of the pieces before.
   char last_but_one_ = 0;
 };
 

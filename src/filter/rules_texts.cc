@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "filter/learn/mail_text.h"
+#include "filter/mail_parts.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
-#include "mail/mime.h"
 #include "mail/text.h"
 #include "mail/typed_text.h"
 
@@ -42,13 +42,7 @@ void AddFields(const rules::RuleSet& rules, const Mail& mail, std::vector<rules:
 // Files and types of all parts.
 void AddParts(const mail::MimePart& part, std::string* files, std::string* types) {
   *types += part.type + '/' + part.subtype + '\n';
-  for (const auto& [parameters, name] :
-       {std::pair(&part.disposition_parameters, "filename"), {&part.parameters, "name"}}) {
-    const auto found = std::ranges::find(*parameters, name, &mail::Parameters::value_type::first);
-    if (found == parameters->end()) continue;
-    *files += OnOneLine(mail::DecodeHeaderText(found->second)) + '\n';
-    break;
-  }
+  if (std::string name = FileNameOf(part); !name.empty()) *files += OnOneLine(std::move(name)) + '\n';
   for (const mail::MimePart& child : part.children) AddParts(child, files, types);
 }
 
@@ -90,7 +84,7 @@ std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail)
   if (rules.LooksAt(Place::kFile) || rules.LooksAt(Place::kType)) {
     std::string files;
     std::string types;
-    AddParts(mail::ScanMime(mail.text, {.depth_max = 10, .parts_max = 100}), &files, &types);
+    AddParts(MailParts(mail).root(), &files, &types);
     add(Place::kFile, std::move(files));
     add(Place::kType, std::move(types));
   }

@@ -10,7 +10,7 @@
 
 namespace filter {
 
-// Only what `rules` want. Linear in Mail::text.
+// Only what `rules` want. Linear in what Mail has kept.
 std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail);
 
 // The addresses of pages that stand in a text, one a line. A pure function of hostile bytes.

@@ -60,7 +60,7 @@ struct Mail {
   std::string helo{};       // As the client said it; empty: not known.
   std::string sender{};     // Empty for <>.
   std::vector<std::string> recipients{};
-  std::vector<std::string> accounts{};  // As in Arrival.
+  std::vector<std::string> accounts{};  // Whose mailboxes here it goes to, each once.
   base::WallTime received{};
 
   // From here on nothing is there yet at Phase::kEnvelope.

@@ -134,6 +134,35 @@ TEST(AttachmentStep, KnowsAMailThatIsAScriptItself) {
   EXPECT_EQ(Names(Look(AttachmentStep(), MailOf("Content-Type: TEXT/html;\r\n charset=utf-8\r\n\r\nx\r\n"))), "");
 }
 
+TEST(AttachmentStep, DecodesAsMailProgramsDo) {
+  const auto names_for = [](const std::string& encoding, const std::string& body) {
+    const std::string header = "Content-Type: image/png; name=a.png\r\nContent-Transfer-Encoding: " + encoding;
+    return Names(Look(AttachmentStep(), MailOf(header + "\r\n\r\n" + body + "\r\n")));
+  };
+  const std::string letters = base::EncodeBase64(kWindowsProgram);
+  EXPECT_EQ(names_for("base64", "!" + letters), "program_attached");
+  EXPECT_EQ(names_for("base64", letters.substr(0, 1) + "*\r\n" + letters.substr(1)), "program_attached");
+  EXPECT_EQ(names_for("Quoted-Printable", "=7FE=\r\nLF=02=01=01"), "program_attached");
+  EXPECT_EQ(names_for("7bit", "=7FELF=02=01=01"), "");
+}
+
+TEST(AttachmentStep, LooksBehindManyPartsAndSaysWhenThereAreTooMany) {
+  const auto behind = [](std::size_t count) {
+    std::string text = "Content-Type: multipart/mixed; boundary=a\r\n\r\n";
+    for (std::size_t i = 0; i < count; ++i) text += "--a\r\n\r\n";
+    return MailOf(text + "--a\r\n" + Attachment("a.exe", kWindowsProgram) + "--a--\r\n");
+  };
+  const auto within = [](std::size_t depth) {
+    std::string text;
+    for (std::size_t i = 0; i < depth; ++i) text += "Content-Type: message/rfc822\r\n\r\n";
+    return MailOf(text + Attachment("a.exe", kWindowsProgram));
+  };
+  EXPECT_EQ(Names(Look(AttachmentStep(), behind(900))), "program_attached");
+  EXPECT_EQ(Names(Look(AttachmentStep(), behind(1100))), "parts_unread");
+  EXPECT_EQ(Names(Look(AttachmentStep(), within(40))), "program_attached");
+  EXPECT_EQ(Names(Look(AttachmentStep(), within(60))), "parts_unread");
+}
+
 TEST(AttachmentStep, LooksAtPartsThatTheTextCutsOff) {
   std::string text = Attachment("a.exe", kWindowsProgram);
   for (std::size_t size = 0; size <= text.size(); ++size) Look(AttachmentStep(), MailOf(text.substr(0, size)));

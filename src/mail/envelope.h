@@ -38,7 +38,8 @@ struct Envelope {
   std::string sender{};  // Empty: the null reverse-path <>.
   std::vector<Recipient> recipients{};
   // Other addresses that the client gave for them, with RCPT (an alias, another name of the domain, what a catch-all
-  // takes) or ORCPT: the history finds the mail by these too.
+  // takes) or ORCPT: the history finds the mail by these too. An alias that leads to another server is among them even
+  // if a recipient is called so.
   std::vector<std::string> aliases{};
   // Header fields of ours that stand before the mail wherever it goes: what the filter has found out. With their CRLFs.
   std::string fields{};

@@ -48,6 +48,18 @@ std::string DecodePartText(std::string_view message, const MimePart& part, const
   return text;
 }
 
+std::string DecodePartBytes(std::string_view message, const MimePart& part) {
+  const std::string_view body = message.substr(part.body.offset, part.body.size);
+  const GMimeContentEncoding encoding = TransferEncoding(part);
+  if (encoding == GMIME_CONTENT_ENCODING_DEFAULT) return std::string(body);
+  SetUpGMime();
+  GMimeEncoding transfer;
+  g_mime_encoding_init_decode(&transfer, encoding);
+  std::string bytes(g_mime_encoding_outlen(&transfer, body.size()), '\0');
+  bytes.resize(g_mime_encoding_flush(&transfer, body.data(), body.size(), bytes.data()));
+  return bytes;
+}
+
 struct PartTextDecoder::State {
   GMimeContentEncoding encoding;
   GMimeEncoding transfer;

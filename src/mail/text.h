@@ -28,6 +28,9 @@ std::string DecodeFieldText(const HeaderField& field);
 // is left as it is; an unknown charset is read as UTF-8 or Latin-1 (mail/charset.h). Always valid UTF-8.
 std::string DecodePartText(std::string_view message, const MimePart& part, const TextLimits& limits = {});
 
+// The same by its transfer encoding alone: the bytes of a file.
+std::string DecodePartBytes(std::string_view message, const MimePart& part);
+
 // DecodePartText for a body that comes in pieces, of any length: what of it is held is a character or two.
 class PartTextDecoder {
  public:

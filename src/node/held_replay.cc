@@ -44,13 +44,13 @@ bool HasWaiting(const QueuedMail& mail) {
   });
 }
 
-// Only what the filter alone has judged when it came. Mail of our own accounts has a verdict only if somebody has to
+// Not what another filter holds. Mail of our own accounts has a verdict only if somebody has to
 // look into it.
 bool IsToBeJudged(const QueuedMail& mail) {
   // What is unjudged gets its verdict anyway.
   if (!mail.envelope.auth_account.empty() || mail.cls == mail::Class::kUnjudged) return false;
   const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
-  if (!verdict || filter::guests::IsBlamedByGuests(*verdict)) return false;
+  if (!verdict || filter::guests::IsHeldByGuests(*verdict)) return false;
   return mail.cls == mail::Class::kHeld ? !HeldRecipients(mail).empty() : HasWaiting(mail);
 }
 

@@ -11,7 +11,7 @@ import unittest
 import urllib.request
 
 from filter_servers import GTUBE, SPAM, VIRUS, BadFilter, Clamd, Opendkim, Rspamd, has
-from filter_test import ALICE, GOOD, mails, rows
+from filter_test import ALICE, GOOD, mails, rows, spam
 from posthorn_node import Node, message, wait_until
 from run_tests import run_tests
 
@@ -62,6 +62,17 @@ class OtherFilters(unittest.TestCase):
             self.assertEqual(set(mails(node, "INBOX")), {"hello"})
             self.assertIn("rspamd 10.0 (add header, 7.5 of 15.0: TEST_SPAM 7.5)", verdict(mails(node, "Junk")[f"{SPAM} this"]))
             self.assertGreaterEqual(held_for(node)["rspamd"]["weight"], 20)
+            self.assertEqual(rows(node, "filter", "replay")[0]["judged"], 0)
+
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    def test_a_replay_counts_the_points_of_rspamd(self):
+        with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.held_at = 8') as node:
+            send(node, spam(f"{SPAM} this"))
+            self.assertIn("rspamd", held_for(node))
+            (held,) = rows(node, "queue", "list")
+            node.change_config("filter.held_at = 8", f"filter.held_at = 100\nfilter.suspect_at = {int(held['verdict']['score']) - 1}")
+            node.run("reload")
+            self.assertEqual(rows(node, "filter", "replay")[0]["to_junk"], 1)
 
     @unittest.skipUnless(has("clamd"), "no clamd; run scripts/unpack-peers.sh")
     def test_a_virus_is_held_or_refused(self):

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "filter/guests/reasons.h"
+#include "filter/guests/rspamd.h"
 #include "filter/guests/testing.h"
 
 namespace filter::guests {
@@ -93,8 +94,15 @@ TEST_F(GuestsTest, WhatOneOfThemRejectsIsHeldAndRefusedOnlyIfThatIsAllowed) {
 }
 
 TEST(Reasons, OfOtherFiltersAreKnownInAVerdict) {
-  EXPECT_TRUE(IsBlamedByGuests({.reasons = {{.name = "no_date", .weight = 1}, {.name = "virus_found", .weight = 20}}}));
-  EXPECT_FALSE(IsBlamedByGuests({.reasons = {{.name = "no_date", .weight = 1}, {.name = "rspamd", .weight = -2}}}));
+  const auto is_held = [](const mail::Reason& reason) {
+    return IsHeldByGuests({.reasons = {{.name = "no_date"}, reason}});
+  };
+  EXPECT_TRUE(is_held({.name = "virus_found", .weight = 20}));
+  for (const char* const action :
+       {"no action", "greylist", "add header", "soft reject", "reject", "discard", "quarantine"}) {
+    const Opinion opinion = OpinionOf({.score = 1, .required_score = 15, .action = action}, 20);
+    EXPECT_EQ(is_held({.name = "rspamd", .weight = 1, .detail = opinion.detail}), opinion.wish != Opinion::Wish::kPass);
+  }
 }
 
 TEST_F(GuestsTest, MailGoesOnWithoutThoseThatFail) {

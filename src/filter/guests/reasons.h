@@ -12,11 +12,16 @@ inline constexpr std::string_view kRspamdReason = "rspamd";
 inline constexpr std::string_view kVirusReason = "virus_found";
 inline constexpr std::string_view kMilterReason = "milter";
 
-// One of them spoke against the mail. Who judges it again without them must leave it as it is.
-inline bool IsBlamedByGuests(const mail::Verdict& verdict) {
+inline bool IsOfGuests(const mail::Reason& reason) {
+  return reason.name == kRspamdReason || reason.name == kVirusReason || reason.name == kMilterReason;
+}
+
+// One of them did not let the mail pass, whatever its score. Who judges it again without them must leave it as it is.
+inline bool IsHeldByGuests(const mail::Verdict& verdict) {
   return std::ranges::any_of(verdict.reasons, [](const mail::Reason& reason) {
-    const bool is_theirs = reason.name == kRspamdReason || reason.name == kVirusReason || reason.name == kMilterReason;
-    return is_theirs && reason.weight > 0;
+    if (reason.name != kRspamdReason) return IsOfGuests(reason);
+    const std::string_view action = std::string_view(reason.detail).substr(0, reason.detail.find(','));
+    return action == "reject" || action == "discard" || action == "quarantine";
   });
 }
 

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "filter/learn/general_model_data.h"
 
 namespace filter::learn {
 namespace {
@@ -15,6 +16,13 @@ std::vector<std::uint32_t> HashesOf(std::string_view message) {
   std::vector<std::uint32_t> hashes = FindGeneralFeatures(ReadMail(message)).hashes;
   std::ranges::sort(hashes);
   return hashes;
+}
+
+TEST(GeneralModel, TakesAtMostFourMegabytesOfTheProgram) {
+  std::size_t bytes = 0;
+  for (const std::string_view line : kGeneralModelData) bytes += line.size();
+  EXPECT_GT(bytes, 0U);
+  EXPECT_LE(bytes, 4'000'000U);
 }
 
 TEST(GeneralModel, SeesNoNamesAddressesOrNumbers) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "filter/forged_fields.h"
 #include "mail/header.h"
 
 namespace smtp {
@@ -152,7 +151,8 @@ async::Task<base::Result<>> IncomingBody::WriteForeignHeader() {
   std::string honest;
   std::size_t from = 0;
   const std::string_view header = std::string_view(held).substr(0, mail::HeaderSize(held));
-  for (const mail::HeaderField& field : filter::FindForgedFields(header, *options_.forged_server)) {
+  for (const mail::HeaderField& field :
+       filter::FindForgedFields(header, *options_.forged_server, options_.spam_fields)) {
     honest.append(held, from, field.offset - from);
     from = field.offset + field.raw.size();
   }

@@ -9,6 +9,7 @@
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "filter/forged_fields.h"
 #include "filter/judge.h"
 #include "mail/digest.h"
 #include "mail/header_watch.h"
@@ -44,6 +45,7 @@ class IncomingBody {
     // Our name, when the header is held back and fields that claim to be our filter's are taken out. Null: it stays as
     // it is.
     const std::string* forged_server = nullptr;
+    filter::SpamFields spam_fields = filter::SpamFields::kForged;
   };
   IncomingBody(replog::BodyWriter writer, Options options);
 

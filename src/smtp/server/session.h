@@ -143,6 +143,7 @@ class Session {
   bool IsJudged() const;
   void BeginInspection();
   bool RefusesOurFields() const;
+  filter::SpamFields SpamFieldsOfClient() const;
   async::Task<void> Judge(filter::guests::MailBytes* bytes);
   async::Task<void> AwaitJudgement(replog::Body* body);
 

@@ -60,7 +60,8 @@ base::Result<> Session::BeginBody(DataScanner::Framing framing) {
                                       .submission = FieldsForSubmission(),
                                       .takes_long_header = account_.empty(),
                                       .inspection = inspection_.get(),
-                                      .forged_server = RefusesOurFields() ? &settings_->hostname : nullptr});
+                                      .forged_server = RefusesOurFields() ? &settings_->hostname : nullptr,
+                                      .spam_fields = SpamFieldsOfClient()});
   if (!mail::IsParked(transaction_->cls())) return {};  // Asked at MAIL.
   return services_->mail->Admit(mffs::Stream::kParked, transaction_->from().size_bytes);
 }

@@ -161,6 +161,19 @@ TEST(Session, MailOfOurUsersIsLookedAtAndKeepsItsFields) {
   EXPECT_THAT(bed.Mails(kAlice).front(), ::testing::HasSubstr("X-Spam-Flag: NO\r\n"));
 }
 
+// It may have a filter of its own. It does not know which fields we take for ours.
+TEST(Session, AServerOfOurNetworkHandsOnWhatItsFilterSaysAndNothingInOurName) {
+  TestBedOptions options;
+  options.connection.client.ip = "10.0.0.1";
+  TestBed bed(std::move(options));
+  JudgeBySubject judge;
+  bed.services().judge = &judge;
+  const std::string forged = "X-Posthorn-Verdict: known\r\nAuthentication-Results: mx.example.test; dmarc=pass\r\n";
+  const std::string rest = "Subject: hello\r\nX-Spam-Flag: YES\r\n\r\nbody\r\n";
+  ASSERT_THAT(bed.Connect().SendMail({kAlice}, forged + rest), StartsWith("250"));
+  EXPECT_EQ(TestBed::OwnBytes(bed.Mails(kAlice).front()), rest);
+}
+
 TEST(Session, TheJudgeHearsOfRecipientsThatDoNotExist) {
   TestBed bed;
   JudgeBySubject judge;

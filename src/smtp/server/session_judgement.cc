@@ -53,10 +53,15 @@ void Session::BeginInspection() {
   inspection_ = services_->judge->Inspect(arrival);
 }
 
-// A filter in front of us, which sends from this machine or its network, has written them honestly. A user may send on
-// what he got.
+// A user may send on what he got.
 bool Session::RefusesOurFields() const {
-  return inspection_ != nullptr && !may_relay() && filter::IsPublicAddress(connection_->peer().ip);
+  return inspection_ != nullptr && account_.empty();
+}
+
+// A filter in front of us, which sends from this machine or its network, has written them.
+filter::SpamFields Session::SpamFieldsOfClient() const {
+  const bool is_stranger = !may_relay() && filter::IsPublicAddress(connection_->peer().ip);
+  return is_stranger ? filter::SpamFields::kForged : filter::SpamFields::kHonest;
 }
 
 // Its bytes lie where the first answer has put them; the way that the mail takes follows this one.

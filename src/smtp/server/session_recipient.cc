@@ -70,7 +70,8 @@ bool LooksForwarded(const mail::Address& recipient) {
   return mail::StartsWithIgnoreCase(recipient.local, "SRS");
 }
 
-// What the client, or one before it, calls the recipient, if nobody that the mail goes to is called so.
+// What the client, or one before it, calls the recipient, if nobody that the mail goes to is called so. And an alias
+// that leads to another server, always: by that the mail is known for a forwarded one, whatever ORCPT it has.
 void AddAliases(const RcptTo& rcpt, const routing::Expansion& expansion, Transaction* transaction) {
   const auto add = [&](std::string name) {
     const auto is_called_so = [&name](const routing::Destination& destination) {
@@ -78,7 +79,11 @@ void AddAliases(const RcptTo& rcpt, const routing::Expansion& expansion, Transac
     };
     if (std::ranges::none_of(expansion.destinations, is_called_so)) transaction->AddAlias(std::move(name));
   };
-  add(rcpt.recipient.ToString());
+  if (expansion.is_alias && !std::ranges::all_of(expansion.destinations, &routing::Destination::is_local)) {
+    transaction->AddAlias(rcpt.recipient.ToString());
+  } else {
+    add(rcpt.recipient.ToString());
+  }
   if (!rcpt.original.empty()) add(mail::FromXtext(rcpt.original.substr(rcpt.original.find(';') + 1)));
 }
 

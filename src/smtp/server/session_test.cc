@@ -377,12 +377,13 @@ TEST(Session, TheQueuedEnvelopeIsTheClients) {
   EXPECT_EQ(envelope.recipients[2].address, "Bob@example.test");
 }
 
-TEST(Session, TheQueuedEnvelopeHasEachNameThatNoRecipientHas) {
+TEST(Session, TheQueuedEnvelopeHasEachNameThatLeadsElsewhere) {
   const routing::TableFolder folder;
   TestBedOptions options;
   options.settings.path = Path::kQueue;
   options.addresses.domain_aliases = {"example.net = example.test"};
-  options.addresses.alias_files = {folder.Write("aliases", "info: alice\nteam: bob, carol\n")};
+  options.addresses.alias_files = {
+      folder.Write("aliases", "info: alice\nteam: bob, carol\ncarol: carol, x@far.test\n")};
   options.addresses.virtual_files = {folder.Write("virtual", "@example.test alice@example.test\n")};
   options.node.log.queue_partitions = 1;  // So that the newest mail is the last one.
   TestBed bed(std::move(options));
@@ -399,6 +400,7 @@ TEST(Session, TheQueuedEnvelopeHasEachNameThatNoRecipientHas) {
       {"another name of the domain", {"alice@example.net"}, {"alice@example.net"}},
       {"catch-all", {"any+thing@example.test"}, {"any+thing@example.test"}},
       {"alias of who has the mail anyway", {"alice@example.test", "info@example.test"}, {"info@example.test"}},
+      {"one who forwards and keeps a copy", {"carol@example.test> ORCPT=rfc822;x@far.test"}, {"carol@example.test"}},
       {"one alias twice", {"info@example.test", "info@example.test"}, {"info@example.test"}},
       {"another by an earlier server",
        {"info@example.test> ORCPT=rfc822;a+2Bb@x.test"},

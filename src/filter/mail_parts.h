@@ -1,0 +1,35 @@
+// MailParts: the parts of a mail, as far as the filter has kept them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "filter/step.h"
+#include "mail/mime.h"
+
+namespace filter {
+
+// Of Mail::text and Mail::later_parts together. Borrows the mail.
+class MailParts {
+ public:
+  explicit MailParts(const Mail& mail);
+  MailParts(const MailParts&) = delete;
+  MailParts& operator=(const MailParts&) = delete;
+
+  const mail::MimePart& root() const { return root_; }
+  // False: it may have more parts than these.
+  bool is_whole() const { return is_whole_; }
+  // The first bytes of a part without children, without its transfer encoding.
+  std::string BeginOf(const mail::MimePart& part) const;
+
+ private:
+  std::string joined_;  // Empty where all is in Mail::text.
+  std::string_view text_;
+  mail::MimePart root_;
+  bool is_whole_;
+};
+
+// Decoded. Empty: it has none.
+std::string FileNameOf(const mail::MimePart& part);
+
+}  // namespace filter
