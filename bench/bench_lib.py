@@ -1,5 +1,6 @@
 """What benchmarks share: running peers and nodes, pairs of measurements, tables, JSON lines."""
 
+import concurrent.futures
 import functools
 import json
 import os
@@ -123,8 +124,9 @@ def load(port, seconds, size, sessions, kept, recipient="user@bench.test", sende
     command = [os.path.join(BIN, "smtp-source"), "-s", str(sessions), "-m", str(ACCOUNTS), "-N", "-f", sender, "-t", recipient]
     if kept:
         command.append("-d")
-    command += ["-F", file] if file else ["-l", str(size)]
-    command.append(f"{host}:{port}")
+    if file:
+        return load_from_file([*command, "-F", "/dev/stdin", f"{host}:{port}"], seconds, file)
+    command += ["-l", str(size), f"{host}:{port}"]
     began = time.monotonic()
     mails = 0
     while time.monotonic() - began < seconds:
@@ -133,3 +135,25 @@ def load(port, seconds, size, sessions, kept, recipient="user@bench.test", sende
             sys.exit(f"smtp-source: {done.stderr[:500]}")
         mails += ACCOUNTS
     return mails, time.monotonic() - began
+
+
+def load_from_file(command: list[str], seconds: float, file: str) -> tuple[int, float]:
+    """Each batch is started while the one before it sends, and waits for its mail. Else a quick server idles a twentieth of the time."""
+    with open(file, "rb") as source:
+        mail = source.read()
+    start = functools.partial(subprocess.Popen, command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
+    began = time.monotonic()
+    mails = 0
+    with concurrent.futures.ThreadPoolExecutor(1) as starter:
+        following = starter.submit(start)
+        try:
+            while time.monotonic() - began < seconds:
+                batch, following = following.result(), starter.submit(start)
+                _, said = batch.communicate(mail, timeout=300)
+                if batch.returncode != 0 or said:
+                    sys.exit(f"smtp-source: {said[:500]!r}")
+                mails += ACCOUNTS
+            return mails, time.monotonic() - began
+        finally:
+            with following.result() as unused:
+                unused.kill()

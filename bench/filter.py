@@ -12,6 +12,7 @@ Usage: filter.py [--seconds 10] [--pairs 5] [cost] [good-mail]
 """
 
 import argparse
+import functools
 import os
 import random
 import re
@@ -40,9 +41,12 @@ LESSONS = 60  # Mails of each sort that the filter is taught.
 
 
 def in_own_network():
-    """Runs this program again where `HOST` is an address of this machine."""
+    """Runs this program again where `HOST` is an address of this machine.
+
+    Packets there are as large as on the Internet. Postfix's programs fill buffers by that size for each connection: with the 64 KiB of
+    loopback that is a quarter of the load's processor time."""
     os.environ["POSTHORN_BENCH_NETWORK"] = "own"
-    prepare = f'ip link set lo up && ip address add {HOST}/32 dev lo && exec "$0" "$@"'
+    prepare = f'ip link set lo up mtu 1500 && ip address add {HOST}/32 dev lo && exec "$0" "$@"'
     os.execvp("unshare", ["unshare", "--net", "sh", "-c", prepare, sys.executable, *sys.argv])
 
 
@@ -82,9 +86,9 @@ def write_lessons():
 def step_times(node):
     """{step: microseconds of processor time a mail}."""
     page = urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/metrics").read().decode()
-    rows = re.findall(r'posthorn_filter_step_seconds_(sum|count)\{step="(\w+)"\} (\S+)', page)
-    values = {(step, kind): float(value) for kind, step, value in rows}
-    return {step: values[step, "sum"] / values[step, "count"] * 1e6 for step, kind in values if kind == "count" and values[step, kind]}
+    rows = re.findall(r'posthorn_filter_step_seconds_sum\{step="(\w+)"\} (\S+)', page)
+    mails = node.metric("posthorn_filter_mails_total")
+    return {step: float(seconds) / mails * 1e6 for step, seconds in rows if mails and float(seconds)}
 
 
 def run(filter_keys, dns, seconds, lessons=None):
@@ -92,13 +96,13 @@ def run(filter_keys, dns, seconds, lessons=None):
     with BenchNode(extra=f'[dns]\nservers = ["{dns.server}"]\n', host=HOST, filter_keys=filter_keys) as node:
         for label, files in (lessons or {}).items():
             node.run("filter", "learn", label, *files)
+        send = functools.partial(load, node.port, size=4096, sessions=SESSIONS, kept=False, sender=SENDER, host=HOST, file=MAIL)
+        first, _ = send(0.001)  # As the peer's: each mailbox has had a mail, and the DNS has answered.
         before = cpu_seconds(node.pid)
-        began = time.monotonic()
-        mails, _ = load(node.port, seconds, 4096, SESSIONS, False, sender=SENDER, host=HOST, file=MAIL)
-        took = time.monotonic() - began
+        mails, took = send(seconds)
         cpu = cpu_seconds(node.pid) - before
-        if node.count_mails() != mails:
-            sys.exit(f"{mails} mails were acknowledged, {node.count_mails()} are in mailboxes")
+        if node.count_mails() != first + mails:
+            sys.exit(f"{first + mails} mails were acknowledged, {node.count_mails()} are in mailboxes")
         return mails / took, cpu / mails * 1e6, step_times(node)
 
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "async/processor_time.h"
 #include "base/check.h"
 #include "base/log.h"
 
@@ -21,12 +22,6 @@ using std::chrono::nanoseconds;
 
 constexpr int kSignal = SIGPROF;
 constexpr int kOwnCalls = 3;  // The signal's own, which are the innermost.
-
-nanoseconds ProcessorTime() {
-  timespec now{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-  return std::chrono::seconds(now.tv_sec) + nanoseconds(now.tv_nsec);
-}
 
 }  // namespace
 

@@ -48,21 +48,22 @@ Result<std::string> DecodeBase64(std::string_view text) {
   while (padding < 2 && padding < text.size() && text[text.size() - 1 - padding] == '=') padding += 1;
   const std::string_view digits = text.substr(0, text.size() - padding);
 
-  std::string bytes;
-  bytes.reserve(text.size() / 4 * 3);
-  std::uint32_t bits = 0;
-  int bit_count = 0;
-  for (const char c : digits) {
-    const std::uint8_t value = kReverse[static_cast<unsigned char>(c)];
-    if (value == kForeign) return NotBase64();
-    bits = bits << 6 | value;
-    bit_count += 6;
-    if (bit_count < 8) continue;
-    bit_count -= 8;
-    bytes.push_back(static_cast<char>(bits >> bit_count & 0xff));
+  std::string bytes(text.size() / 4 * 3, '\0');
+  char* out = bytes.data();
+  std::uint32_t seen = 0;  // Has the highest bit of kForeign if a digit is one.
+  for (std::size_t at = 0; at < digits.size(); at += 4) {
+    std::uint32_t group = 0;
+    for (std::size_t i = at; i < at + 4; ++i) {
+      const std::uint32_t value = i < digits.size() ? kReverse[static_cast<unsigned char>(digits[i])] : 0;
+      seen |= value;
+      group = group << 6 | value;
+    }
+    for (const int shift : {16, 8, 0}) *out++ = static_cast<char>(group >> shift);
   }
-  // What is left are the unused bits of a padded group.
-  if ((bits & ((1u << bit_count) - 1)) != 0) return NotBase64();
+  // Behind the last byte lie the unused bits of a padded group.
+  const std::size_t size = bytes.size() - padding;
+  if (seen >= 64 || (padding > 0 && bytes[size] != 0)) return NotBase64();
+  bytes.resize(size);
   return bytes;
 }
 

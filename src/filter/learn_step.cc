@@ -24,6 +24,11 @@ constexpr std::string_view kLikeSpam = "looks_like_spam";
 constexpr std::string_view kGood = "looks_good";
 constexpr std::string_view kReported = "reported";
 
+// What one user calls spam does not count for a mail to several.
+std::string_view OnlyUserOf(const Mail& mail) {
+  return mail.accounts.size() == 1 ? std::string_view(mail.accounts.front()) : "";
+}
+
 }  // namespace
 
 double PointsOf(const learn::Opinion& opinion) {
@@ -35,12 +40,18 @@ bool IsOfClassifier(std::string_view reason) {
   return reason == kLikeSpam || reason == kGood || reason == kReported;
 }
 
+void LearnStep::Prepare(Mail* mail, async::SpareThread* spare) const {
+  mail->reading = spare->Offer(async::SpareThread::Needed::kLater,
+                               [wanted = classifier_->WantedOf(OnlyUserOf(*mail)), text = mail->text]() mutable {
+                                 return learn::ReadFor(std::move(wanted), text);
+                               });
+}
+
 async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
   const std::vector<std::string> found = FactsOf(mail->known);
   const std::vector<std::string_view> facts(found.begin(), found.end());
-  // What one user calls spam does not count for a mail to several.
-  const std::string_view user = mail->accounts.size() == 1 ? std::string_view(mail->accounts.front()) : "";
-  const learn::Opinion opinion = classifier_->Judge({.message = mail->text, .user = user, .facts = facts});
+  const learn::Opinion opinion = classifier_->Judge(
+      {.message = mail->text, .user = OnlyUserOf(*mail), .facts = facts, .reading = mail->reading.Find()});
   if (const double reported = kPointsReported * opinion.reported; reported >= 0.5) {
     findings->Add(
         kReported, reported,

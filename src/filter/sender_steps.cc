@@ -85,6 +85,10 @@ bool DkimStep::MayWait(const Mail& mail) const {
   return mail.signatures != nullptr && mail.signatures->is_signed();
 }
 
+void DkimStep::Prepare(Mail* mail, async::SpareThread* spare) const {
+  if (mail->signatures != nullptr) mail->signatures->Prepare(spare);
+}
+
 // A signature that fails says no more than none: lists change what they pass on.
 async::Task<void> DkimStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
   if (mail->signatures == nullptr) co_return;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "async/spare_thread.h"
 #include "base/clock.h"
 #include "filter/later_parts.h"
 #include "filter/sender/dkim_verifier.h"
@@ -22,6 +23,9 @@
 #include "net/resolver.h"
 
 namespace filter {
+namespace learn {
+struct Reading;
+}
 
 // What steps have found out.
 struct Findings {
@@ -71,6 +75,7 @@ struct Mail {
   Findings known{};              // What the steps of earlier phases have found out.
   // Has seen all of the mail. Null: nobody asks, or the header does not fit into `text`.
   std::unique_ptr<sender::DkimVerifier> signatures{};
+  async::Ahead<learn::Reading> reading{};
   std::chrono::milliseconds dmarc_wait{};  // How long the steps of Phase::kSender are waited for.
 
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }
@@ -95,14 +100,19 @@ class Step {
   virtual bool asks_dns() const { return false; }
   // Of a step that asks: whether it does so for this mail. False: Look() ends at once.
   virtual bool MayWait(const Mail&) const { return asks_dns(); }
+  // The mail is whole, and waits for a moment. Offers what of its work takes long and needs nothing but the mail.
+  virtual void Prepare(Mail*, async::SpareThread*) const {}
   // Does nothing else that takes long, and does not throw. `mail` and `findings` outlive the task; `resolver` is null
   // unless the step asks. Cancelling is safe.
   virtual async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const = 0;
 };
 
+// These two are no steps. The digest of the body, for `dkim`, is made while the bytes come; and what steps prepare is
+// computed on another thread.
 inline constexpr std::string_view kDigestStep = "digest";
-// The last one is no step: the digest of the body, for `dkim`, is made while the bytes come.
-inline constexpr std::string_view kStepNames[] = {"header", "attachment", "rules", "reverse_dns", "dns_list", "spf",
-                                                  "dkim",   "dmarc",      "learn", "known",       kDigestStep};
+inline constexpr std::string_view kAheadStep = "ahead";
+inline constexpr std::string_view kStepNames[] = {"header",   "attachment", "rules",     "reverse_dns",
+                                                  "dns_list", "spf",        "dkim",      "dmarc",
+                                                  "learn",    "known",      kDigestStep, kAheadStep};
 
 }  // namespace filter

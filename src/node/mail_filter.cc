@@ -53,6 +53,15 @@ FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
   return {.classifier = parts->classifier, .own_rules = parts->filter_rules};
 }
 
+// Where one thread runs all sessions, and there is another core.
+void MakeSpareThread(Node::Parts* parts) {
+  const unsigned cores = std::thread::hardware_concurrency();
+  if (cores < 2 || SessionThreadsOf(parts->config, cores) > 0) return;
+  base::Histogram* const seconds = parts->filter_metrics.step_seconds.at(filter::kAheadStep);
+  parts->spare_thread =
+      std::make_unique<async::SpareThread>("filter-ahead", [seconds](auto took) { seconds->Observe(took.count()); });
+}
+
 Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
   const filter::Filter::World world{.executor = executor,
                                     .clock = parts->world.clock,
@@ -60,7 +69,8 @@ Judges* AddJudges(Node::Parts* parts, async::Executor executor) {
                                     .metrics = parts->filter_metrics,
                                     .tally = &parts->dmarc_tally,
                                     .senders = parts->known_senders.get(),
-                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); }};
+                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); },
+                                    .spare = parts->spare_thread.get()};
   const auto on_stopped = [parts](const std::string& account) {
     // The node that serves comes to the same end by the same facts.
     if (!IsFront(*parts)) NoteStopped(parts, account);
@@ -138,6 +148,7 @@ void MakeJudge(Node::Parts* parts) {
   parts->classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(base::SecureRandom64()));
   MakeKnownSenders(parts);
   parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
+  MakeSpareThread(parts);
   Judges* const judges = AddJudges(parts, parts->executor());
   parts->judge = judges->of_strangers();
   parts->smtp_services.judge = judges->at_the_door();

@@ -12,6 +12,7 @@
 #include "filter/learn/mail_text.h"
 #include "filter/learn/own_learner.h"
 #include "filter/learn/packed_model.h"
+#include "filter/learn/reading.h"
 #include "filter/learn/reports.h"
 #include "filter/learn/site_learner.h"
 
@@ -45,6 +46,7 @@ struct Classifier::State {
   };
   // What is looked for in a mail: all that can be learned from, or only that of which something has been learned.
   enum class Purpose : std::uint8_t { kLearn, kJudge };
+  Wanted WantedOf(std::string_view user, Purpose purpose) const;
   Mail Look(const Sample& sample, Purpose purpose) const;
   // The same for who asks what was said of it.
   Mail LookClosely(const Sample& sample) const;
@@ -84,6 +86,10 @@ Classifier& Classifier::operator=(Classifier&&) noexcept = default;
 
 Opinion Classifier::Judge(const Sample& sample) const {
   return state_->Judge(state_->Look(sample, State::Purpose::kJudge));
+}
+
+Wanted Classifier::WantedOf(std::string_view user) const {
+  return state_->WantedOf(user, State::Purpose::kJudge);
 }
 
 Opinion Classifier::Learn(const Sample& sample, bool is_spam, double trust) {
@@ -163,16 +169,22 @@ bool Classifier::State::Read(const PackedModel& model) {
   return site.Read(&in, model.version) && own.Read(&in) && reports.Read(&in) && in.AtEnd();
 }
 
-Classifier::State::Mail Classifier::State::Look(const Sample& sample, Purpose purpose) const {
+Wanted Classifier::State::WantedOf(std::string_view user, Purpose purpose) const {
   const bool learns = purpose == Purpose::kLearn;
-  const std::string_view user = learns || own.is_taught() ? sample.user : "";
-  const MailText text = ReadMail(sample.message);
-  Mail mail;
-  if (learns || SiteVoice() > 0 || !user.empty() || reports.size() > 0) {
-    mail.features = FindFeatures(text, sample.facts, user, seed);
-    mail.reported.sketch = SketchOf(mail.features.all.Of(kTextWords));
-  }
-  if (GeneralVoice() > 0) mail.general = FindGeneralFeatures(text);
+  if (!learns && !own.is_taught()) user = {};
+  return {.seed = seed,
+          .user = std::string(user),
+          .of_site = learns || SiteVoice() > 0 || !user.empty() || reports.size() > 0,
+          .general = GeneralVoice() > 0};
+}
+
+Classifier::State::Mail Classifier::State::Look(const Sample& sample, Purpose purpose) const {
+  Wanted wanted = WantedOf(sample.user, purpose);
+  const bool is_read = sample.reading != nullptr && sample.reading->wanted == wanted;
+  Reading reading = is_read ? std::move(*sample.reading) : ReadFor(std::move(wanted), sample.message);
+  Mail mail{.features = std::move(reading.features), .general = std::move(reading.general), .reported = {}};
+  mail.reported.sketch = reading.sketch;
+  if (reading.wanted.of_site) AddFacts(sample.facts, seed, &mail.features.all);
   if (!sample.user.empty()) mail.reported.user = UpperHalf(HashText(sample.user, seed)) | 1;
   return mail;
 }

@@ -19,12 +19,17 @@
 
 namespace filter::learn {
 
+struct Reading;
+struct Wanted;
+
 // A mail to judge or to learn from. All views are needed only during the call.
 struct Sample {
   std::string_view message;  // Its bytes as they came, header first. What lies behind the first 64 KiB does not count.
   std::string_view user;     // Whose mail it is, by a name that stays the same; empty: nobody's in particular.
   // What other steps found out, as fixed words: "spf_fail", "known_sender". Learned like everything else.
   std::span<const std::string_view> facts = {};
+  // Of `message`, if somebody has read it ahead; it is taken. One for other wishes than the classifier has now is left.
+  Reading* reading = nullptr;
 };
 
 struct Opinion {
@@ -60,6 +65,8 @@ class Classifier {
   Classifier& operator=(Classifier&&) noexcept;
 
   Opinion Judge(const Sample& sample) const;
+  // For who reads a mail of that user before it is judged (reading.h).
+  Wanted WantedOf(std::string_view user) const;
 
   // Learns that the mail is spam, or is good. `trust` (0 to 1) says how much it counts for others; for the user's own
   // mail it counts fully. To take a wrong label back, learn the right one. Returns what was thought of the mail before.

@@ -55,7 +55,6 @@ class Finder {
 
   void TakeHeader(const MailText& text);
   void TakeBody(const MailText& text);
-  void TakeFacts(std::span<const std::string_view> facts);
   FoundFeatures Finish() const;
 
  private:
@@ -87,13 +86,21 @@ Group GroupOfField(std::string_view name);
 
 }  // namespace
 
-FoundFeatures FindFeatures(const MailText& text, std::span<const std::string_view> facts, std::string_view user,
-                           std::uint64_t seed) {
+FoundFeatures FindFeatures(const MailText& text, std::string_view user, std::uint64_t seed) {
   Finder finder(seed, user);
   finder.TakeHeader(text);
   finder.TakeBody(text);
-  finder.TakeFacts(facts);
   return finder.Finish();
+}
+
+void AddFacts(std::span<const std::string_view> facts, std::uint64_t seed, Features* features) {
+  for (const std::string_view fact : facts) {
+    const std::uint32_t hash = UpperHalf(HashText(fact, seed + kFact));
+    const std::span<const std::uint32_t> known = features->Of(kFacts);
+    if (known.size() == kGroupRules[kFacts].count_max || std::ranges::find(known, hash) != known.end()) continue;
+    features->hashes.insert(features->hashes.begin() + features->begins[kFacts + 1], hash);
+    for (std::size_t group = kFacts + 1; group <= kGroups; ++group) features->begins[group] += 1;
+  }
 }
 
 namespace {
@@ -183,17 +190,13 @@ void Finder::TakeMarks(std::string_view marks) {
   }
 }
 
-void Finder::TakeFacts(std::span<const std::string_view> facts) {
-  for (const std::string_view fact : facts) Add(kFacts, HashText(fact, seed_ + kFact));
-}
-
 FoundFeatures Finder::Finish() const {
   FoundFeatures found;
   Features& all = found.all;
   for (std::size_t group = 0; group < kGroups; ++group) {
     all.begins[group + 1] = static_cast<std::uint16_t>(all.begins[group] + counts_[group]);
   }
-  all.hashes.reserve(all.begins.back());
+  all.hashes.reserve(all.begins.back() + kGroupRules[kFacts].count_max);
   for (std::size_t group = 0; group < kGroups; ++group) {
     all.hashes.insert(all.hashes.end(), &hashes_[kRooms[group]], &hashes_[kRooms[group] + counts_[group]]);
   }

@@ -75,7 +75,8 @@ struct FoundFeatures {
 };
 
 // `seed` decides which hashes features get. Linear in what was read of the mail.
-FoundFeatures FindFeatures(const MailText& text, std::span<const std::string_view> facts, std::string_view user,
-                           std::uint64_t seed);
+FoundFeatures FindFeatures(const MailText& text, std::string_view user, std::uint64_t seed);
+// What other steps have found, which is known later than the text.
+void AddFacts(std::span<const std::string_view> facts, std::uint64_t seed, Features* features);
 
 }  // namespace filter::learn

@@ -83,14 +83,16 @@ class SeenHashes {
   // 1 if it is new, else 0. Callers write each hash and add this to their count, so that one that is not new is written
   // over: no processor foresees which are, and a branch that it takes wrongly costs more than all the rest.
   std::size_t Insert(std::uint32_t hash) {
-    std::uint64_t& word = bits_[hash >> 21];
-    const std::uint64_t before = word;
+    Word& word = bits_[hash >> 21];
+    const Word before = word;
     word |= std::uint64_t{1} << (hash >> 15 & 63);
     return word != before ? 1 : 0;
   }
 
  private:
-  std::array<std::uint64_t, 2048> bits_ = {};
+  // Another type than that of counts and seeds: so the compiler keeps those in registers.
+  using Word = unsigned long long;
+  std::array<Word, 2048> bits_ = {};
 };
 
 }  // namespace filter::learn

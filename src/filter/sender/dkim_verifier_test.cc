@@ -1,5 +1,6 @@
 #include "filter/sender/dkim_verifier.h"
 
+#include <semaphore>
 #include <utility>
 
 #include <gtest/gtest.h>
@@ -274,6 +275,31 @@ TEST(DkimVerifier, ServesOneMailAfterTheOther) {
     ASSERT_EQ(signatures.dkim.size(), 1U);
     EXPECT_EQ(signatures.dkim[0].state, State::kPass) << signatures.dkim[0].detail;
   }
+}
+
+TEST(DkimVerifier, TakesWhatWasVerifiedAheadOnlyForTheKeyThatTheDnsHasNow) {
+  const SigningKey old_key = SigningKey::Make(KeyType::kEd25519);
+  const SigningKey new_key = SigningKey::Make(KeyType::kEd25519);
+  SignatureRig rig;
+  const std::string text = "From: ann@example.org\r\nSubject: one\r\n\r\nHello\r\n";
+  const std::string by_new = Signed(*DkimSigner::Make(new_key, "example.org", "s"), text);
+  const std::string by_old = Signed(rig.Signer(old_key, "example.org", "s"), text);
+  const auto state_of = [&rig](const std::string& mail) { return rig.Verify(mail).dkim.at(0).state; };
+  ASSERT_EQ(state_of(by_old), State::kPass);
+
+  std::counting_semaphore<> tried(0);
+  async::SpareThread spare("test", [&tried](auto) { tried.release(); });
+  rig.before_finish = [&](DkimVerifier* verifier) {
+    verifier->Prepare(&spare);
+    EXPECT_TRUE(tried.try_acquire_for(std::chrono::seconds(30)));
+  };
+  EXPECT_EQ(state_of(by_old), State::kPass);
+  EXPECT_EQ(state_of(by_new), State::kFail);
+  EXPECT_EQ(state_of(by_old + "more\r\n"), State::kFail);
+  rig.dns = {};
+  rig.Signer(new_key, "example.org", "s");
+  EXPECT_EQ(state_of(by_old), State::kFail);
+  EXPECT_EQ(state_of(by_new), State::kPass);
 }
 
 }  // namespace

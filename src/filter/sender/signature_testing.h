@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,7 @@ class SignatureRig {
   base::WallTime now = kTestNow;
   std::size_t piece_bytes = 7;
   std::chrono::milliseconds dns_deadline{5'000};
+  std::function<void(DkimVerifier*)> before_finish;  // May be null.
 
   void AddRecord(std::string_view selector, std::string_view domain, std::string_view text) {
     dns.Add(KeyRecordName(selector, domain), net::DnsType::kTxt, net::EncodeTxt(text));
@@ -49,6 +51,7 @@ class SignatureRig {
     for (std::size_t at = header_bytes; at < mail.size(); at += piece_bytes) {
       verifier.Body(mail.substr(at, piece_bytes));
     }
+    if (before_finish) before_finish(&verifier);
     MailSignatures signatures = async::RunTask(context_, verifier.Finish(&resolver, now));
     questions = resolver.asked().size();
     return signatures;

@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kBetweenCalmMails{1};
 constexpr std::uint32_t kCalmMailsAtOnce = 100;
+// After a mail that came too soon. Else each millisecond would let one go alone, however many come.
+constexpr std::chrono::milliseconds kHurriedFor{10};
 constexpr std::chrono::milliseconds kWaitForCompanyMax{5};
 // One session in so many waits; the others are at the disk, or keep the thread at work. With a third, or with three
 // quarters, a mail takes more of the processor's time.
@@ -32,17 +34,17 @@ void Company::SessionEnds() {
 
 bool Company::MustWait() {
   const base::SteadyTime now = clock_->SteadyNow();
-  const bool is_calm = pace_.GoesInTime(now);
+  if (!pace_.GoesInTime(now)) hurried_until_ = now + kHurriedFor;
   if (waiting_ == 0) {
-    if (is_calm || Wanted() < kCompanyMin || now < pauses_until_) return false;
+    if (now >= hurried_until_ || Wanted() < kCompanyMin || now < pauses_until_) return false;
     timer_.expires_after(kWaitForCompanyMax);
   }
-  if (++waiting_ < Wanted()) return true;
-  LetGo();
-  return false;
+  if (++waiting_ >= Wanted()) LetGo();
+  return true;
 }
 
 async::Task<void> Company::Wait() {
+  if (waiting_ == 0) co_return co_await asio::post(co_await asio::this_coro::executor, async::use_task);
   const auto [code] = co_await timer_.async_wait(async::as_result);
   if (code || std::exchange(waiting_, 0) == 0) co_return;
   if (++waits_in_vain_ >= kWaitsInVainMax) pauses_until_ = clock_->SteadyNow() + kPauseOfCompany;

@@ -25,7 +25,8 @@ class Company {
   void SessionBegins() { sessions_ += 1; }
   void SessionEnds();
 
-  // Of a mail that is about to be stored. False: it goes at once, and with it those that waited. True: Wait() is next.
+  // Of a mail that is about to be stored. True: Wait() is next. The last one of a company only lets the
+  // others go first.
   bool MustWait();
   async::Task<void> Wait();
 
@@ -39,6 +40,7 @@ class Company {
 
   const base::Clock* clock_;
   base::Pace pace_;
+  base::SteadyTime hurried_until_;
   base::SteadyTime pauses_until_;  // Nobody waits before.
   base::SteadyTime crowded_until_;
   std::size_t sessions_ = 0;

@@ -61,12 +61,24 @@ TEST_F(CompanyTest, UnderLoadMailsOfHalfOfTheSessionsGoTogether) {
   BeginSessions(8);
   UseUpCalm();
   for (int round = 0; round < 3; ++round) {
-    for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
-    ASSERT_FALSE(company_.MustWait());
+    CompleteMails(3);
+    EXPECT_EQ(gone_, 4 * round);
+    CompleteMails(1);
+    EXPECT_EQ(gone_, 4 * round) << "the last one goes behind the others";
+    async::RunTask(context_, mails_.Join());
+    EXPECT_EQ(gone_, 4 * round + 4);
+    EXPECT_TRUE(company_.GathersReplies()) << "they have not waited in vain";
   }
-  CompleteMails(4);
-  async::RunTask(context_, mails_.Join());
-  EXPECT_EQ(gone_, 4);
+}
+
+TEST_F(CompanyTest, UnderLoadTheFirstMailAfterAShortPauseWaitsToo) {
+  BeginSessions(8);
+  UseUpCalm();
+  for (int i = 0; i < 4; ++i) ASSERT_TRUE(company_.MustWait());
+  clock_.Advance(std::chrono::milliseconds(3));
+  for (int i = 0; i < 4; ++i) EXPECT_TRUE(company_.MustWait());
+  clock_.Advance(std::chrono::milliseconds(10));
+  EXPECT_FALSE(company_.MustWait());
 }
 
 TEST_F(CompanyTest, RepliesGatherOnlyWhileMailsFindCompany) {
@@ -74,7 +86,7 @@ TEST_F(CompanyTest, RepliesGatherOnlyWhileMailsFindCompany) {
   UseUpCalm();
   for (int i = 0; i < 3; ++i) ASSERT_TRUE(company_.MustWait());
   EXPECT_FALSE(company_.GathersReplies());
-  ASSERT_FALSE(company_.MustWait());
+  ASSERT_TRUE(company_.MustWait());
   EXPECT_TRUE(company_.GathersReplies());
   clock_.Advance(std::chrono::milliseconds(50));
   EXPECT_FALSE(company_.GathersReplies());
@@ -84,9 +96,9 @@ TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
   BeginSessions(10);
   UseUpCalm();
   for (int i = 0; i < 4; ++i) ASSERT_TRUE(company_.MustWait());
+  EXPECT_FALSE(company_.GathersReplies());
   company_.SessionEnds();
-  for (int i = 0; i < 3; ++i) EXPECT_TRUE(company_.MustWait()) << "the four have gone, and these are the next";
-  EXPECT_FALSE(company_.MustWait());
+  EXPECT_TRUE(company_.GathersReplies()) << "the four have gone";
 }
 
 TEST_F(CompanyTest, AMailThatGetsNoCompanyGoesAndAfterFourOfThemNoneWaitsForAWhile) {

@@ -201,12 +201,17 @@ async::Task<void> Session::Complete() {
     }
   }
   if (!body_->refusal() && answer_ == nullptr && !BeginAnswer()) co_await LeaveOutRepeated();
+  const bool gathers_first = inspection_ && !judged_ && inspection_->ComputesAhead();
+  if (gathers_first && !body_->refusal() && !transaction_->recipients().empty() && WaitsForCompany()) {
+    inspection_->Prepare();
+    co_await services_->company->Wait();
+  }
   if (!body_->refusal()) {
     if (inspection_ && !transaction_->recipients().empty()) co_await AwaitJudgement(&*body);
     CheckRoom(body->size_bytes());
   }
   if (!body_->refusal() && !transaction_->recipients().empty()) {
-    if (WaitsForCompany()) co_await services_->company->Wait();
+    if (!gathers_first && WaitsForCompany()) co_await services_->company->Wait();
     const MailToStore mail = ToStore(*body);
     if (!BeginStoring(mail)) co_await AwaitStoring(mail);
   }

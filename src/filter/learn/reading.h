@@ -1,0 +1,34 @@
+// Reading: what the classifier takes from the bytes of a mail. That is most of its work, and needs nothing that it has
+// learned.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "filter/learn/features.h"
+#include "filter/learn/general_model.h"
+#include "filter/learn/sketch.h"
+
+namespace filter::learn {
+
+// What a classifier wants to know of a mail.
+struct Wanted {
+  std::uint64_t seed = 0;
+  std::string user{};    // For whom the words are found again; empty: for nobody.
+  bool of_site = false;  // Features and sketch.
+  bool general = false;
+  friend bool operator==(const Wanted&, const Wanted&) = default;
+};
+
+struct Reading {
+  Wanted wanted;
+  FoundFeatures features{};  // Without facts.
+  Sketch sketch{};
+  GeneralFeatures general{};
+};
+
+// A pure function of hostile bytes.
+Reading ReadFor(Wanted wanted, std::string_view message);
+
+}  // namespace filter::learn
