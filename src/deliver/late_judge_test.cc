@@ -28,7 +28,7 @@ class TextJudge final : public filter::Judge {
     if (is_off) return nullptr;
     EXPECT_TRUE(arrival.is_queued);
     accounts.assign(arrival.accounts.begin(), arrival.accounts.end());
-    found = arrival.found == nullptr ? "" : arrival.found->front().name;
+    found = arrival.found->empty() ? "" : arrival.found->front().name;
     return std::make_unique<Reading>(this);
   }
   void Release() {
