@@ -1,6 +1,7 @@
 #include "filter/sender/signature_digest.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <openssl/evp.h>
 
@@ -17,11 +18,11 @@ constexpr std::size_t kGatheredBytesMax = 1024;
 struct Sha256::Context {
   EVP_MD_CTX* evp = EVP_MD_CTX_new();
   EVP_MD_CTX* copy = nullptr;  // Of PeekWith(), made when it is first needed.
-  std::array<char, kGatheredBytesMax> gathered{};
+  std::array<char, kGatheredBytesMax> gathered;
   std::size_t gathered_bytes = 0;
-  bool is_begun = false;  // With nothing taken since.
+  bool has_begun = false;
 
-  Context() { Begin(); }
+  Context() = default;
   ~Context() {
     EVP_MD_CTX_free(evp);
     EVP_MD_CTX_free(copy);
@@ -29,16 +30,11 @@ struct Sha256::Context {
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  void Begin() {
-    gathered_bytes = 0;
-    if (is_begun) return;
-    CHECK(evp != nullptr && EVP_DigestInit_ex2(evp, Sha256Algorithm(), nullptr) == 1);
-    is_begun = true;
-  }
+  // Begins OpenSSL's digest only now: that takes as long as to digest a header, and most objects serve once.
   void Take(std::string_view bytes) {
-    if (bytes.empty()) return;
-    CHECK(EVP_DigestUpdate(evp, bytes.data(), bytes.size()) == 1);
-    is_begun = false;
+    if (!std::exchange(has_begun, true))
+      CHECK(evp != nullptr && EVP_DigestInit_ex2(evp, Sha256Algorithm(), nullptr) == 1);
+    if (!bytes.empty()) CHECK(EVP_DigestUpdate(evp, bytes.data(), bytes.size()) == 1);
   }
   void Flush() {
     Take({gathered.data(), gathered_bytes});
@@ -46,7 +42,7 @@ struct Sha256::Context {
   }
 };
 
-Sha256::Sha256() : context_(std::make_unique<Context>()) {}
+Sha256::Sha256() : context_(std::make_unique_for_overwrite<Context>()) {}
 Sha256::~Sha256() = default;
 Sha256::Sha256(Sha256&&) noexcept = default;
 Sha256& Sha256::operator=(Sha256&&) noexcept = default;
@@ -66,8 +62,7 @@ Sha256Value Sha256::Finish() {
   context_->Flush();
   Sha256Value value{};
   CHECK(EVP_DigestFinal_ex(context_->evp, reinterpret_cast<unsigned char*>(value.data()), nullptr) == 1);
-  context_->is_begun = false;
-  context_->Begin();
+  Begin();
   return value;
 }
 
@@ -82,7 +77,8 @@ Sha256Value Sha256::PeekWith(std::string_view rest) {
 }
 
 void Sha256::Begin() {
-  context_->Begin();
+  context_->gathered_bytes = 0;
+  context_->has_begun = false;
 }
 
 const EVP_MD* Sha256Algorithm() {
