@@ -13,7 +13,8 @@ tls_policy::MailHostName PolicyNameOf(const NextHop& hop, const Endpoint& endpoi
           .host = endpoint.name,
           .ip = endpoint.ip,
           .port = endpoint.port,
-          .is_secure = endpoint.is_secure};
+          .is_secure = endpoint.is_secure,
+          .target = endpoint.target};
 }
 
 void DemandTls(const Demand& demand, smtp::ClientSettings* settings) {

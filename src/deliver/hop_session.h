@@ -20,6 +20,7 @@ struct Endpoint {
   std::string ip;    // Empty: a Unix socket.
   std::uint16_t port = 0;
   bool is_secure = false;        // As MailHost has it.
+  std::string target{};          // Likewise.
   std::string ToString() const;  // As log lines have it: "mx.example.org[192.0.2.1]:25".
   // Whatever name led there.
   bool IsSameAddress(const Endpoint& other) const {

@@ -224,7 +224,7 @@ void Search::TakeHost(const std::string& name, std::span<const DnsType> types,
       is_missing = true;
       continue;
     }
-    is_alias = is_alias || answers[i]->is_alias;
+    is_alias = is_alias || answers[i]->is_alias();
     for (const std::string& rdata : answers[i]->records) {
       auto ip = net::ParseIp(types[i], rdata);
       if (!ip.has_value()) continue;
@@ -232,7 +232,8 @@ void Search::TakeHost(const std::string& name, std::span<const DnsType> types,
       found.push_back({.name = name,
                        .ip = *std::move(ip),
                        .port = options_->port,
-                       .is_secure = mx_is_secure_ && answers[i]->is_secure});
+                       .is_secure = mx_is_secure_ && answers[i]->is_secure,
+                       .target = answers[i]->target});
     }
   }
   if (is_alias && !is_implicit_ && !options_->takes_aliases) {

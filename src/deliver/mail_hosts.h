@@ -20,6 +20,7 @@ struct MailHost {
   std::string ip;    // As inet_ntop writes it, without brackets: "192.0.2.1", "2001:db8::1".
   std::uint16_t port = 25;
   bool is_secure = false;  // DNSSEC vouches for the MX and for the address: what DANE asks first (RFC 7672 §2.2).
+  std::string target{};    // Where `name` is an alias: of what.
 };
 
 struct MailHosts {

@@ -23,7 +23,8 @@ Endpoints ByMx(MailHosts hosts) {
   Endpoints endpoints{
       .kind = hosts.kind, .list = {}, .status = std::move(hosts.status), .reason = std::move(hosts.reason)};
   for (MailHost& host : hosts.hosts) {
-    endpoints.list.push_back({std::move(host.name), std::move(host.ip), host.port, host.is_secure});
+    endpoints.list.push_back(
+        {std::move(host.name), std::move(host.ip), host.port, host.is_secure, std::move(host.target)});
   }
   return endpoints;
 }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "deliver/hop_policy.h"
+#include "deliver/tls_policy/report_mail.h"
 #include "queue/delivery_log.h"
 
 namespace deliver {
@@ -260,6 +261,8 @@ async::Task<RemoteCourier::Attempt::Answered> RemoteCourier::Attempt::SendOver(H
   const bool is_substitute = !put_off_.empty();
   Recipients unanswered = pending_;
   session.heard->place = &place_;
+  // A report may go where other mail of its domain may not.
+  if (claim_.envelope.protocol == tls_policy::kReportProtocol) session.is_stopgap = true;
   while (!unanswered.empty()) {
     Settling settling(this, &session);
     const std::uint64_t heard_before = session.heard->bytes;

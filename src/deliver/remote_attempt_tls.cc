@@ -44,8 +44,6 @@ async::Task<base::Result<HopSession>> RemoteCourier::Attempt::OpenAsDemanded(End
   }
   opened->scope = PoolScope(endpoint, *demand);
   opened->verified_by = demand->VerifiedBy();
-  // Made for a report alone, which may go where other mail may not.
-  if (claim_.envelope.protocol == tls_policy::kReportProtocol) opened->is_stopgap = true;
   co_return opened;
 }
 

@@ -38,6 +38,13 @@ class RemoteTlsPolicyTest : public ::testing::Test {
     bed_.Add({recipient});
     return bed_.DeliverNext().front();
   }
+  queue::RecipientOutcome SendReport(const std::string& recipient) {
+    mail::Envelope envelope = queue::EnvelopeTo({recipient});
+    envelope.id = "report";
+    envelope.protocol = tls_policy::kReportProtocol;
+    EXPECT_TRUE(bed_.Run(queue::EnqueueText(bed_.rig.queue.get(), std::move(envelope), "\r\n")).has_value());
+    return bed_.DeliverNext().front();
+  }
 
   RemoteBed bed_{{.retry = {.jitter_percent = 0}}, Options()};
   tls_policy::TestCounters counters_;
@@ -101,15 +108,28 @@ TEST_F(RemoteTlsPolicyTest, AServerOfTheConfigurationIsAskedForNothing) {
 
 TEST_F(RemoteTlsPolicyTest, AReportOfWhatIsWrongArrivesAllTheSame) {
   FakeServer& server = AddSigned("a.test", "192.0.2.1");
-  mail::Envelope envelope = queue::EnvelopeTo({"tls@a.test"});
-  envelope.id = "report";
-  envelope.protocol = tls_policy::kReportProtocol;
-  ASSERT_TRUE(bed_.Run(queue::EnqueueText(bed_.rig.queue.get(), std::move(envelope), "\r\n")).has_value());
-  EXPECT_EQ(bed_.DeliverNext().front().outcome, Outcome::kDelivered);
+  EXPECT_EQ(SendReport("tls@a.test").outcome, Outcome::kDelivered);
   EXPECT_THAT(server.mails, SizeIs(1));
   // Nobody else gets that connection.
   EXPECT_EQ(Send("x@a.test").outcome, Outcome::kRetryLater);
   EXPECT_THAT(server.mails, SizeIs(1));
+}
+
+TEST_F(RemoteTlsPolicyTest, AReportHandsNoConnectionOfOthersOnToItsDomain) {
+  FakeServer& server = AddSigned("a.test", "192.0.2.1");
+  bed_.dns.AddMx("plain.test", 10, "mx.a.test");
+  EXPECT_EQ(Send("x@plain.test").outcome, Outcome::kDelivered);
+  EXPECT_EQ(SendReport("tls@a.test").outcome, Outcome::kDelivered);
+  EXPECT_EQ(Send("x@a.test").outcome, Outcome::kRetryLater);
+  EXPECT_THAT(server.mails, SizeIs(2));
+}
+
+TEST_F(RemoteTlsPolicyTest, RecordsCountThatStandWhereAnAliasLeads) {
+  FakeServer& server = AddSigned("hoster.test", "192.0.2.1");
+  bed_.dns.AddAlias("a.test", "mx.hoster.test");
+  bed_.dns.SetSecure("a.test");
+  EXPECT_THAT(Send("x@a.test").answer, StartsWith("4.7.5 DANE: "));
+  EXPECT_THAT(server.mails, SizeIs(0));
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ void AnswerCache::Keep(std::string_view name, DnsType type, const DnsAnswer& ans
 }
 
 void AnswerCache::Add(Halves* halves, std::string key, Kept kept) const {
-  std::size_t bytes = kEntryBytes + key.size();
+  std::size_t bytes = kEntryBytes + key.size() + kept.answer.target.size();
   for (const std::string& record : kept.answer.records) bytes += sizeof(record) + record.size();
   if (bytes > half_bytes_max_) return;
   if (halves->newer_bytes + bytes > half_bytes_max_) {

@@ -60,7 +60,7 @@ class DnsTestServer {
     const char code = fails ? 2 : answer.kind == DnsAnswer::Kind::kNoName ? 3 : 0;
     const bool is_signed = signer_ != nullptr && signer_->Signs(name) && !answer.records.empty();
     const auto count =
-        static_cast<char>(fails ? 0 : answer.records.size() + (answer.is_alias ? 1 : 0) + (is_signed ? 1 : 0));
+        static_cast<char>(fails ? 0 : answer.records.size() + (answer.is_alias() ? 1 : 0) + (is_signed ? 1 : 0));
 
     std::string reply(query.substr(0, 2));
     const char vouches = answer.is_secure ? '\x20' : 0;  // AD, as a server says that has checked signatures.
@@ -69,13 +69,12 @@ class DnsTestServer {
     if (fails) return reply;
     const std::string target = table_->Target(name);
     const std::string target_name = EncodeMx({.preference = 0, .exchange = target}).substr(2);
-    if (answer.is_alias) reply += Record({"\xc0\x0c", 2}, kCname, target_name);
+    if (answer.is_alias()) reply += Record({"\xc0\x0c", 2}, DnsType::kCname, target_name);
     for (const std::string& rdata : answer.records) reply += Record(target_name, type, rdata);
     if (is_signed) reply += Record(target_name, kRrsig, signer_->Sign(target, type, kTtl, answer.records));
     return reply;
   }
 
-  static constexpr auto kCname = static_cast<DnsType>(5);
   static constexpr char kTtl = 60;
 
   static std::string Record(std::string_view owner, DnsType type, std::string_view rdata) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include <boost/asio/ip/address.hpp>
@@ -33,15 +34,15 @@ std::optional<udp::endpoint> LocalServer(const std::string& server) {
   return udp::endpoint(address, static_cast<std::uint16_t>(std::stoul(port)));
 }
 
-// The first one answers as long as it can. Nothing: one of them is elsewhere.
-std::optional<udp::endpoint> FirstIfAllAreLocal(const std::vector<std::string>& servers) {
-  std::optional<udp::endpoint> first;
+// None: one of them is elsewhere.
+std::vector<udp::endpoint> AllIfLocal(const std::vector<std::string>& servers) {
+  std::vector<udp::endpoint> all;
   for (const std::string& server : servers) {
     const auto local = LocalServer(server);
-    if (!local) return std::nullopt;
-    if (!first) first = local;
+    if (!local) return {};
+    all.push_back(*local);
   }
-  return first;
+  return all;
 }
 
 // RFC 1035 §3.1. Nothing: it is no name.
@@ -77,39 +78,48 @@ std::string MakeQuery(std::uint16_t id, const std::string& question) {
   return query;
 }
 
-// Whether the reply is one to this query, went well, and says that all in it is signed.
-bool SaysSecure(std::string_view reply, std::string_view query, std::string_view question) {
-  if (reply.size() < kHeaderBytes + question.size() || reply.substr(0, 2) != query.substr(0, 2)) return false;
+enum class Word : std::uint8_t { kNone, kUnsigned, kSigned };
+
+// One that does not know the question, or may not answer it, checks no signatures. One that does fails for wrong ones.
+Word WordOf(std::string_view reply, std::string_view query, std::string_view question) {
+  constexpr unsigned kServerFailure = 2;
+  if (reply.size() < kHeaderBytes || reply.substr(0, 2) != query.substr(0, 2)) return Word::kNone;
   const auto high = static_cast<unsigned char>(reply[2]);
   const auto low = static_cast<unsigned char>(reply[3]);
   const unsigned code = low & 0x0f;
   const bool is_reply = (high & 0x80) != 0;
+  if (!is_reply || code == kServerFailure) return Word::kNone;
   const bool is_authentic = (low & 0x20) != 0;
-  return is_reply && is_authentic && code == 0 && reply.substr(kHeaderBytes, question.size()) == question;
+  return is_authentic && code == 0 && reply.substr(kHeaderBytes).starts_with(question) ? Word::kSigned
+                                                                                       : Word::kUnsigned;
 }
 
-async::Task<bool> AskOnce(udp::endpoint server, std::string question) {
+async::Task<Word> AskOnce(udp::endpoint server, std::string question) {
   asio::basic_datagram_socket<udp, async::Executor> socket(co_await asio::this_coro::executor);
   boost::system::error_code failed;
   // Connected: the kernel drops what others send.
   socket.connect(server, failed);
-  if (failed) co_return false;
+  if (failed) co_return Word::kNone;
   const std::string query = MakeQuery(static_cast<std::uint16_t>(base::SecureRandom64()), question);
   std::array<char, kPacketBytes> reply;
   const auto [unsent, sent] = co_await socket.async_send(asio::buffer(query), async::as_result);
-  if (unsent) co_return false;
+  if (unsent) co_return Word::kNone;
   const auto [unheard, size] = co_await socket.async_receive(asio::buffer(reply), async::as_result);
-  co_return !unheard && SaysSecure(std::string_view(reply.data(), size), query, question);
+  co_return unheard ? Word::kNone : WordOf(std::string_view(reply.data(), size), query, question);
 }
 
-async::Task<bool> Ask(udp::endpoint server, std::string name, DnsType type) {
+// The first that has a word.
+async::Task<Word> Ask(std::vector<udp::endpoint> servers, std::string name, DnsType type) {
   const auto wire = ToWire(name);
-  if (!wire) co_return false;
+  if (!wire) co_return Word::kUnsigned;
   std::string question = *wire;
   AppendU16(static_cast<std::uint16_t>(type), &question);
   AppendU16(1, &question);  // IN.
-  const auto answer = co_await async::WithDeadline(AskOnce(server, std::move(question)), DnsVoucher::kAnswersWithin);
-  co_return answer.has_value() && *answer;
+  for (const udp::endpoint& server : servers) {
+    const auto word = co_await async::WithDeadline(AskOnce(server, question), DnsVoucher::kAnswersWithin);
+    if (word.has_value() && *word != Word::kNone) co_return *word;
+  }
+  co_return Word::kNone;
 }
 
 }  // namespace
@@ -118,25 +128,28 @@ void DnsVoucher::SetServers(VouchingServers servers) {
   whose_ = std::move(servers);
 }
 
-async::Task<bool> DnsVoucher::Vouches(std::string name, DnsType type) {
-  const auto server = co_await FindServer();
-  if (!server) co_return false;
-  co_return co_await Ask(*server, std::move(name), type);
+async::Task<base::Result<bool>> DnsVoucher::Vouches(std::string name, DnsType type) {
+  std::vector<udp::endpoint> servers = co_await FindServers();
+  if (servers.empty()) co_return false;
+  const Word word = co_await Ask(std::move(servers), name, type);
+  if (word != Word::kNone) co_return word == Word::kSigned;
+  co_return base::Error(base::Errc::kIo, "the DNS server on this machine does not say whether " + name + " is signed");
 }
 
 // The root is signed: whoever checks signatures says so of it.
 async::Task<std::string> DnsVoucher::WhyNot() {
   if (!whose_.may_vouch) co_return std::string();
-  const auto server = co_await FindServer();
-  if (!server) co_return "some of the DNS servers are not on this machine, so nobody vouches for what they say";
-  if (co_await Ask(*server, "", kSoaType)) co_return std::string();
+  std::vector<udp::endpoint> servers = co_await FindServers();
+  if (servers.empty()) co_return "some of the DNS servers are not on this machine, so nobody vouches for what they say";
+  const Word word = co_await Ask(std::move(servers), "", kSoaType);
+  if (word == Word::kSigned) co_return std::string();
   co_return "the DNS server on this machine does not check signatures (DNSSEC)";
 }
 
-async::Task<std::optional<udp::endpoint>> DnsVoucher::FindServer() {
-  if (!whose_.may_vouch) co_return std::nullopt;
+async::Task<std::vector<udp::endpoint>> DnsVoucher::FindServers() {
+  if (!whose_.may_vouch) co_return std::vector<udp::endpoint>();
   if (whose_.servers.empty()) co_await LookAtFile();
-  co_return FirstIfAllAreLocal(whose_.servers.empty() ? of_file_ : whose_.servers);
+  co_return AllIfLocal(whose_.servers.empty() ? of_file_ : whose_.servers);
 }
 
 async::Task<void> DnsVoucher::LookAtFile() {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "async/asio.h"
 #include "async/worker_pool.h"
 #include "base/clock.h"
+#include "base/result.h"
 #include "net/resolver.h"
 
 namespace net {
@@ -42,14 +42,14 @@ class DnsVoucher {
   // For questions from now on.
   void SetServers(VouchingServers servers);
 
-  // `name` in A-labels. False also where no server can vouch, or none answers in time.
-  async::Task<bool> Vouches(std::string name, DnsType type);
+  // `name` in A-labels. False also where no server can vouch. kIo: all that can have failed, or were silent.
+  async::Task<base::Result<bool>> Vouches(std::string name, DnsType type);
   // Why it vouches for nothing, for people. Empty: it does, or need not.
   async::Task<std::string> WhyNot();
 
  private:
-  // Nothing: one of the servers is elsewhere, or nobody is to be asked.
-  async::Task<std::optional<asio::ip::udp::endpoint>> FindServer();
+  // None: one of them is elsewhere, or nobody is to be asked.
+  async::Task<std::vector<asio::ip::udp::endpoint>> FindServers();
   async::Task<void> LookAtFile();
 
   World world_;

@@ -16,10 +16,11 @@ class DnsVoucherTest : public ::testing::Test {
     for (const std::string name : {"signed.test", "plain.test"}) dns_.AddMx(name, 10, "mx." + name);
     dns_.SetSecure("signed.test");
   }
-  bool Vouches(const VouchingServers& servers, const std::string& name) {
+  base::Result<bool> Ask(const VouchingServers& servers, const std::string& name) {
     DnsVoucher voucher({.worker = &worker_, .clock = &clock_}, servers);
     return async::RunTask(context_, voucher.Vouches(name, DnsType::kMx));
   }
+  bool Vouches(const VouchingServers& servers, const std::string& name) { return Ask(servers, name).value(); }
 
   asio::io_context context_{1};
   base::SystemClock clock_;
@@ -41,11 +42,17 @@ TEST_F(DnsVoucherTest, AsksNobodyWhereOneOfTheServersIsElsewhere) {
   EXPECT_EQ(server_.questions(), 0);
 }
 
-TEST_F(DnsVoucherTest, TakesWhatCannotBeANameOrFailsForUnsigned) {
-  dns_.Fail("failing.test", DnsType::kMx);
-  dns_.SetSecure("failing.test");
-  for (const std::string& name : {std::string("failing.test"), std::string("a..test"), std::string(64, 'a') + ".test",
-                                  std::string(), "signed.test." + std::string(300, '.')}) {
+TEST_F(DnsVoucherTest, AServerThatFailsDoesNotMakeANameUnsigned) {
+  DnsTable broken;
+  broken.Fail("signed.test", DnsType::kMx);
+  const DnsTestServer failing(&context_, &broken);
+  EXPECT_FALSE(Ask({.servers = {failing.address()}}, "signed.test").has_value());
+  EXPECT_TRUE(Vouches({.servers = {failing.address(), server_.address()}}, "signed.test"));
+}
+
+TEST_F(DnsVoucherTest, TakesWhatCannotBeANameForUnsigned) {
+  for (const std::string& name : {std::string("a..test"), std::string(64, 'a') + ".test", std::string(),
+                                  "signed.test." + std::string(300, '.')}) {
     EXPECT_FALSE(Vouches({.servers = {server_.address()}}, name)) << name;
   }
 }

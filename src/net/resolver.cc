@@ -8,6 +8,8 @@ std::string_view ToString(DnsType type) {
   switch (type) {
     case DnsType::kA:
       return "A";
+    case DnsType::kCname:
+      return "CNAME";
     case DnsType::kMx:
       return "MX";
     case DnsType::kAaaa:

@@ -12,7 +12,7 @@
 namespace net {
 
 // RFC 1035 §3.2.2, RFC 3596, RFC 2782: the numbers on the wire.
-enum class DnsType : std::uint16_t { kA = 1, kPtr = 12, kMx = 15, kTxt = 16, kAaaa = 28, kSrv = 33 };
+enum class DnsType : std::uint16_t { kA = 1, kCname = 5, kPtr = 12, kMx = 15, kTxt = 16, kAaaa = 28, kSrv = 33 };
 
 struct DnsAnswer {
   enum class Kind : std::uint8_t {
@@ -23,7 +23,11 @@ struct DnsAnswer {
   Kind kind = Kind::kNoRecords;
   bool is_secure = false;            // Validated by DNSSEC.
   std::vector<std::string> records;  // RDATA as on the wire, names uncompressed; bytes of a stranger.
-  bool is_alias = false;             // The name is an alias (CNAME), and the rest is about what it stands for.
+  // Of a name that is an alias (CNAME): what it stands for in the end, in lower case and without the last dot. The rest
+  // is about that.
+  std::string target{};
+
+  bool is_alias() const { return !target.empty(); }
 };
 
 // "MX", for errors and the log.

@@ -58,7 +58,7 @@ TEST_P(ResolverContract, GivesTheRecordsAsTheyAreOnTheWire) {
   EXPECT_EQ(answer->kind, Kind::kRecords);
   ASSERT_EQ(answer->records.size(), 1u);
   EXPECT_EQ(ParseMx(answer->records[0]), (MxRecord{10, "mx1.example.test"}));
-  EXPECT_FALSE(answer->is_alias);
+  EXPECT_FALSE(answer->is_alias());
   EXPECT_FALSE(answer->is_secure);
 
   answer = LookUp("mx1.example.test", DnsType::kA);
@@ -86,7 +86,7 @@ TEST_P(ResolverContract, TakesNamesInAnyCaseWithOrWithoutTheLastDot) {
     const auto answer = LookUp(name, DnsType::kA);
     ASSERT_TRUE(answer.has_value()) << name << ": " << answer.error().message();
     EXPECT_EQ(answer->kind, Kind::kRecords) << name;
-    EXPECT_FALSE(answer->is_alias) << name;
+    EXPECT_FALSE(answer->is_alias()) << name;
   }
 }
 
@@ -106,7 +106,7 @@ TEST_P(ResolverContract, FollowsAnAliasAndSaysSo) {
   ASSERT_TRUE(answer.has_value()) << answer.error().message();
   EXPECT_EQ(answer->kind, Kind::kRecords);
   EXPECT_EQ(answer->records, std::vector{EncodeIp("192.0.2.1")});
-  EXPECT_TRUE(answer->is_alias);
+  EXPECT_EQ(answer->target, "example.test");
 }
 
 TEST_P(ResolverContract, AFailingServerIsAnErrorThatPasses) {

@@ -54,10 +54,10 @@ class DnsTable {
     return alias == aliases_.end() ? Key(name) : alias->second;
   }
   DnsAnswer Find(const std::string& name, DnsType type) const {
-    const std::string target = Target(name);
+    const std::string target = type == DnsType::kCname ? Key(name) : Target(name);
     DnsAnswer answer{.kind = DnsAnswer::Kind::kNoName,
                      .is_secure = secure_.contains(Key(name)) && secure_.contains(target),
-                     .is_alias = target != Key(name)};
+                     .target = target == Key(name) ? "" : target};
     const auto found = names_.find(target);
     if (found == names_.end()) return answer;
     const auto records = found->second.find(type);

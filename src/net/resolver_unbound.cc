@@ -156,11 +156,10 @@ std::string Describe(const std::string& name, DnsType type) {
   return fmt::format("{} of {}", ToString(type), name);
 }
 
-bool IsSameName(std::string_view a, std::string_view b) {
-  if (a.ends_with('.')) a.remove_suffix(1);
-  if (b.ends_with('.')) b.remove_suffix(1);
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::ranges::equal(a, b, {}, lower, lower);
+std::string PlainName(std::string name) {
+  if (name.ends_with('.')) name.pop_back();
+  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return name;
 }
 
 Result<DnsAnswer> ToAnswer(const std::string& name, DnsType type, int error, const ub_result* result) {
@@ -180,7 +179,8 @@ Result<DnsAnswer> ToAnswer(const std::string& name, DnsType type, int error, con
   }
   DnsAnswer answer;
   answer.is_secure = result->secure != 0;
-  answer.is_alias = result->canonname != nullptr && !IsSameName(result->canonname, name);
+  if (result->canonname != nullptr) answer.target = PlainName(result->canonname);
+  if (answer.target == PlainName(name)) answer.target.clear();
   if (result->nxdomain != 0) {
     answer.kind = DnsAnswer::Kind::kNoName;
   } else if (result->havedata != 0) {

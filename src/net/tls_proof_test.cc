@@ -4,8 +4,9 @@
 #include <span>
 
 #include <gtest/gtest.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <stdlib.h>
 
 #include "base/hex.h"
@@ -23,6 +24,35 @@ TlsaRecord RecordOf(const std::string& path) {
   TlsaRecord record{.usage = 3, .selector = 1, .matching = 1, .data = std::string(digest.size() / 2, '\0')};
   EXPECT_TRUE(base::FromHex(digest, std::as_writable_bytes(std::span(record.data))));
   return record;
+}
+
+using File = std::unique_ptr<BIO, int (*)(BIO*)>;
+using Certificate = std::unique_ptr<X509, void (*)(X509*)>;
+
+Certificate ReadCertificate(const std::string& path) {
+  const File file(BIO_new_file(path.c_str(), "r"), BIO_free);
+  return {PEM_read_bio_X509(file.get(), nullptr, nullptr, nullptr), X509_free};
+}
+
+void RemoveExtension(X509* certificate, int kind) {
+  X509_EXTENSION_free(X509_delete_ext(certificate, X509_get_ext_by_NID(certificate, kind, -1)));
+}
+
+// Makes a chain of the server's file: its certificate, signed by the authority, and that one's.
+void Certify(const TlsFiles& server, const TlsFiles& authority) {
+  const File key_file(BIO_new_file(authority.key.c_str(), "r"), BIO_free);
+  const std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)> key(
+      PEM_read_bio_PrivateKey(key_file.get(), nullptr, nullptr, nullptr), EVP_PKEY_free);
+  const Certificate chain[] = {ReadCertificate(server.certificate), ReadCertificate(authority.certificate)};
+  BASIC_CONSTRAINTS may_sign{.ca = 0xff, .pathlen = nullptr};
+  X509_add1_ext_i2d(chain[1].get(), NID_basic_constraints, &may_sign, 1, X509V3_ADD_REPLACE);
+  const File file(BIO_new_file(server.certificate.c_str(), "w"), BIO_free);
+  for (const Certificate& one : chain) {
+    for (const int kind : {NID_key_usage, NID_authority_key_identifier}) RemoveExtension(one.get(), kind);
+    X509_set_issuer_name(one.get(), X509_get_subject_name(chain[1].get()));
+    ASSERT_GT(X509_sign(one.get(), key.get(), EVP_sha256()), 0);
+    PEM_write_bio_X509(file.get(), one.get());
+  }
 }
 
 class TlsProofTest : public testing::Test {
@@ -65,6 +95,22 @@ TEST_F(TlsProofTest, AnotherCertificateIsRefused) {
   const TlsFiles other = *MakeSelfSigned(dir_ + "/other", "mx.test");
   const auto dane = *MakeDaneContext({.host = "mx.test", .domain = "", .records = {RecordOf(other.certificate)}});
   EXPECT_EQ(Handshake(server.get(), dane.get()), "no matching DANE TLSA records");
+}
+
+// RFC 7672 §3.2.2.
+TEST_F(TlsProofTest, AnAuthorityVouchesOnlyForTheHostAndItsDomain) {
+  const TlsFiles authority = *MakeSelfSigned(dir_, "authority.test");
+  TlsaRecord record = RecordOf(authority.certificate);
+  record.usage = 2;
+  const auto result_for = [&](const std::string& name) {
+    const TlsFiles files = *MakeSelfSigned(dir_ + "/other", name);
+    Certify(files, authority);
+    const auto dane = *MakeDaneContext({.host = "mx.a.test", .domain = "a.test", .records = {record}});
+    return Handshake(TlsContext::Load(files)->get(), dane.get());
+  };
+  EXPECT_EQ(result_for("mx.a.test"), "verified");
+  EXPECT_EQ(result_for("a.test"), "verified");
+  EXPECT_EQ(result_for("mx.b.test"), "hostname mismatch");
 }
 
 TEST_F(TlsProofTest, OneOfSeveralRecordsIsEnough) {

@@ -97,6 +97,7 @@ std::optional<std::string> ReadValue(DnsType type, std::string_view rdata) {
       return net::ParseIp(type, rdata);
     case DnsType::kTxt:
       return net::ParseTxt(rdata);
+    case DnsType::kCname:
     case DnsType::kPtr:
       return net::ParsePtr(rdata).transform([](const std::string& host) { return host + "."; });
     case DnsType::kMx:
@@ -237,7 +238,7 @@ DnsFinding JudgeDnsAnswer(const DnsRecord& needed, const base::Result<net::DnsAn
   }
   if (there.empty()) return {State::kMissing, {}, WhatToMake(needed)};
   // RFC 2181 §10.3.
-  if (needed.purpose == Purpose::kAddress && answer->is_alias) {
+  if (needed.purpose == Purpose::kAddress && answer->is_alias()) {
     return {State::kOther, "an alias (CNAME)", "give the name addresses of its own: an MX must not lead to an alias"};
   }
   return needed.purpose == Purpose::kSpf ? JudgeSpf(needed, there) : JudgeValues(needed, there);

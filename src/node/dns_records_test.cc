@@ -179,7 +179,7 @@ TEST(JudgeDnsAnswer, SaysThatNobodyAnsweredAndNotAgainWhatWasAsked) {
 
 TEST(JudgeDnsAnswer, WantsNoAliasForTheHostName) {
   const DnsRecord address{DnsRecord::Purpose::kAddress, "mx.test", DnsType::kA, "192.0.2.1"};
-  const net::DnsAnswer answer{.records = {net::EncodeIp("192.0.2.1")}, .is_alias = true};
+  const net::DnsAnswer answer{.records = {net::EncodeIp("192.0.2.1")}, .target = "other.test"};
   EXPECT_EQ(JudgeDnsAnswer(address, answer).state, State::kOther);
 }
 

@@ -75,6 +75,7 @@ class Outgoing {
 
   async::Task<std::string> WhyNoDane() { return tls_->WhyNoDane(); }
 
+  deliver::tls_policy::Policies* tls_policies() { return tls_->policies(); }
   const deliver::RemoteCourier& courier() const { return *courier_; }
   // The one that is in force, also after SetResolver().
   net::Resolver* resolver() { return resolver_.get(); }

@@ -87,12 +87,11 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
 
 void OutgoingTls::Start() {
   background_.Spawn(KeepPolicies());
-  reports_.Start();
 }
 
 async::Task<void> OutgoingTls::Stop() {
-  co_await reports_.Stop();
   co_await background_.Stop();
+  co_await reports_.Stop();
   co_await policies_.Stop();
   co_await SavePolicies();
   co_await SaveReports();
@@ -105,6 +104,7 @@ async::Task<void> OutgoingTls::KeepPolicies() {
   has_saved_reports_ = counted.has_value() && !counted->empty();
   if (has_saved_reports_ && policies_.options().reports) reports_.Load(*counted);
   are_reports_loaded_ = true;
+  reports_.Start();
   for (;;) {
     co_await async::Sleep(kSavedEvery);
     co_await SavePolicies();

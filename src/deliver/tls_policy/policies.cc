@@ -39,6 +39,23 @@ std::string_view FailureOf(const Demand& demand, TlsEnd end) {
   return "validation-failure";
 }
 
+Demand DemandOfRecords(const std::string& host, const std::string& domain, const std::vector<std::string>& rdatas) {
+  Demand demand{.way = Way::kEncrypted, .policy = {.kind = Kind::kDane}};
+  std::vector<net::TlsaRecord> records;
+  for (const std::string& rdata : rdatas) {
+    auto record = net::ParseTlsa(rdata);
+    if (!record.has_value()) continue;
+    demand.policy.lines.push_back(net::ToText(*record));
+    records.push_back(*std::move(record));
+  }
+  auto tls = net::MakeDaneContext({.host = host, .domain = domain, .records = std::move(records)});
+  if (tls.has_value()) {
+    demand.way = Way::kVerified;
+    demand.tls = *std::move(tls);
+  }
+  return demand;
+}
+
 }  // namespace
 
 std::string_view Demand::NameOfPolicy() const {
@@ -71,50 +88,65 @@ Task<StsAnswer> Policies::FindSts(std::string domain) {
 }
 
 Task<Demand> Policies::DemandOf(MailHostName host, StsAnswer sts) {
-  if (options_.dane && !host.is_secure) host.is_secure = co_await IsVouchedFor(&host);
-  if (options_.dane && host.is_secure) {
-    Demand dane = co_await DaneOf(host);
-    // RFC 8461 §2: MTA-STS never takes the place of DANE that fails, nor stands in its way.
-    if (dane.way != Way::kAsBefore) co_return dane;
-  }
-  co_return StsOf(host, sts);
-}
-
-// RFC 7672 §2.2.1, §2.2.2.
-Task<bool> Policies::IsVouchedFor(const MailHostName* host) {
-  if (!world_.vouches || !co_await world_.vouches(host->domain, net::DnsType::kMx)) co_return false;
-  const net::DnsType type = host->ip.contains(':') ? net::DnsType::kAaaa : net::DnsType::kA;
-  co_return co_await world_.vouches(host->host, type);
-}
-
-Task<Demand> Policies::DaneOf(MailHostName host) {
-  const std::string name = fmt::format("_{}._tcp.{}", host.port, host.host);
-  const Result<net::DnsAnswer> answer = co_await world_.resolver->LookUp(name, net::kTlsaType);
-  if (!answer.has_value()) {
+  if (!options_.dane) co_return StsOf(host, sts);
+  Result<Demand> dane = co_await DaneOf(&host);
+  if (!dane.has_value()) {
     // RFC 7672 §2.1.3: whoever can suppress the answer must not get the mail.
     co_return Demand{.way = Way::kNever,
                      .why = fmt::format("DANE: the TLSA records of {} could not be looked up: {}", host.host,
-                                        answer.error().message()),
+                                        dane.error().message()),
                      .policy = {.kind = Kind::kDane},
                      .failure = "dnssec-invalid"};
   }
-  if (answer->records.empty()) co_return Demand{};
-  if (!answer->is_secure && !(world_.vouches && co_await world_.vouches(name, net::kTlsaType))) co_return Demand{};
-  Demand demand{.way = Way::kEncrypted, .policy = {.kind = Kind::kDane}};
-  std::vector<net::TlsaRecord> records;
-  for (const std::string& rdata : answer->records) {
-    auto record = net::ParseTlsa(rdata);
-    if (!record.has_value()) continue;
-    demand.policy.lines.push_back(net::ToText(*record));
-    records.push_back(*std::move(record));
+  // RFC 8461 §2: MTA-STS never takes the place of DANE that fails, nor stands in its way.
+  const bool is_enforced = sts.policy != nullptr && sts.policy->mode == StsPolicy::Mode::kEnforce;
+  if (dane->way == Way::kVerified || (dane->way == Way::kEncrypted && !is_enforced)) co_return *std::move(dane);
+  co_return StsOf(host, sts);
+}
+
+Task<Result<bool>> Policies::IsVouchedFor(std::string name, net::DnsType type) {
+  if (!world_.vouches) co_return false;
+  co_return co_await world_.vouches(std::move(name), type);
+}
+
+Task<Result<bool>> Policies::IsSigned(std::string name, net::DnsType type) {
+  ASSIGN_OR_CO_RETURN(const net::DnsAnswer answer, co_await world_.resolver->LookUp(name, type));
+  if (answer.is_secure) co_return true;
+  co_return co_await IsVouchedFor(std::move(name), type);
+}
+
+// RFC 7672 §2.2.1 to §2.2.3.
+Task<Result<std::vector<std::string>>> Policies::NamesOf(const MailHostName* host) {
+  using net::DnsType;
+  using Names = std::vector<std::string>;
+  const bool is_alias = !host->target.empty();
+  const Names all = is_alias ? Names{host->target, host->host} : Names{host->host};
+  if (host->is_secure) co_return all;
+  // Only behind an alias can the resolver have validated the MX to any use.
+  auto ask_of_mx = is_alias ? IsSigned(host->domain, DnsType::kMx) : IsVouchedFor(host->domain, DnsType::kMx);
+  ASSIGN_OR_CO_RETURN(const bool is_mx_signed, co_await std::move(ask_of_mx));
+  if (!is_mx_signed) co_return Names();
+  const DnsType type = host->ip.contains(':') ? DnsType::kAaaa : DnsType::kA;
+  ASSIGN_OR_CO_RETURN(const bool is_address_signed, co_await IsVouchedFor(host->host, type));
+  if (is_address_signed) co_return all;
+  if (!is_alias) co_return Names();
+  ASSIGN_OR_CO_RETURN(const bool is_alias_signed, co_await IsSigned(host->host, DnsType::kCname));
+  co_return is_alias_signed ? Names{host->host} : Names();
+}
+
+Task<Result<Demand>> Policies::DaneOf(const MailHostName* host) {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> names, co_await NamesOf(host));
+  for (const std::string& name : names) {
+    const std::string place = fmt::format("_{}._tcp.{}", host->port, name);
+    ASSIGN_OR_CO_RETURN(const net::DnsAnswer answer, co_await world_.resolver->LookUp(place, net::kTlsaType));
+    if (answer.records.empty()) continue;
+    if (!answer.is_secure) {
+      ASSIGN_OR_CO_RETURN(const bool is_signed, co_await IsVouchedFor(place, net::kTlsaType));
+      if (!is_signed) continue;
+    }
+    co_return DemandOfRecords(name, host->domain, answer.records);
   }
-  auto tls = net::MakeDaneContext(
-      {.host = std::move(host.host), .domain = std::move(host.domain), .records = std::move(records)});
-  if (tls.has_value()) {
-    demand.way = Way::kVerified;
-    demand.tls = *std::move(tls);
-  }
-  co_return demand;
+  co_return Demand{};
 }
 
 Demand Policies::StsOf(const MailHostName& host, const StsAnswer& sts) {

@@ -41,6 +41,7 @@ struct MailHostName {
   std::string ip;
   std::uint16_t port = 25;
   bool is_secure = false;  // DNSSEC vouches for the MX and the address.
+  std::string target{};    // Where `host` is an alias: of what.
 };
 
 // What a host has to show.
@@ -88,7 +89,7 @@ class Policies {
     HttpsWorld https;
     PoliciesMetrics metrics;
     // Whether somebody else has validated an answer that the resolver has not; null: there is nobody.
-    std::function<async::Task<bool>(std::string name, net::DnsType type)> vouches{};
+    std::function<async::Task<base::Result<bool>>(std::string name, net::DnsType type)> vouches{};
   };
 
   Policies(World world, PoliciesOptions options);
@@ -107,9 +108,12 @@ class Policies {
   TlsReports* reports() { return &reports_; }
 
  private:
-  // Whether the MX and the address of a host that the resolver has not validated are secure all the same.
-  async::Task<bool> IsVouchedFor(const MailHostName* host);
-  async::Task<Demand> DaneOf(MailHostName host);
+  async::Task<base::Result<bool>> IsVouchedFor(std::string name, net::DnsType type);
+  async::Task<base::Result<bool>> IsSigned(std::string name, net::DnsType type);
+  // The names under which TLSA records of the host count, the first one first.
+  async::Task<base::Result<std::vector<std::string>>> NamesOf(const MailHostName* host);
+  // Errors: those of the DNS.
+  async::Task<base::Result<Demand>> DaneOf(const MailHostName* host);
   Demand StsOf(const MailHostName& host, const StsAnswer& sts);
   async::Task<base::Result<std::string>> FetchPolicy(std::string domain);
 

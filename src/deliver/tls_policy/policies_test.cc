@@ -24,7 +24,7 @@ StsAnswer Sts(StsPolicy::Mode mode, const std::string& mx) {
           .failure = {}};
 }
 
-async::Task<bool> Say(const bool* what) {
+async::Task<base::Result<bool>> Say(const base::Result<bool>* what) {
   co_return *what;
 }
 
@@ -67,16 +67,17 @@ TEST_F(PoliciesTest, ASignedHostWithoutRecordsIsAsBefore) {
 // The resolver has validated nothing, and a server on this machine all that the test calls signed.
 TEST_F(PoliciesTest, AnotherMayVouchForWhatTheResolverHasNotValidated) {
   std::vector<std::string> asked;
-  bool is_signed = true;
+  base::Result<bool> is_signed = true;
   Policies policies({.executor = bed_.context.get_executor(),
                      .resolver = &bed_.resolver,
                      .clock = &bed_.clock,
                      .https = {},
                      .metrics = bed_.counters.metrics(),
-                     .vouches = [&](std::string name, net::DnsType) -> async::Task<bool> {
-                       asked.push_back(std::move(name));
-                       return Say(&is_signed);
-                     }},
+                     .vouches =
+                         [&](std::string name, net::DnsType) {
+                           asked.push_back(std::move(name));
+                           return Say(&is_signed);
+                         }},
                     {});
   bed_.dns.Add(kRecords, net::kTlsaType, net::EncodeTlsa(kGood));
   EXPECT_EQ(bed_.Run(policies.DemandOf(host_, {})).VerifiedBy(), "DANE");
@@ -84,7 +85,22 @@ TEST_F(PoliciesTest, AnotherMayVouchForWhatTheResolverHasNotValidated) {
   is_signed = false;
   EXPECT_EQ(bed_.Run(policies.DemandOf(host_, {})).way, Way::kAsBefore);
   EXPECT_EQ(asked.size(), 4u);
+  is_signed = base::Error(base::Errc::kTimeout, "it is silent");
+  EXPECT_EQ(bed_.Run(policies.DemandOf(host_, {})).way, Way::kNever);
   bed_.Run(policies.Stop());
+}
+
+TEST_F(PoliciesTest, OfAnAliasTheRecordsOfItsTargetComeFirstIfTheWayThereIsSigned) {
+  host_.target = "mx.hoster.test";
+  AddTlsa(kUnusable);
+  EXPECT_EQ(DemandOf().way, Way::kEncrypted);
+  bed_.dns.Add("_25._tcp.mx.hoster.test", net::kTlsaType, net::EncodeTlsa(kGood));
+  bed_.dns.SetSecure("_25._tcp.mx.hoster.test");
+  EXPECT_EQ(DemandOf().way, Way::kVerified);
+  bed_.dns.SetSecure("a.test");
+  EXPECT_EQ(DemandOf({}, false).way, Way::kAsBefore);
+  bed_.dns.SetSecure("mx.a.test");
+  EXPECT_EQ(DemandOf({}, false).way, Way::kEncrypted);
 }
 
 TEST_F(PoliciesTest, SignedRecordsMakeVerifiedTlsMandatory) {
@@ -120,6 +136,13 @@ TEST_F(PoliciesTest, MtaStsCountsWhereDaneDoesNot) {
   EXPECT_EQ(DemandOf(Sts(StsPolicy::Mode::kTesting, "mail.a.test")).way, Way::kAsBefore);
   AddTlsa(kGood);
   EXPECT_EQ(DemandOf(Sts(StsPolicy::Mode::kEnforce, "mail.a.test")).VerifiedBy(), "DANE");
+}
+
+TEST_F(PoliciesTest, RecordsThatCannotBeUsedTakeNothingFromMtaSts) {
+  AddTlsa(kUnusable);
+  EXPECT_EQ(DemandOf(Sts(StsPolicy::Mode::kEnforce, "mx.a.test")).VerifiedBy(), "MTA-STS");
+  EXPECT_EQ(DemandOf(Sts(StsPolicy::Mode::kEnforce, "mail.a.test")).way, Way::kNever);
+  EXPECT_EQ(DemandOf(Sts(StsPolicy::Mode::kTesting, "mx.a.test")).way, Way::kEncrypted);
 }
 
 TEST_F(PoliciesTest, WhatIsSwitchedOffAsksNothing) {

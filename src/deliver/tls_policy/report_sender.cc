@@ -35,8 +35,8 @@ void ReportSender::Start() {
 
 async::Task<void> ReportSender::Watch() {
   for (;;) {
-    co_await async::Sleep(kLookEvery);
     co_await Look();
+    co_await async::Sleep(kLookEvery);
   }
 }
 
