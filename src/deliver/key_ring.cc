@@ -66,6 +66,7 @@ const DomainKey* KeyRing::SuccessorOf(const DomainKey& key) const {
 }
 
 void KeyRing::Sort() {
+  version_ += 1;
   signing_.clear();
   for (const auto& [name, held] : keys_) {
     if (ReportOn(held).state == KeyState::kSigning) signing_[name.first].push_back(held.signer);
@@ -195,12 +196,16 @@ async::Task<Result<std::vector<KeyReport>>> KeyRing::Check(std::string domain) {
   std::vector<KeyReport> reports = List(domain);
   std::optional<RecordLook> silence;
   for (KeyReport& report : reports) {
-    // A network that is down is found out once, and not for each key.
     RecordLook look = silence.value_or(RecordLook());
     if (!silence.has_value()) {
       look = co_await LookFor(resolver.get(), report.key.RecordName(), report.key.key.RecordText());
     }
-    if (look.state == RecordLook::State::kUnknown) silence = look;
+    // A network that is down is found out once, and not for each key: then nothing is known of the top domain either.
+    if (look.state == RecordLook::State::kUnknown && !silence.has_value()) {
+      const std::string& failed = report.key.domain;
+      const auto of_top = co_await resolver->LookUp(failed.substr(failed.rfind('.') + 1), net::DnsType::kTxt);
+      if (!of_top.has_value()) silence = look;
+    }
     const Name name(report.key.domain, report.key.selector);
     CO_RETURN_IF_ERROR(co_await Settle(name, look));
     report.look = look;

@@ -86,6 +86,8 @@ class KeyRing {
   // Those that sign mail of a domain: its own, else those of the next domain above it that has some.
   std::vector<Signer> SignersOf(std::string_view domain) const;
   bool is_empty() const { return keys_.empty(); }
+  // Another one whenever others may sign.
+  std::uint64_t version() const { return version_; }
 
   // By domain, the newest first. An empty domain: all.
   std::vector<KeyReport> List(std::string_view domain) const;
@@ -122,6 +124,7 @@ class KeyRing {
   World world_;
   std::map<Name, Held> keys_;
   std::map<std::string, std::vector<Signer>, std::less<>> signing_;  // By domain.
+  std::uint64_t version_ = 0;
   async::TaskGroup background_;
 };
 

@@ -86,6 +86,17 @@ TEST_F(KeyRingTest, AnotherRecordOrNoAnswerIsNone) {
   EXPECT_EQ(SignersOf("example.org"), Selectors());
 }
 
+TEST_F(KeyRingTest, ADomainWhoseDnsFailsHoldsUpNoOther) {
+  Add({.domain = "a.example", .selector = "s1"});
+  Publish(Add({.domain = "z.example", .selector = "s1"}));
+  dns_.Fail("s1._domainkey.a.example", net::DnsType::kTxt);
+  dns_.Fail("example", net::DnsType::kTxt);
+  EXPECT_EQ(Check().at(1).look.state, State::kUnknown) << "the network is down";
+  dns_.Mend("example", net::DnsType::kTxt);
+  EXPECT_EQ(Check().at(0).look.state, State::kUnknown);
+  EXPECT_EQ(SignersOf("z.example"), Selectors{"s1"});
+}
+
 TEST_F(KeyRingTest, TheNextKeyTakesOverWithoutAGap) {
   const KeyReport first = Add({.domain = "example.org", .selector = "one"});
   Publish(first);

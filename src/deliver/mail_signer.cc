@@ -4,11 +4,14 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "async/turn.h"
 #include "deliver/arc_statement.h"
 #include "filter/sender/arc_chain.h"
 #include "mail/address.h"
 #include "mail/address_list.h"
+#include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/submitted_field.h"
 
@@ -81,8 +84,8 @@ async::Task<Result<std::string>> MailSigner::Sign(const queue::Claim* claim, smt
   const std::string forwarder = world_.forwarding->SealingDomain(*claim);
   if (forwarder.empty() && !IsOurs(claim->envelope)) co_return std::string();
   const Way way{.forwarder = forwarder, .may_be_forwarded = MayBeForwarded(*claim)};
-  const std::string name =
-      claim->id.ToString() + (mail->is_converted() ? "/7bit" : "") + (way.may_be_forwarded ? "/on/" : "/") + forwarder;
+  const std::string name = fmt::format("{} {} {} {} {}", claim->id.ToString(), world_.keys->version(),
+                                       mail->is_converted(), way.may_be_forwarded, forwarder);
   for (;;) {
     const std::shared_ptr<Signature>* const found = signatures_.Find(name);
     if (found == nullptr) break;
@@ -131,14 +134,18 @@ async::Task<Result<std::string>> MailSigner::Make(const mail::Envelope* envelope
 
 MailSigner::Pen MailSigner::PenFor(const mail::Envelope& envelope, const Way& way, const std::string& header) const {
   const bool begins_here = IsOurs(envelope) && (!way.may_be_forwarded || mail::BeginsHere(header));
-  if (begins_here) return PenOfSigners(header);
+  if (begins_here) return PenOfSigners(envelope, header);
   return way.forwarder.empty() ? nullptr : PenOfSealer(way.forwarder, envelope.fields);
 }
 
-MailSigner::Pen MailSigner::PenOfSigners(const std::string& header) const {
+MailSigner::Pen MailSigner::PenOfSigners(const mail::Envelope& envelope, const std::string& header) const {
   const std::string domain = AuthorDomain(header);
   if (domain.empty()) return nullptr;
-  const std::vector<KeyRing::Signer> signers = world_.keys->SignersOf(domain);
+  std::vector<KeyRing::Signer> signers = world_.keys->SignersOf(domain);
+  const bool is_of_node = envelope.auth_account.empty() && envelope.client_ip.empty();
+  if (signers.empty() && is_of_node && mail::EqualsIgnoreCase(domain, world_.hostname)) {
+    signers = world_.keys->SignersOf(world_.postmaster_domain);
+  }
   if (signers.empty()) return nullptr;
   return [signers](const std::string& signed_header, const filter::sender::BodyDigest& body, base::WallTime now) {
     std::string fields;

@@ -28,7 +28,7 @@ namespace deliver {
 // instead: that says what we found in it (arc_statement.h).
 //
 // Each mail is signed once for all recipients that it comes to in the same way and for all attempts, as long as it is
-// remembered, and once more for servers that get it converted.
+// remembered and the keys stay, and once more for servers that get it converted.
 //
 // Thread: the queue's shard. Borrows the world. Memory: 1 KiB for each mail that is remembered, and the header of the
 // mail at work.
@@ -43,6 +43,9 @@ class MailSigner {
     std::function<bool(const std::string& ip)> is_trusted;
     base::Counter* signed_mails;
     const Forwarding* forwarding = nullptr;
+    // Notices are from the first. If that has no key, the second signs them.
+    std::string hostname{};
+    std::string postmaster_domain{};
   };
   explicit MailSigner(World world) : world_(std::move(world)) {}
 
@@ -72,7 +75,7 @@ class MailSigner {
   async::Task<base::Result<std::string>> Make(const mail::Envelope* envelope, Way way, smtp::LeavingMail* mail) const;
   // Null: the mail leaves as it is.
   Pen PenFor(const mail::Envelope& envelope, const Way& way, const std::string& header) const;
-  Pen PenOfSigners(const std::string& header) const;
+  Pen PenOfSigners(const mail::Envelope& envelope, const std::string& header) const;
   Pen PenOfSealer(const std::string& forwarder, const std::string& fields) const;
 
   World world_;

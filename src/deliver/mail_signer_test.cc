@@ -86,7 +86,9 @@ class MailSignerTest : public testing::Test {
                       .worker = &worker_,
                       .is_trusted = [](const std::string& ip) { return ip == "127.0.0.1"; },
                       .signed_mails = &signed_mails_,
-                      .forwarding = &forwarding_}};
+                      .forwarding = &forwarding_,
+                      .hostname = "mx.hoster.test",
+                      .postmaster_domain = "example.org"}};
 };
 
 TEST_F(MailSignerTest, SignsMailThatBeginsHereAndIsFromOneOfOurDomains) {
@@ -103,6 +105,8 @@ TEST_F(MailSignerTest, SignsMailThatBeginsHereAndIsFromOneOfOurDomains) {
       {"a stranger's, in our name", ClaimOf(5, "192.0.2.1"), "ann@example.org", false},
       {"of another domain", ClaimOf(6, "", "ann@example.org"), "ann@example.net", false},
       {"of two domains", ClaimOf(7, "", "ann@example.org"), "ann@example.org, ben@example.net", false},
+      {"a notice of a host without a key", ClaimOf(9, ""), "MAILER-DAEMON@mx.hoster.test", true},
+      {"a user's in the name of that", ClaimOf(10, "", "ann@example.org"), "MAILER-DAEMON@mx.hoster.test", false},
       {"of nobody", ClaimOf(8, ""), "", false},
   };
   std::uint64_t count = 0;
@@ -120,6 +124,15 @@ TEST_F(MailSignerTest, SignsMailThatBeginsHereAndIsFromOneOfOurDomains) {
     EXPECT_EQ(Verify(fields + mail + "more\r\n").at(0).state, DkimState::kFail);
   }
   EXPECT_EQ(signed_mails_.value(), count);
+}
+
+TEST_F(MailSignerTest, AnotherAttemptHasTheKeysOfItsTime) {
+  const std::string mail = MailFrom("ann@example.net");
+  EXPECT_EQ(Sign(ClaimOf(1, ""), mail), "");
+  node_.Do(AddKey(&ring_, {.domain = "example.net", .selector = "s2", .signs_now = true}));
+  EXPECT_TRUE(Sign(ClaimOf(1, ""), mail).contains("s=s2"));
+  node_.Do(ring_.Remove("example.net", "s2"));
+  EXPECT_EQ(Sign(ClaimOf(1, ""), mail), "");
 }
 
 TEST_F(MailSignerTest, SignsAMailThatIsAllHeader) {

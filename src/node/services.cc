@@ -376,7 +376,9 @@ void MakeSigner(Node::Parts* parts) {
           },
       .signed_mails = &parts->metrics.AddCounter("posthorn_dkim_signed_mails",
                                                  "Mails that got a signature of ours on their way out."),
-      .forwarding = parts->forwarding.get()});
+      .forwarding = parts->forwarding.get(),
+      .hostname = parts->config.HostName(),
+      .postmaster_domain = deliver::AuthorDomain("From: " + PostmasterOf(parts->config) + "\r\n")});
 }
 
 base::Result<> MakeOutgoing(Node::Parts* parts) {

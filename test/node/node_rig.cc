@@ -107,13 +107,14 @@ NodeRig::NodeRig(RigOptions options) : folder_(std::move(options.folder)) {
   device_ = device.get();
   node::NodeWorld world;
   world.shard = &shard_;
-  world.clock = &clock_;
+  world.clock = options.clock != nullptr ? options.clock : &clock_;
   world.device = std::move(device);
   world.volume_options = options.volume;
   world.judge = std::move(options.judge);
   node::NodeConfig config = ConfigFor(folder_);
   config.dns_servers = std::move(options.dns_servers);
   config.routes = std::move(options.routes);
+  config.deliver_tls_reports = options.tls_reports;
   config.filter_after_commit = std::move(options.filter_after_commit);
   config.session_threads = std::move(options.session_threads);
   auto started = Run(node::Node::Start(std::move(config), std::move(world)));

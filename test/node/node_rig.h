@@ -81,6 +81,8 @@ struct RigOptions {
   std::string filter_after_commit = "never";    // As in filter.after_commit.
   std::string session_threads = "0";            // As the key.
   std::optional<std::uint64_t> reorder_seed{};  // Operations in flight at the disk have their turns in a random order.
+  bool tls_reports = false;                     // As in deliver.tls_reports.
+  const base::Clock* clock = nullptr;           // Null: the system's.
 };
 
 // Thread: the test's; the node runs on a shard of its own. A failed CHECK names what did not work.
