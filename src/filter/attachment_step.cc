@@ -50,7 +50,7 @@ async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Finding
   LookAtPart(parts, parts.root(), &worst);
   // One is enough.
   if (!parts.is_whole() && worst.kind.points < kPointsOfUnread) {
-    findings->Add("parts_unread", kPointsOfUnread, "it has more parts than the filter reads");
+    findings->Add("parts_unread", kPointsOfUnread, "the filter cannot read all its parts");
   } else if (worst.kind.points > 0) {
     findings->Add(worst.kind.reason, worst.kind.points, fmt::format("\"{}\" {}", worst.file, worst.kind.what));
   }

@@ -32,7 +32,7 @@ void LaterParts::Keep(std::string_view bytes) {
   const std::size_t size = std::min(bytes.size(), left_bytes_);
   text_ += bytes.substr(0, size);
   left_bytes_ -= size;
-  has_gap_ = has_gap_ || size < bytes.size();
+  if (size < bytes.size() && !std::exchange(has_gap_, true)) gaps_.push_back(text_.size());
 }
 
 }  // namespace filter

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace filter {
 
@@ -20,6 +21,8 @@ class LaterParts {
 
   void Add(std::string_view bytes);
   const std::string& text() const { return text_; }
+  // The places in text() where something is left out, in order.
+  const std::vector<std::size_t>& gaps() const { return gaps_; }
   // A line that may be a boundary came when there was no room for its part.
   bool is_cut() const { return is_cut_; }
 
@@ -29,6 +32,7 @@ class LaterParts {
   void Keep(std::string_view bytes);
 
   std::string text_;
+  std::vector<std::size_t> gaps_;
   std::size_t left_bytes_ = kPartBytesMax;  // That are still kept of this part.
   bool has_gap_ = false;                    // Something was left out behind `text_`.
   bool is_cut_ = false;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "async/turn.h"
+#include "filter/guests/reasons.h"
 #include "filter/rules_texts.h"
 
 namespace filter {
@@ -27,7 +28,8 @@ async::Task<void> RulesStep::Look(const Mail* mail, net::Resolver*, Findings* fi
     }
   }
   for (const rules::Hit& hit : std::move(search).End()) {
-    findings->Add(hit.rule->name, hit.rule->points, Detail(hit));
+    const std::string& name = hit.rule->name;
+    findings->Add(guests::IsOfGuests({.name = name}) ? "rule_" + name : name, hit.rule->points, Detail(hit));
     if (hit.rule->refuses && findings->refused_by.empty()) findings->refused_by = hit.rule->name;
   }
 }

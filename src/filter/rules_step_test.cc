@@ -69,6 +69,10 @@ TEST(RulesStep, SeesFilesAndTypesBehindTheText) {
   EXPECT_EQ(Names(Look(StepOf("own 1 type ^audio/"), mail)), "own");
 }
 
+TEST(RulesStep, ARuleDoesNotPassForAnotherFilter) {
+  EXPECT_EQ(Names(Look(StepOf("Rspamd 8 x-mailer: bulk"), kMail)), "rule_rspamd");
+}
+
 TEST(RulesStep, RefusesOnlyWhereARuleSaysSo) {
   const RulesStep step = StepOf(
       "seo 100 subject: seo\n"

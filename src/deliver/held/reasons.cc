@@ -20,7 +20,7 @@ constexpr PlainWords kPlainWords[] = {
     {"program_attached", "A program is attached."},
     {"program_in_archive", "There is a program in an attached archive."},
     {"script_attached", "Its attachment would run a program when you open it."},
-    {"parts_unread", "It has more attachments than can be checked."},
+    {"parts_unread", "Not all of its attachments can be checked."},
     {"own_domain", "It claims to be from one of our own users, who has not logged in."},
     {"dmarc_fail", "Nobody vouches that it is from whom it says."},
     {"spf_", "It does not come from a server of its sender."},
