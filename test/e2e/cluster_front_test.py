@@ -177,10 +177,11 @@ class FrontTest(ClusterCase):
         home.kill()
         for writer in writers:
             self.addCleanup(close, writer)
-            # A change that is on its way to a leader that dies fails; a read waits for the next one.
             self.assertEqual(writer.status("INBOX", "(MESSAGES)")[0], "OK")
-            self.assertEqual(writer.append("INBOX", None, None, message("saved").encode())[0], "OK")
+        # A read waits for the next leader. A change that is on its way to one that dies fails.
         next_home = settle(fronts)
+        for writer in writers:
+            self.assertEqual(writer.append("INBOX", None, None, message("saved").encode())[0], "OK")
         self.hand_in(self.without(fronts, next_home)[0], [BOB], message("news"))
         for reader in readers:
             self.assertEqual(reader.readline(), b"* 7 EXISTS\r\n")
