@@ -23,6 +23,9 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
   if (facts.is_linked && facts.pulse && facts.pulse->disk != cluster::member::DiskPace::kWell) {
     warnings->push_back(fmt::format("the disk of node {} is much slower than the others; see its log", node.value()));
   }
+  if (facts.is_linked && facts.pulse && !facts.pulse->load.overload.empty()) {
+    warnings->push_back(fmt::format("node {}: {}", node.value(), facts.pulse->load.overload));
+  }
   const std::vector<std::string> keys = config.differences_of(node);
   if (keys.empty()) return;
   warnings->push_back(fmt::format("the files of node {} differ from the cluster's configuration in {}", node.value(),

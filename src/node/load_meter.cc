@@ -55,6 +55,7 @@ cluster::member::Load LoadMeter::Read() {
   const mffs::SpaceStatus space = parts_->volume->Status().space;
   load_.volume_used_bytes = space.live_bytes;
   load_.volume_bytes = space.capacity_bytes;
+  load_.overload = parts_->load_watch->LastingWarning().value_or("");
   load_.connections = 0;
   for (const char* const protocol : {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps"}) {
     load_.connections += parts_->listeners->sessions(protocol);

@@ -49,6 +49,8 @@ class LoadWatch {
 
   // What runs short and what to do, in a sentence; nothing while there is time for all.
   std::optional<std::string> Warning() const;
+  // The same, once that has lasted for some seconds.
+  std::optional<std::string> LastingWarning() const { return is_told_ ? Warning() : std::nullopt; }
 
  private:
   async::Task<void> Watch();

@@ -63,6 +63,7 @@ std::string Encode(const Pulse& pulse) {
   out.Varint(load.disk_bytes_per_second);
   out.U8(static_cast<std::uint8_t>(pulse.disk));
   out.U8(pulse.gives_up_copies ? 1 : 0);
+  out.Text(load.overload);
   return bytes;
 }
 
@@ -89,6 +90,7 @@ Result<Pulse> DecodePulse(std::string_view in) {
     pulse.disk = std::min(static_cast<DiskPace>(decoder.U8()), DiskPace::kTooSlow);
   }
   if (decoder.ok() && decoder.remaining() > 0) pulse.gives_up_copies = decoder.U8() != 0;
+  if (decoder.ok() && decoder.remaining() > 0) load.overload = decoder.Text();
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

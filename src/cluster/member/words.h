@@ -47,6 +47,7 @@ struct Load {
   std::uint64_t volume_bytes = 0;           // 0: the node tells no load.
   std::uint64_t disk_bytes_per_second = 0;  // While it writes. 0: it has not.
   bool disk_holds_up = false;               // It writes nearly all the time, and each write takes long.
+  std::string overload{};                   // Why it puts clients or mail off, and what to do. Empty: it does not.
   friend bool operator==(const Load&, const Load&) = default;
 };
 

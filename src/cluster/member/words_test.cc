@@ -5,12 +5,15 @@
 namespace cluster::member {
 namespace {
 
-TEST(Pulse, TellsThatCopiesAreGivenUpUnlessAnOlderVersionSendsIt) {
+TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt) {
   Pulse pulse;
-  pulse.load = {.volume_used_bytes = 900, .volume_bytes = 1000};
+  pulse.load = {.volume_used_bytes = 900, .volume_bytes = 1000, .overload = "busy"};
   pulse.disk = DiskPace::kSlow;
   pulse.gives_up_copies = true;
   std::string bytes = Encode(pulse);
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  bytes.resize(bytes.size() - 1 - pulse.load.overload.size());
+  pulse.load.overload.clear();
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   bytes.pop_back();
   pulse.gives_up_copies = false;
