@@ -137,6 +137,8 @@ bool IsFinalNo(const typename One::Answer& answer) {
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----
 
 inline constexpr replog::PartitionId kNoPartition{UINT32_MAX};
+// Who leads it has the queue.
+inline constexpr replog::PartitionId kPartitionWithQueue{0};
 
 inline replog::PartitionId PartitionIn(const MailStore& store, const std::string& address) {
   return store.PartitionOf(address);
@@ -156,9 +158,8 @@ inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const Host::P
 inline replog::PartitionId PartitionIn(const MailStore& store, const store::Delivery& delivery) {
   return delivery.targets.empty() ? kNoPartition : store.PartitionOf(delivery.targets.front().address);
 }
-// Who leads the first partition has the queue.
 inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const mail::Envelope& /*envelope*/) {
-  return replog::PartitionId(0);
+  return kPartitionWithQueue;
 }
 
 // The mail that a call brings.

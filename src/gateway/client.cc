@@ -166,6 +166,18 @@ bool Client::AllHaveScramKeys() const {
 
 // ---- Bodies ----
 
+replog::BodyWriter Client::NewBodyFor(replog::PartitionId partition, mffs::Stream stream) const {
+  replog::BodyWriter writer = NewBody(mffs::Need::kNew, stream);
+  if (engine_.router != nullptr) engine_.router->SendEarly(&writer, partition);
+  return writer;
+}
+
+replog::BodyWriter Client::NewQueuedBody(mail::Class cls) const {
+  replog::BodyWriter writer = engine_.queue->NewBody(cls);
+  if (is_front_) engine_.router->SendEarly(&writer, call::kPartitionWithQueue);
+  return writer;
+}
+
 Task<Result<std::string>> Client::ReadParts(const replog::Body* body, std::uint64_t offset, std::uint64_t size) {
   return async::RunOn(engine_.executor,
                       [this, body, offset, size] { return gateway::ReadParts(engine_.log, body, offset, size); });

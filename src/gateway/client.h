@@ -91,7 +91,11 @@ class Client {
   replog::BodyWriter NewBody(mffs::Need need, mffs::Stream stream) const {
     return engine_.store->NewBody(need, stream);
   }
-  replog::BodyWriter NewQueuedBody(mail::Class cls) const { return engine_.queue->NewBody(cls); }
+  // Of new mail that will probably go to that partition. If it is large and another node leads, it travels there while
+  // it is written.
+  replog::BodyWriter NewBodyFor(replog::PartitionId partition, mffs::Stream stream) const;
+  // The same for the queue.
+  replog::BodyWriter NewQueuedBody(mail::Class cls) const;
   replog::BodyWriter NewNoticeBody() const { return engine_.queue->NewNoticeBody(); }
   // Of a finished body in parts, which stays where it is until the answer is there.
   async::Task<base::Result<std::string>> ReadParts(const replog::Body* body, std::uint64_t offset, std::uint64_t size);

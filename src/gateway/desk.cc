@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "async/deadline.h"
 #include "gateway/calls.h"
 
 namespace gateway {
@@ -66,13 +67,13 @@ Task<std::string> Desk::AnswerCall(const Question* question) {
 // ---- Mails ----
 
 Task<std::string> Desk::AnswerPiece(const Question* question) {
-  if (question->offset == 0) DropUploads(kUploadSilentMax);
   if (uploads_.size() >= kUploadsMax && !uploads_.contains(question->upload)) {
     co_return Refusal(Error(Errc::kBusy, "too many large mails are on their way to the node that has this mailbox"));
   }
   Result<replog::BodyWriter> writer = co_await TakePiece(question);
   if (!writer) co_return Refusal(std::move(writer).error());
   uploads_.emplace(question->upload, Upload{.writer = *std::move(writer), .last = steady_clock::now()});
+  if (!std::exchange(is_sweeping_, true)) sweeping_.Spawn(Sweep());
   co_return Answered(Result<>());
 }
 
@@ -90,9 +91,18 @@ Task<Result<replog::Body>> Desk::TakeMail(const Question* question) {
   co_return co_await writer.Finish();
 }
 
-void Desk::DropUploads(steady_clock::duration silent_for) {
-  const auto before = steady_clock::now() - silent_for;
-  std::erase_if(uploads_, [before](const auto& row) { return row.second.last <= before; });
+Task<void> Desk::Sweep() {
+  while (!uploads_.empty()) {
+    co_await async::Sleep(upload_silent_max_ / 4);
+    const auto before = steady_clock::now() - upload_silent_max_;
+    std::erase_if(uploads_, [before](const auto& row) { return row.second.last <= before; });
+  }
+  is_sweeping_ = false;
+}
+
+Task<void> Desk::Stop() {
+  co_await sweeping_.Stop();
+  uploads_.clear();
 }
 
 }  // namespace gateway

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "async/asio.h"
+#include "async/task_group.h"
 #include "base/result.h"
 #include "gateway/errand.h"
 #include "gateway/host.h"
@@ -15,19 +16,20 @@
 
 namespace gateway {
 
-// Thread: the engine's. Borrows host and leaders. Holds parts of mails that are on their way, so it ends before the log
-// stops. Memory: kUploadsMax writers of mail.
+// Thread: the engine's. Borrows host and leaders. Holds parts of mails that are on their way, so Stop() comes before
+// the log's. Memory: kUploadsMax writers of mail.
 class Desk {
  public:
   static constexpr std::size_t kUploadsMax = 1024;
   static constexpr std::chrono::seconds kUploadSilentMax{60};
 
-  Desk(Host* host, Leaders* leaders) : host_(host), leaders_(leaders) {}
+  Desk(async::Executor executor, Host* host, Leaders* leaders,
+       std::chrono::milliseconds upload_silent_max = kUploadSilentMax)
+      : host_(host), leaders_(leaders), upload_silent_max_(upload_silent_max), sweeping_(executor, "silent uploads") {}
+  async::Task<void> Stop();
 
   // What goes wrong stands in the answer.
   async::Task<std::string> Answer(std::string question);
-  // Gives up the large mails of which nothing more has come for so long.
-  void DropUploads(std::chrono::steady_clock::duration silent_for);
 
  private:
   struct Upload {
@@ -43,10 +45,15 @@ class Desk {
   // With all of the mail that has come. Errors: kBusy (a piece is missing), and those of writing.
   async::Task<base::Result<replog::BodyWriter>> TakePiece(const Question* question);
   async::Task<base::Result<replog::Body>> TakeMail(const Question* question);
+  // Gives up the large mails of which nothing more comes; until there are none.
+  async::Task<void> Sweep();
 
   Host* const host_;
   Leaders* const leaders_;
+  const std::chrono::milliseconds upload_silent_max_;
   std::map<std::uint64_t, Upload> uploads_;
+  bool is_sweeping_ = false;
+  async::TaskGroup sweeping_;
 };
 
 }  // namespace gateway

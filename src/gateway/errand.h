@@ -14,6 +14,8 @@ namespace gateway {
 
 // As the number of a call: the question brings nothing but a piece of a large mail.
 inline constexpr std::uint8_t kPieceOfMail = 0;
+// As the offset of such a piece: it fits to no mail, so the leader drops those before it.
+inline constexpr std::uint64_t kNoOffset = UINT64_MAX;
 
 struct Question {
   std::uint8_t call = kPieceOfMail;

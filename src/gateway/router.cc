@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "base/random.h"
-#include "gateway/mail_parts.h"
-
 namespace gateway {
 
 using async::Task;
@@ -57,14 +54,16 @@ Router::Router(World world)
       leaders_(world_.executor, world_.log->mailbox_partition_count(),
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
       host_(world_.store, world_.queue, &leaders_),
-      desk_(&host_, &leaders_),
+      desk_(world_.executor, &host_, &leaders_),
       far_accounts_(world_.clock, leaders_.count()),
       hold_ups_(world_.clock, leaders_.count()),
+      uploads_(world_.executor, world_.log, world_.send, std::bind_front(&Router::WhoTakesPartsOf, this)),
       waits_(world_.executor, "waits at other nodes") {}
 
 Task<void> Router::Stop() {
   co_await waits_.Stop();
-  desk_.DropUploads({});
+  co_await uploads_.Stop();
+  co_await desk_.Stop();
 }
 
 void Router::ForgetAccounts(PartitionId partition) {
@@ -153,26 +152,19 @@ Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* erran
   return world_.send(leader, Encode(question));
 }
 
-// One after the other, each a question of its own: so the calls of others pass in between.
 Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const Errand* errand) {
-  const replog::Body* const body = errand->mail.body;
-  Question piece{.need = question.need, .upload = base::SecureRandom64() | 1, .mail = {}, .arguments = {}};
-  while (piece.offset < body->size_bytes()) {
-    const auto bytes = co_await ReadParts(world_.log, body, piece.offset, replog::BodyWriter::kPartBytes);
-    if (!bytes || bytes->empty()) {
-      co_return Refusal(bytes ? Error(Errc::kCorrupt, "a mail in parts ends early") : bytes.error());
-    }
-    piece.mail = *bytes;
-    const Result<std::string> answer = co_await world_.send(leader, Encode(piece));
-    if (!answer) co_return Error(Errc::kBusy, answer.error().message());
-    // A refusal reads the same whatever the call would have given.
-    if (*answer != Answered(Result<>())) co_return answer;
-    piece.offset += bytes->size();
-  }
+  Result<std::string> answer = co_await uploads_.Complete(leader, errand->mail.body, &question);
+  if (!Uploads::IsTaken(answer)) co_return answer;
   if (IsOrphaned(*errand)) co_return Unled();
-  question.upload = piece.upload;
-  question.offset = piece.offset;
   co_return co_await world_.send(leader, Encode(question));
+}
+
+void Router::SendEarly(replog::BodyWriter* writer, PartitionId partition) {
+  if (!leaders_.IsHere(partition)) uploads_.SendEarly(writer, partition);
+}
+
+NodeNumber Router::WhoTakesPartsOf(PartitionId partition) const {
+  return leaders_.IsHere(partition) || IsHeldUp(partition) ? kNobody : leaders_.Of(partition);
 }
 
 // ---- All partitions ----

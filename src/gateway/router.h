@@ -26,6 +26,7 @@
 #include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
+#include "gateway/uploads.h"
 #include "replog/log.h"
 #include "store/mail_store.h"
 
@@ -39,8 +40,6 @@ namespace gateway {
 // it).
 class Router {
  public:
-  // Gives what the Desk of that node answers. Errors: kBusy (it was not asked); after any other it may have been.
-  using Send = std::function<async::Task<base::Result<std::string>>(NodeNumber node, std::string question)>;
   struct World {
     async::Executor executor;
     replog::Log* log = nullptr;
@@ -62,6 +61,7 @@ class Router {
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool IsHeldUp(replog::PartitionId partition) const;
+  void SendEarly(replog::BodyWriter* writer, replog::PartitionId partition);
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
   void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
 
@@ -108,6 +108,7 @@ class Router {
   static bool RefusesAll(const base::Error& error);
   void NoteChange(replog::PartitionId partition);
   static base::Error Unled();
+  NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
   bool IsForHere(const Errand& errand) const;
   bool IsOrphaned(const Errand& errand) const;
   // Nothing: it is for this node by now.
@@ -125,6 +126,7 @@ class Router {
   Desk desk_;
   FarAccounts far_accounts_;
   HoldUps hold_ups_;
+  Uploads uploads_;
   std::atomic<bool> others_lack_scram_keys_{false};
   std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.
   async::TaskGroup waits_;

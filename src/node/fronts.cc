@@ -54,7 +54,7 @@ Task<void> PrepareForSessions(Node::Parts* parts) {
 }
 
 // By other domains or aliases than the cluster's it would refuse mail for good. And the parts of a large mail are
-// written here before it travels.
+// written here too.
 bool IsFit(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
   return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() &&

@@ -49,6 +49,10 @@ std::string Body::CopyHead() const {
   return state_->open == nullptr ? state_->pieces.CopyHead() : state_->open->head.CopyHead();
 }
 
+const PartTaker* Body::part_taker() const {
+  return state_ == nullptr ? nullptr : state_->taker.get();
+}
+
 // ---- BodyWriter ----
 
 struct BodyWriter::State {
@@ -79,6 +83,7 @@ struct BodyWriter::State {
   BodyId name;  // 0: a new one.
   std::shared_ptr<OpenBody> open;
   std::weak_ptr<OpenBodies> registry;
+  std::unique_ptr<PartTaker> taker;
 };
 
 std::span<char> BodyWriter::State::Space() {
@@ -112,7 +117,10 @@ base::Result<> BodyWriter::State::FlushPart(BodyPieces* part) {
 }
 
 async::Task<base::Result<>> BodyWriter::State::FlushAndWait(BodyPieces* part, std::uint32_t in_flight_max) {
-  if (part->size_bytes() > 0) CO_RETURN_IF_ERROR(FlushPart(part));
+  if (part->size_bytes() > 0) {
+    if (taker != nullptr) co_await taker->Take(open == nullptr ? 0 : open->extents.size() * kPartBytes, part->views());
+    CO_RETURN_IF_ERROR(FlushPart(part));
+  }
   while (open->in_flight > in_flight_max) co_await open->changed.Wait();
   if (open->error.has_value()) co_return base::Error(*open->error);
   co_return base::Result<>();
@@ -147,6 +155,11 @@ void BodyWriter::NameAs(BodyId id) {
 void BodyWriter::Expect(std::uint64_t size_bytes) {
   CHECK(state_->size_bytes == 0);
   state_->expected_bytes = std::max<std::uint64_t>(size_bytes, mffs::BufferPool::kSmallBytes);
+}
+
+void BodyWriter::ShowPartsTo(std::unique_ptr<PartTaker> taker) {
+  CHECK(state_->size_bytes == 0);
+  state_->taker = std::move(taker);
 }
 
 void BodyWriter::HoldWhile(std::move_only_function<bool(std::uint64_t size_bytes)> may_hold) {
@@ -259,6 +272,7 @@ async::Task<base::Result<Body>> BodyWriter::Finish() {
   body.state_->size_bytes = s->size_bytes;
   body.state_->open = std::move(s->open);
   body.state_->registry = s->registry;
+  body.state_->taker = std::move(s->taker);
   co_return body;
 }
 

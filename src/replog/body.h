@@ -20,6 +20,15 @@ class Log;
 class Proposals;
 class ReplicaLog;
 
+// Sees each part of a large mail just before it goes to the volume. Thread: the log's shard; it ends with its mail, on
+// any.
+class PartTaker {
+ public:
+  virtual ~PartTaker() = default;
+  // The writer waits for it, and the bytes stay until then.
+  virtual async::Task<void> Take(std::uint64_t offset, BodyPieces::Views part) = 0;
+};
+
 // A finished body, ready to be proposed. Movable, from shard to shard too. Dropping it unproposed releases its parts.
 class Body {
  public:
@@ -37,6 +46,8 @@ class Body {
   std::uint32_t Digest() const;
   // The first bytes, 64 KiB at most: the header for those who look at it before the commit.
   std::string CopyHead() const;
+  // Of a body in parts: who has seen them. May be null.
+  const PartTaker* part_taker() const;
 
  private:
   friend class BodyWriter;
@@ -69,6 +80,9 @@ class BodyWriter {
   // How long the body will be, as far as its sender says, before anything is written: its first buffer is as large as
   // that asks for.
   void Expect(std::uint64_t size_bytes);
+
+  // Before anything is written.
+  void ShowPartsTo(std::unique_ptr<PartTaker> taker);
 
   // For a body that may turn out not to be wanted: its parts stay in memory, and none is written, as long as
   // `may_hold` says so of each next size and the pool has buffers to spare. From the first no on all is as without.

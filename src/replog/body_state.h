@@ -26,6 +26,7 @@ struct Body::State {
   BodyPieces pieces;
   std::shared_ptr<OpenBody> open;
   std::weak_ptr<OpenBodies> registry;
+  std::unique_ptr<PartTaker> taker;
 };
 
 }  // namespace replog

@@ -1,6 +1,7 @@
 """Mail and users come to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
 
 import base64
+import contextlib
 import poplib
 import re
 import smtplib
@@ -103,6 +104,47 @@ class FrontTest(ClusterCase):
                 self.open_maildrop(second)
             maildrop.quit()
         wait_until(lambda: all("protocol=pop3" in node.log() for node in (one, other)), "their logs", PATIENCE)
+
+    def live_bytes(self, node):
+        return float(re.search(r'^posthorn_volume_bytes{kind="live"} (\S+)', self.page(node, "/metrics"), re.MULTILINE)[1])
+
+    def begin_large_mail(self, node, leader, recipients, text):
+        """Returns the connection when most of it is at the leader, with its end unsent."""
+        before = self.live_bytes(leader)
+        client = self.connect(node)
+        self.addCleanup(client.close)
+        client.ehlo()
+        client.mail("you@example.org")
+        for recipient in recipients:
+            client.rcpt(recipient)
+        client.docmd("DATA")
+        client.send(text)
+        wait_until(lambda: self.live_bytes(leader) > before + len(text) / 2, "most of the mail at its leader", PATIENCE)
+        return client
+
+    def test_large_mail_travels_while_it_arrives_and_who_is_overloaded_tells_the_others(self):
+        nodes = self.make_nodes(3, more="[limits]\nconnections = 40")
+        home = form(nodes)
+        one, other = self.without(nodes, home)
+        text = message("large", body="".join(f"Line {number} of a mail.\r\n" for number in range(200_000)))
+        before = self.live_bytes(home)
+        self.begin_large_mail(one, home, [ALICE], text).close()
+        wait_until(lambda: self.live_bytes(home) < before + len(text) / 8, "that its leader lets go of it", 30)
+        for recipients in ([ALICE], [ALICE, BOB]):
+            self.assertEqual(self.begin_large_mail(one, home, recipients, text).docmd(".")[0], 250)
+        self.assertEqual(list(self.inbox(other, BOB)), ["large"])
+        self.await_queue(other, ALICE)
+        client, _ = open_inbox(other, ALICE)
+        self.assertEqual([row[1].decode().endswith(text) for row in client.fetch("1:*", "BODY[]")[1][::2]], [True, True])
+        close(client)
+
+        def is_told():
+            return any(re.match(f"node {one.number}: .*raise limits.connections", text) for text in other.ask("status")["warnings"])
+        with contextlib.ExitStack() as clients:
+            for _ in range(34):
+                clients.enter_context(socket.create_connection((one.ip, one.ports["smtp"])))
+            wait_until(is_told, "the warning at another node", PATIENCE)
+        wait_until(lambda: not is_told(), "its end", PATIENCE)
 
     def test_they_serve_clients_as_one_server_judge_mail_alike_and_know_it_when_it_comes_again(self):
         nodes = self.make_nodes(3)

@@ -80,7 +80,7 @@ class Session {
   async::Task<Reply> Do(Append);
   async::Task<void> HandleAppend(AppendBegins begins);
   async::Task<std::expected<store::Mailbox, Reply>> AdmitAppend(const Command* command, std::uint64_t size_bytes);
-  async::Task<base::Result<replog::Body>> ReceiveMessage(mffs::Stream stream, std::uint64_t size_bytes);
+  async::Task<base::Result<replog::Body>> ReceiveMessage(store::MailboxId mailbox, std::uint64_t size_bytes);
   Reply RefuseAppend(const base::Error& error);
   async::Task<Reply> StoreMessage(store::Mailbox mailbox, Append append, replog::Body body);
 

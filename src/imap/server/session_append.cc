@@ -31,7 +31,7 @@ async::Task<void> Session::HandleAppend(AppendBegins begins) {
     conversation_.out.Add(ContinuationLine("send the message"));
     co_await conversation_.out.Flush();
   }
-  auto body = co_await ReceiveMessage(services_->mail->StreamOf(mailbox->id), begins.size_bytes);
+  auto body = co_await ReceiveMessage(mailbox->id, begins.size_bytes);
   if (lost_ || closing_) co_return;
   Reply reply;
   if (!body.has_value()) {
@@ -69,8 +69,9 @@ async::Task<std::expected<store::Mailbox, Reply>> Session::AdmitAppend(const Com
 }
 
 // Whatever goes wrong in the store, the message is read to its end: only then does the client listen.
-async::Task<base::Result<replog::Body>> Session::ReceiveMessage(mffs::Stream stream, std::uint64_t size_bytes) {
-  store::IncomingMessage message(services_->mail->NewBody(mffs::Need::kNew, stream), size_bytes);
+async::Task<base::Result<replog::Body>> Session::ReceiveMessage(store::MailboxId mailbox, std::uint64_t size_bytes) {
+  store::IncomingMessage message(
+      services_->mail->NewBodyFor(store::PartitionOf(mailbox), services_->mail->StreamOf(mailbox)), size_bytes);
   base::Result<> kept;
   while (input_.reader().append_left() > 0) {
     kept = co_await message.Reserve();

@@ -46,7 +46,7 @@ base::Result<> Session::BeginBody(DataScanner::Framing framing) {
   BeginInspection();
   const bool direct = takes_direct_path() && !services_->mail->IsHeldUp(*transaction_->CommonPartition());
   if (!digest_) digest_.emplace();
-  replog::BodyWriter writer = direct ? services_->mail->NewBody(mffs::Need::kNew, StreamOfMail())
+  replog::BodyWriter writer = direct ? services_->mail->NewBodyFor(*transaction_->CommonPartition(), StreamOfMail())
                                      : services_->mail->NewQueuedBody(transaction_->cls());
   writer.Expect(transaction_->from().size_bytes + kTraceBytes);
   HoldUntilJudged(&writer);
