@@ -35,6 +35,9 @@ namespace {
 // Of 100 ms: for a disk that does not answer, and for the engine's own elections. Those are the last resort: a node
 // whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
+// While all is well a group has a heartbeat each 0.8 s.
+constexpr raft::DriverOptions kDriver{
+    .disk_ticks_max = kPatienceTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};
 constexpr std::string_view kCopiesPrefix = "cluster-copies-";
 
 base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::string_view piece,
@@ -158,7 +161,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
                       raft::Core::Load(RaftEnginePath(), {.election_ticks = kPatienceTicks}));
   parts->replicas = std::make_unique<cluster::replica::Replicas>(
       parts->executor(), self, std::move(core),
-      cluster::replica::ReplicasOptions{.driver = {.disk_ticks_max = kPatienceTicks, .spreads_leads = false},
+      cluster::replica::ReplicasOptions{.driver = kDriver,
                                         .change_bodies = ChangeBodies,
                                         .outlives_lead = IsOutcome,
                                         .pass_on = std::bind_front(PassOutcomeOn, parts),

@@ -77,7 +77,20 @@ void Driver::Tick() {
   }
 }
 
+bool Driver::Rests(Member& member) const {
+  const auto is_silent = [this](MemberId id) { return silent_.contains(id.node); };
+  const bool is_well = !disk_hangs_ && member.write_ticks <= 1 && member.stand_in_ticks == 0 &&
+                       (silent_.empty() || std::ranges::none_of(member.members.back().second.All(), is_silent));
+  if (!is_well) member.rest_ticks = 0;
+  if (member.rest_ticks == 0) return false;
+  member.rest_ticks -= 1;
+  if (!member.Leads()) member.owed_ticks += 1;
+  return true;
+}
+
 void Driver::TickMember(GroupId group, Member& member) {
+  if (Rests(member)) return;
+  for (; member.owed_ticks > 0; --member.owed_ticks) orders_.emplace_back(TickGroup{group, false});
   if (disk_hangs_ && member.Leads()) {
     // Without ticks no heartbeat leaves, so the others elect a leader even if this message is lost.
     orders_.emplace_back(TransferLead{group, Successor(member)});
@@ -106,6 +119,7 @@ void Driver::PeerClosed(NodeId peer) {
   for (auto& [group, member] : groups_) {
     if (member.leader.node != peer || !member.members.back().second.IsVoter(member.id)) continue;
     orders_.emplace_back(ExpireLead{group});
+    member.owed_ticks = 0;  // They would make many stand out of turn.
     if (!options_.spreads_leads) continue;
     // One after the other, or they would split the votes; another first one in each group, or one node would lead all.
     member.stand_in_ticks = 1 + 2 * RankWithout(peer, group, member);
@@ -153,6 +167,11 @@ void Driver::Receive(GroupId group, Member& member, const Message& message) {
   // The answer to the last heartbeat comes when the leader sleeps already.
   if (message.type != Type::kHeartbeatAnswer) Wake(member);
   if (message.type == Type::kAppend || message.type == Type::kHeartbeat) member.stand_in_ticks = 0;
+  const bool is_leaders = message.type == Type::kAppend || message.type == Type::kHeartbeat;
+  if (is_leaders && message.term == member.term && message.from == member.leader) {
+    member.rest_ticks = options_.follower_rest_ticks;
+    member.owed_ticks = 0;  // The engine counts from here.
+  }
   if (message.type == Type::kStandNow && (!member.may_stand || disk_hangs_)) return;
   if (message.type == Type::kSnapshot && message.snapshot->index > member.commit) {
     return OfferSnapshot(group, member, message);
@@ -251,6 +270,7 @@ void Driver::Transfer(GroupId group, MemberId to) {
   Member* const member = Find(group);
   if (member == nullptr || !member->Leads()) return;
   Wake(*member);
+  member->rest_ticks = 0;
   orders_.emplace_back(TransferLead{group, to});
 }
 
@@ -376,6 +396,7 @@ void Driver::Handle(const RoleChanged& report) {
   member->leader = report.leader;
   member->term = report.term;
   member->serves = false;
+  member->rest_ticks = member->owed_ticks = 0;
   if (report.leader != MemberId{}) member->stand_in_ticks = 0;
   RefuseReads(report.group, *member);
   TellLead(report.group, *member);
@@ -403,7 +424,9 @@ void Driver::Handle(const Proposed& report) {
 void Driver::Handle(const GroupIdle& report) {
   Member* const member = Find(report.group);
   if (member == nullptr || !member->reads.empty() || !member->serves) return;
-  if (++member->idle_ticks < options_.sleep_after_ticks) return;
+  member->rest_ticks = options_.leader_rest_ticks;
+  member->idle_ticks += 1 + options_.leader_rest_ticks;
+  if (member->idle_ticks < options_.sleep_after_ticks) return;
   member->is_asleep = true;
   for (const MemberId to : member->members.back().second.All()) {
     if (to == member->id) continue;

@@ -21,6 +21,13 @@ struct DriverOptions {
   // When a node is gone the members that it led stand by themselves, so that its groups are spread over the others.
   // False: the user says who stands (Stand).
   bool spreads_leads = true;
+  // A group in which all is well needs time only for heartbeats that say nothing new. So many ticks pass a leader by
+  // after one at which its members had all: its heartbeats come that much seldomer, and must still come well within an
+  // election's time.
+  std::uint32_t leader_rest_ticks = 0;
+  // So many ticks are kept from a member after each word of its leader, and made up for if no other comes. Fewer than
+  // an election's time.
+  std::uint32_t follower_rest_ticks = 0;
 };
 
 // A pure state machine: no I/O, no clock. It keeps the order of disk and network on which all safety rests:
@@ -98,9 +105,11 @@ class Driver {
 
     bool is_asleep = false;
     std::uint32_t idle_ticks = 0;
-    std::uint32_t stand_in_ticks = 0;                            // 0: no such plan.
-    std::uint32_t patient_ticks = 0;                             // Until Stand() is followed again.
-    std::uint32_t leaderless_terms = 0;                          // In a row.
+    std::uint32_t rest_ticks = 0;        // That are still to pass it by.
+    std::uint32_t owed_ticks = 0;        // That have passed a follower by since its leader's last word.
+    std::uint32_t stand_in_ticks = 0;    // 0: no such plan.
+    std::uint32_t patient_ticks = 0;     // Until Stand() is followed again.
+    std::uint32_t leaderless_terms = 0;  // In a row.
     std::vector<std::pair<std::uint64_t, std::uint64_t>> reads;  // (round, token), in the order of the rounds.
     std::optional<Message> offer;                                // Of a snapshot that is being fetched.
     bool offer_waits = false;                                    // It is here, and waits for the end of the write.
@@ -113,6 +122,7 @@ class Driver {
 
   Member* Find(GroupId group);
   void Wake(Member& member);
+  bool Rests(Member& member) const;
   void TickMember(GroupId group, Member& member);
   void Receive(GroupId group, Member& member, const Message& message);
   void FallAsleep(Member& member, const Message& message);

@@ -234,6 +234,45 @@ TEST_F(DriverTest, AGroupWithoutWorkSleepsAndWakesForAProposal) {
   for (auto& [id, node] : nodes_) EXPECT_EQ(node.all.commits.size(), 1U) << id;
 }
 
+constexpr DriverOptions kResting{.leader_rest_ticks = 2, .follower_rest_ticks = 8};
+
+TEST_F(DriverTest, AGroupThatKeepsUpHasFewHeartbeatsUnlessANodeIsSilent) {
+  Found({On(1), On(2), On(3)}, {}, kResting);
+  const std::uint32_t leader = WaitForLeader();
+  const auto heartbeats_of_work = [&] {
+    Forget();
+    for (int i = 0; i < 120; ++i) {
+      nodes_[leader].driver->Propose(kGroup, 1);
+      Settle();
+      Tick();
+    }
+    for (auto& [id, node] : nodes_) EXPECT_TRUE(node.all.leads.empty()) << id;
+    return Sent(leader, Message::Type::kHeartbeat);
+  };
+  EXPECT_LE(heartbeats_of_work(), 48U);
+  nodes_[leader % 3 + 1].driver.reset();
+  nodes_[leader].driver->PeerSilent(NodeId(leader % 3 + 1));
+  EXPECT_EQ(heartbeats_of_work(), 120U);
+}
+
+TEST_F(DriverTest, MembersThatRestMissTheirLeaderAsSoonAsOthers) {
+  const auto ticks_until_one_stands = [this](DriverOptions options) {
+    nodes_.clear();
+    Found({On(1), On(2), On(3)}, {}, options);
+    const std::uint32_t leader = WaitForLeader();
+    nodes_[leader].driver->Propose(kGroup, 1);
+    Settle();
+    Forget();
+    nodes_[leader].driver.reset();
+    int ticks = 0;
+    for (; ticks < 50 && Sent(leader % 3 + 1, Message::Type::kPreVote) == 0; ++ticks) Tick();
+    return ticks;
+  };
+  const int usual = ticks_until_one_stands({});
+  EXPECT_LT(usual, 50);
+  EXPECT_EQ(ticks_until_one_stands(kResting), usual);
+}
+
 TEST_F(DriverTest, AKilledLeaderIsReplacedWithinHalfASecondAlsoAsleep) {
   for (const bool is_asleep : {false, true}) {
     nodes_.clear();

@@ -56,7 +56,10 @@ void Node::Start() {
   auto core = raft::Core::Load(object_, {});
   CHECK(core.has_value());
   core_ = *std::move(core);
-  driver_ = std::make_unique<raft::Driver>(id_, *core_, raft::DriverOptions{});
+  // In each second life, so that nodes of both kinds meet.
+  const auto options =
+      life_ % 2 == 1 ? raft::DriverOptions{.leader_rest_ticks = 1, .follower_rest_ticks = 6} : raft::DriverOptions{};
+  driver_ = std::make_unique<raft::Driver>(id_, *core_, options);
   VolumeImage& image = disk_.image();
   starts_.emplace(image.id, image.starts, image.noted);
   starts_->Begin(world_.random.Next(), image.written);

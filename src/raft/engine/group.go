@@ -63,8 +63,8 @@ func (g *group) order(order byte, r *reader) func() {
 		mayStand := r.u8() != 0
 		return func() { g.tick(mayStand) }
 	case orderStep:
-		m := r.message()
-		return func() { g.step(m) }
+		g.node.came = r.message()
+		return func() { g.step(&g.node.came) }
 	case orderPropose:
 		count := r.number()
 		return func() { g.propose(count) }
@@ -163,13 +163,14 @@ func (g *group) isIdle() bool {
 }
 
 // The library refuses messages of strangers and old terms with an error that helps nobody.
-func (g *group) step(m pb.Message) {
+func (g *group) step(m *pb.Message) {
 	if m.Type == pb.MsgTimeoutNow && !g.canStand() {
 		// It often comes right behind the last entries, which are then being written.
-		g.call, g.callTicks = &m, 0
+		call := *m
+		g.call, g.callTicks = &call, 0
 		return
 	}
-	_ = g.raw.Step(m)
+	_ = g.raw.Step(*m)
 }
 
 // True: the member stands, as it was called to.

@@ -1,6 +1,10 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
 
 // Orders, as the program numbers them (src/raft/wire.cc). Each names its group.
 const (
@@ -26,6 +30,7 @@ type node struct {
 	groups         map[uint64]*group
 	touched        []*group // In the order in which this turn met them: a run must replay.
 	out            writer
+	came           pb.Message // Of the order at hand. It is large, and would else be allocated each time.
 }
 
 func newNode(electionTicks, heartbeatTicks int, openEntriesMax uint64) *node {

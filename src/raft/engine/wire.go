@@ -24,7 +24,7 @@ var messageTypes = []pb.MessageType{
 	7: pb.MsgHeartbeat, 8: pb.MsgHeartbeatResp, 9: pb.MsgSnap, 10: pb.MsgTimeoutNow,
 }
 
-var messageNumbers = map[pb.MessageType]byte{}
+var messageNumbers = make([]byte, len(pb.MessageType_name))
 
 func init() {
 	for number, kind := range messageTypes {
