@@ -93,8 +93,10 @@ Task<void> Copies::Run() {
     replicas_->Tick();
     leaderless_ticks_ += 1;
     leading_ticks_ += 1;
-    Follow();
-    if (!has_work && tick % kTicksBetweenLooks != 0) continue;
+    const bool looks = has_work || tick % kTicksBetweenLooks == 0;
+    // It goes through all partitions.
+    if (looks || !IsCalm()) Follow();
+    if (!looks) continue;
     ReportLeads(true);
     if (is_stopping_ || IsForced()) continue;
     has_work = Tend(tick % kTicksBetweenQuestions == 0);
@@ -105,6 +107,11 @@ Task<void> Copies::Run() {
     is_resigning_ = heir != NodeId();
     if (is_resigning_) tasks_.Spawn(Resign(heir));
   }
+}
+
+bool Copies::IsCalm() const {
+  const bool waits_to_serve = replicas_->LeadOf(kFirstPartition).is_ours && serves_ == raft::Term();
+  return are_leads_right_ && !waits_to_serve && !is_stopping_ && !heeds_force_ && !IsForced();
 }
 
 // No step of a take-over waits for a tick.

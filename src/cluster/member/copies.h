@@ -138,6 +138,8 @@ class Copies {
   async::Task<void> Run();
   async::Task<void> Watch();
   void Follow();
+  // Whether Follow() has nothing to do until there is news.
+  bool IsCalm() const;
 
   // --- Who serves clients ---
   // Zero: nobody that this node reaches.
@@ -219,7 +221,8 @@ class Copies {
   bool is_withdrawn_ = false;  // It begins no service.
   bool is_stopping_ = false;
   bool shuns_leads_ = false;
-  bool has_new_leads_ = false;  // Whose work is not taken up.
+  bool are_leads_right_ = false;  // Of all copies here, when GuideLeads() last looked.
+  bool has_new_leads_ = false;    // Whose work is not taken up.
   bool heeds_force_ = false;
   bool is_forcing_ = false;
   std::string told_;  // The last trouble: it would come back with each tick.

@@ -36,6 +36,7 @@ void Copies::GuideLeads() {
   const bool has_home = LeaderOf(kFirstPartition) != NodeId();
   const bool shuns = (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome;
   if (std::exchange(shuns_leads_, shuns) != shuns) peers_->ServiceChanged();
+  are_leads_right_ = has_home && passing_.empty();
   if (!has_home && !shuns) return;
   const std::vector<Host> hosts = peers_->Hosts();
   for (const PartitionId partition : hosting_->partitions) {
@@ -45,7 +46,9 @@ void Copies::GuideLeads() {
     const NodeId wanted = WhoIsToLead(partition, hosts);
     if (leader == NodeId()) {
       if (wanted == self_) replicas_->Stand(partition);
+      are_leads_right_ = are_leads_right_ && replicas_->SelfOf(partition) == MemberId();
     } else if (wanted != self_ && Votes(wanted, replicas_->MembersOf(partition))) {
+      are_leads_right_ = false;
       passing_[partition] = {};
       tasks_.Spawn(Pass(partition, wanted));
     }

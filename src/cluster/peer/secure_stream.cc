@@ -57,7 +57,7 @@ Task<Result<>> SecureStream::Read() {
 Task<Result<bool>> SecureStream::Write() {
   text_.clear();
   // They share a system call.
-  while (text_.size() < 3 * kFrameBytesMax && multiplexer_.NextFrame(text_)) {
+  while (text_.size() < kBytesAtOnce - kFrameBytesMax && multiplexer_.NextFrame(text_)) {
   }
   if (text_.empty()) co_return false;
   pipe_.Send(text_);

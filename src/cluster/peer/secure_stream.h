@@ -39,12 +39,15 @@ class SecureStream {
   raft::NodeId peer() const { return pipe_.peer(); }
 
  private:
+  // Of a system call. The mails that a busy node writes together fit into it: each further one wakes the other node.
+  static constexpr std::size_t kBytesAtOnce = 8 * kFrameBytesMax;
+
   const std::unique_ptr<net::Connection> connection_;
   SecurePipe pipe_;
   Multiplexer multiplexer_;
   std::deque<Event> came_;
   std::string text_;  // Of one Read() or Write(), until that waits. It keeps its memory.
-  std::array<char, 64 * 1024> buffer_;
+  std::array<char, kBytesAtOnce> buffer_;
 };
 
 }  // namespace cluster::peer

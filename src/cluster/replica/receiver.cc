@@ -16,8 +16,6 @@ using replog::ReplicaEntryPtr;
 
 namespace {
 
-constexpr std::size_t kPieceBytes = 64 * 1024;
-
 // What the log tells by the code, not the sentence: the disk or the memory is full now.
 bool IsForNow(const Error& error) {
   return error.code() == Errc::kNoSpace || error.code() == Errc::kBusy;
@@ -126,11 +124,15 @@ Task<Result<replog::Body>> Receiver::ReceiveMail(const EntryText* text, Packet* 
   writer.Expect(text->mail_bytes);
   Result<> written;
   std::uint64_t left = text->mail_bytes;
-  while (left > 0 && written.has_value()) {
+  while (left > 0) {
     if (!HasBytes()) CO_RETURN_IF_ERROR(co_await AwaitBytes());
-    const std::string piece(Take(std::min<std::uint64_t>(left, kPieceBytes)));
+    if (!writer.TryReserve()) written = co_await writer.Reserve();
+    if (!written.has_value()) break;
+    const std::span<char> space = writer.Space();
+    const std::string_view piece = Take(std::min<std::uint64_t>(left, space.size()));
+    std::ranges::copy(piece, space.begin());
+    writer.Commit(piece.size());
     left -= piece.size();
-    written = co_await writer.Write(piece);
   }
   if (left > 0) CO_RETURN_IF_ERROR(co_await Skip(left));
   Result<replog::Body> body = replog::Body();
