@@ -2,7 +2,8 @@
 """How mails a second grow with the nodes of a cluster, each mail in three copies.
 
 All nodes share this machine's processors, so each node's disk is limited to the same few bytes a second. The load is
-Postfix's smtp-source at the node that serves: mails of 4 KiB to 1,000 accounts over connections that are kept.
+Postfix's smtp-source: mails of 4 KiB to 1,000 accounts over connections that are kept. In the case grow it comes to all nodes
+alike, as when the DNS names all, and then once more to the node that serves alone. In the other cases it comes to that node.
 The case slow has a client of its own for the same load, whose sessions go on whatever becomes of the others.
 
 "Mails a second" are those that got their 250, be they in a mailbox or in the queue by then. After each load all must
@@ -19,6 +20,7 @@ import asyncio
 import collections
 import concurrent.futures
 import contextlib
+import functools
 import itertools
 import json
 import os
@@ -35,11 +37,11 @@ from typing import NamedTuple
 from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
-from cluster_nodes import ANY_PORTS, ClusterNode, form, settle
+from cluster_nodes import ANY_PORTS, ClusterNode, await_fronts, form, settle
 
 SIZE = 4096
-SOURCES = 4  # Each ends its sessions after a mail to each account, while the others go on.
-SESSIONS = 100  # Of each.
+SOURCES = 4  # At least. Each ends its sessions after a mail to each account, while the others go on.
+SESSIONS = 400  # Of all.
 WARM_UP = 3
 SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to part them.
 COUNTS = (3, 4, 6, 8)
@@ -97,16 +99,19 @@ def all_are_led(home: ClusterNode) -> bool:
     return bool(counts["led"] == counts["all"])
 
 
-def send_batches(home: ClusterNode, done: threading.Event) -> Answers:
-    def send() -> int:
+def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[ClusterNode] = ()) -> Answers:
+    """To all these nodes alike, if there are any."""
+    doors = list(nodes or [home])
+    doors *= -(-SOURCES // len(doors))
+
+    def send(node: ClusterNode) -> int:
         mails = 0
         while not done.is_set():
-            mails += load(home.ports["smtp"], 0.001, SIZE, SESSIONS, True, "user@example.test", host=home.ip)[0]
+            mails += load(node.ports["smtp"], 0.001, SIZE, SESSIONS // len(doors), True, "user@example.test", host=node.ip)[0]
         return mails
 
-    with concurrent.futures.ThreadPoolExecutor(SOURCES) as pool:
-        sources = [pool.submit(send) for _ in range(SOURCES)]
-    return Answers(sum(source.result() for source in sources), 0)
+    with concurrent.futures.ThreadPoolExecutor(len(doors)) as pool:
+        return Answers(sum(pool.map(send, doors)), 0)
 
 
 def send_apart(home: ClusterNode, done: threading.Event) -> Answers:
@@ -136,7 +141,7 @@ def send_apart(home: ClusterNode, done: threading.Event) -> Answers:
         writer.close()
 
     async def converse_all() -> None:
-        await asyncio.gather(*(converse() for _ in range(SOURCES * SESSIONS)))
+        await asyncio.gather(*(converse() for _ in range(SESSIONS)))
 
     asyncio.run(converse_all())
     return Answers(codes[b"250"], codes.total() - codes[b"250"])
@@ -162,9 +167,13 @@ def loaded(home: ClusterNode, send: Sender = send_batches) -> Iterator[concurren
         sys.exit(f"{sent} mails were acknowledged and {refused} refused, {kept} are in mailboxes")
 
 
-def accepted(node: ClusterNode, path: str = "") -> float:
-    with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}/metrics") as page:
-        return sum(map(float, re.findall(rf"^posthorn_smtp_mails_accepted\S*{path}\S* (\S+)", page.read().decode(), re.MULTILINE)))
+def accepted(nodes: Sequence[ClusterNode]) -> tuple[float, float]:
+    """All mails, and those that went into the queue."""
+    rows: list[tuple[str, str]] = []
+    for node in nodes:
+        with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}/metrics") as page:
+            rows += re.findall(r"^posthorn_smtp_mails_accepted(\S*) (\S+)", page.read().decode(), re.MULTILINE)
+    return sum(float(count) for _, count in rows), sum(float(count) for labels, count in rows if "queue" in labels)
 
 
 def idle_seconds() -> float:
@@ -174,9 +183,9 @@ def idle_seconds() -> float:
     return (idle + waiting) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
 
 
-def measure(home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
+def measure(nodes: Sequence[ClusterNode], seconds: float) -> Figures:
     def totals() -> tuple[float, ...]:
-        return accepted(home), accepted(home, "queue"), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
+        return *accepted(nodes), time.monotonic(), sum(cpu_seconds(node.pid) for node in nodes), idle_seconds()
 
     before = totals()
     time.sleep(seconds)
@@ -186,7 +195,17 @@ def measure(home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> 
 
 def run(speeds: Sequence[int], seconds: float, send: Sender = send_batches) -> Figures:
     with cluster(speeds) as (home, nodes), loaded(home, send):
-        return measure(home, nodes, seconds)
+        return measure(nodes, seconds)
+
+
+def run_at_all_and_at_one(speeds: Sequence[int], seconds: float, also_at_one: bool) -> list[Figures]:
+    figures = []
+    with cluster(speeds) as (home, nodes):
+        await_fronts([node for node in nodes if node is not home])
+        for doors in (nodes, [home])[:1 + also_at_one]:
+            with loaded(home, functools.partial(send_batches, nodes=doors)):
+                figures.append(measure(nodes, seconds))
+    return figures
 
 
 def votes(home: ClusterNode) -> list[int]:
@@ -211,8 +230,10 @@ def seconds_until(is_so: Callable[[], bool], most: float) -> float:
 def grow(results: Results, speed: int, seconds: float) -> None:
     results.add("1 node, 1 copy", "mails/s", run([speed], seconds).rate, "mails/s")
     figures: dict[int, Figures] = {}
+    at_one: list[Figures] = []
     for count in COUNTS:
-        figures[count] = run([speed] * count, seconds)
+        figures[count], *more = run_at_all_and_at_one([speed] * count, seconds, count in (COUNTS[0], COUNTS[-1]))
+        at_one += more
         even = figures[3].rate * count / 3
         ratio = figures[count].rate / even
         is_judged = count > 3
@@ -223,6 +244,10 @@ def grow(results: Results, speed: int, seconds: float) -> None:
     results.add(f"{COUNTS[-1]} nodes", "processor time a mail", most.processor_us, "us", "three nodes",
                 figures[3].processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
     results.add(f"{COUNTS[-1]} nodes", "processors idle", 100 * most.idle, "%")
+    three, most = at_one
+    ratio = most.processor_us / three.processor_us
+    results.add(f"{COUNTS[-1]} nodes, all mail to one", "processor time a mail", most.processor_us, "us", "three nodes",
+                three.processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
 
 
 def join(results: Results, speed: int) -> None:
@@ -253,9 +278,9 @@ def slow(results: Results, speed: int, seconds: float) -> None:
             list(pool.map(lambda node: slow_down(node, speed // 10), nodes[6:]))
         home = settle(nodes, 600)
         with loaded(home, send_apart) as answers:
-            at_first = measure(home, nodes, seconds)
+            at_first = measure(nodes, seconds)
             took = WARM_UP + seconds + seconds_until(lambda: are_parted(home, {7, 8}) and all_are_led(home), SLOW_PATIENCE)
-            eight = measure(home, nodes, seconds)
+            eight = measure(nodes, seconds)
             ended = time.monotonic()
         drained = time.monotonic() - ended
     results.add("six nodes", "into the queue", 100 * six.queued, "%")
