@@ -45,7 +45,7 @@ class FarPartition {
   std::optional<base::Error> refusal;  // Of each call.
 
  private:
-  Router::World WorldWith(Send send) const {
+  Router::World WorldWith(gateway::Send send) const {
     return {node_->executor(), &node_->log(), &node_->store(), &node_->clock(), std::move(send), queue_};
   }
   async::Task<base::Result<std::string>> Send(std::string question) {

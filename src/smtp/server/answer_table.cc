@@ -288,10 +288,11 @@ void AnswerTable::Change(const Mail& mail) {
       replog::OpenAnswer{.partition = {}, .index = mail.entry, .accepted = mail.accepted, .mark = mail.mark.Encode()});
 }
 
-std::optional<AnswerTable::News> AnswerTable::TakeNews() {
-  if (news_.empty()) return std::nullopt;
-  auto at = news_.upper_bound(last_written_);
-  if (at == news_.end()) at = news_.begin();
+std::optional<AnswerTable::News> AnswerTable::TakeNews(const std::multiset<replog::PartitionId>& passed_over) {
+  const auto may_go = [&passed_over](const auto& row) { return !passed_over.contains(row.first); };
+  auto at = std::find_if(news_.upper_bound(last_written_), news_.end(), may_go);
+  if (at == news_.end()) at = std::ranges::find_if(news_, may_go);
+  if (at == news_.end()) return std::nullopt;
   last_written_ = at->first;
   Changes& changes = at->second;
   News news{.partition = at->first, .closed = {}};

@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -91,8 +92,8 @@ class AnswerTable {
   // An answer that the last run left open.
   void Restore(const replog::OpenAnswer& answer);
   bool HasNews() const { return !news_.empty(); }
-  // The partitions have their turns; one entry at a time. Nothing: there is none.
-  std::optional<News> TakeNews();
+  // The partitions have their turns; one entry at a time. Nothing: there is none but of those `passed_over`.
+  std::optional<News> TakeNews(const std::multiset<replog::PartitionId>& passed_over);
   // They could not be written now.
   void PutBack(const News& news);
 

@@ -156,22 +156,28 @@ async::Task<void> OpenAnswers::WriteNews() {
   const auto goes_on = [](Shared& shared) { return shared.is_writing = shared.table.HasNews(); };
   while (shared_.With(goes_on)) {
     if (!is_stopping_) co_await stop_.WaitFor(options_.written_after);
+    if (is_stopping_) co_await writes_.Join();
+    // A partition that is held up keeps no other waiting.
+    const std::multiset<replog::PartitionId> late = under_way_;
     for (std::size_t n = 0; is_stopping_ || n < options_.partitions_at_once; ++n) {
-      auto news = shared_.With([](Shared& shared) { return shared.table.TakeNews(); });
+      auto news = shared_.With([&late](Shared& shared) { return shared.table.TakeNews(late); });
       if (!news.has_value()) break;
+      under_way_.insert(news->partition);
       writes_.Spawn(WriteNewsOf(*std::move(news)));
     }
-    co_await writes_.Join();
   }
 }
 
 // What cannot be written is in doubt after a restart: then a mail that looks the same may be taken for it, once.
 async::Task<void> OpenAnswers::WriteNewsOf(AnswerTable::News news) {
+  using base::Errc;
   const base::Result<> written = co_await client_->CloseAnswers(news.partition, news.closed);
-  const bool is_for_now = !written.has_value() && (written.error().code() == base::Errc::kBusy ||
-                                                   written.error().code() == base::Errc::kNoSpace);
-  if (!is_for_now || is_stopping_) co_return;
-  shared_.With([&news](Shared& shared) { shared.table.PutBack(news); });
+  under_way_.erase(under_way_.find(news.partition));
+  if (written.has_value() || is_stopping_) co_return;
+  // To close one twice does no harm.
+  const Errc code = written.error().code();
+  if (code != Errc::kBusy && code != Errc::kNoSpace && code != Errc::kTimeout) co_return;
+  Change([&news](AnswerTable& table) { table.PutBack(news); });
 }
 
 async::Task<void> OpenAnswers::Stop() {
@@ -179,6 +185,7 @@ async::Task<void> OpenAnswers::Stop() {
   stop_.NotifyAll();
   co_await writer_.Join();
   co_await WriteNews();
+  co_await writes_.Join();
   co_await GiveUp();
 }
 
@@ -186,6 +193,7 @@ async::Task<void> OpenAnswers::GiveUp() {
   is_stopping_ = true;
   co_await writer_.Stop();
   co_await writes_.Stop();
+  under_way_.clear();
 }
 
 }  // namespace smtp

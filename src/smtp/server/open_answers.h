@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "async/asio.h"
@@ -83,6 +84,7 @@ class OpenAnswers final : public Answers {
   mutable base::Guarded<Shared> shared_;
   async::Notifier changed_;
   bool is_stopping_ = false;
+  std::multiset<replog::PartitionId> under_way_;  // Once for each entry that is being written.
   async::Notifier stop_;
   async::TaskGroup writer_;
   async::TaskGroup writes_;

@@ -66,6 +66,58 @@ TEST_F(HeldUpPartition, WithoutALeaderItsMailIsQueuedAndWithOneDeliveredDirectly
   EXPECT_THAT(bed_.Mails(kAlice), SizeIs(1));
 }
 
+// An answer that stays open in the log makes the next equal mail pass for a repetition after a crash.
+class AnswersOfHeldUpPartition : public HeldUpPartition {
+ protected:
+  AnswersOfHeldUpPartition() { bed_.services().answers = &answers_; }
+  ~AnswersOfHeldUpPartition() override {
+    far_.SetStalls(false);
+    bed_.Stop();
+    bed_.node().Run(answers_.Stop());
+  }
+
+  // `trouble` begins before the client shows that it has its 250.
+  void SendAndGoOn(std::string_view recipient, const std::function<void()>& trouble) {
+    TestClient& client = bed_.Connect();
+    ASSERT_THAT(client.SendMail({recipient}, std::string(kNamed)), StartsWith("250"));
+    trouble();
+    client.Ask("NOOP");
+  }
+  // In the log; it waits for a while that they become so few.
+  std::size_t OpenAnswersOnceAtMost(std::size_t count) {
+    const auto open = [this] {
+      return bed_.node().Do(bed_.node().store().OpenAnswers(gateway::MailboxPartitions(bed_.node().log()))).size();
+    };
+    for (const auto end = std::chrono::steady_clock::now() + 5s; open() > count;) {
+      if (std::chrono::steady_clock::now() > end) break;
+      bed_.WriteAnswers();
+    }
+    return open();
+  }
+
+  OpenAnswers answers_{far_.client(), &bed_.node().clock(), {.written_after = 1ms}};
+};
+
+TEST_F(AnswersOfHeldUpPartition, KeepThoseOfNoOtherOpen) {
+  SendAndGoOn(kAlice, [this] { far_.SetStalls(true); });
+  far_.AwaitStalled(1);
+  SendAndGoOn(kBob, [] {});
+  EXPECT_EQ(OpenAnswersOnceAtMost(1), 1U);
+  EXPECT_EQ(far_.stalled(), 1);
+  far_.SetStalls(false);
+  EXPECT_EQ(OpenAnswersOnceAtMost(0), 0U);
+}
+
+TEST_F(AnswersOfHeldUpPartition, AreClosedAgainWhenNobodyKnowsWhetherTheyWere) {
+  SendAndGoOn(kAlice, [this] { far_.SetStalls(true); });
+  far_.AwaitStalled(1);
+  far_.refusal.emplace(base::Errc::kTimeout, "the lead changed meanwhile");
+  far_.SetStalls(false);
+  bed_.WriteAnswers();
+  far_.refusal.reset();
+  EXPECT_EQ(OpenAnswersOnceAtMost(0), 0U);
+}
+
 TEST_F(HeldUpPartition, TheMailThatWaitsStaysOnItsWayAndTheNextIsQueued) {
   TestClient& first = Stall();
   EXPECT_THAT(Send(kAlice), StartsWith("250"));
