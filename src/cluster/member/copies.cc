@@ -91,8 +91,8 @@ Task<void> Copies::Run() {
     const std::vector<Host> hosts = peers_->Hosts();
     replicas_->SetSlow(SlowOf(hosts));
     replicas_->Tick();
-    leaderless_ticks_ += 1;
-    leading_ticks_ += 1;
+    if (LeaderOf(kFirstPartition) == NodeId()) leaderless_ticks_ += 1;
+    if (replicas_->LeadOf(kFirstPartition).is_ours) leading_ticks_ += 1;
     const bool looks = has_work || tick % kTicksBetweenLooks == 0;
     // It goes through all partitions.
     if (looks || !IsCalm()) Follow();
