@@ -246,6 +246,10 @@ class EarlyParts : public RouterTest {
     return writer;
   }
   static Task<void> Pass() { co_await async::Sleep(std::chrono::milliseconds(1)); }
+  Task<Result<std::string>> SendLate(const bool* hangs, async::Notifier* woken, std::string question) {
+    while (*hangs) co_await woken->Wait();
+    co_return co_await Send(std::move(question));
+  }
   void Append(replog::BodyWriter writer, Client* client) {
     near_.Do(client->Append(inbox_, {}, {}, near_.Do(writer.Finish())));
   }
@@ -328,11 +332,8 @@ TEST_F(EarlyParts, GoOfAFewMailsAtATime) {
 TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
   async::Notifier woken(near_.executor());
   bool hangs = true;
-  const auto send = [&](NodeNumber, std::string question) -> Task<Result<std::string>> {
-    while (hangs) co_await woken.Wait();
-    co_return co_await Send(std::move(question));
-  };
-  Router router(WorldOf(&near_, std::ref(send)));
+  Router router(
+      WorldOf(&near_, [&](NodeNumber, std::string question) { return SendLate(&hangs, &woken, std::move(question)); }));
   router.leaders().Set(partition(), kFar, false);
   Client client({.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router});
   const auto began = std::chrono::steady_clock::now();
