@@ -198,14 +198,9 @@ def run(speeds: Sequence[int], seconds: float, send: Sender = send_batches) -> F
         return measure(nodes, seconds)
 
 
-def run_at_all_and_at_one(speeds: Sequence[int], seconds: float, also_at_one: bool) -> list[Figures]:
-    figures = []
-    with cluster(speeds) as (home, nodes):
-        await_fronts([node for node in nodes if node is not home])
-        for doors in (nodes, [home])[:1 + also_at_one]:
-            with loaded(home, functools.partial(send_batches, nodes=doors)):
-                figures.append(measure(nodes, seconds))
-    return figures
+def measure_at(doors: Sequence[ClusterNode], home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
+    with loaded(home, functools.partial(send_batches, nodes=doors)):
+        return measure(nodes, seconds)
 
 
 def votes(home: ClusterNode) -> list[int]:
@@ -232,8 +227,11 @@ def grow(results: Results, speed: int, seconds: float) -> None:
     figures: dict[int, Figures] = {}
     at_one: list[Figures] = []
     for count in COUNTS:
-        figures[count], *more = run_at_all_and_at_one([speed] * count, seconds, count in (COUNTS[0], COUNTS[-1]))
-        at_one += more
+        with cluster([speed] * count) as (home, nodes):
+            await_fronts([node for node in nodes if node is not home])
+            figures[count] = measure_at(nodes, home, nodes, seconds)
+            if count in (COUNTS[0], COUNTS[-1]):
+                at_one.append(measure_at([home], home, nodes, seconds))
         even = figures[3].rate * count / 3
         ratio = figures[count].rate / even
         is_judged = count > 3

@@ -15,10 +15,17 @@ auto HeadOf(wire::Of<Question> auto& question) {
 }  // namespace
 
 std::string Encode(const Question& question) {
+  return Encode(question, {&question.mail, 1});
+}
+
+std::string Encode(const Question& question, std::span<const std::string_view> mail) {
+  std::size_t mail_bytes = 0;
+  for (const std::string_view piece : mail) mail_bytes += piece.size();
   std::string bytes;
-  bytes.reserve(kHeadBytesMax + question.mail.size() + question.arguments.size());
+  bytes.reserve(kHeadBytesMax + mail_bytes + question.arguments.size());
   wire::Writer(bytes).PutAll(HeadOf(question));
-  base::Encoder(bytes).Text(question.mail);
+  base::Encoder(bytes).Varint(mail_bytes);
+  for (const std::string_view piece : mail) bytes += piece;
   bytes += question.arguments;
   return bytes;
 }

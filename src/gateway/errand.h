@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,6 +28,8 @@ struct Question {
   std::string_view arguments;
 };
 std::string Encode(const Question& question);
+// With these pieces in place of its `mail`.
+std::string Encode(const Question& question, std::span<const std::string_view> mail);
 // It points into `bytes`. Errors: kUnsupported.
 base::Result<Question> DecodeQuestion(std::string_view bytes);
 

@@ -137,19 +137,15 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
 }
 
 Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* errand) {
-  Question question{.call = errand->call,
-                    .is_repeat = errand->is_repeat,
-                    .need = errand->mail.need,
-                    .mail = {},
-                    .arguments = errand->arguments};
+  const Question question{.call = errand->call,
+                          .is_repeat = errand->is_repeat,
+                          .need = errand->mail.need,
+                          .mail = {},
+                          .arguments = errand->arguments};
   const replog::Body* const body = errand->mail.body;
-  if (body != nullptr && body->has_parts()) return SendInPieces(leader, question, errand);
-  std::string mail;
-  if (body != nullptr) {
-    for (const std::string_view piece : body->in_memory()) mail += piece;
-  }
-  question.mail = mail;
-  return world_.send(leader, Encode(question));
+  if (body == nullptr) return world_.send(leader, Encode(question));
+  if (body->has_parts()) return SendInPieces(leader, question, errand);
+  return world_.send(leader, Encode(question, body->in_memory()));
 }
 
 Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const Errand* errand) {

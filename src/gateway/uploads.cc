@@ -93,17 +93,15 @@ Task<void> Uploads::TakePart(std::uint64_t upload, std::uint64_t offset, replog:
     co_await answered_.WaitFor(end - steady_clock::now());
   }
   if (!is_next() || IsUnderWay(upload) || tasks_.stopping()) co_return;
-  std::string mail;
-  for (const std::string_view piece : part) mail += piece;
   early_.at(upload).is_under_way = true;
-  tasks_.Spawn(SendPiece(upload, std::move(mail)));
+  std::size_t bytes = 0;
+  for (const std::string_view piece : part) bytes += piece.size();
+  tasks_.Spawn(
+      SendPart(upload, bytes, Encode({.upload = upload, .offset = offset, .mail = {}, .arguments = {}}, part)));
 }
 
-Task<void> Uploads::SendPiece(std::uint64_t upload, std::string piece) {
+Task<void> Uploads::SendPart(std::uint64_t upload, std::size_t bytes, std::string question) {
   Early& early = early_.at(upload);  // It stays while this is under way.
-  const std::size_t bytes = piece.size();
-  std::string question = Encode({.upload = upload, .offset = early.bytes, .mail = piece, .arguments = {}});
-  piece = std::string();
   const bool is_taken = IsTaken(co_await send_(early.leader, std::move(question)));
   early.is_under_way = false;
   early.bytes += bytes;

@@ -62,7 +62,7 @@ class Uploads {
   std::uint64_t Begin(replog::PartitionId partition);
   async::Task<void> TakePart(std::uint64_t upload, std::uint64_t offset, replog::BodyPieces::Views part);
   bool IsUnderWay(std::uint64_t upload) const;
-  async::Task<void> SendPiece(std::uint64_t upload, std::string piece);
+  async::Task<void> SendPart(std::uint64_t upload, std::size_t bytes, std::string question);
   // Its leader lets go of what it has.
   void Withdraw(std::uint64_t upload);
   async::Task<void> TellOfWithdrawal(NodeNumber leader, std::uint64_t upload);

@@ -8,10 +8,7 @@ namespace {
 constexpr std::size_t kEntryBytes = 160;  // Of memory, beside texts.
 
 std::string KeyOf(std::string_view name, DnsType type) {
-  if (name.ends_with('.')) name.remove_suffix(1);
-  std::string key;
-  key.reserve(name.size() + 2);
-  for (const char c : name) key += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  std::string key = PlainName(name);
   const auto number = static_cast<std::uint16_t>(type);
   key += static_cast<char>(number >> 8);
   key += static_cast<char>(number & 0xff);

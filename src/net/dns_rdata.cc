@@ -152,7 +152,7 @@ std::optional<std::string> ReadHostName(base::Decoder* in) {
     if (size == 0) return name;
     if (!name.empty()) name.push_back('.');
     for (const char c : in->Raw(size)) {
-      name.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c);
+      name.push_back(LowerInName(c));
       if (!IsHostByte(name.back())) return std::nullopt;
     }
     if (!in->ok() || name.size() + 2 > kNameBytesMax) return std::nullopt;

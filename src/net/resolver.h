@@ -14,6 +14,19 @@ namespace net {
 // RFC 1035 §3.2.2, RFC 3596, RFC 2782: the numbers on the wire.
 enum class DnsType : std::uint16_t { kA = 1, kCname = 5, kPtr = 12, kMx = 15, kTxt = 16, kAaaa = 28, kSrv = 33 };
 
+// RFC 4343: in names only the letters of ASCII have a case.
+inline char LowerInName(char c) {
+  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+}
+
+// Of two ways to write a name the one by which it is compared: in lower case, without the root's dot.
+inline std::string PlainName(std::string_view name) {
+  if (name.ends_with('.')) name.remove_suffix(1);
+  std::string plain(name);
+  for (char& c : plain) c = LowerInName(c);
+  return plain;
+}
+
 struct DnsAnswer {
   enum class Kind : std::uint8_t {
     kRecords,

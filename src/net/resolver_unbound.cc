@@ -156,12 +156,6 @@ std::string Describe(const std::string& name, DnsType type) {
   return fmt::format("{} of {}", ToString(type), name);
 }
 
-std::string PlainName(std::string name) {
-  if (name.ends_with('.')) name.pop_back();
-  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return name;
-}
-
 Result<DnsAnswer> ToAnswer(const std::string& name, DnsType type, int error, const ub_result* result) {
   if (error == UB_SYNTAX) return DnsAnswer{.kind = DnsAnswer::Kind::kNoName};
   if (error != 0 || result == nullptr) {

@@ -365,6 +365,7 @@ void MakeSigner(Node::Parts* parts) {
                               .clock = parts->world.clock,
                               .worker = &parts->file_worker,
                               .fresh_resolver = [parts, is_scripted] { return FreshResolver(parts, is_scripted); }});
+  const auto postmaster = mail::Address::Parse(PostmasterOf(parts->config), mail::kStoredAddress);
   parts->mail_signer = std::make_unique<deliver::MailSigner>(deliver::MailSigner::World{
       .executor = parts->executor(),
       .keys = parts->signing_keys.get(),
@@ -378,7 +379,7 @@ void MakeSigner(Node::Parts* parts) {
                                                  "Mails that got a signature of ours on their way out."),
       .forwarding = parts->forwarding.get(),
       .hostname = parts->config.HostName(),
-      .postmaster_domain = deliver::AuthorDomain("From: " + PostmasterOf(parts->config) + "\r\n")});
+      .postmaster_domain = postmaster ? postmaster->domain : ""});
 }
 
 base::Result<> MakeOutgoing(Node::Parts* parts) {

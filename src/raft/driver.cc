@@ -166,8 +166,8 @@ void Driver::Receive(GroupId group, Member& member, const Message& message) {
   if (message.type == Type::kSleep) return FallAsleep(member, message);
   // The answer to the last heartbeat comes when the leader sleeps already.
   if (message.type != Type::kHeartbeatAnswer) Wake(member);
-  if (message.type == Type::kAppend || message.type == Type::kHeartbeat) member.stand_in_ticks = 0;
   const bool is_leaders = message.type == Type::kAppend || message.type == Type::kHeartbeat;
+  if (is_leaders) member.stand_in_ticks = 0;
   if (is_leaders && message.term == member.term && message.from == member.leader) {
     member.rest_ticks = options_.follower_rest_ticks;
     member.owed_ticks = 0;  // The engine counts from here.
