@@ -216,6 +216,11 @@ Result<Credentials> Authenticator::MakeCredentials(const std::string& password) 
 }
 
 void Authenticator::Forget(const std::string& address) {
+  ForgetHere(address);
+  if (state_->others) state_->others->forget(address);
+}
+
+void Authenticator::ForgetHere(const std::string& address) {
   const std::string account = state_->AccountOf(address);
   state_->memory.With([&](State::Memory& memory) {
     memory.guessing.Forget(account);

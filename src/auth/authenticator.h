@@ -50,6 +50,8 @@ struct OtherNodes {
   std::function<async::Task<std::optional<base::Result<std::chrono::milliseconds>>>(Attempt attempt)> reserve;
   // For their Authenticator::Repeat().
   std::function<void(const Attempt& attempt, bool is_right)> tell;
+  // For their Authenticator::ForgetHere().
+  std::function<void(const std::string& address)> forget;
 };
 
 enum class ScramOffer : std::uint8_t {
@@ -153,6 +155,8 @@ class Authenticator {
   base::Result<std::chrono::milliseconds> Reserve(const Attempt& attempt);
   // It was made at another node.
   void Repeat(const Attempt& attempt, bool is_right);
+  // Forget() was called at another node.
+  void ForgetHere(const std::string& address);
   // All nodes need the same, or the salts that they give would tell which names have no account.
   std::string scram_secret() const;
   void SetScramSecret(std::string secret);

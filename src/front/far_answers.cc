@@ -34,6 +34,7 @@ class FarAnswers::Open final : public smtp::Answer {
     entry_ = {mark_.digest, partition, entry};
     owner_->Say(word::Stored{number_, partition, entry});
   }
+  void MayBeStored(smtp::StoreAttempt attempt) override { owner_->Say(word::MayBeStored{number_, attempt.partition}); }
   void Arrived() override {
     async::PostTo(owner_->executor_,
                   [owner = owner_, mail = number_, entry = entry_] { owner->NoteArrival(mail, entry); });
@@ -44,10 +45,11 @@ class FarAnswers::Open final : public smtp::Answer {
     const std::shared_ptr<Talk> talk = owner_->talk_;
     std::optional<word::Begun> begun;
     if (talk != nullptr) begun = co_await talk->Ask<word::Begun>(word::Begin{number_, connection_, mark_.Encode()});
-    if (!begun) co_return base::Error(base::Errc::kBusy, "the node that serves has gone");
+    if (!begun) co_return HomeHasGone();
+    CO_RETURN_IF_ERROR(begun->repeated);
     date_ = begun->date;
     std::erase_if(mark_.recipients,
-                  [&](std::uint32_t one) { return std::ranges::binary_search(begun->repeated, one); });
+                  [&](std::uint32_t one) { return std::ranges::binary_search(*begun->repeated, one); });
     co_return std::move(begun->repeated);
   }
 

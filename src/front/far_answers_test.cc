@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "front/testing.h"
+#include "gateway/testing.h"
 
 namespace front {
 namespace {
@@ -98,7 +99,7 @@ TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasAr
   EXPECT_THAT(client.Ask("QUIT"), StartsWith("221"));
   cluster_.serves = false;
   pipe().Break();
-  ASSERT_TRUE(cluster_.Until([&] { return cluster_.bed().answers().lost() == 1; }));
+  ASSERT_TRUE(cluster_.Until([&] { return cluster_.answers().lost() == 1; }));
   cluster_.serves = true;
   SendAndLeave(1);
   EXPECT_EQ(Copies(), 2U);
@@ -107,7 +108,7 @@ TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasAr
 // The answer to the earlier one is still open in its partition, and must not be taken for that of the later one.
 TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
   cluster_.Follow(1);
-  cluster_.Run(cluster_.bed().answers().GiveUp());
+  cluster_.Run(cluster_.answers().GiveUp());
   SendAndLeave(1);
   ASSERT_TRUE(cluster_.Until([&] { return pipe().unread[1].empty(); }));
   const std::size_t heard = pipe().writes_max[0] = pipe().writes[0];
@@ -122,6 +123,63 @@ TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
 
 INSTANTIATE_TEST_SUITE_P(DirectAndQueued, MailsAtFronts,
                          ::testing::Values(std::vector{kAlice}, std::vector{kAlice, kBob}));
+
+// The leader of alice's partition dies while a mail is on its way there from the node of the parameter.
+class MailsInDoubt : public ::testing::TestWithParam<std::size_t> {
+ protected:
+  using Death = gateway::FarPartition::Death;
+
+  MailsInDoubt() {
+    cluster_.bed().services().mail = far_.client();
+    cluster_.bed().node().Do(far_.client()->FindAccount(std::string(kAlice)));
+  }
+  ~MailsInDoubt() override { cluster_.bed().Stop(); }
+
+  std::string SendAt(std::size_t node, Death death = Death::kNone) {
+    smtp::TestClient& client = cluster_.Connect(node);
+    client.BeginData({kAlice});
+    far_.death = death;
+    client.Send(kAlarm + ".\r\n");
+    std::string reply = client.ReadReply();
+    client.Ask("QUIT");
+    cluster_.bed().Join();
+    far_.SetLeader(gateway::FarPartition::kFar);
+    return reply;
+  }
+  std::size_t Copies() { return cluster_.bed().Mails(kAlice).size() + cluster_.bed().Queued().size(); }
+
+  TestCluster cluster_;
+  gateway::FarPartition far_{&cluster_.bed().node(), &cluster_.bed().queue(), kAlice};
+};
+
+TEST_P(MailsInDoubt, AreThereOnceWhenTheyHaveComeAgainAndAnEqualOneToo) {
+  std::size_t copies = 0;
+  for (const Death death : {Death::kBeforeItAnswers, Death::kBeforeItActs}) {
+    for (const std::size_t again : {0U, 2U}) {
+      SCOPED_TRACE(fmt::format("death {}, again at node {}", static_cast<int>(death), again));
+      EXPECT_THAT(SendAt(GetParam(), death), StartsWith("451"));
+      EXPECT_THAT(SendAt(again), StartsWith("250"));
+      EXPECT_EQ(Copies(), ++copies);
+      EXPECT_THAT(SendAt(again), StartsWith("250"));
+      EXPECT_EQ(Copies(), ++copies);
+    }
+  }
+}
+
+TEST_P(MailsInDoubt, AreRefusedForNowWhileTheirPartitionCannotTell) {
+  EXPECT_THAT(SendAt(GetParam(), Death::kBeforeItAnswers), StartsWith("451"));
+  gateway::Leaders& at_home = cluster_.node(TestCluster::kHome).router.leaders();
+  const replog::PartitionId partition = far_.client()->PartitionOf(kAlice);
+  at_home.SetServes(false);  // Else the question would wait for a leader.
+  at_home.Set(partition, gateway::kNobody, false);
+  for (const std::size_t again : {0U, 2U}) EXPECT_THAT(SendAt(again), StartsWith("451")) << again;
+  EXPECT_TRUE(cluster_.node(2).graces.empty());
+  at_home.Set(partition, gateway::kThisNode, true);
+  EXPECT_THAT(SendAt(2), StartsWith("250"));
+  EXPECT_EQ(Copies(), 1U);
+}
+
+INSTANTIATE_TEST_SUITE_P(AtHomeAndAtAFront, MailsInDoubt, ::testing::Values(0U, 1U));
 
 TEST(FarAnswers, AMailIsNotStoredOnceItsClientWasSentAway) {
   TestCluster cluster;

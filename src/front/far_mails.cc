@@ -38,8 +38,7 @@ bool FarMails::Take(const word::Begin& begin, std::uint64_t question) {
 
 async::Task<void> FarMails::FindRepeated(std::shared_ptr<smtp::Answer> answer, std::uint64_t question) {
   auto repeated = co_await answer->TakeRepeated();
-  if (!repeated) co_return talk_->Close();
-  talk_->Say(word::Begun{.date = *answer->date(), .repeated = *std::move(repeated)}, question);
+  talk_->Say(word::Begun{.date = *answer->date(), .repeated = std::move(repeated)}, question);
 }
 
 // A number that is not known is of a mail that began with the node that served before.
@@ -47,7 +46,15 @@ void FarMails::Take(const word::Stored& stored) {
   const auto found = mails_.find(stored.mail);
   if (found == mails_.end()) return;
   found->second.answer->Stored(stored.partition, stored.entry);
-  found->second.is_stored = true;
+  found->second.is_told = true;
+}
+
+void FarMails::Take(const word::MayBeStored& doubt) {
+  const auto found = mails_.find(doubt.mail);
+  if (found == mails_.end()) return;
+  smtp::Answer& answer = *found->second.answer;
+  answer.MayBeStored({.partition = doubt.partition, .date = *answer.date()});
+  found->second.is_told = true;
 }
 
 void FarMails::Take(const word::Arrived& arrived) {
@@ -56,7 +63,7 @@ void FarMails::Take(const word::Arrived& arrived) {
 
 async::Task<void> FarMails::End(bool looks_up) {
   co_await finding_.Stop();
-  std::erase_if(mails_, [](const auto& row) { return row.second.is_stored; });
+  std::erase_if(mails_, [](const auto& row) { return row.second.is_told; });
   if (looks_up && !mails_.empty()) co_await LookUpUntold();
   mails_.clear();
 }

@@ -24,6 +24,7 @@ class FarMails {
   // False: it is no such word.
   bool Take(const word::Begin& begin, std::uint64_t question);
   void Take(const word::Stored& stored);
+  void Take(const word::MayBeStored& doubt);
   void Take(const word::Arrived& arrived);
   void Take(const word::End& end) { mails_.erase(end.mail); }
 
@@ -34,7 +35,7 @@ class FarMails {
  private:
   struct Mail {
     std::shared_ptr<smtp::Answer> answer;  // Also of the task that finds out whether it comes again.
-    bool is_stored = false;
+    bool is_told = false;                  // What has become of it.
   };
 
   async::Task<void> FindRepeated(std::shared_ptr<smtp::Answer> answer, std::uint64_t question);

@@ -65,6 +65,15 @@ TEST_F(UsersAtFronts, GuessesAtOtherNodesCountStillWhenNobodyServes) {
   EXPECT_THAT(cluster_.node(1).waits, ElementsAre(::testing::Gt(0ms)));
 }
 
+TEST_F(UsersAtFronts, ANewPasswordEndsTheWaitsAtAllNodes) {
+  for (int i = 0; i < 3; ++i) Guess(2);
+  cluster_.node(TestCluster::kHome).authenticator.Forget(kAnn);
+  Settle(TestCluster::kHome);
+  Break(1);
+  Guess(1);
+  EXPECT_THAT(cluster_.node(1).waits, ElementsAre());
+}
+
 TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSaltsAlsoAfterARestart) {
   const std::string secret = cluster_.node(TestCluster::kHome).authenticator.scram_secret();
   for (const std::size_t node : {1U, 2U}) {

@@ -92,6 +92,8 @@ Result<> Home::Take(Served* front, const Talk::Heard& heard) {
     if (!front->mails.Take(*begin, heard.question)) return gateway::wire::Unreadable();
   } else if (const auto* const stored = std::get_if<word::Stored>(&word)) {
     front->mails.Take(*stored);
+  } else if (const auto* const doubt = std::get_if<word::MayBeStored>(&word)) {
+    front->mails.Take(*doubt);
   } else if (const auto* const arrived = std::get_if<word::Arrived>(&word)) {
     front->mails.Take(*arrived);
   } else if (const auto* const end = std::get_if<word::End>(&word)) {

@@ -56,7 +56,8 @@ struct TestNode {
     tally.SetOn(true);
     authenticator.SetOtherNodes(
         {.reserve = std::bind_front(Reserve, this),
-         .tell = [this](const auth::Attempt& attempt, bool is_right) { tell(word::Login{attempt, is_right}); }});
+         .tell = [this](const auth::Attempt& attempt, bool is_right) { tell(word::Login{attempt, is_right}); },
+         .forget = [this](const std::string& address) { tell(word::NewCredentials{address}); }});
     submissions.SetEcho([this](std::string_view account, std::uint64_t recipients, const auto& rates) {
       tell(word::Submitted{std::string(account), recipients, rates});
     });
@@ -102,9 +103,12 @@ class TestCluster {
 
   explicit TestCluster(smtp::TestBedOptions options = {}) : bed_(std::move(options)) {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) nodes_.push_back(std::make_unique<TestNode>(&bed_, &worker_, seed));
+    answers_.emplace(&node(kHome).mail, node(kHome).clock,
+                     smtp::OpenAnswersOptions{.written_after = std::chrono::milliseconds(2)});
+    bed_.services().answers = &answers();
     home_.emplace(Home::World{.parts = node(kHome).parts(),
                               .serves = [this] { return serves; },
-                              .answers = &bed_.answers(),
+                              .answers = &answers(),
                               .recent = &recent,
                               .maildrops = &maildrops,
                               .queue_load = [this] { return queue_load; },
@@ -132,6 +136,7 @@ class TestCluster {
     for (const std::size_t n : {1U, 2U}) Run(node(n).front->Stop());
     Run(home_->Stop());
     Run(serving_.Stop());
+    Run(answers_->Stop());
     for (const auto& one : nodes_) {
       Run(one->teacher.Stop());
       Run(one->router.Stop());
@@ -139,6 +144,7 @@ class TestCluster {
   }
 
   smtp::TestBed& bed() { return bed_; }
+  smtp::OpenAnswers& answers() { return *answers_; }
   Home& home() { return *home_; }
   TestNode& node(std::size_t n) { return *nodes_.at(n); }
   Front& front(std::size_t n) { return *node(n).front; }
@@ -201,6 +207,7 @@ class TestCluster {
   async::WorkerPool worker_{{.name = "test-fronts"}};
   std::list<cluster::member::Pipe> pipes_;
   std::vector<std::unique_ptr<TestNode>> nodes_;
+  std::optional<smtp::OpenAnswers> answers_;
   std::optional<Home> home_;
   async::TaskGroup serving_{bed_.node().executor(), "test"};
 };

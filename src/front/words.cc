@@ -105,6 +105,12 @@ auto FieldsOf(Of<word::MaildropLeft> auto& v) {
 auto FieldsOf(Of<word::Labelled> auto& v) {
   return std::tie(v.mails.account, v.mails.mailbox, v.mails.uids, v.mails.label);
 }
+auto FieldsOf(Of<word::MayBeStored> auto& v) {
+  return std::tie(v.mail, v.partition);
+}
+auto FieldsOf(Of<word::NewCredentials> auto& v) {
+  return std::tie(v.account);
+}
 
 }  // namespace
 

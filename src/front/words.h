@@ -30,12 +30,16 @@ struct Begin {
 };
 struct Begun {
   base::WallTime date;
-  std::vector<std::uint32_t> repeated;
+  base::Result<std::vector<std::uint32_t>> repeated;
 };
 struct Stored {
   std::uint64_t mail = 0;
   replog::PartitionId partition;
   replog::Index entry;
+};
+struct MayBeStored {
+  std::uint64_t mail = 0;
+  replog::PartitionId partition;
 };
 struct Arrived {
   std::uint64_t mail = 0;
@@ -98,6 +102,10 @@ struct Login {
   auth::Attempt attempt;
   bool is_right = false;
 };
+// Its password is another one, or it is new or gone.
+struct NewCredentials {
+  std::string account;
+};
 // What must not differ between nodes, though no reload can change it.
 struct Site {
   std::string scram_secret;
@@ -148,11 +156,12 @@ struct Leave {
 }  // namespace word
 
 // A word's number is its place here: never put one between others.
-using Word = std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt,
-                          word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
-                          word::DmarcCounts, word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn,
-                          word::Turn, word::Login, word::Site, word::Submitted, word::AskRecent, word::Recent,
-                          word::AskMaildrop, word::Maildrop, word::MaildropLeft, word::Labelled>;
+using Word =
+    std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt, word::Receipt,
+                 word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact, word::DmarcCounts,
+                 word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn, word::Turn, word::Login,
+                 word::Site, word::Submitted, word::AskRecent, word::Recent, word::AskMaildrop, word::Maildrop,
+                 word::MaildropLeft, word::Labelled, word::MayBeStored, word::NewCredentials>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

@@ -18,7 +18,7 @@ using front::Encode;
 // Nodes of two versions talk to each other: these bytes stay.
 const std::vector<std::pair<Word, std::string>> kWords = {
     {word::Begin{1, 2, "m"}, "\0\1\2\1m"s},
-    {word::Begun{base::WallTimeOf(3), {4, 5}}, "\1\3\0\0\0\0\0\0\0\2\4\5"s},
+    {word::Begun{base::WallTimeOf(3), std::vector{4U, 5U}}, "\1\3\0\0\0\0\0\0\0\1\2\4\5"s},
     {word::Stored{1, replog::PartitionId(2), replog::Index(3)}, "\2\1\2\3"s},
     {word::Arrived{1}, "\3\1"s},
     {word::End{1}, "\4\1"s},
@@ -45,6 +45,8 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::Maildrop{true}, "\31\1"s},
     {word::MaildropLeft{store::AccountId(2)}, "\32\2"s},
     {word::Labelled{{"u", store::MailboxId(2), {3}, filter::Label::kGood}}, "\33\1u\2\1\3\1"s},
+    {word::MayBeStored{1, replog::PartitionId(2)}, "\34\1\2"s},
+    {word::NewCredentials{"u"}, "\35\1u"s},
 };
 
 const std::vector<std::pair<filter::Fact, std::string>> kFacts = {

@@ -230,6 +230,20 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
   co_return co_await OpenAnswers();
 }
 
+Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replog::PartitionId partition) {
+  if (partition >= replog::kFirstQueuePartition) {
+    for (std::uint32_t n = 0; n < engine_.log->queue_partition_count(); ++n) {
+      CO_RETURN_IF_ERROR(co_await CloseAnswers(engine_.log->QueuePartition(n), {}));
+    }
+    co_return engine_.queue->OpenAnswers();
+  }
+  CO_RETURN_IF_ERROR(co_await CloseAnswers(partition, {}));
+  const Host::Partitions only{partition};
+  if (engine_.router == nullptr) co_return co_await engine_.store->OpenAnswers(only);
+  ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await engine_.router->Ask<call::OpenAnswers>({only}));
+  co_return std::move(share.rows);
+}
+
 // An entry that changes nothing: once it is committed, so are all before it, or they never will be. A partition that
 // takes none tells no answers either.
 Task<void> Client::Settle(replog::PartitionId partition) {

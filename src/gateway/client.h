@@ -109,6 +109,8 @@ class Client {
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
   // The same, with those of all mails that were on their way into a partition when this was called.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswers();
+  // The same of one partition, or of all of the queue. The engine's thread. Errors: also that nobody leads it.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswersOf(replog::PartitionId partition);
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // ---- Accounts ----

@@ -21,10 +21,6 @@ constexpr milliseconds kBetweenAttempts{20};
 // Nobody tells the leader that a client has left its IDLE.
 constexpr std::uint32_t kWaitAtLeaderMs = 30'000;
 
-Error InDoubt() {
-  return {Errc::kTimeout, "the node that had this mailbox in its care went away; look whether this took effect"};
-}
-
 bool Says(const Result<std::string>& answer, Verdict verdict) {
   return answer && answer->starts_with(static_cast<char>(verdict));
 }
@@ -40,6 +36,10 @@ void TakeShare(Share<Row> share, Host::Partitions* left, std::vector<Row>* rows)
 
 Error Router::Unled() {
   return {Errc::kBusy, "no node of the cluster has this mailbox in its care now; see `posthorn cluster status`"};
+}
+
+Error Router::InDoubt() {
+  return {Errc::kTimeout, "the node that had this mailbox in its care went away; look whether this took effect"};
 }
 
 // Shared by all who wait and by the question, which may outlive it.

@@ -106,8 +106,13 @@ class Router {
   async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
   // Whether the error is of the partition, and not of one mail or account.
   static bool RefusesAll(const base::Error& error);
+  // Such a refusal of one attempt says nothing of an earlier one.
+  static bool LeavesDoubt(const Errand& errand, const base::Error& error) {
+    return errand.is_repeat && RefusesAll(error);
+  }
   void NoteChange(replog::PartitionId partition);
   static base::Error Unled();
+  static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
   bool IsForHere(const Errand& errand) const;
   bool IsOrphaned(const Errand& errand) const;
@@ -156,6 +161,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     in.Get(answer);
     if (!in.AtEnd()) co_return wire::Unreadable();
     Learn<Call>(arguments, answer, errand, changes);
+    if (!answer && LeavesDoubt(errand, answer.error())) co_return InDoubt();
     co_return answer;
   }
   std::optional<Leaders::Visit> visit;
@@ -165,6 +171,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();
   }
   if (kChangesAccounts<Call> && answer) NoteChange(errand.partition);
+  if (!answer && LeavesDoubt(errand, answer.error())) co_return InDoubt();
   co_return answer;
 }
 

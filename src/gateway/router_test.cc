@@ -28,7 +28,7 @@ constexpr NodeNumber kFar{2};
 constexpr const char* kAnn = "ann@example.test";
 
 // What becomes of a question.
-enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost };
+enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost, kRefused };
 
 class RouterTest : public testing::Test {
  protected:
@@ -62,6 +62,7 @@ class RouterTest : public testing::Test {
     if (!fates_.empty()) fates_.pop_front();
     if (fate == Fate::kNotSent) co_return Error(Errc::kBusy, "no link");
     if (fate == Fate::kQuestionLost) co_return Error(Errc::kClosed, "the link has ended");
+    if (fate == Fate::kRefused) co_return Refusal(Error(Errc::kNoSpace, "the volume is full"));
     questions_.push_back(question);
     last_answer_ = far_.Run(far_router_.desk().Answer(std::move(question)));
     if (fate == Fate::kAnswerLost) co_return Error(Errc::kClosed, "the link has ended");
@@ -138,6 +139,13 @@ TEST_F(RouterTest, AMailWhoseQuestionOrAnswerWasLostIsThereOnceAndAnEqualOneToo)
     ASSERT_TRUE(DeliverText("equal").has_value());
     EXPECT_EQ(Inbox().size(), before + 1) << static_cast<int>(fate);
   }
+}
+
+TEST_F(RouterTest, ARefusalOfTheSecondAttemptLeavesTheFirstInDoubt) {
+  fates_ = {Fate::kAnswerLost, Fate::kRefused};
+  EXPECT_EQ(DeliverText("first").error().code(), Errc::kTimeout);
+  fates_ = {Fate::kNotSent, Fate::kRefused};
+  EXPECT_EQ(DeliverText("second").error().code(), Errc::kNoSpace);
 }
 
 TEST_F(RouterTest, WhatWouldBeDoneTwiceIsNotAskedAgainUnlessNothingWasDone) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,6 +44,9 @@ class FarPartition {
 
   static constexpr NodeNumber kFar{2};
   std::optional<base::Error> refusal;  // Of each call.
+  // The leader dies at the next question, and nobody takes its place.
+  enum class Death : std::uint8_t { kNone, kBeforeItActs, kBeforeItAnswers };
+  Death death = Death::kNone;
 
  private:
   Router::World WorldWith(gateway::Send send) const {
@@ -52,7 +56,13 @@ class FarPartition {
     if (stalls_) stalled_ += 1;
     while (stalls_) co_await changed_.Wait();
     if (refusal) co_return Refusal(*refusal);
-    co_return co_await far_.desk().Answer(std::move(question));
+    const Death now = std::exchange(death, Death::kNone);
+    std::string answer;
+    if (now != Death::kBeforeItActs) answer = co_await far_.desk().Answer(std::move(question));
+    if (now == Death::kNone) co_return answer;
+    SetLeader(kNobody);
+    near_.leaders().SetServes(false);  // Else the call would wait for a successor.
+    co_return base::Error(base::Errc::kClosed, "the link has ended");
   }
 
   store::TestNode* const node_;

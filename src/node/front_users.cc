@@ -64,10 +64,11 @@ Task<Locked> LockEverywhere(Node::Parts* parts, store::AccountId account) {
 }  // namespace
 
 void LetUsersUseFront(Node::Parts* parts) {
-  parts->authenticator->SetOtherNodes({.reserve = AskedOfHome(parts, &front::FarUsers::Reserve, {}),
-                                       .tell = [parts](const auth::Attempt& attempt, bool is_right) {
-                                         TellOtherNodes(parts, front::word::Login{attempt, is_right});
-                                       }});
+  parts->authenticator->SetOtherNodes(
+      {.reserve = AskedOfHome(parts, &front::FarUsers::Reserve, {}),
+       .tell = [parts](const auth::Attempt& attempt,
+                       bool is_right) { TellOtherNodes(parts, front::word::Login{attempt, is_right}); },
+       .forget = [parts](const std::string& address) { TellOtherNodes(parts, front::word::NewCredentials{address}); }});
   parts->submission_limit.SetEcho(
       [parts](std::string_view account, std::uint64_t recipients, const smtp::SubmissionLimit::Rates& rates) {
         TellOtherNodes(parts, front::word::Submitted{std::string(account), recipients, rates});

@@ -17,6 +17,12 @@
 
 namespace smtp {
 
+// By which the entry of a mail is found, beside its mark.
+struct StoreAttempt {
+  replog::PartitionId partition;  // Of the queue's the first stands for all.
+  base::WallTime date;
+};
+
 // Without Arrived() the answer counts as lost when this ends; if nothing was stored, nothing is open.
 //
 // Thread: that of its connection, before which it ends.
@@ -37,6 +43,8 @@ class Answer {
   virtual std::optional<base::WallTime> date() const = 0;
   // It was accepted with this entry.
   virtual void Stored(replog::PartitionId partition, replog::Index entry) = 0;
+  // It is refused for now, though the attempt may have taken effect. That is found out when it comes again.
+  virtual void MayBeStored(StoreAttempt attempt) = 0;
   virtual void Arrived() = 0;
 };
 

@@ -49,7 +49,7 @@ struct AnswerTable::Mail {
   enum class State : std::uint8_t {
     kComing,  // Not stored yet.
     kStored,  // Its client may or may not know.
-    kLost,    // Its client has left without the answer, or a restart lay between.
+    kLost,    // Its client has left without the answer, or a restart lay between, or it is in doubt.
     kOver,    // Nobody can send it again.
   };
 
@@ -57,9 +57,10 @@ struct AnswerTable::Mail {
   Recipients repeated;  // That this one has taken from older ones.
   std::uint64_t number = 0;
   State state = State::kComing;
-  std::uint32_t repeats = 0;     // Answers that have taken recipients of it.
-  std::optional<Client> client;  // While its session has it.
-  net::Receipt receipt;          // As its client was asked last.
+  std::uint32_t repeats = 0;          // Answers that have taken recipients of it.
+  std::optional<Client> client;       // While its session has it.
+  std::optional<StoreAttempt> doubt;  // While nobody knows whether it is stored.
+  net::Receipt receipt;               // As its client was asked last.
   replog::PartitionId partition;
   replog::Index entry;
   base::WallTime accepted;
@@ -103,6 +104,12 @@ AnswerTable::Mail* AnswerTable::Add(MailMark mark) {
   return &mail;
 }
 
+AnswerTable::Mail* AnswerTable::Find(const MailMark::Digest& digest, std::uint64_t number) const {
+  const auto [begin, end] = by_digest_.equal_range(digest);
+  const auto found = std::find_if(begin, end, [number](const auto& named) { return named.second->number == number; });
+  return found == end ? nullptr : found->second;
+}
+
 bool AnswerTable::IsFirst(const Mail& mail) const {
   const auto [begin, end] = by_digest_.equal_range(mail.mark.digest);
   return std::none_of(begin, end, [&mail](const auto& named) { return named.second->MayComeAgainAs(mail); });
@@ -118,6 +125,10 @@ void AnswerTable::Stored(Mail* mail, replog::PartitionId partition, replog::Inde
   mail->entry = entry;
   mail->accepted = clock_->WallNow();
   mail->stored_at = clock_->SteadyNow();
+}
+
+void AnswerTable::MayBeStored(Mail* mail, StoreAttempt attempt) {
+  if (mail->state == Mail::State::kComing) mail->doubt = attempt;
 }
 
 void AnswerTable::Arrived(Mail* mail, std::vector<Repeat>* repeats) {
@@ -138,7 +149,7 @@ void AnswerTable::End(Mail* mail, const std::vector<Repeat>& repeats) {
     ForgetIfDone(repeat.of);
   }
   mail->client.reset();
-  if (mail->state == Mail::State::kStored) {
+  if (mail->state == Mail::State::kStored || mail->doubt.has_value()) {
     Lose(mail);
   } else {
     mail->state = Mail::State::kOver;
@@ -162,11 +173,9 @@ std::vector<AnswerTable::Present> AnswerTable::ClientsToAsk(const Mail& newer) c
 }
 
 void AnswerTable::NoteReceipt(const Present& asked, std::optional<net::Receipt> said) {
-  const auto [begin, end] = by_digest_.equal_range(asked.digest);
-  const auto found =
-      std::find_if(begin, end, [&asked](const auto& named) { return named.second->number == asked.number; });
-  if (found == end || !found->second->client.has_value()) return;
-  found->second->receipt = said ? *said : found->second->client->connection->ReceiptOfWritten();
+  Mail* const mail = Find(asked.digest, asked.number);
+  if (mail == nullptr || !mail->client.has_value()) return;
+  mail->receipt = said ? *said : mail->client->connection->ReceiptOfWritten();
 }
 
 std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repeat>* repeats) {
@@ -189,13 +198,45 @@ std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repe
   return std::nullopt;
 }
 
+std::optional<AnswerTable::Doubt> AnswerTable::FindDoubt(const Mail& newer) const {
+  const auto [begin, end] = by_digest_.equal_range(newer.mark.digest);
+  for (auto it = begin; it != end; ++it) {
+    const Mail& older = *it->second;
+    if (older.state == Mail::State::kLost && older.doubt.has_value() && older.MayComeAgainAs(newer)) {
+      return Doubt{.mark = older.mark, .number = older.number, .attempt = *older.doubt};
+    }
+  }
+  return std::nullopt;
+}
+
+void AnswerTable::Resolve(const Doubt& doubt, const std::optional<replog::OpenAnswer>& found) {
+  Mail* const mail = Find(doubt.mark.digest, doubt.number);
+  if (mail == nullptr || !mail->doubt.has_value()) return;
+  // One entry must not stand for two mails: the second that looks like it would be nowhere.
+  const auto [begin, end] = by_digest_.equal_range(doubt.mark.digest);
+  const auto has_it = [&found](const auto& named) {
+    return named.second->partition == found->partition && named.second->entry == found->index;
+  };
+  if (!found.has_value() || std::any_of(begin, end, has_it)) {
+    mail->mark.recipients.clear();
+    return ForgetIfDone(mail);
+  }
+  mail->doubt.reset();
+  mail->partition = found->partition;
+  mail->entry = found->index;
+  mail->accepted = found->accepted;
+}
+
 // Two equal mails are two, unless the client of the older one may not know that it was accepted.
 AnswerTable::Standing AnswerTable::StandingOf(const Mail& mail, const Mail& newer) const {
   const bool has_same_client =
       mail.client.has_value() && newer.client.has_value() && AreSame(*mail.client, *newer.client);
   if (has_same_client || mail.state == Mail::State::kOver) return Standing::kOther;
   const base::SteadyTime now = clock_->SteadyNow();
-  if (mail.state == Mail::State::kLost) return now < mail.kept_until ? Standing::kRepeated : Standing::kOther;
+  if (mail.state == Mail::State::kLost) {
+    if (now >= mail.kept_until) return Standing::kOther;
+    return mail.doubt.has_value() ? Standing::kUnclear : Standing::kRepeated;
+  }
   const bool has_left = mail.receipt.peer != net::Receipt::Peer::kThere;
   if (mail.state == Mail::State::kComing) return has_left ? Standing::kUnclear : Standing::kOther;
   if (mail.receipt.has_all) return Standing::kOther;
@@ -238,7 +279,7 @@ void AnswerTable::ForgetIfDone(Mail* mail) {
   if (mail->repeats > 0 || mail->client.has_value()) return;
   if (mail->state == Mail::State::kLost) {
     if (!mail->mark.recipients.empty()) return;
-    Close(*mail);
+    if (!mail->doubt.has_value()) Close(*mail);
   }
   const auto [begin, end] = by_digest_.equal_range(mail->mark.digest);
   by_digest_.erase(std::find_if(begin, end, [mail](const auto& named) { return named.second == mail; }));

@@ -18,6 +18,7 @@
 #include "net/connection.h"
 #include "replog/open_answer.h"
 #include "replog/types.h"
+#include "smtp/server/answer.h"
 #include "smtp/server/mail_mark.h"
 
 namespace smtp {
@@ -55,6 +56,12 @@ class AnswerTable {
     async::Executor home;
     FarClient far{};
   };
+  // A mail that was refused, and may be stored all the same.
+  struct Doubt {
+    MailMark mark;
+    std::uint64_t number = 0;
+    StoreAttempt attempt;
+  };
   // What has become of the answers of one partition, for its log.
   struct News {
     replog::PartitionId partition;
@@ -71,6 +78,7 @@ class AnswerTable {
   bool IsFirst(const Mail& mail) const;
   static std::string EncodedMark(const Mail& mail);
   void Stored(Mail* mail, replog::PartitionId partition, replog::Index entry);
+  static void MayBeStored(Mail* mail, StoreAttempt attempt);
   void Arrived(Mail* mail, std::vector<Repeat>* repeats);
   // Its session has done with it.
   void End(Mail* mail, const std::vector<Repeat>& repeats);
@@ -85,6 +93,10 @@ class AnswerTable {
   void NoteReceipt(const Present& asked, std::optional<net::Receipt> said = {});
   // The recipients who have the mail already, which its mark loses. Nothing: that is not clear yet.
   std::optional<std::vector<std::uint32_t>> TakeRepeated(Mail* mail, std::vector<Repeat>* repeats);
+  // An older mail that looks the same and is in doubt. Nothing is clear until each of those is resolved.
+  std::optional<Doubt> FindDoubt(const Mail& newer) const;
+  // `found`: the answer that its entry has left open. Nothing: it was not stored.
+  void Resolve(const Doubt& doubt, const std::optional<replog::OpenAnswer>& found);
 
   // ---- Over restarts ----
   // Knows no lost answers any more, and has nothing to write.
@@ -110,6 +122,8 @@ class AnswerTable {
   };
 
   Mail* Add(MailMark mark);
+  // Null: it has come to its end.
+  Mail* Find(const MailMark::Digest& digest, std::uint64_t number) const;
   Standing StandingOf(const Mail& mail, const Mail& newer) const;
   void Lose(Mail* mail);
   void ForgetIfDone(Mail* mail);

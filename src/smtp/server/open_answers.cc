@@ -69,6 +69,9 @@ class OpenAnswers::Open final : public Answer {
   void Stored(replog::PartitionId partition, replog::Index entry) override {
     owner_->Change([&](AnswerTable& table) { table.Stored(mail_, partition, entry); });
   }
+  void MayBeStored(StoreAttempt attempt) override {
+    owner_->shared_.With([&](const Shared&) { AnswerTable::MayBeStored(mail_, attempt); });
+  }
   void Arrived() override {
     owner_->Change([this](AnswerTable& table) { table.Arrived(mail_, &repeats_); });
   }
@@ -126,8 +129,26 @@ async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
     }
     auto repeated = shared_.With([&](Shared& s) { return s.table.TakeRepeated(mail, repeats); });
     if (repeated.has_value()) co_return *std::move(repeated);
-    co_await changed_.Wait();
+    if (auto doubt = shared_.With([&](const Shared& s) { return s.table.FindDoubt(*mail); })) {
+      CO_RETURN_IF_ERROR(co_await Resolve(*std::move(doubt)));
+    } else {
+      co_await changed_.Wait();
+    }
   }
+}
+
+async::Task<base::Result<>> OpenAnswers::Resolve(AnswerTable::Doubt doubt) {
+  const auto open = co_await client_->SettledOpenAnswersOf(doubt.attempt.partition);
+  if (!open) co_return base::Error(base::Errc::kBusy, open.error().message());
+  // Of two nodes the first may be alone with it again, and must not take mail then.
+  CO_RETURN_IF_ERROR(client_->Admit(mffs::Stream::kTransit, 0));
+  const std::string mark = doubt.mark.Encode();
+  const auto found = std::ranges::find_if(*open, [&](const replog::OpenAnswer& answer) {
+    return answer.accepted == doubt.attempt.date && answer.mark == mark;
+  });
+  Change(
+      [&](AnswerTable& table) { table.Resolve(doubt, found == open->end() ? std::nullopt : std::optional(*found)); });
+  co_return base::Result<>();
 }
 
 async::Task<void> OpenAnswers::AskClient(AnswerTable::Present client) {

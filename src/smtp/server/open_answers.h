@@ -72,6 +72,8 @@ class OpenAnswers final : public Answers {
   void Change(Use use);
   async::Task<base::Result<std::vector<std::uint32_t>>> FindRepeated(AnswerTable::Mail* mail,
                                                                      std::vector<AnswerTable::Repeat>* repeats);
+  // Errors: its partition cannot tell now.
+  async::Task<base::Result<>> Resolve(AnswerTable::Doubt doubt);
   async::Task<void> AskClient(AnswerTable::Present client);
   async::Task<void> WriteNews();
   async::Task<void> WriteNewsOf(AnswerTable::News news);

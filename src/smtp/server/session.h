@@ -122,7 +122,7 @@ class Session {
   async::Task<void> Complete();
   async::Task<base::Result<replog::Body>> FinishBody();
   void CheckHeader(const replog::Body& body);
-  void LogNotStored(const base::Error& error) const;
+  void NoteNotStored(const base::Error& error);
   async::Task<base::Result<>> Store(replog::Body body, base::SteadyTime began);
   void LogDirectDeliveries(base::SteadyTime began) const;
   async::Task<base::Result<>> DeliverDirectly(std::vector<store::DeliveryTarget> targets, replog::Body body);
@@ -175,6 +175,7 @@ class Session {
   MailMark MarkOfMail();
   bool BeginAnswer();
   async::Task<void> LeaveOutRepeated();
+  void BeginAttempt(replog::PartitionId partition);
   void NoteArrival();
   async::Task<void> AwaitArrival();
 
@@ -224,6 +225,7 @@ class Session {
   std::optional<Admission::Storing> storing_;
   // Behind the connection, which they ask: they end first.
   std::unique_ptr<Answer> answer_;                // To the mail that is being stored.
+  StoreAttempt attempt_;                          // The last one.
   std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.
 };
 

@@ -50,6 +50,11 @@ async::Task<void> Session::LeaveOutRepeated() {
                                   {"note", "accepted before; its client had no answer"}});
 }
 
+void Session::BeginAttempt(replog::PartitionId partition) {
+  const std::optional<base::WallTime> given = answer_->date();
+  attempt_ = {.partition = partition, .date = given ? *given : services_->clock->WallNow()};
+}
+
 // The client has said more, or we are about to leave.
 void Session::NoteArrival() {
   // What could not be written has not arrived either.

@@ -219,7 +219,7 @@ async::Task<void> Session::Complete() {
     const auto stored = co_await Store(*std::move(body), began);
     if (!stored) {
       body_->Refuse(RefuseFor(stored.error()));
-      LogNotStored(stored.error());
+      NoteNotStored(stored.error());
     }
   }
   storing_.reset();
@@ -261,9 +261,10 @@ async::Task<base::Result<replog::Body>> Session::FinishBody() {
   co_return co_await body_->writer().Finish();
 }
 
-// Full, latched and busy volumes say so themselves, once: not once a mail.
-void Session::LogNotStored(const base::Error& error) const {
+void Session::NoteNotStored(const base::Error& error) {
   using base::Errc;
+  if (error.code() == Errc::kTimeout || error.code() == Errc::kClosed) answer_->MayBeStored(attempt_);
+  // Full, latched and busy volumes say so themselves, once: not once a mail.
   if (error.code() == Errc::kNoSpace || error.code() == Errc::kReadOnly || error.code() == Errc::kBusy) return;
   base::LogError("mail_not_stored", {{"id", transaction_->id()}, {"reason", error.message()}});
 }
@@ -371,7 +372,8 @@ void Session::LogDirectDeliveries(base::SteadyTime began) const {
 async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::DeliveryTarget> targets, replog::Body body) {
   store::Delivery delivery;
   delivery.cls = transaction_->cls();
-  delivery.internal_date = answer_->date() ? *answer_->date() : services_->clock->WallNow();
+  BeginAttempt(*transaction_->CommonPartition());
+  delivery.internal_date = attempt_.date;
   delivery.targets = std::move(targets);
   delivery.body = std::move(body);
   store::DeliveryOrigin origin{.mail_id = transaction_->id(),
@@ -388,9 +390,10 @@ async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::Delivery
 }
 
 async::Task<base::Result<>> Session::EnqueueMail(replog::Body body) {
+  BeginAttempt(replog::kFirstQueuePartition);
   ASSIGN_OR_CO_RETURN(
       const queue::QueueId id,
-      co_await services_->mail->Enqueue(MakeEnvelope(), std::move(body), answer_->EncodedMark(), answer_->date()));
+      co_await services_->mail->Enqueue(MakeEnvelope(), std::move(body), answer_->EncodedMark(), attempt_.date));
   answer_->Stored(id.partition, id.index);
   co_return base::Result<>();
 }
