@@ -103,6 +103,10 @@ void FarAnswers::TellArrivalsAgain() {
   for (const Arrival& arrival : arrivals_) Say(arrival.word);
 }
 
+void FarAnswers::TellArrivalsTo(smtp::OpenAnswers* own) const {
+  for (const auto& [at, word] : arrivals_) own->HadArrived(word.digest, word.partition, word.entry);
+}
+
 void FarAnswers::Say(Word word) {
   async::PostTo(executor_, [this, word = std::move(word)] {
     if (talk_ != nullptr) talk_->Say(word);

@@ -12,7 +12,7 @@
 #include "async/asio.h"
 #include "base/guarded.h"
 #include "front/talk.h"
-#include "smtp/server/answer.h"
+#include "smtp/server/open_answers.h"
 
 namespace front {
 
@@ -28,6 +28,8 @@ class FarAnswers final : public smtp::Answers {
   // Of the answers that have arrived last. A talk that broke may have lost those words, and then the answers count as
   // lost: an equal mail would be taken for their mail.
   void TellArrivalsAgain();
+  // The same when this node has begun to serve.
+  void TellArrivalsTo(smtp::OpenAnswers* own) const;
 
   std::unique_ptr<smtp::Answer> Begin(smtp::MailMark mark, net::Connection* client) override;
   // What the client of that mail has received. One whose answer has ended is gone.

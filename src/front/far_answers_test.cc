@@ -124,6 +124,24 @@ TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
 INSTANTIATE_TEST_SUITE_P(DirectAndQueued, MailsAtFronts,
                          ::testing::Values(std::vector{kAlice}, std::vector{kAlice, kBob}));
 
+// The look for what a front has stored without a word may take longer than the front to come back.
+TEST(FarAnswers, AnArrivalCountsThatIsToldBeforeItsEntryIsKnown) {
+  smtp::TestBed bed;
+  const smtp::MailMark mark{.digest = {7}, .recipients = {1}};
+  const replog::PartitionId partition(1);
+  const auto lost_after = [&](bool is_known_first, replog::Index arrived) {
+    std::unique_ptr<smtp::Answer> answer = bed.answers().BeginFar(mark, {});
+    if (is_known_first) answer->Stored(partition, replog::Index(5));
+    bed.answers().HadArrived(mark.digest, partition, arrived);
+    if (!is_known_first) answer->Stored(partition, replog::Index(5));
+    answer.reset();
+    return bed.answers().lost();
+  };
+  EXPECT_EQ(lost_after(false, replog::Index(5)), 0U);
+  EXPECT_EQ(lost_after(true, replog::Index(5)), 0U);
+  EXPECT_EQ(lost_after(false, replog::Index(4)), 1U);
+}
+
 // The leader of alice's partition dies while a mail is on its way there from the node of the parameter.
 class MailsInDoubt : public ::testing::TestWithParam<std::size_t> {
  protected:

@@ -66,7 +66,7 @@ class Front {
   bool takes_clients() const { return takes_clients_.load(std::memory_order_relaxed); }
   // If not, clients of POP3 would fetch all mail anew whenever they come to another node.
   bool has_same_uidls() const { return has_same_uidls_.load(std::memory_order_relaxed); }
-  smtp::Answers* answers() { return &answers_; }
+  FarAnswers* answers() { return &answers_; }
 
   FarUsers& users() { return users_; }
 

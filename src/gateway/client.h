@@ -69,6 +69,7 @@ class Client {
   // Whether a mail of this size may begin: kNoSpace, kReadOnly, kBusy. Other threads hear it kToldEvery late, and
   // without regard to the size.
   base::Result<> Admit(mffs::Stream stream, std::uint64_t bytes) const;
+  bool MayBeInCluster() const { return engine_.router != nullptr; }
   // Changes when a node of a cluster sends its clients away.
   std::uint32_t era() const;
   replog::PartitionId PartitionOf(std::string_view address) const { return engine_.store->PartitionOf(address); }

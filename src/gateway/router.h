@@ -9,7 +9,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -205,7 +207,9 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
   } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
     if (!answer) return far_accounts_.Forget(errand.partition);
     const auto& delivery = std::get<store::Delivery>(arguments);
+    std::set<std::string_view> counted;  // An account gets one copy, under however many names.
     for (const store::DeliveryTarget& target : delivery.targets) {
+      if (!counted.insert(target.address).second) continue;
       far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
     }
   } else if constexpr (kChangesAccounts<Call>) {

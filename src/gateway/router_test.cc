@@ -42,10 +42,10 @@ class RouterTest : public testing::Test {
     far_.Run(far_router_.Stop());
   }
 
-  Result<store::Delivered> DeliverText(const std::string& text) {
+  Result<store::Delivered> DeliverText(const std::string& text, std::size_t names = 1) {
     store::Delivery delivery;
     delivery.internal_date = base::WallTimeOf(++mails_);
-    delivery.targets.push_back({.address = kAnn, .delivery_id = {}, .prefix = ""});
+    delivery.targets.assign(names, {.address = kAnn, .delivery_id = {}, .prefix = ""});
     delivery.body = near_.MakeBody(text);
     store::DeliveryOrigin origin;
     origin.mark = "the same for equal mails";
@@ -217,7 +217,7 @@ TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarA
   EXPECT_FALSE(client_.FindKnownAccount(kAnn).has_value());
   near_.Do(client_.FindAccount(kAnn));
   EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
-  ASSERT_TRUE(DeliverText("7 bytes").has_value());
+  ASSERT_TRUE(DeliverText("7 bytes", 2).has_value());  // Under two names it gets one copy.
   EXPECT_TRUE(client_.SurelyHasRoom(kAnn, 3));
   EXPECT_FALSE(client_.HasRoom(kAnn, 4));
   EXPECT_FALSE(client_.IsTooLarge(kAnn, 10));

@@ -26,6 +26,10 @@ using async::Task;
 using base::Result;
 using cluster::member::PeerSession;
 
+// Both put a hand-over off.
+constexpr std::chrono::milliseconds kSessionsNoticeMax{20};  // That their connections have ended.
+constexpr std::chrono::milliseconds kAnswersAwaitedMax{2000};
+
 front::Parts PartsOf(Node::Parts* parts) {
   return {.executor = parts->executor(),
           .mail = parts->mail.get(),
@@ -100,14 +104,19 @@ bool IsOfReaders(std::string_view protocol) {
   return protocol.starts_with("imap");
 }
 
-Task<void> EndOwnSessions(Node::Parts* parts, Listeners::IsOf is_of, std::chrono::milliseconds grace) {
+// Until no session may bring mail.
+Task<void> AwaitSenders(Node::Parts* parts, std::chrono::milliseconds most) {
   constexpr std::chrono::milliseconds kBetweenLooks{2};
   constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
   const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
-  const auto end = std::chrono::steady_clock::now() + grace;
+  const auto end = std::chrono::steady_clock::now() + most;
   while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {
     co_await async::Sleep(kBetweenLooks);
   }
+}
+
+Task<void> EndOwnSessions(Node::Parts* parts, Listeners::IsOf is_of, std::chrono::milliseconds grace) {
+  co_await AwaitSenders(parts, grace);
   co_await parts->listeners->CloseSessions(is_of);
 }
 
@@ -173,6 +182,9 @@ Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
   ends.push_back(EndOwnSessions(parts, [](std::string_view) { return true; }, grace));
   if (parts->home != nullptr) ends.push_back(parts->home->Dismiss(grace));
   co_await async::SideBySide(std::move(ends));
+  // The successor takes each answer that is open in the log for lost, and the next equal mail for its repetition.
+  co_await AwaitSenders(parts, kSessionsNoticeMax);
+  co_await parts->open_answers->Flush(kAnswersAwaitedMax);
 }
 
 }  // namespace node

@@ -75,6 +75,7 @@ async::Task<base::Result<>> TakeOver(Node::Parts* parts) {
   co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
   CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
+  parts->front->answers()->TellArrivalsTo(parts->open_answers.get());
   CO_RETURN_IF_ERROR(co_await LoadKeptState(parts));
   parts->lost_domains->Search(parts->config.domains);
   parts->replicas->SetServes(true);

@@ -1,7 +1,9 @@
 """Mail and users come to nodes that do not serve. They run the sessions and the filter, and to clients all nodes are one server."""
 
 import base64
+import concurrent.futures
 import contextlib
+import json
 import poplib
 import re
 import smtplib
@@ -122,6 +124,17 @@ class FrontTest(ClusterCase):
         wait_until(lambda: self.live_bytes(leader) > before + len(text) / 2, "most of the mail at its leader", PATIENCE)
         return client
 
+    @staticmethod
+    def send_until_sent_away(node):
+        """The subjects of the mails of which the node knows that their answers have arrived."""
+        subjects = []
+        with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+            while True:
+                client.sendmail("you@example.org", ALICE, message(subject := f"alarm {len(subjects)}"))
+                client.noop()
+                subjects.append(subject)
+        return subjects
+
     def test_large_mail_travels_while_it_arrives_and_who_is_overloaded_tells_the_others(self):
         nodes = self.make_nodes(3, more="[limits]\nconnections = 40")
         home = form(nodes)
@@ -145,6 +158,48 @@ class FrontTest(ClusterCase):
                 clients.enter_context(socket.create_connection((one.ip, one.ports["smtp"])))
             wait_until(is_told, "the warning at another node", PATIENCE)
         wait_until(lambda: not is_told(), "its end", PATIENCE)
+
+    def test_the_next_node_to_serve_has_keys_and_lists_and_takes_an_equal_mail_for_a_second_one(self):
+        nodes = self.make_nodes(3)
+        home = form(nodes)
+        accounts = [f"camera{number}@example.test" for number in range(120)]  # More partitions than are told of at a time.
+        home.add_accounts(accounts)
+        key = json.loads(home.run("--json", "dkim", "add", "example.test", "--now").stdout)["record"]
+        home.run("filter", "bad", "spam.test")
+
+        def send_to_all(doors):
+            with contextlib.ExitStack() as stack:
+                clients = [stack.enter_context(smtplib.SMTP(door.ip, door.ports["smtp"], "client.test", PATIENCE)) for door in doors]
+                for number, account in enumerate(accounts):
+                    clients[number % len(clients)].sendmail("you@example.org", account, message("alarm"))
+
+        def await_heir(living):
+            wait_until(lambda: settle(living) is not home, "an heir", PATIENCE)
+            heir = settle(living)
+            self.assertIn(key, heir.run("--json", "dkim", check=False).stdout)
+            self.assertIn("spam.test", heir.run("filter", "senders").stdout)
+            return heir
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            sending = pool.submit(self.send_until_sent_away, home)
+            wait_until(lambda: self.subjects(home), "the first mail", PATIENCE)
+            home.ask("drain", str(home.number))
+        drained, home = home, await_heir(nodes)
+        for subject in (last := sending.result()[-5:]):
+            self.send(home, ALICE, subject)
+        self.await_queue(home, ALICE)
+        self.assertEqual([self.subjects(home).count(subject) for subject in last], [2] * len(last))
+
+        home.ask("undrain", str(drained.number))
+        await_fronts(fronts := self.without(nodes, home))
+        send_to_all(fronts)
+        self.kill(home, fronts)
+        home = await_heir(fronts)
+        await_fronts(self.without(fronts, home))
+        send_to_all([home])
+        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        rows = map(json.loads, home.run("user", "list", "--json").stdout.splitlines())
+        self.assertEqual({row["mails"] for row in rows if row["address"] in accounts}, {2})
 
     def test_they_serve_clients_as_one_server_judge_mail_alike_and_know_it_when_it_comes_again(self):
         nodes = self.make_nodes(3)

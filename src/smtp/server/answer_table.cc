@@ -63,6 +63,7 @@ struct AnswerTable::Mail {
   net::Receipt receipt;               // As its client was asked last.
   replog::PartitionId partition;
   replog::Index entry;
+  std::vector<std::pair<replog::PartitionId, replog::Index>> have_arrived;  // Entries, of which one may be its own.
   base::WallTime accepted;
   base::SteadyTime stored_at;
   base::SteadyTime kept_until;  // Once it is lost.
@@ -125,6 +126,7 @@ void AnswerTable::Stored(Mail* mail, replog::PartitionId partition, replog::Inde
   mail->entry = entry;
   mail->accepted = clock_->WallNow();
   mail->stored_at = clock_->SteadyNow();
+  if (std::ranges::count(mail->have_arrived, std::pair(partition, entry)) > 0) CloseStored(mail);
 }
 
 void AnswerTable::MayBeStored(Mail* mail, StoreAttempt attempt) {
@@ -136,7 +138,10 @@ void AnswerTable::Arrived(Mail* mail, std::vector<Repeat>* repeats) {
     repeat.recipients.clear();
     if (!repeat.of->mark.recipients.empty()) Change(*repeat.of);
   }
-  if (mail->state != Mail::State::kStored) return;
+  if (mail->state == Mail::State::kStored) CloseStored(mail);
+}
+
+void AnswerTable::CloseStored(Mail* mail) {
   mail->state = Mail::State::kOver;
   Close(*mail);
 }
@@ -255,13 +260,18 @@ void AnswerTable::Lose(Mail* mail) {
 
 void AnswerTable::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
   const auto [begin, end] = by_digest_.equal_range(digest);
-  const auto found = std::find_if(begin, end, [&](const auto& named) {
-    const Mail& mail = *named.second;
-    return mail.state == Mail::State::kLost && mail.partition == partition && mail.entry == entry;
-  });
-  if (found == end) return;
-  found->second->mark.recipients.clear();
-  ForgetIfDone(found->second);
+  for (auto it = begin; it != end; ++it) {
+    Mail* const mail = it->second;
+    // Its node may have gone before it told of the entry, which is being looked for.
+    if (mail->state == Mail::State::kComing && mail->client->connection == nullptr) {
+      mail->have_arrived.emplace_back(partition, entry);
+    }
+    if (mail->partition != partition || mail->entry != entry) continue;
+    if (mail->state == Mail::State::kStored) return CloseStored(mail);
+    if (mail->state != Mail::State::kLost) continue;
+    mail->mark.recipients.clear();
+    return ForgetIfDone(mail);
+  }
 }
 
 void AnswerTable::ForgetOld() {

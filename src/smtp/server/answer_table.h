@@ -82,7 +82,7 @@ class AnswerTable {
   void Arrived(Mail* mail, std::vector<Repeat>* repeats);
   // Its session has done with it.
   void End(Mail* mail, const std::vector<Repeat>& repeats);
-  // The answer to that entry, if it counts as lost, was not.
+  // The answer to that entry has arrived, though it counts as lost or is about to.
   void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
 
   // ---- What comes again ----
@@ -125,6 +125,7 @@ class AnswerTable {
   // Null: it has come to its end.
   Mail* Find(const MailMark::Digest& digest, std::uint64_t number) const;
   Standing StandingOf(const Mail& mail, const Mail& newer) const;
+  void CloseStored(Mail* mail);
   void Lose(Mail* mail);
   void ForgetIfDone(Mail* mail);
   void ForgetOld();

@@ -1,6 +1,7 @@
 #include "smtp/server/open_answers.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -19,6 +20,7 @@ OpenAnswers::OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAn
           clock,
           AnswerTable::Limits{.lost_max = options.lost_max, .kept = options.kept, .silence_max = options.silence_max}),
       changed_(executor_),
+      written_(executor_),
       stop_(executor_),
       writer_(executor_, "open answers"),
       writes_(executor_, "closed answers") {}
@@ -86,17 +88,22 @@ class OpenAnswers::Open final : public Answer {
 std::unique_ptr<Answer> OpenAnswers::Begin(MailMark mark, net::Connection* client) {
   return std::make_unique<Open>(this, std::move(mark),
                                 AnswerTable::Client{.connection = client, .home = async::ExecutorHere(executor_)},
-                                std::nullopt);
+                                client_->MayBeInCluster() ? std::optional(NextDate()) : std::nullopt);
 }
 
 std::unique_ptr<Answer> OpenAnswers::BeginFar(MailMark mark, AnswerTable::FarClient client) {
-  const base::WallTime now = clock_->WallNow();
-  // A clock that was set back is followed.
-  const bool is_taken = now <= last_date_ && last_date_ < now + std::chrono::seconds(1);
-  last_date_ = is_taken ? last_date_ + std::chrono::microseconds(1) : now;
   return std::make_unique<Open>(this, std::move(mark),
                                 AnswerTable::Client{.connection = nullptr, .home = executor_, .far = std::move(client)},
-                                last_date_);
+                                NextDate());
+}
+
+base::WallTime OpenAnswers::NextDate() {
+  const base::WallTime now = clock_->WallNow();
+  return shared_.With([now](Shared& shared) {
+    // A clock that was set back is followed.
+    const bool is_taken = now <= shared.last_date && shared.last_date < now + std::chrono::seconds(1);
+    return shared.last_date = is_taken ? shared.last_date + std::chrono::microseconds(1) : now;
+  });
 }
 
 void OpenAnswers::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
@@ -179,13 +186,25 @@ async::Task<void> OpenAnswers::WriteNews() {
     if (!is_stopping_) co_await stop_.WaitFor(options_.written_after);
     if (is_stopping_) co_await writes_.Join();
     // A partition that is held up keeps no other waiting.
-    const std::multiset<replog::PartitionId> late = under_way_;
-    for (std::size_t n = 0; is_stopping_ || n < options_.partitions_at_once; ++n) {
-      auto news = shared_.With([&late](Shared& shared) { return shared.table.TakeNews(late); });
-      if (!news.has_value()) break;
-      under_way_.insert(news->partition);
-      writes_.Spawn(WriteNewsOf(*std::move(news)));
-    }
+    BeginWrites(is_stopping_ ? SIZE_MAX : options_.partitions_at_once, std::multiset(under_way_));
+  }
+}
+
+void OpenAnswers::BeginWrites(std::size_t count_max, const std::multiset<replog::PartitionId>& passed_over) {
+  for (std::size_t n = 0; n < count_max; ++n) {
+    auto news = shared_.With([&passed_over](Shared& shared) { return shared.table.TakeNews(passed_over); });
+    if (!news.has_value()) break;
+    under_way_.insert(news->partition);
+    writes_.Spawn(WriteNewsOf(*std::move(news)));
+  }
+}
+
+async::Task<void> OpenAnswers::Flush(std::chrono::milliseconds most) {
+  if (is_stopping_) co_return;
+  const auto end = std::chrono::steady_clock::now() + most;
+  BeginWrites(SIZE_MAX, {});
+  while (!under_way_.empty() && std::chrono::steady_clock::now() < end) {
+    co_await written_.WaitFor(end - std::chrono::steady_clock::now());
   }
 }
 
@@ -194,6 +213,7 @@ async::Task<void> OpenAnswers::WriteNewsOf(AnswerTable::News news) {
   using base::Errc;
   const base::Result<> written = co_await client_->CloseAnswers(news.partition, news.closed);
   under_way_.erase(under_way_.find(news.partition));
+  written_.NotifyAll();
   if (written.has_value() || is_stopping_) co_return;
   // To close one twice does no harm.
   const Errc code = written.error().code();

@@ -45,13 +45,17 @@ class OpenAnswers final : public Answers {
   // What the log says to be open, and nothing else: what the last run left, or another node of the cluster. When the
   // log has recovered, and before the first session.
   async::Task<base::Result<>> Load();
+  // Writes at once what has arrived, for a successor that is about to load. Returns when it is durable, or after
+  // `most`.
+  async::Task<void> Flush(std::chrono::milliseconds most);
   // Writes what has arrived. When the last session has ended, before the log stops.
   async::Task<void> Stop();
   // Ends as a crash does, and writes nothing: for tests.
   async::Task<void> GiveUp();
 
+  // In a cluster no two have the same date(): an entry that is looked for must not be taken for an equal mail's.
   std::unique_ptr<Answer> Begin(MailMark mark, net::Connection* client) override;
-  // The same for a session on another node, on the shard of store and queue. No two of these have the same date().
+  // The same for a session on another node, on the shard of store and queue.
   std::unique_ptr<Answer> BeginFar(MailMark mark, AnswerTable::FarClient client);
   // An answer that may count as lost was not.
   void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
@@ -66,8 +70,10 @@ class OpenAnswers final : public Answers {
     AnswerTable table;
     std::uint32_t waiting = 0;  // Calls of TakeRepeated() that hear of each change.
     bool is_writing = false;
+    base::WallTime last_date{};
   };
 
+  base::WallTime NextDate();
   template <class Use>
   void Change(Use use);
   async::Task<base::Result<std::vector<std::uint32_t>>> FindRepeated(AnswerTable::Mail* mail,
@@ -76,17 +82,18 @@ class OpenAnswers final : public Answers {
   async::Task<base::Result<>> Resolve(AnswerTable::Doubt doubt);
   async::Task<void> AskClient(AnswerTable::Present client);
   async::Task<void> WriteNews();
+  void BeginWrites(std::size_t count_max, const std::multiset<replog::PartitionId>& passed_over);
   async::Task<void> WriteNewsOf(AnswerTable::News news);
 
   async::Executor executor_;
   gateway::Client* client_;
   const base::Clock* clock_;
   OpenAnswersOptions options_;
-  base::WallTime last_date_;
   mutable base::Guarded<Shared> shared_;
   async::Notifier changed_;
   bool is_stopping_ = false;
   std::multiset<replog::PartitionId> under_way_;  // Once for each entry that is being written.
+  async::Notifier written_;
   async::Notifier stop_;
   async::TaskGroup writer_;
   async::TaskGroup writes_;
