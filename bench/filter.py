@@ -2,9 +2,9 @@
 """What the filter costs, and what it does to good mail.
 
 Cost: mails of 4 KiB from strangers, signed with RSA of 2,048 bits, with the filter off and on, and past what most sites have (filtering_peer.py).
-They alternate; the figures are medians of ratios within a round. The filter has been taught, so that all of its classifier runs. SPF, DMARC, key
-and address records come from a DNS server on this machine. All runs in a network namespace of its own, where the client has an address that the
-Internet could have: of clients of a private network the filter looks at less. It takes root.
+They alternate; the figures are medians of ratios within a round. The filter has been taught, so that all of its classifier runs, and has 1,000 rules.
+SPF, DMARC, key and address records and two DNS lists come from a DNS server on this machine. All runs in a network namespace of its own,
+where the client has an address that the Internet could have: of clients of a private network the filter looks at less. It takes root.
 
 Good mail: how much of the public corpus, and of other servers' bounces, goes to Junk or is held (good_mail.py).
 
@@ -13,6 +13,7 @@ Usage: filter.py [--seconds 10] [--pairs 5] [cost] [good-mail]
 
 import argparse
 import functools
+import json
 import os
 import random
 import re
@@ -38,6 +39,9 @@ MAIL = os.path.join(WORK, "signed.eml")
 BAR = 0.6
 PEER_BAR = 20
 LESSONS = 60  # Mails of each sort that the filter is taught.
+RULES = 1000
+STEPS = {"header", "attachment", "rules", "reverse_dns", "dns_list", "spf", "dkim", "dmarc", "learn", "known"}
+DNS_LISTS = {"bad.lists.test": 4, "good.lists.test": -2}  # Neither has the client.
 
 
 def in_own_network():
@@ -70,10 +74,26 @@ def add_records(dns):
     dns.add(f"mx.{DOMAIN}", "A", HOST)
 
 
+def make_words(rng: random.Random) -> list[str]:
+    return ["".join(rng.choices("abcdefghijklmnoprstu", k=rng.randint(3, 9))) for _ in range(3000)]
+
+
+def write_rules() -> str:
+    """Rules for every place of a mail, and the keys that switch them and the DNS lists on."""
+    rng = random.Random(2)
+    words = make_words(rng)
+    kinds = ("body {} {}", "body {}.{{0,20}}{}", "Subject: {} {}", "header {}-{}", r"url //{}\.{}\.example/", r"file ^{}{}\.html$",
+             "type application/{}-{}", r"sender @{}\.{}$", r"client {}\.{}$")
+    path = os.path.join(WORK, "filter.rules")
+    with open(path, "w", encoding="ascii") as file:
+        file.writelines(f"rule_{number} 1 {kinds[number % len(kinds)].format(*rng.choices(words, k=2))}\n" for number in range(RULES))
+    return f'[filter]\nrules = "{path}"\ndns_lists = {json.dumps([f"{zone} {points}" for zone, points in DNS_LISTS.items()])}\n'
+
+
 def write_lessons():
     """{label of `filter learn`: files} of made-up mails, whose words differ a little by sort."""
     rng = random.Random(1)
-    words = ["".join(rng.choices("abcdefghijklmnoprstu", k=rng.randint(3, 9))) for _ in range(3000)]
+    words = make_words(rng)
     lessons = {}
     for label, own in (("--ham", words[:2000]), ("--spam", words[1000:])):
         lessons[label] = [os.path.join(WORK, f"lesson{label}-{number}.eml") for number in range(LESSONS)]
@@ -107,22 +127,25 @@ def run(filter_keys, dns, seconds, lessons=None):
 
 
 def compare_cost(results, arguments):
-    lessons = write_lessons()
-    with DnsServer() as dns, filtering_postfix(dns.port) as peer:
+    lessons, all_steps = write_lessons(), write_rules()
+    with DnsServer() as dns, filtering_postfix(dns.port, DNS_LISTS) as peer:
         add_records(dns)
         write_signed_mail(dns)
         peer.run(0.1, 4096, False, sender=SENDER, file=MAIL)
-        if not {(DOMAIN, "TXT"), (f"s1._domainkey.{DOMAIN}", "TXT"), (f"_dmarc.{DOMAIN}", "TXT")} <= set(dns.asked):
-            sys.exit(f"Rspamd does not check SPF, DKIM and DMARC: it has asked for {set(dns.asked)}")
+        checks = {(DOMAIN, "TXT"), (f"s1._domainkey.{DOMAIN}", "TXT"), (f"_dmarc.{DOMAIN}", "TXT")}
+        if not checks | {(f"1.0.0.127.{zone}", "A") for zone in DNS_LISTS} <= set(dns.asked):
+            sys.exit(f"Rspamd does not check SPF, DKIM, DMARC and the lists: it has asked for {set(dns.asked)}")
         on, off, peers = [], [], []
         for number in range(arguments.pairs):
             settle_disk()
             theft = HostTheft()
             off.append(run(FILTER_OFF, dns, arguments.seconds))
-            on.append(run("", dns, arguments.seconds, lessons))
+            on.append(run(all_steps, dns, arguments.seconds, lessons))
             peers.append(peer.run(arguments.seconds, 4096, False, sender=SENDER, file=MAIL))
             print(f"  round {number + 1}: off {off[-1][0]:,.0f}/s ({off[-1][1]:.1f} us/mail), on {on[-1][0]:,.0f}/s ({on[-1][1]:.1f} us/mail), "
                   f"{peer.name} {peers[-1]:,.0f}/s{theft.remark()}", flush=True)
+    if left_out := STEPS - set(on[0][2]):
+        sys.exit(f"these steps of the filter have not run: {', '.join(sorted(left_out))}")
     rate = median([rate for rate, *_ in on])
     for name, others, bar in (("without it", [rate for rate, *_ in off], BAR), (peer.name, peers, PEER_BAR)):
         ratios = [with_it[0] / other for with_it, other in zip(on, others)]

@@ -1,7 +1,7 @@
 """What most sites filter with: Postfix asks Rspamd (milter) and delivers to Dovecot (LMTP, sdbox).
 
 Rspamd has Debian's configuration, but for the modules that ask services of the Internet or need Redis: nobody would answer them here. It
-checks SPF, DKIM and DMARC as a node does, with the same DNS server.
+checks SPF, DKIM, DMARC and DNS lists as a node does, with the same DNS server.
 """
 
 import contextlib
@@ -9,6 +9,7 @@ import os
 import shutil
 import sys
 import time
+from collections.abc import Iterable
 
 from bench_lib import ROOT
 from peers import Postfix
@@ -18,9 +19,14 @@ from dovecot_server import DovecotServer  # pylint: disable=wrong-import-positio
 from filter_servers import FilterProcess  # pylint: disable=wrong-import-position
 
 PEERS_ROOT = os.path.join(ROOT, "build/peers/root")
-ASKING_MODULES = ("arc", "asn", "dkim_signing", "fuzzy_check", "greylist", "neural", "phishing", "ratelimit", "rbl", "surbl")
+ASKING_MODULES = ("arc", "asn", "dkim_signing", "fuzzy_check", "greylist", "neural", "phishing", "ratelimit", "surbl")
 RSPAMD_PORT = 11332  # That of its configuration. The benchmark has a network of its own.
 
+LIST = """    list{number} {{
+      symbol = "LIST{number}"; rbl = "{zone}"; checks = ["from"];
+      exclude_local = false; exclude_private_ips = false; disable_monitoring = true;
+    }}
+"""
 DOVECOT = """
 mail_location = sdbox:~/sdbox
 userdb {{
@@ -49,8 +55,9 @@ class Rspamd(FilterProcess):
     port = RSPAMD_PORT
     address = f"127.0.0.1:{RSPAMD_PORT}"
 
-    def __init__(self, dns_port: int) -> None:
+    def __init__(self, dns_port: int, dns_lists: Iterable[str]) -> None:
         self.dns_port = dns_port
+        self.dns_lists = list(dns_lists)
         super().__init__()
 
     def start(self):
@@ -62,6 +69,8 @@ class Rspamd(FilterProcess):
         self.write("conf/local.d/logging.inc", 'type = "console";\nlevel = "error";\n')
         for name in [f"worker-{worker}.inc" for worker in ("normal", "controller", "fuzzy")] + [f"{module}.conf" for module in ASKING_MODULES]:
             self.write(f"conf/local.d/{name}", "enabled = false;\n")
+        lists = "".join(LIST.format(number=number, zone=zone) for number, zone in enumerate(self.dns_lists))
+        self.write("conf/modules.d/rbl.conf", f"rbl {{\n  rbls {{\n{lists}  }}\n}}\n")  # In place of those of the Internet.
         share = os.path.join(PEERS_ROOT, "usr/share/rspamd")
         places = {"CONFDIR": f"{self.folder}/conf", "LOCAL_CONFDIR": f"{self.folder}/conf", "DBDIR": self.folder, "RUNDIR": self.folder, "LOGDIR": self.folder,
                   "SHAREDIR": share, "RULESDIR": f"{share}/rules", "PLUGINSDIR": f"{share}/plugins", "LUALIBDIR": f"{share}/lualib", "WWWDIR": f"{share}/www"}
@@ -89,9 +98,9 @@ class Rspamd(FilterProcess):
 
 
 @contextlib.contextmanager
-def filtering_postfix(dns_port):
+def filtering_postfix(dns_port, dns_lists):
     """The Postfix of the three, ready to be measured."""
-    with Rspamd(dns_port) as rspamd, Dovecot() as dovecot:
+    with Rspamd(dns_port, dns_lists) as rspamd, Dovecot() as dovecot:
         postfix = Postfix()
         postfix.name = "Postfix + Rspamd"
         postfix.environment = {"TRANSPORT": f"lmtp:unix:{dovecot.folder}/lmtp", "MILTER": f"inet:{rspamd.address}"}

@@ -48,7 +48,7 @@ def bring_signed_mail(seconds: float) -> None:
     with filter_bench.DnsServer() as dns:
         filter_bench.add_records(dns)
         filter_bench.write_signed_mail(dns)
-        filter_bench.run("", dns, 3 * seconds, filter_bench.write_lessons())
+        filter_bench.run(filter_bench.write_rules(), dns, 3 * seconds, filter_bench.write_lessons())
 
 
 def bring_real_mail(seconds: float) -> None:

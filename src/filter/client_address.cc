@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include <boost/asio/ip/address.hpp>
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include "async/asio.h"
 
@@ -67,7 +67,7 @@ std::optional<std::string> ReversedAddress(std::string_view ip) {
   std::string reversed;
   if (parsed->is_v4()) {
     const auto bytes = parsed->to_v4().to_bytes();
-    return fmt::format("{}.{}.{}.{}", bytes[3], bytes[2], bytes[1], bytes[0]);
+    return fmt::format(FMT_COMPILE("{}.{}.{}.{}"), bytes[3], bytes[2], bytes[1], bytes[0]);
   }
   const auto bytes = parsed->to_v6().to_bytes();
   for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte) {

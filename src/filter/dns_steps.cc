@@ -32,8 +32,8 @@ async::Task<void> ReverseDnsStep::Look(const Mail* mail, net::Resolver* resolver
   const std::string ip = mail->client_ip;
   if (!MayWait(*mail)) co_return;
   const bool is_v6 = ip.contains(':');
-  const auto names =
-      co_await resolver->LookUp(*ReversedAddress(ip) + (is_v6 ? ".ip6.arpa" : ".in-addr.arpa"), net::DnsType::kPtr);
+  const std::string reversed = *ReversedAddress(ip);
+  const auto names = co_await resolver->LookUp(reversed + (is_v6 ? ".ip6.arpa" : ".in-addr.arpa"), net::DnsType::kPtr);
   if (!names) co_return;  // Not known now: nothing is said.
   if (!IsThere(names)) {
     findings->Add("no_reverse_dns", 1.5, ip + " has no name");
@@ -48,7 +48,7 @@ async::Task<void> ReverseDnsStep::Look(const Mail* mail, net::Resolver* resolver
     if (!addresses) co_return;
     for (const std::string& rdata : addresses->records) {
       const auto address = net::ParseIp(type, rdata);
-      if (address && ReversedAddress(*address) == ReversedAddress(ip)) co_return;
+      if (address && (*address == ip || ReversedAddress(*address) == reversed)) co_return;
     }
     named = *name;
   }
@@ -85,8 +85,7 @@ bool DnsListStep::MayWait(const Mail& mail) const {
 async::Task<void> DnsListStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
   const std::string ip = mail->client_ip;
   if (!MayWait(*mail)) co_return;
-  const auto answer =
-      co_await resolver->LookUp(fmt::format("{}.{}", *ReversedAddress(ip), list_.zone), net::DnsType::kA);
+  const auto answer = co_await resolver->LookUp(*ReversedAddress(ip) + '.' + list_.zone, net::DnsType::kA);
   if (!IsThere(answer)) co_return;
   for (const std::string& rdata : answer->records) {
     const auto code = net::ParseIp(net::DnsType::kA, rdata);

@@ -1,8 +1,11 @@
 #include "filter/rules_step.h"
 
+#include <semaphore>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/random.h"
 #include "filter/rules/rule_file.h"
 #include "filter/rules_texts.h"
 #include "filter/testing.h"
@@ -107,6 +110,42 @@ TEST(RulesStep, NoClientPassesForAnAddressByItsName) {
   EXPECT_EQ(Names(Look(step, mail)), "name");
 }
 
+TEST(RulesStep, FindsAheadWhatItFindsWhenAsked) {
+  const RulesStep step =
+      StepOf("seo 1 subject: seo\nnever refuse sender ^ann@\nhost 2 client remote\nlink 3 url seo\\.test\n");
+  Mail mail = MailOf(kMail.text);
+  mail.sender = "ann@remote.test";
+  mail.helo = "mx.remote.test";
+  const Findings asked = Look(step, mail);
+  std::binary_semaphore computed(0);
+  async::SpareThread spare("test", [&computed](auto) { computed.release(); });
+  step.Prepare(&mail, &spare);
+  computed.acquire();
+  mail.text.assign(mail.text.size(), ' ');  // It is not read again.
+  const Findings ahead = Look(step, mail);
+  EXPECT_EQ(Names(ahead), "seo never host link");
+  EXPECT_EQ(Names(asked), Names(ahead));
+  EXPECT_EQ(ahead.refused_by, "never");
+}
+
+TEST(TextsFor, HaveTheBodyOnOneLineWhereverItsSpacesStand) {
+  const auto rules = *rules::RuleSet::Make(rules::ReadRules("any 1 body word\n").rules);
+  const std::uint64_t seed = base::SecureRandom64();
+  SCOPED_TRACE(seed);
+  base::Random random(seed);
+  const std::string_view gaps[] = {" ", " ", " ", "  ", "\t", "\r\n", " \r\n\r\n "};
+  for (int round = 0; round < 500; ++round) {
+    std::string body(random.Below(2), ' ');
+    std::string expected;
+    for (std::uint64_t words = 1 + random.Below(12); words > 0; --words) {
+      const std::string word(1 + random.Below(12), 'x');
+      (body += word) += gaps[random.Below(std::size(gaps))];
+      expected += (expected.empty() ? "" : " ") + word;
+    }
+    ASSERT_EQ(TextsFor(*rules, MailOf("Subject: any\r\n\r\n" + body)).at(0).text, expected) << body;
+  }
+}
+
 TEST(FindUrls, FindsAddressesInText) {
   const std::pair<std::string_view, std::string_view> rows[] = {
       {"", ""},
@@ -116,6 +155,8 @@ TEST(FindUrls, FindsAddressesInText) {
       {"at:https://a.test", "https://a.test\n"},
       {"://", "://\n"},
       {"a.test/b", ""},
+      {"WWW.a.test awww.b.test www. http://www.c.test:8/d://e www.f.test",
+       "WWW.a.test\nhttp://www.c.test:8/d://e\nwww.f.test\n"},
   };
   for (const auto& [text, urls] : rows) EXPECT_EQ(FindUrls(text), urls) << text;
 }

@@ -1,11 +1,14 @@
 #include "filter/rules_texts.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <cstring>
 #include <utility>
 
 #include "filter/learn/mail_text.h"
 #include "filter/mail_parts.h"
 #include "mail/ascii.h"
+#include "mail/eight_bytes.h"
 #include "mail/header.h"
 #include "mail/text.h"
 #include "mail/typed_text.h"
@@ -15,14 +18,35 @@ namespace {
 
 using rules::Place;
 
+constexpr std::size_t kUsualTexts = 32;
+
+// Whether they have no white space but single spaces.
+bool IsAsOnOneLine(char before, std::uint64_t eight) {
+  constexpr std::uint64_t kSpaces = ' ' * mail::kEachByte;
+  const std::uint64_t earlier = eight << 8 | static_cast<unsigned char>(before);
+  return !mail::HasByteBelow(eight, ' ') && !mail::HasByteBelow((eight ^ kSpaces) | (earlier ^ kSpaces), 1);
+}
+
 // Patterns have plain spaces, quotes and hyphens, since the file was read so; and nobody foresees where a line breaks.
 std::string OnOneLine(std::string text) {
   text = mail::AsSeen(std::move(text));
+  char* const bytes = text.data();
+  const std::size_t size = text.size();
   std::size_t out = 0;
-  for (const char c : text) {
-    const bool is_space = mail::IsSpace(c);
-    if (is_space && (out == 0 || text[out - 1] == ' ')) continue;
-    text[out++] = is_space ? ' ' : c;
+  char before = ' ';
+  for (std::size_t at = 0; at < size;) {
+    if (at + 8 <= size && IsAsOnOneLine(before, base::LoadLe<std::uint64_t>(bytes + at))) {
+      before = bytes[at + 7];
+      std::memmove(bytes + out, bytes + at, 8);
+      at += 8;
+      out += 8;
+      continue;
+    }
+    for (const std::size_t end = std::min(at + 8, size); at < end; ++at) {
+      const char c = mail::IsSpace(bytes[at]) ? ' ' : bytes[at];
+      if (c != ' ' || before != ' ') bytes[out++] = c;
+      before = c;
+    }
   }
   if (out > 0 && text[out - 1] == ' ') --out;
   text.resize(out);
@@ -58,6 +82,16 @@ std::size_t BeginOfUrl(std::string_view word) {
   return begin;
 }
 
+// The first '.' or ':' from `from` on that may be part of an address's beginning.
+std::size_t FindMark(std::string_view text, char mark, std::size_t from) {
+  const auto may_begin = [text](std::size_t at) {
+    return text.substr(at).starts_with("://") || (at >= 3 && mail::StartsWithIgnoreCase(text.substr(at - 3), "www."));
+  };
+  std::size_t at = text.find(mark, from);
+  while (at != std::string_view::npos && !may_begin(at)) at = text.find(mark, at + 1);
+  return at;
+}
+
 // Anybody can say any name, and must not pass for the address that a rule trusts.
 std::string UnlikeAnAddress(const std::string& helo) {
   const std::size_t behind_digits = helo.find_first_not_of("0123456789");
@@ -69,6 +103,7 @@ std::string UnlikeAnAddress(const std::string& helo) {
 
 std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail) {
   std::vector<rules::Text> texts;
+  texts.reserve(kUsualTexts);
   const auto add = [&](Place place, std::string text) {
     // Without the last line's end: '$' stands before it, and an empty line would be behind it.
     if (text.ends_with('\n')) text.pop_back();
@@ -95,10 +130,16 @@ std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail)
 
 std::string FindUrls(std::string_view text) {
   std::string urls;
-  while (!text.empty()) {
-    const auto* const end = std::ranges::find_if(text, EndsUrl);
-    std::string_view word = text.substr(0, static_cast<std::size_t>(end - text.begin()));
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
+  std::size_t colon = FindMark(text, ':', 0);
+  std::size_t dot = FindMark(text, '.', 0);
+  for (std::size_t mark = 0; (mark = std::min(colon, dot)) != std::string_view::npos;) {
+    std::size_t first = mark;
+    std::size_t end = mark;
+    while (first > 0 && !EndsUrl(text[first - 1])) --first;
+    while (end < text.size() && !EndsUrl(text[end])) ++end;
+    if (colon < end) colon = FindMark(text, ':', end);
+    if (dot < end) dot = FindMark(text, '.', end);
+    std::string_view word = text.substr(first, end - first);
     while (!word.empty() && std::string_view(".,;:!?").contains(word.back())) word.remove_suffix(1);
     const std::size_t begin = BeginOfUrl(word);
     if (begin != std::string_view::npos) (urls += word.substr(begin)) += '\n';

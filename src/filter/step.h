@@ -76,6 +76,7 @@ struct Mail {
   // Has seen all of the mail. Null: nobody asks, or the header does not fit into `text`.
   std::unique_ptr<sender::DkimVerifier> signatures{};
   async::Ahead<learn::Reading> reading{};
+  async::Ahead<Findings> found_by_rules{};
   std::chrono::milliseconds dmarc_wait{};  // How long the steps of Phase::kSender are waited for.
 
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -17,6 +16,7 @@
 
 #include "base/check.h"
 #include "mail/ascii.h"
+#include "mail/eight_bytes.h"
 
 namespace mail {
 namespace {
@@ -37,8 +37,6 @@ std::string Convert(UConverter* converter, std::string_view bytes);
 std::string Latin1ToUtf8(std::string_view bytes);
 // Ill-formed sequences become U+FFFD.
 std::string RepairUtf8(std::string_view bytes);
-// Where the ASCII that begins at `at` ends, or a few bytes before that.
-std::int64_t SkipAscii(std::string_view text, std::int64_t at);
 // How many bytes at the end may be the beginning of a character: 0 to 3.
 std::size_t OpenUtf8Bytes(std::string_view bytes);
 
@@ -48,7 +46,7 @@ bool IsValidUtf8(std::string_view text) {
   const char* bytes = text.data();
   const auto size = static_cast<std::int64_t>(text.size());
   std::int64_t at = 0;
-  while ((at = SkipAscii(text, at)) < size) {
+  while ((at = static_cast<std::int64_t>(FindHighByte(text, static_cast<std::size_t>(at)))) < size) {
     UChar32 code_point = 0;
     U8_NEXT(bytes, at, size, code_point);
     if (code_point < 0) return false;
@@ -160,12 +158,12 @@ std::string LowerUtf8(std::string_view text) {
 // long.
 std::string FoldUtf8(std::string_view text) {
   std::string lower = LowerAscii(text);
-  if (IsAscii(text.substr(static_cast<std::size_t>(SkipAscii(text, 0))))) return lower;
+  if (FindHighByte(text) == text.size()) return lower;
   std::string folded;
   folded.reserve(text.size());
   icu::StringByteSink<std::string> sink(&folded);
   for (std::size_t at = 0; at < text.size();) {
-    const auto begin = static_cast<std::size_t>(SkipAscii(text, static_cast<std::int64_t>(at)));
+    const std::size_t begin = FindHighByte(text, at);
     folded.append(lower, at, begin - at);
     for (at = begin; at < text.size() && (at == begin || !IsAscii(text.substr(at, kFoldStepBytes)));) {
       at = std::min(at + kFoldStepBytes, text.size());
@@ -215,16 +213,12 @@ std::string Latin1ToUtf8(std::string_view bytes) {
   std::string text;
   text.reserve(bytes.size() + bytes.size() / 4);
   for (std::size_t at = 0; at < bytes.size(); ++at) {
-    const auto end = static_cast<std::size_t>(SkipAscii(bytes, static_cast<std::int64_t>(at)));
+    const std::size_t end = FindHighByte(bytes, at);
     if (end > at) text.append(bytes.substr(at, end - at));
     if ((at = end) == bytes.size()) break;
     const auto byte = static_cast<unsigned char>(bytes[at]);
-    if (byte < 0x80) {
-      text.push_back(bytes[at]);
-    } else {
-      text.push_back(static_cast<char>(0xc0 | (byte >> 6)));
-      text.push_back(static_cast<char>(0x80 | (byte & 0x3f)));
-    }
+    text.push_back(static_cast<char>(0xc0 | (byte >> 6)));
+    text.push_back(static_cast<char>(0x80 | (byte & 0x3f)));
   }
   return text;
 }
@@ -245,16 +239,6 @@ std::string RepairUtf8(std::string_view bytes) {
     }
   }
   return text;
-}
-
-std::int64_t SkipAscii(std::string_view text, std::int64_t at) {
-  constexpr std::uint64_t kHighBits = 0x8080808080808080u;
-  std::uint64_t eight = 0;
-  for (; at + static_cast<std::int64_t>(sizeof eight) <= static_cast<std::int64_t>(text.size()); at += sizeof eight) {
-    std::memcpy(&eight, text.data() + at, sizeof eight);
-    if ((eight & kHighBits) != 0) break;
-  }
-  return at;
 }
 
 std::size_t OpenUtf8Bytes(std::string_view bytes) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "mail/ascii.h"
+#include "mail/eight_bytes.h"
 
 namespace mail {
 namespace {
@@ -74,6 +75,11 @@ std::string Unfold(std::string_view body) {
   text.reserve(body.size());
   std::size_t at = 0;
   while (at < body.size()) {
+    std::size_t plain_end = FindControl(body, at);
+    while (plain_end > at && body[plain_end - 1] == ' ') --plain_end;
+    text.append(body.substr(at, plain_end - at));
+    at = plain_end;
+    if (at == body.size()) break;
     if (!IsSpace(body[at])) {
       if (body[at] != '\0') text.push_back(body[at]);
       ++at;

@@ -6,6 +6,7 @@
 
 #include "mail/ascii.h"
 #include "mail/charset.h"
+#include "mail/eight_bytes.h"
 #include "mail/unwrapped_mail.h"
 
 namespace mail {
@@ -70,10 +71,8 @@ std::string_view InBrackets(std::string_view text) {
 }  // namespace
 
 std::string AsSeen(std::string text) {
-  const auto first = std::ranges::find_if(text, IsHighByte);
-  if (first == text.end()) return text;
   // In place: no plain character takes more bytes than the one it stands for.
-  auto out = static_cast<std::size_t>(first - text.begin());
+  std::size_t out = FindHighByte(text);
   for (std::size_t at = out; at < text.size();) {
     const Character character = IsHighByte(text[at]) ? CharacterAt(std::string_view(text).substr(at)) : Character{};
     const char plain = character.code == 0 ? kItself : PlainOf(character.code);

@@ -101,8 +101,10 @@ base::Result<std::shared_ptr<const RuleSet>> RuleSet::Make(std::vector<Rule> rul
 
 RuleSet::RuleSet(std::vector<Rule> rules, std::unique_ptr<const Patterns> patterns)
     : rules_(std::move(rules)), patterns_(std::move(patterns)) {
-  for (const Rule& rule : rules_) {
+  for (std::uint32_t number = 0; number < rules_.size(); ++number) {
+    const Rule& rule = rules_[number];
     places_.insert(rule.place);
+    if (rule.place == Place::kRules) combining_.push_back(number);
     if (rule.place == Place::kField) fields_.insert(rule.field);
   }
 }
@@ -163,9 +165,8 @@ bool Search::Wants(const Rule& rule) const {
 }
 
 std::vector<Hit> Search::End() && {
-  for (std::uint32_t number = 0; number < rules_.rules_.size(); ++number) {
+  for (const std::uint32_t number : rules_.combining_) {
     const Rule& rule = rules_.rules_[number];
-    if (rule.place != Place::kRules) continue;
     // Those that it needs stand before it, and are known by now.
     const auto is_met = [this](const Need& need) { return hits_.contains(need.rule) == need.hits; };
     if (!std::ranges::all_of(rule.needs, is_met)) continue;

@@ -51,6 +51,7 @@ class RuleSet {
   RuleSet(std::vector<Rule> rules, std::unique_ptr<const Patterns> patterns);
 
   std::vector<Rule> rules_;
+  std::vector<std::uint32_t> combining_;  // The rules of Place::kRules.
   std::set<Place> places_;
   std::set<std::string, std::less<>> fields_;
   std::unique_ptr<const Patterns> patterns_;

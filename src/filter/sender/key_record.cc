@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include "filter/sender/signature_tags.h"
 
@@ -52,7 +52,7 @@ Result<KeyRecord> KeyRecord::Parse(std::string_view text) {
 }
 
 std::string KeyRecordName(std::string_view selector, std::string_view domain) {
-  return fmt::format("{}._domainkey.{}", selector, domain);
+  return fmt::format(FMT_COMPILE("{}._domainkey.{}"), selector, domain);
 }
 
 }  // namespace filter::sender
