@@ -47,7 +47,10 @@ def judge(files):
 
 def report(results):
     mail_corpus.install()
-    good = [mail.path for mail in mail_corpus.read_mails(os.path.join(WORK, "corpus/whole")) if not mail.is_spam]
+    mails = mail_corpus.read_mails(os.path.join(WORK, "corpus/whole"))
+    good = [mail.path for mail in mails if not mail.is_spam]
+    spam = collections.Counter(verdict["class"] for verdict in judge([mail.path for mail in mails if mail.is_spam]))
+    print(f"  of {spam.total():,} spams {spam['suspect']:,} go to Junk, {spam['held']} are held", flush=True)
     in_junk = held = 0
     for kind, files in (("good mails", good), ("bounces", bounces())):
         verdicts = list(judge(files))

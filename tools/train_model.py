@@ -26,7 +26,7 @@ TARGET = os.path.join(ROOT, "src/filter/learn/general_model_data.cc")
 COLUMNS = 112
 # What a field that names a list or a sender leads with; the first that is there counts.
 SOURCE_FIELDS = (rb"list-id", rb"x-beenthere", rb"x-mailing-list", rb"mailing-list", rb"sender", rb"from")
-SUSPECT = 3  # Log-odds from which mail would be suspect.
+SUSPECT = 4.6  # Log-odds from which mail is suspect for no other reason: 6 points.
 
 
 def source_of(mail):

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <string>
 #include <vector>
-
-#include <fmt/format.h>
 
 #include "filter/learn_sample.h"
 
@@ -14,8 +13,9 @@ namespace {
 constexpr double kPointsPerLogit = 1.3;  // 99 % make 6 points: by default enough for Junk.
 constexpr double kPointsMin = -4;
 constexpr double kPointsMax = 8;
-// As long as the site has taught little. Mail elsewhere is not as it is here: it takes another reason for Junk.
-constexpr double kPointsMaxUntaught = 5;
+// As long as the site has taught little. Mail elsewhere is not as it is here, so any reason for a mail keeps it out of
+// Junk.
+constexpr double kPointsMaxUntaught = 6;
 
 // By itself enough for Junk by default: who has moved a mail there does not want the next one like it.
 constexpr double kPointsReported = 7;
@@ -63,7 +63,7 @@ async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* fi
   if (std::abs(points) < 0.5) co_return;
   const double odds = std::exp(opinion.score);
   findings->Add(points > 0 ? kLikeSpam : kGood, points,
-                fmt::format("{:.0f} % of mail like this is spam", 100 * odds / (1 + odds)));
+                std::to_string(std::lround(100 * odds / (1 + odds))) + " % of mail like this is spam");
 }
 
 }  // namespace filter

@@ -13,7 +13,7 @@ TEST(LearnStep, GivesPointsByTheOddsWithinLimits) {
     double score;
     mail::Class worst;
     double expected;
-  } rows[] = {{0, mail::Class::kSuspect, 0},   {2, mail::Class::kSuspect, 2.6}, {4.6, mail::Class::kSuspect, 5},
+  } rows[] = {{0, mail::Class::kSuspect, 0},   {2, mail::Class::kSuspect, 2.6}, {50, mail::Class::kSuspect, 6},
               {4.6, mail::Class::kHeld, 5.98}, {50, mail::Class::kHeld, 8},     {-1, mail::Class::kHeld, -1.3},
               {-50, mail::Class::kSuspect, -4}};
   for (const auto& row : rows) {
