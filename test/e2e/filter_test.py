@@ -69,6 +69,8 @@ class Filter(unittest.TestCase):
             self.assertIn("program_attached", [reason["name"] for reason in traced["verdict"]["reasons"]])
             text = node.run("trace", traced["mail_id"]).stdout
             self.assertRegex(text, r'verdict \d+\.\d, suspect: program_attached 5\.0 \("letter\.pdf" is a Windows program\)')
+            wait_until(lambda: "mail_judged" in node.log(), "its line in the log")
+            self.assertRegex(node.log(), rf"mail_judged id={traced['mail_id']} class=suspect score=\d+\.\d reasons=.*program_attached=5\.0")
 
     def test_junk_is_made_when_the_user_has_none(self):
         with Node() as node:
@@ -198,6 +200,18 @@ class FromOutside(unittest.TestCase):
         self.assertIn(b"remote.test", refused.exception.smtp_error)
         self.send("192.0.2.7", GOOD)
         self.assertIn("good", mails(self.node, "INBOX"))
+
+    def test_each_list_that_answers_in_time_gives_its_points(self):
+        lists = {"bad.test": 4, "good.test": -1, "without.test": 2, "silent.test": 9}
+        for zone in ("bad.test", "good.test", "silent.test"):
+            self.dns.add(f"7.2.0.192.{zone}", "A", "127.0.0.2")
+        self.dns.drop("7.2.0.192.silent.test")
+        keys = json.dumps([f"{zone} {points}" for zone, points in lists.items()])
+        self.node.change_config("filter.dns_wait = 1", f"filter.dns_wait = 1\nfilter.dns_lists = {keys}")
+        self.node.run("reload")
+        self.send("192.0.2.7", GOOD)
+        (traced,) = rows(self.node, "trace", ALICE)
+        self.assertEqual(sorted(reason["weight"] for reason in traced["verdict"]["reasons"] if reason["name"] == "dns_list"), [-1, 4])
 
     def test_a_dns_that_does_not_answer_keeps_no_mail_waiting(self):
         self.dns.drop("*")

@@ -117,7 +117,10 @@ class Forwarding(unittest.TestCase):
         self.assertEqual((notice.sender, notice.recipients), ("", [ANN]))
 
     def test_a_domain_hears_what_came_in_its_name(self):
-        node = self.node("example.test", "who@far.test", top="dmarc.send_reports = true\ndmarc.report_every = 4")
+        node = self.node("example.test", "who@far.test", top="dmarc.report_every = 4")
+        self.assertEqual(say(node, ANN, "alice@example.test", TEXT.format("before it is switched on")), 250)
+        node.change_config("dmarc.report_every = 4", "dmarc.send_reports = true\ndmarc.report_every = 4")
+        node.run("reload")
         self.assertEqual(say(node, ANN, "alice@example.test", TEXT.format("counted")), 250)
         report = self.next_mail()
         self.assertEqual(report.recipients, ["reports@outside.test"])

@@ -134,14 +134,14 @@ class FiltersThatFail(unittest.TestCase):
         wait_until(lambda: set(waited) == set(mails(node, "INBOX")), "each mail is there")
         return list(waited.values())
 
-    def config(self, rspamd, clamd, milter):
+    def config(self, rspamd, clamd, milter, wait=WAIT):
         return (f'filter.rspamd = "{rspamd.address}"\nfilter.clamd = "{clamd.address}"\nfilter.milters = ["{milter.address}"]\n'
-                f"filter.others_wait = {WAIT}")
+                f"filter.others_wait = {wait}")
 
     def test_that_hang_hold_up_few_mails_and_not_for_long(self):
-        with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad, bad)) as node:
+        with BadFilter("hangs", 0) as bad, Node(top=self.config(bad, bad, bad, wait=SLACK)) as node:
             waited = self.deliver(node)
-            self.assertLess(max(waited), WAIT + SLACK)
+            self.assertLess(max(waited), 2 * SLACK, "it has waited for one after the other")
             # The first of each sender; the others see that nobody answers.
             self.assertLess(sorted(waited)[len(waited) // 2], WAIT)
             self.assertGreater(count(node, filter="rspamd", outcome="not_asked"), 0)
@@ -168,6 +168,17 @@ class FiltersThatFail(unittest.TestCase):
                 wait_until(lambda: count(node, filter="milter", outcome="failed") > 0, "mail goes on without the milter")
 
             self.assertLess(max(self.deliver(node, stop_and_kill)), WAIT + SLACK)
+
+    @unittest.skipUnless(has("rspamd"), "no Rspamd; run scripts/unpack-peers.sh")
+    def test_rspamd_that_is_killed_under_load(self):
+        with Rspamd() as rspamd, Node(top=f'filter.rspamd = "{rspamd.address}"\nfilter.others_wait = {WAIT}') as node:
+
+            def kill():
+                wait_until(lambda: count(node, filter="rspamd", outcome="answered") >= 5, "some mails are looked at", 60)
+                rspamd.signal(signal.SIGKILL)
+                wait_until(lambda: count(node, filter="rspamd", outcome="failed") > 0, "mail goes on without Rspamd")
+
+            self.assertLess(max(self.deliver(node, kill)), WAIT + SLACK)
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@ releases it, or lets the filter judge it anew."""
 
 import datetime
 import email.policy
+import email.utils
 import os
 import re
 import smtplib
@@ -12,6 +13,7 @@ import threading
 import unittest
 import urllib.request
 
+from filter_learning_test import learned
 from filter_test import ALICE, GOOD, mails, rows, send, spam
 from posthorn_node import Node, wait_until
 
@@ -49,7 +51,7 @@ class HeldMail(unittest.TestCase):
         with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
             held = hold(node)
             soon = datetime.datetime.now() + datetime.timedelta(minutes=1)
-            node.change_config('filter.digest = "off"', f'filter.digest = "{soon:%H:%M}"')
+            node.change_config('filter.digest = "off"', f'filter.digest = "{soon:%H:%M}"\nfilter.held_days = 30')
             node.run("reload")
             for user in (ALICE, BOB):
                 wait_until(lambda user=user: mails(node, "INBOX", user), f"{user} has a digest", seconds=100)
@@ -63,6 +65,8 @@ class HeldMail(unittest.TestCase):
                 text = part(digest, "plain")
                 self.assertIn("1. worst", text)
                 self.assertIn("A program is attached.", text)
+                kept = email.utils.parsedate_to_datetime(re.search(r"Kept: +until (.*)", text)[1])
+                self.assertAlmostEqual(kept.timestamp(), soon.timestamp() + 30 * 86400, delta=86400)
                 self.assertLessEqual(max(map(len, text.splitlines())), 80)
                 (address[user],) = set(re.findall(r"held-\S+@example\.test", text))
                 self.assertIn(f"mailto:{address[user]}?", part(digest, "html"))
@@ -84,6 +88,7 @@ class HeldMail(unittest.TestCase):
 
             write(node, address[ALICE])
             wait_until(lambda: "worst" in mails(node, "INBOX"), "the mail is released by its user")
+            wait_until(lambda: learned(node, "good") == 1, "the filter has learned from that")
             self.assertIsNone(mails(node, "INBOX")["worst"]["X-Spam-Flag"])
             self.assertNotIn("worst", mails(node, "INBOX", BOB))
             with self.assertRaises(smtplib.SMTPRecipientsRefused) as refused:
@@ -106,6 +111,15 @@ class HeldMail(unittest.TestCase):
             for query in ("class=held", f"id={held['id']}"):
                 with urllib.request.urlopen(f"http://127.0.0.1:{node.ports['http']}/queue?{query}") as page:
                     self.assertRegex(page.read().decode(), r"\d+\.\d points: program_attached 5\.0 \(&quot;letter\.pdf&quot;")
+
+    def test_an_operator_releases_or_removes_all_that_is_held(self):
+        with Node(top="filter.held_at = 8") as node:
+            hold(node, recipients=(ALICE,))
+            node.run("queue", "remove", "--class", "held", "--yes")
+            hold(node, recipients=(BOB,))
+            node.run("queue", "release", "--class", "held")
+            wait_until(lambda: "worst" in mails(node, "INBOX", BOB), "the released mail")
+            self.assertEqual((mails(node, "INBOX"), mails(node, "Junk")), ({}, {}))
 
     def test_a_replay_delivers_what_is_held_no_longer(self):
         with Node(top="filter.held_at = 8") as node:

@@ -30,6 +30,9 @@ def letter(subject):
 class KnownSenders(unittest.TestCase):
     def test_an_account_that_suddenly_sends_spam_is_held_told_once_and_trusted_again_when_released(self):
         with Node(deliver=f'routes = ["far.test smtp:127.0.0.1:{free_port()}"]') as node:  # Nobody listens there.
+            node.stop()
+            node.change_config(f'postmaster = "{ALICE}"', f'postmaster = "{BOB}"')
+            node.start()
             submit(node, [BOB], f"From: {ALICE}\r\nSubject: before\r\n\r\nhello\r\n")
             wait_until(lambda: "before" in mails(node, "INBOX", BOB), "mail of alice arrives")
             for number in range(8):  # Of a new account 300 are too many.
@@ -38,7 +41,8 @@ class KnownSenders(unittest.TestCase):
             held = rows(node, "queue", "list", "--class", "held")
             self.assertIn(len(held), (2, 3))
             self.assertEqual({mail["sender"] if "sender" in mail else mail["from"] for mail in held}, {ALICE})
-            wait_until(lambda: "Mail that you send is held back" in mails(node, "INBOX"), "alice is told")
+            for user in (ALICE, BOB):
+                wait_until(lambda user=user: "Mail that you send is held back" in mails(node, "INBOX", user), f"{user} is told")
             told = mails(node, "INBOX")["Mail that you send is held back"]
             self.assertIn(f"posthorn user passwd {ALICE}", told.get_payload())
             self.assertIn("account_sends_spam", node.run("trace", ALICE, "--json").stdout)
@@ -135,6 +139,15 @@ class FromOutside(unittest.TestCase):
         self.node.start()
         self.send("198.51.100.7", letter("later"))
         self.assertRegex(self.verdict("later"), "^known;")
+
+    def test_the_operator_names_good_senders_in_a_file(self):
+        path = os.path.join(self.node.folder, "good")
+        with open(path, "w") as file:
+            file.write("remote.test\n")
+        self.node.change_config("filter.dns_wait = 1", f'filter.dns_wait = 1\nfilter.good_senders = "{path}"')
+        self.node.run("reload")
+        self.send("198.51.100.7", letter("listed"))
+        self.assertRegex(self.verdict("listed"), r"^known; .*good_sender -20\.0")
 
     def test_a_good_sender_counts_if_he_is_proven_and_a_bad_reputation_grows(self):
         self.node.run("filter", "good", "remote.test")

@@ -25,6 +25,12 @@ TEST(Reputation, IsWorthMoreTheMoreIsKnown) {
   EXPECT_EQ(WithSpam(50).Of({.client_ip = "198.51.100.1", .helo = "x.test", .domain = "x.test"}, kNow).Points(), 0);
 }
 
+TEST(Reputation, FollowsANameOrADomainToAnotherNetwork) {
+  const Reputation reputation = WithSpam(20);
+  EXPECT_GT(reputation.Of({.client_ip = "198.51.100.1", .helo = kSpammer.helo}, kNow).Points(), 0);
+  EXPECT_GT(reputation.Of({.client_ip = "198.51.100.1", .domain = kSpammer.domain}, kNow).Points(), 0);
+}
+
 TEST(Reputation, OfNeighboursCountsLess) {
   const Reputation reputation = WithSpam(20);
   const double own = reputation.Of({.client_ip = "192.0.2.66"}, kNow).Points();
