@@ -9,9 +9,11 @@ namespace async {
 SpareThread::SpareThread(std::string name, Account account)
     : thread_([this, name = std::move(name), account = std::move(account)] {
         ::pthread_setname_np(::pthread_self(), name.substr(0, 15).c_str());
+        std::chrono::nanoseconds told = ProcessorTime();
         while (Run run = AwaitNext()) {
-          const std::chrono::nanoseconds before = ProcessorTime();
-          if (run()) account(ProcessorTime() - before);
+          if (!run()) continue;
+          const std::chrono::nanoseconds now = ProcessorTime();
+          account(now - std::exchange(told, now));
         }
       }) {}
 
