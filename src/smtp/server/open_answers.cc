@@ -191,12 +191,15 @@ async::Task<void> OpenAnswers::WriteNews() {
 }
 
 void OpenAnswers::BeginWrites(std::size_t count_max, const std::multiset<replog::PartitionId>& passed_over) {
-  for (std::size_t n = 0; n < count_max; ++n) {
+  // All are taken first: a write that fails at once puts its news back.
+  std::vector<AnswerTable::News> taken;
+  while (taken.size() < count_max) {
     auto news = shared_.With([&passed_over](Shared& shared) { return shared.table.TakeNews(passed_over); });
     if (!news.has_value()) break;
     under_way_.insert(news->partition);
-    writes_.Spawn(WriteNewsOf(*std::move(news)));
+    taken.push_back(*std::move(news));
   }
+  for (AnswerTable::News& news : taken) writes_.Spawn(WriteNewsOf(std::move(news)));
 }
 
 async::Task<void> OpenAnswers::Flush(std::chrono::milliseconds most) {

@@ -118,6 +118,18 @@ TEST_F(AnswersOfHeldUpPartition, AreClosedAgainWhenNobodyKnowsWhetherTheyWere) {
   EXPECT_EQ(OpenAnswersOnceAtMost(0), 0U);
 }
 
+TEST_F(AnswersOfHeldUpPartition, AreFlushedOnceThoughThatFailsAtOnce) {
+  OpenAnswers patient(far_.client(), &bed_.node().clock(), {.written_after = 1h});
+  bed_.services().answers = &patient;
+  SendAndGoOn(kAlice, [this] { far_.refusal.emplace(base::Errc::kNoSpace, "two volumes are full"); });
+  bed_.node().Run(patient.Flush(1s));
+  far_.refusal.reset();
+  bed_.node().Run(patient.Flush(5s));
+  EXPECT_EQ(OpenAnswersOnceAtMost(0), 0U);
+  bed_.Stop();
+  bed_.node().Run(patient.Stop());
+}
+
 TEST_F(HeldUpPartition, TheMailThatWaitsStaysOnItsWayAndTheNextIsQueued) {
   TestClient& first = Stall();
   EXPECT_THAT(Send(kAlice), StartsWith("250"));
