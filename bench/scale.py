@@ -10,7 +10,7 @@ The case slow has a client of its own for the same load, whose sessions go on wh
 reach their mailboxes.
 
 Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
-tenth of the speed).
+tenth of the speed), relay (3, 4 and 8 nodes send all mail on to smtp-sink; a mail counts when it has left the queue).
 
 Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
 """
@@ -35,6 +35,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
+from peers import Sink
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_nodes import ANY_PORTS, ClusterNode, await_fronts, form, settle
@@ -51,7 +52,8 @@ FAIR_SHARE = 0.8
 JOIN_BAR = 60
 SLOW_BAR = 0.85
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
-CASES = ("grow", "join", "slow")
+RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
+CASES = ("grow", "join", "slow", "relay")
 
 
 class Figures(NamedTuple):
@@ -77,7 +79,7 @@ def cluster(speeds: Sequence[int], formed: int | None = None) -> Iterator[tuple[
     with contextlib.ExitStack() as stack:
         pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(16))
         nodes = [ClusterNode(number, os.path.join(folder, str(number)), ANY_PORTS, network="127.77.0",
-                             volume=f"bytes_per_second = {speed}", more=KEYS)
+                             volume=f"bytes_per_second = {speed}", mail='relay_domains = ["far.test"]', more=KEYS + RELAY_KEYS)
                  for number, speed in enumerate(speeds, 1)]
         for node in nodes:
             stack.callback(lambda node=node: node.process is None or node.kill())
@@ -99,7 +101,7 @@ def all_are_led(home: ClusterNode) -> bool:
     return bool(counts["led"] == counts["all"])
 
 
-def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[ClusterNode] = ()) -> Answers:
+def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[ClusterNode] = (), domain: str = "example.test") -> Answers:
     """To all these nodes alike, if there are any."""
     doors = list(nodes or [home])
     doors *= -(-SOURCES // len(doors))
@@ -107,7 +109,7 @@ def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[Clust
     def send(node: ClusterNode) -> int:
         mails = 0
         while not done.is_set():
-            mails += load(node.ports["smtp"], 0.001, SIZE, SESSIONS // len(doors), True, "user@example.test", host=node.ip)[0]
+            mails += load(node.ports["smtp"], 0.001, SIZE, SESSIONS // len(doors), True, f"user@{domain}", host=node.ip)[0]
         return mails
 
     with concurrent.futures.ThreadPoolExecutor(len(doors)) as pool:
@@ -208,8 +210,8 @@ def votes(home: ClusterNode) -> list[int]:
 
 
 def are_parted(home: ClusterNode, numbers: set[int]) -> bool:
-    """No partition of mailboxes is to have all those nodes, and they vote only where they are to."""
-    rows = [row for row in home.ask("map")["partitions"] if row["kind"] == "mailboxes"]
+    """No partition is to have all those nodes, and they vote only where they are to."""
+    rows = home.ask("map")["partitions"]
     named = sum((row["last"] - row["first"] + 1) * len(numbers.intersection(row["copies"])) for row in rows)
     each = votes(home)
     return not any(numbers.issubset(row["copies"]) for row in rows) and sum(each[number - 1] for number in numbers) <= named
@@ -292,6 +294,26 @@ def slow(results: Results, speed: int, seconds: float) -> None:
     results.add("2 of 8 disks slow", "then until all is delivered", drained, "s")
 
 
+def relay(results: Results, speed: int, seconds: float) -> None:
+    rates: dict[int, float] = {}
+    for count in (3, 4, 8):
+        with Sink(), cluster([speed] * count) as (home, nodes):
+            await_fronts([node for node in nodes if node is not home])
+            done = threading.Event()
+            threading.Timer(seconds, done.set).start()
+            began = time.monotonic()
+            mails = send_batches(home, done, nodes, "far.test").accepted
+            while json.loads(home.run("status", "--json").stdout)["queue"]["mails"] > 0:
+                time.sleep(0.2)
+            rates[count] = mails / (time.monotonic() - began)
+            if (sent := sum(node.log().count("status=delivered") for node in nodes)) != mails:
+                sys.exit(f"{mails} mails were acknowledged, {sent} were sent on")
+        even = rates[3] * count / 3
+        ratio = rates[count] / even
+        results.add(f"{count} nodes relay", "mails/s", rates[count], "mails/s", f"{count}/3 of three", even, ratio,
+                    GROWTH_BAR if count > 3 else None, ratio >= GROWTH_BAR if count > 3 else None)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
@@ -308,6 +330,8 @@ def main() -> None:
         join(results, speed)
     if "slow" in cases:
         slow(results, speed, arguments.seconds)
+    if "relay" in cases:
+        relay(results, speed, arguments.seconds)
 
 
 if __name__ == "__main__":

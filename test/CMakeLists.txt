@@ -63,9 +63,10 @@ posthorn_e2e(callout callout_test.py)
 posthorn_e2e(setup setup_test.py)
 posthorn_e2e(cluster cluster_test.py)
 posthorn_e2e(cluster_spread cluster_spread_test.py)
+posthorn_e2e(cluster_queue cluster_queue_test.py)
 posthorn_e2e(cluster_front cluster_front_test.py)
 # The longest begins first, also in the first run: else it runs alone at the end.
-set_tests_properties(e2e_cluster_spread PROPERTIES COST 400)
+set_tests_properties(e2e_cluster_spread PROPERTIES COST 400 TIMEOUT 1200)
 posthorn_e2e(mail_load mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.

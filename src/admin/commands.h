@@ -26,7 +26,6 @@ namespace admin {
 struct NodeParts {
   gateway::Client* mail;
   store::MailStore* store;  // What this node has of it.
-  queue::MailQueue* queue;
   mffs::Volume* volume;
   const replog::Log* log;
   history::History* history = nullptr;  // Null: nothing can be traced.

@@ -68,7 +68,6 @@ class CommandsTest : public testing::Test {
         executor(),
         NodeParts{.mail = &*mail_,
                   .store = store_.get(),
-                  .queue = &*queue_,
                   .volume = volume_.get(),
                   .log = &*log_,
                   .authenticator = &*authenticator_,

@@ -42,16 +42,9 @@ std::string TargetOf(const Arguments& arguments) {
 // What a step finds to do.
 struct Found {
   std::vector<QueueId> ids;
-  std::uint64_t left = 0;                // Mails that match, but have other recipients too.
-  std::uint64_t with_others = 0;         // Of `ids`.
-  std::set<std::string> destinations{};  // Of recipients in the selection.
+  std::uint64_t left = 0;         // Mails that match, but have other recipients too.
+  std::uint64_t with_others = 0;  // Of `ids`.
 };
-
-void AddDestinations(const QueuedMail& mail, const QueueSelection& selection, std::set<std::string>* destinations) {
-  for (const RecipientStatus& recipient : mail.recipients) {
-    if (selection.MatchesRecipient(recipient)) destinations->insert(recipient.destination);
-  }
-}
 
 }  // namespace
 
@@ -93,10 +86,11 @@ QueueChanges::Answer QueueChanges::ChangeOne(Verb verb, Arguments arguments) {
     co_return Error(Errc::kInvalid, "a mail named by its id needs no other criterion; give the one or the other");
   }
   ASSIGN_OR_CO_RETURN(const QueueId id, QueueIdOf(arguments));
-  if (const auto mail = queue_->Show(id); mail.has_value() && verb == Verb::kRequeue) {
-    Found found;
-    AddDestinations(*mail, {}, &found.destinations);
-    EndPauses(found.destinations, false);
+  if (verb == Verb::kRequeue) {
+    ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
+    Pauses pauses;
+    if (mail) AddPauses(*mail, {}, clock_->WallNow(), &pauses);
+    co_await EndPauses(std::move(pauses), false);
   }
   const auto changed = co_await Apply(verb, id, NameOf(arguments.caller()));
   if (!changed && changed.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
@@ -117,7 +111,8 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
                                         : "say which mails: an id, criteria, or \"all\"");
   }
   const base::WallTime now = clock_->WallNow();
-  QueueWalk walk(queue_, after);
+  QueueWalk walk(queues_, after);
+  Pauses pauses;
   Found found;
   bool is_end = false;
   while (found.ids.size() < kChangedMax && walk.examined() < kExaminedMax && !is_end) {
@@ -125,7 +120,7 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
     is_end = mails.empty();
     for (const QueuedMail& mail : mails) {
       if (!selection.Matches(mail, now)) continue;
-      if (verb == Verb::kRequeue) AddDestinations(mail, selection, &found.destinations);
+      if (verb == Verb::kRequeue) AddPauses(mail, selection, now, &pauses);
       if (!Changes(verb, mail, now)) continue;
       const bool has_others = !selection.MatchesAllRecipients(mail);
       if (has_others && verb == Verb::kRemove && !whole_mail) {
@@ -136,7 +131,7 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
       found.ids.push_back(mail.id);
     }
   }
-  const std::uint64_t pauses = EndPauses(found.destinations, dry_run);
+  const std::uint64_t pauses_ended = co_await EndPauses(std::move(pauses), dry_run);
   std::uint64_t changed = found.ids.size();
   if (!dry_run) {
     ASSIGN_OR_CO_RETURN(changed, co_await ApplyToAll(verb, std::move(found.ids), NameOf(arguments.caller())));
@@ -146,19 +141,27 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
   answer["changed"] = changed;
   answer["left"] = found.left;
   answer["with_others"] = found.with_others;
-  answer["pauses_ended"] = pauses;
+  answer["pauses_ended"] = pauses_ended;
+  AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = JsonText(walk.reached().ToString());
   co_return answer;
 }
 
-std::uint64_t QueueChanges::EndPauses(const std::set<std::string>& destinations, bool dry_run) {
-  std::uint64_t ended = 0;
-  for (const std::string& name : destinations) {
-    const auto destination = queue_->Destination(name);
-    if (!destination.has_value() || !IsPaused(*destination, clock_->WallNow())) continue;
-    ended += dry_run || queue_->EndPause(name) ? 1 : 0;
+void QueueChanges::AddPauses(const QueuedMail& mail, const QueueSelection& selection, base::WallTime now,
+                             Pauses* pauses) {
+  for (const RecipientStatus& recipient : mail.recipients) {
+    if (selection.MatchesRecipient(recipient) && IsPaused(recipient.pause, now)) {
+      pauses->emplace(recipient.destination, mail.id.partition);
+    }
   }
-  return ended;
+}
+
+Task<std::uint64_t> QueueChanges::EndPauses(Pauses pauses, bool dry_run) {
+  std::set<std::string> ended;
+  for (const auto& [destination, partition] : pauses) {
+    if (dry_run || co_await queues_.EndPause(partition, destination)) ended.insert(destination);
+  }
+  co_return ended.size();
 }
 
 Task<Result<std::uint64_t>> QueueChanges::ApplyToAll(Verb verb, std::vector<QueueId> ids, std::string by) {
@@ -189,22 +192,8 @@ Task<void> QueueChanges::ApplyInBatch(Verb verb, QueueId id, std::string by, std
 }
 
 Task<Result<>> QueueChanges::Apply(Verb verb, QueueId id, std::string by) {
-  switch (verb) {
-    case Verb::kHold:
-      return queue_->Hold(id);
-    case Verb::kRelease:
-      return Release(id);
-    case Verb::kRequeue:
-      return queue_->Requeue(id);
-    case Verb::kRemove:
-      break;
-  }
-  return queue_->Remove(id, std::move(by));
-}
-
-Task<Result<>> QueueChanges::Release(QueueId id) {
-  if (before_release_) co_await before_release_(id);
-  co_return co_await queue_->Release(id);
+  if (verb == Verb::kRelease && before_release_) co_await before_release_(id);
+  co_return co_await queues_.Change(id, verb, std::move(by));
 }
 
 bool QueueChanges::Changes(Verb verb, const QueuedMail& mail, base::WallTime now) {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/json/object.hpp>
@@ -13,7 +14,7 @@
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "queue/mail_queue.h"
+#include "gateway/queues.h"
 
 namespace admin {
 
@@ -32,9 +33,9 @@ class QueueChanges {
   using BeforeRelease = std::function<async::Task<void>(queue::QueueId)>;
 
   // Both borrowed, outlive this.
-  QueueChanges(async::Executor executor, queue::MailQueue* queue, const base::Clock* clock,
+  QueueChanges(async::Executor executor, gateway::Queues queues, const base::Clock* clock,
                BeforeRelease before_release = {})
-      : queue_(queue),
+      : queues_(queues),
         clock_(clock),
         before_release_(std::move(before_release)),
         changes_(std::move(executor), "queue changes") {}
@@ -44,22 +45,25 @@ class QueueChanges {
 
  private:
   using Answer = async::Task<base::Result<boost::json::object>>;
-  enum class Verb : std::uint8_t { kHold, kRelease, kRequeue, kRemove };
+  using Verb = gateway::QueueChange;
+  // Each node pauses for itself: a partition stands for the one that leads it.
+  using Pauses = std::set<std::pair<std::string, replog::PartitionId>>;
   struct Batch;
 
   Answer Change(Verb verb, Arguments arguments);
   Answer ChangeOne(Verb verb, Arguments arguments);
   Answer ChangeMany(Verb verb, Arguments arguments);
   async::Task<base::Result<>> Apply(Verb verb, queue::QueueId id, std::string by);
-  async::Task<base::Result<>> Release(queue::QueueId id);
   async::Task<void> ApplyInBatch(Verb verb, queue::QueueId id, std::string by, std::shared_ptr<Batch> batch);
   async::Task<base::Result<std::uint64_t>> ApplyToAll(Verb verb, std::vector<queue::QueueId> ids, std::string by);
-  // Those of the destinations that are paused are tried now; gives how many. A dry run only counts.
-  std::uint64_t EndPauses(const std::set<std::string>& destinations, bool dry_run);
+  // They are tried now; gives how many destinations. A dry run only counts.
+  async::Task<std::uint64_t> EndPauses(Pauses pauses, bool dry_run);
+  static void AddPauses(const queue::QueuedMail& mail, const QueueSelection& selection, base::WallTime now,
+                        Pauses* pauses);
   // Whether it is another mail afterwards.
   static bool Changes(Verb verb, const queue::QueuedMail& mail, base::WallTime now);
 
-  queue::MailQueue* queue_;
+  gateway::Queues queues_;
   const base::Clock* clock_;
   BeforeRelease before_release_;
   async::TaskGroup changes_;

@@ -85,7 +85,7 @@ QueueCommands::Answer QueueCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
   ASSIGN_OR_CO_RETURN(const QueueSelection selection, QueueSelection::Parse(arguments));
   const base::WallTime now = clock_->WallNow();
-  QueueWalk walk(queue_, after);
+  QueueWalk walk(queues_, after);
   json::array rows;
   bool is_end = false;
   while (rows.size() < limit && walk.examined() < kExaminedMax && !is_end) {
@@ -93,12 +93,13 @@ QueueCommands::Answer QueueCommands::List(Arguments arguments) {
     const auto mails = co_await walk.Next(limit - rows.size());
     is_end = mails.empty();
     for (const QueuedMail& mail : mails) {
-      if (selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, selection, *queue_, now));
+      if (selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, selection, now));
     }
   }
   json::object answer;
   answer["mails"] = std::move(rows);
   answer["examined"] = walk.examined();
+  AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = JsonText(walk.reached().ToString());
   co_return answer;
 }
@@ -110,28 +111,30 @@ QueueCommands::Answer QueueCommands::Tally(Arguments arguments) {
   const std::optional<TallyBy> by = by_text.empty() ? TallyBy::kDestination : ParseTallyBy(by_text);
   if (!by) co_return Error(Errc::kInvalid, "the queue is counted by destination, sender or class");
   QueueTally tally(*by, clock_->WallNow());
-  QueueWalk walk(queue_, {});
+  QueueWalk walk(queues_, {});
   for (;;) {
     const auto mails = co_await walk.Next(kExaminedMax);
     if (mails.empty()) break;
     for (const QueuedMail& mail : mails) tally.Add(mail, selection);
   }
-  co_return ToJson(tally, limit, *queue_);
+  json::object answer = ToJson(tally, limit);
+  AddMissing(walk.missing(), &answer);
+  co_return answer;
 }
 
 QueueCommands::Answer QueueCommands::Show(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const QueueId id, QueueIdOf(arguments));
-  const std::optional<QueuedMail> mail = queue_->Show(id);
+  ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> mail, co_await queues_.Show(id));
   if (!mail) co_return NoSuchQueuedMail(id);
-  json::object details = QueuedMailDetails(*mail, *queue_, clock_->WallNow());
-  co_await AddSubject(queue_, id, &details);
+  json::object details = QueuedMailDetails(*mail, clock_->WallNow());
+  co_await AddSubject(queues_, id, &details);
   co_return details;
 }
 
 QueueCommands::Answer QueueCommands::Cat(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const QueueId id, QueueIdOf(arguments));
   ASSIGN_OR_CO_RETURN(const std::uint64_t offset, NumberIn(arguments.members(), "offset", INT64_MAX));
-  const auto bytes = co_await queue_->ReadBody(id, offset, kReadBytesMax);
+  const auto bytes = co_await queues_.ReadBody(id, offset, kReadBytesMax);
   if (!bytes && bytes.error().code() == Errc::kNotFound) co_return NoSuchQueuedMail(id);
   CO_RETURN_IF_ERROR(bytes);
   json::object answer;

@@ -6,7 +6,7 @@
 #include "admin/command_table.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "queue/mail_queue.h"
+#include "gateway/queues.h"
 
 namespace admin {
 
@@ -15,7 +15,7 @@ namespace admin {
 class QueueCommands {
  public:
   // Both borrowed, outlive this.
-  QueueCommands(queue::MailQueue* queue, const base::Clock* clock) : queue_(queue), clock_(clock) {}
+  QueueCommands(gateway::Queues queues, const base::Clock* clock) : queues_(queues), clock_(clock) {}
 
   void AddTo(CommandTable* table);
 
@@ -26,7 +26,7 @@ class QueueCommands {
   Answer Show(Arguments arguments);
   Answer Cat(Arguments arguments);
 
-  queue::MailQueue* queue_;
+  gateway::Queues queues_;
   const base::Clock* clock_;
 };
 

@@ -78,11 +78,11 @@ class QueueControlsTest : public testing::Test {
   base::SimClock clock_;
   queue::QueueRig rig_{&clock_, std::nullopt, {}};
   CommandTable commands_;
-  QueueChanges changes_{rig_.context.get_executor(), rig_.queue.get(), &clock_};
+  QueueChanges changes_{rig_.context.get_executor(), gateway::Queues(rig_.queue.get(), nullptr), &clock_};
   QueueKeys keys_{&clock_};
   QueueControls controls_{&commands_, &keys_};
   QueuePages queue_pages_{rig_.context.get_executor(),
-                          rig_.queue.get(),
+                          gateway::Queues(rig_.queue.get(), nullptr),
                           &clock_,
                           &controls_,
                           {.is_for_loopback_only = false, .hostname = "mx.example.test"}};

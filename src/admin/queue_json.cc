@@ -39,7 +39,7 @@ const RecipientStatus* NextDue(const QueuedMail& mail) {
   return next;
 }
 
-json::object ToJson(const RecipientStatus& recipient, const queue::MailQueue& mail_queue, base::WallTime now) {
+json::object ToJson(const RecipientStatus& recipient, base::WallTime now) {
   json::object out;
   out["address"] = JsonText(recipient.address);
   out["destination"] = JsonText(recipient.destination);
@@ -48,30 +48,27 @@ json::object ToJson(const RecipientStatus& recipient, const queue::MailQueue& ma
   if (recipient.state == RecipientState::kWaiting) {
     out["next_attempt"] = JsonTime(recipient.next_attempt);
     out["due_in_seconds"] = SecondsBetween(now, recipient.next_attempt);
-    AddPause(recipient, mail_queue, now, &out);
+    AddPause(recipient, now, &out);
   }
   out["last_answer"] = JsonText(recipient.last_answer);
   return out;
 }
 
-void AddPauseOf(const std::optional<queue::DestinationStatus>& destination, base::WallTime now, json::object* row) {
-  if (!destination.has_value() || !IsPaused(*destination, now)) return;
-  (*row)["paused_seconds"] = SecondsBetween(now, *destination->paused_until);
-  (*row)["pause_reason"] = JsonText(destination->reason);
+void AddPauseOf(const std::optional<queue::Pause>& pause, base::WallTime now, json::object* row) {
+  if (!IsPaused(pause, now)) return;
+  (*row)["paused_seconds"] = SecondsBetween(now, pause->until);
+  (*row)["pause_reason"] = JsonText(pause->reason);
 }
 
 }  // namespace
 
-bool IsPaused(const queue::DestinationStatus& destination, base::WallTime now) {
-  return destination.paused_until.has_value() && *destination.paused_until > now;
+bool IsPaused(const std::optional<queue::Pause>& pause, base::WallTime now) {
+  return pause.has_value() && pause->until > now;
 }
 
-void AddPause(const RecipientStatus& recipient, const queue::MailQueue& mail_queue, base::WallTime now,
-              json::object* out) {
-  const auto destination = mail_queue.Destination(recipient.destination);
-  if (destination.has_value() && destination->paused_until > recipient.next_attempt) {
-    AddPauseOf(destination, now, out);
-  }
+void AddPause(const RecipientStatus& recipient, base::WallTime now, json::object* out) {
+  if (recipient.pause.has_value() && recipient.pause->until > recipient.next_attempt)
+    AddPauseOf(recipient.pause, now, out);
 }
 
 json::object VerdictJson(const mail::Verdict& verdict) {
@@ -89,8 +86,7 @@ void AddVerdict(const std::string& line, json::object* out) {
   if (const auto verdict = mail::ReadVerdict(line)) (*out)["verdict"] = VerdictJson(*verdict);
 }
 
-json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& selection,
-                               const queue::MailQueue& mail_queue, base::WallTime now) {
+json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& selection, base::WallTime now) {
   json::object out;
   out["id"] = JsonText(mail.id.ToString());
   out["mail_id"] = JsonText(mail.envelope.id);
@@ -108,7 +104,7 @@ json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& sel
   json::array first;
   for (const RecipientStatus& recipient : mail.recipients) {
     if (first.size() == kFirstRecipients) break;
-    if (selection.MatchesRecipient(recipient)) first.push_back(ToJson(recipient, mail_queue, now));
+    if (selection.MatchesRecipient(recipient)) first.push_back(ToJson(recipient, now));
   }
   out["first_recipients"] = std::move(first);
   const auto answered = std::ranges::find_if(
@@ -118,8 +114,8 @@ json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& sel
   return out;
 }
 
-json::object QueuedMailDetails(const QueuedMail& mail, const queue::MailQueue& mail_queue, base::WallTime now) {
-  json::object out = QueuedMailSummary(mail, {}, mail_queue, now);
+json::object QueuedMailDetails(const QueuedMail& mail, base::WallTime now) {
+  json::object out = QueuedMailSummary(mail, {}, now);
   // Each recipient stands below.
   out.erase("last_answer");
   out.erase("first_recipients");
@@ -129,7 +125,7 @@ json::object QueuedMailDetails(const QueuedMail& mail, const queue::MailQueue& m
   out["account"] = JsonText(mail.envelope.auth_account);
   out["protocol"] = JsonText(mail.envelope.protocol);
   json::array recipients;
-  for (const RecipientStatus& recipient : mail.recipients) recipients.push_back(ToJson(recipient, mail_queue, now));
+  for (const RecipientStatus& recipient : mail.recipients) recipients.push_back(ToJson(recipient, now));
   out["recipients"] = std::move(recipients);
   return out;
 }
@@ -157,7 +153,7 @@ json::object ToJson(const TallyGroup& group, base::WallTime now) {
   return out;
 }
 
-json::object ToJson(const QueueTally& tally, std::size_t limit, const queue::MailQueue& mail_queue) {
+json::object ToJson(const QueueTally& tally, std::size_t limit) {
   json::object out;
   out["by"] = ToText(tally.by());
   json::array ages;
@@ -168,7 +164,7 @@ json::object ToJson(const QueueTally& tally, std::size_t limit, const queue::Mai
   json::array groups;
   for (const TallyGroup& group : tally.Groups(limit)) {
     json::object row = ToJson(group, tally.taken_at());
-    if (tally.by() == TallyBy::kDestination) AddPauseOf(mail_queue.Destination(group.key), tally.taken_at(), &row);
+    if (tally.by() == TallyBy::kDestination) AddPauseOf(group.pause, tally.taken_at(), &row);
     groups.push_back(std::move(row));
   }
   out["groups"] = std::move(groups);

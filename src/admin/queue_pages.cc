@@ -58,14 +58,14 @@ bool IsIpAddress(std::string_view text) {
 
 }  // namespace
 
-QueuePages::QueuePages(async::Executor executor, queue::MailQueue* queue, const base::Clock* clock,
+QueuePages::QueuePages(async::Executor executor, gateway::Queues queues, const base::Clock* clock,
                        QueueControls* controls, QueuePagesOptions options)
-    : queue_(queue),
+    : queues_(queues),
       clock_(clock),
       controls_(controls),
       options_(std::move(options)),
-      tallies_(std::move(executor), queue, clock),
-      subjects_(queue) {}
+      tallies_(std::move(executor), queues, clock),
+      subjects_(queues) {}
 
 std::string_view QueuePages::MethodsOf(std::string_view path) {
   if (QueueControls::Has(path)) return "POST";
@@ -102,7 +102,7 @@ Task<HttpAnswer> QueuePages::AnswerWithData(HttpRequest request, QueueView view)
   json::object data = co_await DataOf(view);
   if (auto access = controls_->AccessOf(request)) {
     data["access"] = *std::move(access);
-    if (data.contains("mail")) co_await AddSubject(queue_, *view.mail, &data.at("mail").as_object());
+    if (data.contains("mail")) co_await AddSubject(queues_, *view.mail, &data.at("mail").as_object());
     if (data.contains("mails")) co_await subjects_.AddTo(&data.at("mails").as_array());
   }
   if (PathOf(request.target) == kPagePath) co_return BrowserPage("text/html; charset=utf-8", QueueHtml(data, view));
@@ -113,16 +113,19 @@ Task<json::object> QueuePages::DataOf(QueueView view) {
   json::object data;
   data["hostname"] = JsonText(options_.hostname);
   data["now"] = JsonTime(clock_->WallNow());
-  data["status"] = ToJson(queue_->Status());
+  gateway::Queues::Missing missing;
+  data["status"] = ToJson(co_await queues_.Status(&missing));
   if (const auto load = options_.load ? options_.load() : std::nullopt) data["load"] = JsonText(*load);
+  if (!missing.empty())
+    data["load"] = "No node answers now for a part of the queue, whose mail is not shown; see the cluster's page.";
   if (view.mail.has_value()) {
-    const auto mail = queue_->Show(*view.mail);
+    const auto mail = (co_await queues_.Show(*view.mail)).value_or(std::nullopt);
     data["id"] = JsonText(view.mail->ToString());
-    if (mail.has_value()) data["mail"] = QueuedMailDetails(*mail, *queue_, clock_->WallNow());
+    if (mail.has_value()) data["mail"] = QueuedMailDetails(*mail, clock_->WallNow());
     co_return data;
   }
   const auto tally = co_await tallies_.Get(view.by);
-  data["tally"] = ToJson(*tally, options_.groups_max, *queue_);
+  data["tally"] = ToJson(*tally, options_.groups_max);
   const auto age = clock_->WallNow() - tally->taken_at();
   data["tally_age_seconds"] = std::chrono::duration_cast<std::chrono::seconds>(age).count();
   co_await AddList(std::move(view), &data);
@@ -131,14 +134,14 @@ Task<json::object> QueuePages::DataOf(QueueView view) {
 
 Task<void> QueuePages::AddList(QueueView view, json::object* data) {
   const base::WallTime now = clock_->WallNow();
-  QueueWalk walk(queue_, view.after);
+  QueueWalk walk(queues_, view.after);
   json::array rows;
   bool is_end = false;
   while (rows.size() < options_.mails_max && walk.examined() < kExaminedMax && !is_end) {
     const auto mails = co_await walk.Next(options_.mails_max - rows.size());
     is_end = mails.empty();
     for (const queue::QueuedMail& mail : mails) {
-      if (view.selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, view.selection, *queue_, now));
+      if (view.selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, view.selection, now));
     }
   }
   (*data)["mails"] = std::move(rows);

@@ -16,7 +16,7 @@
 #include "admin/queue_view.h"
 #include "async/asio.h"
 #include "base/clock.h"
-#include "queue/mail_queue.h"
+#include "gateway/queues.h"
 
 namespace admin {
 
@@ -42,7 +42,7 @@ struct QueuePagesOptions {
 // Answer().
 class QueuePages {
  public:
-  QueuePages(async::Executor executor, queue::MailQueue* queue, const base::Clock* clock, QueueControls* controls,
+  QueuePages(async::Executor executor, gateway::Queues queues, const base::Clock* clock, QueueControls* controls,
              QueuePagesOptions options);
 
   // The methods that a path takes, as in a field Allow; empty: it is none of these pages.
@@ -60,7 +60,7 @@ class QueuePages {
   async::Task<void> AddList(QueueView view, boost::json::object* data);
   bool IsOurName(std::string_view host) const;
 
-  queue::MailQueue* queue_;
+  gateway::Queues queues_;
   const base::Clock* clock_;
   QueueControls* controls_;
   QueuePagesOptions options_;

@@ -31,7 +31,8 @@ class QueuePagesTest : public testing::Test {
   ~QueuePagesTest() override { rig_.Shut(false); }
 
   void MakePages(const QueuePagesOptions& options) {
-    pages_ = std::make_unique<QueuePages>(rig_.context.get_executor(), rig_.queue.get(), &clock_, &controls_, options);
+    pages_ = std::make_unique<QueuePages>(rig_.context.get_executor(), gateway::Queues(rig_.queue.get(), nullptr),
+                                          &clock_, &controls_, options);
   }
   template <class T>
   T Run(async::Task<T> task) {
@@ -74,7 +75,7 @@ TEST_F(QueuePagesTest, AnEmptyQueueSaysSo) {
 
 TEST_F(QueuePagesTest, TheOperatorIsToldWhatRunsShort) {
   EXPECT_FALSE(Data("/queue/data").contains("load"));
-  QueuePages pages(rig_.context.get_executor(), rig_.queue.get(), &clock_, &controls_,
+  QueuePages pages(rig_.context.get_executor(), gateway::Queues(rig_.queue.get(), nullptr), &clock_, &controls_,
                    {.load = [] { return std::optional<std::string>("too much for the <disk>"); }});
   const HttpAnswer answer = Run(pages.Answer({.method = "GET", .target = "/queue", .is_from_loopback = true}));
   EXPECT_THAT(answer.body, HasSubstr(R"(<p id="load" class="note">too much for the &lt;disk&gt;</p>)"));

@@ -15,8 +15,8 @@ constexpr std::uint64_t kBytesRead = 64u << 10;  // Headers are no longer in pra
 constexpr std::size_t kSubjectBytesMax = 1000;
 
 // Empty: it has none, or is gone.
-async::Task<std::string> SubjectOf(queue::MailQueue* queue, queue::QueueId id) {
-  const auto text = co_await queue->ReadBody(id, 0, kBytesRead);
+async::Task<std::string> SubjectOf(gateway::Queues queues, queue::QueueId id) {
+  const auto text = co_await queues.ReadBody(id, 0, kBytesRead);
   if (!text) co_return std::string();
   const auto field = mail::FindHeader(*text, "Subject");
   co_return field ? mail::DecodeHeaderText(*field, {.header_bytes_max = kSubjectBytesMax}) : std::string();
@@ -24,8 +24,8 @@ async::Task<std::string> SubjectOf(queue::MailQueue* queue, queue::QueueId id) {
 
 }  // namespace
 
-async::Task<void> AddSubject(queue::MailQueue* queue, queue::QueueId id, boost::json::object* out) {
-  const std::string subject = co_await SubjectOf(queue, id);
+async::Task<void> AddSubject(gateway::Queues queues, queue::QueueId id, boost::json::object* out) {
+  const std::string subject = co_await SubjectOf(queues, id);
   if (!subject.empty()) (*out)["subject"] = JsonText(subject);
 }
 
@@ -34,7 +34,7 @@ async::Task<void> ListedSubjects::AddTo(boost::json::array* mails) {
     const auto id = queue::QueueId::Parse(mail.at("id").as_string());
     CHECK(id.has_value());
     if (!kept_.contains(*id)) {
-      std::string subject = co_await SubjectOf(queue_, *id);
+      std::string subject = co_await SubjectOf(queues_, *id);
       if (kept_.size() >= kKeptMax) kept_.clear();
       kept_.emplace(*id, std::move(subject));
     }

@@ -101,6 +101,7 @@ void QueueTally::Count(const QueuedMail& mail, const RecipientStatus& recipient,
   if (waits) {
     group.next_attempt = std::min(group.next_attempt.value_or(recipient.next_attempt), recipient.next_attempt);
   }
+  if (recipient.pause && (!group.pause || group.pause->until < recipient.pause->until)) group.pause = recipient.pause;
   if (recipient.last_answer.empty()) return;
   const bool tells_more = waits != counted->answer_waits ? waits : recipient.attempts >= counted->answer_attempts;
   if (!tells_more && !group.last_answer.empty()) return;

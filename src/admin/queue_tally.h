@@ -38,7 +38,8 @@ struct TallyGroup {
   std::array<std::uint64_t, kAgeCount> mails_by_age{};
   base::WallTime oldest = base::WallTime::max();
   std::optional<base::WallTime> next_attempt;
-  std::string last_answer;  // Of the recipient that was tried most; of one that waits, if any does.
+  std::string last_answer;              // Of the recipient that was tried most; of one that waits, if any does.
+  std::optional<queue::Pause> pause{};  // Of its recipients' destinations, the one that ends last.
 };
 
 // Thread: one. Memory: that of groups_max groups; what has no group of its own is counted in `rest()`.

@@ -12,8 +12,8 @@ constexpr std::uint64_t kNoLimit = ~std::uint64_t{0};
 
 }  // namespace
 
-QueueTallyCache::QueueTallyCache(async::Executor executor, const queue::MailQueue* queue, const base::Clock* clock)
-    : queue_(queue), clock_(clock), counted_(std::move(executor)) {}
+QueueTallyCache::QueueTallyCache(async::Executor executor, gateway::Queues queues, const base::Clock* clock)
+    : queues_(queues), clock_(clock), counted_(std::move(executor)) {}
 
 async::Task<std::shared_ptr<const QueueTally>> QueueTallyCache::Get(TallyBy by) {
   Kept* const kept = &kept_[static_cast<std::size_t>(by)];
@@ -43,7 +43,7 @@ async::Task<void> QueueTallyCache::Count(TallyBy by, Kept* kept) {
   const Counting counting{kept, &counted_};
   const auto began = std::chrono::steady_clock::now();
   const auto tally = std::make_shared<QueueTally>(by, clock_->WallNow());
-  QueueWalk walk(queue_, {});
+  QueueWalk walk(queues_, {});
   for (;;) {
     const auto mails = co_await walk.Next(kNoLimit);
     if (mails.empty()) break;

@@ -9,7 +9,7 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "base/clock.h"
-#include "queue/mail_queue.h"
+#include "gateway/queues.h"
 
 namespace admin {
 
@@ -19,7 +19,7 @@ namespace admin {
 // Thread: the node's shard. Borrows queue and clock, which outlive it; outlives the tasks that called Get().
 class QueueTallyCache {
  public:
-  QueueTallyCache(async::Executor executor, const queue::MailQueue* queue, const base::Clock* clock);
+  QueueTallyCache(async::Executor executor, gateway::Queues queues, const base::Clock* clock);
 
   // Of the whole queue.
   async::Task<std::shared_ptr<const QueueTally>> Get(TallyBy by);
@@ -33,7 +33,7 @@ class QueueTallyCache {
   };
   async::Task<void> Count(TallyBy by, Kept* kept);
 
-  const queue::MailQueue* queue_;
+  gateway::Queues queues_;
   const base::Clock* clock_;
   std::array<Kept, kKinds> kept_;
   async::Notifier counted_;

@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 
 #include "admin/json_values.h"
+#include "admin/queue_walk.h"
 #include "async/deadline.h"
 
 namespace admin {
@@ -52,7 +53,7 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
   answer["volume"] = ToJson(parts_.volume->Status());
   answer["recovery"] = ToJson(parts_.volume->recovery());
   answer["log"] = ToJson(parts_.log->Status());
-  answer["queue"] = ToJson(parts_.queue->Status());
+  answer["queue"] = co_await QueueJson();
   if (parts_.serving) {
     const auto serving = co_await async::WithDeadline(parts_.serving(), kWarningsWaitMax);
     if (serving) answer["serving"] = ServingJson(*serving);
@@ -60,6 +61,13 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
   answer["warnings"] = co_await Find(&parts_.warnings, "warning");
   answer["notes"] = co_await Find(&parts_.notes, "note");
   co_return answer;
+}
+
+async::Task<json::object> StatusCommand::QueueJson() const {
+  gateway::Queues::Missing missing;
+  json::object out = ToJson(co_await parts_.queues.Status(&missing));
+  AddMissing(missing.size(), &out);
+  co_return out;
 }
 
 async::Task<json::array> StatusCommand::Find(const FindWarnings* find, std::string_view name) {

@@ -15,8 +15,8 @@
 #include "admin/command_table.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "gateway/queues.h"
 #include "mffs/volume.h"
-#include "queue/mail_queue.h"
 #include "replog/log.h"
 
 namespace admin {
@@ -46,7 +46,7 @@ class StatusCommand {
 
   // As in NodeParts.
   struct Parts {
-    const queue::MailQueue* queue;
+    gateway::Queues queues;
     const mffs::Volume* volume;
     const replog::Log* log;
     const base::Clock* clock;
@@ -66,6 +66,7 @@ class StatusCommand {
   async::Task<base::Result<boost::json::object>> Status(Arguments arguments);
   // What `find` finds in time, each with its text under `name`.
   static async::Task<boost::json::array> Find(const FindWarnings* find, std::string_view name);
+  async::Task<boost::json::object> QueueJson() const;
 
   Parts parts_;
   base::SteadyTime started_at_;

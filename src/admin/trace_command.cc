@@ -132,7 +132,7 @@ async::Task<Result<json::object>> TraceCommand::FindHere(Arguments arguments) {
   for (const history::TracedMail& mail : found.mails) {
     rows += RowsOf(mail);
     if (rows > kRowsMax && !mails.empty()) break;
-    mails.push_back(ToJson(mail, *queue_, clock_->WallNow()));
+    mails.push_back(ToJson(mail, queues_, clock_->WallNow()));
   }
   json::object answer;
   answer["more"] = found.has_more || mails.size() < found.mails.size();

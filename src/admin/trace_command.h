@@ -9,8 +9,8 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "cluster/member/cluster.h"
+#include "gateway/queues.h"
 #include "history/history.h"
-#include "queue/mail_queue.h"
 
 namespace admin {
 
@@ -19,9 +19,9 @@ namespace admin {
 // Thread: the node's shard. All borrowed. Without a history every question is refused. `cluster` may be null.
 class TraceCommand {
  public:
-  TraceCommand(history::History* history, const queue::MailQueue* queue, const base::Clock* clock,
+  TraceCommand(history::History* history, gateway::Queues queues, const base::Clock* clock,
                cluster::member::Cluster* cluster)
-      : history_(history), queue_(queue), clock_(clock), cluster_(cluster) {}
+      : history_(history), queues_(queues), clock_(clock), cluster_(cluster) {}
 
   void AddTo(CommandTable* table);
 
@@ -31,7 +31,7 @@ class TraceCommand {
   async::Task<base::Result<std::string>> AnswerNode(std::string question);
 
   history::History* history_;
-  const queue::MailQueue* queue_;
+  gateway::Queues queues_;
   const base::Clock* clock_;
   cluster::member::Cluster* cluster_;
 };

@@ -165,8 +165,7 @@ json::object ToJson(const Event& event, const Arrival* arrival) {
 }
 
 // Of a recipient that the queue still has.
-void AddWait(const queue::RecipientStatus& recipient, const queue::MailQueue& mail_queue, base::WallTime now,
-             json::object* out) {
+void AddWait(const queue::RecipientStatus& recipient, base::WallTime now, json::object* out) {
   (*out)["now"] = ToString(recipient.state);
   AddText("destination", recipient.destination, out);
   AddText("answer", recipient.last_answer, out);
@@ -174,7 +173,7 @@ void AddWait(const queue::RecipientStatus& recipient, const queue::MailQueue& ma
   (*out)["next_attempt"] = JsonTime(recipient.next_attempt);
   const auto wait = std::chrono::duration_cast<std::chrono::seconds>(recipient.next_attempt - now);
   (*out)["next_in_seconds"] = std::max<std::int64_t>(wait.count(), 0);
-  AddPause(recipient, mail_queue, now, out);
+  AddPause(recipient, now, out);
 }
 
 json::object ToJson(const Arrival::Recipient& recipient, const Fate& fate) {
@@ -215,8 +214,7 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   }
 }
 
-json::array Recipients(const TracedMail& mail, const std::optional<queue::QueuedMail>& queued,
-                       const queue::MailQueue& mail_queue, base::WallTime now) {
+json::array Recipients(const TracedMail& mail, const std::optional<queue::QueuedMail>& queued, base::WallTime now) {
   json::array out;
   const Arrival* const arrival = mail.arrival.has_value() ? mail.arrival->arrival() : nullptr;
   const std::vector<Fate> fates = arrival == nullptr ? std::vector<Fate>() : FatesOf(mail, *arrival);
@@ -229,7 +227,7 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
       row["address"] = JsonText(queued->recipients[i].address);
       row["attempts"] = queued->recipients[i].attempts;
     }
-    if (queued.has_value() && i < queued->recipients.size()) AddWait(queued->recipients[i], mail_queue, now, &row);
+    if (queued.has_value() && i < queued->recipients.size()) AddWait(queued->recipients[i], now, &row);
     out.push_back(std::move(row));
   }
   return out;
@@ -237,15 +235,15 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
 
 }  // namespace
 
-json::object ToJson(const TracedMail& mail, const queue::MailQueue& mail_queue, base::WallTime now) {
+json::object ToJson(const TracedMail& mail, const gateway::Queues& queues, base::WallTime now) {
   json::object out;
   const Event& first = mail.arrival.has_value() ? *mail.arrival : mail.events.front();
   const Arrival* const arrival = first.arrival();
   const std::optional<queue::QueueId> id = first.QueueIdOf();
-  const std::optional<queue::QueuedMail> queued = id.has_value() ? mail_queue.Show(*id) : std::nullopt;
+  const std::optional<queue::QueuedMail> queued = id.has_value() ? queues.ShowOwn(*id) : std::nullopt;
   if (id.has_value()) out["queue_id"] = JsonText(id->ToString());
   if (arrival != nullptr) AddArrival(first, *arrival, &out);
-  out["recipients"] = Recipients(mail, queued, mail_queue, now);
+  out["recipients"] = Recipients(mail, queued, now);
   json::array events;
   for (const Event& event : mail.events) events.push_back(ToJson(event, arrival));
   out["events"] = std::move(events);

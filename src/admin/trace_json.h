@@ -4,12 +4,12 @@
 #include <boost/json/object.hpp>
 
 #include "base/clock.h"
+#include "gateway/queues.h"
 #include "history/finder.h"
-#include "queue/mail_queue.h"
 
 namespace admin {
 
-// Where it is now comes from the queue while it is there.
-boost::json::object ToJson(const history::TracedMail& mail, const queue::MailQueue& mail_queue, base::WallTime now);
+// Where it is now comes from this node's copy of the queue while it is there.
+boost::json::object ToJson(const history::TracedMail& mail, const gateway::Queues& queues, base::WallTime now);
 
 }  // namespace admin

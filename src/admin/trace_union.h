@@ -10,8 +10,8 @@
 
 namespace admin {
 
-// A mail that several nodes know counts once, as the first one told it; unless a later one knows how it came and the
-// first does not, which may have joined since.
+// A mail that several nodes know counts once, as the one told it that knows how it came. Its copy may have moved away
+// since: what other nodes know of later times is added.
 class TraceUnion {
  public:
   explicit TraceUnion(std::uint32_t limit) : limit_(limit) {}

@@ -28,5 +28,30 @@ TEST(TraceUnion, WhoKnowsHowAMailCameTellsOfItAndWhoIsSilentIsNamed) {
             R"({"more":false,"mails":[{"queue_id":"0-7","time_us":3}],"silent_nodes":[4]})");
 }
 
+TEST(TraceUnion, WhatHappenedAfterACopyMovedAwayIsAdded) {
+  const std::string_view first =
+      R"([{"queue_id":"4-7","time_us":3,"recipients":[{"now":"unknown"}],"events":[{"time_us":4}]}])";
+  const std::string_view later =
+      R"([{"queue_id":"4-7","recipients":[{"destination":"x"}],"events":[{"time_us":4},{"time_us":5}]}])";
+  for (const bool is_in_order : {true, false}) {
+    TraceUnion all(9);
+    all.Add(TraceAnswer(is_in_order ? first : later));
+    all.Add(TraceAnswer(is_in_order ? later : first));
+    EXPECT_EQ(
+        boost::json::serialize(all.Take().at("mails")),
+        R"([{"queue_id":"4-7","time_us":3,"recipients":[{"destination":"x"}],"events":[{"time_us":4},{"time_us":5}]}])");
+  }
+}
+
+TEST(TraceUnion, WhoKnowsAllOfAMailIsHeardThoughItAnswersLast) {
+  const std::string_view whole =
+      R"([{"queue_id":"4-7","time_us":3,"recipients":[{"now":"delivered"}],"events":[{"time_us":5,"by":3}]}])";
+  TraceUnion all(9);
+  all.Add(TraceAnswer(R"([{"queue_id":"4-7","time_us":3,"recipients":[{"now":"unknown"}],"events":[]}])"));
+  all.Add(TraceAnswer(R"([{"queue_id":"4-7","recipients":[],"events":[{"time_us":5}]}])"));
+  all.Add(TraceAnswer(whole));
+  EXPECT_EQ(boost::json::serialize(all.Take().at("mails")), whole);
+}
+
 }  // namespace
 }  // namespace admin

@@ -68,6 +68,11 @@ std::vector<std::string> TextsOf(const json::object& object, std::string_view na
   return texts;
 }
 
+std::string WarningOfMissing(const json::object& answer) {
+  if (NumberOf(answer, "missing") == 0) return {};
+  return "posthorn: no node answers now for a part of the queue, whose mail was left out; see `posthorn cluster status`\n";
+}
+
 base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& command,
                           const std::function<void(const json::object&)>& visit) {
   std::string after;
@@ -77,6 +82,7 @@ base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& comman
     arguments["after"] = after;
     arguments["limit"] = command.page_size;
     ASSIGN_OR_RETURN(const json::object page, node->Call(command.command, std::move(arguments)));
+    if (command.on_page) command.on_page(page);
     const json::value* const rows = page.if_contains(command.rows);
     if (rows != nullptr && rows->is_array()) {
       for (const json::value& row : rows->get_array()) {

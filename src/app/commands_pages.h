@@ -34,7 +34,11 @@ struct PagedCommand {
   std::uint32_t page_size = 100;
   boost::json::object arguments{};  // Beside "after" and "limit".
   std::uint64_t rows_max = 0;       // Enough; 0: all.
+  std::function<void(const boost::json::object& page)> on_page{};
 };
+
+// To be told of an answer of the queue's commands that lacks the mail of some partitions. Empty: it lacks none.
+std::string WarningOfMissing(const boost::json::object& answer);
 
 // Hands `visit` each row of all pages. Errors: those of the calls.
 base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& command,

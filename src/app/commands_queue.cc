@@ -113,14 +113,20 @@ int QueueSubcommands::ListMails(admin::ControlClient* node) {
     if (mails == 1) invocation_->out() << QueueListHead();
     invocation_->Print(QueueListLines(mail));
   };
+  std::string warning;
+  const auto note_missing = [&warning](const json::object& page) {
+    if (warning.empty()) warning = WarningOfMissing(page);
+  };
   const auto listed = ForEachRow(node,
                                  {.command = "queue.list",
                                   .rows = "mails",
                                   .page_size = limit_ > 0 ? std::min(limit_, 200u) : 200,
                                   .arguments = criteria_.ToArguments(),
-                                  .rows_max = limit_},
+                                  .rows_max = limit_,
+                                  .on_page = note_missing},
                                  print);
   if (!listed) return invocation_->Fail(listed.error());
+  if (!warning.empty()) invocation_->Warn(warning);
   if (invocation_->is_json()) return kExitOk;
   if (mails == 0) {
     invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no mail of the queue matches\n");
@@ -136,6 +142,7 @@ int QueueSubcommands::Tally(admin::ControlClient* node) {
   if (limit_ > 0) arguments["limit"] = limit_;
   const auto tally = node->Call("queue.tally", std::move(arguments));
   if (!tally) return invocation_->Fail(tally.error());
+  if (const std::string warning = WarningOfMissing(*tally); !warning.empty()) invocation_->Warn(warning);
   if (invocation_->is_json()) return invocation_->PrintJson(*tally);
   if (NumberOf(ObjectOf(*tally, "total"), "mails") == 0) {
     invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no mail of the queue matches\n");

@@ -105,6 +105,7 @@ int QueueChangeSubcommands::ChangeNamed(const Control& control, admin::ControlCl
 int QueueChangeSubcommands::ChangeMatching(const Control& control, admin::ControlClient* node) {
   const auto changed = ChangeInSteps(control, node, dry_run_);
   if (!changed) return invocation_->Fail(changed.error());
+  if (!changed->warning.empty()) invocation_->Warn(changed->warning);
   if (invocation_->is_json()) {
     return invocation_->PrintJson({{"changed", changed->mails},
                                    {"left", changed->left},
@@ -139,6 +140,7 @@ Result<QueueChangeSubcommands::Changed> QueueChangeSubcommands::ChangeInSteps(co
     changed.left += NumberOf(*step, "left");
     changed.with_others += NumberOf(*step, "with_others");
     changed.pauses_ended += NumberOf(*step, "pauses_ended");
+    if (changed.warning.empty()) changed.warning = WarningOfMissing(*step);
     examined += NumberOf(*step, "examined");
     progress.Update("mails examined", ProgressUnit::kThings, examined, total);
     const std::string next = TextOf(*step, "next");

@@ -1,5 +1,6 @@
 #include "deliver/dispatcher.h"
 
+#include <algorithm>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -175,11 +176,16 @@ async::Task<bool> Dispatcher::Record(const queue::Claim* claim, std::vector<queu
   for (bool is_first = true;; is_first = false) {
     const base::Result<> recorded = co_await notices_->Record(*claim, outcomes);
     if (recorded) co_return true;
+    // In a cluster: another node tries the mail now.
+    const auto settles = [](const auto& outcome) { return outcome.outcome != queue::Outcome::kRetryLater; };
+    if (std::ranges::none_of(outcomes, settles) && recorded.error().code() == base::Errc::kBusy &&
+        queue_->IsReadOnly(claim->id.partition))
+      co_return false;
     if (is_first) {
       base::LogError("outcome_not_recorded",
                      {{"queue_id", claim->id.ToString()}, {"reason", recorded.error().message()}});
     }
-    if (workers_.stopping() || queue_->IsReadOnly()) co_return false;
+    if (workers_.stopping() || queue_->IsReadOnly(claim->id.partition)) co_return false;
     co_await async::Sleep(options_.record_retry);
   }
 }

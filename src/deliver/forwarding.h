@@ -61,6 +61,9 @@ class Forwarding {
 
   // The secret, if there is one. Errors: those of the store.
   async::Task<base::Result<>> Load();
+  // Makes it now, unless there is one: for other nodes of a cluster, which cannot. What goes wrong is told in the log.
+  async::Task<void> EnsureSecret();
+  bool has_secret() const { return !secrets_.empty(); }
   void SetSettings(const ForwardingSettings& settings) { settings_ = settings; }
 
   // How the recipients of a claim leave: mostly all together, with the sender that the mail came with. `claim` outlives
@@ -85,7 +88,6 @@ class Forwarding {
   bool MustBeRewritten(const mail::Envelope& envelope) const;
   // One of our domains, or one that DMARC may take for the forwarder's.
   bool IsOurName(const std::string& domain, const std::string& forwarder) const;
-  async::Task<void> EnsureSecret();
   async::Task<base::Result<>> MakeSecret();
 
   World world_;

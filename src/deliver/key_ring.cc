@@ -32,16 +32,23 @@ Result<> KeyRing::Hold(DomainKey key) {
 async::Task<Result<>> KeyRing::Load() {
   ASSIGN_OR_CO_RETURN(const std::vector<store::SiteValue> values,
                       co_await world_.store->ListSiteValues(std::string(kDomainKeyPrefix)));
-  // In a cluster another node may have changed them since.
-  keys_.clear();
-  Sort();
+  std::map<std::string, std::uint64_t> stamps;
+  for (const store::SiteValue& value : values) stamps[value.name] = value.stamp;
+  const auto is_gone = [&stamps](const auto& row) { return !stamps.contains(ValueNameOf(row.second.key)); };
+  if (std::erase_if(keys_, is_gone) > 0) Sort();
   for (const store::SiteValue& value : values) {
+    if (const auto known = loaded_.find(value.name); known != loaded_.end() && known->second == value.stamp) continue;
     const Result<> loaded = co_await LoadKey(value.name);
-    if (loaded) continue;
+    if (loaded || loaded.error().code() == Errc::kNotFound) continue;
+    if (loaded.error().code() == Errc::kBusy) co_return loaded;
+    // Another node may mend it.
+    stamps.erase(value.name);
+    if (std::exchange(lost_[value.name], value.stamp) == value.stamp) continue;
     base::LogError(
         "signing_key_lost",
         {{"name", value.name}, {"why", loaded.error().message()}, {"do", "make another one with `posthorn dkim add`"}});
   }
+  loaded_ = std::move(stamps);
   co_return Result<>();
 }
 
@@ -254,6 +261,7 @@ async::Task<void> KeyRing::Watch() {
   base::SteadyTime looked_at = world_.clock->SteadyNow();
   for (;;) {
     co_await never.WaitFor(kLookEvery);
+    if (world_.is_kept_elsewhere && world_.is_kept_elsewhere()) continue;
     const bool is_due = world_.clock->SteadyNow() - looked_at >= kLookAgainEvery;
     if (!HasWaiting() && !is_due) continue;
     if (is_due) looked_at = world_.clock->SteadyNow();

@@ -67,6 +67,8 @@ class KeyRing {
     async::WorkerPool* worker = nullptr;  // Makes keys, which takes long.
     // One that has not heard yet that a record is missing.
     std::function<async::Task<base::Result<std::shared_ptr<net::Resolver>>>()> fresh_resolver;
+    // Another node of the cluster looks for records, and changes keys. Empty: none does.
+    std::function<bool()> is_kept_elsewhere{};
   };
   using Signer = std::shared_ptr<const filter::sender::DkimSigner>;
 
@@ -77,7 +79,8 @@ class KeyRing {
 
   explicit KeyRing(World world);
 
-  // Keys that cannot be read are left out and told of in the log. Errors: those of the store.
+  // Keys that cannot be read are left out and told of in the log. Again: takes over what has changed in the store, and
+  // the others sign meanwhile. Errors: those of the store.
   async::Task<base::Result<>> Load();
   // Looks for records from time to time.
   void Start();
@@ -123,6 +126,8 @@ class KeyRing {
 
   World world_;
   std::map<Name, Held> keys_;
+  std::map<std::string, std::uint64_t> loaded_;                      // Names of the store's values, and their stamps.
+  std::map<std::string, std::uint64_t> lost_;                        // The same of those that the log has told of.
   std::map<std::string, std::vector<Signer>, std::less<>> signing_;  // By domain.
   std::uint64_t version_ = 0;
   async::TaskGroup background_;

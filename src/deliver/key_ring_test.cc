@@ -77,6 +77,28 @@ TEST_F(KeyRingTest, AKeySignsFromTheMomentThatTheDnsHasItsRecord) {
   EXPECT_EQ(SignersOf("example.org"), Selectors{"ph20270115"});
 }
 
+TEST_F(KeyRingTest, ARingThatLoadsAgainHasWhatAnotherOneHasChanged) {
+  KeyRing other({.executor = node_.executor(),
+                 .store = &node_.store(),
+                 .clock = &node_.clock(),
+                 .worker = &worker_,
+                 .fresh_resolver = {}});
+  const KeyReport made = Add({.domain = "example.org"});
+  node_.Do(other.Load());
+  EXPECT_TRUE(other.SignersOf("example.org").empty());
+  Publish(made);
+  Check();
+  node_.Do(other.Load());
+  ASSERT_EQ(other.SignersOf("example.org").size(), 1U);
+  const KeyRing::Signer signer = other.SignersOf("example.org").front();
+  node_.Do(other.Load());
+  EXPECT_EQ(other.SignersOf("example.org").front(), signer) << "what is the same is not read again";
+  node_.Do(node_.store().RemoveSiteValue("dkim/example.org/" + made.key.selector));
+  node_.Do(other.Load());
+  EXPECT_TRUE(other.is_empty());
+  node_.Run(other.Stop());
+}
+
 TEST_F(KeyRingTest, AnotherRecordOrNoAnswerIsNone) {
   Add({.domain = "example.org", .selector = "s1"});
   dns_.Add("s1._domainkey.example.org", net::DnsType::kTxt, net::EncodeTxt("v=DKIM1; p=AAAA"));

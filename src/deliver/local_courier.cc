@@ -298,7 +298,7 @@ async::Task<base::Result<>> LocalCourier::SendOn(const queue::Claim* claim, std:
   const bool is_named = std::ranges::find(envelope.aliases, before.address) != envelope.aliases.end();
   if (!is_named) envelope.aliases.push_back(before.address);
   ASSIGN_OR_CO_RETURN(replog::Body body, co_await CopyBody(claim, queue_->NewNoticeBody()));
-  CO_RETURN_IF_ERROR(co_await queue_->Enqueue(std::move(envelope), std::move(body)));
+  CO_RETURN_IF_ERROR(co_await queue_->EnqueueInto(claim->id.partition, std::move(envelope), std::move(body)));
   co_return base::Result<>();
 }
 

@@ -20,8 +20,8 @@ enum class Nature : std::uint8_t {
   kChangesAgain,  // It would: then its caller hears that nobody knows the outcome.
 };
 
-// `kMethod`: of the store or of the Host. Its first argument tells the partition. `kRepeat` is called in its place when
-// an earlier attempt may have taken effect.
+// `kMethod`: of the store, the Host or its QueueHost. Its first argument tells the partition. `kRepeat` is called in
+// its place when an earlier attempt may have taken effect.
 template <auto kMethod, Nature kNature, auto kRepeat = kMethod>
 struct Call;
 
@@ -31,11 +31,14 @@ struct Call<kMethod, kNature, kRepeat> {
   using Arguments = std::tuple<Params...>;
   using Answer = base::Result<T>;
   static constexpr Nature nature = kNature;
+  static constexpr bool is_of_queue = std::is_same_v<Part, QueueHost>;
 
   // The arguments are moved from.
   static async::Task<Answer> Make(Host* host, bool is_repeat, Arguments* arguments) {
     if constexpr (std::is_same_v<Part, Host>) {
       return MakeAt(host, arguments, is_repeat);
+    } else if constexpr (std::is_same_v<Part, QueueHost>) {
+      return MakeAt(host->queues(), arguments, is_repeat);
     } else {
       return MakeAt(host->store(), arguments, is_repeat);
     }
@@ -103,7 +106,17 @@ using ImportFlags = Call<&MailStore::ImportFlags, kChanges>;
 using SetUids = Call<&MailStore::SetUids, kChangesAgain>;
 using FindOrigins = Call<&MailStore::FindOrigins, kReads>;
 
-using Enqueue = Call<&Host::Enqueue, kChangesAgain>;
+using Enqueue = Call<&QueueHost::Enqueue, kChangesAgain>;
+using EnqueueInto = Call<&QueueHost::EnqueueInto, kChanges, &QueueHost::EnqueueUnlessDone>;
+using OpenQueueAnswers = Call<&QueueHost::OpenAnswers, kWaits>;
+using CloseQueueAnswers = Call<&QueueHost::CloseAnswers, kChanges>;
+// What an operator looks at needs no confirmation of the lead.
+using ListQueued = Call<&QueueHost::List, kWaits>;
+using ShowQueued = Call<&QueueHost::Show, kWaits>;
+using ReadQueued = Call<&QueueHost::ReadBody, kWaits>;
+using QueueStatus = Call<&QueueHost::Status, kWaits>;
+using ChangeQueued = Call<&QueueHost::Change, kChanges>;
+using EndPause = Call<&QueueHost::EndPause, kChanges>;
 
 // A call's number is its place here, from 1: never put one between others.
 using All =
@@ -112,7 +125,8 @@ using All =
                FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
                MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
-               ImportFlags, SetUids, FindOrigins, Enqueue, Sift>;
+               ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
+               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause>;
 
 template <class One, std::size_t kPlace = 0>
 constexpr std::uint8_t NumberOf() {
@@ -137,9 +151,19 @@ bool IsFinalNo(const typename One::Answer& answer) {
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----
 
 inline constexpr replog::PartitionId kNoPartition{UINT32_MAX};
-// Who leads it has the queue.
+// Who leads it has the site's queue.
 inline constexpr replog::PartitionId kPartitionWithQueue{0};
 
+inline replog::PartitionId QueueIn(replog::PartitionId partition) {
+  return partition;
+}
+inline replog::PartitionId QueueIn(queue::QueueId id) {
+  return id.partition;
+}
+
+inline replog::PartitionId PartitionIn(const MailStore& /*store*/, queue::QueueId id) {
+  return id.partition;
+}
 inline replog::PartitionId PartitionIn(const MailStore& store, const std::string& address) {
   return store.PartitionOf(address);
 }

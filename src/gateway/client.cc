@@ -174,8 +174,15 @@ replog::BodyWriter Client::NewBodyFor(replog::PartitionId partition, mffs::Strea
 
 replog::BodyWriter Client::NewQueuedBody(mail::Class cls) const {
   replog::BodyWriter writer = engine_.queue->NewBody(cls);
-  if (is_front_) engine_.router->SendEarly(&writer, call::kPartitionWithQueue);
+  const bool travels = is_front_ && !replog::IsOfNodeQueue(engine_.router->queue_choice().Choose(cls, true));
+  if (travels) engine_.router->SendEarly(&writer, call::kPartitionWithQueue);
   return writer;
+}
+
+// The parts of a large mail are written here already, or on their way to the site's queue.
+replog::PartitionId Client::ChooseQueue(mail::Class cls, const replog::Body& body) const {
+  if (engine_.router == nullptr) return replog::kFirstQueuePartition;
+  return engine_.router->queue_choice().Choose(cls, body.has_parts());
 }
 
 Task<Result<std::string>> Client::ReadParts(const replog::Body* body, std::uint64_t offset, std::uint64_t size) {
@@ -191,6 +198,13 @@ Task<Result<store::Delivered>> Client::DeliverDirectly(store::Delivery delivery,
                    std::tuple(std::move(delivery), std::move(origin)));
   }
   return AskPart(engine_.store, &MailStore::DeliverDirectly, std::move(delivery), std::move(origin));
+}
+
+Task<Result<queue::QueueId>> Client::EnqueueInto(replog::PartitionId queue, mail::Envelope envelope, replog::Body body,
+                                                 std::string mark, std::optional<base::WallTime> date) {
+  if (!replog::IsOfNodeQueue(queue)) return Enqueue(std::move(envelope), std::move(body), std::move(mark), date);
+  return AskPart(engine_.router, &Router::Bring<call::EnqueueInto>,
+                 std::tuple(queue, std::move(envelope), std::move(body), std::move(mark), date));
 }
 
 Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
@@ -224,20 +238,23 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers() {
 Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
   std::vector<Task<void>> settling;
   for (const replog::PartitionId partition : MailboxPartitions(*engine_.log)) settling.push_back(Settle(partition));
-  for (std::uint32_t n = 0; n < engine_.log->queue_partition_count(); ++n)
-    settling.push_back(Settle(engine_.log->QueuePartition(n)));
+  for (const replog::PartitionId partition : engine_.queue->SitePartitions()) settling.push_back(Settle(partition));
+  if (engine_.router != nullptr) {
+    for (const replog::PartitionId queue : engine_.router->leaders().node_queues()) settling.push_back(Settle(queue));
+  }
   co_await async::SideBySide(std::move(settling));
   co_return co_await OpenAnswers();
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replog::PartitionId partition) {
-  if (partition >= replog::kFirstQueuePartition) {
-    for (std::uint32_t n = 0; n < engine_.log->queue_partition_count(); ++n) {
-      CO_RETURN_IF_ERROR(co_await CloseAnswers(engine_.log->QueuePartition(n), {}));
+  if (partition == replog::kFirstQueuePartition) {
+    for (const replog::PartitionId one : engine_.queue->SitePartitions()) {
+      CO_RETURN_IF_ERROR(co_await CloseAnswers(one, {}));
     }
     co_return engine_.queue->OpenAnswers();
   }
   CO_RETURN_IF_ERROR(co_await CloseAnswers(partition, {}));
+  if (replog::IsOfNodeQueue(partition)) co_return co_await engine_.router->Ask<call::OpenQueueAnswers>({partition});
   const Host::Partitions only{partition};
   if (engine_.router == nullptr) co_return co_await engine_.store->OpenAnswers(only);
   ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await engine_.router->Ask<call::OpenAnswers>({only}));
@@ -252,6 +269,9 @@ Task<void> Client::Settle(replog::PartitionId partition) {
 
 Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed) {
   if (partition < replog::kFirstQueuePartition) return Ask<call::CloseAnswers>(partition, std::move(closed));
+  if (replog::IsOfNodeQueue(partition)) {
+    return AskPart(engine_.router, &Router::Ask<call::CloseQueueAnswers>, std::tuple(partition, std::move(closed)));
+  }
   return AskPart(engine_.queue, &queue::MailQueue::CloseAnswers, partition, std::move(closed));
 }
 

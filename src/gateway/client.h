@@ -16,6 +16,7 @@
 #include "async/task_group.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "gateway/queues.h"
 #include "mail/class.h"
 #include "mail/envelope.h"
 #include "queue/mail_queue.h"
@@ -52,6 +53,9 @@ class Client {
   // The engine's thread, for what sessions ask of others who live there.
   const async::Executor& home() const { return engine_.executor; }
 
+  // For operators, on that thread.
+  Queues queues() const { return {engine_.queue, engine_.router}; }
+
   // On the engine's thread, before there are sessions on others: they learn whether mail can be taken.
   void Start();
   // There too: they learn it now.
@@ -80,6 +84,8 @@ class Client {
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;
   bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const;
   bool AllHaveScramKeys() const;
+  // Which queue is to take a mail: a partition of a node's, or replog::kFirstQueuePartition for the site's.
+  replog::PartitionId ChooseQueue(mail::Class cls, const replog::Body& body) const;
   // Whether it is read without a word with another node.
   bool MayRead(replog::PartitionId partition) const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
@@ -103,14 +109,18 @@ class Client {
 
   // ---- Mail comes in ----
   async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
+  // `queue`: as ChooseQueue() gives it. Without one: the site's.
+  async::Task<base::Result<queue::QueueId>> EnqueueInto(replog::PartitionId queue, mail::Envelope envelope,
+                                                        replog::Body body, std::string mark,
+                                                        std::optional<base::WallTime> date);
   async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
                                                     std::optional<base::WallTime> date = {});
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
-  // Of mailboxes and of the queue.
+  // Of mailboxes and of all queues.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
   // The same, with those of all mails that were on their way into a partition when this was called.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswers();
-  // The same of one partition, or of all of the queue. The engine's thread. Errors: also that nobody leads it.
+  // The same of one partition, or of all of the site's queue. The engine's thread. Errors: also that nobody leads it.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswersOf(replog::PartitionId partition);
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 

@@ -1,6 +1,7 @@
 #include "gateway/hold_ups.h"
 
 #include <algorithm>
+#include <span>
 
 #include "replog/body.h"
 
@@ -10,8 +11,28 @@ using base::SteadyTime;
 
 bool HoldUps::IsHeldUp(replog::PartitionId partition) const {
   const SteadyTime now = clock_->SteadyNow();
-  const Duration wait = WaitAt(rows_.at(partition.value()), now);
-  return wait >= kLongWait && wait / kSlowerBy > WaitAt(rows_.back(), now);
+  const Duration wait = WaitAt(rows_[RowOf(partition)], now);
+  // Another queue can take its mail.
+  if (wait == Duration::max() && replog::IsOfNodeQueue(partition)) return true;
+  return wait >= kLongWait && wait / kSlowerBy > WaitAtQueues(now);
+}
+
+std::size_t HoldUps::RowOf(replog::PartitionId partition) const {
+  const std::size_t site = rows_.size() - kQueueRows;
+  if (replog::IsOfNodeQueue(partition)) return site + 1 + partition.value() % (kQueueRows - 1);
+  return std::min<std::size_t>(partition.value(), site);
+}
+
+HoldUps::Duration HoldUps::WaitAtQueues(SteadyTime now) const {
+  std::vector<Duration> waits;
+  for (const Row& row : std::span(rows_).last(kQueueRows)) {
+    const bool is_used = row.oldest.load() != SteadyTime::max() || now < row.last_counts_until.load();
+    if (is_used) waits.push_back(WaitAt(row, now));
+  }
+  if (waits.empty()) return {};
+  std::ranges::sort(waits);
+  const auto taking = std::ranges::lower_bound(waits, Duration::max()) - waits.begin();
+  return waits[static_cast<std::size_t>(std::max<std::ptrdiff_t>(taking - 1, 0) / 4)];
 }
 
 HoldUps::Duration HoldUps::WaitAt(const Row& row, SteadyTime now) {
@@ -22,7 +43,7 @@ HoldUps::Duration HoldUps::WaitAt(const Row& row, SteadyTime now) {
 
 HoldUps::Passage::Passage(HoldUps* hold_ups, replog::PartitionId partition, std::uint64_t size_bytes)
     : clock_(hold_ups->clock_),
-      row_(&hold_ups->rows_[std::min<std::size_t>(partition.value(), hold_ups->rows_.size() - 1)]),
+      row_(&hold_ups->rows_[hold_ups->RowOf(partition)]),
       begun_(row_->begun.insert(clock_->SteadyNow() +
                                 kForAPart * static_cast<std::int64_t>(size_bytes / replog::BodyWriter::kPartBytes))) {
   row_->oldest = *row_->begun.begin();

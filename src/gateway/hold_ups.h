@@ -1,4 +1,4 @@
-// HoldUps: how long mail from this node waits at each mailbox partition, beside what it waits at the queue.
+// HoldUps: how long mail from this node waits at each partition, beside what it waits at the quicker queues.
 // docs/decisions/0093-held-up-partitions.md
 #pragma once
 
@@ -27,11 +27,12 @@ class HoldUps {
   // So much more a mail may take for each of its parts.
   static constexpr std::chrono::milliseconds kForAPart{250};
 
-  HoldUps(const base::Clock* clock, std::uint32_t partitions) : clock_(clock), rows_(partitions + 1) {}
+  HoldUps(const base::Clock* clock, std::uint32_t partitions) : clock_(clock), rows_(partitions + kQueueRows) {}
 
+  // Of mailboxes, or of a node's queue.
   bool IsHeldUp(replog::PartitionId partition) const;
 
-  // While it lives a mail is on its way. Each number beyond those of the mailbox partitions stands for the queue.
+  // While it lives a mail is on its way. The partitions of the site's queue count as one.
   class Passage {
    public:
     Passage(HoldUps* hold_ups, replog::PartitionId partition, std::uint64_t size_bytes);
@@ -58,10 +59,16 @@ class HoldUps {
     std::atomic<base::SteadyTime> refuses_until{};
   };
 
+  // The site's queue, and as many partitions as the largest cluster's nodes have. Two that share a row count as one.
+  static constexpr std::size_t kQueueRows = 1 + 256;
+
+  std::size_t RowOf(replog::PartitionId partition) const;
   static Duration WaitAt(const Row& row, base::SteadyTime now);
+  // Of those that have taken mail lately a quarter is quicker.
+  Duration WaitAtQueues(base::SteadyTime now) const;
 
   const base::Clock* const clock_;
-  std::vector<Row> rows_;  // The last is the queue's.
+  std::vector<Row> rows_;  // The last ones are those of queues.
 };
 
 }  // namespace gateway

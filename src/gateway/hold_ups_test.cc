@@ -44,6 +44,27 @@ TEST_F(HoldUpsTest, ALateMailCountsUntilAQuickOneComesOrItIsForgotten) {
   EXPECT_FALSE(hold_ups_.IsHeldUp(kOne));
 }
 
+TEST_F(HoldUpsTest, TheQueueOfOneSlowNodeIsHeldUpAndExcusesNoMailbox) {
+  const replog::PartitionId slow(replog::kFirstQueuePartition.value() + replog::kPartitionsOfAQueue);
+  const HoldUps::Passage mail(&hold_ups_, kOne, 100);
+  const HoldUps::Passage queued(&hold_ups_, slow, 100);
+  clock_.Advance(2s);
+  EXPECT_FALSE(hold_ups_.IsHeldUp(slow));
+  Pass(slow.Next(), 10ms);
+  EXPECT_TRUE(hold_ups_.IsHeldUp(slow));
+  EXPECT_TRUE(hold_ups_.IsHeldUp(kOne));
+}
+
+TEST_F(HoldUpsTest, QueuesThatRefuseAreHeldUpAndOneThatDoesNotStillHelps) {
+  const replog::PartitionId first(replog::kFirstQueuePartition.value() + replog::kPartitionsOfAQueue);
+  for (const replog::PartitionId full : {kOne, first, first.Next()})
+    HoldUps::Passage(&hold_ups_, full, 100).WasRefused();
+  EXPECT_TRUE(hold_ups_.IsHeldUp(first));
+  EXPECT_FALSE(hold_ups_.IsHeldUp(kOne));
+  Pass(first.Next().Next(), 10ms);
+  EXPECT_TRUE(hold_ups_.IsHeldUp(kOne));
+}
+
 TEST_F(HoldUpsTest, NothingIsHeldUpThatIsAboutAsSlowAsTheQueue) {
   const HoldUps::Passage mail(&hold_ups_, kOne, 100);
   Pass(replog::kFirstQueuePartition, 1s);

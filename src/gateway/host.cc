@@ -32,16 +32,10 @@ Task<Result<store::Delivered>> Host::DeliverUnlessDone(store::Delivery delivery,
   // An entry that changes nothing: once it is committed, so is that of the first attempt, or it never will be.
   CO_RETURN_IF_ERROR(co_await store_->CloseAnswers(partition, {}));
   ASSIGN_OR_CO_RETURN(const std::vector<replog::OpenAnswer> open, co_await store_->OpenAnswers({partition}));
-  const auto first = std::ranges::find_if(open, [&](const replog::OpenAnswer& answer) {
-    return answer.accepted == delivery.internal_date && answer.mark == origin.mark;
-  });
-  if (first != open.end()) co_return store::Delivered{.entry = first->index, .refused = {}};
+  if (const replog::OpenAnswer* const first = FindAnswer(open, delivery.internal_date, origin.mark)) {
+    co_return store::Delivered{.entry = first->index, .refused = {}};
+  }
   co_return co_await DeliverDirectly(std::move(delivery), std::move(origin));
-}
-
-Task<Result<queue::QueueId>> Host::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
-                                           std::optional<base::WallTime> date) {
-  return queue_->Enqueue(std::move(envelope), std::move(body), std::move(mark), date);
 }
 
 Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms) {

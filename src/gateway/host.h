@@ -9,6 +9,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/leaders.h"
+#include "gateway/queue_host.h"
 #include "gateway/wire.h"
 #include "queue/mail_queue.h"
 #include "store/mail_store.h"
@@ -24,17 +25,15 @@ class Host {
   using Partitions = std::vector<replog::PartitionId>;
 
   Host(store::MailStore* store, queue::MailQueue* queue, Leaders* leaders)
-      : store_(store), queue_(queue), leaders_(leaders) {}
+      : store_(store), queues_(queue, leaders), leaders_(leaders) {}
 
   store::MailStore* store() const { return store_; }
+  QueueHost* queues() { return &queues_; }
 
   // As the store's, for a session that may have looked its recipients up elsewhere.
   async::Task<base::Result<store::Delivered>> DeliverDirectly(store::Delivery delivery, store::DeliveryOrigin origin);
   // The same unless an attempt whose answer was lost has delivered it, here or at an earlier leader.
   async::Task<base::Result<store::Delivered>> DeliverUnlessDone(store::Delivery delivery, store::DeliveryOrigin origin);
-  // As the queue's, which is with the first partition.
-  async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
-                                                    std::optional<base::WallTime> date);
   async::Task<base::Result<>> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms);
   async::Task<base::Result<std::vector<store::SiftedMail>>> Sift(store::MailboxId mailbox,
                                                                  std::vector<std::uint32_t> uids,
@@ -49,7 +48,7 @@ class Host {
   Partitions ReadableOf(Partitions partitions) const;
 
   store::MailStore* const store_;
-  queue::MailQueue* const queue_;
+  QueueHost queues_;
   Leaders* const leaders_;
 };
 

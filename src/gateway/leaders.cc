@@ -25,19 +25,53 @@ std::chrono::nanoseconds SinceBoot() {
 Leaders::Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(PartitionId)> lost)
     : rows_(partitions), lost_(std::move(lost)), changed_(executor), idle_(executor) {}
 
+Leaders::Row* Leaders::Find(PartitionId partition) {
+  if (partition.value() < rows_.size()) return &rows_[partition.value()];
+  if (!replog::IsOfNodeQueue(partition)) return nullptr;
+  const auto found = queue_rows_.find(partition);
+  return found == queue_rows_.end() || found->second.has_ended ? nullptr : &found->second;
+}
+
+bool Leaders::SetLeader(Row* row, NodeNumber leader) {
+  if (row->leader.exchange(leader.value(), std::memory_order_release) == leader.value()) return false;
+  if (leader == kNobody) row->unled_since = steady_clock::now();
+  changed_.NotifyAll();
+  return true;
+}
+
 void Leaders::Set(PartitionId partition, NodeNumber leader, bool has_copy) {
   Row& row = rows_.at(partition.value());
   row.has_copy = has_copy;
-  const NodeNumber before = Of(partition);
-  if (before == leader) return;
-  row.leader.store(leader.value(), std::memory_order_release);
-  if (leader == kNobody) row.unled_since = steady_clock::now();
+  const bool was_here = IsHere(partition);
+  if (!SetLeader(&row, leader)) return;
   if (leader == kThisNode) not_here_ -= 1;
-  if (before == kThisNode) {
+  if (was_here) {
     not_here_ += 1;
     lost_(partition);
   }
-  changed_.NotifyAll();
+}
+
+void Leaders::SetNodeQueues(std::span<const NodeQueue> queues) {
+  for (auto& [partition, row] : queue_rows_) row.has_ended = true;
+  for (const NodeQueue& queue : queues) {
+    Row& row = queue_rows_[queue.partition];
+    row.has_ended = false;
+    row.has_copy = queue.has_copy;
+    row.takes_mail = queue.takes_mail;
+    SetLeader(&row, queue.leader);
+  }
+}
+
+std::vector<PartitionId> Leaders::node_queues() const {
+  std::vector<PartitionId> partitions;
+  for (const auto& [partition, row] : queue_rows_) {
+    if (!row.has_ended) partitions.push_back(partition);
+  }
+  return partitions;
+}
+
+bool Leaders::TakesMail(PartitionId node_queue) const {
+  return Knows(node_queue) && Find(node_queue)->takes_mail;
 }
 
 void Leaders::SetServes(bool serves) {
@@ -58,18 +92,18 @@ async::Task<void> Leaders::AwaitIdle(PartitionId partition) {
   };
   const Awaiting awaiting(&awaiting_idle_);
   const auto end = steady_clock::now() + kIdleAwaitedMax;
-  while (rows_.at(partition.value()).visits > 0 && steady_clock::now() < end) {
+  while (!IsIdle(partition) && steady_clock::now() < end) {
     co_await idle_.WaitFor(end - steady_clock::now());
   }
 }
 
 NodeNumber Leaders::Of(PartitionId partition) const {
-  if (partition.value() >= rows_.size()) return kNobody;
-  return NodeNumber(rows_[partition.value()].leader.load(std::memory_order_acquire));
+  const Row* const row = Find(partition);
+  return row == nullptr ? kNobody : NodeNumber(row->leader.load(std::memory_order_acquire));
 }
 
 bool Leaders::MayRead(PartitionId partition) const {
-  return IsHere(partition) && (!confirming_.ask || SinceBoot() < rows_[partition.value()].confirmed_until.load());
+  return IsHere(partition) && (!confirming_.ask || SinceBoot() < Find(partition)->confirmed_until.load());
 }
 
 async::Task<bool> Leaders::Confirm(PartitionId partition) {
@@ -82,7 +116,7 @@ async::Task<bool> Leaders::Confirm(PartitionId partition) {
 }
 
 bool Leaders::HasCopy(PartitionId partition) const {
-  return partition.value() < rows_.size() && rows_[partition.value()].has_copy;
+  return Knows(partition) && Find(partition)->has_copy;
 }
 
 bool Leaders::ShowsOwnCopy(PartitionId partition) const {
@@ -90,16 +124,15 @@ bool Leaders::ShowsOwnCopy(PartitionId partition) const {
 }
 
 bool Leaders::IsAwaited(PartitionId partition) const {
-  return HasClients() && partition.value() < rows_.size() &&
-         steady_clock::now() < rows_[partition.value()].unled_since + kUnledMax;
+  return HasClients() && Knows(partition) && steady_clock::now() < Find(partition)->unled_since + kUnledMax;
 }
 
-Leaders::Visit::Visit(Leaders* leaders, PartitionId partition) : leaders_(leaders), partition_(partition) {
-  leaders_->rows_.at(partition_.value()).visits += 1;
+Leaders::Visit::Visit(Leaders* leaders, PartitionId partition) : leaders_(leaders), row_(leaders->Find(partition)) {
+  row_->visits += 1;
 }
 
 Leaders::Visit::~Visit() {
-  const bool is_idle = --leaders_->rows_[partition_.value()].visits == 0;
+  const bool is_idle = --row_->visits == 0;
   if (is_idle && leaders_->awaiting_idle_ > 0) leaders_->idle_.NotifyAll();
 }
 

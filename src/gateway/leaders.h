@@ -1,11 +1,13 @@
-// Leaders: which node leads each mailbox partition, as far as this one was told; and the calls that are under way in
-// those that it leads itself.
+// Leaders: which node leads each partition of mailboxes or of a node's queue, as far as this one was told; and the
+// calls that are under way in those that it leads itself.
 #pragma once
 
 #include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -21,10 +23,22 @@ using NodeNumber = base::Id<struct NodeNumberTag, std::uint32_t>;
 inline constexpr NodeNumber kNobody{0};
 inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
+// A partition of a node's queue, as the cluster tells of it.
+struct NodeQueue {
+  replog::PartitionId partition;
+  NodeNumber leader = kNobody;
+  bool has_copy = false;
+  bool takes_mail = false;         // If this node leads it.
+  bool is_offered = false;         // New mail should go there.
+  std::uint32_t busy_percent = 0;  // Of its leader.
+};
+
 // At first this node leads all partitions and serves, as one that is alone does.
 //
-// Thread: the engine's; Of(), IsHere(), AreAllHere(), HasCopy() and era() on any.
+// Thread: the engine's; Of(), IsHere(), AreAllHere(), HasCopy() and era() on any, of mailbox partitions.
 class Leaders {
+  struct Row;
+
  public:
   // So long a call waits for a partition to have a leader, counted from when it lost the last one.
   static constexpr std::chrono::seconds kUnledMax{5};
@@ -35,6 +49,8 @@ class Leaders {
   // ---- What the cluster tells ----
   // kNobody also while this node hands the partition over: then no call begins here.
   void Set(replog::PartitionId partition, NodeNumber leader, bool has_copy);
+  // All that there are.
+  void SetNodeQueues(std::span<const NodeQueue> queues);
   // Whether the own copy keeps up, as its leader says. One on a disk that is slow or hangs does not.
   void SetIsInStep(replog::PartitionId partition, bool is_in_step) {
     rows_.at(partition.value()).is_in_step = is_in_step;
@@ -68,6 +84,11 @@ class Leaders {
 
   // ---- What calls ask ----
   std::uint32_t count() const { return static_cast<std::uint32_t>(rows_.size()); }
+  bool Knows(replog::PartitionId partition) const { return Find(partition) != nullptr; }
+  // Ascending.
+  std::vector<replog::PartitionId> node_queues() const;
+  bool TakesMail(replog::PartitionId node_queue) const;
+  bool IsIdle(replog::PartitionId partition) const { return !Knows(partition) || Find(partition)->visits == 0; }
   // Of a partition that there is not: nobody.
   NodeNumber Of(replog::PartitionId partition) const;
   bool IsHere(replog::PartitionId partition) const { return Of(partition) == kThisNode; }
@@ -78,9 +99,7 @@ class Leaders {
   bool HasOnlyReaders() const { return readers_ > 0 && !serves_ && !is_front_; }
   bool AreAllHere() const { return not_here_.load(std::memory_order_relaxed) == 0; }
   bool HasCopy(replog::PartitionId partition) const;
-  bool IsInStep(replog::PartitionId partition) const {
-    return HasCopy(partition) && rows_[partition.value()].is_in_step;
-  }
+  bool IsInStep(replog::PartitionId partition) const { return HasCopy(partition) && Find(partition)->is_in_step; }
   bool ShowsOwnCopy(replog::PartitionId partition) const;
   // Whether a leader may still come in time.
   bool IsAwaited(replog::PartitionId partition) const;
@@ -96,7 +115,7 @@ class Leaders {
 
    private:
     Leaders* leaders_;
-    replog::PartitionId partition_;
+    Row* row_;
   };
 
  private:
@@ -105,20 +124,28 @@ class Leaders {
     std::atomic<std::chrono::nanoseconds> confirmed_until{};  // Since the machine's start.
     std::atomic<bool> has_copy{true};
     bool is_in_step = false;
+    bool takes_mail = false;
+    bool has_ended = false;  // Of a node's queue. Its row stays, since calls may be under way.
     std::uint32_t visits = 0;
     std::chrono::steady_clock::time_point unled_since;
   };
 
+  // Null: there is no such partition.
+  Row* Find(replog::PartitionId partition);
+  const Row* Find(replog::PartitionId partition) const { return const_cast<Leaders*>(this)->Find(partition); }
+  // False: it was so.
+  bool SetLeader(Row* row, NodeNumber leader);
   bool HasClients() const { return serves_ || is_front_ || readers_ > 0; }
 
-  std::vector<Row> rows_;
+  std::vector<Row> rows_;  // Of mailbox partitions.
+  std::map<replog::PartitionId, Row> queue_rows_;
   const std::function<void(replog::PartitionId)> lost_;
   Confirming confirming_;
   bool serves_ = true;
   bool is_front_ = false;
   std::uint32_t readers_ = 0;
   std::atomic<std::uint32_t> era_{0};
-  std::atomic<std::uint32_t> not_here_{0};  // Of the partitions.
+  std::atomic<std::uint32_t> not_here_{0};  // Of the mailbox partitions.
   std::uint32_t awaiting_idle_ = 0;
   async::Notifier changed_;
   async::Notifier idle_;

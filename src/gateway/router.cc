@@ -35,11 +35,13 @@ void TakeShare(Share<Row> share, Host::Partitions* left, std::vector<Row>* rows)
 }  // namespace
 
 Error Router::Unled() {
-  return {Errc::kBusy, "no node of the cluster has this mailbox in its care now; see `posthorn cluster status`"};
+  return {Errc::kBusy,
+          "no node of the cluster has this mailbox or queue in its care now; see `posthorn cluster status`"};
 }
 
 Error Router::InDoubt() {
-  return {Errc::kTimeout, "the node that had this mailbox in its care went away; look whether this took effect"};
+  return {Errc::kTimeout,
+          "the node that had this mailbox or queue in its care went away; look whether this took effect"};
 }
 
 // Shared by all who wait and by the question, which may outlive it.
@@ -66,6 +68,11 @@ Task<void> Router::Stop() {
   co_await desk_.Stop();
 }
 
+void Router::SetNodeQueues(std::span<const NodeQueue> queues) {
+  leaders_.SetNodeQueues(queues);
+  queue_choice_.Set(queues);
+}
+
 void Router::ForgetAccounts(PartitionId partition) {
   if (partition.value() < leaders_.count()) far_accounts_.Forget(partition);
 }
@@ -84,7 +91,7 @@ bool Router::IsHeldUp(PartitionId partition) const {
 
 Task<Result<queue::QueueId>> Router::EnqueueHere(call::Enqueue::Arguments arguments) {
   const std::uint64_t size_bytes = call::MailIn(&arguments).body->size_bytes();
-  auto bringing = call::Enqueue::MakeAt(&host_, &arguments);
+  auto bringing = call::Enqueue::MakeAt(host_.queues(), &arguments);
   if (leaders_.AreAllHere()) return bringing;
   return Watch(replog::kFirstQueuePartition, size_bytes, std::move(bringing));
 }
@@ -96,8 +103,8 @@ bool Router::RefusesAll(const Error& error) {
 // ---- One partition ----
 
 bool Router::IsForHere(const Errand& errand) const {
-  // The store says what is wrong with a call that names no partition.
-  if (errand.partition.value() >= leaders_.count()) return true;
+  // Store or queue say what is wrong with a call that names no partition.
+  if (!leaders_.Knows(errand.partition)) return true;
   const bool lacks_confirmation = errand.nature == Nature::kReads && !errand.is_confirmed;
   if (lacks_confirmation ? leaders_.MayRead(errand.partition) : leaders_.IsHere(errand.partition)) return true;
   return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
@@ -105,8 +112,9 @@ bool Router::IsForHere(const Errand& errand) const {
 
 // A client that was sent away brings its mail to another node, which may have looked for it already.
 bool Router::IsOrphaned(const Errand& errand) const {
-  const bool is_of_client =
-      errand.call == call::NumberOf<call::DeliverDirectly>() || errand.call == call::NumberOf<call::Enqueue>();
+  const bool is_of_client = errand.call == call::NumberOf<call::DeliverDirectly>() ||
+                            errand.call == call::NumberOf<call::Enqueue>() ||
+                            errand.call == call::NumberOf<call::EnqueueInto>();
   return is_of_client && errand.era != leaders_.era();
 }
 
@@ -184,6 +192,11 @@ Task<Result<std::vector<replog::OpenAnswer>>> Router::OpenAnswers() {
   while (!left.empty()) {
     ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await Ask<call::OpenAnswers>({left}));
     TakeShare(std::move(share), &left, &answers);
+  }
+  for (const PartitionId partition : leaders_.node_queues()) {
+    if (leaders_.Of(partition) == kNobody) continue;
+    ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> some, co_await Ask<call::OpenQueueAnswers>({partition}));
+    std::ranges::move(some, std::back_inserter(answers));
   }
   co_return answers;
 }

@@ -28,6 +28,7 @@
 #include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
+#include "gateway/queue_choice.h"
 #include "gateway/uploads.h"
 #include "replog/log.h"
 #include "store/mail_store.h"
@@ -58,11 +59,13 @@ class Router {
 
   Leaders& leaders() { return leaders_; }
   Desk& desk() { return desk_; }
+  void SetNodeQueues(std::span<const NodeQueue> queues);
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool IsHeldUp(replog::PartitionId partition) const;
+  QueueChoice& queue_choice() { return queue_choice_; }
   void SendEarly(replog::BodyWriter* writer, replog::PartitionId partition);
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
   void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
@@ -72,12 +75,12 @@ class Router {
   // The same for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
   template <class Call>
   async::Task<typename Call::Answer> Bring(typename Call::Arguments arguments);
-  // As Bring(), to this node's own queue.
+  // As Bring(), to the site's queue, which this node leads.
   async::Task<base::Result<queue::QueueId>> EnqueueHere(call::Enqueue::Arguments arguments);
 
   // As in store::MailStore, of all partitions.
   async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
-  // Without those that nobody leads.
+  // With the queues of nodes. Without those that nobody leads.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
   // Ends with its caller.
   async::Task<void> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
@@ -101,8 +104,8 @@ class Router {
   template <class Call>
   static constexpr bool kChangesAccounts =
       Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::DeliverDirectly> &&
-      !std::is_same_v<Call, call::StoreFlags> && !std::is_same_v<Call, call::StoreFlagsIf> &&
-      !std::is_same_v<Call, call::Enqueue> && !std::is_same_v<Call, call::CloseAnswers>;
+      !std::is_same_v<Call, call::StoreFlags> && !std::is_same_v<Call, call::StoreFlagsIf> && !Call::is_of_queue &&
+      !std::is_same_v<Call, call::CloseAnswers>;
 
   template <class Answer>
   async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
@@ -133,6 +136,7 @@ class Router {
   Desk desk_;
   FarAccounts far_accounts_;
   HoldUps hold_ups_;
+  QueueChoice queue_choice_{&hold_ups_, base::SecureRandom64()};
   Uploads uploads_;
   std::atomic<bool> others_lack_scram_keys_{false};
   std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.

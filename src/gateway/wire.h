@@ -20,6 +20,7 @@
 #include "base/clock.h"
 #include "base/id.h"
 #include "base/result.h"
+#include "gateway/queue_host.h"
 #include "mail/envelope.h"
 #include "mail/text_sieve.h"
 #include "queue/mail_queue.h"
@@ -116,6 +117,20 @@ auto Fields(Of<replog::ClosedAnswers> auto& v) {
 auto Fields(Of<queue::QueueId> auto& v) {
   return std::tie(v.partition, v.index);
 }
+auto Fields(Of<queue::Pause> auto& v) {
+  return std::tie(v.until, v.reason);
+}
+auto Fields(Of<queue::RecipientStatus> auto& v) {
+  return std::tie(v.address, v.state, v.attempts, v.next_attempt, v.last_answer, v.destination, v.was_told,
+                  v.was_released, v.pause);
+}
+auto Fields(Of<queue::QueuedMail> auto& v) {
+  return std::tie(v.id, v.cls, v.envelope, v.queued_at, v.size_bytes, v.recipients);
+}
+auto Fields(Of<queue::QueueStatus> auto& v) {
+  return std::tie(v.mails, v.recipients_waiting, v.recipients_claimed, v.recipients_held, v.bytes, v.destinations,
+                  v.destinations_paused);
+}
 auto Fields(Of<store::ImportedMessage> auto& v) {
   return std::tie(v.uid, v.flags, v.internal_date, v.origin, v.uidl);
 }
@@ -163,6 +178,12 @@ constexpr auto LastOf(mail::DeliveryId::Form /*any*/) {
 }
 constexpr auto LastOf(mail::Class /*any*/) {
   return static_cast<mail::Class>(mail::kClassCount - 1);
+}
+constexpr auto LastOf(queue::RecipientState /*any*/) {
+  return queue::kLastRecipientState;
+}
+constexpr auto LastOf(QueueChange /*any*/) {
+  return QueueChange::kRemove;
 }
 constexpr auto LastOf(mffs::Need /*any*/) {
   return mffs::Need::kAccepted;

@@ -9,6 +9,7 @@
 
 #include "front/front.h"
 #include "node/fronts.h"
+#include "node/queue_runner.h"
 
 namespace node {
 namespace {
@@ -42,10 +43,7 @@ double SpaceInUse(const Node::Parts& parts) {
   return static_cast<double>(space.live_bytes) / static_cast<double>(space.capacity_bytes);
 }
 
-}  // namespace
-
-front::QueueLoad QueueLoadOf(Node::Parts* parts) {
-  if (IsFront(*parts)) return parts->front->queue_load();
+front::QueueLoad OwnQueueLoad(Node::Parts* parts) {
   // An operator who has stopped deliveries wants the queue to grow.
   if (parts->config.deliver_workers == 0) return {};
   const queue::MailQueue& queue = *parts->queue;
@@ -56,6 +54,16 @@ front::QueueLoad QueueLoadOf(Node::Parts* parts) {
   return {.backlog = std::max({queue.AgeOfFirst(mail::Class::kKnown), queue.AgeOfFirst(mail::Class::kNormal),
                                queue.AgeOfFirst(mail::Class::kUnjudged)}),
           .parked_wait = std::max(suspect_wait, bulk_wait)};
+}
+
+}  // namespace
+
+front::QueueLoad QueueLoadOf(Node::Parts* parts) {
+  if (!IsFront(*parts)) return OwnQueueLoad(parts);
+  const front::QueueLoad site = parts->front->queue_load();
+  if (!parts->queue_runner->RunsAny()) return site;
+  const front::QueueLoad own = OwnQueueLoad(parts);
+  return {.backlog = std::max(site.backlog, own.backlog), .parked_wait = std::max(site.parked_wait, own.parked_wait)};
 }
 
 void MakeAdmission(Node::Parts* parts) {

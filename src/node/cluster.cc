@@ -18,6 +18,7 @@
 #include "node/fronts.h"
 #include "node/hosting.h"
 #include "node/node_parts.h"
+#include "node/queue_runner.h"
 #include "node/settings.h"
 #include "node/version.h"
 #include "replog/log.h"
@@ -150,6 +151,7 @@ void MakeCluster(Node::Parts* parts) {
             return parts->listeners->Take(client.protocol, descriptor, client.address);
           },
       .lost_after = config.cluster_lost_after};
+  if (parts->router != nullptr) parts->queue_runner = std::make_unique<QueueRunner>(parts);
   AddHosting(parts, &world);
   parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
   AddClusterMetrics(parts);

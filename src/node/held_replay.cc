@@ -91,7 +91,7 @@ async::Task<Result<json::object>> HeldReplay::Replay(admin::Arguments arguments)
   ASSIGN_OR_CO_RETURN(const bool dry_run, arguments.Flag("dry_run"));
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto step = std::make_shared<Step>(executor);
-  admin::QueueWalk walk(queue_, after);
+  admin::QueueWalk walk(gateway::Queues(queue_, nullptr), after);
   std::size_t begun = 0;
   bool is_end = false;
   while (begun < kJudgedMax && walk.examined() < admin::kExaminedMax && !is_end) {

@@ -23,6 +23,7 @@
 #include "node/load_meter.h"
 #include "node/mail_router.h"
 #include "node/node_parts.h"
+#include "node/queue_runner.h"
 #include "node/sent_once.h"
 #include "queue/snapshot_bodies.h"
 #include "raft/core.h"
@@ -81,7 +82,6 @@ async::Task<base::Result<>> TakeOver(Node::Parts* parts) {
   parts->replicas->SetServes(true);
   CO_RETURN_IF_ERROR(co_await parts->store->TakeUpWork());
   CO_RETURN_IF_ERROR(co_await parts->queue->Recovered());
-  parts->outgoing->Resume();
   parts->mail->Tell();
   co_return base::Result<>();
 }
@@ -99,6 +99,8 @@ void EndService(Node::Parts* parts) {
   parts->replicas->SetServes(false);
   parts->router->leaders().SetServes(false);
   if (!parts->begins_service) parts->front->Resume();
+  // It may run a queue of its own, or serve again.
+  if (!parts->is_stopping) parts->outgoing->Resume();
 }
 
 cluster::member::Hosting HostingOf(Node::Parts* parts) {
@@ -106,11 +108,12 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .replicas = parts->replicas.get(),
       .partitions = {},
       .mailboxes = MailboxesOf(parts),
+      .queues = parts->queue_runner->Seam(),
       .begin_service = [parts] { return BeginService(parts); },
       .end_service = [parts] { EndService(parts); },
       .end_attempts = [parts] { return parts->outgoing->Drain(); },
       .end_sessions = [parts](std::chrono::milliseconds grace) { return EndAllSessions(parts, grace); },
-      .count_attempts = [parts] { return parts->queue->Status().recipients_claimed; },
+      .count_attempts = [parts] { return parts->queue->CountClaimed(); },
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
   hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
@@ -132,6 +135,7 @@ async::Task<base::Result<cluster::member::Hosting>> MakeHosting(Node::Parts* par
 async::Task<base::Result<>> BeginHosting(Node::Parts* parts) {
   co_await parts->log->replicas().Begin(parts->replicas.get());
   AwaitLeaders(parts);
+  parts->outgoing->Resume();  // From here on the queue gives claims only of what the cluster leaves to this node.
   co_return co_await parts->replicas->Start(parts->log.get());
 }
 

@@ -20,6 +20,7 @@
 #include "node/mail_filter.h"
 #include "node/mail_router.h"
 #include "node/node_parts.h"
+#include "node/queue_runner.h"
 #include "node/routes.h"
 #include "node/secret_file.h"
 #include "node/services.h"
@@ -84,6 +85,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await parts->cluster->Start();
   StartServices(parts.get());
   if (parts->shared_config) parts->shared_config->Start();
+  if (parts->queue_runner) parts->queue_runner->Start();
   if (parts->front) parts->front->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
@@ -306,6 +308,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->shared_config) co_await parts->shared_config->Stop();
   if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;
+  if (parts->queue_runner) co_await parts->queue_runner->Stop();
   if (parts->log_runs) parts->store->BeginStop();
   if (parts->listeners) co_await parts->listeners->Stop();
   if (parts->front) co_await parts->front->Stop();

@@ -68,6 +68,8 @@ class Router;
 
 namespace node {
 
+class QueueRunner;
+
 // How far Start() got, so that Stop() takes back just that.
 struct Node::Parts : SessionWorld {
   Parts(NodeConfig node_config, NodeWorld node_world);
@@ -133,6 +135,7 @@ struct Node::Parts : SessionWorld {
 
   std::unique_ptr<cluster::member::Cluster> cluster;
   std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.
+  std::unique_ptr<QueueRunner> queue_runner;    // Null likewise.
   std::unique_ptr<front::Home> home;            // Null likewise.
   std::unique_ptr<front::Front> front;          // Null likewise.
   std::unique_ptr<filter::Labels> far_labels;   // Null likewise.

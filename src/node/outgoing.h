@@ -56,6 +56,9 @@ class Outgoing {
     deliver::MailSigner* signer = nullptr;
     deliver::Forwarding* forwarding = nullptr;
     std::function<async::Task<base::Result<>>(const queue::Claim*)> confirm{};  // As in deliver::RemoteCourierWorld.
+    gateway::Client* mail = nullptr;
+    std::function<bool()> is_in_cluster{};  // These two as in OutgoingTls::World.
+    std::string report_mark{};
   };
   // Errors: one sentence that names the key of the configuration, or says what is missing.
   static base::Result<std::unique_ptr<Outgoing>> Make(const NodeConfig& config, World world);

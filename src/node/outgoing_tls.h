@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "async/asio.h"
@@ -12,10 +13,10 @@
 #include "base/result.h"
 #include "deliver/tls_policy/policies.h"
 #include "deliver/tls_policy/report_sender.h"
+#include "gateway/client.h"
 #include "net/dns_voucher.h"
 #include "net/resolver.h"
 #include "node/config.h"
-#include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
 namespace node {
@@ -34,10 +35,13 @@ class OutgoingTls {
     net::Resolver* resolver = nullptr;
     const base::Clock* clock = nullptr;
     base::MetricsRegistry* metrics = nullptr;
-    queue::MailQueue* queue = nullptr;
+    gateway::Client* mail = nullptr;
     store::MailStore* store = nullptr;
     async::WorkerPool* worker = nullptr;  // Reads small files.
     deliver::tls_policy::ConnectTo connect;
+    // Of a cluster each node keeps its own policies, and reports of its own connections.
+    std::function<bool()> is_in_cluster;
+    std::string report_mark;  // As in Reporter.
   };
   // A node that dies forgets at most the policies and the counts for reports of this time.
   static constexpr std::chrono::minutes kSavedEvery{60};
@@ -57,15 +61,24 @@ class OutgoingTls {
 
   deliver::tls_policy::Policies* policies() { return &policies_; }
 
+  // Where a node alone keeps something, and where one of a cluster does.
+  struct Kept {
+    const char* site_value;
+    const char* file;
+  };
+
  private:
   async::Task<void> KeepPolicies();
   async::Task<void> SavePolicies();
+  async::Task<base::Result<std::string>> Read(const Kept* kept);
+  async::Task<base::Result<>> Write(const Kept* kept, std::string text);
   async::Task<void> SaveReports();
   async::Task<base::Result<>> Post(std::string host, std::string path, std::string file);
   async::Task<base::Result<>> Submit(std::string to, std::string text);
 
   World world_;
   const std::string contact_;
+  const std::string data_folder_;
   net::DnsVoucher voucher_;
   const deliver::tls_policy::HttpsWorld https_;
   deliver::tls_policy::Policies policies_;

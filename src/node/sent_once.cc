@@ -22,10 +22,10 @@ async::Task<base::Result<>> ConfirmMail(Node::Parts* parts, const queue::Claim* 
   cluster::member::Member* const member = parts->cluster->member();
   // First: an attempt that ends there has its outcome recorded here before.
   if (member != nullptr && co_await member->IsAttemptedElsewhere(claim->id.partition, claim->id.index)) {
-    co_return base::Error(base::Errc::kBusy, "the node that served before is still sending this mail");
+    co_return base::Error(base::Errc::kBusy, "the node that had it in its care before is still sending this mail");
   }
   CO_RETURN_IF_ERROR(co_await parts->replicas->Confirm(claim->id.partition));
-  if (!parts->replicas->serves()) co_return parts->replicas->Admit();
+  if (!replog::IsOfNodeQueue(claim->id.partition) && !parts->replicas->serves()) co_return parts->replicas->Admit();
   // The lead may have gone and come back since the attempt began, or a predecessor may have told of its own.
   const std::optional<queue::QueuedMail> mail = parts->queue->Show(claim->id);
   const auto has_it = [&mail](std::uint32_t recipient) { return queue::IsOver(mail->recipients[recipient].state); };
@@ -64,7 +64,8 @@ async::Task<base::Result<replog::Index>> PassOutcomeOn(Node::Parts* parts, clust
   // "Try again later" would only put the successor's attempt off.
   const auto settles = [](const auto& recipient) { return recipient.state != queue::RecipientState::kWaiting; };
   if (std::ranges::none_of(outcome.recipients, settles) || parts->cluster->member() == nullptr) {
-    co_return base::Error(base::Errc::kBusy, "another node of the cluster serves now, and tries the mail itself");
+    co_return base::Error(base::Errc::kBusy,
+                          "another node of the cluster has it in its care now, and tries the mail itself");
   }
   const base::SteadyTime end = parts->world.clock->SteadyNow() + kSuccessorMax;
   for (;;) {

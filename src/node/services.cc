@@ -264,7 +264,6 @@ base::Result<> OpenControl(Node::Parts* parts) {
   parts->commands = std::make_unique<admin::Commands>(
       parts->executor(), admin::NodeParts{.mail = parts->mail.get(),
                                           .store = parts->store.get(),
-                                          .queue = parts->queue.get(),
                                           .volume = parts->volume.get(),
                                           .log = parts->log.get(),
                                           .history = parts->history.get(),
@@ -310,7 +309,7 @@ base::Result<> OpenPages(Node::Parts* parts) {
   parts->queue_controls =
       std::make_unique<admin::QueueControls>(parts->commands->table(), parts->commands->queue_keys());
   parts->queue_pages = std::make_unique<admin::QueuePages>(
-      parts->executor(), parts->queue.get(), parts->world.clock, parts->queue_controls.get(),
+      parts->executor(), parts->mail->queues(), parts->world.clock, parts->queue_controls.get(),
       admin::QueuePagesOptions{.is_for_loopback_only = IsQueuePageForLoopbackOnly(parts->config),
                                .hostname = parts->config.HostName(),
                                .load = [parts] { return parts->load_watch->Warning(); }});
@@ -357,6 +356,10 @@ async::Task<base::Result<std::shared_ptr<net::Resolver>>> FreshResolver(Node::Pa
   co_return Shared(**std::move(made));
 }
 
+bool LeavesSiteToAnother(const Node::Parts* parts) {
+  return parts->cluster->IsHosting() && !parts->replicas->serves();
+}
+
 void MakeSigner(Node::Parts* parts) {
   const bool is_scripted = parts->world.resolver != nullptr;
   parts->signing_keys = std::make_unique<deliver::KeyRing>(
@@ -364,7 +367,8 @@ void MakeSigner(Node::Parts* parts) {
                               .store = parts->store.get(),
                               .clock = parts->world.clock,
                               .worker = &parts->file_worker,
-                              .fresh_resolver = [parts, is_scripted] { return FreshResolver(parts, is_scripted); }});
+                              .fresh_resolver = [parts, is_scripted] { return FreshResolver(parts, is_scripted); },
+                              .is_kept_elsewhere = std::bind_front(LeavesSiteToAnother, parts)});
   const auto postmaster = mail::Address::Parse(PostmasterOf(parts->config), mail::kStoredAddress);
   parts->mail_signer = std::make_unique<deliver::MailSigner>(deliver::MailSigner::World{
       .executor = parts->executor(),
@@ -398,18 +402,23 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
   if (parts->world.resolver == nullptr) {
     parts->reloader.Add("dns", [parts](const NodeConfig& effective) { return PrepareDns(parts, effective); });
   }
-  ASSIGN_OR_RETURN(parts->outgoing, Outgoing::Make(config, {.executor = parts->executor(),
-                                                            .clock = parts->world.clock,
-                                                            .metrics = &parts->metrics,
-                                                            .queue = parts->queue.get(),
-                                                            .store = parts->store.get(),
-                                                            .notices = parts->notices.get(),
-                                                            .table = &parts->next_hops,
-                                                            .worker = &parts->file_worker,
-                                                            .resolver = std::move(parts->world.resolver),
-                                                            .signer = parts->mail_signer.get(),
-                                                            .forwarding = parts->forwarding.get(),
-                                                            .confirm = ConfirmerOf(parts)}));
+  ASSIGN_OR_RETURN(
+      parts->outgoing,
+      Outgoing::Make(config, {.executor = parts->executor(),
+                              .clock = parts->world.clock,
+                              .metrics = &parts->metrics,
+                              .queue = parts->queue.get(),
+                              .store = parts->store.get(),
+                              .notices = parts->notices.get(),
+                              .table = &parts->next_hops,
+                              .worker = &parts->file_worker,
+                              .resolver = std::move(parts->world.resolver),
+                              .signer = parts->mail_signer.get(),
+                              .forwarding = parts->forwarding.get(),
+                              .confirm = ConfirmerOf(parts),
+                              .mail = parts->mail.get(),
+                              .is_in_cluster = [parts] { return parts->cluster->IsHosting(); },
+                              .report_mark = parts->router == nullptr ? "" : parts->volume->id().substr(0, 8)}));
   parts->reloader.Add("routes", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {

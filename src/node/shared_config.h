@@ -37,7 +37,8 @@ class SharedConfig {
   // The items of which that node's files say something else than the cluster goes by.
   std::vector<std::string> DifferencesOf(raft::NodeId node) const;
   // Whether this node goes by all that it has heard of.
-  bool IsInForce() const { return taker_.trouble().empty() && taker_.HasTakenAll(); }
+  bool IsInForce() const { return CanUseAll() && taker_.HasTakenAll(); }
+  bool CanUseAll() const { return taker_.trouble().empty(); }
   // A sentence each.
   std::vector<std::string> Troubles() const;
 

@@ -58,19 +58,25 @@ MailQueue::~MailQueue() = default;
 
 async::Task<base::Result<QueueId>> MailQueue::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                                       std::optional<base::WallTime> date) {
+  const replog::PartitionId partition = state_->PartitionFor(envelope.cls);
+  return EnqueueInto(partition, std::move(envelope), std::move(body), std::move(mark), date);
+}
+
+async::Task<base::Result<QueueId>> MailQueue::EnqueueInto(replog::PartitionId partition, mail::Envelope envelope,
+                                                          replog::Body body, std::string mark,
+                                                          std::optional<base::WallTime> date) {
   if (envelope.recipients.empty() || envelope.recipients.size() > state_->options.recipients_max) {
     co_return base::Error(base::Errc::kInvalid,
                           fmt::format("a queued mail has 1 to {} recipients, not {}", state_->options.recipients_max,
                                       envelope.recipients.size()));
   }
-  if (state_->totals.mails >= state_->options.mails_max) {
+  if (state_->mail_count >= state_->options.mails_max) {
     co_return base::Error(base::Errc::kBusy, "the queue is full");
   }
   replog::Draft draft;
   draft.type = static_cast<std::uint8_t>(EntryType::kEnqueue);
   draft.cls = envelope.cls;
   draft.stream = StreamOf(envelope.cls);
-  const replog::PartitionId partition = state_->PartitionFor(envelope.cls);
   const base::WallTime queued_at = date.value_or(state_->clock->WallNow());
   draft.meta = EnqueueEntry{.queued_at = queued_at, .envelope = std::move(envelope), .mark = std::move(mark)}.Encode();
   draft.body = std::move(body);
@@ -83,8 +89,8 @@ replog::BodyWriter MailQueue::NewBody(mail::Class cls) {
   return replog::BodyWriter(state_->log, StreamOf(cls));
 }
 
-bool MailQueue::IsReadOnly() const {
-  return state_->IsReadOnly();
+bool MailQueue::IsReadOnly(replog::PartitionId partition) const {
+  return state_->IsReadOnly(partition);
 }
 
 replog::BodyWriter MailQueue::NewNoticeBody() {
@@ -92,15 +98,21 @@ replog::BodyWriter MailQueue::NewNoticeBody() {
 }
 
 async::Task<Claim> MailQueue::NextClaim(Lane lane) {
+  std::optional<async::Turn> turn;
   for (;;) {
-    if (const std::optional<ItemId> item = state_->TakeDue(lane)) {
+    const std::optional<ItemId> item = state_->TakeDue(lane);
+    if (!item) {
+      co_await state_->workers[static_cast<std::size_t>(lane)].Wait();
+    } else if (state_->SetsAside(*item)) {
+      if (!turn) turn.emplace();
+      if (turn->IsOver()) co_await turn->Pass();
+    } else {
       Claim claim = MakeClaim(*item);
-      state_->recipients_claimed += claim.recipients.size();
+      state_->Of(claim.id.partition).recipients_claimed += claim.recipients.size();
       // There may be more, and whoever was woken takes one only.
       state_->Poke();
       co_return claim;
     }
-    co_await state_->workers[static_cast<std::size_t>(lane)].Wait();
   }
 }
 
@@ -253,7 +265,7 @@ void MailQueue::PutAside(const Claim& claim) {
 }
 
 void MailQueue::EndClaim(const Claim& claim, bool comes_again, base::WallTime not_before) {
-  state_->recipients_claimed -= claim.recipients.size();
+  state_->Of(claim.id.partition).recipients_claimed -= claim.recipients.size();
   MailState* mail = state_->FindMail(claim.id);
   // With the mail went its items.
   if (mail == nullptr) return;
@@ -264,7 +276,7 @@ void MailQueue::EndClaim(const Claim& claim, bool comes_again, base::WallTime no
   state_->scheduler.Advance(state_->clock->WallNow());
   // Asked anew: an operator may have held the recipients meanwhile.
   const std::optional<base::WallTime> due = comes_again ? state_->DueOf(*mail, item) : std::nullopt;
-  state_->scheduler.SetDue(item, due ? std::optional(std::max(*due, not_before)) : std::nullopt);
+  state_->SetDue(item, due ? std::optional(std::max(*due, not_before)) : std::nullopt);
   // Once, but for what is given up: that comes until it is recorded.
   state_->scheduler.SetPressing(item, comes_again && state_->IsTooOld(*mail, item));
   state_->scheduler.EndClaim(item);
@@ -337,10 +349,9 @@ std::chrono::seconds MailQueue::served_within() const {
 
 async::Task<void> MailQueue::RouteAnew() {
   async::Turn turn;
-  for (std::uint32_t n = 0; n < state_->partition_count(); ++n) {
-    const replog::PartitionId id = state_->log->QueuePartition(n);
+  for (const auto& [id, partition] : state_->hosted()) {
     replog::Index at;
-    while (const MailState* next = state_->Find(id)->mails().Next(at)) {
+    while (const MailState* next = partition.state->mails().Next(at)) {
       at = next->index();
       state_->RouteAnew(id, state_->FindMail({id, at}), next->Envelope(state_->strings).recipients);
       if (turn.IsOver()) co_await turn.Pass();
@@ -357,8 +368,7 @@ bool MailQueue::EndPause(const std::string& destination) {
 }
 
 SettledMail MailQueue::Settled(replog::PartitionId id, std::size_t except_max) const {
-  const QueuePartition* partition = state_->Find(id);
-  CHECK(partition != nullptr);
+  const QueuePartition* partition = state_->Of(id).state.get();
   if (partition->is_loading()) return {};
   SettledMail settled{.below = partition->reached().Next(), .except = {}};
   replog::Index at;
@@ -374,9 +384,7 @@ SettledMail MailQueue::Settled(replog::PartitionId id, std::size_t except_max) c
 }
 
 replog::Index MailQueue::LastApplied(replog::PartitionId id) const {
-  const QueuePartition* partition = state_->Find(id);
-  CHECK(partition != nullptr);
-  return partition->reached();
+  return state_->Of(id).state->reached();
 }
 
 async::Task<base::Result<std::string>> MailQueue::ReadBody(Claim claim, std::uint64_t offset, std::uint64_t size) {
@@ -390,71 +398,6 @@ async::Task<base::Result<std::string>> MailQueue::ReadBody(QueueId id, std::uint
   if (mail == nullptr) co_return NoSuchMail(id);
   co_return co_await state_->log->ReadOrMendBody(id.partition, state_->Find(id.partition)->mails().BodyOf(*mail),
                                                  offset, size, prefetch);
-}
-
-QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
-  const SharedStrings& strings = state_->strings;
-  const Scheduler& scheduler = state_->scheduler;
-  QueuedMail described{.id = id,
-                       .cls = mail.cls,
-                       .envelope = mail.Envelope(strings),
-                       .queued_at = state_->QueuedAt(mail),
-                       .size_bytes = mail.size_bytes(),
-                       .recipients = {}};
-  for (std::size_t i = 0; i < mail.recipients().size(); ++i) {
-    const RecipientSlot& slot = mail.recipients()[i];
-    const bool claimed =
-        slot.state == RecipientState::kWaiting && slot.item != kNoItem && scheduler.IsClaimed(slot.item);
-    described.recipients.push_back(
-        {.address = described.envelope.recipients[i].address,
-         .state = claimed ? RecipientState::kClaimed : slot.state,
-         .attempts = slot.attempts,
-         .next_attempt = slot.state == RecipientState::kWaiting ? state_->DueOf(slot) : slot.next_attempt,
-         .last_answer = strings.Text(slot.answer),
-         .destination = slot.item == kNoItem ? std::string() : strings.Text(scheduler.DestinationOf(slot.item)),
-         .was_told = slot.told_of_delay,
-         .was_released = slot.was_released});
-  }
-  return described;
-}
-
-std::vector<QueuedMail> MailQueue::List(QueueId after, std::uint32_t limit) const {
-  std::vector<QueuedMail> mails;
-  for (std::uint32_t n = 0; n < state_->partition_count(); ++n) {
-    const replog::PartitionId id = state_->log->QueuePartition(n);
-    if (id < after.partition) continue;
-    replog::Index at = id == after.partition ? after.index : replog::Index(0);
-    while (mails.size() < limit) {
-      const MailState* mail = state_->Find(id)->mails().Next(at);
-      if (mail == nullptr) break;
-      at = mail->index();
-      mails.push_back(Describe({id, at}, *mail));
-    }
-  }
-  return mails;
-}
-
-std::optional<QueuedMail> MailQueue::Show(QueueId id) const {
-  const MailState* mail = state_->FindMail(id);
-  if (mail == nullptr) return std::nullopt;
-  return Describe(id, *mail);
-}
-
-bool MailQueue::Contains(QueueId id) const {
-  return state_->FindMail(id) != nullptr;
-}
-
-bool MailQueue::TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const {
-  return state_->Find(partition)->TakesNotice(outcome);
-}
-
-QueueStatus MailQueue::Status() const {
-  QueueStatus status = state_->totals;
-  status.recipients_claimed = std::min(state_->recipients_claimed, status.recipients_waiting);
-  status.recipients_waiting -= status.recipients_claimed;
-  status.destinations = state_->scheduler.destination_count();
-  status.destinations_paused = state_->scheduler.paused_count();
-  return status;
 }
 
 async::Task<base::Result<>> MailQueue::Hold(QueueId id) {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,15 +44,22 @@ enum class Handover : std::uint8_t {
   kRelayedWithDsn,  // With a next hop that offers DSN, and was told what the sender asked for.
 };
 
+// Nothing is tried at a destination until then.
+struct Pause {
+  base::WallTime until;  // May be over, and nobody has tried yet.
+  std::string reason;
+};
+
 struct RecipientStatus {
   std::string address;
   RecipientState state = RecipientState::kWaiting;
   std::uint32_t attempts = 0;
   base::WallTime next_attempt;
-  std::string last_answer;    // Of the last attempt, one line.
-  std::string destination;    // What Router gave; may be empty once it is delivered.
-  bool was_told = false;      // A notice has told its sender of a delay, or a digest the recipient that it is held.
-  bool was_released = false;  // Somebody has decided that it goes.
+  std::string last_answer;       // Of the last attempt, one line.
+  std::string destination;       // What Router gave; may be empty once it is delivered.
+  bool was_told = false;         // A notice has told its sender of a delay, or a digest the recipient that it is held.
+  bool was_released = false;     // Somebody has decided that it goes.
+  std::optional<Pause> pause{};  // Of its destination.
 };
 
 struct QueuedMail {
@@ -176,6 +184,9 @@ using Router = std::function<std::string(const std::string& recipient)>;
 // Thread: the log's shard. Order: that of Scheduler: by class, each with its share, then by the time an attempt is due.
 // While there is more than can go at once, a destination, a mailbox, a sender or a mail to many keeps no other waiting.
 // Memory: the state of each mail (envelope and a few words), never its body.
+//
+// In a large cluster it has partitions of nodes' queues too (replog::IsOfNodeQueue). They rest until Run(). Calls that
+// name no partition speak of the site's queue, unless they say otherwise.
 class MailQueue final : public replog::StateMachine {
  public:
   // All borrowed, outlive this.
@@ -187,10 +198,22 @@ class MailQueue final : public replog::StateMachine {
   // the mail is open from then on. `date`: when it counts as queued, if not now.
   async::Task<base::Result<QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
                                              std::optional<base::WallTime> date = {});
+  async::Task<base::Result<QueueId>> EnqueueInto(replog::PartitionId partition, mail::Envelope envelope,
+                                                 replog::Body body, std::string mark = {},
+                                                 std::optional<base::WallTime> date = {});
   replog::BodyWriter NewBody(mail::Class cls);
+
+  // A partition of a node's queue gives claims, for as long as the log leads it or until Rest(). May be called again.
+  // Lets other tasks have their turns.
+  async::Task<void> Run(replog::PartitionId partition);
+  void Rest(replog::PartitionId partition);
+  // Recipients that are with a courier: of one partition, and of all.
+  std::uint64_t CountClaimed(replog::PartitionId partition) const;
+  std::uint64_t CountClaimed() const;
 
   // As of the entries committed so far.
   std::vector<replog::OpenAnswer> OpenAnswers() const;
+  std::vector<replog::OpenAnswer> OpenAnswers(replog::PartitionId partition) const;
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
 
   // The next due claim of a lane; waits until there is one. Ends only by cancellation. A log that has become read-only
@@ -207,8 +230,8 @@ class MailQueue final : public replog::StateMachine {
   async::Task<base::Result<>> Record(Claim claim, std::vector<Decision> decisions, std::optional<Notice> notice);
   // The same without a notice: who fails is held.
   async::Task<base::Result<>> Record(Claim claim, std::vector<RecipientOutcome> outcomes);
-  // No claim comes and nothing can be recorded until a restart.
-  bool IsReadOnly() const;
+  // No claim comes and nothing can be recorded: until a restart, or since another node has the partition in its care.
+  bool IsReadOnly(replog::PartitionId partition = replog::kFirstQueuePartition) const;
   replog::BodyWriter NewNoticeBody();
   // Ends a claim of which nothing is recorded: it is due again at once.
   void GiveBack(const Claim& claim);
@@ -257,11 +280,17 @@ class MailQueue final : public replog::StateMachine {
 
   // ---- Status: after `after` in id order, at most `limit`. ----
   std::vector<QueuedMail> List(QueueId after, std::uint32_t limit) const;
+  // Of the partition of `after` alone.
+  std::vector<QueuedMail> ListPartition(QueueId after, std::uint32_t limit) const;
   std::optional<QueuedMail> Show(QueueId id) const;
   bool Contains(QueueId id) const;
   // Whether the notice that comes with these outcomes would be queued, if they were applied now.
   bool TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const;
+  // With the partitions that run here.
   QueueStatus Status() const;
+  // Its destinations are those of all mail that this node has.
+  QueueStatus StatusOf(std::span<const replog::PartitionId> partitions) const;
+  std::vector<replog::PartitionId> SitePartitions() const;
 
   // ---- Control: durable when they return. Errors: kNotFound, and as Enqueue. ----
   async::Task<base::Result<>> Hold(QueueId id);
@@ -301,6 +330,8 @@ class MailQueue final : public replog::StateMachine {
   class State;
 
   QueuedMail Describe(QueueId id, const MailState& mail) const;
+  // Ends its rest.
+  async::Task<void> Wake(replog::PartitionId partition);
   Claim MakeClaim(std::uint32_t item) const;
   // It comes again when its recipients are due, or not at all by itself.
   void EndClaim(const Claim& claim, bool comes_again = true, base::WallTime not_before = base::WallTime::min());

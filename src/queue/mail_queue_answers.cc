@@ -1,4 +1,6 @@
 // MailQueue: the open answers of queued mail, which outlive it.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "queue/mail_queue.h"
@@ -8,12 +10,16 @@ namespace queue {
 
 std::vector<replog::OpenAnswer> MailQueue::OpenAnswers() const {
   std::vector<replog::OpenAnswer> answers;
-  for (std::uint32_t n = 0; n < state_->partition_count(); ++n) {
-    const replog::PartitionId partition = state_->log->QueuePartition(n);
-    const std::size_t first = answers.size();
-    state_->Find(partition)->ListAnswers(&answers);
-    for (std::size_t i = first; i < answers.size(); ++i) answers[i].partition = partition;
+  for (const replog::PartitionId partition : SitePartitions()) {
+    std::ranges::move(OpenAnswers(partition), std::back_inserter(answers));
   }
+  return answers;
+}
+
+std::vector<replog::OpenAnswer> MailQueue::OpenAnswers(replog::PartitionId partition) const {
+  std::vector<replog::OpenAnswer> answers;
+  if (const QueuePartition* const found = state_->Find(partition)) found->ListAnswers(&answers);
+  for (replog::OpenAnswer& answer : answers) answer.partition = partition;
   return answers;
 }
 

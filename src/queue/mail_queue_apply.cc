@@ -19,7 +19,7 @@ base::Error Unknown(std::uint8_t type) {
 }  // namespace
 
 void MailQueue::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
-  QueuePartition* partition = state_->Find(entry.partition);
+  QueuePartition* partition = state_->Of(entry.partition).state.get();
   partition->set_reached(entry.index);
   const base::Result<> applied = ApplyEntry(entry, partition);
   if (!applied.has_value()) {
@@ -72,16 +72,16 @@ base::Result<> MailQueue::ApplyEntry(const replog::EntryView& entry, QueuePartit
 void MailQueue::ApplyEnqueue(const replog::EntryView& entry, QueuePartition* partition, const EnqueueEntry& enqueue) {
   partition->LeaveAnswerOpen(entry.index, enqueue);
   MailState* mail = partition->Enqueue(entry.index, enqueue, entry.cls, entry.body);
-  state_->CountIn(*mail);
+  state_->CountIn(entry.partition, *mail);
   state_->Schedule(entry.partition, mail, enqueue.envelope);
 }
 
 void MailQueue::ApplyOutcome(const replog::EntryView& entry, QueuePartition* partition, const OutcomeEntry& outcome) {
   MailState* mail = partition->mails().Find(outcome.mail);
   if (mail == nullptr) return;
-  state_->CountOut(*mail);
+  state_->CountOut(entry.partition, *mail);
   partition->Record(outcome);
-  state_->CountIn(*mail);
+  state_->CountIn(entry.partition, *mail);
   AfterChange(entry.partition, partition, mail);
 }
 
@@ -94,9 +94,9 @@ base::Result<> MailQueue::ApplyControl(const replog::EntryView& entry, QueuePart
     return {};
   }
   const bool gets_verdict = control.operation == Operation::kJudge && mail->cls == mail::Class::kUnjudged;
-  state_->CountOut(*mail);
+  state_->CountOut(entry.partition, *mail);
   mail = partition->Control(control);
-  state_->CountIn(*mail);
+  state_->CountIn(entry.partition, *mail);
   const bool stays = !QueuePartition::IsDone(*mail);
   AfterChange(entry.partition, partition, mail);
   if (gets_verdict && stays) state_->PutBehind(*mail, mail->Envelope(state_->strings));
@@ -113,7 +113,7 @@ void MailQueue::AfterChange(replog::PartitionId id, QueuePartition* partition, M
 
 void MailQueue::Erase(replog::PartitionId id, QueuePartition* partition, MailState* mail) {
   partition->BeforeChange(*mail);
-  state_->CountOut(*mail);
+  state_->CountOut(id, *mail);
   state_->Unschedule(*mail);
   const replog::BodyRef body = partition->mails().BodyOf(*mail);
   partition->mails().Erase(mail);
@@ -121,20 +121,20 @@ void MailQueue::Erase(replog::PartitionId id, QueuePartition* partition, MailSta
 }
 
 void MailQueue::BodiesMoved(replog::PartitionId id, std::vector<BodyMove> moves) {
-  for (const BodyMove& move : moves) state_->Find(id)->Move(move);
+  for (const BodyMove& move : moves) state_->Of(id).state->Move(move);
 }
 
 async::Task<std::optional<replog::BodyRef>> MailQueue::FindBody(replog::PartitionId id, replog::BodyId body) {
-  co_return state_->Find(id)->mails().FindBody(body);
+  co_return state_->Of(id).state->mails().FindBody(body);
 }
 
 void MailQueue::ForgetPieces(replog::PartitionId id) {
-  state_->Find(id)->ForgetPieces();
+  state_->Of(id).state->ForgetPieces();
 }
 
 async::Task<base::Result<replog::Index>> MailQueue::WriteSnapshot(replog::PartitionId id,
                                                                   replog::SnapshotWriter* writer) {
-  QueuePartition* partition = state_->Find(id);
+  QueuePartition* partition = state_->Of(id).state.get();
   const replog::Index reached = partition->reached();
   struct Running {
     QueuePartition* partition;
@@ -161,13 +161,13 @@ void MailQueue::BeginReplay(replog::PartitionId, replog::Index) {
 
 bool MailQueue::BeginSnapshot(replog::PartitionId id, replog::Index reached) {
   state_->Empty(id);
-  state_->Find(id)->set_reached(reached);
-  state_->Find(id)->set_is_loading(true);
+  state_->Of(id).state->set_reached(reached);
+  state_->Of(id).state->set_is_loading(true);
   return true;
 }
 
 base::Result<> MailQueue::LoadSnapshotPiece(replog::PartitionId id, std::string_view piece) {
-  QueuePartition* partition = state_->Find(id);
+  QueuePartition* partition = state_->Of(id).state.get();
   if (IsAnswersPiece(piece)) return partition->LoadAnswers(piece);
   PieceReader reader(piece);
   const replog::Index before = partition->mails().last_index();
@@ -183,7 +183,7 @@ base::Result<> MailQueue::LoadSnapshotPiece(replog::PartitionId id, std::string_
     if (is_first) place.first = saved->index;
     place.last = saved->index;
     MailState* mail = partition->Load(*saved);
-    state_->CountIn(*mail);
+    state_->CountIn(id, *mail);
     state_->Schedule(id, mail, saved->envelope);
   }
   partition->Loaded(place);
@@ -191,18 +191,18 @@ base::Result<> MailQueue::LoadSnapshotPiece(replog::PartitionId id, std::string_
 }
 
 std::uint64_t MailQueue::BytesToRepeat(replog::PartitionId id, std::uint64_t bytes) const {
-  const QueuePartition* const partition = state_->Find(id);
+  const QueuePartition* const partition = state_->Of(id).state.get();
   const std::uint64_t changed = bytes - std::min(bytes, partition->kept_bytes());
   // A queue that was long and has gone costs nothing, however large its snapshot was.
   return std::min<std::uint64_t>(changed, partition->mails().memory_bytes());
 }
 
 void MailQueue::SnapshotInForce(replog::PartitionId id, replog::Index) {
-  state_->Find(id)->SnapshotInForce();
+  state_->Of(id).state->SnapshotInForce();
 }
 
 async::Task<base::Result<>> MailQueue::EndSnapshot(replog::PartitionId id) {
-  state_->Find(id)->set_is_loading(false);
+  state_->Of(id).state->set_is_loading(false);
   co_return base::Result<>();
 }
 
@@ -210,6 +210,7 @@ async::Task<base::Result<>> MailQueue::EndSnapshot(replog::PartitionId id) {
 // claims, though mail that became due stands in the schedule.
 async::Task<base::Result<>> MailQueue::Recovered() {
   state_->serving = true;
+  for (const replog::PartitionId partition : SitePartitions()) co_await Wake(partition);
   state_->Poke();
   co_return base::Result<>();
 }

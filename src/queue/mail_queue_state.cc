@@ -34,9 +34,7 @@ MailQueue::State::State(async::Executor executor, replog::Log* in_log, const bas
       timer_(executor),
       longest_retry_(options.retry) {
   SetAges();
-  for (std::uint32_t n = 0; n < log->queue_partition_count(); ++n) {
-    partitions_.push_back(std::make_unique<QueuePartition>(&strings));
-  }
+  for (std::uint32_t n = 0; n < log->queue_partition_count(); ++n) Of(log->QueuePartition(n));
 }
 
 void MailQueue::State::SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after) {
@@ -63,13 +61,36 @@ void MailQueue::State::SetAges() {
   ages_.clear();
   if (options.delay_notice_after.count() > 0) ages_.push_back({.age = options.delay_notice_after});
   ages_.push_back({.age = options.retry.give_up_after});
-  for (Age& age : ages_) age.reached_by.resize(log->queue_partition_count());
+}
+
+MailQueue::State::Hosted& MailQueue::State::Of(replog::PartitionId id) {
+  const auto [place, is_new] = hosted_.try_emplace(id);
+  if (is_new) place->second = {.state = std::make_unique<QueuePartition>(&strings), .rests = !IsOfSite(id)};
+  return place->second;
 }
 
 QueuePartition* MailQueue::State::Find(replog::PartitionId id) {
-  if (id < replog::kFirstQueuePartition) return nullptr;
-  const std::uint32_t n = id.value() - replog::kFirstQueuePartition.value();
-  return n < partitions_.size() ? partitions_[n].get() : nullptr;
+  const auto found = hosted_.find(id);
+  return found == hosted_.end() ? nullptr : found->second.state.get();
+}
+
+bool MailQueue::State::IsOfSite(replog::PartitionId id) const {
+  return id.value() < replog::kFirstQueuePartition.value() + log->queue_partition_count();
+}
+
+void MailQueue::State::SetRests(replog::PartitionId id, bool rests) {
+  if (std::exchange(Of(id).rests, rests) == rests) return;
+  if (!IsOfSite(id)) running_ = rests ? running_ - 1 : running_ + 1;
+  if (rests) return;
+  // Its mail may have reached an age meanwhile.
+  for (Age& age : ages_) {
+    age.reached_by.erase(id);
+    age.next = std::min(age.next, clock->WallNow());
+  }
+}
+
+void MailQueue::State::SetDue(ItemId item, std::optional<base::WallTime> due) {
+  scheduler.SetDue(item, Of(scheduler.OwnerOf(item).partition).rests ? std::nullopt : due);
 }
 
 MailState* MailQueue::State::FindMail(QueueId id) {
@@ -80,20 +101,23 @@ MailState* MailQueue::State::FindMail(QueueId id) {
 replog::PartitionId MailQueue::State::PartitionFor(mail::Class cls) {
   // Entries are committed in order, and parked ones wait for company: they have a partition of their own, so that no
   // other mail waits behind them.
-  const std::uint32_t count = partition_count();
+  const std::uint32_t count = log->queue_partition_count();
   if (count == 1) return log->QueuePartition(0);
   if (mail::IsParked(cls)) return log->QueuePartition(count - 1);
   return log->QueuePartition(next_partition_++ % (count - 1));
 }
 
-bool MailQueue::State::IsReadOnly() const {
+bool MailQueue::State::IsReadOnly(replog::PartitionId id) const {
+  if (!IsOfSite(id)) return !log->Leads(id);
   const base::Result<> admitted = log->Admit(mffs::Stream::kTransit, 0);
   if (admitted.has_value()) return false;
   // These pass, and an outcome needs less room than a mail.
   return admitted.error().code() != base::Errc::kNoSpace && admitted.error().code() != base::Errc::kBusy;
 }
 
-void MailQueue::State::CountOut(const MailState& mail) {
+void MailQueue::State::CountOut(replog::PartitionId partition, const MailState& mail) {
+  QueueStatus& totals = Of(partition).totals;
+  mail_count -= 1;
   totals.mails -= 1;
   totals.bytes -= mail.size_bytes();
   for (const RecipientSlot& slot : mail.recipients()) {
@@ -102,7 +126,9 @@ void MailQueue::State::CountOut(const MailState& mail) {
   }
 }
 
-void MailQueue::State::CountIn(const MailState& mail) {
+void MailQueue::State::CountIn(replog::PartitionId partition, const MailState& mail) {
+  QueueStatus& totals = Of(partition).totals;
+  mail_count += 1;
   totals.mails += 1;
   totals.bytes += mail.size_bytes();
   for (const RecipientSlot& slot : mail.recipients()) {
@@ -136,7 +162,7 @@ void MailQueue::State::ScheduleOne(replog::PartitionId partition, MailState* mai
   slot.item = AddItem(partition, *mail, router(envelope.recipients.front().address));
   scheduler.Advance(clock->WallNow());  // So that what is due now does not count as put off.
   if (slot.state == RecipientState::kWaiting) {
-    scheduler.SetDue(slot.item, DueOf(slot));
+    SetDue(slot.item, DueOf(slot));
     PutBehind(slot.item, *mail, envelope, std::array<std::string_view, 1>{envelope.recipients.front().address});
   }
   Poke();
@@ -200,7 +226,7 @@ void MailQueue::State::Reschedule(const MailState& mail) {
   for (const auto& [item, waiting] : items) {
     scheduler.SetClass(item, mail.cls);
     scheduler.SetLarge(item, Scheduler::IsLarge(waiting.recipients, mail.size_bytes()));
-    scheduler.SetDue(item, waiting.due);
+    SetDue(item, waiting.due);
   }
   Poke();
 }
@@ -226,12 +252,12 @@ void MailQueue::State::Unschedule(const MailState& mail) {
 }
 
 void MailQueue::State::Empty(replog::PartitionId id) {
-  const MailTable& mails = Find(id)->mails();
+  const MailTable& mails = Of(id).state->mails();
   for (const MailState* mail = mails.Next({}); mail != nullptr; mail = mails.Next(mail->index())) {
-    CountOut(*mail);
+    CountOut(id, *mail);
     Unschedule(*mail);
   }
-  partitions_[id.value() - replog::kFirstQueuePartition.value()] = std::make_unique<QueuePartition>(&strings);
+  Of(id).state = std::make_unique<QueuePartition>(&strings);
 }
 
 void MailQueue::State::RemoveItem(ItemId item) {
@@ -298,6 +324,16 @@ std::optional<ItemId> MailQueue::State::TakeDue(Lane lane) {
   return item;
 }
 
+bool MailQueue::State::SetsAside(ItemId item) {
+  const replog::PartitionId id = scheduler.OwnerOf(item).partition;
+  // Else GivesClaims() has said it.
+  if (running_ > 0 && IsReadOnly(id)) SetRests(id, true);
+  if (!Of(id).rests) return false;
+  scheduler.SetPressing(item, false);
+  scheduler.EndClaim(item);
+  return true;
+}
+
 void MailQueue::State::SweepAges(base::WallTime now) {
   for (Age& age : ages_) {
     // Later than any mail reaches it: the clock was ahead.
@@ -305,13 +341,14 @@ void MailQueue::State::SweepAges(base::WallTime now) {
     if (now < age.next && !is_too_late) continue;
     age.next = base::WallTime::max();
     int left = kAgedAtOnce;
-    for (std::size_t n = 0; n < partitions_.size(); ++n) {
-      const QueuePartition& partition = *partitions_[n];
-      const MailState* mail = partition.mails().Next(age.reached_by[n]);
+    for (const auto& [id, partition] : hosted_) {
+      if (partition.rests) continue;
+      replog::Index& reached = age.reached_by[id];
+      const MailState* mail = partition.state->mails().Next(reached);
       for (; mail != nullptr && left > 0 && now - QueuedAt(*mail) >= age.age; --left) {
         Press(*mail, now);
-        age.reached_by[n] = mail->index();
-        mail = partition.mails().Next(age.reached_by[n]);
+        reached = mail->index();
+        mail = partition.state->mails().Next(reached);
       }
       if (mail != nullptr) age.next = std::min(age.next, QueuedAt(*mail) + age.age);
     }

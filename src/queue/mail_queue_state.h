@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -32,26 +33,37 @@ class MailQueue::State {
   Scheduler scheduler;
   base::Random random;
   std::array<WaitList, kLaneCount> workers;
-  bool serving = false;  // Replay is done.
-  // The log has failed for good, and writes nothing until a restart.
-  bool IsReadOnly() const;
-  // What becomes of a mail could not be recorded else, and the same mail would go out again and again.
-  bool GivesClaims() const { return serving && !IsReadOnly(); }
-  std::uint64_t recipients_claimed = 0;
-  QueueStatus totals;  // Recipients claimed count as waiting here.
+  bool serving = false;          // Replay is done.
+  std::uint64_t mail_count = 0;  // Of all partitions.
 
-  // nullptr: not a queue partition of this node.
+  // A partition with what this node keeps beside its state.
+  struct Hosted {
+    std::unique_ptr<QueuePartition> state;
+    QueueStatus totals{};  // Recipients claimed count as waiting here.
+    std::uint64_t recipients_claimed = 0;
+    bool rests = false;  // Another node has it in its care: nothing of it becomes due.
+  };
+  const std::map<replog::PartitionId, Hosted>& hosted() const { return hosted_; }
+  // Made with the first call.
+  Hosted& Of(replog::PartitionId id);
+  // nullptr: this node has nothing of it.
   QueuePartition* Find(replog::PartitionId id);
   MailState* FindMail(QueueId id);
   const MailState* FindMail(QueueId id) const { return const_cast<State*>(this)->FindMail(id); }
-  std::uint32_t partition_count() const { return static_cast<std::uint32_t>(partitions_.size()); }
+  bool IsOfSite(replog::PartitionId id) const;
+  bool IsReadOnly(replog::PartitionId id) const;
+  // What becomes of a mail could not be recorded else, and the same mail would go out again and again.
+  bool GivesClaims() const { return serving && (running_ > 0 || !IsReadOnly(replog::kFirstQueuePartition)); }
+  void SetRests(replog::PartitionId id, bool rests);
   replog::PartitionId PartitionFor(mail::Class cls);
 
   void SetRetry(const RetrySchedule& retry, std::chrono::seconds delay_notice_after);
 
   // Around every change of a mail, so that totals and schedule follow.
-  void CountOut(const MailState& mail);
-  void CountIn(const MailState& mail);
+  void CountOut(replog::PartitionId partition, const MailState& mail);
+  void CountIn(replog::PartitionId partition, const MailState& mail);
+  // As the scheduler's; nothing is due while its partition rests.
+  void SetDue(ItemId item, std::optional<base::WallTime> due);
   // Gives a new mail its items, one a destination. `envelope` is its own.
   void Schedule(replog::PartitionId partition, MailState* mail, const mail::Envelope& envelope);
   // Moves its recipients that the router now sends elsewhere, but for those with a courier.
@@ -86,6 +98,8 @@ class MailQueue::State {
   void Poke();
   // Claims the next due item of a lane. Nothing: there is none now, and the timer is armed for the next.
   std::optional<ItemId> TakeDue(Lane lane);
+  // Ends the claim of such an item if this node cannot work at its partition, which rests then.
+  bool SetsAside(ItemId item);
 
  private:
   void ScheduleOne(replog::PartitionId partition, MailState* mail, const mail::Envelope& envelope);
@@ -104,7 +118,8 @@ class MailQueue::State {
   // Wakes a worker when the next item becomes due, or a mail too old.
   void ArmTimer(base::WallTime now);
 
-  std::vector<std::unique_ptr<QueuePartition>> partitions_;
+  std::map<replog::PartitionId, Hosted> hosted_;
+  std::uint32_t running_ = 0;  // Of them: partitions of nodes' queues that do not rest.
   async::SteadyTimer timer_;
   std::optional<base::WallTime> armed_for_;
   std::uint32_t next_partition_ = 0;
@@ -113,7 +128,7 @@ class MailQueue::State {
   // How far the mails of each partition, which lie in the order of their age, have reached an age.
   struct Age {
     base::WallTime::duration age;
-    std::vector<replog::Index> reached_by{};
+    std::map<replog::PartitionId, replog::Index> reached_by{};
     base::WallTime next = base::WallTime::max();  // When the next one reaches it; or earlier.
   };
   std::vector<Age> ages_;

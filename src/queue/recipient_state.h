@@ -18,6 +18,8 @@ enum class RecipientState : std::uint8_t {
   kBounced = 4,  // Failed for good, and the sender's notice of it is in the queue; or the sender asked for none.
 };
 
+inline constexpr RecipientState kLastRecipientState = RecipientState::kBounced;
+
 struct NamedState {
   RecipientState state;
   std::string_view name;

@@ -77,7 +77,8 @@ class Coordinator {
 
 struct LogOptions {
   std::uint32_t mailbox_partitions = 256;
-  std::uint32_t queue_partitions = 4;
+  std::uint32_t queue_partitions =
+      kPartitionsOfAQueue;  // Of the site. With a replicator those of nodes come beside them.
   std::uint32_t meta_bytes_max = 256u << 10;
   std::uint32_t proposals_pending_max = 65'536;   // In flight, all partitions; past it kBusy.
   std::uint64_t snapshot_after_bytes = 8u << 20;  // Tail bytes (heads, and 128 for each row of entries that write

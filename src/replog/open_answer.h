@@ -23,6 +23,14 @@ struct OpenAnswer {
   std::string mark;  // What the mail is known by when it comes again: the sessions' own (smtp/server/mail_mark.h).
 };
 
+// In a cluster no two mails have one date and one mark. Null: that mail was not stored.
+inline const OpenAnswer* FindAnswer(const std::vector<OpenAnswer>& open, base::WallTime date, const std::string& mark) {
+  for (const OpenAnswer& answer : open) {
+    if (answer.accepted == date && answer.mark == mark) return &answer;
+  }
+  return nullptr;
+}
+
 // As in entries and snapshots: varint index, i64 microseconds, text mark.
 inline void Encode(const OpenAnswer& answer, base::Encoder& out) {
   out.Varint(answer.index.value());

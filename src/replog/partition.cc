@@ -60,7 +60,10 @@ Partition* PartitionTable::Find(PartitionId id) {
   const bool is_notes = id == kNotesPartition;
   Slots& slots = is_queue ? queues_ : is_notes ? notes_ : mailboxes_;
   const std::uint32_t n = is_queue ? id.value() - kFirstQueuePartition.value() : is_notes ? 0 : id.value();
-  if (n >= slots.size()) return nullptr;
+  if (n >= slots.size()) {
+    if (notes_.empty() || !IsOfNodeQueue(id)) return nullptr;
+    slots.resize(n + 1);
+  }
   if (slots[n] == nullptr) slots[n] = std::make_unique<Partition>(id, totals_);
   return slots[n].get();
 }

@@ -92,7 +92,7 @@ struct Partition {
 // Finds a partition in constant time; makes it at first use.
 class PartitionTable {
  public:
-  // `has_notes`: there is a kNotesPartition.
+  // `has_notes`: there is a kNotesPartition, and there may be queues of nodes.
   PartitionTable(std::uint32_t mailbox_count, std::uint32_t queue_count, TailTotals* totals, bool has_notes);
 
   void AddNotes() { notes_.resize(1); }

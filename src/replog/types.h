@@ -16,6 +16,14 @@ namespace replog {
 // The high bit tells the kind: mailbox partitions count from 0, queue partitions from kFirstQueuePartition.
 using PartitionId = base::Id<struct PartitionIdTag, std::uint32_t>;
 inline constexpr PartitionId kFirstQueuePartition{1u << 31};
+// The first ones are the site's queue. A large cluster has as many more for each node, under numbers that it gives
+// once.
+inline constexpr std::uint32_t kPartitionsOfAQueue = 4;
+inline constexpr std::uint32_t kQueuePartitionsMax = 1u << 15;
+constexpr bool IsOfNodeQueue(PartitionId id) {
+  return id.value() >= kFirstQueuePartition.value() + kPartitionsOfAQueue &&
+         id.value() < kFirstQueuePartition.value() + kQueuePartitionsMax;
+}
 using Epoch = base::Id<struct EpochTag>;
 using Index = base::Id<struct IndexTag>;  // Of an entry in its partition, from 1, without gaps.
 

@@ -12,7 +12,7 @@ namespace store {
 struct SiteValue {
   std::string name;
   std::uint64_t size_bytes = 0;
-  friend bool operator==(const SiteValue&, const SiteValue&) = default;
+  std::uint64_t stamp = 0;  // Another one each time that it is put.
 };
 
 inline constexpr std::size_t kSiteNameBytesMax = 400;

@@ -145,7 +145,9 @@ base::Result<std::vector<SiteValue>> QuerySiteValues(const ReadView& view, replo
   for (rows->Seek(first.text()); rows->Valid() && rows->key().starts_with(first.text()); rows->Next()) {
     SiteValueRow row;
     if (!row.DecodeFrom(rows->value().ToStringView())) continue;
-    values.push_back({.name = std::string(rows->key().ToStringView().substr(kFieldsOffset)), .size_bytes = row.bytes});
+    values.push_back({.name = std::string(rows->key().ToStringView().substr(kFieldsOffset)),
+                      .size_bytes = row.bytes,
+                      .stamp = row.put});
   }
   if (!rows->status().ok()) return ToError(rows->status(), "read the index");
   return values;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "store/apply_testing.h"
@@ -26,11 +27,14 @@ TEST(SiteValues, ArePutReadListedAndRemoved) {
   node.Do(store.PutSiteValue("learnt/words", Bytes(1'000, 'a')));
   EXPECT_EQ(node.Do(store.GetSiteValue("dkim/example.org/s1")), "key");
   EXPECT_EQ(node.Do(store.GetSiteValue("dkim/example.org/s2")), "");
-  EXPECT_EQ(node.Do(store.ListSiteValues("dkim/")),
-            (std::vector<SiteValue>{{"dkim/example.org/s1", 3}, {"dkim/example.org/s2", 0}}));
+  const std::vector<SiteValue> keys = node.Do(store.ListSiteValues("dkim/"));
+  EXPECT_THAT(keys, testing::ElementsAre(testing::FieldsAre("dkim/example.org/s1", 3, testing::_),
+                                         testing::FieldsAre("dkim/example.org/s2", 0, testing::_)));
   EXPECT_EQ(node.Do(store.ListSiteValues("")).size(), 3u);
   node.Do(store.PutSiteValue("dkim/example.org/s1", "another"));
   EXPECT_EQ(node.Do(store.GetSiteValue("dkim/example.org/s1")), "another");
+  EXPECT_NE(node.Do(store.ListSiteValues("dkim/"))[0].stamp, keys[0].stamp);
+  EXPECT_EQ(node.Do(store.ListSiteValues("dkim/"))[1].stamp, keys[1].stamp);
   node.Do(store.RemoveSiteValue("dkim/example.org/s1"));
   EXPECT_EQ(node.Run(store.GetSiteValue("dkim/example.org/s1")).error().code(), base::Errc::kNotFound);
   EXPECT_EQ(node.Run(store.RemoveSiteValue("dkim/example.org/s1")).error().code(), base::Errc::kNotFound);

@@ -21,6 +21,7 @@ from cluster_nodes import ANY_PORTS, ClusterNode
 
 ALICE, BOB = ACCOUNTS = "alice@example.test", "bob@example.test"
 PATIENCE = 120
+OLDER = os.environ.get("OLDER_POSTHORN")
 ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
@@ -93,6 +94,14 @@ class ClusterCase(unittest.TestCase):
         """Mail for a partition that was held up for a moment takes that way. Mail that stays there is the test's affair."""
         with contextlib.suppress(AssertionError):
             wait_until(lambda: f'"{account}"' not in node.run("queue", "list", "--json", check=False).stdout, "the queue", 5)
+
+    @staticmethod
+    def subjects(node, account=ALICE, mailbox="INBOX"):
+        client, _ = open_inbox(node, account)
+        try:
+            return [subject for subject, _ in fetch(client).values()] if client.select(mailbox)[0] == "OK" else []
+        finally:
+            close(client)
 
     def inbox(self, node, account=ALICE):
         """UIDs by subject."""

@@ -31,14 +31,6 @@ class FrontTest(ClusterCase):
         for recipient in recipients:
             self.await_queue(node, recipient)
 
-    @staticmethod
-    def subjects(node, account=ALICE, mailbox="INBOX"):
-        client, _ = open_inbox(node, account)
-        try:
-            return [subject for subject, _ in fetch(client).values()] if client.select(mailbox)[0] == "OK" else []
-        finally:
-            close(client)
-
     def send_and_read_no_answer(self, node, home, recipients, subject):
         """Returns the connection when the mail is there."""
         client = self.connect(node)

@@ -19,6 +19,7 @@ from mffs_read.wire import crc32c
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
 SITE_PARTITIONS = 5
+QUEUE_PARTITIONS = 4  # Of each node.
 LARGE = "A line of a mail.\r\n" * 60_000
 
 
@@ -58,7 +59,7 @@ class SpreadTest(ClusterCase):
 
     def assert_even(self, node, numbers):
         rows = self.rows(node)
-        share = 255 * 3 / len(numbers)
+        share = (255 + QUEUE_PARTITIONS * len(numbers)) * 3 / len(numbers)
         for number in numbers:
             self.assertAlmostEqual(rows[number]["copies"] - SITE_PARTITIONS, share, delta=0.06 * share)
             self.assertGreater(rows[number]["leads"], 5)
@@ -185,7 +186,8 @@ class SpreadTest(ClusterCase):
         third.join(first)
         first.ask("remove", "3", "--yes")
         settle([first, second, third])
-        self.assertEqual({number: row["votes"] for number, row in self.rows(first).items()}, {1: 260, 2: 260, 5: 260})
+        wait_until(lambda: {number: row["votes"] - first.ask("status")["partitions"]["all"] for number, row in self.rows(first).items()}
+                   == {1: 0, 2: 0, 5: 0}, "that all three vote in all partitions", PATIENCE)
 
         # One that has lost its volume alone gets it anew.
         first.kill()
@@ -228,7 +230,8 @@ class SpreadTest(ClusterCase):
         others = self.without(nodes, lost)
         ledger = self.start_users(self.without(others, home))
         lost.kill()
-        wait_until(lambda: all(self.rows(home)[node.number]["votes"] == 260 for node in others), "its copies", PATIENCE)
+        every = 260 + QUEUE_PARTITIONS * len(nodes)
+        wait_until(lambda: all(self.rows(home)[node.number]["votes"] == every for node in others), "its copies", PATIENCE)
         settle(others)
         # With two of the first three gone.
         home.kill()

@@ -16,7 +16,7 @@ import subprocess
 import unittest
 
 from browser import Browser
-from cluster_case import ACCOUNTS, ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
+from cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from posthorn_node import POSTHORN, message, wait_until
 from remote_server import RemoteServer
 
@@ -24,7 +24,6 @@ from remote_server import RemoteServer
 from cluster_ledger import GONE, close, fetch, open_inbox
 from cluster_nodes import await_fronts, form, map_voters, settle
 
-OLDER = os.environ.get("OLDER_POSTHORN")
 FAKETIME = os.environ.get("FAKETIME_LIBRARY")
 
 

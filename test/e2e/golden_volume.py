@@ -263,10 +263,11 @@ def uids_of(node, account, subject):
 
 
 def found(node):
-    """The last node of a cluster of four, with copies that it gave up and got again, and a token for the next one."""
-    def is_settled():
+    """The last node of a cluster of four, with copies that it gave up and got again, mail in a queue of its own, and a token for the next one."""
+    def is_settled(count=None):
         status = json.loads(node.run("cluster", "status", "--json").stdout)
-        return status["partitions"]["settled"] == status["partitions"]["all"] and all(row.get("copies") for row in status["nodes"])
+        every = status["partitions"]["all"]
+        return status["partitions"]["settled"] == every == (count or every) and all(row.get("copies") for row in status["nodes"])
 
     node.change_config('cluster.listen = ["127.0.0.1:0"]', 'cluster.listen = ["127.0.0.1:7770"]')
     node.start()
@@ -279,10 +280,13 @@ def found(node):
             stack.callback(other.kill)
             other.ask("join", "127.0.0.1:7770", "--token", json.loads(node.run("cluster", "token", "--json").stdout)["token"])
         wait_until(is_settled, "that the copies are spread", seconds=120)
+        submit(node, "waits@far.test")
+        node.run("queue", "hold", "--all")
         node.run("cluster", "remove", "4", "--yes")
         wait_until(is_settled, "that all are back", seconds=120)
     wait_until(lambda: node.run("cluster", "status", "--json").stdout.count('"is_linked":true') == 1, "that it misses the others")
     node.run("cluster", "force", "--yes")
+    wait_until(lambda: is_settled(261), "the end of the queue partitions that have no mail", seconds=120)
     node.run("cluster", "token")
     send(node, message("at the last node"))
 

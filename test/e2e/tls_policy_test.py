@@ -4,6 +4,7 @@ signed zone, web server and mail servers at loopback addresses, in a network and
 import hashlib
 import http.server
 import os
+import pathlib
 import re
 import ssl
 import subprocess
@@ -12,6 +13,7 @@ import tempfile
 import threading
 import unittest
 
+from cluster_case import ENGINE
 from outgoing_mail import queue_is_empty, submit
 from posthorn_node import Node, wait_until
 import remote_server
@@ -124,8 +126,8 @@ class TlsPolicyTest(unittest.TestCase):
         with open(ANCHOR, "w") as file:
             file.write(self.dns.anchor)
 
-    def start(self):
-        return self.enterContext(Node(top=f'dns.servers = ["{self.dns.server}"]\ndns.validate = true', deliver='ip_versions = "ipv4"',
+    def start(self, top="", deliver=""):
+        return self.enterContext(Node(top=f'dns.servers = ["{self.dns.server}"]\ndns.validate = true\n{top}', deliver=f'ip_versions = "ipv4"\n{deliver}',
                                       queue="retry_min = 1\nretry_max = 1"))
 
     def add_host(self, domain, ip, tls):
@@ -191,6 +193,29 @@ class TlsPolicyTest(unittest.TestCase):
         self.waits(node, "again@forged.test", "hostname mismatch")
         self.assertEqual(forged.mails, [])
         self.assertFalse(queue_is_empty(node))
+
+    @unittest.skipUnless(os.path.exists(ENGINE), "the Raft engine is not built")
+    def test_a_node_of_a_cluster_keeps_policies_and_counts_for_itself(self):
+        web = PolicyServer(self.authority.certify("mta-sts.right.test"))
+        self.addCleanup(web.server_close)
+        self.addCleanup(web.shutdown)
+        self.add_host("right.test", "127.0.0.21", self.authority.certify("mx.right.test"))
+        self.add_policy(web, "right.test")
+        self.dns.add("_smtp._tls.right.test", "TXT", "v=TLSRPTv1; rua=mailto:reports@right.test")
+        node = self.start('cluster.listen = ["127.0.0.1:7770"]', "tls_reports = true")
+        node.run("cluster", "init")
+
+        def send_and_stop(recipient):
+            submit(node, [recipient])
+            self.is_traced(node, recipient, r"TLSv1\.3 \S+, MTA-STS")
+            node.stop()
+            return pathlib.Path(node.folder, "tls-reports").read_bytes()
+        first = send_and_stop("who@right.test")
+        self.assertIn(b"\rmode: enforce", first)
+        self.dns.remove("_mta-sts.right.test")
+        node.start()
+        second = send_and_stop("again@right.test")
+        self.assertEqual([pair for pair in zip(first, second, strict=True) if pair[0] != pair[1]], [(1, 2)], "only the count differs")
 
 
 def enter_own_world():

@@ -149,8 +149,11 @@ class Step {
   Result<> operator()(const End& entry) {
     const auto found = map_.partitions.find(entry.partition);
     if (found == map_.partitions.end()) return Error(Errc::kNotFound, "there is no such partition");
-    if (!found->second.is_closing) return Error(Errc::kDenied, "only queue partitions of removed nodes end");
+    if (!found->second.is_closing && (!IsOfNodeQueue(entry.partition) || map_.IsOpen(entry.partition))) {
+      return Error(Errc::kDenied, "only queue partitions end that are closed, or have never had mail");
+    }
     map_.partitions.erase(found);
+    map_.settings.erase(SettingThatOpens(entry.partition));
     return {};
   }
 
@@ -180,16 +183,45 @@ class Step {
     }
     RETURN_IF_ERROR((*this)(Set{.name = kForcedSetting, .value = std::to_string(entry.by.value())}));
     by->state = Node::State::kActive;
+    // This map may be older than their first mail.
+    for (const auto& [id, partition] : map_.partitions) {
+      if (IsOfNodeQueue(id) && partition.copies.size() == Limits::kCopiesMax)
+        base::Ignore((*this)(Set{.name = SettingThatOpens(id), .value = "1"}));
+    }
     for (const NodeId node : entry.lost) {
       if (map_.nodes.erase(node) > 0) CloseQueuesOf(node);
     }
     for (auto& [id, partition] : map_.partitions) ReplaceForgotten(id, &partition.copies);
     map_.tokens.clear();
     if (map_.last_node.value() <= kNumbersMax) map_.last_node = NodeId(map_.last_node.value() + kNodeNumbersPassedOver);
+    if (map_.Version() >= kVersionWithNodeQueues) CloseAllNodeQueues();
+    return {};
+  }
+
+  Result<> operator()(const GiveQueue& entry) {
+    RETURN_IF_ERROR(Find(entry.node));
+    if (map_.HasOwnQueue(entry.node)) return Error(Errc::kExists, Number(entry.node) + " has a queue");
+    if (map_.queue_partitions + kQueuePartitionsOfNode > kQueuePartitionsMax) {
+      return Error(Errc::kLimit, "this cluster has given all its numbers for queues");
+    }
+    for (auto& [id, partition] : map_.partitions) {
+      if (IsOfNodeQueue(id) && partition.home == entry.node)
+        partition = {.copies = partition.copies, .home = {}, .is_closing = true};
+    }
+    AddQueuePartitions(entry.node, kQueuePartitionsOfNode);
     return {};
   }
 
  private:
+  // Of some no copy may be left, and of some the map may not have heard: their indexes must name no other mail.
+  void CloseAllNodeQueues() {
+    for (auto& [id, partition] : map_.partitions) {
+      if (!IsOfNodeQueue(id)) continue;
+      partition = {.copies = partition.copies, .home = {}, .is_closing = true};
+    }
+    if (map_.queue_partitions <= kNumbersMax) map_.queue_partitions += kNodeNumbersPassedOver * kQueuePartitionsOfNode;
+  }
+
   void CloseQueuesOf(NodeId node) {
     for (auto& [id, partition] : map_.partitions) {
       if (partition.home != node) continue;

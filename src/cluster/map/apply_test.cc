@@ -131,6 +131,33 @@ TEST(ApplyToMap, LostNodesAreForgottenAtOnceAndThoseThatStayAreNamedInTheirPlace
   EXPECT_EQ(map.last_node, NodeId(106));
 }
 
+TEST(ApplyToMap, ForceClosesTheQueuesOfAllNodesAndTheirNextOnesHaveNumbersThatNobodyKnows) {
+  UserMap map = ClusterIn({"a", "a", "a", "a", "a"}, 2);
+  EXPECT_TRUE(map.LacksQueue(NodeId(1))) << "it has only the site's";
+  EXPECT_EQ(Refusal(GiveQueue{NodeId(2)}, map), Errc::kExists);
+  MustApply(GiveQueue{NodeId(1)}, &map);
+  EXPECT_FALSE(map.LacksQueue(NodeId(1)));
+
+  const PartitionId placed(kFirstQueuePartition + kQueuePartitionsOfNode);
+  MustApply(Place{placed, {NodeId(2)}, {NodeId(2), NodeId(3), NodeId(5)}}, &map);
+  UserMap other = map;
+  MustApply(End{placed.Next()}, &other);
+  MustApply(Set{SettingThatOpens(placed), "1"}, &other);
+  EXPECT_EQ(Refusal(End{placed}, other), Errc::kDenied);
+  EXPECT_EQ(Refusal(End{PartitionId(kFirstQueuePartition)}, other), Errc::kDenied);
+  MustApply(GiveQueue{NodeId(2)}, &other);
+  EXPECT_TRUE(other.partitions.at(placed).is_closing);
+  const std::uint32_t given = map.queue_partitions;
+  MustApply(Force{NodeId(1), {NodeId(5)}}, &map);
+  EXPECT_TRUE(map.IsOpen(placed)) << "it may have mail of which this map has not heard";
+  EXPECT_FALSE(map.IsOpen(placed.Next()));
+  EXPECT_TRUE(map.LacksQueue(NodeId(2)));
+  MustApply(GiveQueue{NodeId(2)}, &map);
+  EXPECT_EQ(map.partitions.at(PartitionId(kFirstQueuePartition + given + 400)).home, NodeId(2));
+  MustApply(End{placed}, &map);
+  EXPECT_FALSE(map.IsOpen(placed));
+}
+
 TEST(ApplyToMap, NothingIsSpreadWhileANodeHasAnOlderProgram) {
   UserMap map = ClusterIn({"a", "a", "a", "a"}, 2);
   map.nodes.at(NodeId(2)).version = kVersionThatSpreads - 1;

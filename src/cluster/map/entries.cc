@@ -103,6 +103,10 @@ void Fields(auto& coder, Is<Force> auto& entry) {
   coder.List(entry.lost, Limits::kNodesMax, [](auto& inner, auto& node) { inner.Id(node); });
 }
 
+void Fields(auto& coder, Is<GiveQueue> auto& entry) {
+  coder.Id(entry.node);
+}
+
 void Fields(auto& coder, Is<UserMap> auto& map) {
   coder.Number(map.cluster);
   coder.Id(map.last_node);

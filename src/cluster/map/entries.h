@@ -77,15 +77,21 @@ struct Set {
   friend bool operator==(const Set&, const Set&) = default;
 };
 // These nodes are lost for good, with the majority of some group. They are forgotten at once, others are named for
-// their copies, and kForcedSetting names `by`.
+// their copies, and kForcedSetting names `by`. The queues of all nodes close.
 struct Force {
   NodeId by;
   std::vector<NodeId> lost;
   friend bool operator==(const Force&, const Force&) = default;
 };
+// To a node that has none: the first one, and each after Force. What is left of one that has partly ended closes.
+struct GiveQueue {
+  NodeId node;
+  friend bool operator==(const GiveQueue&, const GiveQueue&) = default;
+};
 
 // In the log by their place here, from 1: never put one between others.
-using Entry = std::variant<Found, AddToken, Join, Describe, SetWeight, SetState, Forget, Place, End, Set, Force>;
+using Entry =
+    std::variant<Found, AddToken, Join, Describe, SetWeight, SetState, Forget, Place, End, Set, Force, GiveQueue>;
 
 std::string Encode(const Entry& entry);
 // Errors: kCorrupt, kUnsupported (written by a newer program: this node must not go on following the map).

@@ -60,7 +60,7 @@ class AnyEntry {
     return {.addresses = Addresses(),
             .zone = Text(4),
             .weight = static_cast<std::uint32_t>(random_.Below(1100)),
-            .version = static_cast<std::uint32_t>(random_.Below(3)),
+            .version = static_cast<std::uint32_t>(random_.Below(kNewestVersion + 1)),
             .state = random_.OneIn(4) ? State() : Node::State::kActive};
   }
 
@@ -70,7 +70,9 @@ class AnyEntry {
   }
   void Fill(AddToken& entry) { entry = {Token(), random_.Below(100), random_.Below(200)}; }
   void Fill(Join& entry) { entry = {Token(), random_.Below(100), Node()}; }
-  void Fill(Describe& entry) { entry = {Id(), Addresses(), Text(4), static_cast<std::uint32_t>(random_.Below(3))}; }
+  void Fill(Describe& entry) {
+    entry = {Id(), Addresses(), Text(4), static_cast<std::uint32_t>(random_.Below(kNewestVersion + 1))};
+  }
   void Fill(SetWeight& entry) { entry = {Id(), Small()}; }
   void Fill(SetState& entry) { entry = {Id(), State()}; }
   void Fill(Forget& entry) { entry = {Id()}; }
@@ -78,6 +80,7 @@ class AnyEntry {
   void Fill(End& entry) { entry = {Partition()}; }
   void Fill(Set& entry) { entry = {Text(3), Text(20)}; }
   void Fill(Force& entry) { entry = {Id(), Copies()}; }
+  void Fill(GiveQueue& entry) { entry = {Id()}; }
 
   base::Random& random_;
 };

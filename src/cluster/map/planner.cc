@@ -33,6 +33,11 @@ Copies With(Copies copies, NodeId node) {
   return copies;
 }
 
+// Few, but between them they may get most of all mail. The last one of a queue has only the classes that wait.
+bool IsBusyQueue(PartitionId id) {
+  return IsOfNodeQueue(id) && (id.value() + 1) % kQueuePartitionsOfNode != 0;
+}
+
 // A partition as it should be and as it is.
 struct Standing {
   PartitionId id;
@@ -50,6 +55,7 @@ class Round {
     for (const auto& [id, partition] : map.partitions) LookAt(id, partition);
     const auto copies = static_cast<double>(std::min(Limits::kCopiesMax, lasting_.size()));
     copies_.SetTotal(copies * static_cast<double>(partitions_.size()));
+    queues_.SetTotal(copies * static_cast<double>(std::ranges::count_if(partitions_, IsBusyQueue, &Standing::id)));
     leads_.SetTotal(static_cast<double>(partitions_.size()));
     strains_.SetTotal(copies * bytes_, copies * bytes_per_second_);
   }
@@ -64,6 +70,9 @@ class Round {
     ForEach(&Round::ReturnHome);
     ForEach(&Round::LeadAtHome);
     Relieve(Measure::kVolume, "a node's volume is nearly full");
+    while (const auto shift = BestShift(queues_, &Round::MayEvenOutQueues, &Round::HasRoom)) {
+      Put(*shift, "a node has more of the queues than its share");
+    }
     while (const auto shift = BestShift(copies_, &Round::MayEvenOut, &Round::HasRoom)) {
       Put(*shift, "a node has more partitions than its share");
     }
@@ -77,7 +86,6 @@ class Round {
       if (!shift) break;
       Lead(*shift->partition, shift->to, "a node leads more than others");
     }
-    ForEach(&Round::EndEmpty);
     ForgetRemoved();
     return std::move(moves_);
   }
@@ -103,6 +111,7 @@ class Round {
       return;
     }
     copies_.AddNode(id, node.weight * size);
+    queues_.AddNode(id, node.weight * size);
     leads_.AddNode(id, node.weight * size);
   }
 
@@ -128,13 +137,18 @@ class Round {
     leads_.Add(standing.now.leader, 1);
     for (const NodeId node : partition.copies) {
       const bool has_arrived = Contains(standing.now.copies, node);
-      copies_.Add(node, 1);
+      AddCopies(id, node, 1);
       strains_.Add(node, standing.load, has_arrived);
       if (!has_arrived) ++arrivals_[node];
     }
     for (const NodeId node : standing.now.copies) {
       if (!Contains(partition.copies, node)) giving_up_.insert(node);
     }
+  }
+
+  void AddCopies(PartitionId id, NodeId node, double count) {
+    copies_.Add(node, count);
+    if (IsBusyQueue(id)) queues_.Add(node, count);
   }
 
   // The note counts a mail for each mailbox that has it, and may be old. No copy is larger than all in its volume.
@@ -201,7 +215,8 @@ class Round {
     for (const NodeId node : lasting_) {
       if (!HasRoom(node) || !Fits(that, node) || Contains(others, node)) continue;
       if (ZonesOf(With(others, node)) < zones_most) continue;
-      const std::tuple candidate(std::max(StrainWith(that, node), options_.calm), copies_.Fullness(node, 1), node);
+      const double fullness = (IsBusyQueue(that.id) ? queues_ : copies_).Fullness(node, 1);
+      const std::tuple candidate(std::max(StrainWith(that, node), options_.calm), fullness, node);
       if (!best || candidate < *best) best = candidate;
     }
     return best ? std::optional(std::get<NodeId>(*best)) : std::nullopt;
@@ -216,13 +231,13 @@ class Round {
   void Put(const Standing& that, Copies copies, std::string_view why) {
     for (const NodeId node : copies) {
       if (Contains(that.wanted.copies, node)) continue;
-      copies_.Add(node, 1);
+      AddCopies(that.id, node, 1);
       strains_.Add(node, that.load, false);
       ++arrivals_[node];
     }
     for (const NodeId node : that.wanted.copies) {
       if (Contains(copies, node)) continue;
-      copies_.Add(node, -1);
+      AddCopies(that.id, node, -1);
       strains_.Remove(node, that.load);
     }
     moved_.insert(that.id);
@@ -372,6 +387,14 @@ class Round {
 
   // Numbers of partitions matter least: for their sake no node comes near a limit, or it would give them back.
   bool MayEvenOut(const Standing& that, NodeId from, NodeId to) const {
+    return !IsBusyQueue(that.id) && MayMoveCalmly(that, from, to);
+  }
+
+  bool MayEvenOutQueues(const Standing& that, NodeId from, NodeId to) const {
+    return IsBusyQueue(that.id) && MayMoveCalmly(that, from, to);
+  }
+
+  bool MayMoveCalmly(const Standing& that, NodeId from, NodeId to) const {
     return !Contains(that.wanted.copies, to) && StrainWith(that, to) <= options_.calm && MayMoveCopy(that, from, to);
   }
 
@@ -429,12 +452,6 @@ class Round {
 
   // --- What is over ---
 
-  void EndEmpty(const Standing& that) {
-    if (!that.wanted.is_closing || !that.now.is_empty) return;
-    moved_.insert(that.id);
-    moves_.push_back({End{that.id}, "it takes no new mail, and is empty"});
-  }
-
   void ForgetRemoved() {
     for (const auto& [id, node] : map_.nodes) {
       const auto has_copy = [&](const auto& row) {
@@ -459,6 +476,7 @@ class Round {
   double bytes_ = 0;                  // Of one copy of each.
   double bytes_per_second_ = 0;
   Balance copies_;  // Of well nodes.
+  Balance queues_;  // Those of them that are of busy queues.
   Balance leads_;
   Strains strains_;  // Of lasting nodes.
   std::map<NodeId, std::uint32_t> arrivals_;

@@ -25,7 +25,6 @@ struct NodeReport {
 struct PartitionReport {
   NodeId leader;               // 0: nobody that is known.
   std::vector<NodeId> copies;  // Members that have all that is committed, in order.
-  bool is_empty = false;       // Of a queue partition: no mail waits in it.
 };
 
 struct Reports {
@@ -40,7 +39,7 @@ struct HandOver {
 };
 
 struct Move {
-  std::variant<Place, HandOver, End, Forget> what;
+  std::variant<Place, HandOver, Forget> what;
   std::string_view why;
 };
 

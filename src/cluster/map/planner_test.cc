@@ -57,6 +57,22 @@ TEST(Planner, MovesForANewNodeItsShareAndNothingElse) {
   EXPECT_GE(cluster.CopiesOf(newest), 0.9 * share);
 }
 
+TEST(Planner, SharesOutTheQueuesByThemselves) {
+  Cluster cluster(1, ClusterIn(Zones(4), 100));
+  for (int nodes = 4; nodes < 8; ++nodes) {
+    ASSERT_TRUE(cluster.Settle());
+    JoinNode(NodeIn(""), &cluster.map());
+  }
+  ASSERT_TRUE(Apply(GiveQueue{NodeId(1)}, &cluster.map()).has_value());
+  ASSERT_TRUE(cluster.Settle());
+  std::map<NodeId, int> copies;
+  for (const auto& [id, partition] : cluster.map().partitions) {
+    if (!IsOfNodeQueue(id) || (id.value() + 1) % kQueuePartitionsOfNode == 0) continue;
+    for (const NodeId node : partition.copies) ++copies[node];
+  }
+  for (const auto& [node, count] : copies) EXPECT_EQ(count, 9) << node.value();
+}
+
 TEST(Planner, ReplacesTheCopiesOfALostNodeAfterTenMinutes) {
   Cluster cluster(1, ClusterIn(Zones(6), 100));
   ASSERT_TRUE(cluster.Settle());

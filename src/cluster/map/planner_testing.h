@@ -31,6 +31,8 @@ class Cluster {
   // Until nothing is left to be done. False: it never ends.
   bool Settle() {
     for (int i = 0; i < 2000; ++i) {
+      // As their leaders see to, when they are empty.
+      std::erase_if(map_.partitions, [](const auto& row) { return row.second.is_closing; });
       const std::vector<Move> moves = Plan(map_, Report());
       for (const Move& move : moves) {
         std::visit([this](const auto& what) { Do(what); }, move.what);
@@ -49,7 +51,6 @@ class Cluster {
       PartitionReport& now = now_[id];
       if (now.copies.empty()) now.copies = partition.copies;  // It was just made.
       std::erase_if(now.copies, [&](NodeId node) { return IsLost(node); });
-      now.is_empty = true;
       const bool is_led = std::ranges::find(now.copies, now.leader) != now.copies.end();
       if (!is_led) now.leader = now.copies.empty() ? NodeId() : now.copies[random_.Below(now.copies.size())];
       reports.partitions[id] = now;
@@ -110,7 +111,6 @@ class Cluster {
     if (std::ranges::find(now.copies, move.to) == now.copies.end()) broken_ = "a lead goes where no copy is";
     now.leader = move.to;
   }
-  void Do(const End& end) { Must(end); }
   void Do(const Forget& forget) { Must(forget); }
   void Must(const Entry& entry) {
     const auto applied = Apply(entry, &map_);

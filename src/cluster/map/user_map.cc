@@ -46,6 +46,17 @@ bool UserMap::Spreads() const {
          Version() >= kVersionThatSpreads;
 }
 
+bool UserMap::HasOwnQueue(NodeId node) const {
+  const auto is_own = [node](const auto& row) { return row.second.home == node; };
+  const auto first = partitions.lower_bound(PartitionId(kFirstQueuePartition + kQueuePartitionsOfNode));
+  return std::count_if(first, partitions.end(), is_own) >= kQueuePartitionsOfNode;
+}
+
+bool UserMap::LacksQueue(NodeId node) const {
+  return SpreadsQueues() && nodes.at(node).state == Node::State::kActive && !HasOwnQueue(node) &&
+         queue_partitions + kQueuePartitionsOfNode <= kQueuePartitionsMax;
+}
+
 std::size_t UserMap::SettingsBytes() const {
   std::size_t bytes = 0;
   for (const auto& [name, value] : settings) bytes += name.size() + value.size();

@@ -18,14 +18,25 @@ using PartitionId = raft::GroupId;  // As docs/format/replog.md numbers them; ea
 using UnixSeconds = std::uint64_t;
 
 inline constexpr std::uint32_t kFirstQueuePartition = 1u << 31;
-inline constexpr std::uint32_t kQueuePartitionsOfNode = 4;
+inline constexpr std::uint32_t kQueuePartitionsOfNode = 4;      // So many come first, which are the site's.
+inline constexpr std::uint32_t kQueuePartitionsMax = 1u << 15;  // No log has one of a higher number.
+
+constexpr bool IsOfNodeQueue(PartitionId id) {
+  return id.value() >= kFirstQueuePartition + kQueuePartitionsOfNode;
+}
+// With any value.
+inline std::string SettingThatOpens(PartitionId id) {
+  return "open." + std::to_string(id.value());
+}
 
 // Raised with each new kind of entry and each new field, of the map or of a partition (node/entry_versions.cc). A node
 // writes none that is newer than UserMap::Version().
-inline constexpr std::uint32_t kNewestVersion = 2;
+inline constexpr std::uint32_t kNewestVersion = 3;
 
 // From this one on nodes answer for the partitions that they lead, and know the entry Force.
 inline constexpr std::uint32_t kVersionThatSpreads = 2;
+// From this one on they run queues of their own, and know the entry GiveQueue.
+inline constexpr std::uint32_t kVersionWithNodeQueues = 3;
 
 // The setting that names the node which is to make copies go on without their lost members. It is there until that is
 // done.
@@ -81,6 +92,14 @@ struct UserMap {
   std::uint32_t Version() const;
   // Whether there are more nodes than a partition has copies, so that each has a part of the mail.
   bool Spreads() const;
+  // Whether, beside that, each runs a queue of its own.
+  bool SpreadsQueues() const { return Spreads() && Version() >= kVersionWithNodeQueues; }
+  // With all its partitions.
+  bool HasOwnQueue(NodeId node) const;
+  // It should get one, and can.
+  bool LacksQueue(NodeId node) const;
+  // Of a partition of a node's queue. One that is not has never had mail, and may have no group at all.
+  bool IsOpen(PartitionId partition) const { return settings.contains(SettingThatOpens(partition)); }
   std::size_t SettingsBytes() const;
   // Whether it can have come about by entries: for one that was read from bytes. Errors: kCorrupt.
   base::Result<> Check() const;

@@ -61,6 +61,9 @@ void Copies::Start() {
 }
 
 Task<void> Copies::Withdraw() {
+  // While it still answers for them. The node that serves does so below.
+  const auto is_run_here = [this](PartitionId queue) { return replog::IsOfNodeQueue(queue) && AnswersFor(queue); };
+  if (serves_ == raft::Term() && std::ranges::any_of(partitions_, is_run_here)) co_await hosting_->end_attempts();
   is_stopping_ = true;
   co_await EndWork();
   Follow();
@@ -89,6 +92,7 @@ Task<void> Copies::Run() {
   for (std::uint32_t tick = 1;; ++tick) {
     co_await async::Sleep(kTick);
     const std::vector<Host> hosts = peers_->Hosts();
+    ListPartitions(hosts);
     replicas_->SetSlow(SlowOf(hosts));
     replicas_->Tick();
     if (LeaderOf(kFirstPartition) == NodeId()) leaderless_ticks_ += 1;
@@ -184,8 +188,9 @@ void Copies::StandForFirst() {
 }
 
 bool Copies::IsReadyToServe() const {
-  return std::ranges::all_of(hosting_->partitions, [this](PartitionId partition) {
-    if (replicas_->LeadOf(partition).is_ours) return true;
+  // It has to learn of the open answers of all that have mail.
+  return std::ranges::all_of(partitions_, [this](PartitionId partition) {
+    if (replicas_->LeadOf(partition).is_ours || (replog::IsOfNodeQueue(partition) && !IsOpen(partition))) return true;
     if (IsSitePartition(partition)) return false;
     return leading_ticks_ >= kTicksForMailboxes || (IsSpread(partition) && reports_.Of(partition).led != nullptr);
   });
@@ -237,7 +242,7 @@ NodeId Copies::ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) cons
     }
   }
   std::ranges::rotate(heirs, std::ranges::upper_bound(heirs, self_));
-  for (const PartitionId partition : hosting_->partitions) {
+  for (const PartitionId partition : partitions_) {
     if (!replicas_->LeadOf(partition).is_ours || IsSpread(partition)) continue;
     const raft::Members members = replicas_->MembersOf(partition);
     std::erase_if(heirs, [&](NodeId node) {
@@ -274,7 +279,7 @@ Task<void> Copies::HandOver(NodeId heir) {
     return !IsSpread(partition) && LeaderOf(partition) == self_;
   };
   const auto end = std::chrono::steady_clock::now() + kHandOverMax;
-  while (std::ranges::any_of(hosting_->partitions, is_led_here) && std::chrono::steady_clock::now() < end) {
+  while (std::ranges::any_of(partitions_, is_led_here) && std::chrono::steady_clock::now() < end) {
     co_await replicas_->AwaitNews(kTick);
   }
 }

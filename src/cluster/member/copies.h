@@ -28,7 +28,8 @@ inline constexpr replog::PartitionId kFirstPartition{0};  // Values of the whole
 
 // What the node that serves must lead, and each node has.
 inline bool IsSitePartition(replog::PartitionId partition) {
-  return partition == kFirstPartition || partition >= replog::kFirstQueuePartition;
+  return partition == kFirstPartition ||
+         (partition >= replog::kFirstQueuePartition && !replog::IsOfNodeQueue(partition));
 }
 
 // What a node does for the partitions of mailboxes that it leads, and needs to reach those that others lead.
@@ -51,13 +52,35 @@ struct Mailboxes {
   std::function<void(bool)> others_lack_scram_keys;
 };
 
+// What a node does for the queues that the nodes of a large cluster have. docs/decisions/0096-a-queue-for-each-node.md
+struct NodeQueues {
+  struct Lead {
+    replog::PartitionId partition;
+    raft::NodeId leader;  // Zero: nobody, or this node hands it over.
+    bool has_copy = false;
+    bool takes_mail = false;         // Its leader does.
+    bool is_offered = false;         // New mail should go there.
+    std::uint32_t busy_percent = 0;  // As in Host, of its leader.
+    bool is_run_here = false;        // This node is to deliver its mail.
+  };
+  // All of them, again and again. `is_in_step`: this node's copy of the first partition.
+  std::function<void(const std::vector<Lead>& leads, bool is_in_step)> led_by;
+  // Recipients that are with a courier here.
+  std::function<std::uint64_t(replog::PartitionId partition)> count_attempts;
+  // As Pulse::shuns_queues.
+  std::function<bool()> shuns;
+  // It has no mail, takes none, and knows of none that may be sent again.
+  std::function<bool(replog::PartitionId partition)> is_over;
+};
+
 // How a node keeps copies. Without `replicas` its log has its partitions alone.
 struct Hosting {
   replica::Replicas* replicas = nullptr;        // Started; outlives the member.
-  std::vector<replog::PartitionId> partitions;  // Ascending.
+  std::vector<replog::PartitionId> partitions;  // That each cluster has. Ascending.
   Mailboxes mailboxes{};
-  // This node leads the first partition and the queues: it is to take up whatever one node does for all, and to tell
-  // `replicas` so (SetServes). Then clients come here.
+  NodeQueues queues{};
+  // This node leads the first partition and the site's queue: it is to take up whatever one node does for all, and to
+  // tell `replicas` so (SetServes). Then clients come here.
   std::function<async::Task<base::Result<>>()> begin_service;
   std::function<void()> end_service;
   // No more mail goes to other servers. Returns when what was on its way is recorded, or has taken too long.
@@ -91,9 +114,9 @@ class CopyPeers {
   virtual async::Task<base::Result<std::string>> AskCopies(raft::NodeId node, Word word, std::string question) = 0;
 };
 
-// The node that leads the first partition leads the queues too, and serves the clients of the whole cluster. Each node
-// has a copy of those. Up to three nodes each have all mailboxes too; of more, three have each partition, and one of
-// them leads it.
+// The node that leads the first partition leads the site's queue too, and serves the clients of the whole cluster. Each
+// node has a copy of those. Up to three nodes each have all mailboxes too; of more, three have each partition, and one
+// of them leads it; and each node has a queue of its own.
 //
 // Thread: the node's shard. Stop() before destruction, and before that of `hosting` and `peers`.
 class Copies {
@@ -112,6 +135,8 @@ class Copies {
   bool shuns_leads() const { return shuns_leads_; }
   // Of all nodes that are linked, and of this one.
   const LeadReports& reports() const { return reports_; }
+  // With those of nodes' queues that have begun, or may now. Ascending.
+  const std::vector<replog::PartitionId>& partitions() const { return partitions_; }
   CopyCounts Count() const;
   // Whether only the nodes that the user map names have it, wherever the planner puts it.
   bool IsSpread(replog::PartitionId partition) const;
@@ -130,9 +155,10 @@ class Copies {
                                                                   bool must_be_forced = false);
 
  private:
-  // Of the lead of one partition, from when no call begins here any more.
+  // Of the lead of one partition.
   struct Passing {
-    bool has_failed = false;  // It is led here again, and stays so for a while.
+    bool takes_calls = false;  // Still: deliveries from a node's queue come to their ends first.
+    bool has_failed = false;   // It is led here again, and stays so for a while.
   };
 
   async::Task<void> Run();
@@ -190,6 +216,24 @@ class Copies {
   async::Task<void> EmptyTrash();
   void TellTrouble(replog::PartitionId partition, const base::Error& error);
 
+  // --- The queues of nodes (copies_queues.cc) ---
+  void ListPartitions(const std::vector<Host>& hosts);
+  // Null: the user map has no such partition.
+  const map::Partition* RowOf(replog::PartitionId partition) const;
+  bool IsOpen(replog::PartitionId queue) const;
+  // Its node is about to found its group.
+  bool IsToBegin(replog::PartitionId queue, const std::vector<Host>& hosts) const;
+  bool IsToOpen(replog::PartitionId queue, const CopyView& view) const;
+  bool IsInStep(replog::PartitionId partition, raft::NodeId node) const;
+  void LeadAtHome(LeadChoice* choice, const std::vector<Host>& hosts) const;
+  NodeQueues::Lead LeadOfQueue(replog::PartitionId queue, const std::vector<Host>& hosts) const;
+  void TellQueues();
+  async::Task<void> AwaitAttempts(replog::PartitionId queue);
+  // Opens those that it leads, ends them, and gives up the copies of those that have ended.
+  void TendQueues(const std::vector<Host>& hosts);
+  async::Task<void> EnterFor(replog::PartitionId queue, map::Entry entry);
+  bool HasEnded(replog::PartitionId partition) const;
+
   // --- copies_loads.cc ---
   async::Task<void> NoteLoads();
 
@@ -209,6 +253,7 @@ class Copies {
   const Hosting* const hosting_;
   replica::Replicas* const replicas_;
   CopyPeers* const peers_;
+  std::vector<replog::PartitionId> partitions_ = hosting_->partitions;
   LeadReports reports_;
   std::map<replog::PartitionId, Passing> passing_;
   std::set<replog::PartitionId> at_work_;

@@ -80,7 +80,13 @@ Task<Result<std::vector<Survivors>>> Copies::FindSurvivors(std::vector<NodeId> n
     ASSIGN_OR_CO_RETURN(surveys[node], DecodeSurvey(answer));
     if (must_be_forced && !surveys[node].is_forced) co_return Error(Errc::kBusy, "a node has not heard of it yet");
   }
-  co_return ChooseSurvivors(hosting_->partitions, surveys);
+  // As the map will have them once it is forced.
+  std::vector<PartitionId> partitions = hosting_->partitions;
+  for (const auto& [id, row] : peers_->UserMapNow().partitions) {
+    const bool may_have_mail = peers_->UserMapNow().IsOpen(id) || (!must_be_forced && row.copies.size() == kVotersMax);
+    if (map::IsOfNodeQueue(id) && may_have_mail) partitions.emplace_back(id.value());
+  }
+  co_return ChooseSurvivors(partitions, surveys);
 }
 
 // The others go last: until then a node that dies takes no partition with it.

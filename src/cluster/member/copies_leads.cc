@@ -39,7 +39,7 @@ void Copies::GuideLeads() {
   are_leads_right_ = has_home && passing_.empty();
   if (!has_home && !shuns) return;
   const std::vector<Host> hosts = peers_->Hosts();
-  for (const PartitionId partition : hosting_->partitions) {
+  for (const PartitionId partition : partitions_) {
     const NodeId leader = LeaderOf(partition);
     if (partition == kFirstPartition || (leader != self_ && leader != NodeId())) continue;
     if (passing_.contains(partition) || (!has_home && !IsSpread(partition))) continue;
@@ -49,7 +49,7 @@ void Copies::GuideLeads() {
       are_leads_right_ = are_leads_right_ && replicas_->SelfOf(partition) == MemberId();
     } else if (wanted != self_ && Votes(wanted, replicas_->MembersOf(partition))) {
       are_leads_right_ = false;
-      passing_[partition] = {};
+      passing_[partition] = {.takes_calls = replog::IsOfNodeQueue(partition)};
       tasks_.Spawn(Pass(partition, wanted));
     }
   }
@@ -75,12 +75,14 @@ NodeId Copies::WhoIsToLead(PartitionId partition, const std::vector<Host>& hosts
   }
   // It stays here until the node that serves has a vote.
   if (leads && !choice.is_spread && !Contains(choice.able, home)) return home;
+  if (choice.is_spread && replog::IsOfNodeQueue(partition)) LeadAtHome(&choice, hosts);
   return WhoShouldLead(choice, hosts);
 }
 
 // Calls end first, and new ones wait for the heir: so none is refused.
 Task<void> Copies::Pass(PartitionId partition, NodeId heir) {
-  if (partition < replog::kFirstQueuePartition) co_await hosting_->mailboxes.await_calls(partition);
+  if (replog::IsOfNodeQueue(partition)) co_await AwaitAttempts(partition);
+  if (!IsSitePartition(partition)) co_await hosting_->mailboxes.await_calls(partition);
   replicas_->HandOver(partition, heir);
   const auto end = steady_clock::now() + kPassingMax;
   while (LeaderOf(partition) == self_ && replicas_->Reaches(heir) && steady_clock::now() < end) {
@@ -105,13 +107,13 @@ Task<void> Copies::AwaitPassing() {
 
 bool Copies::AnswersFor(PartitionId partition) const {
   const auto passing = passing_.find(partition);
-  return replicas_->LeadOf(partition).is_ours && (passing == passing_.end() || passing->second.has_failed) &&
-         !(is_stopping_ && begun_in_ == raft::Term());
+  const bool is_passed = passing != passing_.end() && !passing->second.takes_calls && !passing->second.has_failed;
+  return replicas_->LeadOf(partition).is_ours && !is_passed && !(is_stopping_ && begun_in_ == raft::Term());
 }
 
 void Copies::ReportLeads(bool in_full) {
   const Leads* const before = reports_.Of(self_);
-  std::vector<PartitionId> led = hosting_->partitions;
+  std::vector<PartitionId> led = partitions_;
   std::erase_if(led, [this](PartitionId partition) { return !AnswersFor(partition); });
   const auto is_same = [this](PartitionId partition, const Led& told) {
     return partition == told.partition && replicas_->LeadOf(partition).term == told.term;
@@ -137,7 +139,7 @@ Led Copies::Describe(PartitionId partition, const std::vector<Host>& hosts) cons
           .term = replicas_->LeadOf(partition).term,
           .placed = view.placed,
           .holders = {},
-          .is_settled = IsSettled(view)};
+          .is_settled = IsSettled(view) && !IsToOpen(partition, view)};
   std::size_t voters_in_step = 0;
   for (const auto& [member, health] : view.health) {
     const Led::Holder& holder =
@@ -164,26 +166,42 @@ void Copies::LinkClosed(NodeId node) {
 void Copies::TellMailboxes() {
   for (const PartitionId partition : hosting_->partitions) {
     if (partition >= replog::kFirstQueuePartition) break;
-    const auto report = reports_.Of(partition);
-    const auto is_own = [this](const Led::Holder& holder) { return holder.member.node == self_ && holder.is_in_step; };
-    hosting_->mailboxes.led_by(
-        partition, {.leader = report.node,
-                    .has_copy = replicas_->EndOf(partition).has_value(),
-                    .is_in_step = report.led != nullptr && std::ranges::any_of(report.led->holders, is_own)});
+    hosting_->mailboxes.led_by(partition, {.leader = reports_.Of(partition).node,
+                                           .has_copy = replicas_->EndOf(partition).has_value(),
+                                           .is_in_step = IsInStep(partition, self_)});
   }
   hosting_->mailboxes.others_lack_scram_keys(reports_.AnotherLacksScramKeys(self_));
+  TellQueues();
+}
+
+// As its leader says.
+bool Copies::IsInStep(PartitionId partition, NodeId node) const {
+  const Led* const led = reports_.Of(partition).led;
+  const auto is_it = [node](const Led::Holder& holder) { return holder.member.node == node && holder.is_in_step; };
+  return led != nullptr && std::ranges::any_of(led->holders, is_it);
 }
 
 CopyCounts Copies::Count() const {
-  CopyCounts counts = reports_.Count(hosting_->partitions);
+  // Nobody waits for a queue whose node has died while it began.
+  const std::vector<Host> hosts = peers_->Hosts();
+  std::vector<PartitionId> counted = partitions_;
+  std::erase_if(counted, [&](PartitionId queue) {
+    return replog::IsOfNodeQueue(queue) && !IsOpen(queue) && reports_.Of(queue).led == nullptr &&
+           !IsToBegin(queue, hosts);
+  });
+  CopyCounts counts = reports_.Count(counted);
   counts.here = replicas_->partitions().size();
   counts.lacks_second = replicas_->LacksSecondCopy() || reports_.AnotherLacksSecond(self_);
   // Its leader may not have heard yet where it is to be.
-  counts.settled -=
-      static_cast<std::uint64_t>(std::ranges::count_if(hosting_->partitions, [this](PartitionId partition) {
-        const Led* const led = reports_.Of(partition).led;
-        return led != nullptr && led->is_settled && led->placed != PlacedOf(partition);
-      }));
+  counts.settled -= static_cast<std::uint64_t>(std::ranges::count_if(counted, [this](PartitionId partition) {
+    const Led* const led = reports_.Of(partition).led;
+    return led != nullptr && led->is_settled && led->placed != PlacedOf(partition);
+  }));
+  // Those that it is about to get.
+  const map::UserMap& map = peers_->UserMapNow();
+  for (const Host& host : hosts) {
+    if (map.LacksQueue(host.id)) counts.all += map::kQueuePartitionsOfNode;
+  }
   return counts;
 }
 

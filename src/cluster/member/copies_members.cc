@@ -33,15 +33,21 @@ constexpr std::chrono::seconds kBetweenLooksAtTrash{1};
 
 bool Copies::IsSpread(PartitionId partition) const {
   if (IsSitePartition(partition) || !peers_->UserMapNow().Spreads()) return false;
+  if (replog::IsOfNodeQueue(partition)) return true;
   // Up to three it grows with the first, which is quicker than the planner.
   const std::vector<NodeId> placed = PlacedOf(partition);
   return placed.size() == kVotersMax || !std::ranges::includes(PlacedOf(kFirstPartition), placed);
 }
 
 std::vector<NodeId> Copies::PlacedOf(PartitionId partition) const {
+  const map::Partition* const row = RowOf(partition);
+  return row == nullptr ? std::vector<NodeId>() : row->copies;
+}
+
+const map::Partition* Copies::RowOf(PartitionId partition) const {
   const auto& partitions = peers_->UserMapNow().partitions;
-  const auto placed = partitions.find(map::PartitionId(partition.value()));
-  return placed == partitions.end() ? std::vector<NodeId>() : placed->second.copies;
+  const auto found = partitions.find(map::PartitionId(partition.value()));
+  return found == partitions.end() ? nullptr : &found->second;
 }
 
 CopyView Copies::ViewOf(PartitionId partition, const std::vector<Host>& hosts) const {
@@ -57,7 +63,7 @@ CopyView Copies::ViewOf(PartitionId partition, const std::vector<Host>& hosts) c
                 .is_spread = IsSpread(partition),
                 .last_node = peers_->UserMapNow().last_node};
   for (const MemberId member : view.members.All()) view.health[member] = replicas_->HealthOf(partition, member);
-  if (view.is_spread && view.copy != MemberId()) view.keepers = view.placed;
+  if (view.is_spread && (view.copy != MemberId() || IsToBegin(partition, hosts))) view.keepers = view.placed;
   if (partition != kFirstPartition || !view.leads) return view;
   // The others follow the first. Not before their groups are there: once the map names another node none is founded.
   view.keepers = HasGroupsToFound() ? std::vector<NodeId>() : ChooseKeepers(view.placed, hosts, self_);
@@ -72,7 +78,8 @@ bool Copies::HasGroupsToFound() const {
 
 bool Copies::Tend(bool asks_silent) {
   const std::vector<Host> hosts = peers_->Hosts();
-  for (const PartitionId partition : hosting_->partitions) {
+  TendQueues(hosts);
+  for (const PartitionId partition : partitions_) {
     if (at_work_.size() >= kAtWorkMax) break;
     const bool follows = replicas_->SelfOf(partition) != MemberId() && !replicas_->LeadOf(partition).is_ours;
     if (at_work_.contains(partition)) continue;
@@ -167,6 +174,7 @@ Task<Result<std::uint32_t>> Copies::Open(PartitionId partition, std::uint32_t li
 
 // The map alone is no reason: only that the group does without this member, and has three others with all of it.
 bool Copies::WasRemoved(PartitionId partition) const {
+  if (HasEnded(partition)) return true;
   const Led* const led = reports_.Of(partition).led;
   if (led == nullptr || !led->is_safe || !led->is_settled || led->term < replicas_->LeadOf(partition).term)
     return false;
@@ -175,7 +183,9 @@ bool Copies::WasRemoved(PartitionId partition) const {
 }
 
 Task<void> Copies::Leave(PartitionId partition) {
-  const Result<> left = WasRemoved(partition) ? co_await replicas_->Leave(partition, clock_->WallNow()) : Result<>();
+  // Its state tells the successor which mail is still on its way from here.
+  const bool may_go = WasRemoved(partition) && hosting_->queues.count_attempts(partition) == 0;
+  const Result<> left = may_go ? co_await replicas_->Leave(partition, clock_->WallNow()) : Result<>();
   at_work_.erase(partition);
   if (!left) TellTrouble(partition, left.error());
 }

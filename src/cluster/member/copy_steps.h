@@ -33,6 +33,8 @@ struct Host {
   std::chrono::milliseconds clock_ahead{0};  // This node's clock, of that one's.
   bool shuns_leads = false;                  // As in Pulse.
   bool is_slow = false;
+  std::uint32_t busy_percent = 0;  // Of its processors; 100 also while its disk or anything else runs short.
+  bool shuns_queues = false;       // As in Pulse.
 
   bool IsActive() const { return state == map::Node::State::kActive; }
   bool IsRemoved() const { return state == map::Node::State::kRemoved; }
@@ -56,10 +58,10 @@ struct LeadChoice {
   replog::PartitionId partition;
   std::vector<raft::NodeId> able;    // Voters that could take the lead now, or have it.
   std::vector<raft::NodeId> placed;  // Whom the user map names for it.
-  raft::NodeId home;                 // Who leads the first partition, and serves. Zero: nobody, or not known.
+  raft::NodeId home;                 // Who serves; of a node's queue, that node. Zero: nobody, or not known.
   bool is_spread = false;            // As in CopyView.
 };
-// The node that serves, where it can: no call has to travel then. Else one by the partition's number, so that each gets
+// Its home, where that can: no call has to travel then. Else one by the partition's number, so that each gets
 // as many as the others, and all nodes name the same. Zero: nobody is able.
 raft::NodeId WhoShouldLead(const LeadChoice& choice, std::span<const Host> hosts);
 

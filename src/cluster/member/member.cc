@@ -253,7 +253,8 @@ Pulse Member::OwnPulse() const {
           .load = copies_ ? world_.hosting.load() : Load(),
           .shuns_leads = copies_ && copies_->shuns_leads(),
           .disk = disk_judge_.pace(),
-          .gives_up_copies = copies_ && copies_->GivesUpCopies()};
+          .gives_up_copies = copies_ && copies_->GivesUpCopies(),
+          .shuns_queues = copies_ && world_.hosting.queues.shuns()};
 }
 
 void Member::SendPulse(NodeId to) {
@@ -456,6 +457,7 @@ Task<void> Member::Tend() {
     co_await Describe();
     if (map_->Leads()) co_await Guide();
     if (copies_ == nullptr || copies_->serves() == raft::Term()) continue;
+    co_await GiveAndEndQueues();
     co_await Spread();
     co_await ForgetRemoved();
   }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/asio.h"
@@ -95,9 +96,9 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::vector<map::Move> PlanMoves() const;
   // As the node that serves sees them; as this one does while none does. Only with copies().
   async::Task<CopyCounts> CountCopies();
-  // The node that serves, be it this one, proposes it. Errors: kBusy (none does), kClosed, kTimeout; those of that.
+  // The partition's leader, be it this node, proposes it. Errors: kBusy (none does), kClosed, kTimeout; those of that.
   async::Task<base::Result<replog::Index>> GiveToSuccessor(replica::LateEntry entry);
-  // Whether a node that has served before, and can be asked, is still sending that mail of the queue.
+  // Whether a node that has led the partition before, and can be asked, is still sending that mail of the queue.
   async::Task<bool> IsAttemptedElsewhere(replog::PartitionId partition, replog::Index mail);
   // Errors: kClosed, kBusy.
   base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) {
@@ -170,6 +171,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Describe();
   async::Task<void> Spread();
   async::Task<void> PlaceOne(map::Place place);
+  async::Task<void> GiveAndEndQueues();
   async::Task<void> ForgetRemoved();
   bool ReachesMajorityOfMap() const;
   CopyCounts CountCopiesHere() const;
@@ -183,7 +185,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::unique_ptr<Copies> copies_;
   Errands errands_;
   DiskJudge disk_judge_{world_.lost_after};
+  std::uint32_t busy_percent_ = 0;  // As in member::Host.
   std::map<raft::NodeId, Heard> heard_;
+  // In which term of a partition a node has said that it sends no mail of it.
+  std::map<std::pair<replog::PartitionId, raft::NodeId>, raft::Term> sends_nothing_;
   std::map<raft::NodeId, raft::VolumeId> volumes_;  // Of the nodes that are linked.
   std::string told_;  // The last trouble of Tend(): it would come back three times a second.
   async::TaskGroup tasks_;

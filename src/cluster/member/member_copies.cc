@@ -27,6 +27,17 @@ constexpr std::uint32_t kArrivalsMax = 32;  // A node fetches half of them at a 
 constexpr std::chrono::seconds kDoubted{1};
 constexpr std::chrono::seconds kLost{2};
 
+// The answer to Word::kAttempt.
+enum class Attempt : std::uint8_t { kNotThatMail, kThatMail, kNoneOfThePartition };
+
+std::string AsAnswer(Attempt attempt) {
+  return member::AsAnswer(std::to_underlying(attempt));
+}
+
+std::uint32_t BusyPercentOf(const Load& load) {
+  return load.disk_holds_up || !load.overload.empty() ? 100 : std::min(load.busy_percent, 100u);
+}
+
 }  // namespace
 
 Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question) {
@@ -34,7 +45,7 @@ Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question
   if (word == Word::kLateEntry) {
     ASSIGN_OR_CO_RETURN(replica::LateEntry entry, DecodeLateEntry(question));
     ASSIGN_OR_CO_RETURN(const replog::Index index, co_await world_.hosting.replicas->ProposeLate(std::move(entry)));
-    co_return AsAnswer(index.value());
+    co_return member::AsAnswer(index.value());
   }
   if (word == Word::kTrace && world_.trace) co_return co_await world_.trace(std::move(question));
   if (word == Word::kTrace) co_return Error(Errc::kUnsupported, "this node keeps no history");
@@ -43,7 +54,10 @@ Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question
   const replog::PartitionId partition(decoder.U32());
   const std::uint64_t number = decoder.Varint();
   if (!decoder.AtEnd()) co_return Error(Errc::kCorrupt, "the question cannot be read");
-  co_return AsAnswer(world_.hosting.attempts(partition, replog::Index(number)) ? 1 : 0);
+  if (world_.hosting.attempts(partition, replog::Index(number))) co_return AsAnswer(Attempt::kThatMail);
+  // What it begins later, a majority has to confirm.
+  const bool has_others = world_.hosting.queues.count_attempts(partition) > 0;
+  co_return AsAnswer(has_others ? Attempt::kNotThatMail : Attempt::kNoneOfThePartition);
 }
 
 Task<Result<std::string>> Member::AskCopies(NodeId node, Word word, std::string question) {
@@ -79,7 +93,9 @@ std::vector<Host> Member::Hosts() const {
          .is_lost = is_there ? disk == DiskPace::kTooSlow : world_.clock->SteadyNow() - last >= world_.lost_after,
          .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead,
          .shuns_leads = id == self() ? copies_->shuns_leads() : pulse.shuns_leads,
-         .is_slow = disk != DiskPace::kWell});
+         .is_slow = disk != DiskPace::kWell,
+         .busy_percent = id == self() ? busy_percent_ : BusyPercentOf(pulse.load),
+         .shuns_queues = id == self() ? world_.hosting.queues.shuns() : pulse.shuns_queues});
   }
   return hosts;
 }
@@ -97,6 +113,7 @@ void Member::JudgeDisk() {
   }
   const DiskPace before = disk_judge_.pace();
   const Load own = world_.hosting.load();
+  busy_percent_ = BusyPercentOf(own);
   const DiskPace pace = disk_judge_.Look(world_.clock->SteadyNow(), own, std::move(others));
   if (pace <= before) return;
   base::LogWarning("cluster_disk_slow",
@@ -141,7 +158,7 @@ std::vector<map::Move> Member::PlanMoves() const {
                               .volume_used_bytes = pulse.load.volume_used_bytes,
                               .gives_up_copies = pulse.gives_up_copies};
   }
-  for (const replog::PartitionId partition : world_.hosting.partitions) {
+  for (const replog::PartitionId partition : copies_->partitions()) {
     std::optional<map::PartitionReport> report = copies_->reports().ReportOf(partition);
     if (report && copies_->IsSpread(partition))
       reports.partitions[map::PartitionId(partition.value())] = *std::move(report);
@@ -172,18 +189,21 @@ Task<void> Member::PlaceOne(map::Place place) {
 // --- What a predecessor had begun ---
 
 Task<Result<replog::Index>> Member::GiveToSuccessor(replica::LateEntry entry) {
-  const std::optional<NodeId> home = Home();
-  if (!home) co_return co_await world_.hosting.replicas->ProposeLate(std::move(entry));
-  if (*home == NodeId()) co_return Error(Errc::kBusy, "no node of the cluster serves now");
+  const std::optional<NodeId> home =
+      replog::IsOfNodeQueue(entry.partition) ? copies_->reports().Of(entry.partition).node : Home();
+  if (!home || home == self()) co_return co_await world_.hosting.replicas->ProposeLate(std::move(entry));
+  if (*home == NodeId()) co_return Error(Errc::kBusy, "no node of the cluster has that queue in its care now");
   ASSIGN_OR_CO_RETURN(const std::string answer,
                       co_await links_->Ask(*home, Begin(Word::kLateEntry) + Encode(entry), kLateEntryMax));
   co_return replog::Index(base::Decoder(answer).Varint());
 }
 
 Task<bool> Member::IsAttemptedElsewhere(replog::PartitionId partition, replog::Index mail) {
+  const raft::Term term = world_.hosting.replicas->LeadOf(partition).term;
   std::vector<NodeId> senders;
   for (const auto& [node, heard] : heard_) {
-    if (heard.pulse.attempts > 0 && links_->IsOpen(node)) senders.push_back(node);
+    if (heard.pulse.attempts > 0 && links_->IsOpen(node) && sends_nothing_[{partition, node}] != term)
+      senders.push_back(node);
   }
   for (const NodeId node : senders) {
     std::string question = Begin(Word::kAttempt);
@@ -191,7 +211,8 @@ Task<bool> Member::IsAttemptedElsewhere(replog::PartitionId partition, replog::I
     out.U32(partition.value());
     out.Varint(mail.value());
     const Result<std::string> answer = co_await links_->Ask(node, std::move(question), kShortAnswerMax);
-    if (answer && *answer == AsAnswer(1)) co_return true;
+    if (answer && *answer == AsAnswer(Attempt::kThatMail)) co_return true;
+    if (answer && *answer == AsAnswer(Attempt::kNoneOfThePartition)) sends_nothing_[{partition, node}] = term;
   }
   co_return false;
 }

@@ -45,7 +45,28 @@ Task<Result<>> Member::SetWeight(NodeId node, std::uint32_t weight) {
   co_return Result<>();
 }
 
-// On the node that serves. What fails is tried again.
+// On the node that serves. What fails is tried again. Queues that may have mail are ended by their leaders.
+Task<void> Member::GiveAndEndQueues() {
+  const map::UserMap& map = map_->map();
+  const auto is_removed = [](const auto& row) { return row.second.state == State::kRemoved; };
+  if (!map.Spreads() && std::ranges::none_of(map.nodes, is_removed)) co_return;
+  std::vector<map::Entry> entries;
+  for (const auto& [id, partition] : map.partitions) {
+    if (!map::IsOfNodeQueue(id) || map.IsOpen(id)) continue;
+    // Its only voter has died, or has lost its volume, while it began.
+    const bool is_unled = partition.copies.size() > 1 && map.Version() >= map::kVersionWithNodeQueues &&
+                          copies_->reports().Of(replog::PartitionId(id.value())).led == nullptr;
+    if (partition.is_closing || is_unled) entries.emplace_back(map::End{id});
+  }
+  for (const auto& [id, node] : map.nodes) {
+    if (map.LacksQueue(id)) entries.emplace_back(map::GiveQueue{id});
+  }
+  for (map::Entry& entry : entries) {
+    if (!co_await Enter(std::move(entry))) co_return;
+  }
+}
+
+// Likewise.
 Task<void> Member::ForgetRemoved() {
   const auto& nodes = map_->map().nodes;
   const std::vector<raft::MemberId> keep_map = map_->members().All();
@@ -56,18 +77,9 @@ Task<void> Member::ForgetRemoved() {
   if (removed == nodes.end()) co_return;
   const NodeId node = removed->first;
   if (copies_->Count().MayHaveCopies(node)) co_return;
-  // The map gives each node that joins queue partitions, which no log has.
-  std::vector<map::Entry> entries;
-  for (const auto& [id, partition] : map_->map().partitions) {
-    const std::vector<replog::PartitionId>& real = world_.hosting.partitions;
-    if (partition.is_closing && std::ranges::find(real, replog::PartitionId(id.value())) == real.end()) {
-      entries.emplace_back(map::End{id});
-    }
-  }
-  entries.emplace_back(map::Forget{node});
-  for (map::Entry& entry : entries) {
-    if (!co_await Enter(std::move(entry))) co_return;
-  }
+  // It could tell nobody what has become of that mail.
+  if (const NodeFacts facts = FactsOf(node); facts.is_linked && facts.pulse && facts.pulse->attempts > 0) co_return;
+  if (!co_await Enter(map::Forget{node})) co_return;
   base::LogInfo("cluster_node_removed", {{"node", node.value()}});
 }
 

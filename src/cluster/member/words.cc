@@ -64,6 +64,7 @@ std::string Encode(const Pulse& pulse) {
   out.U8(static_cast<std::uint8_t>(pulse.disk));
   out.U8(pulse.gives_up_copies ? 1 : 0);
   out.Text(load.overload);
+  out.U8(pulse.shuns_queues ? 1 : 0);
   return bytes;
 }
 
@@ -91,6 +92,7 @@ Result<Pulse> DecodePulse(std::string_view in) {
   }
   if (decoder.ok() && decoder.remaining() > 0) pulse.gives_up_copies = decoder.U8() != 0;
   if (decoder.ok() && decoder.remaining() > 0) load.overload = decoder.Text();
+  if (decoder.ok() && decoder.remaining() > 0) pulse.shuns_queues = decoder.U8() != 0;
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

@@ -26,8 +26,8 @@ enum class Word : std::uint8_t {
   kInvitation = 18,   // From the map's leader: open a copy of the map.
   kOpenCopy = 19,     // From a partition's leader: open a copy of it.
   kCountCopies = 20,  // To the node that serves: how do the copies do?
-  kLateEntry = 21,    // To the node that serves: what its predecessor could not record.
-  kAttempt = 22,      // From the node that serves: is this mail of the queue still on its way from there?
+  kLateEntry = 21,    // To a queue's leader: what its predecessor could not record.
+  kAttempt = 22,      // From a queue's leader: is this mail still on its way from there?
   kSurvey = 23,       // From the node that forces: which copies are there, and how far have they come?
   kGoOnAlone = 24,    // From that node: this copy is all that counts of its partition.
   kLeaveCopy = 25,    // From that node: another copy does.
@@ -71,6 +71,7 @@ struct Pulse {
   bool shuns_leads = false;  // It stops, or does not reach the node that serves.
   DiskPace disk = DiskPace::kWell;
   bool gives_up_copies = false;  // Its volume will have more room than `load` says.
+  bool shuns_queues = false;     // It cannot use the cluster's configuration or keys.
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);

@@ -10,7 +10,11 @@ TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt)
   pulse.load = {.volume_used_bytes = 900, .volume_bytes = 1000, .overload = "busy"};
   pulse.disk = DiskPace::kSlow;
   pulse.gives_up_copies = true;
+  pulse.shuns_queues = true;
   std::string bytes = Encode(pulse);
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  bytes.pop_back();
+  pulse.shuns_queues = false;
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   bytes.resize(bytes.size() - 1 - pulse.load.overload.size());
   pulse.load.overload.clear();

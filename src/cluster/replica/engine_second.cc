@@ -64,7 +64,9 @@ void Replicas::Engine::WatchSecond() {
   bool follows = true;
   bool has_all = true;
   for (auto& [partition, copy] : copies_) {
-    if (!copy.MayHaveOnlyCopy()) continue;
+    // The queue of a node begins with one member, and takes no mail until it has three.
+    const bool is_unused = replog::IsOfNodeQueue(partition) && copy.unshared.empty() && copy.answered_alone == Index();
+    if (!copy.MayHaveOnlyCopy() || is_unused) continue;
     if (!copy.unshared.empty() && ticks_ - copy.unshared.front().since_tick >= kSecondTicks) {
       copy.overdue = copy.unshared.front().index;
       goes_on_alone_ = true;

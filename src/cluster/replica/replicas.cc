@@ -145,7 +145,8 @@ Task<Result<replog::Committed>> Replicas::ProposeOrPassOn(PartitionId partition,
   LateEntry late{.partition = partition, .type = draft.type, .cls = draft.cls, .meta = draft.meta, .mail = {}};
   for (const std::string_view piece : draft.body.in_memory()) late.mail += piece;
   Result<replog::Committed> committed = co_await engine_->Propose(partition, std::move(draft), until);
-  if (committed.has_value() || (serves_ && LeadOf(partition).is_ours)) co_return committed;
+  const bool is_in_care = LeadOf(partition).is_ours && (serves_ || replog::IsOfNodeQueue(partition));
+  if (committed.has_value() || is_in_care) co_return committed;
   ASSIGN_OR_CO_RETURN(const replog::Index index, co_await engine_->options().pass_on(std::move(late)));
   co_return replog::Committed{.epoch = {}, .index = index, .body = {}, .applied = {}};
 }

@@ -128,8 +128,8 @@ class Replicas final : public replog::Replicator {
   async::Task<void> Renew();
   Progress progress() const;
 
-  // Of one node at a time the log admits new mail and the queue gives its claims: of the one that serves the clients.
-  // False at first.
+  // Of one node at a time the log admits new mail and the site's queue gives its claims: of the one that serves the
+  // clients. False at first.
   void SetServes(bool serves) { serves_ = serves; }
   bool serves() const { return serves_; }
   // 2: new mail is refused while it could lie on this node only. 1 at first.

@@ -146,7 +146,8 @@ std::vector<TlsReport> TlsReports::Take(const Reporter& reporter, base::WallTime
   std::vector<TlsReport> reports;
   domains_.EraseIf([&](const std::string& domain, const std::vector<Counts>& policies) {
     TlsReport report{.domain = domain, .id = {}, .begin = SecondsOf(begin), .end = SecondsOf(end), .json = {}};
-    report.id = fmt::format("{}.{}@{}", report.begin, domain, reporter.organization);
+    report.id = fmt::format("{}.{}{}{}@{}", report.begin, domain, reporter.mark.empty() ? "" : ".", reporter.mark,
+                            reporter.organization);
     report.json = ToJson(domain, policies, reporter, report);
     reports.push_back(std::move(report));
     return true;

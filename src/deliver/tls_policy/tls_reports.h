@@ -36,6 +36,7 @@ struct TlsSessionEnd {
 struct Reporter {
   std::string organization;  // Our host name.
   std::string contact;       // An address.
+  std::string mark{};        // In the ids of its reports, where several nodes may report under one name.
 };
 
 // A report and what its mail says of it.

@@ -149,12 +149,8 @@ async::Task<base::Result<>> OpenAnswers::Resolve(AnswerTable::Doubt doubt) {
   if (!open) co_return base::Error(base::Errc::kBusy, open.error().message());
   // Of two nodes the first may be alone with it again, and must not take mail then.
   CO_RETURN_IF_ERROR(client_->Admit(mffs::Stream::kTransit, 0));
-  const std::string mark = doubt.mark.Encode();
-  const auto found = std::ranges::find_if(*open, [&](const replog::OpenAnswer& answer) {
-    return answer.accepted == doubt.attempt.date && answer.mark == mark;
-  });
-  Change(
-      [&](AnswerTable& table) { table.Resolve(doubt, found == open->end() ? std::nullopt : std::optional(*found)); });
+  const replog::OpenAnswer* const found = FindAnswer(*open, doubt.attempt.date, doubt.mark.Encode());
+  Change([&](AnswerTable& table) { table.Resolve(doubt, found == nullptr ? std::nullopt : std::optional(*found)); });
   co_return base::Result<>();
 }
 

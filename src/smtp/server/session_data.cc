@@ -390,10 +390,14 @@ async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::Delivery
 }
 
 async::Task<base::Result<>> Session::EnqueueMail(replog::Body body) {
-  BeginAttempt(replog::kFirstQueuePartition);
-  ASSIGN_OR_CO_RETURN(
-      const queue::QueueId id,
-      co_await services_->mail->Enqueue(MakeEnvelope(), std::move(body), answer_->EncodedMark(), attempt_.date));
+  // What it releases lies in the site's queue.
+  const replog::PartitionId queue = transaction_->is_release()
+                                        ? replog::kFirstQueuePartition
+                                        : services_->mail->ChooseQueue(transaction_->cls(), body);
+  BeginAttempt(queue);
+  ASSIGN_OR_CO_RETURN(const queue::QueueId id,
+                      co_await services_->mail->EnqueueInto(queue, MakeEnvelope(), std::move(body),
+                                                            answer_->EncodedMark(), attempt_.date));
   answer_->Stored(id.partition, id.index);
   co_return base::Result<>();
 }

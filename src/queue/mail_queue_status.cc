@@ -1,0 +1,111 @@
+// MailQueue: what it tells of its mail.
+#include <algorithm>
+#include <iterator>
+
+#include "queue/mail_queue.h"
+#include "queue/mail_queue_state.h"
+
+namespace queue {
+
+QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
+  const SharedStrings& strings = state_->strings;
+  const Scheduler& scheduler = state_->scheduler;
+  QueuedMail described{.id = id,
+                       .cls = mail.cls,
+                       .envelope = mail.Envelope(strings),
+                       .queued_at = state_->QueuedAt(mail),
+                       .size_bytes = mail.size_bytes(),
+                       .recipients = {}};
+  for (std::size_t i = 0; i < mail.recipients().size(); ++i) {
+    const RecipientSlot& slot = mail.recipients()[i];
+    const bool claimed =
+        slot.state == RecipientState::kWaiting && slot.item != kNoItem && scheduler.IsClaimed(slot.item);
+    described.recipients.push_back(
+        {.address = described.envelope.recipients[i].address,
+         .state = claimed ? RecipientState::kClaimed : slot.state,
+         .attempts = slot.attempts,
+         .next_attempt = slot.state == RecipientState::kWaiting ? state_->DueOf(slot) : slot.next_attempt,
+         .last_answer = strings.Text(slot.answer),
+         .destination = slot.item == kNoItem ? std::string() : strings.Text(scheduler.DestinationOf(slot.item)),
+         .was_told = slot.told_of_delay,
+         .was_released = slot.was_released});
+    if (slot.item == kNoItem) continue;
+    DestinationStatus destination = scheduler.StatusOf(scheduler.DestinationOf(slot.item));
+    if (destination.paused_until) {
+      described.recipients.back().pause = {*destination.paused_until, std::move(destination.reason)};
+    }
+  }
+  return described;
+}
+
+std::vector<QueuedMail> MailQueue::List(QueueId after, std::uint32_t limit) const {
+  std::vector<QueuedMail> mails;
+  for (const replog::PartitionId id : SitePartitions()) {
+    if (id < after.partition) continue;
+    const auto left = static_cast<std::uint32_t>(limit - mails.size());
+    std::ranges::move(ListPartition(std::max(after, {id, {}}), left), std::back_inserter(mails));
+  }
+  return mails;
+}
+
+std::vector<QueuedMail> MailQueue::ListPartition(QueueId after, std::uint32_t limit) const {
+  std::vector<QueuedMail> mails;
+  const QueuePartition* const partition = state_->Find(after.partition);
+  while (partition != nullptr && mails.size() < limit) {
+    const MailState* const mail = partition->mails().Next(after.index);
+    if (mail == nullptr) break;
+    after.index = mail->index();
+    mails.push_back(Describe(after, *mail));
+  }
+  return mails;
+}
+
+std::optional<QueuedMail> MailQueue::Show(QueueId id) const {
+  const MailState* mail = state_->FindMail(id);
+  if (mail == nullptr) return std::nullopt;
+  return Describe(id, *mail);
+}
+
+bool MailQueue::Contains(QueueId id) const {
+  return state_->FindMail(id) != nullptr;
+}
+
+bool MailQueue::TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const {
+  return state_->Of(partition).state->TakesNotice(outcome);
+}
+
+std::vector<replog::PartitionId> MailQueue::SitePartitions() const {
+  std::vector<replog::PartitionId> partitions;
+  for (std::uint32_t n = 0; n < state_->log->queue_partition_count(); ++n) {
+    partitions.push_back(state_->log->QueuePartition(n));
+  }
+  return partitions;
+}
+
+QueueStatus MailQueue::Status() const {
+  std::vector<replog::PartitionId> partitions;
+  for (const auto& [id, partition] : state_->hosted()) {
+    if (state_->IsOfSite(id) || !partition.rests) partitions.push_back(id);
+  }
+  return StatusOf(partitions);
+}
+
+QueueStatus MailQueue::StatusOf(std::span<const replog::PartitionId> partitions) const {
+  QueueStatus status;
+  for (const replog::PartitionId id : partitions) {
+    const auto found = state_->hosted().find(id);
+    if (found == state_->hosted().end()) continue;
+    const QueueStatus& totals = found->second.totals;
+    const std::uint64_t claimed = std::min(found->second.recipients_claimed, totals.recipients_waiting);
+    status.mails += totals.mails;
+    status.bytes += totals.bytes;
+    status.recipients_waiting += totals.recipients_waiting - claimed;
+    status.recipients_claimed += claimed;
+    status.recipients_held += totals.recipients_held;
+  }
+  status.destinations = state_->scheduler.destination_count();
+  status.destinations_paused = state_->scheduler.paused_count();
+  return status;
+}
+
+}  // namespace queue
