@@ -15,7 +15,7 @@ from filter_learning_test import parcel
 from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_ledger import close, fetch, open_inbox
+from cluster_ledger import close, open_inbox
 from cluster_nodes import PASSWORD, await_fronts, form, settle
 
 
