@@ -79,8 +79,11 @@ void Driver::Tick() {
 
 bool Driver::Rests(Member& member) const {
   const auto is_silent = [this](MemberId id) { return silent_.contains(id.node); };
-  const bool is_well = !disk_hangs_ && member.write_ticks <= 1 && member.stand_in_ticks == 0 &&
-                       (silent_.empty() || std::ranges::none_of(member.members.back().second.All(), is_silent));
+  // Followers say nothing to each other.
+  const bool misses_one = member.Leads()
+                              ? !silent_.empty() && std::ranges::any_of(member.members.back().second.All(), is_silent)
+                              : is_silent(member.leader);
+  const bool is_well = !disk_hangs_ && member.write_ticks <= 1 && member.stand_in_ticks == 0 && !misses_one;
   if (!is_well) member.rest_ticks = 0;
   if (member.rest_ticks == 0) return false;
   member.rest_ticks -= 1;

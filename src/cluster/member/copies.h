@@ -203,6 +203,7 @@ class Copies {
   // True: it has found work.
   bool Tend(bool asks_silent);
   std::vector<raft::NodeId> PlacedOf(replog::PartitionId partition) const;
+  bool IsPlacedHereAlone(replog::PartitionId partition) const;
   CopyView ViewOf(replog::PartitionId partition, const std::vector<Host>& hosts) const;
   bool HasGroupsToFound() const;
   // Until nothing is left to do, or something fails: then Tend() begins again.

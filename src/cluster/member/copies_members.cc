@@ -44,6 +44,11 @@ std::vector<NodeId> Copies::PlacedOf(PartitionId partition) const {
   return row == nullptr ? std::vector<NodeId>() : row->copies;
 }
 
+bool Copies::IsPlacedHereAlone(PartitionId partition) const {
+  const map::Partition* const row = RowOf(partition);
+  return row != nullptr && row->copies.size() == 1 && row->copies.front() == self_;
+}
+
 const map::Partition* Copies::RowOf(PartitionId partition) const {
   const auto& partitions = peers_->UserMapNow().partitions;
   const auto found = partitions.find(map::PartitionId(partition.value()));
@@ -72,7 +77,7 @@ CopyView Copies::ViewOf(PartitionId partition, const std::vector<Host>& hosts) c
 
 bool Copies::HasGroupsToFound() const {
   return std::ranges::any_of(hosting_->partitions, [this](PartitionId partition) {
-    return replicas_->SelfOf(partition) == MemberId() && PlacedOf(partition) == std::vector{self_};
+    return replicas_->SelfOf(partition) == MemberId() && IsPlacedHereAlone(partition);
   });
 }
 
@@ -81,13 +86,14 @@ bool Copies::Tend(bool asks_silent) {
   TendQueues(hosts);
   for (const PartitionId partition : partitions_) {
     if (at_work_.size() >= kAtWorkMax) break;
-    const bool follows = replicas_->SelfOf(partition) != MemberId() && !replicas_->LeadOf(partition).is_ours;
+    const bool has_copy = replicas_->SelfOf(partition) != MemberId();
+    const bool follows = has_copy && !replicas_->LeadOf(partition).is_ours;
     if (at_work_.contains(partition)) continue;
     if (follows && WasRemoved(partition)) {
       at_work_.insert(partition);
       tasks_.Spawn(Leave(partition));
     }
-    if (follows) continue;
+    if (follows || (!has_copy && !IsPlacedHereAlone(partition))) continue;
     CopyView view = ViewOf(partition, hosts);
     view.asks_silent = asks_silent;
     std::optional<CopyStep> step = NextCopyStep(view);

@@ -37,6 +37,7 @@ PeerLinks::Line::Line(PeerLinks* links, std::unique_ptr<net::Connection> connect
                       raft::NodeId expected)
     : links_(links),
       link_(links->executor_, std::move(connection), *links->credentials_, side, expected, *this),
+      unused_(links->executor_),
       tasks_(links->executor_, "cluster link") {}
 
 Task<Result<>> PeerLinks::Line::Run() {
@@ -47,7 +48,7 @@ Task<Result<>> PeerLinks::Line::Run() {
   if (links_->replicas_ != nullptr) co_await links_->replicas_->LinkClosed(&link_);
   while (!asked_.empty()) Settle(asked_.begin()->first, Error(Errc::kClosed, "the link to that node has ended"));
   co_await tasks_.Stop();
-  while (writers_ > 0) co_await links_->changed_.Wait();
+  while (writers_ > 0) co_await unused_.Wait();
   co_return end;
 }
 
@@ -90,8 +91,9 @@ Task<void> PeerLinks::Line::Answer(peer::ChannelId channel, std::string question
 void PeerLinks::Line::Settle(peer::ChannelId channel, Result<std::string> result) {
   const auto question = asked_.extract(channel);
   if (question.empty()) return;
-  *question.mapped().reply = std::move(result);
-  links_->changed_.NotifyAll();
+  Reply& reply = *question.mapped().reply;
+  reply.answer = std::move(result);
+  reply.came.NotifyAll();
 }
 
 // --- What comes ---

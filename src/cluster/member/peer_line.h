@@ -19,8 +19,11 @@ namespace cluster::member {
 // A question is a channel: what is asked goes there, what is answered comes back, and both ends end it.
 class PeerLinks::Line final : public peer::LinkUser {
  public:
-  // Until there is an answer, or none can come any more.
-  using Reply = std::optional<base::Result<std::string>>;
+  struct Reply {
+    explicit Reply(async::Executor executor) : came(executor) {}
+    std::optional<base::Result<std::string>> answer;  // Empty until there is one, or none can come any more.
+    async::Notifier came;
+  };
 
   Line(PeerLinks* links, std::unique_ptr<net::Connection> connection, peer::Side side, raft::NodeId expected);
 
@@ -30,7 +33,7 @@ class PeerLinks::Line final : public peer::LinkUser {
   peer::Link& link() { return link_; }
   raft::NodeId node() const { return link_.peer(); }
 
-  // `reply` is set when links_->changed_ tells. Errors: kBusy, kClosed.
+  // Errors: kBusy, kClosed.
   base::Result<peer::ChannelId> Ask(std::string question, std::shared_ptr<Reply> reply);
   // Nobody waits for the answer any more.
   void Forget(peer::ChannelId question);
@@ -66,6 +69,7 @@ class PeerLinks::Line final : public peer::LinkUser {
   std::map<peer::ChannelId, std::string> asked_of_us_;  // As far as they came.
   std::map<peer::ChannelId, std::shared_ptr<Session>> sessions_;
   std::size_t writers_ = 0;  // Of sessions: the link waits for them at its end.
+  async::Notifier unused_;   // The last of them is done.
   async::TaskGroup tasks_;
 };
 

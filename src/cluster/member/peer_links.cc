@@ -199,19 +199,19 @@ Task<Result<std::string>> PeerLinks::Ask(NodeId node, std::string question, std:
   if (line == open_.end()) {
     co_return Error(Errc::kClosed, "there is no link to node " + std::to_string(node.value()));
   }
-  const auto reply = std::make_shared<Line::Reply>();
+  const auto reply = std::make_shared<Line::Reply>(executor_);
   Line* const asked = line->second;
   ASSIGN_OR_CO_RETURN(const peer::ChannelId channel, asked->Ask(std::move(question), reply));
   const auto end = std::chrono::steady_clock::now() + most;
-  while (!*reply) {
+  while (!reply->answer) {
     const auto left = end - std::chrono::steady_clock::now();
     if (left <= left.zero()) {
       asked->Forget(channel);  // It lives: its end would have set the reply.
       co_return Error(Errc::kTimeout, "node " + std::to_string(node.value()) + " does not answer");
     }
-    co_await changed_.WaitFor(left);
+    co_await reply->came.WaitFor(left);
   }
-  co_return **std::move(reply);
+  co_return *std::move(reply->answer);
 }
 
 }  // namespace cluster::member

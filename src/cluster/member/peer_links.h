@@ -120,7 +120,7 @@ class PeerLinks {
   std::map<raft::NodeId, Line*> open_;
   std::set<Line*> lines_;
   bool is_stopping_ = false;
-  async::Notifier changed_;
+  async::Notifier changed_;   // A link has opened or ended.
   async::TaskGroup dials_;    // Cancelled at the end.
   async::TaskGroup running_;  // Lines: their links are closed, and each ends by itself.
 };

@@ -60,7 +60,7 @@ class PeerLinks::Line::Session final : public PeerSession {
   struct Writing {
     explicit Writing(Line* to) : line(to) { ++line->writers_; }
     ~Writing() {
-      if (--line->writers_ == 0) line->links_->changed_.NotifyAll();
+      if (--line->writers_ == 0) line->unused_.NotifyAll();
     }
     Writing(const Writing&) = delete;
     Writing& operator=(const Writing&) = delete;

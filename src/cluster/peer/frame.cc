@@ -50,8 +50,8 @@ void Encode(const Frame& frame, std::string& out) {
 }
 
 Result<> FrameReader::Read(std::string_view bytes, const std::function<Result<>(const Frame&)>& take) {
-  rest_.append(bytes);
-  std::string_view left = rest_;
+  if (!rest_.empty()) rest_.append(bytes);
+  std::string_view left = rest_.empty() ? bytes : rest_;
   while (left.size() >= kLengthBytes) {
     const std::size_t size = base::LoadLe<std::uint16_t>(left.data());
     if (size + kLengthBytes > kFrameBytesMax) return Error(Errc::kCorrupt, "the peer sent a frame that is too long");
@@ -60,7 +60,7 @@ Result<> FrameReader::Read(std::string_view bytes, const std::function<Result<>(
     RETURN_IF_ERROR(take(frame));
     left.remove_prefix(kLengthBytes + size);
   }
-  rest_.erase(0, rest_.size() - left.size());
+  rest_ = left;
   return {};
 }
 

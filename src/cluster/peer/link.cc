@@ -81,10 +81,10 @@ Task<Result<>> Link::LetJoin() {
 
 Task<void> Link::ReadAll() {
   while (is_open_) {
-    std::deque<Event> events = std::exchange(stream_.came(), {});
-    for (Event& event : events) user_.Take(std::move(event));
+    for (Event& event : stream_.came()) user_.Take(std::move(event));
+    stream_.came().clear();
     // Credit may have come, or channels may have ended.
-    to_send_.NotifyAll();
+    if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
     room_.NotifyAll();
     Result<> read = co_await stream_.Read();
     if (!read.has_value()) co_return Finish(std::move(read).error());
@@ -94,13 +94,13 @@ Task<void> Link::ReadAll() {
 
 Task<void> Link::WriteAll() {
   while (is_open_) {
-    Result<bool> written = co_await stream_.Write();
-    if (!written.has_value()) co_return Finish(std::move(written).error());
-    if (*written) {
-      room_.NotifyAll();
-    } else if (is_open_) {
+    if (!stream_.multiplexer().HasFrame()) {
       co_await to_send_.Wait();
+      continue;
     }
+    Result<> written = co_await stream_.Write();
+    if (!written.has_value()) co_return Finish(std::move(written).error());
+    room_.NotifyAll();
   }
 }
 
@@ -139,7 +139,7 @@ void Link::Reset(ChannelId channel) {
 
 void Link::Consumed(ChannelId channel, std::size_t bytes) {
   stream_.multiplexer().Consumed(channel, bytes);
-  to_send_.NotifyAll();
+  if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
 }
 
 Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes) {

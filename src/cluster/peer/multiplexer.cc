@@ -132,6 +132,12 @@ Result<> Multiplexer::Post(std::string message) {
   return {};
 }
 
+bool Multiplexer::HasFrame() const {
+  if (!messages_.empty() || !resets_.empty() || arrived_ >= kTellArrivedAt || !owed_.empty()) return true;
+  if (in_flight_ >= StreamLimits::kFlightBytesMax) return false;
+  return !new_.empty() || std::ranges::any_of(ready_, [](const auto& ready) { return !ready.empty(); });
+}
+
 bool Multiplexer::NextFrame(std::string& out) {
   if (!messages_.empty()) {
     SendMessage(out);

@@ -88,6 +88,7 @@ class Multiplexer {
 
   // Appends the frame that is to be sent next. False: there is none now.
   bool NextFrame(std::string& out);
+  bool HasFrame() const;
 
   // Errors: kCorrupt (the other side breaks the rules: close the connection).
   base::Result<> Receive(std::string_view bytes, std::vector<Event>& events);

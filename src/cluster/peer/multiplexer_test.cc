@@ -265,7 +265,9 @@ TEST(Multiplexer, AllArrivesWholeAndInOrderWhateverTheWayDoes) {
         ASSERT_TRUE(from.multiplexer.Post(from.messages_sent.back()).has_value());
       }
       from.Push();
-      for (std::uint64_t frames = random.Below(40); frames > 0 && from.multiplexer.NextFrame(from.wire); --frames) {
+      for (std::uint64_t frames = random.Below(40); frames > 0; --frames) {
+        const bool has_frame = from.multiplexer.HasFrame();
+        ASSERT_EQ(from.multiplexer.NextFrame(from.wire), has_frame);
       }
       const std::size_t size = std::min<std::size_t>(from.wire.size(), random.Below(300'000));
       to.Take(Feed(to.multiplexer, std::string_view(from.wire).substr(0, size)), random);

@@ -27,7 +27,8 @@ std::size_t Run(std::string_view bytes, std::size_t piece_bytes) {
   }
   CHECK(multiplexer.channels() <= 64 + 256 + 4096);
   std::string answer;
-  while (multiplexer.NextFrame(answer)) CHECK(answer.size() <= 64 * kFrameBytesMax);
+  while (multiplexer.HasFrame()) CHECK(multiplexer.NextFrame(answer) && answer.size() <= 64 * kFrameBytesMax);
+  CHECK(!multiplexer.NextFrame(answer));
   return count;
 }
 

@@ -25,6 +25,9 @@ std::shared_ptr<SSL_CTX> NewSettings() {
   SSL_CTX* const settings = SSL_CTX_new(TLS_method());
   CHECK(settings != nullptr);
   CHECK(SSL_CTX_set_min_proto_version(settings, TLS1_3_VERSION) == 1);
+  // The first takes the least of the processor's time.
+  CHECK(SSL_CTX_set_ciphersuites(settings,
+                                 "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256") == 1);
   SSL_CTX_set_session_cache_mode(settings, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(settings, 0);  // Each connection shows its certificates.
   SSL_CTX_set_verify(settings, SSL_VERIFY_PEER, nullptr);
@@ -46,6 +49,32 @@ BIO* NewAppender(std::string* out) {
   BIO* const bio = BIO_new(method);
   CHECK(bio != nullptr);
   BIO_set_data(bio, out);
+  BIO_set_init(bio, 1);
+  return bio;
+}
+
+// And reads what has come from where it lies.
+BIO* NewReader(std::string_view* in) {
+  static const BIO_METHOD* const method = [] {
+    BIO_METHOD* const made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "view");
+    CHECK(made != nullptr);
+    BIO_meth_set_read(made, [](BIO* bio, char* to, int room) {
+      std::string_view& left = *static_cast<std::string_view*>(BIO_get_data(bio));
+      BIO_clear_retry_flags(bio);
+      if (left.empty()) {
+        BIO_set_retry_read(bio);
+        return -1;
+      }
+      const std::size_t size = left.copy(to, static_cast<std::size_t>(room));
+      left.remove_prefix(size);
+      return static_cast<int>(size);
+    });
+    BIO_meth_set_ctrl(made, [](BIO*, int, long, void*) { return 0L; });
+    return made;
+  }();
+  BIO* const bio = BIO_new(method);
+  CHECK(bio != nullptr);
+  BIO_set_data(bio, in);
   BIO_set_init(bio, 1);
   return bio;
 }
@@ -125,7 +154,7 @@ int Credentials::VerifyByFingerprint(X509_STORE_CTX* chain, void* credentials) {
 SecurePipe::SecurePipe(const Credentials& credentials, Side side)
     : ssl_(SSL_new(credentials.settings_.get()), SSL_free) {
   CHECK(ssl_ != nullptr);
-  SSL_set_bio(ssl_.get(), BIO_new(BIO_s_mem()), NewAppender(&unsent_));
+  SSL_set_bio(ssl_.get(), NewReader(&unread_), NewAppender(&unsent_));
   if (side == Side::kAccepted) {
     SSL_set_accept_state(ssl_.get());
     return;
@@ -156,8 +185,7 @@ Error SecurePipe::Failure() const {
 }
 
 Result<> SecurePipe::Receive(std::string_view bytes, std::string& text) {
-  CHECK(BIO_write(SSL_get_rbio(ssl_.get()), bytes.data(), static_cast<int>(bytes.size())) ==
-        static_cast<int>(bytes.size()));
+  unread_ = bytes;  // OpenSSL takes all of them before it wants more, and keeps a part of a record.
   if (!is_open_) RETURN_IF_ERROR(Shake());
   while (is_open_) {
     ERR_clear_error();

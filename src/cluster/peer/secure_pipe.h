@@ -57,7 +57,8 @@ class SecurePipe {
   base::Result<> Shake();
   base::Error Failure() const;
 
-  std::string unsent_;  // Before `ssl_`, which writes to it.
+  std::string unsent_;       // Before `ssl_`, which writes to it,
+  std::string_view unread_;  // and reads from this while Receive() lasts.
   const std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
   bool is_open_ = false;
   raft::NodeId peer_;

@@ -1,8 +1,6 @@
 #include "cluster/peer/secure_stream.h"
 
-#include <iterator>
 #include <utility>
-#include <vector>
 
 namespace cluster::peer {
 
@@ -29,16 +27,14 @@ Task<Result<>> SecureStream::Shake() {
 
 Task<Result<>> SecureStream::Say(Introduction introduction) {
   CO_RETURN_IF_ERROR(multiplexer_.Post(Encode(introduction)));
-  for (;;) {
-    ASSIGN_OR_CO_RETURN(const bool has_sent, co_await Write());
-    if (!has_sent) co_return Result<>();
-  }
+  while (multiplexer_.HasFrame()) CO_RETURN_IF_ERROR(co_await Write());
+  co_return Result<>();
 }
 
 Task<Result<Introduction>> SecureStream::Hear() {
   while (came_.empty()) CO_RETURN_IF_ERROR(co_await Read());
   const Event event = std::move(came_.front());
-  came_.pop_front();
+  came_.erase(came_.begin());
   const auto* const message = std::get_if<MessageCame>(&event);
   if (message == nullptr) co_return Error(Errc::kCorrupt, "the other side did not introduce itself");
   co_return DecodeIntroduction(message->bytes);
@@ -48,22 +44,17 @@ Task<Result<>> SecureStream::Read() {
   ASSIGN_OR_CO_RETURN(const std::size_t size, co_await connection_->Read(buffer_));
   text_.clear();
   CO_RETURN_IF_ERROR(pipe_.Receive(std::string_view(buffer_.data(), size), text_));
-  std::vector<Event> events;
-  CO_RETURN_IF_ERROR(multiplexer_.Receive(text_, events));
-  came_.insert(came_.end(), std::make_move_iterator(events.begin()), std::make_move_iterator(events.end()));
-  co_return Result<>();
+  co_return multiplexer_.Receive(text_, came_);
 }
 
-Task<Result<bool>> SecureStream::Write() {
+Task<Result<>> SecureStream::Write() {
   text_.clear();
   // They share a system call.
   while (text_.size() < kBytesAtOnce - kFrameBytesMax && multiplexer_.NextFrame(text_)) {
   }
-  if (text_.empty()) co_return false;
   pipe_.Send(text_);
   const std::string bytes = pipe_.TakeUnsent();
-  CO_RETURN_IF_ERROR(co_await connection_->Write(bytes));
-  co_return true;
+  co_return co_await connection_->Write(bytes);
 }
 
 }  // namespace cluster::peer

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <array>
-#include <deque>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
@@ -30,9 +30,9 @@ class SecureStream {
 
   // Waits for bytes, and puts what they mean into came().
   async::Task<base::Result<>> Read();
-  std::deque<Event>& came() { return came_; }
-  // Sends a few frames, so that what is posted meanwhile comes next. False: there was none.
-  async::Task<base::Result<bool>> Write();
+  std::vector<Event>& came() { return came_; }
+  // Sends a few frames, so that what is posted meanwhile comes next.
+  async::Task<base::Result<>> Write();
 
   Multiplexer& multiplexer() { return multiplexer_; }
   net::Connection& connection() { return *connection_; }
@@ -45,7 +45,7 @@ class SecureStream {
   const std::unique_ptr<net::Connection> connection_;
   SecurePipe pipe_;
   Multiplexer multiplexer_;
-  std::deque<Event> came_;
+  std::vector<Event> came_;
   std::string text_;  // Of one Read() or Write(), until that waits. It keeps its memory.
   std::array<char, kBytesAtOnce> buffer_;
 };
