@@ -93,6 +93,16 @@ TEST_P(MailsAtFronts, AreOneIfTheFrontDiesBeforeItTellsThatItHasStoredIt) {
   EXPECT_EQ(Copies(), 2U);
 }
 
+TEST_P(MailsAtFronts, AreOneIfTheFrontIsDismissedBeforeItTellsThatItHasStoredIt) {
+  smtp::TestClient& client = SendAtFrontThatFails(1);
+  ASSERT_TRUE(cluster_.Until([&] { return Copies() == 1; }));
+  client.HangUp();
+  cluster_.serves = false;
+  cluster_.Run(cluster_.home().Dismiss({}));
+  SendAndLeave(TestCluster::kHome);
+  EXPECT_EQ(Copies(), 1U);
+}
+
 TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasArrived) {
   smtp::TestClient& client = SendAtFrontThatFails(1);
   EXPECT_THAT(client.ReadReply(), StartsWith("250"));
@@ -101,6 +111,16 @@ TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasAr
   pipe().Break();
   ASSERT_TRUE(cluster_.Until([&] { return cluster_.answers().lost() == 1; }));
   cluster_.serves = true;
+  SendAndLeave(1);
+  EXPECT_EQ(Copies(), 2U);
+}
+
+TEST_P(MailsAtFronts, AreTwoIfTheFrontIsDismissedBeforeItTellsThatTheAnswerHasArrived) {
+  smtp::TestClient& client = SendAtFrontThatFails(1);
+  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
+  EXPECT_THAT(client.Ask("QUIT"), StartsWith("221"));
+  cluster_.Run(cluster_.home().Dismiss({}));
+  ASSERT_TRUE(cluster_.Until([&] { return !cluster_.node(1).graces.empty(); }));
   SendAndLeave(1);
   EXPECT_EQ(Copies(), 2U);
 }

@@ -64,14 +64,19 @@ void FarMails::Take(const word::Arrived& arrived) {
 async::Task<void> FarMails::End(bool looks_up) {
   co_await finding_.Stop();
   std::erase_if(mails_, [](const auto& row) { return row.second.is_told; });
-  if (looks_up && !mails_.empty()) co_await LookUpUntold();
+  if (mails_.empty()) co_return;
+  if (!looks_up || !co_await LookUpUntold()) {
+    for (const auto& [number, mail] : mails_) {
+      mail.answer->MayBeStored({.partition = smtp::StoreAttempt::kAnyPartition, .date = *mail.answer->date()});
+    }
+  }
   mails_.clear();
 }
 
-// What cannot be found out counts as not stored: then the mail may be there twice, and is never missing.
-async::Task<void> FarMails::LookUpUntold() {
+// Once for all: each look costs an entry in every partition.
+async::Task<bool> FarMails::LookUpUntold() {
   const auto open = co_await mail_->SettledOpenAnswers();
-  if (!open) co_return;
+  if (!open) co_return false;
   std::multimap<base::WallTime, const replog::OpenAnswer*> by_date;
   for (const replog::OpenAnswer& answer : *open) by_date.emplace(answer.accepted, &answer);
   for (const auto& [number, mail] : mails_) {
@@ -80,6 +85,7 @@ async::Task<void> FarMails::LookUpUntold() {
     const auto found = std::find_if(begin, end, [&mark](const auto& row) { return row.second->mark == mark; });
     if (found != end) mail.answer->Stored(found->second->partition, found->second->index);
   }
+  co_return true;
 }
 
 }  // namespace front

@@ -29,7 +29,7 @@ class FarMails {
   void Take(const word::End& end) { mails_.erase(end.mail); }
 
   // The front has gone, and all that is open is lost. `looks_up`: what it may have stored without a word is looked for
-  // in the partitions; the same mail, sent again, waits for that.
+  // in the partitions; the same mail, sent again, waits for that. Else, or if that fails, it is in doubt.
   async::Task<void> End(bool looks_up);
 
  private:
@@ -39,7 +39,8 @@ class FarMails {
   };
 
   async::Task<void> FindRepeated(std::shared_ptr<smtp::Answer> answer, std::uint64_t question);
-  async::Task<void> LookUpUntold();
+  // False: the partitions cannot tell now.
+  async::Task<bool> LookUpUntold();
 
   const std::shared_ptr<Talk> talk_;
   smtp::OpenAnswers* const answers_;

@@ -19,6 +19,8 @@ namespace smtp {
 
 // By which the entry of a mail is found, beside its mark.
 struct StoreAttempt {
+  static constexpr replog::PartitionId kAnyPartition{UINT32_MAX};
+
   replog::PartitionId partition;  // Of the queue's the first stands for all.
   base::WallTime date;
 };

@@ -186,6 +186,13 @@ void AnswerTable::NoteReceipt(const Present& asked, std::optional<net::Receipt> 
 std::optional<Recipients> AnswerTable::TakeRepeated(Mail* mail, std::vector<Repeat>* repeats) {
   bool is_clear = true;
   const auto [begin, end] = by_digest_.equal_range(mail->mark.digest);
+  // An earlier attempt that finds the recipients taken would store the mail for them, though its client has left.
+  const auto has_its_turn = [&](const auto& named) {
+    const Mail& older = *named.second;
+    return older.state == Mail::State::kComing && older.MayComeAgainAs(*mail) &&
+           StandingOf(older, *mail) == Standing::kUnclear;
+  };
+  if (std::any_of(begin, end, has_its_turn)) return std::nullopt;
   for (auto it = begin; it != end; ++it) {
     Mail* const older = it->second;
     if (!older->MayComeAgainAs(*mail)) continue;
@@ -230,6 +237,9 @@ void AnswerTable::Resolve(const Doubt& doubt, const std::optional<replog::OpenAn
   mail->partition = found->partition;
   mail->entry = found->index;
   mail->accepted = found->accepted;
+  if (std::ranges::count(mail->have_arrived, std::pair(found->partition, found->index)) == 0) return;
+  mail->mark.recipients.clear();
+  ForgetIfDone(mail);
 }
 
 // Two equal mails are two, unless the client of the older one may not know that it was accepted.
@@ -263,9 +273,8 @@ void AnswerTable::HadArrived(const MailMark::Digest& digest, replog::PartitionId
   for (auto it = begin; it != end; ++it) {
     Mail* const mail = it->second;
     // Its node may have gone before it told of the entry, which is being looked for.
-    if (mail->state == Mail::State::kComing && mail->client->connection == nullptr) {
-      mail->have_arrived.emplace_back(partition, entry);
-    }
+    const bool is_untold = mail->state == Mail::State::kComing && mail->client->connection == nullptr;
+    if (is_untold || mail->doubt.has_value()) mail->have_arrived.emplace_back(partition, entry);
     if (mail->partition != partition || mail->entry != entry) continue;
     if (mail->state == Mail::State::kStored) return CloseStored(mail);
     if (mail->state != Mail::State::kLost) continue;

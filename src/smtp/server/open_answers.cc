@@ -145,7 +145,9 @@ async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
 }
 
 async::Task<base::Result<>> OpenAnswers::Resolve(AnswerTable::Doubt doubt) {
-  const auto open = co_await client_->SettledOpenAnswersOf(doubt.attempt.partition);
+  const replog::PartitionId partition = doubt.attempt.partition;
+  const auto open = co_await (partition == StoreAttempt::kAnyPartition ? client_->SettledOpenAnswers()
+                                                                       : client_->SettledOpenAnswersOf(partition));
   if (!open) co_return base::Error(base::Errc::kBusy, open.error().message());
   // Of two nodes the first may be alone with it again, and must not take mail then.
   CO_RETURN_IF_ERROR(client_->Admit(mffs::Stream::kTransit, 0));
