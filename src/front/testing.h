@@ -92,6 +92,7 @@ struct TestNode {
   cluster::member::Pipe* pipe = nullptr;  // The last one. The node that serves has side 1.
   bool is_fit = true;
   std::vector<std::chrono::milliseconds> graces;  // With which its sessions were ended.
+  std::function<void()> on_sessions_ended;
   int readers_ended = 0;
   std::string kept_secret;
 };
@@ -190,6 +191,7 @@ class TestCluster {
   static async::Task<void> Nothing() { co_return; }
   static async::Task<void> EndSessions(TestNode* one, std::chrono::milliseconds grace) {
     one->graces.push_back(grace);
+    if (one->on_sessions_ended) one->on_sessions_ended();
     co_return;
   }
   static async::Task<void> EndReaders(TestNode* one) {

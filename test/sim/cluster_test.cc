@@ -1,11 +1,9 @@
-// Clusters under load and faults, by seed. POSTHORN_SEED=N replays one run; POSTHORN_RANDOM_SECONDS=3600 tries seeds
-// that nobody tried before, for so long.
+// Clusters under load and faults, by seed.
 #include "sim/cluster.h"
 
 #include <chrono>
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 #include <exception>
 #include <filesystem>
 #include <string>
@@ -13,7 +11,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "base/random.h"
+#include "sim/seeds.h"
 
 namespace sim {
 namespace {
@@ -52,39 +50,6 @@ class SimulatedCluster : public testing::Test {
       return {.failure = std::string("the simulation itself has failed: ") + thrown.what()};
     }
   }
-};
-
-std::uint64_t Number(const char* name) {
-  const char* const text = std::getenv(name);
-  return text == nullptr ? 0 : std::strtoull(text, nullptr, 10);
-}
-
-// Which seeds to try, by the environment.
-class Seeds {
- public:
-  explicit Seeds(std::uint64_t count_max) : count_max_(count_max) {}
-  // False: enough.
-  bool Next(std::uint64_t& seed) {
-    ++count_;
-    if (only_ > 0) {
-      seed = only_;
-      return count_ == 1;
-    }
-    if (seconds_ == 0) {
-      seed = count_;
-      return count_ <= count_max_;
-    }
-    seed = random_.Next() >> 16;
-    return std::chrono::steady_clock::now() - start_ < std::chrono::seconds(seconds_);
-  }
-
- private:
-  const std::uint64_t count_max_;
-  const std::uint64_t only_ = Number("POSTHORN_SEED");
-  const std::uint64_t seconds_ = Number("POSTHORN_RANDOM_SECONDS");
-  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
-  base::Random random_{base::SecureRandom64()};
-  std::uint64_t count_ = 0;
 };
 
 TEST_F(SimulatedCluster, KeepsEveryRuleUnderFaults) {

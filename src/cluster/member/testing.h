@@ -25,6 +25,7 @@ struct Pipe {
   std::array<std::size_t, 2> writes{};
   std::array<std::size_t, 2> writes_max{SIZE_MAX, SIZE_MAX};  // Later ones are lost.
   std::array<bool, 2> has_ended{};
+  std::array<bool, 2> is_held{};  // Nothing is read meanwhile.
   bool is_closed = false;
   async::Notifier changed;
 };
@@ -36,7 +37,8 @@ class PipeEnd final : public PeerSession {
 
   async::Task<base::Result<std::string>> Read() override {
     std::string& unread = pipe_->unread[side_];
-    while (unread.empty() && !pipe_->has_ended[side_] && !pipe_->is_closed) co_await pipe_->changed.Wait();
+    const auto has_news = [&] { return !pipe_->is_held[side_] && (!unread.empty() || pipe_->has_ended[side_]); };
+    while (!has_news() && !pipe_->is_closed) co_await pipe_->changed.Wait();
     if (pipe_->is_closed) co_return base::Error(base::Errc::kIo, "broken off");
     if (unread.empty()) co_return base::Error(base::Errc::kClosed, "ended");
     const std::string bytes = unread.substr(0, pipe_->read_bytes_max);
