@@ -219,6 +219,28 @@ TEST_P(MailsInDoubt, AreRefusedForNowWhileTheirPartitionCannotTell) {
 
 INSTANTIATE_TEST_SUITE_P(AtHomeAndAtAFront, MailsInDoubt, ::testing::Values(0U, 1U));
 
+TEST(FarAnswers, AMailOfAFrontThatDiesWithItsPartitionsLeaderIsRefusedForNow) {
+  TestCluster cluster;
+  cluster.Follow(2);
+  smtp::TestClient& client = cluster.Connect(1);
+  client.BeginData({kAlice});
+  cluster::member::Pipe& pipe = *cluster.node(1).pipe;
+  pipe.writes_max[1] = pipe.writes[1] + 1;
+  client.Send(kAlarm + ".\r\n");
+  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
+  gateway::Leaders& at_home = cluster.node(TestCluster::kHome).router.leaders();
+  const replog::PartitionId partition = cluster.bed().node().store().PartitionOf(kAlice);
+  at_home.SetServes(false);  // Else the question would wait for a leader.
+  at_home.Set(partition, gateway::kNobody, false);
+  cluster.serves = false;
+  pipe.Break();
+  client.HangUp();
+  EXPECT_THAT(cluster.Connect(2).SendMail({kAlice}, kAlarm), StartsWith("451"));
+  at_home.Set(partition, gateway::kThisNode, true);
+  EXPECT_THAT(cluster.Connect(2).SendMail({kAlice}, kAlarm), StartsWith("250"));
+  EXPECT_EQ(cluster.bed().Mails(kAlice).size(), 1U);
+}
+
 TEST(FarAnswers, AMailIsNotStoredOnceItsClientWasSentAway) {
   TestCluster cluster;
   cluster.bed().services().mail = &cluster.node(1).mail;

@@ -236,13 +236,16 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers() {
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
+  Result<> all;
   std::vector<Task<void>> settling;
-  for (const replog::PartitionId partition : MailboxPartitions(*engine_.log)) settling.push_back(Settle(partition));
-  for (const replog::PartitionId partition : engine_.queue->SitePartitions()) settling.push_back(Settle(partition));
-  if (engine_.router != nullptr) {
-    for (const replog::PartitionId queue : engine_.router->leaders().node_queues()) settling.push_back(Settle(queue));
-  }
+  const auto settle = [&](const std::vector<replog::PartitionId>& partitions) {
+    for (const replog::PartitionId partition : partitions) settling.push_back(Settle(partition, &all));
+  };
+  settle(MailboxPartitions(*engine_.log));
+  settle(engine_.queue->SitePartitions());
+  if (engine_.router != nullptr) settle(engine_.router->leaders().node_queues());
   co_await async::SideBySide(std::move(settling));
+  CO_RETURN_IF_ERROR(all);
   co_return co_await OpenAnswers();
 }
 
@@ -261,10 +264,9 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replo
   co_return std::move(share.rows);
 }
 
-// An entry that changes nothing: once it is committed, so are all before it, or they never will be. A partition that
-// takes none tells no answers either.
-Task<void> Client::Settle(replog::PartitionId partition) {
-  base::Ignore(co_await CloseAnswers(partition, {}));
+// An entry that changes nothing: once it is committed, so are all before it, or they never will be.
+Task<void> Client::Settle(replog::PartitionId partition, Result<>* all) {
+  if (Result<> settled = co_await CloseAnswers(partition, {}); !settled) *all = std::move(settled);
 }
 
 Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed) {

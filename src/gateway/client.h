@@ -118,7 +118,8 @@ class Client {
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
   // Of mailboxes and of all queues.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
-  // The same, with those of all mails that were on their way into a partition when this was called.
+  // The same, with those of all mails that were on their way into a partition when this was called. Errors: also that
+  // nobody leads one.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswers();
   // The same of one partition, or of all of the site's queue. The engine's thread. Errors: also that nobody leads it.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> SettledOpenAnswersOf(replog::PartitionId partition);
@@ -213,7 +214,7 @@ class Client {
   async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers();
-  async::Task<void> Settle(replog::PartitionId partition);
+  async::Task<void> Settle(replog::PartitionId partition, base::Result<>* all);
   async::Task<void> KeepTelling();
 
   Engine engine_;

@@ -254,8 +254,9 @@ AnswerTable::Standing AnswerTable::StandingOf(const Mail& mail, const Mail& newe
   }
   const bool has_left = mail.receipt.peer != net::Receipt::Peer::kThere;
   if (mail.state == Mail::State::kComing) return has_left ? Standing::kUnclear : Standing::kOther;
+  // Its session is about to find out. That it has all says nothing: the 250 may not be written yet.
+  if (has_left) return Standing::kUnclear;
   if (mail.receipt.has_all) return Standing::kOther;
-  if (has_left) return Standing::kUnclear;  // Its session is about to find out.
   return now - mail.stored_at < limits_.silence_max ? Standing::kOther : Standing::kRepeated;
 }
 

@@ -22,31 +22,51 @@ TEST(AnswerTable, OnlyClientsOfTheSameMailForTheSameRecipientAreAsked) {
   for (AnswerTable::Mail* const mail : mails) table.End(mail, {});
 }
 
-// Else the second would find nothing to be the repetition of, and be stored.
-TEST(AnswerTable, AThirdAttemptDoesNotOvertakeTheSecond) {
-  asio::io_context context;
-  const base::SimClock clock;
-  AnswerTable table(&clock, {.lost_max = 10, .kept = std::chrono::hours(1), .silence_max = std::chrono::seconds(5)});
-  const std::vector<std::uint32_t> recipients{1};
-  const auto begin = [&](std::uint64_t connection) {
-    return table.Begin({.digest = {}, .recipients = recipients},
-                       {.connection = nullptr, .home = context.get_executor(), .far = {.connection = connection}});
-  };
-  AnswerTable::Mail* const first = begin(1);
-  AnswerTable::Mail* const second = begin(2);
-  AnswerTable::Mail* const third = begin(3);
-  table.Stored(first, replog::PartitionId(0), replog::Index(5));
-  table.End(first, {});
-  for (const AnswerTable::Present& client : table.ClientsToAsk(*third)) {
-    table.NoteReceipt(client, net::Receipt{.peer = net::Receipt::Peer::kGone});
+// Of one mail, each over a connection of its own.
+class Attempts : public ::testing::Test {
+ protected:
+  AnswerTable::Mail* Begin(std::uint64_t connection) {
+    return table_.Begin({.digest = {}, .recipients = kRecipients},
+                        {.connection = nullptr, .home = context_.get_executor(), .far = {.connection = connection}});
   }
+  // Of the clients of all earlier ones.
+  void Hear(const AnswerTable::Mail& newer, net::Receipt receipt) {
+    for (const AnswerTable::Present& client : table_.ClientsToAsk(newer)) table_.NoteReceipt(client, receipt);
+  }
+
+  static inline const std::vector<std::uint32_t> kRecipients{1};
+  asio::io_context context_;
+  const base::SimClock clock_;
+  AnswerTable table_{&clock_, {.lost_max = 10, .kept = std::chrono::hours(1), .silence_max = std::chrono::seconds(5)}};
+};
+
+TEST_F(Attempts, AClientThatLeftBeforeItsAnswerWasWrittenDoesNotHaveIt) {
+  AnswerTable::Mail* const first = Begin(1);
+  AnswerTable::Mail* const second = Begin(2);
+  Hear(*second, {.has_all = true, .peer = net::Receipt::Peer::kLeaving});
+  table_.Stored(first, replog::PartitionId(0), replog::Index(5));
+  std::vector<AnswerTable::Repeat> repeats;
+  EXPECT_EQ(table_.TakeRepeated(second, &repeats), std::nullopt);
+  table_.End(first, {});
+  EXPECT_EQ(table_.TakeRepeated(second, &repeats), kRecipients);
+  table_.End(second, repeats);
+}
+
+// Else the second would find nothing to be the repetition of, and be stored.
+TEST_F(Attempts, AThirdDoesNotOvertakeTheSecond) {
+  AnswerTable::Mail* const first = Begin(1);
+  AnswerTable::Mail* const second = Begin(2);
+  AnswerTable::Mail* const third = Begin(3);
+  table_.Stored(first, replog::PartitionId(0), replog::Index(5));
+  table_.End(first, {});
+  Hear(*third, {.peer = net::Receipt::Peer::kGone});
   std::vector<AnswerTable::Repeat> of_second;
   std::vector<AnswerTable::Repeat> of_third;
-  EXPECT_EQ(table.TakeRepeated(third, &of_third), std::nullopt);
-  EXPECT_EQ(table.TakeRepeated(second, &of_second), recipients);
-  table.End(second, of_second);
-  EXPECT_EQ(table.TakeRepeated(third, &of_third), recipients);
-  table.End(third, of_third);
+  EXPECT_EQ(table_.TakeRepeated(third, &of_third), std::nullopt);
+  EXPECT_EQ(table_.TakeRepeated(second, &of_second), kRecipients);
+  table_.End(second, of_second);
+  EXPECT_EQ(table_.TakeRepeated(third, &of_third), kRecipients);
+  table_.End(third, of_third);
 }
 
 }  // namespace

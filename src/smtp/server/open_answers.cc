@@ -129,6 +129,7 @@ async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
     }
   };
   const Waiting waiting(&shared_);
+  const auto end = std::chrono::steady_clock::now() + options_.wait_max;
   for (;;) {
     const auto clients = shared_.With([&](const Shared& s) { return s.table.ClientsToAsk(*mail); });
     for (const AnswerTable::Present& client : clients) {
@@ -138,8 +139,10 @@ async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
     if (repeated.has_value()) co_return *std::move(repeated);
     if (auto doubt = shared_.With([&](const Shared& s) { return s.table.FindDoubt(*mail); })) {
       CO_RETURN_IF_ERROR(co_await Resolve(*std::move(doubt)));
+    } else if (const auto left = end - std::chrono::steady_clock::now(); left > left.zero()) {
+      co_await changed_.WaitFor(left);
     } else {
-      co_await changed_.Wait();
+      co_return base::Error(base::Errc::kBusy, "an equal mail is still being stored");
     }
   }
 }

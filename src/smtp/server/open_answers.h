@@ -32,6 +32,8 @@ struct OpenAnswersOptions {
   std::size_t partitions_at_once = 32;  // That is, of one such time.
   // A client that has acknowledged nothing for so long is not there any more, though its connection never broke.
   std::chrono::seconds silence_max{5};
+  // For what becomes of an equal mail. Two clients that pipeline two mails in opposite orders wait for each other.
+  std::chrono::milliseconds wait_max{30'000};
 };
 
 // Thread: sessions may be on any shard; Load(), Stop() and what is written belong to that of store and queue. Borrows

@@ -248,6 +248,25 @@ TEST(RepeatedMail, IsNotWaitedForByAClockThatWasAheadOnce) {
 }
 
 // Who pipelines says QUIT before there is an answer.
+TEST(RepeatedMail, DoesNotWaitForEverForOneThatWaitsForIt) {
+  TestBed bed;
+  OpenAnswers answers(bed.services().mail, &bed.node().clock(), {.wait_max = 10ms});
+  bed.services().answers = &answers;
+  const auto mail = [](char name) {
+    return fmt::format("MAIL FROM:<{}@remote.test>\r\nRCPT TO:<{}>\r\nBDAT {} LAST\r\n{}", name, kAlice, kAlarm.size(),
+                       kAlarm);
+  };
+  TestClient& one = bed.Connect();
+  TestClient& other = bed.Connect();
+  for (TestClient* const client : {&one, &other}) client->Ask("EHLO camera.remote.test");
+  one.connection().TryWrite(mail('a') + mail('b'));
+  other.connection().TryWrite(mail('b') + mail('a'));
+  for (TestClient* const client : {&one, &other}) client->HangUp();
+  bed.Join();
+  EXPECT_EQ(Copies(bed, kAlice), 2U);
+  bed.node().Run(answers.Stop());
+}
+
 TEST(RepeatedMail, IsNoneIfAClientThatPipelinesHasReadItsAnswer) {
   TestBed bed;
   for (int i = 0; i < 2; ++i) {

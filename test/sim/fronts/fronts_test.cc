@@ -42,14 +42,14 @@ class Story {
 
   void Run() {
     std::vector<Task<void>> all;
-    all.push_back(MakeFaults());
-    for (int n = 0; n < kClients; ++n) all.push_back(SendMails());
+    all.push_back(MakeFaults(base::Random(random_.Next())));
+    for (int n = 0; n < kClients; ++n) all.push_back(SendMails(base::Random(random_.Next())));
     site_.bed().node().Run(async::SideBySide(std::move(all)));
     ASSERT_TRUE(site_.AwaitCalm());
     ExpectEachOnce();
     // No answer is left open that is known to have arrived: it would swallow these.
     is_calm_ = true;
-    for (const int text : std::exchange(sure_, {})) site_.bed().node().Run(Send(text));
+    for (const int text : std::exchange(sure_, {})) site_.bed().node().Run(Send(text, base::Random(random_.Next())));
     if (!testing::Test::HasFailure()) ExpectEachOnce();
   }
 
@@ -58,39 +58,39 @@ class Story {
   static bool IsQueued(int text) { return text % 2 == 1; }
 
   // From no time at all to several turns of all nodes.
-  Task<void> Pause() {
-    if (random_.OneIn(4)) co_await async::Sleep(std::chrono::milliseconds(1));
-    for (std::uint64_t turns = random_.Below(12); turns > 0; --turns) {
+  Task<void> Pause(base::Random* random) {
+    if (random->OneIn(4)) co_await async::Sleep(std::chrono::milliseconds(1));
+    for (std::uint64_t turns = random->Below(12); turns > 0; --turns) {
       co_await asio::post(site_.bed().node().executor(), async::use_task);
     }
   }
 
-  Task<void> SendMails() {
+  Task<void> SendMails(base::Random random) {
     for (int n = 0; n < kMailsOfAClient; ++n) {
-      const int text = kind_ == Kind::kEqualMails ? static_cast<int>(random_.Below(3)) : ++last_text_;
+      const int text = kind_ == Kind::kEqualMails ? static_cast<int>(random.Below(3)) : ++last_text_;
       const std::uint64_t crashes = crashes_;
-      const int attempts = co_await Send(text);
+      const int attempts = co_await Send(text, base::Random(random.Next()));
       if (kind_ == Kind::kEqualMails || (attempts == 1 && crashes == crashes_)) sure_.push_back(text);
     }
     clients_done_ += 1;
   }
 
   // How often the whole mail was sent.
-  Task<int> Send(int text) {
+  Task<int> Send(int text, base::Random random) {
     int attempts = 0;
     for (bool is_taken = false; !is_taken;) {
-      co_await Pause();
-      const std::size_t node = random_.Below(Site::kNodes);
+      co_await Pause(&random);
+      const std::size_t node = random.Below(Site::kNodes);
       if (!site_.TakesClients(node)) continue;
       const auto connection = site_.Connect(node);
       if (co_await SayAll(connection.get(), text)) {
         attempts += 1;
         Note(text, fmt::format("is sent to node {}", node));
-        const bool waits = is_calm_ || !random_.OneIn(3);
+        const bool waits = is_calm_ || !random.OneIn(3);
         is_taken = waits && co_await Hears(connection.get(), "250");
         Note(text, is_taken ? "has its 250" : "has no 250");
-        co_await Pause();
-        if (is_taken && random_.OneIn(2)) co_await Asks(connection.get(), "QUIT\r\n", "221");
+        co_await Pause(&random);
+        if (is_taken && random.OneIn(2)) co_await Asks(connection.get(), "QUIT\r\n", "221");
       }
       connection->Close();
       if (!is_taken) co_await site_.AwaitHeard(node);
@@ -122,27 +122,27 @@ class Story {
     co_return size.has_value() && std::string_view(reply.data(), *size).starts_with(code);
   }
 
-  Task<void> MakeFaults() {
+  Task<void> MakeFaults(base::Random random) {
     while (clients_done_ < kClients) {
-      for (std::uint64_t pauses = random_.Below(12); pauses > 0; --pauses) co_await Pause();
-      const std::size_t front = 1 + random_.Below(2);
-      const std::size_t side = random_.Below(2);
+      for (std::uint64_t pauses = random.Below(12); pauses > 0; --pauses) co_await Pause(&random);
+      const std::size_t front = 1 + random.Below(2);
+      const std::size_t side = random.Below(2);
       counts_->faults += 1;
       Note(kAll, fmt::format("words {} front {} are held", side == 0 ? "to" : "of", front));
       site_.Hold(front, side, true);
-      for (std::uint64_t pauses = random_.Below(6); pauses > 0; --pauses) co_await Pause();
-      if (kind_ == Kind::kBreaks && random_.OneIn(2)) {
+      for (std::uint64_t pauses = random.Below(6); pauses > 0; --pauses) co_await Pause(&random);
+      if (kind_ == Kind::kBreaks && random.OneIn(2)) {
         Note(kAll, "its link breaks");
         site_.Break(front);
       }
-      if (kind_ == Kind::kBreaks && random_.OneIn(12)) {
+      if (kind_ == Kind::kBreaks && random.OneIn(12)) {
         Note(kAll, "the node that serves dies");
         crashes_ += 1;
         sure_.clear();
         co_await site_.MoveService(false);
       }
       site_.Hold(front, side, false);
-      const bool hands_over = random_.OneIn(12);
+      const bool hands_over = random.OneIn(12);
       Note(kAll, hands_over ? "the service is handed over" : "all is well");
       if (hands_over) co_await site_.MoveService(true);
     }

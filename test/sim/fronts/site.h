@@ -68,7 +68,7 @@ class Site {
     cluster_.serves = false;
     leaders.SetServes(false);
     HangUp(kHome);
-    if (is_planned) co_await cluster_.home().Dismiss({});
+    if (is_planned) co_await cluster_.home().Dismiss(std::chrono::seconds(60));
     for (const std::size_t n : {1U, 2U}) Break(n);
     while (sessions_.size() > 0 || cluster_.home().fronts() > 0) co_await async::Sleep(std::chrono::milliseconds(1));
     leaders.SetServes(true);
