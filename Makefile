@@ -5,10 +5,13 @@ JOBS ?= $(shell nproc)
 # How far a build is, and for how long it runs.
 export NINJA_STATUS := [%p, %e s]$(subst ,, )
 TEST_JOBS ?= 2
+# A test takes two places of ctest, but one that mostly waits takes one, and so runs beside the others.
+TEST_PLACES = $$((2 * $(TEST_JOBS) + 1))
 FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
 SEED ?=
+FROM ?= HEAD~1
 CONFIG ?= config/dev.toml
 
 CONFIGURE := cmake -G Ninja -DCMAKE_C_COMPILER=clang-19 -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo
@@ -17,7 +20,7 @@ CTEST := ctest --output-on-failure --no-tests=error
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test build dev bench model profile plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix man deb deb-test clean \
+.PHONY: help run cluster test build dev bench model profile plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test clean \
         install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
 
 help: ## list the targets
@@ -33,7 +36,7 @@ cluster: install-cluster configure-release ## run three nodes of one cluster on 
 	@tools/run_cluster.py
 
 test: install-test build peers ## install what is missing, build, run all tests
-	$(CTEST) --test-dir build/release -j $(TEST_JOBS)
+	$(CTEST) --test-dir build/release -j $(TEST_PLACES)
 
 build: install-build configure-release ## build everything into build/release
 	@$(BUILD) build/release -j $(JOBS)
@@ -84,7 +87,7 @@ mutants: install-test ## plant each fault of test/mutants in a copy of the engin
 WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:NodePowerCut.*AtEveryOperation*
 asan: install-test configure-asan ## run the unit and node tests under AddressSanitizer and UBSan
 	@$(BUILD) build/asan -j $(JOBS)
-	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan -j $(TEST_JOBS) -L 'unit|sim'
+	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan -j $(TEST_PLACES) -L 'unit|sim'
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
 TSAN_TESTS = async_test mffs_test replog_test gateway_test
@@ -96,6 +99,11 @@ tsan: install-test configure-tsan ## run the tests of async, mffs, replog and ga
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose
+
+upgrade-test: install-test build ## build the commit FROM=HEAD~1, and upgrade clusters of it node by node while clients go on
+	@scripts/build-older.sh $(FROM) $(JOBS)
+	cd test/e2e && for test in cluster cluster_queue; do \
+	  OLDER_POSTHORN=$(CURDIR)/build/older/build/release/src/posthorn python3 $${test}_test.py -k upgraded || exit 1; done
 
 man: install-build configure-release ## write the manual pages to build/man
 	@$(BUILD) build/release -j $(JOBS) --target posthorn

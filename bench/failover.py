@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""How long clients of a cluster of three nodes wait when one node fails, and whether anything is lost.
+"""How long clients of a cluster wait when one node fails, and whether anything is lost.
 
-Each account has a sender and a reader, connected to the two nodes that stay. A figure is the longest time between two
+Each account has a sender and a reader, connected to the nodes that stay. A figure is the longest time between two
 mails that were taken, or between two reads, of one client in one round: it includes the client's own pause.
 
-Cases: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop (SIGTERM: it
-hands over), follower (kill -9 of another node).
+Cases, of three nodes but for the last: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop (SIGTERM: it
+hands over), follower (kill -9 of another node), others (kill -9 of one of five nodes that leads a part of the mailboxes;
+only the users of the other parts count).
 
 A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
 hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
@@ -15,13 +16,12 @@ Usage: failover.py [--rounds 20] [--accounts 8] [--real-passwords] [CASE ...]
 
 import argparse
 import contextlib
-import ctypes
+import itertools
 import os
 import shutil
-import subprocess
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from bench_lib import ROOT, WORK, Results
 from load_run import percentile
@@ -29,70 +29,23 @@ from load_run import percentile
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_ledger import Ledger
 from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, settle
+from mffs_read.wire import crc32c
+from wired_nodes import NETWORK, WiredNode, bridge
 
-BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000}
+BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "others": 1000}
 PAUSE = 0.025
-NETWORK = "10.77.0"
-CLONE_NEWNET = 0x40000000
-LIBC = ctypes.CDLL(None, use_errno=True)
 
 
-def ip(*words: str) -> None:
-    subprocess.run(["ip", *words], check=True)
-
-
-@contextlib.contextmanager
-def namespace(descriptor: int | None = None) -> Iterator[int]:
-    """This thread, and what it starts, is in that network namespace, or in a new one. Gives the one that it left."""
-    before = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-    try:
-        if (LIBC.unshare(CLONE_NEWNET) if descriptor is None else LIBC.setns(descriptor, CLONE_NEWNET)) != 0:
-            raise PermissionError(ctypes.get_errno(), "no network namespace can be entered")
-        yield before
-    finally:
-        LIBC.setns(before, CLONE_NEWNET)
-        os.close(before)
-
-
-class WiredNode(ClusterNode):
-    """A node with a network of its own, and a cable to a bridge."""
-
-    own: int
-
-    def wire(self) -> None:
-        with namespace() as outer:
-            self.own = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-            ip("link", "add", "cable", "type", "veth", "peer", "name", f"to{self.number}",
-               "netns", f"/proc/{os.getpid()}/fd/{outer}")
-            ip("address", "add", f"{self.ip}/24", "dev", "cable")
-            for device in ("lo", "cable"):
-                ip("link", "set", device, "up")
-        self.plug(True)
-
-    def plug(self, is_in: bool) -> None:
-        """Neither end is told: packets just get lost."""
-        ip("link", "set", f"to{self.number}", "up", *(["master", "bridge0"] if is_in else ["nomaster"]))
-
-    def start(self, seconds: float = 30) -> float:
-        with namespace(self.own):
-            return float(super().start(seconds))
-
-
-def make_nodes(stack: contextlib.ExitStack, is_wired: bool) -> list[ClusterNode]:
+def make_nodes(stack: contextlib.ExitStack, count: int, is_wired: bool) -> list[ClusterNode]:
     folder = os.path.join(WORK, "failover")
     shutil.rmtree(folder, ignore_errors=True)
     if is_wired:
-        stack.enter_context(namespace())
-        ip("link", "add", "bridge0", "address", "02:00:00:00:00:fe", "type", "bridge")
-        ip("address", "add", f"{NETWORK}.254/24", "dev", "bridge0")
-        ip("link", "set", "bridge0", "up")
+        stack.enter_context(bridge())
     nodes = []
-    for number in (1, 2, 3):
+    for number in range(1, count + 1):
         node = (WiredNode if is_wired else ClusterNode)(
             number, os.path.join(folder, str(number)), ANY_PORTS, network=NETWORK if is_wired else "127.77.0",
             more="[filter]\nenabled = false")
-        if isinstance(node, WiredNode):
-            node.wire()
         nodes.append(stack.enter_context(node))
     return nodes
 
@@ -105,6 +58,13 @@ def add_accounts(node: ClusterNode, accounts: Sequence[str], have_real_passwords
         node.run("user", "add", account, "--password-stdin", stdin=PASSWORD + "\n")
 
 
+def may_lead(node: ClusterNode, account: str, home: ClusterNode) -> bool:
+    """The node that serves leads all that it has a copy of."""
+    partition = crc32c(account.encode()) >> 24
+    copies = next(row["copies"] for row in home.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
+    return node.number in copies and home.number not in copies
+
+
 def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
     """Of each client, in milliseconds."""
     return [1000 * max(end - begin for begin, end in zip(times, times[1:]) if end > since)
@@ -114,7 +74,7 @@ def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
 def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[list[float], list[float]]:
     """The gaps of senders and of readers. The node is back when this returns."""
     home = settle(nodes)
-    victim = home if case != "follower" else nodes[nodes.index(home) - 1]
+    victim = {"follower": nodes[nodes.index(home) - 1], "others": nodes[-1]}.get(case, home)
     await_fronts([node for node in nodes if node is not home])
     ledger.nodes = [node for node in nodes if node is not victim]
     ledger.await_progress(10)
@@ -137,10 +97,11 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
 def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
     rounds = arguments.rounds
     with contextlib.ExitStack() as stack:
-        nodes = make_nodes(stack, is_wired=case == "cut")
-        accounts = [f"user{number}@example.test" for number in range(arguments.accounts)]
-        add_accounts(nodes[0], accounts, arguments.real_passwords)
-        form(nodes)
+        nodes = make_nodes(stack, 5 if case == "others" else 3, is_wired=case == "cut")
+        home = form(nodes)
+        names = (f"user{number}@example.test" for number in itertools.count())
+        accounts = list(itertools.islice((name for name in names if not may_lead(nodes[-1], name, home)), arguments.accounts))
+        add_accounts(home, accounts, arguments.real_passwords)
         ledger = Ledger(nodes, accounts, PAUSE)
         ledger.start()
         stack.callback(ledger.stop)

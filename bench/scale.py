@@ -12,7 +12,7 @@ reach their mailboxes.
 Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
 tenth of the speed), relay (3, 4 and 8 nodes send all mail on to smtp-sink; a mail counts when it has left the queue).
 
-Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
+Usage: scale.py [--seconds 10] [--mebibytes 1] [CASE ...]
 """
 
 import argparse
@@ -51,6 +51,7 @@ PROCESSOR_BAR = 1.3
 FAIR_SHARE = 0.8
 JOIN_BAR = 60
 SLOW_BAR = 0.85
+IDLE_BAR = 33  # Percent. With less the processors decide, not the disks: take a smaller --mebibytes.
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
 CASES = ("grow", "join", "slow", "relay")
@@ -97,7 +98,7 @@ def stored(home: ClusterNode) -> int:
 def all_are_led(home: ClusterNode) -> bool:
     if not home.is_member():
         return True
-    counts = home.ask("status")["partitions"]
+    counts = home.call("cluster.status")["partitions"]
     return bool(counts["led"] == counts["all"])
 
 
@@ -206,12 +207,12 @@ def measure_at(doors: Sequence[ClusterNode], home: ClusterNode, nodes: Sequence[
 
 
 def votes(home: ClusterNode) -> list[int]:
-    return [row.get("votes", 0) for row in home.ask("status")["nodes"]]
+    return [row.get("votes", 0) for row in home.call("cluster.status")["nodes"]]
 
 
 def are_parted(home: ClusterNode, numbers: set[int]) -> bool:
     """No partition is to have all those nodes, and they vote only where they are to."""
-    rows = home.ask("map")["partitions"]
+    rows = home.call("cluster.map")["partitions"]
     named = sum((row["last"] - row["first"] + 1) * len(numbers.intersection(row["copies"])) for row in rows)
     each = votes(home)
     return not any(numbers.issubset(row["copies"]) for row in rows) and sum(each[number - 1] for number in numbers) <= named
@@ -243,7 +244,7 @@ def grow(results: Results, speed: int, seconds: float) -> None:
     ratio = most.processor_us / figures[3].processor_us
     results.add(f"{COUNTS[-1]} nodes", "processor time a mail", most.processor_us, "us", "three nodes",
                 figures[3].processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
-    results.add(f"{COUNTS[-1]} nodes", "processors idle", 100 * most.idle, "%")
+    results.add(f"{COUNTS[-1]} nodes", "processors idle", 100 * most.idle, "%", bar=IDLE_BAR, holds=100 * most.idle >= IDLE_BAR)
     three, most = at_one
     ratio = most.processor_us / three.processor_us
     results.add(f"{COUNTS[-1]} nodes, all mail to one", "processor time a mail", most.processor_us, "us", "three nodes",
@@ -290,7 +291,7 @@ def slow(results: Results, speed: int, seconds: float) -> None:
                     ratio >= SLOW_BAR)
         results.add("2 of 8 disks slow", f"into the queue {when}", 100 * figures.queued, "%")
     results.add("2 of 8 disks slow", "refused of all", 100 * answers.result().refused / sum(answers.result()), "%")
-    results.add("2 of 8 disks slow", "until no partition has both", took, "s")
+    results.add("2 of 8 disks slow", "until no partition has both", took, "s", bar=SLOW_PATIENCE, holds=took < SLOW_PATIENCE)
     results.add("2 of 8 disks slow", "then until all is delivered", drained, "s")
 
 
@@ -317,7 +318,7 @@ def relay(results: Results, speed: int, seconds: float) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
-    parser.add_argument("--mebibytes", type=float, default=2, help="a second, of each disk")
+    parser.add_argument("--mebibytes", type=float, default=1, help="a second, of each disk")
     parser.add_argument("cases", nargs="*", choices=[[], *CASES])
     arguments = parser.parse_args()
     speed = int(arguments.mebibytes * (1 << 20))

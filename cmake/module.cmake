@@ -66,7 +66,7 @@ function(posthorn_module folder)
     if(NOT ARG_LABEL)
       set(ARG_LABEL unit)
     endif()
-    set_tests_properties(${name}_test PROPERTIES LABELS ${ARG_LABEL} TIMEOUT 1200)
+    set_tests_properties(${name}_test PROPERTIES LABELS ${ARG_LABEL} TIMEOUT 1200 PROCESSORS 2)
   endif()
 
   if(TARGET fuzzers)

@@ -56,6 +56,8 @@ target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/page_ass
 posthorn_module(node COLD HOT_FILES session_starts.cc DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD DEPS posthorn_node posthorn_transfer CLI11::CLI11)
+# These mostly wait, as some in test/CMakeLists.txt.
+set_tests_properties(cluster_member_test history_test replog_test PROPERTIES PROCESSORS 1)
 # `posthorn setup` fills in the package's configuration, so the program has it.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/packaging/posthorn.toml)
 file(READ ${CMAKE_SOURCE_DIR}/packaging/posthorn.toml PACKAGED_CONFIG)

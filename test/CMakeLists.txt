@@ -8,7 +8,7 @@ function(posthorn_e2e name script)
   add_test(NAME e2e_${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} ${ARGN}
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)
   # 77: nothing of it could run, for want of root or of a peer (test/e2e/run_tests.py).
-  set_tests_properties(e2e_${name} PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
+  set_tests_properties(e2e_${name} PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 SKIP_RETURN_CODE 77
                        ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
 endfunction()
 posthorn_e2e(start start_test.py)
@@ -65,8 +65,12 @@ posthorn_e2e(cluster cluster_test.py)
 posthorn_e2e(cluster_spread cluster_spread_test.py)
 posthorn_e2e(cluster_queue cluster_queue_test.py)
 posthorn_e2e(cluster_front cluster_front_test.py)
+posthorn_e2e(cluster_trouble cluster_trouble_test.py)
 # The longest begins first, also in the first run: else it runs alone at the end.
 set_tests_properties(e2e_cluster_spread PROPERTIES COST 400 TIMEOUT 1200)
+# These mostly wait: they take one of ctest's places, and others two (TEST_PLACES in the Makefile).
+set_tests_properties(e2e_disk_full e2e_disk_stall e2e_gateway e2e_guests e2e_held_mail e2e_ill_servers e2e_imap_clients e2e_outgoing
+                     e2e_queue_commands e2e_scrub e2e_spool e2e_transfer PROPERTIES PROCESSORS 1)
 posthorn_e2e(mail_load mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.

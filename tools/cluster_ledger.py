@@ -1,4 +1,4 @@
-"""Clients that send, read and flag mail at the nodes of a cluster, and a ledger of all that they were told."""
+"""Clients that send, read, flag and append mail, and idle, at the nodes of a cluster, and a ledger of all that they were told."""
 
 import collections
 import contextlib
@@ -14,6 +14,7 @@ from cluster_nodes import PASSWORD, ClusterNode
 
 PATIENCE = 30  # Seconds for one answer.
 BEFORE_ANOTHER_TRY = 0.005
+READS_FOR_AN_APPEND = 10
 GONE = (OSError, EOFError, imaplib.IMAP4.error)  # Those of smtplib are OSErrors.
 
 Place = tuple[str, int, int]  # Account, UIDVALIDITY, UID.
@@ -51,11 +52,23 @@ def fetch(client: imaplib.IMAP4, first: int = 1) -> dict[int, tuple[str, bool]]:
     return mails
 
 
+def idle(client: imaplib.IMAP4, wait: Callable[[], object]) -> None:
+    client.send(b"idle IDLE\r\n")
+    for end, then in ((b"+", b"DONE\r\n"), (b"idle OK", b"")):
+        while not (line := client.readline()).startswith(end):
+            if not line.startswith(b"* "):
+                raise imaplib.IMAP4.abort(f"IDLE has ended with {line!r}")
+        if then:
+            wait()
+            client.send(then)
+
+
 class Ledger:
     """A sender and a reader for each account, from start() to stop().
 
     They use any of `nodes`, which may be replaced meanwhile. A sender offers its mail until it is taken, as another
-    server would. Every fifth mail is for two accounts, and so goes through the queue.
+    server would. Every fifth mail is for two accounts, and so goes through the queue. A reader idles between its reads. Now and
+    then it appends a mail, and never the same one again.
     """
 
     def __init__(self, nodes: Sequence[ClusterNode], accounts: Sequence[str], pause: float = 0.05) -> None:
@@ -182,5 +195,13 @@ class Ledger:
             if newest > last and client.uid("STORE", str(newest), "+FLAGS", r"(\Flagged)")[0] == "OK":
                 self.flagged.add((account, validity, newest))
             last = newest
-            if self._stopping.wait(self.pause):
+            if len(self.reads[account]) % READS_FOR_AN_APPEND == 0:
+                self._append(client, account)
+            idle(client, lambda: self._stopping.wait(self.pause))
+            if self._stopping.is_set():
                 return
+
+    def _append(self, client: imaplib.IMAP4, account: str) -> None:
+        subject = f"appended {next(self._numbers)}"
+        if client.append("INBOX", "", "", f"Subject: {subject}\r\n\r\nA draft.\r\n".encode())[0] == "OK":
+            self.accepted.append((account, subject))

@@ -82,14 +82,20 @@ class ClusterNode(NodeProcess):
 
     def add_accounts(self, accounts: Sequence[str]) -> None:
         """With PASSWORD, under a hash that costs next to nothing."""
-        with socket.socket(socket.AF_UNIX) as control:
+        for account in accounts:
+            self.call("user.restore", address=account, password_hash=CHEAP_HASH)
+
+    def call(self, command: str, **arguments: str) -> Json:
+        """At its control socket: without the start of a program."""
+        with socket.socket(socket.AF_UNIX) as control, control.makefile() as answers:
+            control.settimeout(60)
             control.connect(os.path.join(self.folder, "control.sock"))
-            answers = control.makefile()
-            for account in accounts:
-                request = {"command": "user.restore", "address": account, "password_hash": CHEAP_HASH}
-                control.sendall(json.dumps(request).encode() + b"\n")
-                if not (answer := json.loads(answers.readline()))["ok"]:
-                    raise AssertionError(f"{account} was not made: {answer['error']}")
+            control.sendall(json.dumps({"command": command, **arguments}).encode() + b"\n")
+            answer = json.loads(answers.readline())
+        if not answer["ok"]:
+            raise AssertionError(f"{command} has failed at node {self.number}: {answer['error']}")
+        result: Json = answer.get("result", {})
+        return result
 
     def is_member(self) -> bool:
         return os.path.exists(os.path.join(self.folder, "cluster-memory"))
@@ -113,7 +119,7 @@ def settled_server(nodes: Sequence[ClusterNode]) -> ClusterNode | None:
     """The node that serves clients, if all of `nodes` name it, have all that they should, and those vote who should. Else None."""
     statuses = []
     for node in nodes:
-        statuses.append(status := node.ask("status"))
+        statuses.append(status := node.call("cluster.status"))
         if status["partitions"]["settled"] < status["partitions"]["all"]:
             return None
     by_number = {status["node"]: node for status, node in zip(statuses, nodes)}

@@ -115,6 +115,14 @@ bool HasNode(const json::object& status, std::uint64_t number) {
   return std::ranges::any_of(RowsOf(status, "nodes"), is_it);
 }
 
+// Of the node that tells it.
+bool HasItsCopies(const json::object& status) {
+  return std::ranges::any_of(RowsOf(status, "nodes"), [&status](const json::object& node) {
+    const std::uint64_t copies = NumberOf(node, "copies");
+    return NumberOf(node, "node") == NumberOf(status, "node") && copies > 0 && copies >= NumberOf(node, "should_have");
+  });
+}
+
 // Gives a command that the nodes carry out by themselves, and shows how far they are until all partitions are as they
 // should be and `is_done` agrees.
 int RunAndFollow(const Invocation& invocation, std::string_view command, json::object arguments,
@@ -154,7 +162,8 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   CLI::App* const token = group->add_subcommand("token", "Make a token with which one new node may join within a day");
   token->footer("Example:\n  posthorn cluster token");
   CLI::App* const join = group->add_subcommand("join", "Let this node, which has no mail yet, join a cluster");
-  join->footer("Example:\n  posthorn cluster join 192.0.2.1:7770 --token TOKEN");
+  join->footer(
+      "Example:\n  posthorn cluster join 192.0.2.1:7770 --token TOKEN\nIt waits until the node has its copies; with --json it does not.");
   join->add_option("ADDRESS", address_, "Any node of the cluster, as its `cluster.listen` has it")
       ->required()
       ->type_name("");
@@ -268,12 +277,11 @@ int ClusterSubcommands::Token() {
 }
 
 int ClusterSubcommands::Join() {
-  return Run(*invocation_, "cluster.join", {{"address", address_}, {"token", token_}},
-             [this](const json::object& status) {
-               invocation_->out() << fmt::format(
-                   "This node is node {} of cluster {}, and gets its copies now; see `posthorn cluster status`\n",
-                   NumberOf(status, "node"), TextOf(status, "cluster"));
-             });
+  json::object arguments{{"address", address_}, {"token", token_}};
+  // A script may let several nodes join, which then get their shares together.
+  if (invocation_->is_json()) return Run(*invocation_, "cluster.join", std::move(arguments), nullptr);
+  return RunAndFollow(*invocation_, "cluster.join", std::move(arguments), HasItsCopies,
+                      "This node has joined, and has its copies.");
 }
 
 int ClusterSubcommands::Status() {

@@ -117,6 +117,7 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
   hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
+  hosting.is_ill = [parts] { return parts->store->index_failure().has_value(); };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
   const replog::LogOptions options;
   for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);

@@ -49,7 +49,11 @@ struct Core::Calls {
 
 Result<std::unique_ptr<Core>> Core::Load(const std::filesystem::path& object, CoreOptions options) {
   void* const handle = OpenObject(object);
-  if (handle == nullptr) return Error(Errc::kNotFound, std::string("load the Raft engine: ") + dlerror());
+  if (handle == nullptr) {
+    return Error(Errc::kNotFound, std::string("a node of a cluster needs the Raft engine: ") + dlerror() +
+                                      ". The Debian package has it. In the sources, run "
+                                      "`scripts/install-dependencies.sh cluster`, then `make build`");
+  }
   auto calls = std::make_unique<Calls>();
   const bool has_all =
       Find(handle, "posthorn_raft_layout", calls->layout) && Find(handle, "posthorn_raft_new", calls->make) &&

@@ -40,6 +40,7 @@ TEST(CoreLoad, SaysWhenThereIsNoObject) {
   const auto core = Core::Load("/nowhere/posthorn-raft.so", {});
   ASSERT_FALSE(core.has_value());
   EXPECT_EQ(core.error().code(), base::Errc::kNotFound);
+  EXPECT_NE(core.error().message().find("install-dependencies.sh cluster"), std::string::npos);
 }
 
 TEST_F(CoreTest, TheOnlyVoterLeadsAndCommitsWhatIsWritten) {

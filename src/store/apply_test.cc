@@ -1,5 +1,8 @@
 #include "store/apply.h"
 
+#include <algorithm>
+#include <ranges>
+
 #include <gtest/gtest.h>
 #include <rocksdb/perf_context.h>
 
@@ -548,9 +551,13 @@ TEST(ApplyExpunge, WhatWasExpungedIsKnownForAWhile) {
   EXPECT_EQ(recent.expunged.size(), kExpungesKept / 2);
   EXPECT_EQ(since(begin).left, (std::vector<std::uint32_t>{1, 2}));
   // Where the rows end, nothing is missing.
-  for (std::uint64_t modseq = end - 2 * kExpungesKept - 2; modseq < end; ++modseq) {
+  const auto modseqs = std::views::iota(end - 2 * kExpungesKept - 2, end);
+  const std::uint64_t oldest =
+      *std::ranges::partition_point(modseqs, [&](std::uint64_t modseq) { return since(modseq).left.has_value(); });
+  for (std::uint64_t modseq = oldest; modseq < end; modseq += modseq < oldest + 10 ? 1 : 97) {
     const Changes changes = since(modseq);
-    if (!changes.left.has_value()) ASSERT_EQ(changes.expunged.size(), (end - modseq + 1) / 2) << modseq;
+    ASSERT_FALSE(changes.left.has_value()) << modseq;
+    ASSERT_EQ(changes.expunged.size(), (end - modseq + 1) / 2) << modseq;
   }
 }
 

@@ -26,6 +26,8 @@ ENGINE = os.path.join(os.path.dirname(POSTHORN), "posthorn-raft.so")
 
 
 class ClusterCase(unittest.TestCase):
+    node_kind = ClusterNode
+
     def setUp(self):
         base = os.path.join(ROOT, "build/e2e")
         os.makedirs(base, exist_ok=True)
@@ -41,7 +43,7 @@ class ClusterCase(unittest.TestCase):
     def make_node(self, number, volume_size="512MiB", program=(POSTHORN,), **keys):
         folder = os.path.join(self.folder, str(number))
         shutil.rmtree(folder, ignore_errors=True)
-        node = ClusterNode(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
+        node = self.node_kind(number, folder, self.ports, volume_size=volume_size, network=self.network, **keys)
         self.addCleanup(self.end_and_check, node)
         node.program = program
         node.start()

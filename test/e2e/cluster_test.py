@@ -1,11 +1,10 @@
 """Up to three real nodes have the same mail. Whichever of them die, hang or leave, clients keep all that they were told.
 
-Two tests run only on request:
-  OLDER_POSTHORN=PROGRAM   a cluster of that program, with its engine beside it, is upgraded node by node
-  FAKETIME_LIBRARY=FILE    libfaketimeMT.so.1 of Debian's libfaketime, for a node whose clock is wrong
+With OLDER_POSTHORN=PROGRAM a cluster of that program, with its engine beside it, is upgraded node by node (`make upgrade-test`).
 """
 
 import contextlib
+import glob
 import json
 import os
 import pathlib
@@ -24,7 +23,7 @@ from remote_server import RemoteServer
 from cluster_ledger import GONE, close, fetch, open_inbox
 from cluster_nodes import await_fronts, form, map_voters, settle
 
-FAKETIME = os.environ.get("FAKETIME_LIBRARY")
+FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
 
 
 class ClusterTest(ClusterCase):
@@ -49,6 +48,8 @@ class ClusterTest(ClusterCase):
         go_on_without(follower, follower.kill)
         home = settle(nodes)
         go_on_without(home, home.stop)
+        map_leader = nodes[settle(nodes).ask("status")["map_leader"] - 1]
+        go_on_without(map_leader, map_leader.kill)
 
         home = settle(nodes)
         ledger.nodes = self.without(nodes, home)
@@ -97,7 +98,7 @@ class ClusterTest(ClusterCase):
             self.send(first, ALICE, "on one")
             self.assertIn("no other one is in step", first.run("cluster", "status").stdout)
             self.assertIn("lies on this node only", first.run("status").stdout)
-            self.assertIn("posthorn_cluster_one_copy 1", self.page(first, "/metrics"))
+            self.assertIn("\nposthorn_cluster_one_copy 1\n", self.page(first, "/metrics"))
             self.edit(first, "copies_min = 1", "copies_min = 2")
             first.run("reload")
             with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test") as client:
@@ -469,7 +470,7 @@ class ClusterTest(ClusterCase):
         self.assert_kept(ledger, home)
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
 
-    @unittest.skipUnless(FAKETIME, "FAKETIME_LIBRARY names no library")
+    @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
         late = self.make_node(1, program=["env", f"LD_PRELOAD={FAKETIME}", "FAKETIME=-60", "DONT_FAKE_MONOTONIC=1", POSTHORN])
         nodes = [late, self.make_node(2), self.make_node(3)]
@@ -494,7 +495,13 @@ class ClusterTest(ClusterCase):
         self.refuses(second, "had accounts or mail before", "join", first.cluster_address, "--token", token)
         second.stop()
         second = self.make_node(2)
-        second.ask("join", first.cluster_address, "--token", token)
+        self.assertIn("has its copies", second.run("cluster", "join", first.cluster_address, "--token", token).stdout)
+        self.assertEqual(second.ask("status")["nodes"][1]["copies"], 260)
+        self.assertIn("nothing is to be moved", second.run("cluster", "plan").stdout)
+        for command in (["remove", "2"], ["force"]):
+            unasked = subprocess.run([POSTHORN, "--config", first.config, "cluster", *command], capture_output=True, text=True,
+                                     check=False, start_new_session=True)
+            self.assertIn("give --yes if you mean it", unasked.stderr)
         # Each token lets one node in.
         third = self.make_node(3)
         self.refuses(third, "was used", "join", first.cluster_address, "--token", token)

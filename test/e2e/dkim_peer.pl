@@ -1,5 +1,6 @@
-# Signs and verifies mail with Debian's Mail::DKIM, for dkim_peers_test.py. Reads the mail from standard input. RECORDS is a
-# file of key records in place of the DNS: a name, white space, the text.
+# Signs and verifies mail with Debian's Mail::DKIM, for dkim_peers_test.py. Each line of standard input is a mail in Base64
+# and a command, with tabs between all words. What it prints is one line of Base64. RECORDS is a file of key records in place
+# of the DNS: a name, white space, the text.
 #
 #   verify RECORDS                            prints the result of the signature: "pass"
 #   sign KEY DOMAIN SELECTOR FORMS            prints a DKIM-Signature; FORMS: "relaxed/simple"
@@ -12,6 +13,7 @@ use Mail::DKIM::ARC::Signer;
 use Mail::DKIM::ARC::Verifier;
 use Mail::DKIM::Signer;
 use Mail::DKIM::Verifier;
+use MIME::Base64;
 use Net::DNS;
 
 package RecordsInAFile;
@@ -35,23 +37,25 @@ sub errorstring { return 'NOERROR' }
 
 package main;
 
-my ($command, @words) = @ARGV;
-binmode STDIN;
-my $mail = do { local $/; <STDIN> };
-my $worker;
-if ($command =~ /verify/) {
-    Mail::DKIM::DNS::resolver(RecordsInAFile->new($words[0]));
-    $worker = $command eq 'verify' ? Mail::DKIM::Verifier->new : Mail::DKIM::ARC::Verifier->new;
-} else {
-    my %signer = (Algorithm => 'rsa-sha256', KeyFile => $words[0], Domain => $words[1], Selector => $words[2]);
-    $worker = $command eq 'sign' ? Mail::DKIM::Signer->new(%signer, Method => $words[3]) : Mail::DKIM::ARC::Signer->new(%signer, Chain => $words[3]);
+sub answer {
+    my ($mail, $command, @words) = @_;
+    my $worker;
+    if ($command =~ /verify/) {
+        Mail::DKIM::DNS::resolver(RecordsInAFile->new($words[0]));
+        $worker = $command eq 'verify' ? Mail::DKIM::Verifier->new : Mail::DKIM::ARC::Verifier->new;
+    } else {
+        my %signer = (Algorithm => 'rsa-sha256', KeyFile => $words[0], Domain => $words[1], Selector => $words[2]);
+        $worker = $command eq 'sign' ? Mail::DKIM::Signer->new(%signer, Method => $words[3]) : Mail::DKIM::ARC::Signer->new(%signer, Chain => $words[3]);
+    }
+    $worker->PRINT($mail);
+    $worker->CLOSE;
+    return $worker->result_detail if $command =~ /verify/;
+    return join("\r\n", $command eq 'sign' ? $worker->signature->as_string : $worker->as_strings) . "\r\n";
 }
-$worker->PRINT($mail);
-$worker->CLOSE;
-if ($command =~ /verify/) {
-    print $worker->result_detail, "\n";
-} elsif ($command eq 'sign') {
-    print $worker->signature->as_string, "\r\n";
-} else {
-    print join("\r\n", $worker->as_strings), "\r\n";
+
+STDOUT->autoflush;
+while (my $request = <STDIN>) {
+    chomp $request;
+    my ($encoded, @asked) = split /\t/, $request;
+    print encode_base64(answer(decode_base64($encoded), @asked), ''), "\n";
 }

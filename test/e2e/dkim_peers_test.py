@@ -2,6 +2,8 @@
 keys from a file."""
 
 import base64
+import contextlib
+import functools
 import json
 import os
 import re
@@ -44,6 +46,22 @@ def run(*command, mail=b""):
     return done.stdout
 
 
+@functools.cache
+def started(interpreter, script):
+    """Once: it takes longer to start than to answer."""
+    stack = contextlib.ExitStack()
+    unittest.addModuleCleanup(stack.close)
+    return stack.enter_context(subprocess.Popen([os.path.join(PEERS, interpreter), os.path.join(HERE, script)],
+                                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+
+
+def ask(peer, words, mail):
+    print(base64.b64encode(mail).decode(), *words, sep="\t", file=peer.stdin, flush=True)
+    if not (answer := peer.stdout.readline()):
+        raise AssertionError(f"{peer.args} has ended at {words}")
+    return base64.b64decode(answer)
+
+
 class OpenDkim:
     """Its test mode prints what it would add to a mail."""
 
@@ -82,7 +100,7 @@ class Dkimpy:
 
     @staticmethod
     def call(*words, mail):
-        return run(os.path.join(PEERS, "python3-dkim"), os.path.join(HERE, "dkim_peer.py"), *words, mail=mail)
+        return ask(started("python3-dkim", "dkim_peer.py"), words, mail)
 
     def verify(self, mail, records):
         return self.call("verify", records, mail=mail).decode().strip()
@@ -113,7 +131,7 @@ class MailDkim:
 
     @staticmethod
     def call(*words, mail):
-        return run(os.path.join(PEERS, "perl-mail-dkim"), os.path.join(HERE, "dkim_peer.pl"), *words, mail=mail)
+        return ask(started("perl-mail-dkim", "dkim_peer.pl"), words, mail)
 
     def verify(self, mail, records):
         return self.call("verify", records, mail=mail).decode().strip()

@@ -6,16 +6,15 @@ import gzip
 import json
 import os
 import smtplib
-import subprocess
 import unittest
 import xml.etree.ElementTree as ElementTree
 
+from dkim_peers_test import Dkimpy
 from dns_server import DnsServer
 from posthorn_node import PEERS, Node, wait_until
 from remote_server import RemoteServer
 from run_tests import run_tests
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 ANN = "ann@outside.test"
 # What a server in front has written: the filter looks at who brought the mail there.
 FRONT = "Received: from mail.outside.test (mail.outside.test [192.0.2.7])\r\n\tby front.test (Postfix) with ESMTP id 1; Thu, 24 Dec 2026 06:00:00 +0000\r\n"
@@ -108,9 +107,7 @@ class Forwarding(unittest.TestCase):
         results = email.message_from_bytes(mail.text).get_all("ARC-Authentication-Results")[-1]
         self.assertIn("spf=pass", results)
         if os.path.exists(os.path.join(PEERS, "python3-dkim")):
-            done = subprocess.run([os.path.join(PEERS, "python3-dkim"), os.path.join(HERE, "dkim_peer.py"), "arc-verify", records],
-                                  input=mail.text, capture_output=True, check=True)
-            self.assertTrue(done.stdout.startswith(b"pass"), done.stdout + done.stderr)
+            self.assertRegex(Dkimpy(None).verify_chain(mail.text, records), "^pass")
 
         self.assertEqual(say(second, "", mail.sender, "Subject: failed\r\n\r\nNo.\r\n"), 250)
         notice = self.next_mail()

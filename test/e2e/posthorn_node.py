@@ -90,8 +90,9 @@ def message(subject, body="A mail.\r\n", headers=""):
 def wait_until(condition, what, seconds=20):
     """Polls a condition that no event announces."""
     end = time.monotonic() + seconds
-    while time.monotonic() < end:
+    while (began := time.monotonic()) < end:
         if condition():
             return
-        time.sleep(0.02)
+        # One that runs a command must leave the processors to what it waits for.
+        time.sleep(min(max(2 * (time.monotonic() - began), 0.02), 0.2))
     raise AssertionError(f"not within {seconds} s: {what}")

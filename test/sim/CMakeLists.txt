@@ -9,6 +9,6 @@ target_link_libraries(sim_test PRIVATE posthorn_raft posthorn_cluster_map postho
 posthorn_precompile(sim_test hot)
 posthorn_uses_raft_engine(sim_test)
 add_test(NAME sim_test COMMAND sim_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(sim_test PROPERTIES LABELS sim TIMEOUT 600)
+set_tests_properties(sim_test PROPERTIES LABELS sim TIMEOUT 600 PROCESSORS 2)
 add_subdirectory(copies)
 add_subdirectory(fronts)

@@ -105,8 +105,9 @@ Task<void> Copies::Run() {
     if (is_stopping_ || IsForced()) continue;
     has_work = Tend(tick % kTicksBetweenQuestions == 0);
     if (is_resigning_ || !replicas_->LeadOf(kFirstPartition).is_ours) continue;
-    const bool is_to_leave =
-        std::ranges::any_of(hosts, [&](const Host& host) { return host.id == self_ && !IsFitToServe(host, hosts); });
+    const bool is_to_leave = hosting_->is_ill() || std::ranges::any_of(hosts, [&](const Host& host) {
+                               return host.id == self_ && !IsFitToServe(host, hosts);
+                             });
     const NodeId heir = is_to_leave || LacksSitePartition() ? ChooseHeir(hosts, true) : NodeId();
     is_resigning_ = heir != NodeId();
     if (is_resigning_) tasks_.Spawn(Resign(heir));
@@ -183,7 +184,7 @@ void Copies::StandForFirst() {
     return !host.is_there || std::ranges::find(voters, host.id, &MemberId::node) == voters.end();
   });
   std::ranges::sort(hosts, {}, [&all](const Host& host) { return std::pair(!IsFitToServe(host, all), host.id); });
-  const auto rank = std::ranges::find(hosts, self_, &Host::id) - hosts.begin();
+  const auto rank = hosting_->is_ill() ? std::ssize(hosts) : std::ranges::find(hosts, self_, &Host::id) - hosts.begin();
   if (leaderless_ticks_ >= rank * kTicksBetweenCandidates) replicas_->Stand(kFirstPartition);
 }
 

@@ -34,7 +34,8 @@ bool Votes(NodeId node, const raft::Members& members) {
 
 void Copies::GuideLeads() {
   const bool has_home = LeaderOf(kFirstPartition) != NodeId();
-  const bool shuns = (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome;
+  const bool shuns =
+      (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome || hosting_->is_ill();
   if (std::exchange(shuns_leads_, shuns) != shuns) peers_->ServiceChanged();
   are_leads_right_ = has_home && passing_.empty();
   if (!has_home && !shuns) return;

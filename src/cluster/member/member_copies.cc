@@ -103,7 +103,7 @@ std::vector<Host> Member::Hosts() const {
 bool Member::IsFit() const {
   const std::vector<member::Host> hosts = Hosts();
   const auto own = std::ranges::find(hosts, self(), &member::Host::id);
-  return own != hosts.end() && IsFitToServe(*own, hosts) && !own->is_slow;
+  return own != hosts.end() && IsFitToServe(*own, hosts) && !own->is_slow && !world_.hosting.is_ill();
 }
 
 void Member::JudgeDisk() {

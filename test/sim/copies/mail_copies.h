@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -79,7 +80,8 @@ class CommonDigest final : public replog::SnapshotWriter {
 
 // The mail of one node.
 struct Mail final : Machines {
-  Mail(async::Executor executor, replog::Log* log, const base::Clock* clock, const std::string& folder) {
+  Mail(async::Executor executor, replog::Log* log, const base::Clock* clock, const std::string& folder)
+      : work(executor, "clients") {
     auto opened = store::MailStore::Open(
         executor, log, clock, {.index_folder = folder, .index_memory_bytes = 8u << 20, .special_mailboxes = false});
     CHECK(opened.has_value());
@@ -88,10 +90,14 @@ struct Mail final : Machines {
   }
   replog::StateMachine* mailboxes() override { return store.get(); }
   replog::StateMachine* queues() override { return queue.get(); }
-  Task<void> Stop() override { return store->Stop(); }
+  Task<void> Stop() override {
+    co_await work.Join();
+    co_await store->Stop();
+  }
 
   std::unique_ptr<store::MailStore> store;
   std::unique_ptr<queue::MailQueue> queue;
+  async::TaskGroup work;  // Calls that may be under way when the node dies.
 };
 
 inline Task<Result<>> DeliverText(store::MailStore* store, std::string address, std::string text, std::uint8_t number) {
@@ -122,11 +128,15 @@ class MailCopies : public raft::WithEngine {
  protected:
   void SetUp() override {
     WithEngine::SetUp();
-    if (IsSkipped()) return;
+    if (!IsSkipped()) BeginAnew(1);
+  }
+  void BeginAnew(std::uint64_t seed) {
+    rig_.reset();
+    for (std::uint32_t node = 1; node <= 3; ++node) std::filesystem::remove_all(IndexOf(node));
     const auto make = [this](NodeId node, async::Executor executor, replog::Log* log, const base::Clock* clock) {
       return std::make_unique<Mail>(executor, log, clock, IndexOf(node.value()));
     };
-    rig_.emplace(3, 1, [] { return MakeCore(); }, MachineKind{.make = make, .change_bodies = ChangeBodies});
+    rig_.emplace(3, seed, [] { return MakeCore(); }, MachineKind{.make = make, .change_bodies = ChangeBodies});
   }
   ClusterRig& rig() { return *rig_; }
   std::string IndexOf(std::uint32_t node) const { return (folders_[node - 1] / "index").string(); }

@@ -1,0 +1,95 @@
+"""The node that serves loses its network, its disk or the room for its index. Another one goes on, and clients keep all that they were
+told. Needs root and loop devices, else it is skipped (exit code 77).
+"""
+
+import os
+import shutil
+import subprocess
+
+from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
+from disk_stall_test import Freezer, enter_namespace, mounted
+from posthorn_node import wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_ledger import GONE, close, open_inbox
+from cluster_nodes import form, settle
+from wired_nodes import NETWORK, WiredNode, bridge
+
+
+class TroubleTest(ClusterCase):
+    def await_successor(self, nodes):
+        wait_until(lambda: nodes[1].call("cluster.status")["serves_clients"] in (2, 3), "that another node serves", PATIENCE)
+        # New clients: a command that was under way may hang with the node.
+        self.send(nodes[1], ALICE, "meanwhile")
+        self.assertIn("meanwhile", self.inbox(nodes[2]))
+
+    def test_its_network_is_cut(self):
+        try:
+            self.enterContext(bridge())
+        except (OSError, subprocess.CalledProcessError) as error:
+            self.skipTest(f"no networks can be made: {error}")
+        self.node_kind, self.network = WiredNode, NETWORK
+        nodes = self.make_nodes(3)
+        home = form(nodes)
+        ledger = self.start_clients(self.without(nodes, home))
+        home.plug(False)
+        wait_until(lambda: not home.call("cluster.status")["serves_clients"], "that it notices", PATIENCE)
+        ledger.await_progress()
+        home.plug(True)
+        ledger.nodes = nodes
+        self.assert_kept(ledger, settle(nodes))
+
+    def test_its_disk_hangs(self):
+        below = self.enterContext(mounted(os.path.join(self.folder, "below.image"), 250 << 20, os.path.join(self.folder, "below")))
+        disk = self.enterContext(mounted(os.path.join(below, "disk.image"), 200 << 20, os.path.join(self.folder, "disk")))
+        freezer = Freezer(below)
+        self.addCleanup(freezer.end)
+        nodes = [self.make_node(1, "128MiB", volume=f'path = "{disk}/volume.mffs"'), self.make_node(2), self.make_node(3)]
+        self.addCleanup(nodes[0].stop)  # A killed one would hold the disk for a moment.
+        form(nodes)
+        ledger = self.start_clients(nodes[1:])
+        with freezer.frozen():
+            self.await_successor(nodes)
+        ledger.nodes = nodes
+        self.assert_kept(ledger, settle(nodes))
+
+    def test_its_index_has_no_room(self):
+        first = self.make_node(1, more='[memory]\nindex = "4MiB"')
+        first.stop()
+        index = os.path.join(first.folder, "index")
+        shutil.rmtree(index)
+        self.enterContext(mounted(os.path.join(self.folder, "index.image"), 64 << 20, index))
+        self.addCleanup(first.stop)
+        first.start()
+        nodes = [first, self.make_node(2), self.make_node(3)]
+        form(nodes)
+        ledger = self.start_clients(nodes[1:])
+        ballast = os.path.join(index, "ballast")
+        subprocess.run(["dd", "if=/dev/zero", f"of={ballast}", "bs=64k"], capture_output=True, check=False)
+
+        # A copy is a few bytes in the log, and many rows in the index.
+        def has_failed():
+            return "\nposthorn_index_failed 1\n" in self.page(first, "/metrics")
+        client, _ = open_inbox(first, ALICE)
+        self.addCleanup(close, client)
+        client.create("Copies")
+        client.sock.settimeout(3)
+        try:
+            client.copy("1:*", "Copies")
+            client.select("Copies")
+            for _ in range(16):
+                if has_failed() or client.copy("1:*", "Copies")[0] != "OK":
+                    break
+        except GONE:
+            pass
+        wait_until(has_failed, "a full index", PATIENCE)
+        self.await_successor(nodes)
+        os.unlink(ballast)
+        wait_until(lambda: not has_failed(), "room for the index", PATIENCE)
+        ledger.nodes = nodes
+        self.assert_kept(ledger, settle(nodes))
+
+
+if __name__ == "__main__":
+    enter_namespace()
+    run_cluster_tests()
