@@ -468,6 +468,16 @@ TEST(ClientSend, AMailThatCannotBeReadIsTriedLater) {
   EXPECT_FALSE(bed.writes.back().ends_with(".\r\n"));
 }
 
+TEST(ClientSend, AMailThatAnotherNodeHasTakenOverGetsNoFinalDot) {
+  ClientBed bed;
+  const auto session = bed.OpenWith({}, {"C: MAIL FROM:<a@b.test>", "S: 250 ok", "C: RCPT TO:<c@d.test>", "S: 250 ok",
+                                         "C: DATA", "S: 354 go", "Stall"});
+  TextBytes bytes("Subject: s\r\n\r\nhello\r\n");
+  bytes.may_end = base::Error(base::Errc::kBusy, "another node leads");
+  EXPECT_THAT(bed.Send(session.get(), To({"c@d.test"}), &bytes), ElementsAre(testing::EndsWith("another node leads")));
+  for (const std::string& written : bed.writes) EXPECT_FALSE(written.ends_with("\r\n.\r\n"));
+}
+
 TEST(ClientSend, ThousandsOfRecipientsFitThroughASmallBuffer) {
   constexpr std::size_t kRecipients = 3000;
   Strings addresses;

@@ -138,7 +138,9 @@ class TextBytes final : public MailBytes {
     if (offset + size > fails_from) co_return base::Error(base::Errc::kCorrupt, "block 7 has a wrong checksum");
     co_return text_.substr(offset, size);
   }
+  async::Task<base::Result<>> MayEnd() override { co_return may_end; }
 
+  base::Result<> may_end;
   std::uint64_t fails_from = ~0ull;
   int reads = 0;
 
