@@ -6,7 +6,7 @@ JOBS ?= $(shell nproc)
 export NINJA_STATUS := [%p, %e s]$(subst ,, )
 TEST_JOBS ?= 2
 # A test takes two places of ctest, but one that mostly waits takes one, and so runs beside the others.
-TEST_PLACES = $$((2 * $(TEST_JOBS) + 1))
+TEST_PLACES = $$(($(TEST_JOBS) > 1 ? 2 * $(TEST_JOBS) + 1 : 1))
 FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=

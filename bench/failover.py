@@ -4,9 +4,9 @@
 Each account has a sender and a reader, connected to the nodes that stay. A figure is the longest time between two
 mails that were taken, or between two reads, of one client in one round: it includes the client's own pause.
 
-Cases, of three nodes but for the last: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop (SIGTERM: it
-hands over), follower (kill -9 of another node), others (kill -9 of one of five nodes that leads a part of the mailboxes;
-only the users of the other parts count).
+Cases, of three nodes: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop
+(SIGTERM: it hands over), follower (kill -9 of another node). Of five: others (kill -9 of one that leads a part of the
+mailboxes; only users of the other parts count).
 
 A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
 hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.

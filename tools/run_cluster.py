@@ -40,7 +40,7 @@ def main():
             time.sleep(1)
     except KeyboardInterrupt:
         print("\nStopping.")
-    except (AssertionError, subprocess.CalledProcessError) as error:
+    except (AssertionError, OSError, ValueError, subprocess.CalledProcessError) as error:
         sys.exit(f"make cluster: {getattr(error, 'stderr', None) or error}")
     finally:
         for node in started:

@@ -115,16 +115,22 @@ bool HasNode(const json::object& status, std::uint64_t number) {
   return std::ranges::any_of(RowsOf(status, "nodes"), is_it);
 }
 
-// Of the node that tells it.
+// All partitions are as they should be.
+bool IsSettled(const json::object& status) {
+  const json::object counts = ObjectOf(status, "partitions");
+  return NumberOf(counts, "settled") == NumberOf(counts, "all") && NumberOf(status, "serves_clients") != 0;
+}
+
+// Of the node that tells it. One that has all waits for no other, which may be dead.
 bool HasItsCopies(const json::object& status) {
   return std::ranges::any_of(RowsOf(status, "nodes"), [&status](const json::object& node) {
     const std::uint64_t copies = NumberOf(node, "copies");
-    return NumberOf(node, "node") == NumberOf(status, "node") && copies > 0 && copies >= NumberOf(node, "should_have");
+    if (NumberOf(node, "node") != NumberOf(status, "node") || copies == 0) return false;
+    return IsSettled(status) || copies == NumberOf(ObjectOf(status, "partitions"), "all");
   });
 }
 
-// Gives a command that the nodes carry out by themselves, and shows how far they are until all partitions are as they
-// should be and `is_done` agrees.
+// Gives a command that the nodes carry out by themselves, and shows how far they are until `is_done`.
 int RunAndFollow(const Invocation& invocation, std::string_view command, json::object arguments,
                  const std::function<bool(const json::object&)>& is_done, const std::string& sentence) {
   auto node = invocation.ConnectToNode();
@@ -136,8 +142,7 @@ int RunAndFollow(const Invocation& invocation, std::string_view command, json::o
   ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
   for (; status; status = node->Call("cluster.status", {})) {
     const json::object counts = ObjectOf(*status, "partitions");
-    const bool is_settled = NumberOf(counts, "settled") == NumberOf(counts, "all");
-    if (is_settled && NumberOf(*status, "serves_clients") != 0 && is_done(*status)) break;
+    if (is_done(*status)) break;
     bar.Update("partitions", ProgressUnit::kThings, NumberOf(counts, "settled"), NumberOf(counts, "all"));
     std::this_thread::sleep_for(kBetweenQuestions);
   }
@@ -216,14 +221,16 @@ void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
 
 int ClusterSubcommands::Weight() {
   return RunAndFollow(
-      *invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, [](const json::object&) { return true; },
+      *invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, IsSettled,
       fmt::format(
           "Node {} has the weight {}. Of four nodes or more each has mail by its weight times its volume's size.",
           node_, weight_));
 }
 
 int ClusterSubcommands::Drain() {
-  const auto is_done = [this](const json::object& status) { return NumberOf(status, "serves_clients") != node_; };
+  const auto is_done = [this](const json::object& status) {
+    return IsSettled(status) && NumberOf(status, "serves_clients") != node_;
+  };
   return RunAndFollow(
       *invocation_, "cluster.drain", {{"node", node_}}, is_done,
       fmt::format(
@@ -232,16 +239,15 @@ int ClusterSubcommands::Drain() {
 }
 
 int ClusterSubcommands::Undrain() {
-  return RunAndFollow(
-      *invocation_, "cluster.undrain", {{"node", node_}}, [](const json::object&) { return true; },
-      fmt::format("Node {} is active: it takes its share again.", node_));
+  return RunAndFollow(*invocation_, "cluster.undrain", {{"node", node_}}, IsSettled,
+                      fmt::format("Node {} is active: it takes its share again.", node_));
 }
 
 int ClusterSubcommands::Remove() {
   const auto confirmed =
       yes_ ? base::Result<>() : AskToConfirm(fmt::format("Remove node {}? It can only come back empty.", node_));
   if (!confirmed) return invocation_->Fail(confirmed.error());
-  const auto is_done = [this](const json::object& status) { return !HasNode(status, node_); };
+  const auto is_done = [this](const json::object& status) { return IsSettled(status) && !HasNode(status, node_); };
   return RunAndFollow(*invocation_, "cluster.remove", {{"node", node_}}, is_done,
                       fmt::format("Node {} is removed. Stop it; its data_folder still holds mail of users.", node_));
 }
@@ -253,10 +259,9 @@ int ClusterSubcommands::Force() {
           : AskToConfirm(
                 "What only the silent nodes had is lost, and they can only come back empty. Are they switched off for good?");
   if (!confirmed) return invocation_->Fail(confirmed.error());
-  return RunAndFollow(
-      *invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, [](const json::object&) { return true; },
-      "The nodes that run go on. Mail and changes that had not reached them are missing, and mail that "
-      "the others had just sent may go out again. Let empty nodes join: posthorn cluster token");
+  return RunAndFollow(*invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, IsSettled,
+                      "The nodes that run go on. Mail and changes that had not reached them are missing, and mail that "
+                      "the others had just sent may go out again. Let empty nodes join: posthorn cluster token");
 }
 
 int ClusterSubcommands::Init() {

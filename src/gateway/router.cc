@@ -32,6 +32,10 @@ void TakeShare(Share<Row> share, Host::Partitions* left, std::vector<Row>* rows)
   std::ranges::move(share.rows, std::back_inserter(*rows));
 }
 
+bool IsOfFailedIndex(const Error& error) {
+  return error.code() == Errc::kNoSpace || error.code() == Errc::kIo || error.code() == Errc::kCorrupt;
+}
+
 }  // namespace
 
 Error Router::Unled() {
@@ -190,8 +194,14 @@ Task<Result<std::vector<replog::OpenAnswer>>> Router::OpenAnswers() {
   Host::Partitions left = MailboxPartitions(*world_.log);
   std::erase_if(left, [this](PartitionId partition) { return leaders_.Of(partition) == kNobody; });
   while (!left.empty()) {
-    ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await Ask<call::OpenAnswers>({left}));
-    TakeShare(std::move(share), &left, &answers);
+    Result<Share<replog::OpenAnswer>> share = co_await Ask<call::OpenAnswers>({left});
+    if (share) {
+      TakeShare(*std::move(share), &left, &answers);
+    } else if (IsOfFailedIndex(share.error())) {
+      left.erase(left.begin());  // As one without a leader: the service must begin for all others.
+    } else {
+      co_return std::move(share).error();
+    }
   }
   for (const PartitionId partition : leaders_.node_queues()) {
     if (leaders_.Of(partition) == kNobody) continue;

@@ -11,6 +11,8 @@
 #include "async/deadline.h"
 #include "async/given.h"
 #include "gateway/client.h"
+#include "gateway/testing.h"
+#include "queue/testing.h"
 #include "store/inbox_testing.h"
 #include "store/testing.h"
 
@@ -510,6 +512,16 @@ TEST_F(ConfirmedReads, OneRoundServesAllReadsForAWhileButNoUnknownRecipient) {
   }
   confirms_ = false;
   EXPECT_EQ(near_.Run(client_.FindAccount(nobody)).error().code(), Errc::kBusy);
+}
+
+// Else nobody would come to serve while one partition has no voter with a sound index.
+TEST(Router, OpenAnswersAreReadWithoutAPartitionWhoseIndexHasFailed) {
+  queue::MailQueue* queue = nullptr;
+  store::TestNode node({.make_queue = queue::MakeQueueInto(&queue)});
+  FarPartition far(&node, queue, "alice@example.test");
+  far.refusal = base::Error(base::Errc::kNoSpace, "the disk under the index is full");
+  EXPECT_TRUE(node.Run(far.client()->OpenAnswers()).has_value());
+  EXPECT_FALSE(node.Run(far.client()->SettledOpenAnswers()).has_value());
 }
 
 }  // namespace

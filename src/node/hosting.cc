@@ -39,6 +39,8 @@ constexpr std::uint32_t kPatienceTicks = 30;
 // While all is well a group has a heartbeat each 0.8 s.
 constexpr raft::DriverOptions kDriver{
     .disk_ticks_max = kPatienceTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};
+// An index that has room again has a backlog, and may fill that room at once.
+constexpr std::chrono::seconds kIllnessHeld{30};
 constexpr std::string_view kCopiesPrefix = "cluster-copies-";
 
 base::Result<std::string> ChangeBodies(replog::PartitionId partition, std::string_view piece,
@@ -117,7 +119,11 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
       .attempts = [parts](replog::PartitionId partition,
                           replog::Index mail) { return IsAttempted(*parts, {partition, mail}); }};
   hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
-  hosting.is_ill = [parts] { return parts->store->index_failure().has_value(); };
+  hosting.is_ill = [parts, until = base::SteadyTime()]() mutable {
+    const base::SteadyTime now = parts->world.clock->SteadyNow();
+    if (parts->store->index_failure().has_value()) until = now + kIllnessHeld;
+    return now < until;
+  };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
   const replog::LogOptions options;
   for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);

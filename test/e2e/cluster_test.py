@@ -506,6 +506,9 @@ class ClusterTest(ClusterCase):
         third = self.make_node(3)
         self.refuses(third, "was used", "join", first.cluster_address, "--token", token)
         self.refuses(first, "there is no node 9", "drain", "9")
+        # One that replaces a dead one does not wait for that.
+        self.kill(second, [first])
+        third.run("cluster", "join", first.cluster_address, "--token", first.ask("token")["token"])
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 told. Needs root and loop devices, else it is skipped (exit code 77).
 """
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -15,13 +16,15 @@ from cluster_ledger import GONE, close, open_inbox
 from cluster_nodes import form, settle
 from wired_nodes import NETWORK, WiredNode, bridge
 
+COPIED_MAX = 4000
+
 
 class TroubleTest(ClusterCase):
     def await_successor(self, nodes):
         wait_until(lambda: nodes[1].call("cluster.status")["serves_clients"] in (2, 3), "that another node serves", PATIENCE)
         # New clients: a command that was under way may hang with the node.
         self.send(nodes[1], ALICE, "meanwhile")
-        self.assertIn("meanwhile", self.inbox(nodes[2]))
+        wait_until(lambda: "meanwhile" in self.inbox(nodes[2]), "the mail", PATIENCE)
 
     def test_its_network_is_cut(self):
         try:
@@ -67,22 +70,22 @@ class TroubleTest(ClusterCase):
         ballast = os.path.join(index, "ballast")
         subprocess.run(["dd", "if=/dev/zero", f"of={ballast}", "bs=64k"], capture_output=True, check=False)
 
-        # A copy is a few bytes in the log, and many rows in the index.
         def has_failed():
             return "\nposthorn_index_failed 1\n" in self.page(first, "/metrics")
-        client, _ = open_inbox(first, ALICE)
-        self.addCleanup(close, client)
-        client.create("Copies")
-        client.sock.settimeout(3)
-        try:
-            client.copy("1:*", "Copies")
-            client.select("Copies")
-            for _ in range(16):
-                if has_failed() or client.copy("1:*", "Copies")[0] != "OK":
-                    break
-        except GONE:
-            pass
-        wait_until(has_failed, "a full index", PATIENCE)
+
+        def is_filled():
+            """A copy is a few bytes in the log, and many rows in the index. Each doubles what is there."""
+            with contextlib.suppress(*GONE), contextlib.ExitStack() as stack:
+                client, _ = open_inbox(first, ALICE)
+                stack.callback(close, client)
+                client.sock.settimeout(3)
+                client.create("Copies")
+                client.copy("1:*", "Copies")
+                outcome, (count,) = client.select("Copies")
+                if outcome == "OK":
+                    client.copy(f"1:{min(int(count), COPIED_MAX)}", "Copies")
+            return has_failed()
+        wait_until(is_filled, "a full index", PATIENCE)
         self.await_successor(nodes)
         os.unlink(ballast)
         wait_until(lambda: not has_failed(), "room for the index", PATIENCE)

@@ -1,7 +1,7 @@
 # Tests of the house itself: layers, documents, scripts.
 function(house_test name program)
   add_test(NAME house_${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${program} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(house_${name} PROPERTIES LABELS "${ARGN}" TIMEOUT 120)
+  set_tests_properties(house_${name} PROPERTIES LABELS "${ARGN}" TIMEOUT 120 PROCESSORS 2)
 endfunction()
 
 house_test(layers layers_test.py unit)
@@ -14,7 +14,7 @@ set_tests_properties(house_scripts PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 
 add_test(NAME house_libmffs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
+set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120 PROCESSORS 2)
 house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
 house_test(mutants mutants_test.py unit)
@@ -24,7 +24,7 @@ house_test(ports ports_test.py unit)
 function(house_program_test name)
   add_test(NAME house_${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.sh $<TARGET_FILE:posthorn>
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(house_${name} PROPERTIES LABELS house TIMEOUT 120 SKIP_RETURN_CODE 77)
+  set_tests_properties(house_${name} PROPERTIES LABELS house TIMEOUT 120 PROCESSORS 2 SKIP_RETURN_CODE 77)
 endfunction()
 house_program_test(man)
 house_program_test(systemd)

@@ -91,7 +91,7 @@ struct Hosting {
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
   std::function<Load()> load;
-  // Its index has failed, or lacks room: it can show no mailbox.
+  // Its index has failed, or lacks room, or did a moment ago.
   std::function<bool()> is_ill = [] { return false; };
   // In the mailboxes of a partition that this node has.
   std::function<async::Task<base::Result<std::uint64_t>>(replog::PartitionId partition)> count_mail_bytes{};
