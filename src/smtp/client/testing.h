@@ -18,6 +18,7 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "async/testing.h"
+#include "base/check.h"
 #include "net/dialogue_testing.h"
 #include "net/memory_connection.h"
 #include "smtp/client/client_session.h"
