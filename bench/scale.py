@@ -12,7 +12,7 @@ reach their mailboxes.
 Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
 tenth of the speed), relay (3, 4 and 8 nodes send all mail on to smtp-sink; a mail counts when it has left the queue).
 
-Usage: scale.py [--seconds 10] [--mebibytes 1] [CASE ...]
+Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
 """
 
 import argparse
@@ -318,7 +318,7 @@ def relay(results: Results, speed: int, seconds: float) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
-    parser.add_argument("--mebibytes", type=float, default=1, help="a second, of each disk")
+    parser.add_argument("--mebibytes", type=float, default=2, help="a second, of each disk")
     parser.add_argument("cases", nargs="*", choices=[[], *CASES])
     arguments = parser.parse_args()
     speed = int(arguments.mebibytes * (1 << 20))
