@@ -128,6 +128,11 @@ using All =
                ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
                ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause>;
 
+// Those that leave an open answer.
+template <class Call>
+inline constexpr bool kHasMailOfClient =
+    std::is_same_v<Call, DeliverDirectly> || std::is_same_v<Call, Enqueue> || std::is_same_v<Call, EnqueueInto>;
+
 template <class One, std::size_t kPlace = 0>
 constexpr std::uint8_t NumberOf() {
   if constexpr (std::is_same_v<One, std::tuple_element_t<kPlace, All>>) {

@@ -223,13 +223,13 @@ Task<Result<std::vector<std::size_t>>> Client::Deliver(store::Delivery delivery)
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::OpenAnswers() {
-  return AskPart(this, &Client::FindOpenAnswers);
+  return AskPart(this, &Client::FindOpenAnswers, Gaps::kLeftOut);
 }
 
-Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers() {
+Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers(Gaps gaps) {
   ASSIGN_OR_CO_RETURN(
       std::vector<replog::OpenAnswer> answers,
-      co_await (engine_.router != nullptr ? engine_.router->OpenAnswers()
+      co_await (engine_.router != nullptr ? engine_.router->OpenAnswers(gaps)
                                           : engine_.store->OpenAnswers(MailboxPartitions(*engine_.log))));
   std::ranges::move(engine_.queue->OpenAnswers(), std::back_inserter(answers));
   co_return answers;
@@ -246,7 +246,7 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
   if (engine_.router != nullptr) settle(engine_.router->leaders().node_queues());
   co_await async::SideBySide(std::move(settling));
   CO_RETURN_IF_ERROR(all);
-  co_return co_await OpenAnswers();
+  co_return co_await AskPart(this, &Client::FindOpenAnswers, Gaps::kFail);
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replog::PartitionId partition) {
@@ -261,6 +261,7 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replo
   const Host::Partitions only{partition};
   if (engine_.router == nullptr) co_return co_await engine_.store->OpenAnswers(only);
   ASSIGN_OR_CO_RETURN(Share<replog::OpenAnswer> share, co_await engine_.router->Ask<call::OpenAnswers>({only}));
+  if (share.partitions != only) co_return StillStoring();
   co_return std::move(share.rows);
 }
 

@@ -16,6 +16,7 @@
 #include "async/task_group.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "gateway/leaders.h"
 #include "gateway/queues.h"
 #include "mail/class.h"
 #include "mail/envelope.h"
@@ -116,7 +117,7 @@ class Client {
   async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
                                                     std::optional<base::WallTime> date = {});
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
-  // Of mailboxes and of all queues.
+  // Of mailboxes and of all queues. Without partitions that cannot tell: the service must begin for all others.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
   // The same, with those of all mails that were on their way into a partition when this was called. Errors: also that
   // nobody leads one.
@@ -213,7 +214,7 @@ class Client {
   template <class Call, class T, class... Params, class Key, class... Args>
   async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
-  async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers();
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers(Gaps gaps);
   async::Task<void> Settle(replog::PartitionId partition, base::Result<>* all);
   async::Task<void> KeepTelling();
 

@@ -55,7 +55,7 @@ Task<std::string> Desk::AnswerCall(const Question* question) {
   }
   if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);
   std::optional<Leaders::Visit> visit;
-  if (Call::nature != Nature::kWaits) visit.emplace(leaders_, partition);
+  if (Call::nature != Nature::kWaits) visit.emplace(leaders_, partition, call::kHasMailOfClient<Call>);
   const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
   if (call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);

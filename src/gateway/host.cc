@@ -57,9 +57,12 @@ Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, st
 }
 
 Task<Result<Share<replog::OpenAnswer>>> Host::OpenAnswers(Partitions partitions) {
-  Share<replog::OpenAnswer> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
+  const auto is_not_led = [this](PartitionId one) { return !leaders_->IsHere(one); };
+  std::erase_if(partitions, is_not_led);
+  Share<replog::OpenAnswer> share;
   // Mail of the node that served before may still be on its way.
-  for (const PartitionId partition : share.partitions) co_await leaders_->AwaitIdle(partition);
+  share.partitions = co_await leaders_->AwaitCalls(Leaders::Calls::kWithMailOfClients, std::move(partitions));
+  std::erase_if(share.partitions, is_not_led);
   ASSIGN_OR_CO_RETURN(share.rows, co_await store_->OpenAnswers(share.partitions));
   co_return share;
 }

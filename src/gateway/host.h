@@ -42,6 +42,7 @@ class Host {
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,
                                                                 std::uint32_t limit);
+  // Of those that are led here, and whose earlier calls end in time.
   async::Task<base::Result<Share<replog::OpenAnswer>>> OpenAnswers(Partitions partitions);
 
  private:

@@ -11,7 +11,7 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr std::chrono::seconds kIdleAwaitedMax{1};
+constexpr std::chrono::seconds kCallsAwaitedMax{1};
 
 // It goes on while the process is stopped, and while the machine sleeps.
 std::chrono::nanoseconds SinceBoot() {
@@ -23,7 +23,7 @@ std::chrono::nanoseconds SinceBoot() {
 }  // namespace
 
 Leaders::Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(PartitionId)> lost)
-    : rows_(partitions), lost_(std::move(lost)), changed_(executor), idle_(executor) {}
+    : rows_(partitions), lost_(std::move(lost)), changed_(executor), call_ended_(executor) {}
 
 Leaders::Row* Leaders::Find(PartitionId partition) {
   if (partition.value() < rows_.size()) return &rows_[partition.value()];
@@ -84,17 +84,18 @@ void Leaders::SetIsFront(bool is_front) {
   changed_.NotifyAll();
 }
 
-async::Task<void> Leaders::AwaitIdle(PartitionId partition) {
-  struct Awaiting {
-    std::uint32_t* count;
-    explicit Awaiting(std::uint32_t* of) : count(of) { *count += 1; }
-    ~Awaiting() { *count -= 1; }
-  };
-  const Awaiting awaiting(&awaiting_idle_);
-  const auto end = steady_clock::now() + kIdleAwaitedMax;
-  while (!IsIdle(partition) && steady_clock::now() < end) {
-    co_await idle_.WaitFor(end - steady_clock::now());
+async::Task<std::vector<PartitionId>> Leaders::AwaitCalls(Calls calls, std::vector<PartitionId> partitions) {
+  Awaited awaited(this, calls);
+  for (const PartitionId partition : partitions) {
+    const Row* const row = Find(partition);
+    if (row == nullptr) continue;
+    const std::uint32_t visits = calls == Calls::kAll ? row->visits : row->visits_with_mail;
+    if (visits > 0) awaited.left[row] = visits;
   }
+  const auto end = steady_clock::now() + kCallsAwaitedMax;
+  while (!awaited.left.empty() && steady_clock::now() < end) co_await call_ended_.WaitFor(end - steady_clock::now());
+  std::erase_if(partitions, [&](PartitionId partition) { return awaited.left.contains(Find(partition)); });
+  co_return partitions;
 }
 
 NodeNumber Leaders::Of(PartitionId partition) const {
@@ -127,13 +128,25 @@ bool Leaders::IsAwaited(PartitionId partition) const {
   return HasClients() && Knows(partition) && steady_clock::now() < Find(partition)->unled_since + kUnledMax;
 }
 
-Leaders::Visit::Visit(Leaders* leaders, PartitionId partition) : leaders_(leaders), row_(leaders->Find(partition)) {
+Leaders::Visit::Visit(Leaders* leaders, PartitionId partition, bool has_mail_of_client)
+    : leaders_(leaders),
+      row_(leaders->Find(partition)),
+      number_(++leaders->last_visit_),
+      has_mail_(has_mail_of_client) {
   row_->visits += 1;
+  if (has_mail_) row_->visits_with_mail += 1;
 }
 
 Leaders::Visit::~Visit() {
-  const bool is_idle = --row_->visits == 0;
-  if (is_idle && leaders_->awaiting_idle_ > 0) leaders_->idle_.NotifyAll();
+  row_->visits -= 1;
+  if (has_mail_) row_->visits_with_mail -= 1;
+  for (Awaited* const awaited : leaders_->awaited_) {
+    if (number_ > awaited->last_visit || (awaited->calls != Calls::kAll && !has_mail_)) continue;
+    const auto left = awaited->left.find(row_);
+    if (left == awaited->left.end() || --left->second > 0) continue;
+    awaited->left.erase(left);
+    leaders_->call_ended_.NotifyAll();
+  }
 }
 
 }  // namespace gateway

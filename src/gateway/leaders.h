@@ -23,6 +23,9 @@ using NodeNumber = base::Id<struct NodeNumberTag, std::uint32_t>;
 inline constexpr NodeNumber kNobody{0};
 inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
+// What a question to all partitions does about those that cannot answer.
+enum class Gaps : std::uint8_t { kLeftOut, kFail };
+
 // A partition of a node's queue, as the cluster tells of it.
 struct NodeQueue {
   replog::PartitionId partition;
@@ -32,6 +35,11 @@ struct NodeQueue {
   bool is_offered = false;         // New mail should go there.
   std::uint32_t busy_percent = 0;  // Of its leader.
 };
+
+// For who needs to know what those calls have done that Leaders::AwaitCalls() has waited for in vain.
+inline base::Error StillStoring() {
+  return {base::Errc::kBusy, "mail is still being stored there"};
+}
 
 // At first this node leads all partitions and serves, as one that is alone does.
 //
@@ -79,8 +87,9 @@ class Leaders {
   void SetConfirming(Confirming confirming) { confirming_ = std::move(confirming); }
   // Changes when the node's clients are sent away, since it ceases to be the one or the other.
   std::uint32_t era() const { return era_; }
-  // Returns when no call is under way here, or after a second.
-  async::Task<void> AwaitIdle(replog::PartitionId partition);
+  enum class Calls : std::uint8_t { kAll, kWithMailOfClients };
+  // Until those that are under way here now have ended, a second at most. Returns the partitions of which they have.
+  async::Task<std::vector<replog::PartitionId>> AwaitCalls(Calls calls, std::vector<replog::PartitionId> partitions);
 
   // ---- What calls ask ----
   std::uint32_t count() const { return static_cast<std::uint32_t>(rows_.size()); }
@@ -108,7 +117,7 @@ class Leaders {
   // A call that is under way here. The partition must be led here when it begins.
   class Visit {
    public:
-    Visit(Leaders* leaders, replog::PartitionId partition);
+    Visit(Leaders* leaders, replog::PartitionId partition, bool has_mail_of_client);
     ~Visit();
     Visit(const Visit&) = delete;
     Visit& operator=(const Visit&) = delete;
@@ -116,6 +125,8 @@ class Leaders {
    private:
     Leaders* leaders_;
     Row* row_;
+    std::uint64_t number_;
+    bool has_mail_;
   };
 
  private:
@@ -127,7 +138,23 @@ class Leaders {
     bool takes_mail = false;
     bool has_ended = false;  // Of a node's queue. Its row stays, since calls may be under way.
     std::uint32_t visits = 0;
+    std::uint32_t visits_with_mail = 0;
     std::chrono::steady_clock::time_point unled_since;
+  };
+
+  // In the frame of AwaitCalls().
+  struct Awaited {
+    Awaited(Leaders* in, Calls which) : leaders(in), calls(which), last_visit(in->last_visit_) {
+      leaders->awaited_.push_back(this);
+    }
+    ~Awaited() { std::erase(leaders->awaited_, this); }
+    Awaited(const Awaited&) = delete;
+    Awaited& operator=(const Awaited&) = delete;
+
+    Leaders* const leaders;
+    const Calls calls;
+    const std::uint64_t last_visit;
+    std::map<const Row*, std::uint32_t> left;  // Of the visits up to that one. Never 0.
   };
 
   // Null: there is no such partition.
@@ -146,9 +173,10 @@ class Leaders {
   std::uint32_t readers_ = 0;
   std::atomic<std::uint32_t> era_{0};
   std::atomic<std::uint32_t> not_here_{0};  // Of the mailbox partitions.
-  std::uint32_t awaiting_idle_ = 0;
+  std::uint64_t last_visit_ = 0;
+  std::vector<Awaited*> awaited_;
   async::Notifier changed_;
-  async::Notifier idle_;
+  async::Notifier call_ended_;
 };
 
 }  // namespace gateway

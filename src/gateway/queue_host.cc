@@ -45,7 +45,9 @@ Task<Result<QueueId>> QueueHost::EnqueueUnlessDone(PartitionId partition, mail::
 
 Task<Result<std::vector<replog::OpenAnswer>>> QueueHost::OpenAnswers(PartitionId partition) {
   // Mail of a node that has died may still be on its way.
-  co_await leaders_->AwaitIdle(partition);
+  const std::vector only{partition};
+  if (co_await leaders_->AwaitCalls(Leaders::Calls::kWithMailOfClients, only) != only) co_return StillStoring();
+  if (leaders_->Knows(partition) && !leaders_->IsHere(partition)) co_return Error(Errc::kBusy, "the lead has moved");
   co_return queue_->OpenAnswers(partition);
 }
 

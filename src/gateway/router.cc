@@ -1,7 +1,10 @@
 #include "gateway/router.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
+
+#include "base/log.h"
 
 namespace gateway {
 
@@ -116,10 +119,7 @@ bool Router::IsForHere(const Errand& errand) const {
 
 // A client that was sent away brings its mail to another node, which may have looked for it already.
 bool Router::IsOrphaned(const Errand& errand) const {
-  const bool is_of_client = errand.call == call::NumberOf<call::DeliverDirectly>() ||
-                            errand.call == call::NumberOf<call::Enqueue>() ||
-                            errand.call == call::NumberOf<call::EnqueueInto>();
-  return is_of_client && errand.era != leaders_.era();
+  return errand.has_mail_of_client && errand.era != leaders_.era();
 }
 
 Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
@@ -189,26 +189,48 @@ Task<Result<std::vector<store::Account>>> Router::ListAccounts(std::string after
   co_return accounts;
 }
 
-Task<Result<std::vector<replog::OpenAnswer>>> Router::OpenAnswers() {
+Task<Result<std::vector<replog::OpenAnswer>>> Router::OpenAnswers(Gaps gaps) {
   std::vector<replog::OpenAnswer> answers;
-  Host::Partitions left = MailboxPartitions(*world_.log);
-  std::erase_if(left, [this](PartitionId partition) { return leaders_.Of(partition) == kNobody; });
-  while (!left.empty()) {
-    Result<Share<replog::OpenAnswer>> share = co_await Ask<call::OpenAnswers>({left});
-    if (share) {
-      TakeShare(*std::move(share), &left, &answers);
-    } else if (IsOfFailedIndex(share.error())) {
-      left.erase(left.begin());  // As one without a leader: the service must begin for all others.
-    } else {
-      co_return std::move(share).error();
+  const auto end = steady_clock::now() + kAttemptsMax;
+  std::size_t left_out = 0;
+  std::array kinds{MailboxPartitions(*world_.log), leaders_.node_queues()};
+  for (Host::Partitions& left : kinds) {
+    while (!left.empty()) {
+      const PartitionId first = left.front();
+      const Result<> taken = co_await TakeOpenAnswers(&left, &answers);
+      if (taken) continue;
+      const bool is_busy = taken.error().code() == Errc::kBusy;
+      const bool may_come = leaders_.Of(first) == kNobody ? leaders_.IsAwaited(first) : !leaders_.ShowsOwnCopy(first);
+      if (is_busy && may_come && steady_clock::now() < end) {
+        co_await leaders_.AwaitNews(kBetweenAttempts);
+      } else if (gaps == Gaps::kLeftOut && (is_busy || IsOfFailedIndex(taken.error()))) {
+        left.erase(left.begin());
+        left_out += 1;
+      } else {
+        co_return Error(taken.error());
+      }
     }
   }
-  for (const PartitionId partition : leaders_.node_queues()) {
-    if (leaders_.Of(partition) == kNobody) continue;
-    ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> some, co_await Ask<call::OpenQueueAnswers>({partition}));
-    std::ranges::move(some, std::back_inserter(answers));
+  if (left_out > 0) {
+    base::LogWarning("cluster_answers_unread", {{"partitions", left_out},
+                                                {"note", "a mail for them whose 250 was lost may be stored twice"},
+                                                {"do", "see `posthorn cluster status`"}});
   }
   co_return answers;
+}
+
+Task<Result<>> Router::TakeOpenAnswers(Host::Partitions* left, std::vector<replog::OpenAnswer>* answers) {
+  const PartitionId first = left->front();
+  Share<replog::OpenAnswer> share;
+  if (replog::IsOfNodeQueue(first)) {
+    ASSIGN_OR_CO_RETURN(share.rows, co_await Ask<call::OpenQueueAnswers>({first}));
+    share.partitions.push_back(first);
+  } else {
+    ASSIGN_OR_CO_RETURN(share, co_await Ask<call::OpenAnswers>({*left}));
+  }
+  TakeShare(std::move(share), left, answers);
+  if (!left->empty() && left->front() == first) co_return StillStoring();
+  co_return Result<>();
 }
 
 // ---- Waits ----

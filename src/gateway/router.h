@@ -80,8 +80,8 @@ class Router {
 
   // As in store::MailStore, of all partitions.
   async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
-  // With the queues of nodes. Without those that nobody leads.
-  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
+  // With the queues of nodes. Waits for partitions that change hands, or still store what came before the call.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers(Gaps gaps);
   // Ends with its caller.
   async::Task<void> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
 
@@ -92,6 +92,7 @@ class Router {
     std::uint8_t call = 0;
     Nature nature = Nature::kReads;
     call::Mail mail;
+    bool has_mail_of_client = false;
     std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
@@ -125,6 +126,8 @@ class Router {
   async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
   async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const Errand* errand);
   async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const Errand* errand);
+  // Of the first partition that is left, and of others that its leader has. Errors: why not of the first.
+  async::Task<base::Result<>> TakeOpenAnswers(Host::Partitions* left, std::vector<replog::OpenAnswer>* answers);
   async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq);
   template <class Call>
   void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
@@ -149,6 +152,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                 .call = call::NumberOf<Call>(),
                 .nature = Call::nature,
                 .mail = call::MailIn(&arguments),
+                .has_mail_of_client = call::kHasMailOfClient<Call>,
                 .era = leaders_.era()};
   if constexpr (call::kReadsBytes<Call>) {
     if (!leaders_.MayRead(errand.partition) && leaders_.IsInStep(errand.partition)) {
@@ -171,7 +175,9 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     co_return answer;
   }
   std::optional<Leaders::Visit> visit;
-  if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) visit.emplace(&leaders_, errand.partition);
+  if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) {
+    visit.emplace(&leaders_, errand.partition, errand.has_mail_of_client);
+  }
   typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
   if (visit && call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();

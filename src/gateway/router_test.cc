@@ -74,6 +74,7 @@ class RouterTest : public testing::Test {
   Task<void> LeadWhenAsked() {
     while (questions_.empty()) co_await async::Sleep(std::chrono::milliseconds(1));
     far_router_.leaders().Set(partition(), kThisNode, true);
+    router_.leaders().Set(partition(), kFar, false);
   }
 
   Task<void> HandOverWhenAsked() {
@@ -398,6 +399,33 @@ TEST_F(RouterTest, ALeaderAnswersForNoPartitionThatItOnlyFollows) {
   far_router_.leaders().SetServes(false);
   far_router_.leaders().Set(asked.back(), kNobody, true);
   EXPECT_THAT(near_.Do(router_.Ask<call::OpenAnswers>({asked})).partitions, ElementsAre(asked.front()));
+}
+
+TEST_F(RouterTest, ALeaderTellsNoOpenAnswersWhileAnEarlierMailIsBeingStored) {
+  const Host::Partitions asked = {PartitionId(0), PartitionId(1)};
+  const Leaders::Visit search(&far_router_.leaders(), asked.front(), false);
+  const Leaders::Visit mail(&far_router_.leaders(), asked.back(), true);
+  EXPECT_THAT(near_.Do(router_.Ask<call::OpenAnswers>({asked})).partitions, ElementsAre(asked.front()));
+}
+
+TEST_F(RouterTest, OpenAnswersAwaitAPartitionThatChangesHands) {
+  ASSERT_TRUE(DeliverText("a mail").has_value());
+  questions_.clear();
+  router_.leaders().Set(partition(), kNobody, false);
+  far_router_.leaders().Set(partition(), kNobody, false);
+  async::TaskGroup later(near_.executor(), "the heir");
+  later.Spawn(LeadWhenAsked());
+  EXPECT_EQ(near_.Do(router_.OpenAnswers(Gaps::kLeftOut)).size(), 1U);
+  near_.Run(later.Stop());
+}
+
+TEST_F(RouterTest, OpenAnswersOfAPartitionThatNobodyWillLeadAreLeftOutUnlessAllAreNeeded) {
+  ASSERT_TRUE(DeliverText("a mail").has_value());
+  router_.leaders().SetServes(false);
+  router_.leaders().Set(partition(), kNobody, false);
+  far_router_.leaders().Set(partition(), kNobody, false);
+  EXPECT_TRUE(near_.Do(router_.OpenAnswers(Gaps::kLeftOut)).empty());
+  EXPECT_FALSE(near_.Run(router_.OpenAnswers(Gaps::kFail)).has_value());
 }
 
 TEST_F(RouterTest, AllWhoWaitForTheSameNewsShareOneQuestion) {

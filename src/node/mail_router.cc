@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "gateway/router.h"
 #include "node/cluster.h"
@@ -24,6 +25,11 @@ async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeN
 async::Task<base::Result<>> ConfirmLead(Node::Parts* parts, PartitionId partition) {
   if (parts->cluster == nullptr || !parts->cluster->IsHosting()) co_return base::Result<>();
   co_return co_await parts->replicas->Confirm(partition);
+}
+
+async::Task<void> AwaitCalls(gateway::Router* router, PartitionId partition) {
+  std::vector only{partition};
+  co_await router->leaders().AwaitCalls(gateway::Leaders::Calls::kAll, std::move(only));
 }
 
 void NoteLeader(Node::Parts* parts, PartitionId partition, cluster::member::Mailboxes::Lead lead) {
@@ -61,7 +67,7 @@ cluster::member::Mailboxes MailboxesOf(Node::Parts* parts) {
   gateway::Router* const router = parts->router.get();
   store::MailStore* const store = parts->store.get();
   return {.led_by = std::bind_front(NoteLeader, parts),
-          .await_calls = [router](PartitionId partition) { return router->leaders().AwaitIdle(partition); },
+          .await_calls = std::bind_front(AwaitCalls, router),
           .answer = [router](std::string question) { return router->desk().Answer(std::move(question)); },
           .take_up_work = [store] { return store->TakeUpWork(); },
           .raise_ids = [store](PartitionId partition) { return store->RaiseIds(partition); },

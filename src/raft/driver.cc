@@ -66,11 +66,14 @@ bool Driver::IsAsleep(GroupId group) const {
 // --- Time ---
 
 void Driver::Tick() {
-  disk_hangs_ = false;
+  bool is_writing = false;
   for (auto& [group, member] : groups_) {
     if (member.patient_ticks > 0) member.patient_ticks -= 1;
-    if (member.writing) disk_hangs_ |= ++member.write_ticks > options_.disk_ticks_max;
+    if (member.writing) member.write_ticks += 1;
+    is_writing = is_writing || member.writing.has_value();
   }
+  unanswered_ticks_ = is_writing ? unanswered_ticks_ + 1 : 0;
+  disk_hangs_ = unanswered_ticks_ > options_.disk_ticks_max;
   hang_ticks_ = disk_hangs_ ? hang_ticks_ + 1 : 0;
   for (auto& [group, member] : groups_) {
     if (!member.is_asleep || disk_hangs_) TickMember(group, member);
@@ -94,14 +97,35 @@ bool Driver::Rests(Member& member) const {
 void Driver::TickMember(GroupId group, Member& member) {
   if (Rests(member)) return;
   for (; member.owed_ticks > 0; --member.owed_ticks) orders_.emplace_back(TickGroup{group, false});
-  if (disk_hangs_ && member.Leads()) {
-    // Without ticks no heartbeat leaves, so the others elect a leader even if this message is lost.
-    orders_.emplace_back(TransferLead{group, Successor(member)});
-    return;
+  // Without ticks no heartbeat leaves, so the others elect a leader even if they hear nothing of this.
+  if (disk_hangs_ && member.Leads()) return GiveUpLead(group, member);
+  // As a new leader it serves only when nothing that was proposed before can still take effect.
+  if (member.has_given_up && !member.writing && member.commit == member.last) {
+    member.has_given_up = false;
+    member.serves = true;
+    orders_.emplace_back(TransferLead{group, member.id});
+    TellLead(group, member);
   }
   orders_.emplace_back(TickGroup{group, member.may_stand && !disk_hangs_});
   if (member.stand_in_ticks == 0 || --member.stand_in_ticks > 0) return;
   if (member.may_stand && !disk_hangs_) orders_.emplace_back(StandNow{group});
+}
+
+void Driver::GiveUpLead(GroupId group, Member& member) {
+  const MemberId heir = Successor(member);
+  if (heir == member.id) return;
+  if (!std::exchange(member.has_given_up, true)) {
+    Wake(member);
+    member.serves = false;
+    RefuseReads(group, member);
+    TellLead(group, member);
+  }
+  if (member.writing) {
+    // The engine would say so only after the write.
+    Send(group, {.type = Type::kStandNow, .from = member.id, .to = heir, .term = member.durable.term});
+  } else {
+    orders_.emplace_back(TransferLead{group, heir});
+  }
 }
 
 void Driver::Wake(Member& member) {
@@ -223,7 +247,7 @@ void Driver::Written(GroupId group) {
   Member* const member = Find(group);
   if (member == nullptr || !member->writing) return;
   member->durable = *std::exchange(member->writing, std::nullopt);
-  member->write_ticks = 0;
+  member->write_ticks = unanswered_ticks_ = 0;
   for (Message& message : std::exchange(member->held, {})) Send(group, std::move(message));
   orders_.emplace_back(ConfirmWrite{group});
   if (member->offer_waits) SnapshotFetched(group);
@@ -251,22 +275,25 @@ void Driver::SnapshotTaken(GroupId group, Snapshot snapshot, Index upto) {
 
 void Driver::Propose(GroupId group, std::uint32_t count) {
   Member* const member = Find(group);
-  if (member == nullptr || !member->serves) {
-    actions_.proposed.push_back({.group = group, .count = 0, .last = {}, .term = {}});
-    return;
-  }
+  if (member == nullptr || !member->serves) return RefuseProposal(group);
   Wake(*member);
   orders_.emplace_back(ProposeEntries{group, count});
 }
 
 void Driver::Change(GroupId group, std::vector<MemberChange> changes) {
   Member* const member = Find(group);
-  if (member == nullptr || !member->serves) {
-    actions_.proposed.push_back({.group = group, .count = 0, .last = {}, .term = {}});
-    return;
-  }
+  if (member == nullptr || !member->serves) return RefuseProposal(group);
   Wake(*member);
   orders_.emplace_back(ChangeMembers{group, std::move(changes)});
+}
+
+// Behind the answers that the engine still owes.
+void Driver::RefuseProposal(GroupId group) {
+  if (Find(group) != nullptr) {
+    orders_.emplace_back(ProposeEntries{group, 0});
+  } else {
+    actions_.proposed.push_back({.group = group, .count = 0, .last = {}, .term = {}});
+  }
 }
 
 void Driver::Transfer(GroupId group, MemberId to) {
@@ -371,7 +398,7 @@ void Driver::Handle(const Committed& report) {
   if (member == nullptr) return;
   member->commit = report.index;
   actions_.commits.push_back(report);
-  if (member->Leads() && !member->serves && report.term == member->term) {
+  if (member->Leads() && !member->serves && !member->has_given_up && report.term == member->term) {
     member->serves = true;
     TellLead(report.group, *member);
   }
@@ -398,7 +425,7 @@ void Driver::Handle(const RoleChanged& report) {
   member->role = report.role;
   member->leader = report.leader;
   member->term = report.term;
-  member->serves = false;
+  member->serves = member->has_given_up = false;
   member->rest_ticks = member->owed_ticks = 0;
   if (report.leader != MemberId{}) member->stand_in_ticks = 0;
   RefuseReads(report.group, *member);

@@ -17,7 +17,7 @@ namespace raft {
 
 struct DriverOptions {
   std::uint32_t sleep_after_ticks = 20;  // Without work.
-  std::uint32_t disk_ticks_max = 10;     // A write that takes longer: this node gives up what it leads.
+  std::uint32_t disk_ticks_max = 10;  // No write has ended for longer, though one waits: this node gives up its leads.
   // When a node is gone the members that it led stand by themselves, so that its groups are spread over the others.
   // False: the user says who stands (Stand).
   bool spreads_leads = true;
@@ -67,6 +67,7 @@ class Driver {
   void Propose(GroupId group, std::uint32_t count);
   // Several changes are one joint change. One that makes no sense now is refused, or becomes an empty entry.
   void Change(GroupId group, std::vector<MemberChange> changes);
+  // To itself: a hand-over that is under way ends.
   void Transfer(GroupId group, MemberId to);
   void Read(GroupId group, std::uint64_t token);
 
@@ -92,9 +93,10 @@ class Driver {
     RoleChanged::Role role = RoleChanged::Role::kFollower;
     MemberId leader;
     Term term;
-    bool serves = false;  // Leads, and the first entry of its term is committed.
-    Index last;           // Of the log, what is being written included.
-    Index last_change;    // No entry behind this one changes the members.
+    bool serves = false;        // Leads, and the first entry of its term is committed.
+    bool has_given_up = false;  // It leads, but does not serve: the disk hangs, or did.
+    Index last;                 // Of the log, what is being written included.
+    Index last_change;          // No entry behind this one changes the members.
     Index commit;
 
     HardState durable;
@@ -124,6 +126,7 @@ class Driver {
   void Wake(Member& member);
   bool Rests(Member& member) const;
   void TickMember(GroupId group, Member& member);
+  void GiveUpLead(GroupId group, Member& member);
   void Receive(GroupId group, Member& member, const Message& message);
   void FallAsleep(Member& member, const Message& message);
   void OfferSnapshot(GroupId group, Member& member, const Message& message);
@@ -145,6 +148,7 @@ class Driver {
   void NoteAcceptance(GroupId group, const Member& member, const Message& answer);
   void Send(GroupId group, Message message);
   void TellLead(GroupId group, const Member& member);
+  void RefuseProposal(GroupId group);
   void RefuseReads(GroupId group, Member& member);
 
   const NodeId node_;
@@ -152,6 +156,7 @@ class Driver {
   const DriverOptions options_;
   std::map<GroupId, Member> groups_;  // In order: a run must replay.
   std::set<NodeId> silent_;
+  std::uint32_t unanswered_ticks_ = 0;  // By the disk.
   bool disk_hangs_ = false;
   std::uint32_t hang_ticks_ = 0;
   std::uint64_t last_round_ = 0;

@@ -86,9 +86,15 @@ Task<void> Copies::Pass(PartitionId partition, NodeId heir) {
   if (!IsSitePartition(partition)) co_await hosting_->mailboxes.await_calls(partition);
   replicas_->HandOver(partition, heir);
   const auto end = steady_clock::now() + kPassingMax;
-  while (LeaderOf(partition) == self_ && replicas_->Reaches(heir) && steady_clock::now() < end) {
+  // A node whose disk hangs loses the first partition last, and takes no other back.
+  const auto is_wanted = [&] {
+    const NodeId home = LeaderOf(kFirstPartition);
+    return replicas_->Reaches(heir) && (IsSpread(partition) || home == heir || home == NodeId());
+  };
+  while (LeaderOf(partition) == self_ && is_wanted() && steady_clock::now() < end) {
     co_await replicas_->AwaitNews(kBetweenLooks);
   }
+  replicas_->HandOver(partition, self_);
   if (LeaderOf(partition) == self_ && IsSpread(partition)) {
     passing_[partition].has_failed = true;
     co_await async::Sleep(kBeforeAnotherPassing);

@@ -115,7 +115,8 @@ class Replicas final : public replog::Replicator {
   // On the leader; several changes are one joint change. Returns when it is committed. Errors: kBusy (this node does
   // not lead, or another change is under way), kInvalid.
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
-  // On the leader: another voter is to lead, as soon as it has all entries. Nothing happens where it cannot.
+  // On the leader: another voter is to lead, as soon as it has all entries. Nothing happens where it cannot. No
+  // proposal is taken meanwhile, for an election's time at most, or until it is handed over to this node itself.
   void HandOver(replog::PartitionId partition, raft::NodeId to);
   // As raft::Driver::Stand(). Where another member has the longer log that one stands instead.
   void Stand(replog::PartitionId partition);
