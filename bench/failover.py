@@ -29,7 +29,6 @@ from load_run import percentile
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_ledger import Ledger
 from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, settle
-from mffs_read.wire import crc32c
 from wired_nodes import NETWORK, WiredNode, bridge
 
 BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "others": 1000}
@@ -60,8 +59,7 @@ def add_accounts(node: ClusterNode, accounts: Sequence[str], have_real_passwords
 
 def may_lead(node: ClusterNode, account: str, home: ClusterNode) -> bool:
     """The node that serves leads all that it has a copy of."""
-    partition = crc32c(account.encode()) >> 24
-    copies = next(row["copies"] for row in home.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
+    copies = home.copies_of(account)
     return node.number in copies and home.number not in copies
 
 

@@ -4,7 +4,7 @@
 All nodes share this machine's processors, so each node's disk is limited to the same few bytes a second. The load is
 Postfix's smtp-source: mails of 4 KiB to 1,000 accounts over connections that are kept. In the case grow it comes to all nodes
 alike, as when the DNS names all, and then once more to the node that serves alone. In the other cases it comes to that node.
-The case slow has a client of its own for the same load, whose sessions go on whatever becomes of the others.
+The cases join and slow have a client of their own for the same load, whose sessions go on whatever becomes of the others.
 
 "Mails a second" are those that got their 250, be they in a mailbox or in the queue by then. After each load all must
 reach their mailboxes.
@@ -253,7 +253,7 @@ def grow(results: Results, speed: int, seconds: float) -> None:
 
 def join(results: Results, speed: int) -> None:
     """Each partition gets as much mail as any other: a node's share of new mail is that of the votes."""
-    with cluster([speed] * 4, formed=3) as (home, nodes), loaded(home):
+    with cluster([speed] * 4, formed=3) as (home, nodes), loaded(home, send_apart) as answers:
         def has_its_share() -> bool:
             each = votes(home)
             return each[-1] * len(each) >= FAIR_SHARE * sum(each)
@@ -261,6 +261,7 @@ def join(results: Results, speed: int) -> None:
         nodes[-1].join(home)
         took = seconds_until(has_its_share, 2 * JOIN_BAR)
     results.add("a fourth node joins", "80 % of its share", took, "s", bar=JOIN_BAR, holds=took <= JOIN_BAR)
+    results.add("a fourth node joins", "refused of all", 100 * answers.result().refused / sum(answers.result()), "%")
 
 
 def slow_down(node: ClusterNode, speed: int) -> None:

@@ -8,6 +8,7 @@ import urllib.request
 from collections.abc import Sequence
 from typing import Any
 
+from mffs_read.wire import crc32c
 from node_process import NodeProcess
 
 CONFIG = """
@@ -96,6 +97,12 @@ class ClusterNode(NodeProcess):
             raise AssertionError(f"{command} has failed at node {self.number}: {answer['error']}")
         result: Json = answer.get("result", {})
         return result
+
+    def copies_of(self, account: str) -> list[int]:
+        """The numbers of the nodes that the user map names for its partition."""
+        partition = crc32c(account.encode()) >> 24
+        copies: list[int] = next(row["copies"] for row in self.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
+        return copies
 
     def is_member(self) -> bool:
         return os.path.exists(os.path.join(self.folder, "cluster-memory"))

@@ -50,7 +50,7 @@ class Front {
     // Before it looks for a node that serves: a take-over has the processors to itself.
     std::chrono::milliseconds pause{1000};
     // So long readers stay while it follows nobody. Then they may be better off at another node.
-    std::chrono::milliseconds readers_stay{5000};
+    std::chrono::milliseconds readers_stay{10'000};
   };
   explicit Front(World world);
 

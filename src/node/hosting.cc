@@ -122,7 +122,7 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
   hosting.is_ill = [parts, until = base::SteadyTime()]() mutable {
     const base::SteadyTime now = parts->world.clock->SteadyNow();
     if (parts->store->index_failure().has_value()) until = now + kIllnessHeld;
-    return now < until;
+    return now < until || parts->replicas->DiskHangs();
   };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
   const replog::LogOptions options;

@@ -83,6 +83,7 @@ class Driver {
   base::Result<Actions> Run();
 
   bool IsAsleep(GroupId group) const;
+  bool disk_hangs() const { return disk_hangs_; }
 
  private:
   struct Member {

@@ -1,5 +1,6 @@
 """Of more than three real nodes each has a part of the mail. Clients notice neither where theirs lies nor that it moves."""
 
+import concurrent.futures
 import contextlib
 import itertools
 import json
@@ -14,7 +15,6 @@ from posthorn_node import message, wait_until
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
 from cluster_nodes import await_fronts, form, settle
-from mffs_read.wire import crc32c
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -206,21 +206,17 @@ class SpreadTest(ClusterCase):
         nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
         home = form(nodes)
 
-        def copies_of(account):
-            partition = crc32c(account.encode()) >> 24
-            return next(row["copies"] for row in home.ask("map")["partitions"] if row["first"] <= partition <= row["last"])
-
         accounts = (f"large{number}@example.test" for number in itertools.count())
-        account = next(account for account in accounts if 4 in copies_of(account))
+        account = next(account for account in accounts if 4 in home.copies_of(account))
         home.add_accounts([account])
         # More than a quarter of the small volume.
         subjects = [f"large {number}" for number in range(36)]
         with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
             for subject in subjects:
                 client.sendmail("you@example.org", account, message(subject, body=LARGE))
-        wait_until(lambda: copies_of(account) == [1, 2, 3], "that it moves", PATIENCE)
+        wait_until(lambda: home.copies_of(account) == [1, 2, 3], "that it moves", PATIENCE)
         settle(nodes)
-        self.assertEqual(copies_of(account), [1, 2, 3])
+        self.assertEqual(home.copies_of(account), [1, 2, 3])
         self.assertCountEqual(self.inbox(home, account), subjects)
 
     def test_the_copies_of_a_lost_node_are_made_elsewhere(self):
@@ -252,7 +248,8 @@ class SpreadTest(ClusterCase):
             self.kill(node, left)
         wait_until(lambda: "nobody leads" in home.run("cluster", "status").stdout, "a warning", PATIENCE)
         # Who has lost nothing is served meanwhile. Of the other partitions nobody knows whether they have such an account.
-        wait_until(lambda: {self.answer_to(home, "no" + user) for user in USERS} == {550, 451}, "both answers", PATIENCE)
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(len(USERS)))
+        wait_until(lambda: set(pool.map(lambda user: self.answer_to(home, "no" + user), USERS)) == {550, 451}, "both answers", PATIENCE)
         # For those that this node has heard of the queue takes the mail.
         taken = set()
         for user in USERS:

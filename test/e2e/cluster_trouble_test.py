@@ -8,7 +8,7 @@ import shutil
 import subprocess
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
-from disk_stall_test import Freezer, enter_namespace, mounted
+from disk_stall_test import enter_namespace, freezable_disk, mounted
 from posthorn_node import wait_until
 
 # tools/ is on the path by posthorn_node.
@@ -20,11 +20,9 @@ COPIED_MAX = 4000
 
 
 class TroubleTest(ClusterCase):
-    def await_successor(self, nodes):
+    def await_successor(self, nodes, ledger):
         wait_until(lambda: nodes[1].call("cluster.status")["serves_clients"] in (2, 3), "that another node serves", PATIENCE)
-        # New clients: a command that was under way may hang with the node.
-        self.send(nodes[1], ALICE, "meanwhile")
-        wait_until(lambda: "meanwhile" in self.inbox(nodes[2]), "the mail", PATIENCE)
+        ledger.await_progress()
 
     def test_its_network_is_cut(self):
         try:
@@ -43,16 +41,14 @@ class TroubleTest(ClusterCase):
         self.assert_kept(ledger, settle(nodes))
 
     def test_its_disk_hangs(self):
-        below = self.enterContext(mounted(os.path.join(self.folder, "below.image"), 250 << 20, os.path.join(self.folder, "below")))
-        disk = self.enterContext(mounted(os.path.join(below, "disk.image"), 200 << 20, os.path.join(self.folder, "disk")))
-        freezer = Freezer(below)
-        self.addCleanup(freezer.end)
+        disk, freezer = self.enterContext(freezable_disk(self.folder, 200 << 20))
         nodes = [self.make_node(1, "128MiB", volume=f'path = "{disk}/volume.mffs"'), self.make_node(2), self.make_node(3)]
         self.addCleanup(nodes[0].stop)  # A killed one would hold the disk for a moment.
         form(nodes)
         ledger = self.start_clients(nodes[1:])
         with freezer.frozen():
-            self.await_successor(nodes)
+            self.await_successor(nodes, ledger)
+        self.assertIn("cluster_disk_hangs", nodes[0].log())
         ledger.nodes = nodes
         self.assert_kept(ledger, settle(nodes))
 
@@ -86,7 +82,7 @@ class TroubleTest(ClusterCase):
                     client.copy(f"1:{min(int(count), COPIED_MAX)}", "Copies")
             return has_failed()
         wait_until(is_filled, "a full index", PATIENCE)
-        self.await_successor(nodes)
+        self.await_successor(nodes, ledger)
         os.unlink(ballast)
         wait_until(lambda: not has_failed(), "room for the index", PATIENCE)
         ledger.nodes = nodes

@@ -87,6 +87,17 @@ class Freezer:
         self.guard.wait()
 
 
+@contextlib.contextmanager
+def freezable_disk(folder, size):
+    """The folder of a file system on it, and what makes it stand still."""
+    with contextlib.ExitStack() as stack:
+        below = stack.enter_context(mounted(os.path.join(folder, "below.image"), size * 4 // 3, os.path.join(folder, "below")))
+        disk = stack.enter_context(mounted(os.path.join(below, "disk.image"), size, os.path.join(folder, "disk")))
+        freezer = Freezer(below)
+        stack.callback(freezer.end)
+        yield disk, freezer
+
+
 class Delivery(threading.Thread):
     """A mail on its way; what the server said of it."""
 
@@ -157,11 +168,8 @@ class DiskStallTest(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder, True)
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
-        below = stack.enter_context(mounted(os.path.join(self.folder, "below.image"), 400 << 20, os.path.join(self.folder, "below")))
-        disk = stack.enter_context(mounted(os.path.join(below, "disk.image"), 300 << 20, os.path.join(self.folder, "disk")))
-        self.freezer = Freezer(below)
-        stack.callback(self.freezer.end)
-        self.stack, self.disk = stack, disk
+        self.stack = stack
+        self.disk, self.freezer = stack.enter_context(freezable_disk(self.folder, 300 << 20))
         self.node = self.start_node("volume.mffs")
 
     def start_node(self, volume, *environment):

@@ -90,9 +90,12 @@ def message(subject, body="A mail.\r\n", headers=""):
 def wait_until(condition, what, seconds=20):
     """Polls a condition that no event announces."""
     end = time.monotonic() + seconds
-    while (began := time.monotonic()) < end:
+    while True:
+        began = time.monotonic()
         if condition():
             return
+        # The machine may have stood still since the look before.
+        if began >= end:
+            raise AssertionError(f"not within {seconds} s: {what}")
         # One that runs a command must leave the processors to what it waits for.
         time.sleep(min(max(2 * (time.monotonic() - began), 0.02), 0.2))
-    raise AssertionError(f"not within {seconds} s: {what}")

@@ -35,7 +35,7 @@ struct ClusterWorld {
   std::function<async::Task<base::Result<>>()> check_that_it_is_empty;
   // Serves a client that has waited here. False: the descriptor is still the caller's.
   std::function<bool(const PassedClient& client, int descriptor)> take_client{};
-  std::chrono::milliseconds clients_wait_max{5000};  // For a node to serve them.
+  std::chrono::milliseconds clients_wait_max{10'000};  // For a node to serve them.
   std::chrono::seconds lost_after{600};
   Hosting hosting{};
   // For a node that comes into a cluster while it runs. Without them it keeps no copies. The first gives what `hosting`

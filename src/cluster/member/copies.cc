@@ -100,6 +100,7 @@ Task<void> Copies::Run() {
     const bool looks = has_work || tick % kTicksBetweenLooks == 0;
     // It goes through all partitions.
     if (looks || !IsCalm()) Follow();
+    DropCallsIfIll();
     if (!looks) continue;
     ReportLeads(true);
     if (is_stopping_ || IsForced()) continue;

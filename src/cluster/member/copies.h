@@ -91,7 +91,7 @@ struct Hosting {
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
   std::function<Load()> load;
-  // Its index has failed, or lacks room, or did a moment ago.
+  // Its disk hangs; or its index has failed, or lacks room, or did a moment ago.
   std::function<bool()> is_ill = [] { return false; };
   // In the mailboxes of a partition that this node has.
   std::function<async::Task<base::Result<std::uint64_t>>(replog::PartitionId partition)> count_mail_bytes{};
@@ -110,6 +110,8 @@ class CopyPeers {
   virtual async::Task<base::Result<>> Enter(map::Entry entry) = 0;
   // The answer of serves() or of shuns_leads() is another one.
   virtual void ServiceChanged() = 0;
+  // Calls of other nodes that are under way here get no answer.
+  virtual void DropCalls() = 0;
   // To all nodes.
   virtual void Tell(const Leads& leads) = 0;
   // As Copies::Answer() there, be it this node.
@@ -194,6 +196,7 @@ class Copies {
   async::Task<void> Pass(replog::PartitionId partition, raft::NodeId heir);
   // Returns when this node leads nothing that another could, or the time is over.
   async::Task<void> AwaitPassing();
+  void DropCallsIfIll();
   bool AnswersFor(replog::PartitionId partition) const;
   // Unless `in_full`, only if it leads others than it has told.
   void ReportLeads(bool in_full);
@@ -270,7 +273,8 @@ class Copies {
   bool is_stopping_ = false;
   bool shuns_leads_ = false;
   bool are_leads_right_ = false;  // Of all copies here, when GuideLeads() last looked.
-  bool has_new_leads_ = false;    // Whose work is not taken up.
+  bool has_dropped_calls_ = false;
+  bool has_new_leads_ = false;  // Whose work is not taken up.
   bool heeds_force_ = false;
   bool is_forcing_ = false;
   std::string told_;  // The last trouble: it would come back with each tick.

@@ -110,6 +110,13 @@ Task<void> Copies::AwaitPassing() {
     co_await heard_.WaitFor(kBetweenLooks);
 }
 
+// They would wait for its disk or index, while those who lead now could answer.
+void Copies::DropCallsIfIll() {
+  const auto is_ours = [this](PartitionId partition) { return replicas_->LeadOf(partition).is_ours; };
+  const bool is_out = hosting_->is_ill() && std::ranges::none_of(partitions_, is_ours);
+  if (!std::exchange(has_dropped_calls_, is_out) && is_out) peers_->DropCalls();
+}
+
 // --- What is told of it ---
 
 bool Copies::AnswersFor(PartitionId partition) const {

@@ -102,9 +102,15 @@ Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
   answering.Spawn(wire.KeepWriting());
   // It ends with the link, and has to wait for its tasks then.
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+  served_.insert(&wire);
   co_await TakeQuestions(&wire, &answering);
+  served_.erase(&wire);
   wire.Close();
   co_await answering.Stop();
+}
+
+void Errands::HangUp() {
+  for (ItemStream* const wire : served_) wire->Close();
 }
 
 Task<void> Errands::TakeQuestions(ItemStream* wire, async::TaskGroup* answering) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "async/asio.h"
@@ -39,6 +40,8 @@ class Errands {
   async::Task<base::Result<std::string>> Ask(raft::NodeId node, std::string question);
   // Answers what comes in a conversation that another node has begun. Returns when that is over.
   async::Task<void> Serve(std::shared_ptr<PeerSession> session);
+  // Ends all those conversations.
+  void HangUp();
 
  private:
   struct Asking;
@@ -53,6 +56,7 @@ class Errands {
   const Open open_;
   const Answer answer_;
   std::map<raft::NodeId, std::shared_ptr<Asking>> asking_;  // Shared with the task that runs each.
+  std::set<ItemStream*> served_;                            // In the frames of Serve().
   bool is_stopping_ = false;
   async::TaskGroup tasks_;
 };

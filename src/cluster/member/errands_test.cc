@@ -81,6 +81,18 @@ TEST_F(ErrandsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
   EXPECT_EQ(answered_, std::vector<std::string>{"next"});
 }
 
+TEST_F(ErrandsTest, WhoHangsUpLeavesNobodyWaitingAndCanBeAskedAgain) {
+  Ask("held");
+  Turn();
+  errands_.HangUp();
+  Turn();
+  EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
+  let_go_.NotifyAll();
+  Ask("next");
+  Turn();
+  EXPECT_EQ(answered_, std::vector<std::string>{"next"});
+}
+
 TEST_F(ErrandsTest, WhatWasNotSentIsNotInDoubt) {
   has_link_ = false;
   Ask("any");

@@ -359,6 +359,12 @@ Result<> MapGroup::ApplyOne(raft::Index index, const LogEntry& logged) {
     if (!entry) return std::move(entry).error().In("install the version of Posthorn that the other nodes have");
     done = map::Apply(*entry, &map_);
   }
+  // No entry of an older term can follow this one.
+  std::erase_if(waiting_, [&logged](const auto& row) {
+    const bool is_passed = row.second.term < logged.entry.term;
+    if (is_passed) row.second.proposal->outcome = NotLeading();
+    return is_passed;
+  });
   const auto waiting = waiting_.extract(index);
   if (waiting.empty()) return {};
   Proposal& proposal = *waiting.mapped().proposal;

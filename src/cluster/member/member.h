@@ -145,6 +145,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::vector<member::Host> Hosts() const override;
   async::Task<base::Result<>> Enter(map::Entry entry) override;
   void ServiceChanged() override;
+  void DropCalls() override { errands_.HangUp(); }
   void Tell(const Leads& leads) override;
   async::Task<base::Result<std::string>> AskCopies(raft::NodeId node, Word word, std::string question) override;
 

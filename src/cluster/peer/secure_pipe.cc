@@ -34,6 +34,14 @@ std::shared_ptr<SSL_CTX> NewSettings() {
   return {settings, SSL_CTX_free};
 }
 
+BIO* NewBio(const BIO_METHOD* method, void* data) {
+  BIO* const bio = BIO_new(method);
+  CHECK(bio != nullptr);
+  BIO_set_data(bio, data);
+  BIO_set_init(bio, 1);
+  return bio;
+}
+
 // OpenSSL writes to the end of a string. A BIO of its own memory would fill that with zeros first, and be copied again.
 BIO* NewAppender(std::string* out) {
   static const BIO_METHOD* const method = [] {
@@ -46,11 +54,7 @@ BIO* NewAppender(std::string* out) {
     BIO_meth_set_ctrl(made, [](BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1L : 0L; });
     return made;
   }();
-  BIO* const bio = BIO_new(method);
-  CHECK(bio != nullptr);
-  BIO_set_data(bio, out);
-  BIO_set_init(bio, 1);
-  return bio;
+  return NewBio(method, out);
 }
 
 // And reads what has come from where it lies.
@@ -72,11 +76,7 @@ BIO* NewReader(std::string_view* in) {
     BIO_meth_set_ctrl(made, [](BIO*, int, long, void*) { return 0L; });
     return made;
   }();
-  BIO* const bio = BIO_new(method);
-  CHECK(bio != nullptr);
-  BIO_set_data(bio, in);
-  BIO_set_init(bio, 1);
-  return bio;
+  return NewBio(method, in);
 }
 
 std::string ReasonOfLastFailure() {

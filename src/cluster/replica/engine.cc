@@ -377,7 +377,12 @@ void Replicas::Engine::RefuseAll(Copy* copy, const Error& why) {
 
 void Replicas::Engine::Tick() {
   if (log_ == nullptr || is_stopping_) return;
+  const bool did_hang = driver_.disk_hangs();
   driver_.Tick();
+  if (driver_.disk_hangs() && !did_hang) {
+    base::LogWarning("cluster_disk_hangs", {{"note", "others lead in its place, where they can"},
+                                            {"do", "look at the disk's own error log"}});
+  }
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) {
     if (neighbour->Tick()) driver_.PeerSilent(neighbour->link()->peer());
   }

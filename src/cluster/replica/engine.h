@@ -42,6 +42,7 @@ class Replicas::Engine final : private NeighbourUser {
   Progress progress() const;
   async::Task<void> AwaitNews(std::chrono::milliseconds most) { return news_.WaitFor(most); }
   bool Reaches(raft::NodeId node) const { return node == node_ || NeighbourAt(node) != nullptr; }
+  bool DiskHangs() const { return driver_.disk_hangs(); }
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,

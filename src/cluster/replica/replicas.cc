@@ -79,6 +79,9 @@ Task<void> Replicas::AwaitNews(std::chrono::milliseconds most) {
 bool Replicas::Reaches(raft::NodeId node) const {
   return engine_->Reaches(node);
 }
+bool Replicas::DiskHangs() const {
+  return engine_->DiskHangs();
+}
 Health Replicas::HealthOf(PartitionId partition, raft::MemberId member) const {
   return engine_->HealthOf(partition, member);
 }

@@ -151,6 +151,8 @@ class Replicas final : public replog::Replicator {
   async::Task<void> AwaitNews(std::chrono::milliseconds most);
   // This node, or one to which there is a link.
   bool Reaches(raft::NodeId node) const;
+  // As raft::DriverOptions::disk_ticks_max has it.
+  bool DiskHangs() const;
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   // Zero: this node has no copy.
   raft::MemberId SelfOf(replog::PartitionId partition) const;
