@@ -66,6 +66,7 @@ posthorn_e2e(cluster_spread cluster_spread_test.py)
 posthorn_e2e(cluster_queue cluster_queue_test.py)
 posthorn_e2e(cluster_front cluster_front_test.py)
 posthorn_e2e(cluster_trouble cluster_trouble_test.py)
+posthorn_e2e(cluster_commands cluster_commands_test.py)
 # The longest begins first, also in the first run: else it runs alone at the end.
 set_tests_properties(e2e_cluster_spread PROPERTIES COST 400 TIMEOUT 1200)
 # These mostly wait: they take one of ctest's places, and others two (TEST_PLACES in the Makefile).

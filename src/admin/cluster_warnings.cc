@@ -1,5 +1,6 @@
 #include "admin/cluster_warnings.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -25,6 +26,15 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
   }
   if (facts.is_linked && facts.pulse && !facts.pulse->load.overload.empty()) {
     warnings->push_back(fmt::format("node {}: {}", node.value(), facts.pulse->load.overload));
+  }
+  const auto& nodes = member.map().map().nodes;
+  const auto has_its_place = [&](const auto& row) {
+    return row.first > node && row.second.addresses == nodes.at(node).addresses;
+  };
+  const auto newer = std::ranges::find_if(nodes, has_its_place);
+  if (newer != nodes.end() && !facts.is_linked && nodes.at(node).state != cluster::map::Node::State::kRemoved) {
+    warnings->push_back(fmt::format("node {} has the address of node {}, which is silent: `posthorn cluster remove {}`",
+                                    newer->first.value(), node.value(), node.value()));
   }
   const std::vector<std::string> keys = config.differences_of(node);
   if (keys.empty()) return;
@@ -53,7 +63,11 @@ std::vector<std::string> WarningsOf(const cluster::member::Member& member, const
     warnings.emplace_back(
         "this node keeps no copies of the others' mail, and they none of its own, until it is restarted");
   }
-  if (member.map().leader() == raft::MemberId()) {
+  if (member.map().map().cluster == 0) {
+    warnings.emplace_back(
+        "no other node has reached this one yet. If that lasts, see whether cluster.addresses is right, and whether "
+        "`posthorn cluster status` at another node names this one; if not, join anew with an empty data_folder");
+  } else if (member.map().leader() == raft::MemberId()) {
     warnings.emplace_back(
         "nobody leads the user map: a majority of the nodes that vote must run and reach each other. "
         "Until then it cannot change");

@@ -121,7 +121,9 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
   hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
   hosting.is_ill = [parts, until = base::SteadyTime()]() mutable {
     const base::SteadyTime now = parts->world.clock->SteadyNow();
-    if (parts->store->index_failure().has_value()) until = now + kIllnessHeld;
+    if (parts->store->index_failure() || parts->replicas->LacksRoomAlone(cluster::member::kFirstPartition)) {
+      until = now + kIllnessHeld;
+    }
     return now < until || parts->replicas->DiskHangs();
   };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
@@ -137,6 +139,16 @@ async::Task<base::Result<cluster::member::Hosting>> MakeHosting(Node::Parts* par
   if (parts->router == nullptr) co_return base::Error(base::Errc::kInvalid, "it has started without cluster.listen");
   CO_RETURN_IF_ERROR(co_await MakeReplicas(parts));
   co_return HostingOf(parts);
+}
+
+// A node alone goes on over entries of its queue that the disk has lost. A copy in a cluster ends at the first.
+async::Task<base::Result<>> PutGapsBehindSnapshots(replog::Log* log) {
+  if (log->Status().damaged_entries == 0) co_return base::Result<>();
+  for (std::uint32_t n = 0; n < log->queue_partition_count(); ++n) {
+    const replog::PartitionId queue = log->QueuePartition(n);
+    if (!log->replicas().Of(queue)->never_used()) CO_RETURN_IF_ERROR(co_await log->SnapshotNow(queue));
+  }
+  co_return base::Result<>();
 }
 
 async::Task<base::Result<>> BeginHosting(Node::Parts* parts) {
@@ -184,6 +196,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
 
 void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world) {
   if (parts->replicas != nullptr) world->hosting = HostingOf(parts);
+  world->prepare_founding = [parts] { return PutGapsBehindSnapshots(parts->log.get()); };
   world->make_hosting = [parts] { return MakeHosting(parts); };
   world->begin_hosting = [parts] { return BeginHosting(parts); };
 }

@@ -90,6 +90,10 @@ std::uint64_t ReplicaLog::MeasureRoom(mffs::Need need) {
   return 0;
 }
 
+bool ReplicaLog::IsNearlyFull() const {
+  return context_->volume->Status().space_level == mffs::SpaceLevel::kNewRefused;
+}
+
 // --- Writing ---
 
 void ReplicaLog::Write(PartitionId id, Batch batch, std::function<void(base::Result<>)> done) {

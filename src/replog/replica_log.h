@@ -89,6 +89,8 @@ class ReplicaLog {
   // Bytes of mail that the volume can be counted on to take: about half of its room. Where there is none, snapshots
   // are asked for to make some.
   std::uint64_t MeasureRoom(mffs::Need need);
+  // Clients are put off for that, though some mail may still fit.
+  bool IsNearlyFull() const;
   // Of the mailboxes' state machine, which applies in their order and in its own time. Queues apply at once.
   std::uint64_t entries_given() const { return entries_given_; }
   std::uint64_t entries_applied() const { return entries_applied_; }

@@ -14,7 +14,7 @@ from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
-from cluster_nodes import await_fronts, form, settle
+from cluster_nodes import await_fronts, form, map_voters, settle
 
 # Enough that each node leads some of them.
 USERS = [f"user{number}@example.test" for number in range(12)]
@@ -235,8 +235,24 @@ class SpreadTest(ClusterCase):
         lost.start()
         self.assert_kept(ledger, settle(self.without(nodes, home)))
 
-    def test_those_who_are_left_of_five_are_forced_to_go_on(self):
+    def assert_mail_needs_no_map(self, nodes):
+        """Of five nodes two are left."""
+        left, lost = nodes[:2], nodes[2:]
+        names = (f"both{number}@example.test" for number in itertools.count())
+        account = next(name for name in names if {1, 2} <= set(left[0].copies_of(name)))
+        left[0].add_accounts([account])
+        wait_until(lambda: len(map_voters(left[0].ask("status"))) == 5, "five voters", PATIENCE)
+        for node in lost:
+            self.kill(node, left)
+        wait_until(lambda: not left[0].ask("status")["map_leader"], "a map without a leader", PATIENCE)
+        self.send(left[1], account, "without the map")
+        self.assertEqual(set(self.inbox(left[1], account)), {"without the map"})
+        for node in lost:
+            node.start()
+
+    def test_of_five_two_go_on_without_the_map_and_three_when_they_are_forced(self):
         nodes = self.make_cluster(5)
+        self.assert_mail_needs_no_map(nodes)
         home = settle(nodes)
         for user in USERS:
             self.send(home, user, "kept")

@@ -1,15 +1,16 @@
-"""The node that serves loses its network, its disk or the room for its index. Another one goes on, and clients keep all that they were
-told. Needs root and loop devices, else it is skipped (exit code 77).
+"""The node that serves loses its network, its disk, or the room for mail or for its index. Another one goes on, and clients keep all
+that they were told. Needs root and loop devices, else it is skipped (exit code 77).
 """
 
 import contextlib
 import os
 import shutil
+import smtplib
 import subprocess
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from disk_stall_test import enter_namespace, freezable_disk, mounted
-from posthorn_node import wait_until
+from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, open_inbox
@@ -20,8 +21,12 @@ COPIED_MAX = 4000
 
 
 class TroubleTest(ClusterCase):
+    @staticmethod
+    def has_successor(nodes):
+        return nodes[1].call("cluster.status")["serves_clients"] in (2, 3)
+
     def await_successor(self, nodes, ledger):
-        wait_until(lambda: nodes[1].call("cluster.status")["serves_clients"] in (2, 3), "that another node serves", PATIENCE)
+        wait_until(lambda: self.has_successor(nodes), "that another node serves", PATIENCE)
         ledger.await_progress()
 
     def test_its_network_is_cut(self):
@@ -51,6 +56,34 @@ class TroubleTest(ClusterCase):
         self.assertIn("cluster_disk_hangs", nodes[0].log())
         ledger.nodes = nodes
         self.assert_kept(ledger, settle(nodes))
+
+    def test_its_volume_takes_no_more_writes(self):
+        disk = self.enterContext(mounted(os.path.join(self.folder, "disk.image"), 200 << 20, os.path.join(self.folder, "disk")))
+        nodes = [self.make_node(1, "128MiB", volume=f'path = "{disk}/volume.mffs"'), self.make_node(2), self.make_node(3)]
+        self.addCleanup(nodes[0].stop)
+        form(nodes)
+        ledger = self.start_clients(nodes[1:])
+        subprocess.run(["chattr", "+i", f"{disk}/volume.mffs"], check=True)
+        self.await_successor(nodes, ledger)
+        self.assert_kept(ledger, nodes[1])
+
+    def test_its_volume_alone_is_full(self):
+        nodes = [self.make_node(1, "128MiB"), self.make_node(2), self.make_node(3)]
+        first = form(nodes)
+        first.add_accounts(["large@example.test"])
+
+        def is_refused(lines):
+            with contextlib.suppress(OSError), smtplib.SMTP(first.ip, first.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("you@example.org", "large@example.test", message("large", body=("x" * 998 + "\r\n") * lines).encode())
+                return False
+            return True
+        wait_until(lambda: is_refused(4000), "little room", PATIENCE)
+
+        def has_handed_over():
+            is_refused(240)  # Larger ones give their room back when they are refused.
+            return self.has_successor(nodes)
+        wait_until(has_handed_over, "that another node serves", PATIENCE)
+        self.assert_kept(self.start_clients(nodes), nodes[1])
 
     def test_its_index_has_no_room(self):
         first = self.make_node(1, more='[memory]\nindex = "4MiB"')

@@ -125,22 +125,34 @@ Task<void> Cluster::Stop() {
   if (sweep_) co_await sweep_->Stop();
 }
 
+Result<> Cluster::CheckThatItIsAlone() const {
+  if (is_changing_ || is_stopping_) return Error(Errc::kBusy, "another command changes this; try again");
+  return CheckThatItIsInNoCluster(world_.file);
+}
+
 Task<Result<>> Cluster::Found() {
-  if (is_changing_ || is_stopping_) co_return Error(Errc::kBusy, "another command changes this; try again");
+  CO_RETURN_IF_ERROR(CheckThatItIsAlone());
   is_changing_ = true;
   const MemberWorld world = WorldOfMember();
-  Result<> done = co_await FoundCluster(&world, world_.partitions);
+  Result<> done;
+  if (world_.prepare_founding) done = co_await world_.prepare_founding();
+  if (done) done = co_await FoundCluster(&world, world_.partitions);
   if (done) done = co_await Begin();
   is_changing_ = false;
   co_return done;
 }
 
 Task<Result<>> Cluster::Join(std::string address, peer::JoinToken token) {
-  if (is_changing_ || is_stopping_) co_return Error(Errc::kBusy, "another command changes this; try again");
+  CO_RETURN_IF_ERROR(CheckThatItIsAlone());
   is_changing_ = true;
   const MemberWorld world = WorldOfMember();
   Result<> done = co_await world_.check_that_it_is_empty();
-  if (done) done = co_await JoinCluster(&world, std::move(address), std::move(token));
+  if (done) {
+    // New clients wait, so that it stays empty.
+    SendClientsTo(raft::NodeId());
+    done = co_await JoinCluster(&world, std::move(address), std::move(token));
+    if (!done) SendClientsTo(std::nullopt);
+  }
   if (done) done = co_await Begin();
   is_changing_ = false;
   co_return done;

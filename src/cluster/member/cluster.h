@@ -42,6 +42,8 @@ struct ClusterWorld {
   // would have been at a start; with the second the log begins to write by its `replicas`, which it starts.
   std::function<async::Task<base::Result<Hosting>>()> make_hosting{};
   std::function<async::Task<base::Result<>>()> begin_hosting{};
+  // Before a node that is alone becomes the first of a cluster. May be empty.
+  std::function<async::Task<base::Result<>>()> prepare_founding{};
 };
 
 // Thread: the node's shard. Stop() before destruction.
@@ -88,6 +90,8 @@ class Cluster {
   async::Task<void> Serve(std::unique_ptr<net::Connection> connection);
 
  private:
+  // And that nothing is about to change that.
+  base::Result<> CheckThatItIsAlone() const;
   // Goes on to its end, whether or not its caller does.
   async::Task<base::Result<>> Begin();
   async::Task<void> StartMember(std::shared_ptr<std::optional<base::Result<>>> end);

@@ -91,7 +91,8 @@ struct Hosting {
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
   std::function<Load()> load;
-  // Its disk hangs; or its index has failed, or lacks room, or did a moment ago.
+  // Its disk hangs. Or its index has failed or lacks room, or it serves though it alone can store no mail; or one of
+  // these was so a moment ago.
   std::function<bool()> is_ill = [] { return false; };
   // In the mailboxes of a partition that this node has.
   std::function<async::Task<base::Result<std::uint64_t>>(replog::PartitionId partition)> count_mail_bytes{};

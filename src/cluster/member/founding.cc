@@ -24,9 +24,7 @@ namespace {
 
 // What would fail at the start that follows, before anything is changed.
 Result<> CheckThatItCan(const MemberWorld& world) {
-  const auto opened = MemoryFile::Open(world.file);
-  if (opened) return Error(Errc::kExists, "this node is in a cluster already; see `posthorn cluster status`");
-  if (opened.error().code() != Errc::kNotFound) return Error(opened.error());  // A damaged one is not overwritten.
+  RETURN_IF_ERROR(CheckThatItIsInNoCluster(world.file));
   if (world.self.addresses.empty()) {
     return Error(Errc::kInvalid,
                  "other nodes have no way to this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart");
@@ -55,6 +53,13 @@ MapCopy FirstCopy(raft::NodeId node, const map::UserMap& map) {
 }
 
 }  // namespace
+
+Result<> CheckThatItIsInNoCluster(const std::string& file) {
+  const auto opened = MemoryFile::Open(file);
+  if (opened) return Error(Errc::kExists, "this node is in a cluster already; see `posthorn cluster status`");
+  if (opened.error().code() != Errc::kNotFound) return Error(opened.error());  // A damaged one is not overwritten.
+  return {};
+}
 
 Result<> RestoreMemory(const std::string& copy, const std::string& file) {
   std::ifstream in(copy, std::ios::binary);

@@ -61,4 +61,7 @@ async::Task<base::Result<>> JoinCluster(const MemberWorld* world, std::string ad
 // MemoryFile::Open.
 base::Result<> RestoreMemory(const std::string& copy, const std::string& file);
 
+// Errors: kExists; those of reading its memory.
+base::Result<> CheckThatItIsInNoCluster(const std::string& file);
+
 }  // namespace cluster::member

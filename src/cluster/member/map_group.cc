@@ -347,6 +347,11 @@ void MapGroup::Apply(raft::Index upto) {
     if (!followed) return Close(followed.error().message());
     applied_ = index;
   }
+  // The engine would note it only with its next entry, and after a restart there may be no leader to tell it.
+  if (raft::HardState state = journal_->memory().copy.state; is_open_ && state.commit < applied_) {
+    state.commit = applied_;
+    journal_->Add({HeldState{state}});
+  }
   texts_.erase(texts_.begin(), texts_.upper_bound({applied_, raft::Term(~std::uint64_t{0})}));
   changed_.NotifyAll();
 }

@@ -32,7 +32,7 @@ Task<Result<>> Member::SetState(NodeId node, State state) {
     return found == map_->map().nodes.end() ? state == State::kRemoved : found->second.state == state;
   };
   // So a command that was stopped can be given again.
-  if (nodes.contains(node) && state == State::kRemoved && is_so()) co_return Result<>();
+  if (node != NodeId() && node <= map_->map().last_node && state == State::kRemoved && is_so()) co_return Result<>();
   CO_RETURN_IF_ERROR(co_await Enter(map::SetState{.node = node, .state = state}));
   const base::SteadyTime end = world_.clock->SteadyNow() + kMapFollowsMax;
   while (!is_so() && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kMapFollowsMax);

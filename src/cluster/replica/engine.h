@@ -43,6 +43,7 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<void> AwaitNews(std::chrono::milliseconds most) { return news_.WaitFor(most); }
   bool Reaches(raft::NodeId node) const { return node == node_ || NeighbourAt(node) != nullptr; }
   bool DiskHangs() const { return driver_.disk_hangs(); }
+  bool LacksRoomAlone(replog::PartitionId partition) const;
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,
@@ -255,6 +256,7 @@ class Replicas::Engine final : private NeighbourUser {
   Intake intake_;
   ApplyLag lag_;
   Intake::Verdict refuses_for_ = Intake::Verdict::kTake;  // Of all new mail.
+  std::uint32_t roomless_ticks_ = 0;                      // Of this volume, in a row.
   std::uint32_t held_ticks_ = 0;                          // In a row, in which it had to wait.
   std::uint32_t version_ = 1;
   std::uint64_t last_token_ = 0;

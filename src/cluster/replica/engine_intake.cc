@@ -17,6 +17,7 @@ using Verdict = Intake::Verdict;
 namespace {
 
 constexpr std::uint32_t kCapacityTicks = 2;
+constexpr std::uint32_t kRoomlessTicksMax = 30;  // Cleaning may make room meanwhile.
 
 // So long mail waits. Then it is refused. Room is told anew within moments, and cleaning may have made some.
 std::uint32_t TicksMax(Verdict verdict) {
@@ -78,6 +79,13 @@ void Replicas::Engine::TellCapacity() {
                           .accepted_bytes = log.MeasureRoom(mffs::Need::kAccepted),
                           .applies_late = applies_late};
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(capacity);
+  roomless_ticks_ = capacity.new_bytes == 0 || log.IsNearlyFull() ? roomless_ticks_ + kCapacityTicks : 0;
+}
+
+bool Replicas::Engine::LacksRoomAlone(replog::PartitionId partition) const {
+  const Copy* const copy = Find(partition);
+  return roomless_ticks_ >= kRoomlessTicksMax && copy != nullptr && copy->lead.is_ours &&
+         intake_.OthersHaveRoom(copy->members.voters, node_);
 }
 
 // So that clients are refused before they send their mail, and the operator hears of it once.

@@ -1,9 +1,12 @@
 #include "cluster/replica/intake.h"
 
+#include <algorithm>
+
 namespace cluster::replica {
 namespace {
 
-constexpr std::size_t kMarksMax = 600;  // Later entries count as younger than they are.
+constexpr std::size_t kMarksMax = 600;               // Later entries count as younger than they are.
+constexpr std::uint64_t kRoomForAWhile = 32u << 20;  // Equal volumes fill moments apart.
 
 }  // namespace
 
@@ -24,6 +27,13 @@ Intake::Verdict Intake::Judge(std::span<const raft::MemberId> voters, mffs::Need
   const std::size_t majority = voters.size() / 2 + 1;
   if (ready >= majority || there < majority) return Verdict::kTake;
   return roomy >= majority ? Verdict::kLate : Verdict::kNoRoom;
+}
+
+bool Intake::OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const {
+  return voters.size() >= 3 && std::ranges::all_of(voters, [&](raft::MemberId voter) {
+           const auto found = nodes_.find(voter.node);
+           return voter.node == self || (found != nodes_.end() && found->second.capacity.new_bytes >= kRoomForAWhile);
+         });
 }
 
 std::uint32_t ApplyLag::Look(std::uint64_t given, std::uint64_t applied) {

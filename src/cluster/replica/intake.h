@@ -34,6 +34,8 @@ class Intake {
 
   // Where most voters are gone it says kTake: the lead ends then, and with it all that waits.
   Verdict Judge(std::span<const raft::MemberId> voters, mffs::Need need, std::uint64_t bytes) const;
+  // Whether the voters but `self` are a majority, and could all go on for a while.
+  bool OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const;
 
  private:
   struct Heard {

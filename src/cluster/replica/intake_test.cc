@@ -15,6 +15,18 @@ std::vector<raft::MemberId> ThreeVoters() {
   return {{raft::NodeId(1), 1}, {raft::NodeId(2), 1}, {raft::NodeId(3), 1}};
 }
 
+TEST(Intake, OthersHaveRoomOnlyIfBothAreThereAndFarFromFull) {
+  const raft::NodeId self(1);
+  Intake intake;
+  intake.Hear(raft::NodeId(2), {});
+  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
+  intake.Hear(raft::NodeId(3), {.new_bytes = 1u << 20});
+  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
+  intake.Hear(raft::NodeId(3), {.new_bytes = 1u << 30});
+  EXPECT_TRUE(intake.OthersHaveRoom(ThreeVoters(), self));
+  EXPECT_FALSE(intake.OthersHaveRoom(std::vector{ThreeVoters().front()}, self));
+}
+
 TEST(Intake, TakesWhatTwoOfThreeHaveRoomForAndApplyInTime) {
   const Capacity well;
   const Capacity tight{.new_bytes = 99, .accepted_bytes = 100};

@@ -82,6 +82,9 @@ bool Replicas::Reaches(raft::NodeId node) const {
 bool Replicas::DiskHangs() const {
   return engine_->DiskHangs();
 }
+bool Replicas::LacksRoomAlone(PartitionId partition) const {
+  return engine_->LacksRoomAlone(partition);
+}
 Health Replicas::HealthOf(PartitionId partition, raft::MemberId member) const {
   return engine_->HealthOf(partition, member);
 }

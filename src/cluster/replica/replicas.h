@@ -153,6 +153,8 @@ class Replicas final : public replog::Replicator {
   bool Reaches(raft::NodeId node) const;
   // As raft::DriverOptions::disk_ticks_max has it.
   bool DiskHangs() const;
+  // This node leads it, and for seconds its volume has been full or read-only, while the other voters have room.
+  bool LacksRoomAlone(replog::PartitionId partition) const;
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   // Zero: this node has no copy.
   raft::MemberId SelfOf(replog::PartitionId partition) const;

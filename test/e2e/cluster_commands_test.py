@@ -1,0 +1,79 @@
+"""Commands that bring nodes into a cluster and take them out are cut short, given twice, or meet a damaged volume."""
+
+import json
+import os
+import signal
+import smtplib
+import subprocess
+
+from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
+from posthorn_node import POSTHORN, free_port, wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import form, settle
+
+SECTOR = 4096
+
+
+class CommandsTest(ClusterCase):
+    def begin(self, node, *command):
+        process = subprocess.Popen([POSTHORN, "--config", node.config, "cluster", *command], stdout=subprocess.DEVNULL,
+                                   stderr=subprocess.DEVNULL)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    @staticmethod
+    def queued(node):
+        return [json.loads(row)["id"] for row in node.run("queue", "list", "--json").stdout.splitlines()]
+
+    def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
+        node = self.make_node(1, "128MiB", mail='relay_domains = ["remote.test"]',
+                              more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.99:{free_port()}"]')
+        self.send(node, ALICE, "kept")
+        for number in range(12):
+            self.send(node, "far@remote.test", f"queued {number:02}")
+        node.kill()
+        volume = os.path.join(node.folder, "volume.mffs")
+        self.addCleanup(os.remove, volume)  # It has a bad sector for good.
+        with open(volume, "r+b") as file:
+            file.seek(file.read().index(b"Subject: queued 01") // SECTOR * SECTOR)
+            file.write(bytes(SECTOR))
+        node.start()
+        self.assertIn("log_entries_damaged", node.log())
+        before = self.queued(node)
+        self.assertEqual(len(before), 11)
+
+        self.begin(node, "init")
+        wait_until(node.is_member, "the node's key", PATIENCE)
+        for _ in range(2):
+            node.kill()
+            node.start()
+            settle([node])
+            self.assertEqual(self.queued(node), before)
+        self.assertEqual(set(self.inbox(node)), {"kept"})
+
+    def test_join_and_remove_fail_half_way_and_are_given_again(self):
+        first, second = nodes = self.make_nodes(2, volume_size="128MiB")
+        form([first])
+        # Its token is spent, and it cannot note that it is in.
+        obstacle = os.path.join(second.folder, "cluster-memory.new")
+        os.mkdir(obstacle)
+        self.refuses(second, "cluster-memory", "join", first.cluster_address, "--token", first.ask("token")["token"])
+        os.rmdir(obstacle)
+        with smtplib.SMTP(second.ip, second.ports["smtp"], "client.test", PATIENCE) as client:
+            self.assertEqual(client.noop()[0], 250)
+
+        join = ("join", first.cluster_address, "--token", first.ask("token")["token"])
+        command = self.begin(second, *join)
+        wait_until(second.is_member, "the node's key", PATIENCE)
+        command.send_signal(signal.SIGINT)
+        wait_until(lambda: "`posthorn cluster remove 2`" in first.run("cluster", "status").stdout, "advice", PATIENCE)
+        for _ in range(2):
+            self.assertIn("is removed", first.run("cluster", "remove", "2", "--yes").stdout)
+        settle(nodes)
+        self.refuses(second, "in a cluster already", *join)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
