@@ -32,6 +32,7 @@ constexpr const char* kEngineName = "posthorn-raft.so";
 
 // Where the others reach this node. An address that stands for all of the machine's tells them nothing.
 std::vector<std::string> AddressesOf(const NodeConfig& config) {
+  if (config.cluster_listen.empty()) return {};
   if (!config.cluster_addresses.empty()) return config.cluster_addresses;
   std::vector<std::string> addresses;
   for (const std::string& text : config.cluster_listen) {

@@ -50,7 +50,14 @@ mffs::RecordOwner::CheckpointState Checkpoints::Take() {
   for (Partition* partition : context_->partitions.All()) {
     // One that gets its state from another node has records already.
     const bool install = partition->written != nullptr;
-    if (partition->never_used() && partition->writing == nullptr && !install) continue;
+    const bool has_lost = !install && context_->HasLostEntries(partition->id);
+    Index committed = partition->committed;
+    if (has_lost) {
+      const Replica& replica = context_->replicas.at(partition->id);
+      state.scan_after = std::min(state.scan_after, replica.found_after);
+      committed = std::max(committed, replica.found_last);
+    }
+    if (partition->never_used() && partition->writing == nullptr && !install && !has_lost) continue;
     const Snapshot& snapshot = install ? *partition->written : partition->in_force;
     state.scan_after =
         install ? NeededAfterInstall(partition, state.scan_after) : partition->NeededAfter(state.scan_after);
@@ -60,7 +67,7 @@ mffs::RecordOwner::CheckpointState Checkpoints::Take() {
     context_->snapshot_wanted(partition);
     state.partitions.push_back({.partition = partition->id,
                                 .epoch = partition->epoch,
-                                .committed = partition->committed,
+                                .committed = committed,
                                 .snapshot_reached = snapshot.reached,
                                 .snapshot_epoch = snapshot.epoch,
                                 .snapshot_end = snapshot.end});

@@ -95,6 +95,11 @@ struct Context {
   bool HasLongTails() const {
     return tails.entries > options.tail_entries_max || tails.releasable_bytes > options.releasable_bytes_max;
   }
+  // Such a copy stays as it is, for a repair, until it is erased.
+  bool HasLostEntries(PartitionId copy) const {
+    const auto found = replicas.find(copy);
+    return found != replicas.end() && found->second.is_damaged;
+  }
   void RefreshLsnFloor() { lsn_floor = volume->Status().durable_lsn; }
 };
 

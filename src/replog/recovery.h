@@ -71,6 +71,7 @@ class Recovery {
   async::Task<base::Result<>> ReplayDamaged(Partition* partition, FoundEntry entry);
   async::Task<base::Result<std::string>> ReadMeta(FoundEntry entry);
   base::Result<> LeaveOut(Partition* partition, FoundEntry entry);
+  void NoteDamage(PartitionId copy);
   // Of a copy in a cluster: what is known to be committed is replayed, the rest waits for the group.
   Index EndOfReplay(const Partition& partition, const ChosenEntries& chosen);
   void NoteTerm(const Partition& partition, const FoundEntry& entry, std::string_view meta);

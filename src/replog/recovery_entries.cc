@@ -51,7 +51,7 @@ async::Task<base::Result<>> Recovery::ReplayEntries(Partition* partition) {
   base::Result<ChosenEntries> choice =
       ChooseEntries(partition->id, std::move(found), partition->committed, context_->moved, HasDamage());
   if (!choice.has_value() && context_->IsReplicated(partition->id)) {
-    context_->replicas[partition->id].is_damaged = true;
+    NoteDamage(partition->id);
     context_->replicas[partition->id].strays = std::move(places);
     co_return base::Result<>();
   }
@@ -69,6 +69,7 @@ async::Task<base::Result<>> Recovery::ReplayEntries(Partition* partition) {
     co_await LetOthersRun();
   }
   if (!places.empty() && context_->replicas[partition->id].is_damaged) {
+    context_->replicas[partition->id].found_last = chosen.entries.empty() ? Index() : chosen.entries.back().index;
     std::ranges::copy(places, std::back_inserter(context_->replicas[partition->id].strays));
   }
   for (MoveRecord& move : partition->moves) move.settled_at = Index(partition->next.value() - 1);
@@ -153,11 +154,17 @@ async::Task<base::Result<std::string>> Recovery::ReadMeta(FoundEntry entry) {
   co_return meta;
 }
 
+void Recovery::NoteDamage(PartitionId copy) {
+  Replica& replica = context_->replicas[copy];
+  replica.is_damaged = true;
+  replica.found_after = state_.scan_after;
+}
+
 // As an empty entry of the log's own. Its record, if one was found, is not released: a rescue may still want it.
 base::Result<> Recovery::LeaveOut(Partition* partition, FoundEntry entry) {
   if (context_->IsReplicated(partition->id)) {
     // The other members have it. What lies behind it here is of no use without it.
-    context_->replicas[partition->id].is_damaged = true;
+    NoteDamage(partition->id);
     return {};
   }
   const StateMachine::Held held = context_->MachineOf(partition->id)->HeldOf(partition->id);

@@ -37,7 +37,10 @@ struct Replica {
   // Of the entries behind the snapshot in force, until a replicator takes them over: also on a node alone.
   std::vector<ReplicaTerm> terms;
   std::vector<OwnEntry> own;
-  bool is_damaged = false;             // Entries are lost that this node may have acknowledged.
+  bool is_damaged = false;  // Entries are lost that this node may have acknowledged.
+  // Then where this start began to look, and the last entry that it found: the next one must see the same gap.
+  mffs::Lsn found_after;
+  Index found_last;
   std::vector<mffs::Location> strays;  // Then all its entries that a start has found; without a state, all its records.
 };
 

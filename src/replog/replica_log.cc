@@ -58,7 +58,8 @@ void ReplicaLog::SkipTo(PartitionId id, Index index) {
 std::vector<FoundReplica> ReplicaLog::TakeFound() {
   std::vector<FoundReplica> all;
   for (const Partition* partition : context_->partitions.All()) {
-    if (!context_->IsReplicated(partition->id) || partition->never_used()) continue;
+    if (!context_->IsReplicated(partition->id)) continue;
+    if (partition->never_used() && !context_->HasLostEntries(partition->id)) continue;
     Replica& replica = context_->replicas[partition->id];
     all.push_back({.partition = partition->id,
                    .epoch = partition->epoch,

@@ -303,7 +303,9 @@ async::Task<base::Result<>> Snapshots::Write(Partition* partition) {
   if (partition->written != nullptr) co_return base::Result<>();
   if (partition->writing != nullptr || partition->is_loading)
     co_return base::Error(base::Errc::kBusy, "its state is coming from another node");
-  if (partition->lost_state.has_value()) co_return base::Error(base::Errc::kBusy, "this copy waits to be made anew");
+  if (partition->lost_state.has_value() || context_->HasLostEntries(partition->id)) {
+    co_return base::Error(base::Errc::kBusy, "this copy waits to be made anew");
+  }
   struct Busy {
     Snapshots* snapshots;
     Partition* partition;

@@ -50,7 +50,7 @@ mffs::Finding OfACluster() {
           .kind = "cluster",
           .sentence =
               "this volume is of a cluster's node, and repaired it may differ from the other copies; if other "
-              "nodes have its mail, remove it and the index instead, and start the node: it gets all anew"};
+              "nodes vote and have its mail, remove it and the index instead, and start the node: it gets all anew"};
 }
 
 // One repair; in the frame of Repair.

@@ -1,7 +1,9 @@
 """Commands that bring nodes into a cluster and take them out are cut short, given twice, or meet a damaged volume."""
 
+import email
 import json
 import os
+import pathlib
 import signal
 import smtplib
 import subprocess
@@ -27,6 +29,31 @@ class CommandsTest(ClusterCase):
     def queued(node):
         return [json.loads(row)["id"] for row in node.run("queue", "list", "--json").stdout.splitlines()]
 
+    def lose_sector(self, node, text):
+        """Returns the volume."""
+        volume = os.path.join(node.folder, "volume.mffs")
+        self.addCleanup(os.remove, volume)  # It has a bad sector for good.
+        with open(volume, "r+b") as file:
+            file.seek(file.read().index(text) // SECTOR * SECTOR)
+            file.write(bytes(SECTOR))
+        return volume
+
+    def test_the_only_copy_has_lost_an_entry_and_no_start_drops_the_mail_behind_it(self):
+        node = form([self.make_node(1, "128MiB")])
+        for subject in ("before", "rots", "behind", "last"):
+            self.send(node, ALICE, subject)
+        node.kill()
+        volume = self.lose_sector(node, b"Subject: rots")
+        # The first start ends with a checkpoint, behind which the volume shows no damage any more.
+        for _ in range(2):
+            with self.assertRaisesRegex(AssertionError, "no other node votes.*`posthorn mffs repair`"):
+                node.start()
+            node.kill()
+        rescued = pathlib.Path(self.folder, "rescued")
+        node.run("mffs", "rescue", volume, str(rescued), check=False)
+        subjects = {email.message_from_bytes(file.read_bytes())["Subject"] for file in rescued.rglob("*.eml")}
+        self.assertEqual(subjects, {"before", "behind", "last"})
+
     def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
         node = self.make_node(1, "128MiB", mail='relay_domains = ["remote.test"]',
                               more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.99:{free_port()}"]')
@@ -34,11 +61,7 @@ class CommandsTest(ClusterCase):
         for number in range(12):
             self.send(node, "far@remote.test", f"queued {number:02}")
         node.kill()
-        volume = os.path.join(node.folder, "volume.mffs")
-        self.addCleanup(os.remove, volume)  # It has a bad sector for good.
-        with open(volume, "r+b") as file:
-            file.seek(file.read().index(b"Subject: queued 01") // SECTOR * SECTOR)
-            file.write(bytes(SECTOR))
+        self.lose_sector(node, b"Subject: queued 01")
         node.start()
         self.assertIn("log_entries_damaged", node.log())
         before = self.queued(node)

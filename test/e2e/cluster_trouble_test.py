@@ -72,15 +72,16 @@ class TroubleTest(ClusterCase):
         first = form(nodes)
         first.add_accounts(["large@example.test"])
 
-        def is_refused(lines):
-            with contextlib.suppress(OSError), smtplib.SMTP(first.ip, first.ports["smtp"], "client.test", PATIENCE) as client:
-                client.sendmail("you@example.org", "large@example.test", message("large", body=("x" * 998 + "\r\n") * lines).encode())
-                return False
-            return True
-        wait_until(lambda: is_refused(4000), "little room", PATIENCE)
+        answers = set()
 
         def has_handed_over():
-            is_refused(240)  # Larger ones give their room back when they are refused.
+            # The largest mails give their room back when they are refused.
+            large = message("large", body=("x" * 998 + "\r\n") * (240 if 452 in answers else 4000))
+            try:
+                with smtplib.SMTP(first.ip, first.ports["smtp"], "client.test", PATIENCE) as client:
+                    client.sendmail("you@example.org", "large@example.test", large.encode())
+            except OSError as error:
+                answers.add(getattr(error, "smtp_code", None))
             return self.has_successor(nodes)
         wait_until(has_handed_over, "that another node serves", PATIENCE)
         self.assert_kept(self.start_clients(nodes), nodes[1])

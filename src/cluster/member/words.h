@@ -68,7 +68,7 @@ struct Pulse {
   raft::Term serves;           // Clients, in this term of the first partition; zero: it does not.
   std::uint64_t attempts = 0;  // Recipients to whom it is sending mail of the queue.
   Load load{};
-  bool shuns_leads = false;  // It stops, its disk or index fails, or it does not reach the node that serves.
+  bool shuns_leads = false;  // It stops, is ill (Hosting::is_ill), or it does not reach the node that serves.
   DiskPace disk = DiskPace::kWell;
   bool gives_up_copies = false;  // Its volume will have more room than `load` says.
   bool shuns_queues = false;     // It cannot use the cluster's configuration or keys.

@@ -128,41 +128,55 @@ TEST_F(Absence, TheMemberCatchesUpWhereverItsPowerIsCut) {
   ExpectAllAndNoMore();
 }
 
-// It has the state and not the entries behind it, so its engine knows nothing of its log.
-TEST_F(Absence, AMemberThatHasOnlyTheStateVotesForNobodyWhoLacksWhatItHadAcknowledged) {
-  rig_.emplace(3, 4, [] { return MakeCore(); });
-  rig().Found(kBox, {1, 2, 3});
-  leader_ = rig().AwaitLeader(kBox);
-  away_ = leader_ % 3 + 1;
-  const std::uint32_t third = away_ % 3 + 1;
-  ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
-  rig().CutPower(third);
-  const mffs::SimImage without_the_mail = *rig().at(third).image;
-  PutNow(rig(), kBox, "on two", "x");
-  rig().CutPower(away_);
-  rig().Start(third);
-  OutrunAbsent(rig());
-  // The point that the leader offers lies behind its snapshot.
-  PutNow(rig(), kBox, "behind the state", "x");
-  std::optional<base::Result<>> changed;
-  async::TaskGroup tasks(rig().executor(), "change");
-  const raft::MemberId guest{raft::NodeId(third), 9};
-  tasks.Spawn(rig().Change(leader_, kBox, {{raft::MemberChange::Kind::kLearner, guest}}, &changed));
-  ASSERT_TRUE(rig().RunUntil([&] { return changed.has_value(); }));
-  rig().Run(tasks.Stop());
-  const Index state = LogOf(leader_).in_force.reached;
-  for (std::uint64_t operations = 0; !rig().at(away_).is_up() || LogOf(away_).in_force.reached < state; ++operations) {
-    ASSERT_LT(operations, 200u);
-    if (!rig().at(away_).is_up()) rig().Start(away_);
-    rig().at(away_).device->CutPowerAfter(operations);
-    ASSERT_TRUE(rig().RunUntil([&] { return rig().at(away_).device->PowerWasCut(); }));
+class AbsenceWithStateAlone : public Absence {
+ protected:
+  // The leader dies when the member has the state. The entries behind it may have come in the same moment.
+  void BeginUpToTheState(std::uint64_t seed) {
+    rig_.emplace(3, seed, [] { return MakeCore(); });
+    rig().Found(kBox, {1, 2, 3});
+    leader_ = rig().AwaitLeader(kBox);
+    away_ = leader_ % 3 + 1;
+    const std::uint32_t third = away_ % 3 + 1;
+    ASSERT_TRUE(rig().RunUntil([&] { return rig().AreEqual(kBox); }));
+    rig().CutPower(third);
+    without_the_mail_ = *rig().at(third).image;
+    PutNow(rig(), kBox, "on two", "x");
     rig().CutPower(away_);
-    rig().Start(away_);
+    rig().Start(third);
+    OutrunAbsent(rig());
+    // The point that the leader offers lies behind its snapshot.
+    PutNow(rig(), kBox, "behind the state", "x");
+    std::optional<base::Result<>> changed;
+    async::TaskGroup tasks(rig().executor(), "change");
+    const raft::MemberId guest{raft::NodeId(third), 9};
+    tasks.Spawn(rig().Change(leader_, kBox, {{raft::MemberChange::Kind::kLearner, guest}}, &changed));
+    ASSERT_TRUE(rig().RunUntil([&] { return changed.has_value(); }));
+    rig().Run(tasks.Stop());
+    const Index state = LogOf(leader_).in_force.reached;
+    for (std::uint64_t operations = 0; !rig().at(away_).is_up() || LogOf(away_).in_force.reached < state;
+         ++operations) {
+      ASSERT_LT(operations, 200u);
+      if (!rig().at(away_).is_up()) rig().Start(away_);
+      rig().at(away_).device->CutPowerAfter(operations);
+      ASSERT_TRUE(rig().RunUntil([&] { return rig().at(away_).device->PowerWasCut(); }));
+      rig().CutPower(away_);
+      rig().Start(away_);
+    }
+    rig().CutPower(leader_);
   }
-  rig().CutPower(leader_);
-  ASSERT_FALSE(HasMembers());
+
+  std::optional<mffs::SimImage> without_the_mail_;  // Of the third node.
+};
+
+// It has the state and not the entries behind it, so its engine knows nothing of its log.
+TEST_F(AbsenceWithStateAlone, TheMemberVotesForNobodyWhoLacksWhatItHadAcknowledged) {
+  for (std::uint64_t seed = 4; seed == 4 || HasMembers(); ++seed) {
+    ASSERT_LT(seed, 12u);
+    ASSERT_NO_FATAL_FAILURE(BeginUpToTheState(seed));
+  }
+  const std::uint32_t third = away_ % 3 + 1;
   rig().CutPower(third);
-  rig().at(third).image = without_the_mail;
+  rig().at(third).image = without_the_mail_;
   rig().Start(third);
   for (int step = 0; step < 100; ++step) {
     rig().Step();

@@ -75,11 +75,13 @@ void Replicas::Engine::TellCapacity() {
   // The log looks at this node's own room, for each mail.
   intake_.Hear(node_, {.applies_late = applies_late});
   if (ticks_ % kCapacityTicks != 0 || neighbours_.empty()) return;
-  const Capacity capacity{.new_bytes = log.MeasureRoom(mffs::Need::kNew),
+  const bool is_nearly_full = log.IsNearlyFull();
+  const std::uint64_t room = log.MeasureRoom(mffs::Need::kNew);
+  roomless_ticks_ = room == 0 || is_nearly_full ? roomless_ticks_ + kCapacityTicks : 0;
+  const Capacity capacity{.new_bytes = is_nearly_full ? std::min(room, Intake::kRoomForAWhile - 1) : room,
                           .accepted_bytes = log.MeasureRoom(mffs::Need::kAccepted),
                           .applies_late = applies_late};
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(capacity);
-  roomless_ticks_ = capacity.new_bytes == 0 || log.IsNearlyFull() ? roomless_ticks_ + kCapacityTicks : 0;
 }
 
 bool Replicas::Engine::LacksRoomAlone(replog::PartitionId partition) const {

@@ -1,5 +1,6 @@
 // What Replicas::Engine does with the log of this node, and with its notes.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/log.h"
@@ -46,12 +47,21 @@ bool OthersHaveAll(const Note* note, const Copy& copy, const replog::Partition& 
   return std::ranges::any_of(voters, [note](raft::MemberId voter) { return voter.node != note->member.node; });
 }
 
+Error LossOfOnlyCopy(PartitionId partition) {
+  return {
+      Errc::kCorrupt,
+      "the disk has lost entries of partition " + std::to_string(partition.value()) +
+          "; no other node votes about it, so none is sure to have all its mail: keep the volume and `index`, and run "
+          "`posthorn mffs repair` with `--index` (it says what it changes and can be undone)"};
+}
+
 }  // namespace
 
 // --- Life ---
 
 Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
   log_ = log;
+  std::set<PartitionId> lost;
   for (replog::FoundReplica& found : log->replicas().TakeFound()) {
     Copy& copy = copies_[found.partition];
     copy.partition = found.partition;
@@ -68,9 +78,10 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     if (is_alone && !found.is_damaged) log->replicas().Apply(found.partition, found.last);
     if (!found.is_damaged) continue;
     const replog::Partition& in_log = LogOf(copy);
-    if (in_log.lost_state.has_value() && !OthersHaveAll(notes_.Find(found.partition), copy, in_log)) {
-      co_return Error(*in_log.lost_state);
+    if (!OthersHaveAll(notes_.Find(found.partition), copy, in_log)) {
+      co_return in_log.lost_state.value_or(LossOfOnlyCopy(found.partition));
     }
+    lost.insert(found.partition);
     const char* const why = in_log.lost_state.has_value() ? "the snapshot of this copy is damaged"
                                                           : "the disk has lost entries of this copy";
     base::LogError("replica_lost", {{"partition", found.partition.value()},
@@ -89,7 +100,7 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
       log->replicas().DropUnapplied(partition);
       continue;
     }
-    if (!in_log->never_used() && !copies_.contains(partition)) continue;
+    if (lost.contains(partition)) continue;
     // It was founded, and the start was cut short.
     if (in_log->never_used() && !note.points.empty()) CO_RETURN_IF_ERROR(co_await WriteFirst(partition));
     Copy& copy = copies_[partition];

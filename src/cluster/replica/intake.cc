@@ -5,8 +5,7 @@
 namespace cluster::replica {
 namespace {
 
-constexpr std::size_t kMarksMax = 600;               // Later entries count as younger than they are.
-constexpr std::uint64_t kRoomForAWhile = 32u << 20;  // Equal volumes fill moments apart.
+constexpr std::size_t kMarksMax = 600;  // Later entries count as younger than they are.
 
 }  // namespace
 
@@ -30,10 +29,13 @@ Intake::Verdict Intake::Judge(std::span<const raft::MemberId> voters, mffs::Need
 }
 
 bool Intake::OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const {
-  return voters.size() >= 3 && std::ranges::all_of(voters, [&](raft::MemberId voter) {
-           const auto found = nodes_.find(voter.node);
-           return voter.node == self || (found != nodes_.end() && found->second.capacity.new_bytes >= kRoomForAWhile);
-         });
+  const auto is_well = [&](raft::MemberId voter) {
+    if (voter.node == self) return true;
+    const auto found = nodes_.find(voter.node);
+    const std::uint64_t room = found == nodes_.end() ? 0 : found->second.capacity.new_bytes;
+    return room >= kRoomForAWhile && room != Capacity().new_bytes;
+  };
+  return voters.size() >= 3 && std::ranges::all_of(voters, is_well);
 }
 
 std::uint32_t ApplyLag::Look(std::uint64_t given, std::uint64_t applied) {

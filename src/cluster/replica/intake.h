@@ -23,6 +23,8 @@ struct Capacity {
 class Intake {
  public:
   enum class Verdict : std::uint8_t { kTake, kLate, kNoRoom };
+  // Equal volumes fill moments apart. A node that is nearly full tells of less.
+  static constexpr std::uint64_t kRoomForAWhile = 32u << 20;
 
   void Hear(raft::NodeId node, Capacity capacity) { nodes_[node] = {capacity, answered_bytes_}; }
   // There is no link to it any more: its room is of no use.
@@ -34,7 +36,7 @@ class Intake {
 
   // Where most voters are gone it says kTake: the lead ends then, and with it all that waits.
   Verdict Judge(std::span<const raft::MemberId> voters, mffs::Need need, std::uint64_t bytes) const;
-  // Whether the voters but `self` are a majority, and could all go on for a while.
+  // Whether the voters but `self` are a majority, and have all told of room for a while.
   bool OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const;
 
  private:

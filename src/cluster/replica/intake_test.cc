@@ -18,7 +18,9 @@ std::vector<raft::MemberId> ThreeVoters() {
 TEST(Intake, OthersHaveRoomOnlyIfBothAreThereAndFarFromFull) {
   const raft::NodeId self(1);
   Intake intake;
-  intake.Hear(raft::NodeId(2), {});
+  intake.Hear(raft::NodeId(2), {.new_bytes = 1u << 30});
+  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
+  intake.Hear(raft::NodeId(3), {});  // It has not spoken yet.
   EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
   intake.Hear(raft::NodeId(3), {.new_bytes = 1u << 20});
   EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
