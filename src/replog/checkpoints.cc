@@ -103,7 +103,10 @@ void Checkpoints::Install(Partition* partition) {
   partition->in_force = std::move(*partition->written);
   partition->in_force.replaces = std::vector<mffs::Location>();
   partition->written.reset();
-  if (partition->in_force.is_nothing) return partition->BeginAnew();
+  if (partition->in_force.is_nothing) {
+    context_->replicas[partition->id].is_damaged = false;
+    return partition->BeginAnew();
+  }
   context_->MachineOf(partition->id)->SnapshotInForce(partition->id, partition->in_force.reached);
   if (context_->IsReplicated(partition->id)) {
     context_->options.replicator->SnapshotInForce(partition->id, partition->in_force.reached);

@@ -101,6 +101,8 @@ void Recovery::TellEnds() {
     Index last = partition->in_force.reached;
     const auto found = found_.entries.find(partition->id);
     if (found != found_.entries.end()) last = std::max(last, found->second.last_index);
+    // An earlier start has found the end of this copy lost. A repair needs what the state machine has of it.
+    if (context_->IsReplicated(partition->id)) last = std::max(last, partition->committed);
     // The last entries rotted, and the state machine has them: it is not ahead of the log, the log has lost its end.
     const StateMachine::Held held = context_->MachineOf(partition->id)->HeldOf(partition->id);
     const bool is_of_this_log = held.epoch == LastEpochOf(*partition) && held.epoch != Epoch(0);

@@ -55,11 +55,14 @@ void ReplicaLog::SkipTo(PartitionId id, Index index) {
   partition->next = index.Next();
 }
 
+bool ReplicaLog::HasRecords(PartitionId partition) const {
+  return !context_->partitions.Find(partition)->never_used() || context_->HasLostEntries(partition);
+}
+
 std::vector<FoundReplica> ReplicaLog::TakeFound() {
   std::vector<FoundReplica> all;
   for (const Partition* partition : context_->partitions.All()) {
-    if (!context_->IsReplicated(partition->id)) continue;
-    if (partition->never_used() && !context_->HasLostEntries(partition->id)) continue;
+    if (!context_->IsReplicated(partition->id) || !HasRecords(partition->id)) continue;
     Replica& replica = context_->replicas[partition->id];
     all.push_back({.partition = partition->id,
                    .epoch = partition->epoch,

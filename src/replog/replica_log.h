@@ -91,6 +91,8 @@ class ReplicaLog {
   std::uint64_t MeasureRoom(mffs::Need need);
   // Clients are put off for that, though some mail may still fit.
   bool IsNearlyFull() const;
+  // Whether the volume has anything of it.
+  bool HasRecords(PartitionId partition) const;
   // Of the mailboxes' state machine, which applies in their order and in its own time. Queues apply at once.
   std::uint64_t entries_given() const { return entries_given_; }
   std::uint64_t entries_applied() const { return entries_applied_; }

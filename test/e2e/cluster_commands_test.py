@@ -54,6 +54,19 @@ class CommandsTest(ClusterCase):
         subjects = {email.message_from_bytes(file.read_bytes())["Subject"] for file in rescued.rglob("*.eml")}
         self.assertEqual(subjects, {"before", "behind", "last"})
 
+    def test_the_first_node_has_lost_an_entry_of_its_time_alone_and_gets_that_copy_anew(self):
+        first, *others = nodes = self.make_nodes(3, volume_size="128MiB")
+        form([first])
+        for subject in ("rots", "behind"):
+            self.send(first, ALICE, subject)
+        form(nodes)
+        self.kill(first, others)
+        self.lose_sector(first, b"Subject: rots")
+        first.start()
+        settle(nodes)
+        self.assertIn("replica_lost", first.log())
+        self.assertEqual(set(self.inbox(first)), {"rots", "behind"})
+
     def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
         node = self.make_node(1, "128MiB", mail='relay_domains = ["remote.test"]',
                               more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.99:{free_port()}"]')

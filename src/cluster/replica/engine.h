@@ -173,6 +173,8 @@ class Replicas::Engine final : private NeighbourUser {
   std::uint64_t PastOf(replog::PartitionId partition) const;
 
   // --- The log (engine_log.cc) ---
+  // Errors: kCorrupt (no other node is sure to have all of one).
+  base::Result<> GiveUpDamaged(const std::set<replog::PartitionId>& damaged);
   base::Result<> Open(Copy* copy);
   // As after a restart of this member alone.
   void OpenAnew(Copy* copy);

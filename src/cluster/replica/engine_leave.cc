@@ -48,7 +48,7 @@ std::uint64_t Replicas::Engine::PastOf(PartitionId partition) const {
 std::map<PartitionId, base::WallTime> Replicas::Engine::Trash() const {
   std::map<PartitionId, base::WallTime> trash;
   for (const auto& [partition, note] : notes_.all()) {
-    if (note.HasLeft() && !log_->replicas().Of(partition)->never_used()) trash[partition] = note.left_at;
+    if (note.HasLeft() && log_->replicas().HasRecords(partition)) trash[partition] = note.left_at;
   }
   return trash;
 }

@@ -76,19 +76,9 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     // Of a node that was alone: what is durable is committed.
     const bool is_alone = notes_.Find(found.partition) == nullptr;
     if (is_alone && !found.is_damaged) log->replicas().Apply(found.partition, found.last);
-    if (!found.is_damaged) continue;
-    const replog::Partition& in_log = LogOf(copy);
-    if (!OthersHaveAll(notes_.Find(found.partition), copy, in_log)) {
-      co_return in_log.lost_state.value_or(LossOfOnlyCopy(found.partition));
-    }
-    lost.insert(found.partition);
-    const char* const why = in_log.lost_state.has_value() ? "the snapshot of this copy is damaged"
-                                                          : "the disk has lost entries of this copy";
-    base::LogError("replica_lost", {{"partition", found.partition.value()},
-                                    {"error", why},
-                                    {"note", "the other members have all, and give this node a new copy"}});
-    copies_.erase(found.partition);
+    if (found.is_damaged) lost.insert(found.partition);
   }
+  CO_RETURN_IF_ERROR(GiveUpDamaged(lost));
   for (const auto& [partition, note] : std::map(notes_.all())) {
     const replog::Partition* const in_log = log->replicas().Of(partition);
     if (in_log == nullptr) {
@@ -109,6 +99,27 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
     if (const Result<> opened = Open(&copy); !opened.has_value()) GiveUp(partition, opened.error().message());
   }
   co_return Result<>();
+}
+
+Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
+  const auto others_have = [this](const auto& row) {
+    return OthersHaveAll(notes_.Find(row.first), row.second, LogOf(row.second));
+  };
+  // The entry that gave others their votes may be among the lost ones. Then the other copies tell.
+  const bool is_only_voter = std::ranges::none_of(copies_, others_have);
+  for (const PartitionId partition : damaged) {
+    const auto copy = copies_.find(partition);
+    const std::optional<Error>& lost_state = LogOf(copy->second).lost_state;
+    if (lost_state.has_value() && !others_have(*copy)) return Error(*lost_state);
+    if (is_only_voter) return LossOfOnlyCopy(partition);
+    const char* const why =
+        lost_state.has_value() ? "the snapshot of this copy is damaged" : "the disk has lost entries of this copy";
+    base::LogError("replica_lost", {{"partition", partition.value()},
+                                    {"error", why},
+                                    {"note", "the other members have all, and give this node a new copy"}});
+    copies_.erase(copy);
+  }
+  return {};
 }
 
 void Replicas::Engine::BeginStop() {
