@@ -20,6 +20,23 @@ TEST_F(ReplicasTest, AMemberThatIsAwayDoesNotFillTheVolumesOfTheOthers) {
   for (const std::uint32_t node : {leader, away % 3 + 1}) EXPECT_LT(LiveBytes(rig, node), 8 * kBrief.size());
 }
 
+// The engine has as many packets on their way to it as it may, and offers only entries far behind what it has.
+TEST_F(ReplicasTest, AMemberThatWasAwayForAMomentCatchesUpThoughMailNeverPauses) {
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t away = rig.AwaitLeader(kBox) % 3 + 1;
+  PutNow(rig, kBox, "on all", "x");
+  ASSERT_TRUE(rig.RunUntil([&] { return rig.AreEqual(kBox); }));
+  rig.CutPower(away);
+  Index missed;
+  for (int n = 0; n < 100; ++n) missed = PutNow(rig, kBox, "missed", "x");
+  rig.Start(away);
+  for (int n = 0; rig.at(away).keeper->states[kBox].reached < missed; ++n) {
+    ASSERT_LT(n, 50);
+    PutNow(rig, kBox, "meanwhile", "x");
+  }
+}
+
 // A group of three with mail of all kinds, of which a follower misses more than the others keep.
 class Absence : public ReplicasTest {
  protected:

@@ -259,10 +259,13 @@ void Replicas::Engine::SendEntries(Neighbour* to, Copy* copy, raft::Packet packe
   // The engine looks for where the two logs agree, with each heartbeat anew. Mail would be read and sent for nothing.
   const raft::MemberId member = packet.message.to;
   if (copy->refusing.contains(member) && packet.message.index > copy->have[member]) all.clear();
-  all.resize(AllowBacklog(copy, member, packet.message.index, all.size()));
+  const std::size_t allowed = AllowBacklog(copy, member, packet.message.index, all.size());
+  // Only by its refusal of such a packet the engine learns where the member is.
+  const bool is_out_of_turn = allowed == 0 && !all.empty();
+  all.resize(allowed);
   if (slow_.contains(member.node)) all.resize(AllowSlow(copy, member, packet.message.index, all.size()));
   const Index told = std::exchange(copy->told_commit[member], packet.message.commit);
-  if (all.empty() && copy->MayHearLater(member, told, packet.message.commit)) return;
+  if (all.empty() && !is_out_of_turn && copy->MayHearLater(member, told, packet.message.commit)) return;
   std::size_t at = 0;
   do {
     raft::Packet piece = packet;
