@@ -28,6 +28,14 @@ bool Votes(NodeId node, const raft::Members& members) {
   return std::ranges::find(members.voters, node, &MemberId::node) != members.voters.end();
 }
 
+// Not before its fronts have left. They would bring those mails to the next leader, perhaps after the next node to
+// serve has read the open answers.
+Task<void> DropCallsSoon(CopyPeers* peers) {
+  constexpr std::chrono::seconds kFrontsLeaveMax{2};
+  co_await async::Sleep(kFrontsLeaveMax);
+  peers->DropCalls();
+}
+
 }  // namespace
 
 // --- Who leads ---
@@ -114,7 +122,7 @@ Task<void> Copies::AwaitPassing() {
 void Copies::DropCallsIfIll() {
   const auto is_ours = [this](PartitionId partition) { return replicas_->LeadOf(partition).is_ours; };
   const bool is_out = hosting_->is_ill() && std::ranges::none_of(partitions_, is_ours);
-  if (!std::exchange(has_dropped_calls_, is_out) && is_out) peers_->DropCalls();
+  if (!std::exchange(has_dropped_calls_, is_out) && is_out) tasks_.Spawn(DropCallsSoon(peers_));
 }
 
 // --- What is told of it ---
