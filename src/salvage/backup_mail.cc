@@ -42,8 +42,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   co_await mffs::ScanImage(backup, backup->geometry(), std::move(scan));
   CO_RETURN_IF_ERROR(co_await mail->records_.Finish(&mail->reader_));
 
-  MailStateOptions state_options{.index_folder = options.scratch_folder,
-                                 .segment_end_sector = backup->geometry().footer_sector()};
+  MailStateOptions state_options{.index_folder = options.scratch_folder};
   state_options.progress = [&options](std::uint64_t done, std::uint64_t total) {
     if (options.progress) options.progress("logs", done, total);
   };

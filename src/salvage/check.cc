@@ -106,7 +106,6 @@ async::Task<base::Result<>> CheckLogs(CheckJob* job) {
   CO_RETURN_IF_ERROR(co_await job->records.Finish(&reader));
   MailStateOptions options{
       .index_folder = job->options.scratch_folder,
-      .segment_end_sector = geometry.footer_sector(),
       .progress = [job](std::uint64_t done, std::uint64_t total) { job->Progress("logs", done, total); }};
   // Before its first checkpoint the log has no state yet, and no snapshot.
   options.owner_state.emplace();

@@ -24,6 +24,24 @@ TEST(MailCheck, AVolumeWithMailOfAllKindsIsClean) {
   }
 }
 
+// Their entries lie among each other.
+TEST(MailCheck, ReadsLittleMoreOfManyPartitionsThanOfOne) {
+  const auto bytes_read = [](std::uint32_t partitions) {
+    constexpr int kAccounts = 100;
+    queue::MailQueue* mail_queue = nullptr;
+    store::TestNodeOptions options = MailRig::Options(&mail_queue);
+    options.mailbox_partitions = partitions;
+    store::TestNode node(std::move(options));
+    const auto address = [](int n) { return fmt::format("user{}@example.test", n % kAccounts); };
+    for (int n = 0; n < kAccounts; ++n) node.AddAccount(address(n));
+    for (int n = 0; n < 4 * kAccounts; ++n) node.Deliver(address(n), MailText("any", 3'000));
+    const CheckedMail checked = CheckImage(node.device().Snapshot());
+    EXPECT_EQ(checked.result.value().mails_in_mailboxes, 4u * kAccounts);
+    return checked.bytes_read;
+  };
+  EXPECT_LT(bytes_read(64), 2 * bytes_read(1));
+}
+
 TEST(MailCheck, ASnapshotThatTellsOfSettledMailIsNoDamage) {
   MailRig rig;
   rig.Fill();

@@ -11,7 +11,6 @@
 namespace salvage {
 namespace {
 
-constexpr std::uint32_t kRunBytes = 1u << 20;
 constexpr std::uint64_t kEntriesBetweenFlushes = 2'000;
 
 // The disk that the tool itself writes to has failed: nothing can go on.
@@ -44,7 +43,6 @@ async::Task<base::Result<>> MailState::LoadAll() {
   for (const replog::PartitionId partition : Partitions()) {
     CO_RETURN_IF_ERROR(co_await LoadPartition(partition));
   }
-  run_.clear();
   co_return base::Result<>();
 }
 
@@ -94,7 +92,7 @@ async::Task<base::Result<std::uint64_t>> MailState::TrySnapshot(SnapshotPlace sn
   CO_RETURN_IF_ERROR(BeginSnapshot(partition));
   replayed_[partition] = {};
   kept_in_parts_[partition].clear();
-  const auto record = co_await ReadRecord(records_->moved().Resolve(snapshot.place));
+  const auto record = co_await reader_->Read(records_->moved().Resolve(snapshot.place));
   if (!record.has_value()) co_return 1;
   const auto end = replog::SnapshotEnd::Decode(record->head, record->body);
   if (!end.has_value()) co_return 1;
@@ -114,7 +112,7 @@ async::Task<base::Result<std::uint64_t>> MailState::TrySnapshot(SnapshotPlace sn
 }
 
 async::Task<base::Result<bool>> MailState::LoadPiece(replog::PartitionId partition, mffs::Location place) {
-  const auto record = co_await ReadRecord(place);
+  const auto record = co_await reader_->Read(place);
   if (!record.has_value()) co_return false;
   const bool is_piece = record->key.type == static_cast<std::uint8_t>(replog::RecordType::kSnapshotPiece) &&
                         record->key.partition == partition.value();
@@ -127,7 +125,7 @@ async::Task<base::Result<bool>> MailState::LoadPiece(replog::PartitionId partiti
 }
 
 async::Task<void> MailState::LoadPartBodies(replog::PartitionId partition, mffs::Location place) {
-  const auto record = co_await ReadRecord(place);
+  const auto record = co_await reader_->Read(place);
   if (!record.has_value()) co_return;
   base::Decoder in(record->body);
   while (in.remaining() > 0 && in.ok()) kept_in_parts_[partition].emplace(in.U64());
@@ -157,7 +155,7 @@ async::Task<base::Result<>> MailState::ReplayEntries(replog::PartitionId partiti
     } else if (entry.type == 0 && entry.epoch == replayed.epoch && !records_->is_of_cluster()) {
       CO_RETURN_IF_ERROR(SkipFilling(entry));
     }
-    CO_RETURN_IF_ERROR(co_await Replay(entry));
+    CO_RETURN_IF_ERROR(co_await Replay(entries.subspan(at)));
     replayed.reached = entry.index;
     replayed.epoch = std::max(entry.epoch, replayed.epoch);
     if (++entries_replayed_ % kEntriesBetweenFlushes == 0) {
@@ -193,9 +191,10 @@ base::Result<> MailState::SkipFilling(const EntryPlace& entry) {
   return BeginGap(entry.partition, entry.index);
 }
 
-async::Task<base::Result<>> MailState::Replay(EntryPlace entry) {
+async::Task<base::Result<>> MailState::Replay(std::span<const EntryPlace> entries) {
+  const EntryPlace& entry = entries.front();
   if (entry.type == 0) co_return base::Result<>();
-  const LoadedEntry loaded = co_await ReadEntry(entry);
+  const LoadedEntry loaded = co_await ReadEntry(entries);
   const base::Result<> applied = ApplyEntry(entry, loaded);
   if (applied.has_value()) co_return base::Result<>();
   if (IsOfTheTool(applied.error())) co_return base::Error(applied.error());
@@ -219,13 +218,14 @@ base::Result<> MailState::ApplyEntry(const EntryPlace& entry, const LoadedEntry&
 }
 
 // As much of the entry as can be read: all of it, or its head. Without a meta nothing can be done with it.
-async::Task<MailState::LoadedEntry> MailState::ReadEntry(EntryPlace entry) {
+async::Task<MailState::LoadedEntry> MailState::ReadEntry(std::span<const EntryPlace> entries) {
+  const EntryPlace& entry = entries.front();
   LoadedEntry loaded;
   loaded.body.id = entry.body;
   loaded.body.size_bytes = entry.mail_bytes;
   std::string head_bytes;
   std::string body_bytes;
-  auto record = co_await ReadRecord(entry.place);
+  auto record = co_await entry_reader_.Read(entries);
   if (record.has_value()) {
     head_bytes = std::move(record->head);
     body_bytes = std::move(record->body);
@@ -254,21 +254,6 @@ async::Task<MailState::LoadedEntry> MailState::ReadEntry(EntryPlace entry) {
     loaded.body.extent_bytes.push_back(part.bytes);
   }
   co_return loaded;
-}
-
-async::Task<base::Result<mffs::Record>> MailState::ReadRecord(mffs::Location place) {
-  auto found = run_.find(place);
-  if (found == run_.end()) {
-    run_.clear();
-    auto run = co_await reader_->ReadRun(place, kRunBytes, options_.segment_end_sector);
-    if (!run.has_value()) co_return std::move(run).error();
-    for (auto& [location, record] : *run) run_.emplace(location, std::move(record));
-    found = run_.find(place);
-    if (found == run_.end()) co_return base::Error(base::Errc::kCorrupt, "the record is not where it should be");
-  }
-  mffs::Record record = std::move(found->second);
-  run_.erase(found);
-  co_return record;
 }
 
 base::Result<> MailState::TakeNews(replog::PartitionId partition) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -12,6 +13,7 @@
 
 #include "async/asio.h"
 #include "mffs/record_reader.h"
+#include "salvage/entry_reader.h"
 #include "salvage/log_records.h"
 #include "salvage/queue_replay.h"
 #include "store/salvaged_index.h"
@@ -29,7 +31,6 @@ struct MailStateOptions {
   std::uint64_t index_memory_bytes = 64u << 20;
   // The log's state in the newest checkpoint: which snapshots are in force. Without it the newest whole ones count.
   std::optional<replog::OwnerState> owner_state{};
-  std::uint32_t segment_end_sector = 0;                                     // Geometry::footer_sector().
   std::function<void(std::uint64_t done, std::uint64_t total)> progress{};  // Entries replayed; may be empty.
 };
 
@@ -87,9 +88,9 @@ class MailState {
   async::Task<void> LoadPartBodies(replog::PartitionId partition, mffs::Location place);
   base::Result<> BeginSnapshot(replog::PartitionId partition);
   async::Task<base::Result<>> ReplayEntries(replog::PartitionId partition);
-  async::Task<base::Result<>> Replay(EntryPlace entry);
-  async::Task<LoadedEntry> ReadEntry(EntryPlace entry);
-  async::Task<base::Result<mffs::Record>> ReadRecord(mffs::Location place);
+  // Both of the first one. The others follow it in the log.
+  async::Task<base::Result<>> Replay(std::span<const EntryPlace> entries);
+  async::Task<LoadedEntry> ReadEntry(std::span<const EntryPlace> entries);
   base::Result<> ApplyEntry(const EntryPlace& entry, const LoadedEntry& loaded);
   base::Result<> TakeNews(replog::PartitionId partition);
   // Entries up to this one are lost, and others follow. Nothing happens if the partition has a gap already, or its
@@ -114,8 +115,7 @@ class MailState {
   std::unordered_set<replog::PartitionId> incomplete_;
   std::unordered_map<BodyKey, store::BodyFate, BodyKeyHash> fates_;
   std::map<replog::PartitionId, std::unordered_set<replog::BodyId>> kept_in_parts_;
-  // Records of the last large read: entries lie beside each other.
-  std::unordered_map<mffs::Location, mffs::Record, replog::PlaceHash> run_;
+  EntryReader entry_reader_{reader_};
   std::uint64_t entries_replayed_ = 0;
 };
 

@@ -106,9 +106,7 @@ async::Task<base::Result<>> Survey(RepairJob* job, Round* round) {
 
 async::Task<base::Result<>> MendPlacesOf(RepairJob* job, Round* round, const mffs::RecordReader* reader) {
   mffs::Findings ignored(0);  // The check of the repaired volume says it once.
-  MailStateOptions options{.index_folder = job->options.scratch_folder,
-                           .owner_state = round->state,
-                           .segment_end_sector = round->volume.recovered.superblock.geometry.footer_sector()};
+  MailStateOptions options{.index_folder = job->options.scratch_folder, .owner_state = round->state};
   ASSIGN_OR_CO_RETURN(const std::unique_ptr<MailState> state,
                       co_await MailState::Load(reader, &round->records, std::move(options), &ignored));
   ASSIGN_OR_CO_RETURN(std::vector<mffs::OwnedRecord> notes, MendPlaces(round->records, round->moved, state.get()));

@@ -114,7 +114,6 @@ class RescueJob {
   async::Task<base::Result<>> LoadState(const mffs::RecordReader* reader) {
     MailStateOptions options{
         .index_folder = IndexFolder(),
-        .segment_end_sector = geometry_.footer_sector(),
         .progress = [this](std::uint64_t done, std::uint64_t total) { Progress("logs", done, total); }};
     auto state = co_await MailState::Load(reader, &records_, std::move(options), findings_);
     if (!state.has_value() && state.error().code() == base::Errc::kNoSpace) co_return folder_->NoRoom();

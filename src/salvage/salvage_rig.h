@@ -133,6 +133,7 @@ class MailRig {
 struct CheckedMail {
   base::Result<MailCheck> result = MailCheck{};
   mffs::Findings findings;
+  std::uint64_t bytes_read = 0;
   std::uint64_t damage() const { return findings.count(mffs::Severity::kDamage); }
   std::uint64_t warnings() const { return findings.count(mffs::Severity::kWarning); }
   std::string Sentences() const {
@@ -149,6 +150,7 @@ inline CheckedMail CheckImage(const mffs::SimImage& image) {
   checked.result =
       async::RunTask(context, CheckMail(&device, {.scratch_folder = (folder / "index").string()}, &checked.findings));
   EXPECT_EQ(device.counters().writes, 0u);
+  checked.bytes_read = device.counters().bytes_read;
   return checked;
 }
 
