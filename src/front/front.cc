@@ -197,6 +197,8 @@ Task<Result<std::optional<std::string>>> Front::AskOfAddress(word::AskOfAddress 
 // An answer whose end the node that serves does not hear of is in doubt.
 Task<void> Front::Leave(milliseconds grace) {
   if (follows()) co_await world_.end_sessions(grace);
+  // Their clients are on the way to other nodes: no mail of theirs is brought to another leader from now on.
+  world_.parts.router->leaders().EndEra();
   const auto end = steady_clock::now() + kLastWordsMax;
   do {
     co_await async::Sleep(milliseconds(1));

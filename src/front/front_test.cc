@@ -141,6 +141,21 @@ TEST(Front, EndsItsSessionsBeforeAHandOverAndFollowsAgain) {
   cluster.Follow(1);
 }
 
+// Else it would bring their mail to a new leader, while they bring it to another node.
+TEST(Front, GivesUpTheMailOfClientsThatItHasSentAwayBeforeItsLastWords) {
+  TestCluster cluster;
+  cluster.Follow(1);
+  TestNode& node = cluster.node(1);
+  const std::uint32_t era = node.mail.era();
+  std::vector<bool> is_given_up;
+  node.on_sessions_ended = [&] { is_given_up.push_back(node.mail.era() != era); };
+  cluster.serves = false;
+  cluster.Run(cluster.home().Dismiss(60s));
+  EXPECT_TRUE(cluster.Until([&] { return is_given_up.size() == 2; }));
+  node.on_sessions_ended = nullptr;
+  EXPECT_THAT(is_given_up, ElementsAre(false, true));  // During the grace, and when the conversation has ended.
+}
+
 TEST(Front, AsksTheNodeThatServesWhatAnAddressMeans) {
   TestCluster cluster;
   cluster.Follow(1);

@@ -16,6 +16,7 @@
 #include "async/task_group.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "gateway/gaps.h"
 #include "gateway/leaders.h"
 #include "gateway/queues.h"
 #include "mail/class.h"

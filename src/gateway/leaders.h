@@ -23,9 +23,6 @@ using NodeNumber = base::Id<struct NodeNumberTag, std::uint32_t>;
 inline constexpr NodeNumber kNobody{0};
 inline constexpr NodeNumber kThisNode{UINT32_MAX};
 
-// What a question to all partitions does about those that cannot answer.
-enum class Gaps : std::uint8_t { kLeftOut, kFail };
-
 // A partition of a node's queue, as the cluster tells of it.
 struct NodeQueue {
   replog::PartitionId partition;
@@ -35,11 +32,6 @@ struct NodeQueue {
   bool is_offered = false;         // New mail should go there.
   std::uint32_t busy_percent = 0;  // Of its leader.
 };
-
-// For who needs to know what those calls have done that Leaders::AwaitCalls() has waited for in vain.
-inline base::Error StillStoring() {
-  return {base::Errc::kBusy, "mail is still being stored there"};
-}
 
 // At first this node leads all partitions and serves, as one that is alone does.
 //
@@ -87,6 +79,8 @@ class Leaders {
   void SetConfirming(Confirming confirming) { confirming_ = std::move(confirming); }
   // Changes when the node's clients are sent away, since it ceases to be the one or the other.
   std::uint32_t era() const { return era_; }
+  // They are sent away a moment before it ceases.
+  void EndEra() { era_ += 1; }
   enum class Calls : std::uint8_t { kAll, kWithMailOfClients };
   // Until those that are under way here now have ended, a second at most. Returns the partitions of which they have.
   async::Task<std::vector<replog::PartitionId>> AwaitCalls(Calls calls, std::vector<replog::PartitionId> partitions);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "gateway/gaps.h"
+
 namespace gateway {
 
 using async::Task;

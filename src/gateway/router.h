@@ -25,6 +25,7 @@
 #include "gateway/desk.h"
 #include "gateway/errand.h"
 #include "gateway/far_accounts.h"
+#include "gateway/gaps.h"
 #include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
