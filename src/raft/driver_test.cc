@@ -4,110 +4,10 @@
 
 #include <gtest/gtest.h>
 
-#include "raft/engine_testing.h"
+#include "raft/driver_testing.h"
 
-namespace raft {
+namespace raft::driver_testing {
 namespace {
-
-constexpr GroupId kGroup(1);
-
-constexpr MemberId On(std::uint32_t node) {
-  return {NodeId(node), 1};
-}
-
-// Three nodes whose messages arrive at once, and whose writes end when the test says so.
-class DriverTest : public WithEngine {
- protected:
-  struct Node {
-    std::unique_ptr<Core> core;
-    std::unique_ptr<Driver> driver;
-    Actions all;  // Since the last Forget().
-    bool is_writing = false;
-    bool disk_hangs = false;
-  };
-
-  void Found(std::vector<MemberId> voters, std::vector<MemberId> learners = {}, DriverOptions options = {}) {
-    for (std::uint32_t i = 1; i <= 3; ++i) {
-      Node& node = nodes_[i];
-      node.core = MakeCore();
-      node.driver = std::make_unique<Driver>(NodeId(i), *node.core, options);
-      ASSERT_TRUE(node.driver->Open(FirstOpen(kGroup, On(i), voters, learners)).has_value());
-    }
-    nodes_[1].core->SeedElections(1);
-  }
-  // Until nothing is left to be done.
-  void Settle() {
-    for (bool is_busy = true; is_busy;) {
-      is_busy = false;
-      for (auto& [id, node] : nodes_) is_busy |= Run(id);
-      for (auto& [id, node] : nodes_) {
-        if (!node.is_writing || node.disk_hangs) continue;
-        node.is_writing = false;
-        node.driver->Written(kGroup);
-        is_busy = true;
-      }
-    }
-  }
-  bool Run(std::uint32_t id) {
-    Node& node = nodes_[id];
-    if (node.driver == nullptr) return false;
-    Actions actions = *node.driver->Run();
-    for (const Frame& frame : actions.frames) {
-      const auto to = nodes_.find(frame.to.value());
-      if (to != nodes_.end() && to->second.driver != nullptr) to->second.driver->Receive(NodeId(id), frame.packets);
-    }
-    node.is_writing |= !actions.writes.empty();
-    const bool did_something = !actions.frames.empty() || !actions.writes.empty();
-    Append(node.all.writes, actions.writes);
-    Append(node.all.frames, actions.frames);
-    Append(node.all.commits, actions.commits);
-    Append(node.all.leads, actions.leads);
-    Append(node.all.reads, actions.reads);
-    Append(node.all.proposed, actions.proposed);
-    Append(node.all.members, actions.members);
-    Append(node.all.closed, actions.closed);
-    Append(node.all.fetches, actions.fetches);
-    Append(node.all.stale_snapshots, actions.stale_snapshots);
-    return did_something;
-  }
-  template <class T>
-  static void Append(std::vector<T>& to, std::vector<T>& from) {
-    to.insert(to.end(), from.begin(), from.end());
-  }
-  void Forget() {
-    for (auto& [id, node] : nodes_) node.all = {};
-  }
-  void Tick() {
-    for (auto& [id, node] : nodes_) {
-      if (node.driver != nullptr) node.driver->Tick();
-    }
-    Settle();
-  }
-  // 0: nobody serves.
-  std::uint32_t Leader() {
-    std::uint32_t leader = 0;
-    for (auto& [id, node] : nodes_) {
-      for (const LeadChange& lead : node.all.leads) {
-        if (lead.is_ours) leader = id;
-      }
-    }
-    return leader;
-  }
-  std::uint32_t WaitForLeader() {
-    for (int i = 0; i < 60 && Leader() == 0; ++i) Tick();
-    EXPECT_NE(Leader(), 0U);
-    return Leader();
-  }
-  std::size_t Sent(std::uint32_t id, Message::Type type) {
-    std::size_t count = 0;
-    for (const Frame& frame : nodes_[id].all.frames) {
-      for (const Packet& packet : frame.packets) count += packet.message.type == type ? 1 : 0;
-    }
-    return count;
-  }
-
-  std::map<std::uint32_t, Node> nodes_;
-};
 
 TEST_F(DriverTest, AFollowerAcknowledgesWhatIsWrittenAndNotBefore) {
   Found({On(1), On(2), On(3)});
@@ -339,109 +239,6 @@ TEST_F(DriverTest, AnHeirThatIsWritingTakesTheLeadWhenItHasWritten) {
   EXPECT_EQ(Leader(), heir);
 }
 
-TEST_F(DriverTest, ANodeWhoseDiskHangsGivesUpTheLead) {
-  Found({On(1), On(2), On(3)});
-  const std::uint32_t leader = WaitForLeader();
-  Forget();
-  nodes_[leader].disk_hangs = true;
-  nodes_[leader].driver->Propose(kGroup, 1);
-  Settle();
-  for (int i = 0; i < 40; ++i) Tick();
-  EXPECT_NE(Leader(), 0U);
-  EXPECT_NE(Leader(), leader);
-}
-
-// The engine says nothing of a group while it is written.
-TEST_F(DriverTest, ALeaderWhoseWriteHangsSaysThatItServesNoMoreAndCallsASuccessor) {
-  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
-  const std::uint32_t leader = WaitForLeader();
-  Forget();
-  nodes_[leader].disk_hangs = true;
-  nodes_[leader].driver->Propose(kGroup, 1);
-  Settle();
-  for (int i = 0; i < 3; ++i) Tick();
-  ASSERT_EQ(nodes_[leader].all.leads.size(), 1U);
-  EXPECT_FALSE(nodes_[leader].all.leads[0].is_ours);
-  EXPECT_NE(Leader(), 0U);
-}
-
-TEST_F(DriverTest, ALeaderThatNobodySucceedsServesAgainWhenAllThatItTookIsCommitted) {
-  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
-  const std::uint32_t leader = WaitForLeader();
-  for (auto& [id, node] : nodes_) {
-    node.driver->SetMayStand(kGroup, false);
-    node.disk_hangs = true;
-  }
-  Forget();
-  nodes_[leader].driver->Propose(kGroup, 1);
-  Settle();
-  for (int i = 0; i < 3; ++i) Tick();
-  nodes_[leader].disk_hangs = false;
-  for (int i = 0; i < 2; ++i) Tick();
-  EXPECT_EQ(Leader(), 0U);
-  for (auto& [id, node] : nodes_) node.disk_hangs = false;
-  for (int i = 0; i < 2; ++i) Tick();
-  EXPECT_EQ(Leader(), leader);
-}
-
-// The write that hangs is another group's.
-TEST_F(DriverTest, ALeaderThatGivesUpRefusesInOrderAndTakesProposalsAtOnceWhenItServesAgain) {
-  constexpr GroupId kOther(2);
-  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
-  const MemberId self = On(WaitForLeader());
-  for (auto& [id, node] : nodes_) node.driver->SetMayStand(kGroup, false);
-  Node& leader = nodes_[self.node.value()];
-  ASSERT_TRUE(leader.driver->Open(FirstOpen(kOther, self, {self})).has_value());
-  leader.disk_hangs = true;
-  leader.driver->Stand(kOther);
-  Settle();
-  for (int i = 0; i < 2; ++i) Tick();
-  Forget();
-  leader.driver->Propose(kGroup, 1);
-  leader.driver->Tick();
-  leader.driver->Propose(kGroup, 2);
-  Settle();
-  leader.disk_hangs = false;
-  for (int i = 0; i < 3; ++i) {
-    leader.driver->Written(kOther);
-    Settle();
-    Tick();
-  }
-  leader.driver->Propose(kGroup, 3);
-  Settle();
-  std::vector<std::uint64_t> counts;
-  for (const Proposed& proposed : leader.all.proposed) counts.push_back(proposed.count);
-  EXPECT_EQ(counts, (std::vector<std::uint64_t>{1, 0, 3}));
-}
-
-TEST_F(DriverTest, TheOnlyVoterServesOnThoughItsDiskHangs) {
-  Found({On(1)}, {On(2), On(3)});
-  ASSERT_EQ(WaitForLeader(), 1U);
-  Forget();
-  nodes_[1].disk_hangs = true;
-  nodes_[1].driver->Propose(kGroup, 1);
-  for (int i = 0; i < 20; ++i) Tick();
-  EXPECT_TRUE(nodes_[1].all.leads.empty());
-}
-
-TEST_F(DriverTest, ADiskThatEndsOtherWritesDoesNotHang) {
-  constexpr GroupId kOther(2);
-  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
-  Node& leader = nodes_[WaitForLeader()];
-  const MemberId self = On(Leader());
-  ASSERT_TRUE(leader.driver->Open(FirstOpen(kOther, self, {self})).has_value());
-  leader.disk_hangs = true;
-  leader.driver->Propose(kGroup, 1);
-  leader.driver->Stand(kOther);
-  for (int i = 0; i < 6; ++i) {
-    leader.driver->Propose(kOther, 1);
-    Tick();
-    leader.driver->Written(kOther);
-    Settle();
-  }
-  EXPECT_EQ(Sent(self.node.value(), Message::Type::kStandNow), 0U);
-}
-
 TEST_F(DriverTest, AHandOverThatIsNotFollowedCanBeTakenBack) {
   Found({On(1), On(2), On(3)});
   const std::uint32_t leader = WaitForLeader();
@@ -634,4 +431,4 @@ TEST_F(DriverTest, AWriteNamesTheLastTermWhoseLeaderHasAllItsEntries) {
 }
 
 }  // namespace
-}  // namespace raft
+}  // namespace raft::driver_testing

@@ -29,6 +29,14 @@ class ErrandsTest : public testing::Test {
     context_.restart();
     context_.poll();
   }
+  void ExpectThatHeldHasEndedAndTheNextIsAnswered() {
+    Turn();
+    EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
+    let_go_.NotifyAll();
+    Ask("next");
+    Turn();
+    EXPECT_EQ(answered_, std::vector<std::string>{"next"});
+  }
 
   asio::io_context context_{1};
   async::TaskGroup tasks_{context_.get_executor(), "test"};
@@ -73,24 +81,14 @@ TEST_F(ErrandsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
   Ask("held");
   Turn();
   pipes_.at(0)->Break();
-  Turn();
-  EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
-  let_go_.NotifyAll();
-  Ask("next");
-  Turn();
-  EXPECT_EQ(answered_, std::vector<std::string>{"next"});
+  ExpectThatHeldHasEndedAndTheNextIsAnswered();
 }
 
 TEST_F(ErrandsTest, WhoHangsUpLeavesNobodyWaitingAndCanBeAskedAgain) {
   Ask("held");
   Turn();
   errands_.HangUp();
-  Turn();
-  EXPECT_EQ(answers_.at("held").error().code(), Errc::kClosed);
-  let_go_.NotifyAll();
-  Ask("next");
-  Turn();
-  EXPECT_EQ(answered_, std::vector<std::string>{"next"});
+  ExpectThatHeldHasEndedAndTheNextIsAnswered();
 }
 
 TEST_F(ErrandsTest, WhatWasNotSentIsNotInDoubt) {

@@ -24,7 +24,6 @@ namespace {
 
 // What would fail at the start that follows, before anything is changed.
 Result<> CheckThatItCan(const MemberWorld& world) {
-  RETURN_IF_ERROR(CheckThatItIsInNoCluster(world.file));
   if (world.self.addresses.empty()) {
     return Error(Errc::kInvalid,
                  "other nodes have no way to this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart");

@@ -1,0 +1,113 @@
+// What Driver does about a disk that hangs.
+#include <gtest/gtest.h>
+
+#include "raft/driver_testing.h"
+
+namespace raft::driver_testing {
+namespace {
+
+TEST_F(DriverTest, ANodeWhoseDiskHangsGivesUpTheLead) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t leader = WaitForLeader();
+  Forget();
+  nodes_[leader].disk_hangs = true;
+  nodes_[leader].driver->Propose(kGroup, 1);
+  Settle();
+  for (int i = 0; i < 40; ++i) Tick();
+  EXPECT_NE(Leader(), 0U);
+  EXPECT_NE(Leader(), leader);
+}
+
+// The engine says nothing of a group while it is written.
+TEST_F(DriverTest, ALeaderWhoseWriteHangsSaysThatItServesNoMoreAndCallsASuccessor) {
+  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
+  const std::uint32_t leader = WaitForLeader();
+  Forget();
+  nodes_[leader].disk_hangs = true;
+  nodes_[leader].driver->Propose(kGroup, 1);
+  Settle();
+  for (int i = 0; i < 3; ++i) Tick();
+  ASSERT_EQ(nodes_[leader].all.leads.size(), 1U);
+  EXPECT_FALSE(nodes_[leader].all.leads[0].is_ours);
+  EXPECT_NE(Leader(), 0U);
+}
+
+TEST_F(DriverTest, ALeaderThatNobodySucceedsServesAgainWhenAllThatItTookIsCommitted) {
+  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
+  const std::uint32_t leader = WaitForLeader();
+  for (auto& [id, node] : nodes_) {
+    node.driver->SetMayStand(kGroup, false);
+    node.disk_hangs = true;
+  }
+  Forget();
+  nodes_[leader].driver->Propose(kGroup, 1);
+  Settle();
+  for (int i = 0; i < 3; ++i) Tick();
+  nodes_[leader].disk_hangs = false;
+  for (int i = 0; i < 2; ++i) Tick();
+  EXPECT_EQ(Leader(), 0U);
+  for (auto& [id, node] : nodes_) node.disk_hangs = false;
+  for (int i = 0; i < 2; ++i) Tick();
+  EXPECT_EQ(Leader(), leader);
+}
+
+// The write that hangs is another group's.
+TEST_F(DriverTest, ALeaderThatGivesUpRefusesInOrderAndTakesProposalsAtOnceWhenItServesAgain) {
+  constexpr GroupId kOther(2);
+  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
+  const MemberId self = On(WaitForLeader());
+  for (auto& [id, node] : nodes_) node.driver->SetMayStand(kGroup, false);
+  Node& leader = nodes_[self.node.value()];
+  ASSERT_TRUE(leader.driver->Open(FirstOpen(kOther, self, {self})).has_value());
+  leader.disk_hangs = true;
+  leader.driver->Stand(kOther);
+  Settle();
+  for (int i = 0; i < 2; ++i) Tick();
+  Forget();
+  leader.driver->Propose(kGroup, 1);
+  leader.driver->Tick();
+  leader.driver->Propose(kGroup, 2);
+  Settle();
+  leader.disk_hangs = false;
+  for (int i = 0; i < 3; ++i) {
+    leader.driver->Written(kOther);
+    Settle();
+    Tick();
+  }
+  leader.driver->Propose(kGroup, 3);
+  Settle();
+  std::vector<std::uint64_t> counts;
+  for (const Proposed& proposed : leader.all.proposed) counts.push_back(proposed.count);
+  EXPECT_EQ(counts, (std::vector<std::uint64_t>{1, 0, 3}));
+}
+
+TEST_F(DriverTest, TheOnlyVoterServesOnThoughItsDiskHangs) {
+  Found({On(1)}, {On(2), On(3)});
+  ASSERT_EQ(WaitForLeader(), 1U);
+  Forget();
+  nodes_[1].disk_hangs = true;
+  nodes_[1].driver->Propose(kGroup, 1);
+  for (int i = 0; i < 20; ++i) Tick();
+  EXPECT_TRUE(nodes_[1].all.leads.empty());
+}
+
+TEST_F(DriverTest, ADiskThatEndsOtherWritesDoesNotHang) {
+  constexpr GroupId kOther(2);
+  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
+  Node& leader = nodes_[WaitForLeader()];
+  const MemberId self = On(Leader());
+  ASSERT_TRUE(leader.driver->Open(FirstOpen(kOther, self, {self})).has_value());
+  leader.disk_hangs = true;
+  leader.driver->Propose(kGroup, 1);
+  leader.driver->Stand(kOther);
+  for (int i = 0; i < 6; ++i) {
+    leader.driver->Propose(kOther, 1);
+    Tick();
+    leader.driver->Written(kOther);
+    Settle();
+  }
+  EXPECT_EQ(Sent(self.node.value(), Message::Type::kStandNow), 0U);
+}
+
+}  // namespace
+}  // namespace raft::driver_testing
