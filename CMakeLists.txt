@@ -8,6 +8,7 @@ include(cmake/profile.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/unity_groups.cmake)
 include(cmake/precompiled_headers.cmake)
+include(cmake/test_lanes.cmake)
 include(cmake/module.cmake)
 
 enable_testing()

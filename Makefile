@@ -5,8 +5,9 @@ JOBS ?= $(shell nproc)
 # How far a build is, and for how long it runs.
 export NINJA_STATUS := [%p, %e s]$(subst ,, )
 TEST_JOBS ?= 2
-# A test takes two places of ctest, but one that mostly waits takes one, and so runs beside the others.
-TEST_PLACES = $$(($(TEST_JOBS) > 1 ? 2 * $(TEST_JOBS) + 1 : 1))
+# So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
+LANE = [{"id": "0", "slots": $(TEST_JOBS)}]
+IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
 FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
@@ -21,7 +22,7 @@ SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h'
 
 .NOTPARALLEL:
 .PHONY: help run cluster test build dev bench model profile plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test clean \
-        install-build install-cluster install-test install-lint install-bench peers configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
+        install-build install-cluster install-test install-lint install-bench peers test-lanes configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -35,8 +36,8 @@ cluster: install-cluster configure-release ## run three nodes of one cluster on 
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@tools/run_cluster.py
 
-test: install-test build peers ## install what is missing, build, run all tests
-	$(CTEST) --test-dir build/release -j $(TEST_PLACES)
+test: install-test build peers test-lanes ## install what is missing, build, run all tests
+	$(CTEST) --test-dir build/release $(IN_LANES)
 
 build: install-build configure-release ## build everything into build/release
 	@$(BUILD) build/release -j $(JOBS)
@@ -85,9 +86,9 @@ mutants: install-test ## plant each fault of test/mutants in a copy of the engin
 
 # Sanitizers leave out what explores thousands of power cuts on a simulated disk: the same code again and again, and most of the time.
 WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:NodePowerCut.*AtEveryOperation*
-asan: install-test configure-asan ## run the unit and node tests under AddressSanitizer and UBSan
+asan: install-test configure-asan test-lanes ## run the unit and node tests under AddressSanitizer and UBSan
 	@$(BUILD) build/asan -j $(JOBS)
-	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan -j $(TEST_PLACES) -L 'unit|sim'
+	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan $(IN_LANES) -L 'unit|sim'
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
 TSAN_TESTS = async_test mffs_test replog_test gateway_test
@@ -134,6 +135,8 @@ peers:
 	@scripts/unpack-peers.sh
 	@scripts/install-npm-peers.sh
 	@scripts/unpack-thunderbird.sh
+test-lanes:
+	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(LANE), "waiting": $(LANE), "spare": $(LANE)}]}' > build/test-lanes.json
 
 # Once configured, ninja runs CMake again by itself when a CMake file changes.
 configure-release:

@@ -5,11 +5,10 @@ add_subdirectory(house)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(posthorn_e2e name script)
-  add_test(NAME e2e_${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} ${ARGN}
-           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)
+  posthorn_test(e2e_${name} ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} ${ARGN})
   # 77: nothing of it could run, for want of root or of a peer (test/e2e/run_tests.py).
-  set_tests_properties(e2e_${name} PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 SKIP_RETURN_CODE 77
-                       ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
+  set_tests_properties(e2e_${name} PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
+                       WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
 endfunction()
 posthorn_e2e(start start_test.py)
 posthorn_e2e(clients clients_test.py)
@@ -67,11 +66,9 @@ posthorn_e2e(cluster_queue cluster_queue_test.py)
 posthorn_e2e(cluster_front cluster_front_test.py)
 posthorn_e2e(cluster_trouble cluster_trouble_test.py)
 posthorn_e2e(cluster_commands cluster_commands_test.py)
+posthorn_e2e(cluster_slow cluster_slow_test.py)
 # The longest begins first, also in the first run: else it runs alone at the end.
 set_tests_properties(e2e_cluster_spread PROPERTIES COST 400 TIMEOUT 1200)
-# These mostly wait: they take one of ctest's places, and others two (TEST_PLACES in the Makefile).
-set_tests_properties(e2e_disk_full e2e_disk_stall e2e_gateway e2e_guests e2e_held_mail e2e_ill_servers e2e_imap_clients e2e_outgoing
-                     e2e_queue_commands e2e_scrub e2e_spool e2e_transfer PROPERTIES PROCESSORS 1)
 posthorn_e2e(mail_load mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.
@@ -98,8 +95,10 @@ if(TARGET mffs_test)
   set_tests_properties(e2e_media PROPERTIES DEPENDS mffs_test
                        ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MFFS_TEST=$<TARGET_FILE:mffs_test>")
 endif()
-# Volumes and scripts of released versions. Their ports are fixed: where no network of their own is to be had they run one after the other.
+# Volumes and scripts of released versions, and `make cluster`. Their ports are fixed: where no network of their own is to be had they run one after the other.
 set(released ${CMAKE_SOURCE_DIR}/test/released)
-add_test(NAME released_check COMMAND ${released}/in_own_network.sh ${released}/check.sh $<TARGET_FILE:posthorn>)
-add_test(NAME released_interface COMMAND ${released}/in_own_network.sh ${released}/interface.sh $<TARGET_FILE:posthorn>)
-set_tests_properties(released_check released_interface PROPERTIES LABELS e2e TIMEOUT 600 PROCESSORS 2 RESOURCE_LOCK released_ports)
+posthorn_test(released_check ${released}/in_own_network.sh ${released}/check.sh $<TARGET_FILE:posthorn>)
+posthorn_test(released_interface ${released}/in_own_network.sh ${released}/interface.sh $<TARGET_FILE:posthorn>)
+posthorn_test(e2e_run_cluster ${released}/in_own_network.sh ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/run_cluster_test.py)
+set_tests_properties(e2e_run_cluster PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
+set_tests_properties(released_check released_interface e2e_run_cluster PROPERTIES LABELS e2e TIMEOUT 600 RESOURCE_LOCK fixed_ports)

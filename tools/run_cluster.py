@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Runs a cluster of three nodes on loopback addresses until Ctrl-C: `make cluster`. Their data stays in var/cluster."""
+"""Runs a cluster of three nodes on loopback addresses until Ctrl-C: `make cluster`."""
 
+import argparse
 import os
 import subprocess
 import sys
@@ -28,7 +29,10 @@ def explain(nodes):
 
 
 def main():
-    nodes = [ClusterNode(number, os.path.join(ROOT, f"var/cluster/{number}")) for number in range(1, NODES + 1)]
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("folder", nargs="?", default=os.path.join(ROOT, "var/cluster"), help="where their data stays: var/cluster")
+    folder = os.path.abspath(parser.parse_args().folder)
+    nodes = [ClusterNode(number, os.path.join(folder, str(number))) for number in range(1, NODES + 1)]
     started = []
     try:
         for node in nodes:

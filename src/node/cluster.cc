@@ -110,6 +110,9 @@ std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
 void AddClusterMetrics(Node::Parts* parts) {
   parts->metrics.AddCallback("posthorn_cluster_one_copy", "1 while mail has no second copy though it should.",
                              [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });
+  parts->metrics.AddCounterCallback(
+      "posthorn_cluster_elections", "Times that a partition with a copy here has got a leader.",
+      [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
   parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
                              [parts] { return CountSilentNodes(*parts); });
   parts->metrics.AddCallback("posthorn_cluster_config_differences",

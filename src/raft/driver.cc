@@ -17,6 +17,8 @@ namespace {
 
 constexpr std::uint32_t kElectionTicks = 5;
 constexpr std::uint32_t kDoublingsMax = 3;
+constexpr std::uint32_t kTicksBetweenSignsOfLife = 5;
+constexpr std::uint32_t kLongestWriteInHangs = 4;  // Times DriverOptions::disk_ticks_max.
 
 }  // namespace
 
@@ -99,6 +101,7 @@ void Driver::TickMember(GroupId group, Member& member) {
   for (; member.owed_ticks > 0; --member.owed_ticks) orders_.emplace_back(TickGroup{group, false});
   // Without ticks no heartbeat leaves, so the others elect a leader even if they hear nothing of this.
   if (disk_hangs_ && member.Leads()) return GiveUpLead(group, member);
+  if (member.writing && member.write_ticks % kTicksBetweenSignsOfLife == 0) GiveSignOfLife(group, member);
   // As a new leader it serves only when nothing that was proposed before can still take effect.
   if (member.has_given_up && !member.writing && member.commit == member.last) {
     member.has_given_up = false;
@@ -109,6 +112,19 @@ void Driver::TickMember(GroupId group, Member& member) {
   orders_.emplace_back(TickGroup{group, member.may_stand && !disk_hangs_});
   if (member.stand_in_ticks == 0 || --member.stand_in_ticks > 0) return;
   if (member.may_stand && !disk_hangs_) orders_.emplace_back(StandNow{group});
+}
+
+// The engine says nothing of a group that is being written. Where all disks are busy, each long write would cost a
+// leader its followers or its majority, and the next one would fare no better. This speaks of no entry and no read.
+void Driver::GiveSignOfLife(GroupId group, const Member& member) {
+  if (disk_hangs_ || member.write_ticks > kLongestWriteInHangs * options_.disk_ticks_max) return;
+  if (member.term != member.durable.term || member.leader == MemberId() || member.has_given_up) return;
+  if (!member.Leads()) {
+    return Send(group, {.type = Type::kHeartbeatAnswer, .from = member.id, .to = member.leader, .term = member.term});
+  }
+  for (const MemberId to : member.members.back().second.All()) {
+    if (to != member.id) Send(group, {.type = Type::kHeartbeat, .from = member.id, .to = to, .term = member.term});
+  }
 }
 
 void Driver::GiveUpLead(GroupId group, Member& member) {

@@ -127,6 +127,7 @@ class Driver {
   void Wake(Member& member);
   bool Rests(Member& member) const;
   void TickMember(GroupId group, Member& member);
+  void GiveSignOfLife(GroupId group, const Member& member);
   void GiveUpLead(GroupId group, Member& member);
   void Receive(GroupId group, Member& member, const Message& message);
   void FallAsleep(Member& member, const Message& message);

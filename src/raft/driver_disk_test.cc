@@ -1,4 +1,7 @@
-// What Driver does about a disk that hangs.
+// What Driver does about a disk that hangs, or is busy.
+#include <algorithm>
+#include <vector>
+
 #include <gtest/gtest.h>
 
 #include "raft/driver_testing.h"
@@ -107,6 +110,64 @@ TEST_F(DriverTest, ADiskThatEndsOtherWritesDoesNotHang) {
     Settle();
   }
   EXPECT_EQ(Sent(self.node.value(), Message::Type::kStandNow), 0U);
+}
+
+// The group's write waits behind those of another one, which end.
+class BusyDisks : public DriverTest {
+ protected:
+  static constexpr GroupId kOther{2};
+
+  void Propose(const std::vector<std::uint32_t>& busy) {
+    busy_ = busy;
+    for (const std::uint32_t id : busy) {
+      ASSERT_TRUE(nodes_[id].driver->Open(FirstOpen(kOther, On(id), {On(id)})).has_value());
+      nodes_[id].disk_hangs = true;
+      nodes_[id].driver->Stand(kOther);
+    }
+    nodes_[Leader()].driver->Propose(kGroup, 1);
+    Forget();
+  }
+  void Wait(int ticks) {
+    for (int i = 0; i < ticks; ++i) {
+      for (const std::uint32_t id : busy_) nodes_[id].driver->Propose(kOther, 1);
+      Tick();
+      for (const std::uint32_t id : busy_) nodes_[id].driver->Written(kOther);
+      Settle();
+    }
+  }
+  std::ptrdiff_t LeadChanges() {
+    std::ptrdiff_t count = 0;
+    for (auto& [id, node] : nodes_) count += std::ranges::count(node.all.leads, kGroup, &LeadChange::group);
+    return count;
+  }
+
+ private:
+  std::vector<std::uint32_t> busy_;
+};
+
+TEST_F(BusyDisks, CostNoLeadWhicheverTheyAre) {
+  for (std::uint32_t which = 1; which < 8; ++which) {
+    SCOPED_TRACE(which);
+    nodes_.clear();
+    Found({On(1), On(2), On(3)});
+    WaitForLeader();
+    std::vector<std::uint32_t> busy;
+    for (const std::uint32_t id : {1U, 2U, 3U}) {
+      if ((which >> (id - 1) & 1) != 0) busy.push_back(id);
+    }
+    Propose(busy);
+    Wait(39);
+    for (auto& [id, node] : nodes_) node.disk_hangs = false;
+    for (int i = 0; i < 3; ++i) Tick();
+    EXPECT_EQ(LeadChanges(), 0);
+  }
+}
+
+TEST_F(BusyDisks, CostTheLeadIfAWriteNeverEnds) {
+  Found({On(1), On(2), On(3)});
+  Propose({WaitForLeader()});
+  Wait(80);
+  EXPECT_GT(LeadChanges(), 0);
 }
 
 }  // namespace

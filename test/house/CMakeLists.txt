@@ -1,7 +1,7 @@
 # Tests of the house itself: layers, documents, scripts.
 function(house_test name program)
-  add_test(NAME house_${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${program} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(house_${name} PROPERTIES LABELS "${ARGN}" TIMEOUT 120 PROCESSORS 2)
+  posthorn_test(house_${name} ${CMAKE_CURRENT_SOURCE_DIR}/${program})
+  set_tests_properties(house_${name} PROPERTIES LABELS "${ARGN}" TIMEOUT 120)
 endfunction()
 
 house_test(layers layers_test.py unit)
@@ -12,9 +12,8 @@ house_test(compile compile_test.sh house)
 house_test(scripts scripts_test.py house)
 set_tests_properties(house_scripts PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
 
-add_test(NAME house_libmffs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER}
-         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120 PROCESSORS 2)
+posthorn_test(house_libmffs ${CMAKE_CURRENT_SOURCE_DIR}/libmffs_test.sh ${CMAKE_BINARY_DIR} ${CMAKE_CXX_COMPILER})
+set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
 house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
 house_test(mutants mutants_test.py unit)
@@ -22,9 +21,8 @@ house_test(ports ports_test.py unit)
 
 # What is made from the program, or stands in files that name it.
 function(house_program_test name)
-  add_test(NAME house_${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.sh $<TARGET_FILE:posthorn>
-           WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(house_${name} PROPERTIES LABELS house TIMEOUT 120 PROCESSORS 2 SKIP_RETURN_CODE 77)
+  posthorn_test(house_${name} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.sh $<TARGET_FILE:posthorn>)
+  set_tests_properties(house_${name} PROPERTIES LABELS house TIMEOUT 120 SKIP_RETURN_CODE 77)
 endfunction()
 house_program_test(man)
 house_program_test(systemd)

@@ -332,6 +332,8 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   const Lead lead{.term = change.term, .leader = change.leader, .is_ours = change.is_ours};
   if (lead == copy->lead) return;
   if (lead.leader != copy->lead.leader) copy->have.clear();
+  if (lead.leader != raft::MemberId() && (lead.leader != copy->lead.leader || lead.term != copy->lead.term))
+    ++elections_;
   copy->told_commit.clear();
   copy->backlog_pace.clear();
   copy->lead = lead;

@@ -51,6 +51,7 @@ class Replicas::Engine final : private NeighbourUser {
 
   void SetCopiesMin(std::uint32_t copies) { copies_min_ = copies; }
   bool LacksSecondCopy() const { return lacks_second_; }
+  std::uint64_t elections() const { return elections_; }
   void SetVersion(std::uint32_t version) { version_ = version; }
   void SetSlow(std::set<raft::NodeId> nodes) { slow_ = std::move(nodes); }
   // Errors: kBusy, kNoSpace.
@@ -266,7 +267,8 @@ class Replicas::Engine final : private NeighbourUser {
   std::uint32_t ticks_ = 0;
   std::uint32_t copies_min_ = 1;
   std::uint32_t second_missed_ticks_ = 0;
-  bool goes_on_alone_ = false;   // Answers wait for no second member.
+  bool goes_on_alone_ = false;  // Answers wait for no second member.
+  std::uint64_t elections_ = 0;
   bool lacks_second_ = false;    // That, or not all that was answered meanwhile has come there.
   bool is_loading_ = false;      // A state machine takes over a state: one at a time, as at a start.
   bool wants_to_fetch_ = false;  // Some copy may wait for its turn.

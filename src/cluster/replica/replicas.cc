@@ -69,6 +69,10 @@ void Replicas::SetVersion(std::uint32_t version) {
 void Replicas::SetSlow(std::set<raft::NodeId> nodes) {
   engine_->SetSlow(std::move(nodes));
 }
+std::uint64_t Replicas::CountElections() const {
+  return engine_->elections();
+}
+
 bool Replicas::LacksSecondCopy() const {
   return engine_->LacksSecondCopy();
 }

@@ -142,6 +142,8 @@ class Replicas final : public replog::Replicator {
   void SetSlow(std::set<raft::NodeId> nodes);
   // Whether mail is taken, or was, that no other node has though one should; or is refused for that.
   bool LacksSecondCopy() const;
+  // How often a partition with a copy here has got a leader anew, since the start.
+  std::uint64_t CountElections() const;
   // On the leader, for another node. Errors: as Propose().
   async::Task<base::Result<replog::Index>> ProposeLate(LateEntry entry);
 

@@ -7,5 +7,5 @@ target_link_libraries(copies_test PRIVATE posthorn_cluster_replica posthorn_gate
   GTest::gtest_main)
 posthorn_precompile(copies_test tests)
 posthorn_uses_raft_engine(copies_test)
-add_test(NAME copies_test COMMAND copies_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(copies_test PROPERTIES LABELS sim TIMEOUT 600 PROCESSORS 2)
+posthorn_test(copies_test $<TARGET_FILE:copies_test>)
+set_tests_properties(copies_test PROPERTIES LABELS sim TIMEOUT 600)

@@ -4,5 +4,5 @@ set_target_properties(fronts_test PROPERTIES UNITY_BUILD OFF RUNTIME_OUTPUT_DIRE
 target_include_directories(fronts_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
 target_link_libraries(fronts_test PRIVATE posthorn_front GTest::gtest GTest::gtest_main)
 posthorn_precompile(fronts_test tests)
-add_test(NAME fronts_test COMMAND fronts_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(fronts_test PROPERTIES LABELS sim TIMEOUT 600 PROCESSORS 2)
+posthorn_test(fronts_test $<TARGET_FILE:fronts_test>)
+set_tests_properties(fronts_test PROPERTIES LABELS sim TIMEOUT 600)

@@ -1,0 +1,35 @@
+# posthorn_test(NAME COMMAND...): a test, run in the root of the checkout. `make test` runs a few of each lane at once, so that the
+# processors are busy and yet no test that looks at a clock is starved.
+#   waiting  those that mostly wait
+#   spare    those that only compute and look at no clock: they get the time that the others leave
+#   busy     all others
+set(POSTHORN_WAITING_TESTS cluster_member_test history_test mffs_device_test replog_test e2e_cluster e2e_cluster_slow e2e_disk_full
+  e2e_disk_stall e2e_gateway e2e_guests e2e_held_mail e2e_ill_servers e2e_imap_clients e2e_outgoing e2e_queue_commands e2e_scrub
+  e2e_spool e2e_transfer)
+set(POSTHORN_SPARE_TESTS cluster_map_test mffs_cuts mffs_matrix salvage_test sim_test whole_node_cuts)
+
+function(posthorn_test name)
+  set(lane busy)
+  set(command ${ARGN})
+  if(name IN_LIST POSTHORN_WAITING_TESTS)
+    set(lane waiting)
+  elseif(name IN_LIST POSTHORN_SPARE_TESTS)
+    set(lane spare)
+    list(PREPEND command nice -n 10)
+  endif()
+  add_test(NAME ${name} COMMAND ${command} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES RESOURCE_GROUPS ${lane}:1)
+endfunction()
+
+# posthorn_test_apart(BINARY NAME FILTER): these tests of a GoogleTest binary are a test of their own, and the binary's leaves
+# them out. Not under a sanitizer, whose filter comes from the Makefile.
+function(posthorn_test_apart binary name filter)
+  if(POSTHORN_SANITIZE)
+    return()
+  endif()
+  posthorn_test(${name} $<TARGET_FILE:${binary}> --gtest_filter=${filter})
+  get_test_property(${binary} LABELS labels)
+  set_tests_properties(${name} PROPERTIES LABELS ${labels} TIMEOUT 1800)
+  set_property(TARGET ${binary} APPEND PROPERTY POSTHORN_APART ${filter})
+  set_tests_properties(${binary} PROPERTIES ENVIRONMENT "GTEST_FILTER=-$<JOIN:$<TARGET_PROPERTY:${binary},POSTHORN_APART>,:>")
+endfunction()

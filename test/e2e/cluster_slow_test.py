@@ -1,0 +1,66 @@
+"""Disks of a cluster are slow: one of them, or all under a flood."""
+
+import concurrent.futures
+import re
+import smtplib
+import time
+
+from cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from posthorn_node import message
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import form, settle
+
+ACCOUNTS = [f"user{number}@example.test" for number in range(40)]
+LARGE = ("x" * 998 + "\r\n") * 200
+KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"
+
+
+class SlowTest(ClusterCase):
+    @staticmethod
+    def flood(home):
+        """A large mail to each account, all at once. Raises what refuses one."""
+        def send(account):
+            with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("you@example.org", account, message("large", body=LARGE))
+        with concurrent.futures.ThreadPoolExecutor(len(ACCOUNTS)) as pool:
+            list(pool.map(send, ACCOUNTS))
+
+    def form_with(self, *speeds):
+        """Bytes a second of each disk; 0: no limit."""
+        nodes = [self.make_node(number, "256MiB", volume=f"bytes_per_second = {speed}", more=KEYS)
+                 for number, speed in enumerate(speeds, 1)]
+        form(nodes).add_accounts(ACCOUNTS)
+        return nodes
+
+    def count_elections(self, nodes):
+        return [re.search(r"^posthorn_cluster_elections_total (.*)", self.page(node, "/metrics"), re.MULTILINE)[1] for node in nodes]
+
+    def test_one_slow_disk_holds_up_no_mail_and_gets_all_later(self):
+        speed = 256 << 10
+        home, other, slow = nodes = self.form_with(0, 0, speed)
+        ledger = self.start_clients([home, other])
+        began = time.monotonic()
+        self.flood(home)
+        ledger.await_progress()
+        self.assertLess(time.monotonic() - began, len(ACCOUNTS) * len(LARGE) / speed / 2)
+        slow.kill()
+        self.edit(slow, f"bytes_per_second = {speed}", "")
+        slow.start()
+        settle(nodes)
+        self.kill(home, [other, slow])
+        self.assert_kept(ledger, slow)
+        self.assertEqual(list(self.inbox(slow, ACCOUNTS[-1])), ["large"])
+
+    def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
+        home, *_ = nodes = self.form_with(1 << 20, 1 << 20, 1 << 20)
+        ledger = self.start_clients([home])
+        elections = self.count_elections(nodes)
+        self.flood(home)
+        self.assert_kept(ledger, home)
+        self.assertEqual(ledger.refusals, [])
+        self.assertEqual(self.count_elections(nodes), elections)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
