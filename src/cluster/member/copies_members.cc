@@ -24,7 +24,6 @@ namespace {
 // Each may have a question open, of which a link takes 256.
 constexpr std::size_t kAtWorkMax = 130;
 
-constexpr std::chrono::days kTrashKept{7};
 constexpr std::chrono::seconds kBetweenLooksAtTrash{1};
 
 }  // namespace
@@ -196,21 +195,24 @@ Task<void> Copies::Leave(PartitionId partition) {
   if (!left) TellTrouble(partition, left.error());
 }
 
-// The oldest first, as long as more than half of the volume is in use.
 Task<void> Copies::EmptyTrash() {
   for (bool goes_on = false;;) {
     if (!std::exchange(goes_on, false)) co_await async::Sleep(kBetweenLooksAtTrash);
-    const std::map<PartitionId, base::WallTime> trash = replicas_->Trash();
-    if (trash.empty() || is_stopping_ || IsForced()) continue;
-    const auto [partition, since] = *std::ranges::min_element(trash, {}, [](const auto& row) { return row.second; });
+    Trash trash{.copies = replicas_->Trash(), .now = clock_->WallNow()};
+    if (trash.copies.empty() || is_stopping_ || IsForced()) continue;
     const Load load = hosting_->load();
-    if (clock_->WallNow() - since < kTrashKept && 2 * load.volume_used_bytes <= load.volume_bytes) continue;
-    const Result<> erased = co_await replicas_->Erase(partition);
+    trash.is_room_needed = 2 * load.volume_used_bytes > load.volume_bytes;
+    trash.is_clock_trusted = std::ranges::any_of(peers_->Hosts(), [this](const Host& host) {
+      return host.id != self_ && host.is_there && std::chrono::abs(host.clock_ahead) < kClockOff;
+    });
+    const std::optional<PartitionId> partition = NextToErase(trash);
+    if (!partition) continue;
+    const Result<> erased = co_await replicas_->Erase(*partition);
     goes_on = erased.has_value();
     if (erased) {
-      base::LogInfo("cluster_copy_erased", {{"partition", partition.value()}});
+      base::LogInfo("cluster_copy_erased", {{"partition", partition->value()}});
     } else {
-      TellTrouble(partition, erased.error());
+      TellTrouble(*partition, erased.error());
     }
   }
 }

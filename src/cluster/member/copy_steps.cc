@@ -185,4 +185,12 @@ bool IsSettled(const CopyView& view) {
          std::ranges::none_of(view.health, [&view](const auto& row) { return IsGone(view, row.first); });
 }
 
+std::optional<replog::PartitionId> NextToErase(const Trash& trash) {
+  constexpr std::chrono::days kKept{7};
+  const auto oldest = std::ranges::min_element(trash.copies, {}, [](const auto& row) { return row.second; });
+  if (oldest == trash.copies.end()) return std::nullopt;
+  const bool is_due = trash.is_clock_trusted && trash.now - oldest->second >= kKept;
+  return is_due || trash.is_room_needed ? std::optional(oldest->first) : std::nullopt;
+}
+
 }  // namespace cluster::member

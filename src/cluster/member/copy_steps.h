@@ -110,4 +110,13 @@ std::optional<CopyStep> NextCopyStep(const CopyView& view);
 // This node leads it, each node that is there and should have it has all of it, and those vote who should.
 bool IsSettled(const CopyView& view);
 
+// The copies that this node has given up, and since when. docs/decisions/0086-giving-a-copy-up.md
+struct Trash {
+  std::map<replog::PartitionId, base::WallTime> copies;
+  base::WallTime now;
+  bool is_clock_trusted = false;  // That of another node agrees with it.
+  bool is_room_needed = false;
+};
+std::optional<replog::PartitionId> NextToErase(const Trash& trash);
+
 }  // namespace cluster::member

@@ -268,5 +268,24 @@ TEST(WhoShouldLead, OthersGetAlikeAndKeepTheirsWhenOneIsAway) {
   for (const NodeId node : three) EXPECT_NEAR(leads[node], 256 / 3, 20);
 }
 
+TEST(CopiesInTheTrash, StaySevenDaysOfATrustedClockUnlessTheirRoomIsNeeded) {
+  using std::chrono::days;
+  const base::WallTime left(days(20'000));
+  const replog::PartitionId older(9);
+  Trash trash{.copies = {{replog::PartitionId(3), left + days(1)}, {older, left}},
+              .now = left + days(7) - std::chrono::seconds(1),
+              .is_clock_trusted = true};
+  EXPECT_EQ(NextToErase(trash), std::nullopt);
+  trash.now = left + days(7);
+  EXPECT_EQ(NextToErase(trash), older);
+  trash.is_clock_trusted = false;
+  EXPECT_EQ(NextToErase(trash), std::nullopt);
+  trash.now = left + days(1);
+  trash.is_room_needed = true;
+  EXPECT_EQ(NextToErase(trash), older);
+  trash.copies.clear();
+  EXPECT_EQ(NextToErase(trash), std::nullopt);
+}
+
 }  // namespace
 }  // namespace cluster::member
