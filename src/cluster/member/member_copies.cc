@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::chrono::seconds kShortAnswerMax{2};
 constexpr std::chrono::seconds kLateEntryMax{5};
-constexpr std::uint32_t kArrivalsMax = 32;  // A node fetches half of them at a time, while the others change members.
+constexpr std::uint32_t kArrivalsMax = 64;  // A node fetches some of them at a time, while the others change members.
 // Hosts() has judged that: to the planner any two times will do.
 constexpr std::chrono::seconds kDoubted{1};
 constexpr std::chrono::seconds kLost{2};

@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::uint64_t kEntriesAPacket = 32;
 // Partitions at a time: each has some packets in memory, on both nodes.
-constexpr std::ptrdiff_t kFetchesMax = 16;
+constexpr std::ptrdiff_t kFetchesMax = 24;
 constexpr std::uint32_t kAskAgainTicks = 20;
 constexpr std::uint32_t kGiveUpTicks = 50;
 
