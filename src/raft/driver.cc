@@ -120,7 +120,8 @@ void Driver::GiveSignOfLife(GroupId group, const Member& member) {
   if (disk_hangs_ || member.write_ticks > kLongestWriteInHangs * options_.disk_ticks_max) return;
   if (member.term != member.durable.term || member.leader == MemberId() || member.has_given_up) return;
   if (!member.Leads()) {
-    return Send(group, {.type = Type::kHeartbeatAnswer, .from = member.id, .to = member.leader, .term = member.term});
+    // An answer to a heartbeat would have the leader send again what is being written here.
+    return Send(group, {.type = Type::kAppendAnswer, .from = member.id, .to = member.leader, .term = member.term});
   }
   for (const MemberId to : member.members.back().second.All()) {
     if (to != member.id) Send(group, {.type = Type::kHeartbeat, .from = member.id, .to = to, .term = member.term});

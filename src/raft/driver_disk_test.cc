@@ -163,6 +163,16 @@ TEST_F(BusyDisks, CostNoLeadWhicheverTheyAre) {
   }
 }
 
+TEST_F(BusyDisks, GetNothingAgainThatTheyAreWriting) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t leader = WaitForLeader();
+  Propose({leader % 3 + 1, (leader + 1) % 3 + 1});
+  Settle();
+  Forget();
+  Wait(20);
+  EXPECT_EQ(Sent(leader, Message::Type::kAppend), 0U);
+}
+
 TEST_F(BusyDisks, CostTheLeadIfAWriteNeverEnds) {
   Found({On(1), On(2), On(3)});
   Propose({WaitForLeader()});

@@ -18,7 +18,10 @@ std::uint64_t EndOf(const mffs::Location& place) {
 mffs::Location LastNear(std::span<const EntryPlace> entries) {
   const mffs::Location first = entries.front().place;
   mffs::Location last = first;
+  replog::Index index = entries.front().index;
   for (const EntryPlace& entry : entries.subspan(1)) {
+    // Only the first of an index is read.
+    if (std::exchange(index, entry.index) == entry.index) continue;
     const mffs::Location& place = entry.place;
     const bool is_near = place.segment == first.segment && place.generation == first.generation &&
                          place.offset >= EndOf(last) && place.offset <= EndOf(last) + kGapBytesMax;

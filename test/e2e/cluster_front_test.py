@@ -4,7 +4,6 @@ import base64
 import concurrent.futures
 import contextlib
 import json
-import pathlib
 import poplib
 import re
 import smtplib
@@ -151,24 +150,6 @@ class FrontTest(ClusterCase):
                 clients.enter_context(socket.create_connection((one.ip, one.ports["smtp"])))
             wait_until(is_told, "the warning at another node", PATIENCE)
         wait_until(lambda: not is_told(), "its end", PATIENCE)
-
-    def test_an_idle_client_that_is_passed_on_costs_less_than_32_kib(self):
-        nodes = self.make_nodes(2, more="[limits]\nconnections_per_client = 1000")
-        home, drained = form(nodes), nodes[1]
-        await_fronts([drained])
-        home.ask("drain", "2")
-        wait_until(lambda: not drained.is_front(), "that it passes clients on", PATIENCE)
-
-        def resident_with_more(count):
-            for _ in range(count):
-                client = self.enterContext(socket.create_connection((drained.ip, drained.ports["imap"]), PATIENCE))
-                self.assertIn(b"* OK", client.recv(4096))
-            return 1024 * int(re.search(r"VmRSS:\s+(\d+)", pathlib.Path(f"/proc/{drained.pid}/status").read_text())[1])
-        before = resident_with_more(100)
-        each = (resident_with_more(800) - before) // 800
-        print(f"{each} bytes each")
-        self.assertLess(each, 32 << 10)
-        self.assertIn('posthorn_sessions{protocol="imap"} 900\n', self.page(home, "/metrics"))
 
     def test_the_next_node_to_serve_has_keys_and_lists_and_takes_an_equal_mail_for_a_second_one(self):
         nodes = self.make_nodes(3)

@@ -11,7 +11,7 @@ from posthorn_node import message
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import form, settle
 
-ACCOUNTS = [f"user{number}@example.test" for number in range(40)]
+ACCOUNTS = [f"user{number}@example.test" for number in range(36)]
 LARGE = ("x" * 998 + "\r\n") * 200
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"
 

@@ -11,6 +11,7 @@ import pathlib
 import re
 import shutil
 import smtplib
+import socket
 import subprocess
 import unittest
 
@@ -352,6 +353,24 @@ class ClusterTest(ClusterCase):
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("this node has copies and", one.run("status").stdout)
+
+    def test_an_idle_client_that_is_passed_on_costs_less_than_32_kib(self):
+        nodes = self.make_nodes(2, more="[limits]\nconnections_per_client = 1000")
+        home, drained = form(nodes), nodes[1]
+        await_fronts([drained])
+        home.ask("drain", "2")
+        wait_until(lambda: not drained.is_front(), "that it passes clients on", PATIENCE)
+
+        def resident_with_more(count):
+            for _ in range(count):
+                client = self.enterContext(socket.create_connection((drained.ip, drained.ports["imap"]), PATIENCE))
+                self.assertIn(b"* OK", client.recv(4096))
+            return 1024 * int(re.search(r"VmRSS:\s+(\d+)", pathlib.Path(f"/proc/{drained.pid}/status").read_text())[1])
+        before = resident_with_more(100)
+        each = (resident_with_more(800) - before) // 800
+        print(f"{each} bytes each")
+        self.assertLess(each, 32 << 10)
+        self.assertIn('posthorn_sessions{protocol="imap"} 900\n', self.page(home, "/metrics"))
 
     def test_the_configuration_is_changed_once_and_holds_after_a_take_over(self):
         aliases = pathlib.Path(self.folder, "aliases")

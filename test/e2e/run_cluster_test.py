@@ -48,9 +48,8 @@ class RunClusterTest(ClusterCase):
                 client.sendmail("you@example.org", ALICE, message("first"))
             subprocess.run(re.search(r"kill it: +(.*)", said)[1], shell=True, check=True)
             wait_until(lambda: self.count_mails(ips[1]) == b"1", "the mail at another node", PATIENCE)
-            watched = subprocess.run(re.search(r"Watch the others: (.*)", said)[1], shell=True, capture_output=True, text=True,
-                                     check=False)
-            self.assertRegex(watched.stdout, "node [23] serves clients")
+            watch = re.search(r"Watch the others: (.*)", said)[1]
+            wait_until(lambda: re.search("node [23] serves clients", subprocess.getoutput(watch)), "a successor", PATIENCE)
         with self.running():
             self.assertEqual(self.count_mails(ips[0]), b"1")
 

@@ -511,6 +511,7 @@ bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
   if (message->to != copy->note.member || message->type == Type::kAppend) return false;
   copy->heard.insert(message->from);
   if (message->type == Type::kAppendAnswer) {
+    if (!message->is_refusal && message->index == Index()) return true;  // A sign of life, from one that is writing.
     if (message->is_refusal) {
       copy->refusing.insert(message->from);
     } else if (message->term == copy->lead.term) {  // An answer of an older term may speak of other entries.
