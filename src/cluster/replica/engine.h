@@ -264,11 +264,11 @@ class Replicas::Engine final : private NeighbourUser {
   std::uint32_t version_ = 1;
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
+  std::uint64_t elections_ = 0;
   std::uint32_t ticks_ = 0;
   std::uint32_t copies_min_ = 1;
   std::uint32_t second_missed_ticks_ = 0;
-  bool goes_on_alone_ = false;  // Answers wait for no second member.
-  std::uint64_t elections_ = 0;
+  bool goes_on_alone_ = false;   // Answers wait for no second member.
   bool lacks_second_ = false;    // That, or not all that was answered meanwhile has come there.
   bool is_loading_ = false;      // A state machine takes over a state: one at a time, as at a start.
   bool wants_to_fetch_ = false;  // Some copy may wait for its turn.

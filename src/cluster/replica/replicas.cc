@@ -72,7 +72,6 @@ void Replicas::SetSlow(std::set<raft::NodeId> nodes) {
 std::uint64_t Replicas::CountElections() const {
   return engine_->elections();
 }
-
 bool Replicas::LacksSecondCopy() const {
   return engine_->LacksSecondCopy();
 }
