@@ -94,24 +94,6 @@ TEST_F(DriverTest, TheOnlyVoterServesOnThoughItsDiskHangs) {
   EXPECT_TRUE(nodes_[1].all.leads.empty());
 }
 
-TEST_F(DriverTest, ADiskThatEndsOtherWritesDoesNotHang) {
-  constexpr GroupId kOther(2);
-  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
-  Node& leader = nodes_[WaitForLeader()];
-  const MemberId self = On(Leader());
-  ASSERT_TRUE(leader.driver->Open(FirstOpen(kOther, self, {self})).has_value());
-  leader.disk_hangs = true;
-  leader.driver->Propose(kGroup, 1);
-  leader.driver->Stand(kOther);
-  for (int i = 0; i < 6; ++i) {
-    leader.driver->Propose(kOther, 1);
-    Tick();
-    leader.driver->Written(kOther);
-    Settle();
-  }
-  EXPECT_EQ(Sent(self.node.value(), Message::Type::kStandNow), 0U);
-}
-
 // The group's write waits behind those of another one, which end.
 class BusyDisks : public DriverTest {
  protected:
@@ -144,6 +126,14 @@ class BusyDisks : public DriverTest {
  private:
   std::vector<std::uint32_t> busy_;
 };
+
+TEST_F(BusyDisks, ThatEndOtherWritesDoNotHang) {
+  Found({On(1), On(2), On(3)}, {}, {.disk_ticks_max = 2});
+  const std::uint32_t leader = WaitForLeader();
+  Propose({leader});
+  Wait(6);
+  EXPECT_EQ(Sent(leader, Message::Type::kStandNow), 0U);
+}
 
 TEST_F(BusyDisks, CostNoLeadWhicheverTheyAre) {
   for (std::uint32_t which = 1; which < 8; ++which) {
