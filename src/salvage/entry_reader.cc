@@ -1,43 +1,26 @@
 #include "salvage/entry_reader.h"
 
-#include <cstdint>
 #include <string>
 #include <utility>
 
+#include "replog/read_all.h"
+
 namespace salvage {
-namespace {
 
-constexpr std::uint64_t kSpanBytesMax = 1u << 20;
-constexpr std::uint64_t kGapBytesMax = 16u << 10;  // To read so much takes about as long as to begin another read.
-
-std::uint64_t EndOf(const mffs::Location& place) {
-  return std::uint64_t{place.offset} + place.size;
-}
-
-// Of those that follow the first one closely.
-mffs::Location LastNear(std::span<const EntryPlace> entries) {
-  const mffs::Location first = entries.front().place;
-  mffs::Location last = first;
-  replog::Index index = entries.front().index;
-  for (const EntryPlace& entry : entries.subspan(1)) {
-    // Only the first of an index is read.
-    if (std::exchange(index, entry.index) == entry.index) continue;
-    const mffs::Location& place = entry.place;
-    const bool is_near = place.segment == first.segment && place.generation == first.generation &&
-                         place.offset >= EndOf(last) && place.offset <= EndOf(last) + kGapBytesMax;
-    if (!is_near || EndOf(place) > first.offset + kSpanBytesMax) break;
-    last = place;
+EntryReader::EntryReader(const mffs::RecordReader* reader, std::span<const EntryPlace> entries)
+    : reader_(reader), entries_(entries) {
+  for (std::size_t at = 0; at < entries.size(); ++at) {
+    const bool is_second = at > 0 && entries[at].index == entries[at - 1].index;
+    ahead_.push_back(is_second ? ahead_.back() : entries[at].place);
   }
-  return last;
 }
 
-}  // namespace
-
-async::Task<base::Result<mffs::Record>> EntryReader::Read(std::span<const EntryPlace> entries) {
-  const mffs::Location place = entries.front().place;
+async::Task<base::Result<mffs::Record>> EntryReader::Read(std::size_t at) {
+  const mffs::Location place = entries_[at].place;
   if (std::optional<mffs::Record> record = Find(place)) co_return *std::move(record);
-  if (const mffs::Location last = LastNear(entries); last != place) {
-    auto span = co_await reader_->ReadSpan(place, last);
+  const mffs::Location last = ahead_[at + replog::RunLength(std::span(ahead_).subspan(at)) - 1];
+  if (last != ahead_[at]) {
+    auto span = co_await reader_->ReadSpan(ahead_[at], last);
     if (span.has_value()) last_read_ = *std::move(span);
     if (std::optional<mffs::Record> record = Find(place)) co_return *std::move(record);
   }

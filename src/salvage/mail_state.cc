@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "salvage/entry_reader.h"
 #include "salvage/held_states.h"
 
 namespace salvage {
@@ -142,6 +143,7 @@ async::Task<base::Result<>> MailState::ReplayEntries(replog::PartitionId partiti
     }
   }
   const std::span<const EntryPlace> entries = records_->EntriesOf(partition);
+  EntryReader reader(reader_, entries);
   for (std::size_t at = 0; at < entries.size(); ++at) {
     const EntryPlace& entry = entries[at];
     // The first of an index is the one of the highest epoch, at its best place.
@@ -155,7 +157,10 @@ async::Task<base::Result<>> MailState::ReplayEntries(replog::PartitionId partiti
     } else if (entry.type == 0 && entry.epoch == replayed.epoch && !records_->is_of_cluster()) {
       CO_RETURN_IF_ERROR(SkipFilling(entry));
     }
-    CO_RETURN_IF_ERROR(co_await Replay(entries.subspan(at)));
+    if (entry.type != 0) {
+      base::Result<mffs::Record> record = co_await reader.Read(at);
+      CO_RETURN_IF_ERROR(Replay(entry, std::move(record)));
+    }
     replayed.reached = entry.index;
     replayed.epoch = std::max(entry.epoch, replayed.epoch);
     if (++entries_replayed_ % kEntriesBetweenFlushes == 0) {
@@ -191,17 +196,15 @@ base::Result<> MailState::SkipFilling(const EntryPlace& entry) {
   return BeginGap(entry.partition, entry.index);
 }
 
-async::Task<base::Result<>> MailState::Replay(std::span<const EntryPlace> entries) {
-  const EntryPlace& entry = entries.front();
-  if (entry.type == 0) co_return base::Result<>();
-  const LoadedEntry loaded = co_await ReadEntry(entries);
+base::Result<> MailState::Replay(const EntryPlace& entry, base::Result<mffs::Record> record) {
+  const LoadedEntry loaded = LoadEntry(entry, std::move(record));
   const base::Result<> applied = ApplyEntry(entry, loaded);
-  if (applied.has_value()) co_return base::Result<>();
-  if (IsOfTheTool(applied.error())) co_return base::Error(applied.error());
+  if (applied.has_value()) return base::Result<>();
+  if (IsOfTheTool(applied.error())) return base::Error(applied.error());
   Report(entry.partition, entry.index,
          fmt::format("entry {} of {} cannot be used: {}; what it changed is not known", entry.index.value(),
                      NameOf(entry.partition), applied.error().message()));
-  co_return BeginGap(entry.partition, entry.index);
+  return BeginGap(entry.partition, entry.index);
 }
 
 base::Result<> MailState::ApplyEntry(const EntryPlace& entry, const LoadedEntry& loaded) {
@@ -218,14 +221,12 @@ base::Result<> MailState::ApplyEntry(const EntryPlace& entry, const LoadedEntry&
 }
 
 // As much of the entry as can be read: all of it, or its head. Without a meta nothing can be done with it.
-async::Task<MailState::LoadedEntry> MailState::ReadEntry(std::span<const EntryPlace> entries) {
-  const EntryPlace& entry = entries.front();
+MailState::LoadedEntry MailState::LoadEntry(const EntryPlace& entry, base::Result<mffs::Record> record) const {
   LoadedEntry loaded;
   loaded.body.id = entry.body;
   loaded.body.size_bytes = entry.mail_bytes;
   std::string head_bytes;
   std::string body_bytes;
-  auto record = co_await entry_reader_.Read(entries);
   if (record.has_value()) {
     head_bytes = std::move(record->head);
     body_bytes = std::move(record->body);
@@ -233,27 +234,27 @@ async::Task<MailState::LoadedEntry> MailState::ReadEntry(std::span<const EntryPl
     head_bytes = std::string(records_->HeadOf(entry).value_or(""));
   }
   const auto head = replog::EntryHead::Decode(head_bytes);
-  if (!head.has_value()) co_return loaded;
+  if (!head.has_value()) return loaded;
   loaded.meta = records_->MetaOf(entry, *head, body_bytes);
   if (head->has_mail() && !head->mail_in_parts()) {
     loaded.body.extents.push_back(entry.place);
     loaded.body.extent_bytes.push_back(static_cast<std::uint32_t>(head->mail_bytes));
   }
-  if (!head->mail_in_parts()) co_return loaded;
+  if (!head->mail_in_parts()) return loaded;
   const auto extents = replog::DecodeExtents(body_bytes, head->parts);
   if (extents.has_value()) {
     for (const replog::Extent& extent : *extents) {
       loaded.body.extents.push_back(extent.location);
       loaded.body.extent_bytes.push_back(extent.bytes);
     }
-    co_return loaded;
+    return loaded;
   }
   // The table of the parts is lost; the parts name themselves.
   for (const PartPlace& part : records_->PartsOf(entry.body)) {
     loaded.body.extents.push_back(part.place);
     loaded.body.extent_bytes.push_back(part.bytes);
   }
-  co_return loaded;
+  return loaded;
 }
 
 base::Result<> MailState::TakeNews(replog::PartitionId partition) {

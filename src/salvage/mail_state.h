@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -13,7 +12,6 @@
 
 #include "async/asio.h"
 #include "mffs/record_reader.h"
-#include "salvage/entry_reader.h"
 #include "salvage/log_records.h"
 #include "salvage/queue_replay.h"
 #include "store/salvaged_index.h"
@@ -88,9 +86,8 @@ class MailState {
   async::Task<void> LoadPartBodies(replog::PartitionId partition, mffs::Location place);
   base::Result<> BeginSnapshot(replog::PartitionId partition);
   async::Task<base::Result<>> ReplayEntries(replog::PartitionId partition);
-  // Both of the first one. The others follow it in the log.
-  async::Task<base::Result<>> Replay(std::span<const EntryPlace> entries);
-  async::Task<LoadedEntry> ReadEntry(std::span<const EntryPlace> entries);
+  base::Result<> Replay(const EntryPlace& entry, base::Result<mffs::Record> record);
+  LoadedEntry LoadEntry(const EntryPlace& entry, base::Result<mffs::Record> record) const;
   base::Result<> ApplyEntry(const EntryPlace& entry, const LoadedEntry& loaded);
   base::Result<> TakeNews(replog::PartitionId partition);
   // Entries up to this one are lost, and others follow. Nothing happens if the partition has a gap already, or its
@@ -115,7 +112,6 @@ class MailState {
   std::unordered_set<replog::PartitionId> incomplete_;
   std::unordered_map<BodyKey, store::BodyFate, BodyKeyHash> fates_;
   std::map<replog::PartitionId, std::unordered_set<replog::BodyId>> kept_in_parts_;
-  EntryReader entry_reader_{reader_};
   std::uint64_t entries_replayed_ = 0;
 };
 
