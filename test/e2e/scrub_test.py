@@ -9,7 +9,7 @@ import unittest
 import urllib.request
 
 from posthorn_node import POSTHORN, Node, message
-from terminal import progress_of
+from terminal import Terminal
 
 WORD = "ROT-IS-SILENT"
 
@@ -30,10 +30,11 @@ class ScrubTest(unittest.TestCase):
             run = self.scrub()
             self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
             self.assertIn("no bad sector", run.stdout)
-            self.assertEqual(self.scrub("--detach", "--rate", "100KiB").returncode, 0)
-            code, shown = progress_of(self.command("--watch"))
-            self.assertEqual(code, 0)
-            self.assertRegex(shown, r"scrub \[[#.]{24}\] \d+ %")
+            self.assertEqual(self.scrub("--detach", "--rate", "1").returncode, 0)  # It lasts until it is stopped.
+            with Terminal(self.command("--watch"), self.node.folder) as terminal:
+                terminal.wait_for(r"scrub \[[#.]{24}\] \d+ %")
+                self.assertEqual(self.scrub("--stop").returncode, 0)
+                self.assertEqual(terminal.wait_for_end(), 0)
 
             # As a disk does: on the medium, behind the node's back.
             volume = os.path.join(self.node.folder, "volume.mffs")
