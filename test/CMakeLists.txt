@@ -69,6 +69,8 @@ posthorn_e2e(cluster_commands cluster_commands_test.py)
 posthorn_e2e(cluster_slow cluster_slow_test.py)
 # The longest begins first, also in the first run: else it runs alone at the end.
 set_tests_properties(e2e_cluster_spread PROPERTIES COST 400 TIMEOUT 1200)
+# They hold the node to parts of a second.
+set_tests_properties(e2e_start e2e_login e2e_isolation PROPERTIES RUN_SERIAL TRUE)
 posthorn_e2e(mail_load mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.

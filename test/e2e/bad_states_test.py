@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import POSTHORN, Node, message, wait_until
+from posthorn_node import POSTHORN, Node, await_log, message, wait_until
 
 ALICE = "alice@example.test"
 
@@ -133,7 +133,7 @@ class BadStatesTest(unittest.TestCase):
         with open(self.node.config, "a") as file:
             file.write(f'[tls]\ncertificate = "{folder}/cert.pem"\nkey = "{folder}/key.pem"\n')
         self.node.start()
-        self.assertRegex(self.node.log(), "certificate_out_of_date .*expired on 2020-02-01")
+        await_log(self.node, "certificate_out_of_date .*expired on 2020-02-01")
         self.send()
         self.assertEqual(self.mails(), 1)
         self.node.stop()
@@ -191,8 +191,8 @@ class BadStatesTest(unittest.TestCase):
 
     def test_relay_domains_whose_recipients_nobody_knows_are_warned_of(self):
         with Node(mail='relay_domains = ["behind.test"]') as node:
-            self.assertIn(" addresses_unchecked ", node.log())
-            self.assertIn("mail.relay_recipient_files", node.log())
+            await_log(node, " addresses_unchecked ")
+            await_log(node, "mail.relay_recipient_files")
         with Node(mail='relay_domains = ["behind.test"]', auth="[callout]\nrelay_domains = true") as node:
             self.assertNotIn("addresses_unchecked", node.log())
 

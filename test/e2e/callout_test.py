@@ -73,7 +73,7 @@ class CalloutTest(unittest.TestCase):
                 self.assertEqual(client.rcpt("another@relay.test")[0], 451)
 
     def test_a_server_that_hangs_holds_up_nobody_else(self):
-        with RemoteServer("hang") as behind, gateway(behind.port, "deadline = 2") as node:
+        with RemoteServer("hang") as behind, gateway(behind.port, "deadline = 5") as node:
             with Client(node) as waits, Client(node) as other:
                 waits.smtp.putcmd("RCPT TO:<somebody@relay.test>")
                 self.assertEqual(other.rcpt("alice@example.test")[0], 250)

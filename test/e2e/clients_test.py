@@ -255,7 +255,6 @@ class ClientsTest(unittest.TestCase):
                 raw.sendall(start + injected)
                 raw.recv(4096)
                 with unverified().wrap_socket(raw) as tls:
-                    tls.settimeout(1)
                     # Nothing answers what came before TLS: the first answer belongs to the command sent now.
                     tls.sendall({"smtp": b"EHLO y\r\n", "imap": b"c CAPABILITY\r\n", "pop3": b"CAPA\r\n"}[protocol])
                     answer = tls.recv(4096)

@@ -9,7 +9,7 @@ import smtplib
 import subprocess
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
-from posthorn_node import POSTHORN, free_port, wait_until
+from posthorn_node import POSTHORN, await_log, free_port, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import form, settle
@@ -64,7 +64,7 @@ class CommandsTest(ClusterCase):
         self.lose_sector(first, b"Subject: rots")
         first.start()
         settle(nodes)
-        self.assertIn("replica_lost", first.log())
+        await_log(first, "replica_lost")
         self.assertEqual(set(self.inbox(first)), {"rots", "behind"})
 
     def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
@@ -76,7 +76,7 @@ class CommandsTest(ClusterCase):
         node.kill()
         self.lose_sector(node, b"Subject: queued 01")
         node.start()
-        self.assertIn("log_entries_damaged", node.log())
+        await_log(node, "log_entries_damaged")
         before = self.queued(node)
         self.assertEqual(len(before), 11)
 

@@ -17,7 +17,7 @@ import unittest
 
 from browser import Browser
 from cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
-from posthorn_node import POSTHORN, message, wait_until
+from posthorn_node import POSTHORN, await_log, message, wait_until
 from remote_server import RemoteServer
 
 # tools/ is on the path by posthorn_node.
@@ -206,7 +206,7 @@ class ClusterTest(ClusterCase):
         rotten.start()
         self.addCleanup(os.remove, os.path.join(rotten.folder, "volume.mffs"))  # It has bad sectors for good.
         home = settle(nodes)
-        self.assertIn("the snapshot of this copy is damaged", rotten.log())
+        await_log(rotten, "the snapshot of this copy is damaged")
         # From now on no mail is taken without the new copy.
         self.kill(self.without(nodes, home, rotten)[0], [home, rotten])
         self.send(rotten, ALICE, "after")

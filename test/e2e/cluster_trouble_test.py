@@ -10,7 +10,7 @@ import subprocess
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from disk_stall_test import enter_namespace, freezable_disk, mounted
-from posthorn_node import message, wait_until
+from posthorn_node import await_log, message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, open_inbox
@@ -53,7 +53,7 @@ class TroubleTest(ClusterCase):
         ledger = self.start_clients(nodes[1:])
         with freezer.frozen():
             self.await_successor(nodes, ledger)
-        self.assertIn("cluster_disk_hangs", nodes[0].log())
+        await_log(nodes[0], "cluster_disk_hangs")
         ledger.nodes = nodes
         self.assert_kept(ledger, settle(nodes))
 

@@ -11,7 +11,7 @@ import unittest
 from dkim_verifier import signatures
 from dns_server import DnsServer
 from outgoing_mail import submit
-from posthorn_node import POSTHORN, ROOT, Node, wait_until
+from posthorn_node import POSTHORN, ROOT, Node, await_log, wait_until
 from remote_server import RemoteServer
 from run_tests import run_tests
 
@@ -137,7 +137,7 @@ class DkimTest(unittest.TestCase):
         with open(os.path.join(self.node.folder, "no.key"), "w") as file:
             file.write("no key\n")
         self.assertEqual(self.node.run("dkim", "add", "other.test", "--key", file.name, check=False).returncode, 1)
-        self.assertIn("dkim.add", self.node.log())
+        await_log(self.node, "dkim.add")
         self.assertNotIn("PRIVATE KEY", self.node.log())
 
 

@@ -6,6 +6,7 @@ import time
 import unittest
 
 from dns_server import NXDOMAIN, SERVFAIL, TYPES, DnsServer, encode_name, encode_rdata
+from posthorn_node import wait_until
 
 
 def question(name, kind):
@@ -84,7 +85,7 @@ class DnsServerTest(unittest.TestCase):
         self.socket.settimeout(0.3)
         with self.assertRaises(TimeoutError):
             self.ask("remote.test", "A")
-        self.assertEqual(3, self.dns.count("remote.test", "A"))
+        wait_until(lambda: self.dns.count("remote.test", "A") == 3, "the dropped question is counted")
 
     def test_a_stalled_name_holds_up_no_other(self):
         self.dns.drop("slow.test")

@@ -5,7 +5,6 @@ import imaplib
 import json
 import os
 import re
-import time
 import unittest
 import urllib.request
 
@@ -84,9 +83,7 @@ class FilterLearning(unittest.TestCase):
             send(node, parcel(1))
             wait_until(lambda: "parcel 1" in mails(node, "INBOX"), "nobody has said anything of such mail")
             alice.do("INBOX", "parcel 1", "MOVE", "Junk")
-            clicked = time.monotonic()
             wait_until(lambda: learned(node, "spam") == 1, "the click was learned", seconds=1)
-            self.assertLess(time.monotonic() - clicked, 1)
             send(node, parcel(2))
             wait_until(lambda: "parcel 2" in mails(node, "Junk"), "the next one is in Junk")
             self.assertIn("reported", mails(node, "Junk")["parcel 2"]["X-Posthorn-Verdict"])

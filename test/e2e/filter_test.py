@@ -13,7 +13,7 @@ import time
 import unittest
 
 from dns_server import DnsServer
-from posthorn_node import Node, wait_until
+from posthorn_node import Node, await_log, wait_until
 
 ALICE = "alice@example.test"
 PROGRAM = base64.b64encode(b"MZ\x90\0\3\0\0\0\4\0\0\0\xff\xff\0\0" + bytes(100)).decode()
@@ -70,7 +70,7 @@ class Filter(unittest.TestCase):
             text = node.run("trace", traced["mail_id"]).stdout
             self.assertRegex(text, r'verdict \d+\.\d, suspect: program_attached 5\.0 \("letter\.pdf" is a Windows program\)')
             wait_until(lambda: "mail_judged" in node.log(), "its line in the log")
-            self.assertRegex(node.log(), rf"mail_judged id={traced['mail_id']} class=suspect score=\d+\.\d reasons=.*program_attached=5\.0")
+            await_log(node, rf"mail_judged id={traced['mail_id']} class=suspect score=\d+\.\d reasons=.*program_attached=5\.0")
 
     def test_junk_is_made_when_the_user_has_none(self):
         with Node() as node:
@@ -171,7 +171,7 @@ class FromOutside(unittest.TestCase):
         self.dns.add("_dmarc.remote.test", "TXT", "v=DMARC1; p=reject")
         self.dns.add("7.2.0.192.in-addr.arpa", "PTR", "mx.remote.test")
         self.dns.add("mx.remote.test", "A", "192.0.2.7")
-        self.node = self.enterContext(Node(top=f'filter.dns_wait = 1\ndns.servers = ["{self.dns.server}"]'))
+        self.node = self.enterContext(Node(top=f'filter.dns_wait = 10\ndns.servers = ["{self.dns.server}"]'))
 
     def send(self, client, text):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], "mx.remote.test", source_address=(client, 0)) as smtp:
@@ -192,7 +192,7 @@ class FromOutside(unittest.TestCase):
         self.assertRegex(honest["X-Posthorn-Verdict"], r"^normal; score -?[01]\.")
 
     def test_what_a_domain_wants_refused_is_refused_if_the_operator_follows_it(self):
-        self.node.change_config("filter.dns_wait = 1", "filter.dns_wait = 1\ndmarc.enforce = true")
+        self.node.change_config("filter.dns_wait = 10", "filter.dns_wait = 10\ndmarc.enforce = true")
         self.node.run("reload")
         with self.assertRaises(smtplib.SMTPDataError) as refused:
             self.send("192.0.2.66", GOOD)
@@ -207,13 +207,15 @@ class FromOutside(unittest.TestCase):
             self.dns.add(f"7.2.0.192.{zone}", "A", "127.0.0.2")
         self.dns.drop("7.2.0.192.silent.test")
         keys = json.dumps([f"{zone} {points}" for zone, points in lists.items()])
-        self.node.change_config("filter.dns_wait = 1", f"filter.dns_wait = 1\nfilter.dns_lists = {keys}")
+        self.node.change_config("filter.dns_wait = 10", f"filter.dns_wait = 3\nfilter.dns_lists = {keys}")
         self.node.run("reload")
         self.send("192.0.2.7", GOOD)
         (traced,) = rows(self.node, "trace", ALICE)
         self.assertEqual(sorted(reason["weight"] for reason in traced["verdict"]["reasons"] if reason["name"] == "dns_list"), [-1, 4])
 
     def test_a_dns_that_does_not_answer_keeps_no_mail_waiting(self):
+        self.node.change_config("filter.dns_wait = 10", "filter.dns_wait = 1")
+        self.node.run("reload")
         self.dns.drop("*")
         began = time.monotonic()
         self.send("192.0.2.66", GOOD)

@@ -11,7 +11,7 @@ import xml.etree.ElementTree as ElementTree
 
 from dkim_peers_test import Dkimpy
 from dns_server import DnsServer
-from posthorn_node import PEERS, Node, wait_until
+from posthorn_node import PEERS, Node, await_log, wait_until
 from remote_server import RemoteServer
 from run_tests import run_tests
 
@@ -72,7 +72,7 @@ class Forwarding(unittest.TestCase):
         self.assertEqual(mail.recipients, ["who@far.test"])
         self.assertRegex(mail.sender, r"^SRS0=[a-z2-7]{8}=[a-z2-7]{2}=outside\.test=ann@example\.test$")
         self.assertIn(f"sent as {mail.sender}", node.run("trace", "--from", ANN).stdout)
-        self.assertIn("sender_rewritten", node.log())
+        await_log(node, "sender_rewritten")
 
         node.kill()
         node.start()

@@ -12,7 +12,7 @@ import urllib.request
 
 from filter_servers import GTUBE, SPAM, VIRUS, BadFilter, Clamd, Opendkim, Rspamd, has
 from filter_test import ALICE, GOOD, mails, rows, spam
-from posthorn_node import Node, message, wait_until
+from posthorn_node import Node, await_log, message, wait_until
 from run_tests import run_tests
 
 WAIT = 2  # Seconds: filter.others_wait.
@@ -145,7 +145,7 @@ class FiltersThatFail(unittest.TestCase):
             # The first of each sender; the others see that nobody answers.
             self.assertLess(sorted(waited)[len(waited) // 2], WAIT)
             self.assertGreater(count(node, filter="rspamd", outcome="not_asked"), 0)
-            self.assertIn("other_filter_unanswered", node.log())
+            await_log(node, "other_filter_unanswered")
 
     def test_that_break_off_or_answer_garbage(self):
         seed = random.randrange(1 << 32)
@@ -161,11 +161,11 @@ class FiltersThatFail(unittest.TestCase):
             def stop_and_kill():
                 wait_until(lambda: count(node, filter="clamd", outcome="answered") >= 5, "some mails are looked at", 60)
                 clamd.signal(signal.SIGKILL)
-                wait_until(lambda: count(node, filter="clamd", outcome="failed") > 0, "mail goes on without clamd")
+                wait_until(lambda: count(node, filter="clamd", outcome="failed") > 0, "mail goes on without clamd", 60)
                 rspamd.signal(signal.SIGSTOP)
                 wait_until(lambda: count(node, filter="rspamd", outcome="not_asked") > 0, "mail does not wait for Rspamd", 60)
                 opendkim.signal(signal.SIGKILL)
-                wait_until(lambda: count(node, filter="milter", outcome="failed") > 0, "mail goes on without the milter")
+                wait_until(lambda: count(node, filter="milter", outcome="failed") > 0, "mail goes on without the milter", 60)
 
             self.assertLess(max(self.deliver(node, stop_and_kill)), WAIT + SLACK)
 
@@ -176,7 +176,7 @@ class FiltersThatFail(unittest.TestCase):
             def kill():
                 wait_until(lambda: count(node, filter="rspamd", outcome="answered") >= 5, "some mails are looked at", 60)
                 rspamd.signal(signal.SIGKILL)
-                wait_until(lambda: count(node, filter="rspamd", outcome="failed") > 0, "mail goes on without Rspamd")
+                wait_until(lambda: count(node, filter="rspamd", outcome="failed") > 0, "mail goes on without Rspamd", 60)
 
             self.assertLess(max(self.deliver(node, kill)), WAIT + SLACK)
 

@@ -112,7 +112,7 @@ class FromOutside(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer())
         self.dns.add("remote.test", "TXT", "v=spf1 ip4:198.51.100.7 -all")
-        self.node = self.enterContext(Node(top=f'filter.dns_wait = 1\ndns.servers = ["{self.dns.server}"]'))
+        self.node = self.enterContext(Node(top=f'filter.dns_wait = 10\ndns.servers = ["{self.dns.server}"]'))
 
     def send(self, client, text, recipient=ALICE, sender=ANN):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], "mx.remote.test", source_address=(client, 0)) as smtp:
@@ -144,7 +144,7 @@ class FromOutside(unittest.TestCase):
         path = os.path.join(self.node.folder, "good")
         with open(path, "w") as file:
             file.write("remote.test\n")
-        self.node.change_config("filter.dns_wait = 1", f'filter.dns_wait = 1\nfilter.good_senders = "{path}"')
+        self.node.change_config("filter.dns_wait = 10", f'filter.dns_wait = 10\nfilter.good_senders = "{path}"')
         self.node.run("reload")
         self.send("198.51.100.7", letter("listed"))
         self.assertRegex(self.verdict("listed"), r"^known; .*good_sender -20\.0")

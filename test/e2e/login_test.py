@@ -6,7 +6,7 @@ import smtplib
 import time
 import unittest
 
-from posthorn_node import Node, message
+from posthorn_node import Node, await_log, message
 
 
 def imap(node, user, password="posthorn"):
@@ -32,6 +32,7 @@ class LoginTest(unittest.TestCase):
             with smtplib.SMTP("127.0.0.1", node.ports["submission"]) as sender:
                 sender.login("alice", "posthorn")
                 sender.sendmail("alice@example.test", ["bob@example.test"], message("from alice"))
+            await_log(node, " login protocol=", 3)
             self.assertEqual(node.log().count(" login protocol="), 3)
             self.assertEqual(node.log().count("account=alice@example.test client=127.0.0.1 tls="), 3)
 

@@ -16,7 +16,7 @@ import unittest
 import urllib.request
 
 from outgoing_mail import inbox, queue_is_empty, reports, submit
-from posthorn_node import PEERS, Node, free_port, message, wait_until
+from posthorn_node import PEERS, Node, await_log, free_port, message, wait_until
 from remote_server import STEPS, TLS_STEPS, RemoteServer
 
 RETRY = "retry_min = 1"
@@ -64,7 +64,7 @@ class Outgoing(unittest.TestCase):
             wait_until(lambda: reports(node), "the bounce arrives")
             self.assertEqual(reports(node), [("no-two@far.test", "failed", "5.1.1")])
             self.assertEqual([remote.accepted(f"{who}@far.test") for who in ("one", "no-two", "three")], [1, 0, 1])
-            self.assertTrue(queue_is_empty(node))
+            wait_until(lambda: queue_is_empty(node), "the queue is empty")
             bounce = inbox(node)[0]
             self.assertIn("No such user", bounce.as_string())
             self.assertEqual(bounce["Auto-Submitted"], "auto-replied")
@@ -126,8 +126,8 @@ class Outgoing(unittest.TestCase):
             submit(node, ["one@far.test"])
             wait_until(lambda: len(reports(node)) == 2, "both notices", seconds=40)
             self.assertEqual(reports(node), [("one@far.test", "delayed", "4.7.1"), ("one@far.test", "failed", "4.4.7")])
-            self.assertRegex(node.log(), r" delivery .* to=one@far\.test .* dsn=4\.4\.7 status=expired answer=\"gave up after ")
-            self.assertTrue(queue_is_empty(node))
+            await_log(node, r" delivery .* to=one@far\.test .* dsn=4\.4\.7 status=expired answer=\"gave up after ")
+            wait_until(lambda: queue_is_empty(node), "the queue is empty")
 
     def test_a_next_hop_that_hangs_does_not_slow_another(self):
         with RemoteServer("hang") as hanging, RemoteServer() as remote, node_with({"slow.test": hop(hanging), "far.test": hop(remote)}) as node:
@@ -187,7 +187,7 @@ class Outgoing(unittest.TestCase):
                 submit(node, ["uni@example.test"])
                 wait_until(lambda: remote.accepted("grün@far.test") == plain.accepted("ascii@plain.test") == 1, "the mail arrives at both")
                 wait_until(lambda: len(inbox(node)) == 1, "the sender hears of the one that cannot be reached")
-                self.assertIn("does not offer SMTPUTF8", node.log())
+                await_log(node, "does not offer SMTPUTF8")
 
     def test_nobody_relays_without_logging_in(self):
         with RemoteServer() as remote, node_with({"far.test": hop(remote)}) as node:
@@ -204,7 +204,7 @@ class Outgoing(unittest.TestCase):
             self.assertEqual(reports(node), [("nobody@second.test", "failed", "5.1.1")])
             for user in ("alice@second.test", "bob@second.test"):
                 wait_until(lambda user=user: len(inbox(second, user)) == 1, f"the mail of {user}")
-            self.assertTrue(queue_is_empty(node))
+            wait_until(lambda: queue_is_empty(node), "the queue is empty")
 
     def test_smtp_sink_takes_all(self):
         port = free_port()

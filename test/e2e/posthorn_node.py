@@ -1,6 +1,7 @@
 """A real node for the end-to-end tests: started, stopped, killed; its ports; its ledger."""
 
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -99,3 +100,11 @@ def wait_until(condition, what, seconds=20):
             raise AssertionError(f"not within {seconds} s: {what}")
         # One that runs a command must leave the processors to what it waits for.
         time.sleep(min(max(2 * (time.monotonic() - began), 0.02), 0.2))
+
+
+def await_log(node, pattern, times=1):
+    """Until the node's log has it so often. A thread of its own writes the log, so a line may come after the answer that it tells of."""
+    try:
+        wait_until(lambda: len(re.findall(pattern, node.log())) >= times, f"{times} x {pattern!r} in the log")
+    except AssertionError as error:
+        raise AssertionError(f"{error}\n{node.log()[-4000:]}") from None

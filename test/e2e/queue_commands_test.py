@@ -11,7 +11,17 @@ from posthorn_node import Node, message, wait_until
 from remote_server import RemoteServer
 
 ALICE = "alice@example.test"
-SECONDS_BETWEEN = 10  # For so long, less two, an age tells them apart.
+SECONDS_BETWEEN = 7  # A command may take so long, less two, until an age no longer tells them apart.
+
+
+class Age:
+    """As a word of a command: a little less than the time since then."""
+
+    def __init__(self, since):
+        self.since = since
+
+    def __str__(self):
+        return f"{math.floor(time.monotonic() - self.since) - 1}s"
 
 
 class QueueCommandsTest(unittest.TestCase):
@@ -30,7 +40,7 @@ class QueueCommandsTest(unittest.TestCase):
         self.meant, self.other = mails[ALICE], mails["news@bulk.test"]
 
     def queue(self, *arguments):
-        return [json.loads(line) for line in self.node.run("queue", *arguments, "--json").stdout.splitlines()]
+        return [json.loads(line) for line in self.node.run("queue", *map(str, arguments), "--json").stdout.splitlines()]
 
     def ids(self, *criteria):
         return [mail["id"] for mail in self.queue("list", *criteria)]
@@ -40,7 +50,7 @@ class QueueCommandsTest(unittest.TestCase):
         yield "--sender", ALICE
         yield "--recipient", "you@far.test"
         yield "--destination", self.hop
-        yield "--older-than", f"{math.floor(time.monotonic() - self.sent_at) - 1}s"
+        yield "--older-than", Age(self.sent_at)
 
     def attempts(self):
         return self.node.log().count(f" queue_id={self.meant} ")

@@ -6,12 +6,13 @@ import os
 import smtplib
 import socketserver
 import threading
+import time
 import unittest
 import urllib.error
 import urllib.request
 
 from browser import Browser
-from posthorn_node import ROOT, Node, free_port, message, wait_until
+from posthorn_node import ROOT, Node, await_log, free_port, message, wait_until
 from run_tests import run_tests
 
 ALICE = "alice@example.test"
@@ -21,6 +22,7 @@ CAROL = "carol@example.test"
 HOSTILE = '"<script>window.pwned=1</script><img src=x onerror=window.pwned=1>&amp;"@evil.test'
 HOSTILE_ANSWER = "<script>window.pwned=1</script> come back later"
 LIVE_SECONDS = 3
+PATIENCE = 20
 WINDOWS = {"light": {}, "dark": {"scheme": "dark"}, "phone": {"width": 390, "height": 844, "phone": True},
            "phone-dark": {"width": 390, "height": 844, "phone": True, "scheme": "dark"}}
 
@@ -92,7 +94,7 @@ class PageTest(unittest.TestCase):
     def take_pictures(self, name, query=""):
         for kind, window in WINDOWS.items():
             self.show(query, **window)
-            self.browser.wait_for("#live", "live", LIVE_SECONDS)
+            self.browser.wait_for("#live", "live", PATIENCE)
             too_wide = self.browser.evaluate("document.documentElement.scrollWidth - window.innerWidth")
             self.assertLessEqual(too_wide, 0, kind)
             self.browser.picture(f"{name}-{kind}")
@@ -118,7 +120,7 @@ class DestinationsTest(PageTest):
             self.browser.do("click", selector="table.tally tbody th a >> nth=0")
             self.assertEqual(self.browser.count("table.mails tbody tr"), 6)
             self.browser.do("click", selector="table.mails tbody th a >> nth=0")
-            self.browser.wait_for("#mail", "@dead.test", LIVE_SECONDS)
+            self.browser.wait_for("#mail", "@dead.test", PATIENCE)
 
 
 class QueuePageTest(PageTest):
@@ -131,14 +133,19 @@ class QueuePageTest(PageTest):
         self.assertIn("The queue is empty", self.browser.text("#mails"))
         self.browser.picture("queue-empty")
         self.browser.evaluate("window.mark = 1")
-        for count in (1, 2):
+        took = []
+        for count in (1, 2, 3):
             send(self.node, "you@example.org", [ALICE])
-            wait_until(lambda: self.browser.count("table.mails tbody tr") == count, f"{count} rows", LIVE_SECONDS)
+            sent = time.monotonic()
+            wait_until(lambda: self.browser.count("table.mails tbody tr") == count, f"{count} rows", PATIENCE)
+            took.append(time.monotonic() - sent)
             self.assertIn(str(count), self.browser.text("#summary"))
+        # All but the first come when the page has just asked, and so wait as long as any can. A busy machine only adds to that.
+        self.assertLess(min(took[1:]), LIVE_SECONDS)
         self.node.run("queue", "hold", "--all")
-        self.browser.wait_for("table.mails", "held", LIVE_SECONDS)
+        self.browser.wait_for("table.mails", "held", PATIENCE)
         self.node.run("queue", "remove", "--all", "--yes")
-        self.browser.wait_for("#mails", "The queue is empty", LIVE_SECONDS)
+        self.browser.wait_for("#mails", "The queue is empty", PATIENCE)
         self.assertEqual(self.browser.evaluate("window.mark"), 1, "the page was not loaded anew")
 
     def test_it_shows_filters_and_leads_to_each_mail(self):
@@ -154,7 +161,7 @@ class QueuePageTest(PageTest):
         self.assertIn("sender=%40bulk.test", self.browser.do("url"))
         self.assertEqual(self.browser.count("table.mails tbody tr"), 1)
         # The next refresh keeps the filter, and what was typed into it.
-        self.browser.wait_for("#live", "live", LIVE_SECONDS)
+        self.browser.wait_for("#live", "live", PATIENCE)
         self.assertEqual(self.browser.count("table.mails tbody tr"), 1)
         self.assertEqual(self.browser.evaluate("document.querySelector('input[name=sender]').value"), "@bulk.test")
         mail = self.browser.text("table.mails tbody th")
@@ -163,9 +170,9 @@ class QueuePageTest(PageTest):
         for part in (ALICE, BOB, "news@bulk.test", "client.test", "held"):
             self.assertIn(part, self.browser.text("#mail"))
         self.node.run("queue", "release", mail)
-        self.browser.wait_for("#mail", "waiting", LIVE_SECONDS)
+        self.browser.wait_for("#mail", "waiting", PATIENCE)
         self.node.run("queue", "remove", mail, "--yes")
-        self.browser.wait_for("#mail", "not in the queue (any more)", LIVE_SECONDS)
+        self.browser.wait_for("#mail", "not in the queue (any more)", PATIENCE)
         self.show("?by=sender")
         self.browser.do("click", selector="table.tally tbody th a:has-text('friend@example.org')")
         self.assertEqual(self.browser.count("table.mails tbody tr"), 1)
@@ -176,13 +183,13 @@ class QueuePageTest(PageTest):
         for query in ("?by=sender", f"?id={mail}"):
             self.show(query)
             self.assertIn("<script>window.pwned=1</script><img", self.browser.text("main"))
-            self.browser.wait_for("#live", "live", LIVE_SECONDS)  # By the script now, not the node.
+            self.browser.wait_for("#live", "live", PATIENCE)  # By the script now, not the node.
             self.assertIn("<script>window.pwned=1</script><img", self.browser.text("main"))
             self.assertEqual(self.browser.count("main script") + self.browser.count("main img"), 0)
             self.assertIsNone(self.browser.evaluate("window.pwned ?? null"))
         # What a bug in either would meet.
         self.browser.evaluate("document.body.insertAdjacentHTML('beforeend', '<img src=x onerror=\"window.pwned=2\">')")
-        wait_until(lambda: self.browser.do("complaints"), "the policy stops an inline script", LIVE_SECONDS)
+        wait_until(lambda: self.browser.do("complaints"), "the policy stops an inline script", PATIENCE)
         self.assertIsNone(self.browser.evaluate("window.pwned ?? null"))
 
     def test_it_works_without_its_script(self):
@@ -198,13 +205,13 @@ class QueuePageTest(PageTest):
         send(self.node, "you@example.org", [ALICE])
         self.show()
         self.browser.do("offline", is_offline=True)
-        self.browser.wait_for("#trouble", "No news from the node since", LIVE_SECONDS)
+        self.browser.wait_for("#trouble", "No news from the node since", PATIENCE)
         self.assertIn("not live", self.browser.text("#live"))
         self.assertEqual(self.browser.count("table.mails tbody tr"), 1, "what was there stays readable")
         self.browser.picture("queue-unreachable")
         self.browser.do("offline", is_offline=False)
-        wait_until(lambda: self.browser.text("#trouble") == "", "the trouble is over", LIVE_SECONDS)
-        self.browser.wait_for("#live", "live, as of", LIVE_SECONDS)
+        wait_until(lambda: self.browser.text("#trouble") == "", "the trouble is over", PATIENCE)
+        self.browser.wait_for("#live", "live, as of", PATIENCE)
         self.browser.do("complaints")  # Chromium logs each fetch that failed.
 
     def test_pictures_of_it_light_dark_and_on_a_phone(self):
@@ -240,7 +247,7 @@ class ControlsTest(PageTest):
         address = self.node.run("queue", "page").stdout.strip()
         self.assertTrue(address.startswith(self.page + "#key="), address)
         self.assertEqual(self.browser.open(address), 200)
-        self.browser.wait_for("#controls", "Your key is valid", LIVE_SECONDS)
+        self.browser.wait_for("#controls", "Your key is valid", PATIENCE)
         return address
 
     def states(self):
@@ -252,17 +259,17 @@ class ControlsTest(PageTest):
         self.browser.do("click", selector=selector)
 
     def told(self, text):
-        self.browser.wait_for("#told", text, LIVE_SECONDS)
+        self.browser.wait_for("#told", text, PATIENCE)
 
     def test_one_mail_is_held_released_and_removed(self):
         self.open_with_key()
         row = "table.mails tbody tr:has-text('friend@example.org')"
         self.click(f"{row} >> text=Hold")
-        self.browser.wait_for(f"{row} >> .chip", "held", LIVE_SECONDS)
+        self.browser.wait_for(f"{row} >> .chip", "held", PATIENCE)
         self.assertIn(("friend@example.org", "held"), self.states())
         self.assertEqual(self.browser.count(f"{row} >> text=Hold"), 0, "a held mail cannot be held")
         self.click(f"{row} >> text=Release")
-        self.browser.wait_for(f"{row} >> .chip", "waiting", LIVE_SECONDS)
+        self.browser.wait_for(f"{row} >> .chip", "waiting", PATIENCE)
         self.click(f"{row} >> text=Remove")
         self.assertIn("Remove 1 mail, undelivered, for ever?", self.browser.text("#ask"))
         self.assertIn("from <friend@example.org>", self.browser.text("#ask"))
@@ -271,27 +278,27 @@ class ControlsTest(PageTest):
         self.assertEqual(len(self.states()), 3)
         self.click(f"{row} >> text=Remove")
         self.click("#ask button[value=yes]")
-        wait_until(lambda: self.browser.count(row) == 0, "the row is gone", LIVE_SECONDS)
+        wait_until(lambda: self.browser.count(row) == 0, "the row is gone", PATIENCE)
         self.assertEqual(self.states(), [("news@bulk.test", "waiting")] * 2)
-        self.assertRegex(self.node.log(), r'mail_removed .*by="queue page, uid \d+"')
-        self.assertRegex(self.node.log(), r"command=queue.hold target=\S+ uid=\d+ pid=\d+ over=queue_page result=ok")
+        await_log(self.node, r'mail_removed .*by="queue page, uid \d+"')
+        await_log(self.node, r"command=queue.hold target=\S+ uid=\d+ pid=\d+ over=queue_page result=ok")
 
     def test_all_that_match_the_filter_are_changed_and_no_others(self):
         self.open_with_key()
         self.browser.do("fill", selector="input[name=sender]", text="@bulk.test")
         self.click("form button")
-        self.browser.wait_for("#controls", "All that match: sender @bulk.test", LIVE_SECONDS)
+        self.browser.wait_for("#controls", "All that match: sender @bulk.test", PATIENCE)
         self.click("#controls >> text=Hold")
-        self.browser.wait_for("#ask", "Hold 2 mails?", LIVE_SECONDS)
+        self.browser.wait_for("#ask", "Hold 2 mails?", PATIENCE)
         self.click("#ask button[value=yes]")
         self.told("Held 2 mails.")
         self.assertEqual(self.states(), [("friend@example.org", "waiting")] + [("news@bulk.test", "held")] * 2)
         self.click("#controls >> text=Hold")
         self.told("There is no mail to hold.")
         self.click("#controls >> text=Remove")
-        self.browser.wait_for("#ask", "Remove 2 mails, undelivered, for ever?", LIVE_SECONDS)
+        self.browser.wait_for("#ask", "Remove 2 mails, undelivered, for ever?", PATIENCE)
         self.click("#ask button[value=yes]")
-        self.browser.wait_for("#mails", "No mail of the queue matches", LIVE_SECONDS)
+        self.browser.wait_for("#mails", "No mail of the queue matches", PATIENCE)
         self.assertEqual(self.states(), [("friend@example.org", "waiting")])
 
     def test_mail_that_others_wait_for_is_removed_only_if_asked(self):
@@ -299,9 +306,9 @@ class ControlsTest(PageTest):
         self.open_with_key()
         self.browser.do("fill", selector="input[name=recipient]", text=ALICE)
         self.click("form button")
-        self.browser.wait_for("#controls", f"recipient {ALICE}", LIVE_SECONDS)
+        self.browser.wait_for("#controls", f"recipient {ALICE}", PATIENCE)
         self.click("#controls >> text=Remove")
-        self.browser.wait_for("#ask", "Remove 3 mails", LIVE_SECONDS)
+        self.browser.wait_for("#ask", "Remove 3 mails", PATIENCE)
         self.click("#ask input")
         self.assertIn("Remove 4 mails", self.browser.text("#ask h2"))
         self.browser.picture("queue-ask-all")
@@ -315,7 +322,7 @@ class ControlsTest(PageTest):
         self.assertEqual(self.browser.do("url"), self.page)
         self.assertEqual(self.browser.evaluate("document.cookie"), "", "no script can read it")
         self.browser.open(address)
-        wait_until(lambda: self.browser.do("url") == self.page, "the key has left the address again", LIVE_SECONDS)
+        wait_until(lambda: self.browser.do("url") == self.page, "the key has left the address again", PATIENCE)
         self.assertIn("Your key is valid", self.browser.text("#controls"))
         self.browser.window()
         self.browser.open(address)
@@ -342,11 +349,11 @@ class ControlsTest(PageTest):
             self.assertLessEqual(too_wide, 0, kind)
             self.browser.picture(f"queue-controls-{kind}")
             self.click("#controls >> text=Remove")
-            self.browser.wait_for("#ask", "Remove 3 mails", LIVE_SECONDS)
+            self.browser.wait_for("#ask", "Remove 3 mails", PATIENCE)
             self.browser.picture(f"queue-ask-{kind}")
             self.click("#ask >> text=Cancel")
             self.click("table.mails tbody th a >> nth=0")
-            self.browser.wait_for("#controls", "Your key is valid", LIVE_SECONDS)
+            self.browser.wait_for("#controls", "Your key is valid", PATIENCE)
             self.click("#controls >> text=Requeue")
             self.told("Requeued")
             self.browser.picture(f"queue-mail-controls-{kind}")

@@ -9,7 +9,7 @@ import subprocess
 import unittest
 import urllib.request
 
-from posthorn_node import Node, message, wait_until
+from posthorn_node import Node, await_log, message, wait_until
 
 ALICE = "alice@example.test"
 BOB = "bob@example.test"
@@ -62,7 +62,7 @@ class QuotaTest(unittest.TestCase):
         self.assertEqual(self.send([ALICE, BOB]).get(ALICE, (0,))[0], 452)  # bob gets his.
         self.assertEqual(self.subjects(BOB), ["large"])
         self.assertEqual(self.metric('posthorn_store_refusals_total{protocol="smtp",reason="over_quota"}'), 2)
-        self.assertIn('reply="452 4.2.2 ', self.node.log())
+        await_log(self.node, 'reply="452 4.2.2 ')
         with self.login() as client:
             _, header = client.fetch("3", "(BODY.PEEK[HEADER])")
             warning = header[0][1].decode()

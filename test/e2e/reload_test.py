@@ -18,7 +18,7 @@ import urllib.request
 
 from dns_server import DnsServer
 from outgoing_mail import inbox, queue_is_empty, reports, submit
-from posthorn_node import Node, message, wait_until
+from posthorn_node import Node, await_log, message, wait_until
 from remote_server import RemoteServer, make_certificate
 
 ALICE = "alice@example.test"
@@ -75,14 +75,14 @@ class ReloadTest(unittest.TestCase):
             file.write("damaged")
         self.node.change_config('domains = ["example.test"]', 'domains = ["example.test", "other.test"]')
         self.reload("reload_failed")
-        self.assertIn("usable PEM certificate", self.node.log())
+        await_log(self.node, "usable PEM certificate")
         with self.connect() as fresh:
             self.assertEqual(name_of(fresh), "old.example.test")
         refused = self.node.run("user", "add", "x@other.test", "--password-stdin", stdin="x\n", check=False)
         self.assertIn("not a domain of this node", refused.stderr)
         self.node.change_config("hostname", "hots_name")
         self.reload("reload_failed")
-        self.assertIn("there is no such key", self.node.log())
+        await_log(self.node, "there is no such key")
 
     def test_settings_change_for_connections_that_are_open(self):
         with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
@@ -92,8 +92,8 @@ class ReloadTest(unittest.TestCase):
             self.node.change_config('domains = ["example.test"]', 'domains = ["example.test", "other.test"]')
             self.node.change_config('size = "512MiB"', 'size = "1GiB"')
             self.reload("reload_needs_restart")
-            self.assertIn("reloaded changed=mail.domains", self.node.log())
-            self.assertIn("key=volume.size", self.node.log())
+            await_log(self.node, "reloaded changed=mail.domains")
+            await_log(self.node, "key=volume.size")
             self.node.run("user", "add", "x@other.test", "--password-stdin", stdin="secret\n")
             self.assertEqual(client.rcpt("x@other.test")[0], 250)
 

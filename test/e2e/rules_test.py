@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 from filter_test import GOOD, mails, rows
-from posthorn_node import Node, wait_until
+from posthorn_node import Node, await_log, wait_until
 
 ALICE = "alice@example.test"
 
@@ -57,7 +57,7 @@ class Rules(unittest.TestCase):
         self.node.stop()
         self.write("never_again refuse Subject: hello\nseo_offer 8 Subject seo\n")
         self.node.start()
-        self.assertIn("filter_rule_left_out", self.node.log())
+        await_log(self.node, "filter_rule_left_out")
         self.assertEqual(self.send("hello"), 550)
 
     def test_files_are_checked_with_the_rules(self):

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import POSTHORN, NodeProcess, message, wait_until
+from posthorn_node import POSTHORN, NodeProcess, await_log, message, wait_until
 from run_tests import run_tests
 
 CONFIG = """
@@ -104,7 +104,7 @@ class RunAsTest(unittest.TestCase):
         os.chmod(self.folder + "/data/volume.mffs", 0o644)
         with self.node('run_as = "nobody:nogroup"') as node:
             self.check_files()
-            self.assertIn(" volume_rights ", node.log())
+            await_log(node, " volume_rights ")
 
     def test_a_configuration_that_only_root_reads_is_told_at_the_start(self):
         node = self.node('run_as = "nobody"')

@@ -4,7 +4,6 @@ import imaplib
 import json
 import os
 import poplib
-import re
 import shutil
 import smtplib
 import ssl
@@ -13,7 +12,7 @@ import tempfile
 import unittest
 
 import mail_clients
-from posthorn_node import Node, message
+from posthorn_node import Node, await_log, message
 
 ALICE = "alice@example.test"
 BOB = "bob@example.test"
@@ -67,7 +66,7 @@ class ScramTest(unittest.TestCase):
             self.assertEqual(offers(node), (True, True, True))
             sent = self.msmtp(node, PASSWORD, "by SCRAM")
             self.assertEqual(sent.returncode, 0, sent.stderr)
-            self.assertIn("mechanism=SCRAM-SHA-256", node.log())
+            await_log(node, "mechanism=SCRAM-SHA-256")
             self.assertEqual(self.mpop(node, PASSWORD), 1)
             self.assertEqual(self.mbsync(node, PASSWORD), 1)
 
@@ -77,7 +76,8 @@ class ScramTest(unittest.TestCase):
             self.assertIn("535", self.msmtp(node, "guess", "x", user="nobody@example.test").stderr)
             self.assertIn("authentication failed (method SCRAM-SHA-256)", self.mpop(node, "guess"))
             self.assertRegex(self.mbsync(node, "guess"), "(?i)authenticat")
-            self.assertEqual(len(re.findall("login_failed protocol=smtp", node.log())), 2)
+            await_log(node, "login_failed protocol=smtp", 2)
+            self.assertEqual(node.log().count("login_failed protocol=smtp"), 2)
 
     def test_passwords_are_normalized(self):
         with Node() as node:

@@ -12,7 +12,7 @@ import time
 import unittest
 
 from outgoing_test import hop, node_with, queue_is_empty, submit
-from posthorn_node import Node, message, wait_until
+from posthorn_node import Node, await_log, message, wait_until
 from remote_server import RemoteServer
 
 
@@ -40,7 +40,7 @@ class Trace(unittest.TestCase):
                 (mail,) = traced(node, "alice@example.test")
                 self.assertEqual((mail["path"], mail["sender"], mail["client_ip"]), ("direct", "you@example.org", "127.0.0.1"))
                 self.assertEqual([(one["address"], one["now"]) for one in mail["recipients"]], [("alice@example.test", "delivered")])
-                self.assertIn(f" id {mail['mail_id']} ", node.log().replace("id=", " id ").replace('"', " "))
+                await_log(node, rf"id[= ]\"?{mail['mail_id']}[ \"]")
                 text = trace(node, mail["mail_id"])
                 self.assertIn("accepted from 127.0.0.1", text)
                 # Where the reader has put it since is not known.

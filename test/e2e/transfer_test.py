@@ -1,5 +1,6 @@
 """Mail moved into and out of a real node: `posthorn import` and `posthorn export`, seen by IMAP and POP3 clients."""
 
+import contextlib
 import glob
 import gzip
 import hashlib
@@ -26,6 +27,7 @@ from terminal import progress_of
 ALICE = "alice@example.test"
 BOB = "bob@example.test"
 PASSWORD = "posthorn"
+SLOW_DISK = "bytes_per_second = 500000"
 VALIDITY = 1262234910  # 0x4b3c2d1e
 BASE_DATE = 1700000000
 
@@ -699,6 +701,18 @@ class TransferTest(unittest.TestCase):
             self.assertEqual(code, 0, shown)
             self.assertRegex(shown, r"INBOX: \d+ of 600 mails, .* left")
 
+    @staticmethod
+    @contextlib.contextmanager
+    def slow_disk(node):
+        """Meanwhile 600 mails take seconds, however late the test is."""
+        node.stop()
+        node.change_config("[volume]", f"[volume]\n{SLOW_DISK}")
+        node.start()
+        yield
+        node.kill()
+        node.change_config(SLOW_DISK, "")
+        node.start()
+
     def interrupt(self, node, *command, account=ALICE, stdin=None):
         """Kills an import, and then the node during another one."""
         def start():
@@ -711,15 +725,14 @@ class TransferTest(unittest.TestCase):
         def wait_for(mails):
             wait_until(lambda: self.status(node, "INBOX", account)["MESSAGES"] >= mails, f"{mails} mails")
 
-        process = start()
-        wait_for(1)
-        process.kill()
-        self.assertEqual(process.wait(), -signal.SIGKILL, "it had ended")
-        process = start()
-        wait_for(200)
-        node.kill()
+        with self.slow_disk(node):
+            process = start()
+            wait_for(1)
+            process.kill()
+            self.assertEqual(process.wait(), -signal.SIGKILL, "it had ended")
+            process = start()
+            wait_for(200)
         self.assertNotEqual(process.wait(60), 0)
-        node.start()
 
     def check_numbered(self, node, count, account=ALICE):
         """Mail n has UID n + 7."""
@@ -769,12 +782,12 @@ class TransferTest(unittest.TestCase):
         node.run("import", "maildir", ALICE, self.numbered_maildir(600))
         for kind, unfinished in (("maildir", "tmp/*"), ("mbox", "INBOX.mbox.unfinished")):
             out, whole = self.path(kind), self.path(kind + "-whole")
-            process = subprocess.Popen([POSTHORN, "--config", node.config, "export", kind, ALICE, out, "--quiet"])
-            end = time.monotonic() + 20
-            while not glob.glob(os.path.join(out, unfinished)):  # Without a pause, which might be longer than the export.
-                self.assertLess(time.monotonic(), end, "nothing was written")
-            process.kill()
-            self.assertEqual(process.wait(), -signal.SIGKILL, "it had ended")
+            with self.slow_disk(node), subprocess.Popen([POSTHORN, "--config", node.config, "export", kind, ALICE, out, "--quiet"]) as process:
+                end = time.monotonic() + 20
+                while not glob.glob(os.path.join(out, unfinished)):  # Without a pause: a file is there only for a moment.
+                    self.assertLess(time.monotonic(), end, "nothing was written")
+                process.kill()
+                self.assertEqual(process.wait(), -signal.SIGKILL, "it had ended")
             node.run("export", kind, ALICE, out)
             node.run("export", kind, ALICE, whole)
             self.assertEqual(self.contents(out), self.contents(whole), kind)

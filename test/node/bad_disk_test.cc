@@ -88,9 +88,9 @@ TEST_F(NodeBadDisk, MailboxesDoNotChangeWhenAWriteFailsTwice) {
 TEST_F(NodeBadDisk, ReadyzSaysWhyAndHealthzStaysWell) {
   const std::string ready = HttpGet(rig_.port("http"), "/readyz");
   EXPECT_TRUE(ready.starts_with("HTTP/1.1 200")) << ready;
-  FailTwoWrites();
   Client smtp(rig_.port("smtp"));
   ASSERT_TRUE(BeginSmtp(&smtp));
+  FailTwoWrites();
   ASSERT_EQ(SendMail(&smtp, {std::string(kAlice)}, kMail).substr(0, 4), "451 ");
   const std::string page = HttpGet(rig_.port("http"), "/readyz");
   EXPECT_TRUE(page.starts_with("HTTP/1.1 503")) << page;
@@ -99,10 +99,10 @@ TEST_F(NodeBadDisk, ReadyzSaysWhyAndHealthzStaysWell) {
 }
 
 TEST_F(NodeBadDisk, ARestartOnARepairedDiskHasAllMailAndTakesMore) {
-  FailTwoWrites();
   {
     Client smtp(rig_.port("smtp"));
     ASSERT_TRUE(BeginSmtp(&smtp));
+    FailTwoWrites();
     ASSERT_EQ(SendMail(&smtp, {std::string(kAlice)}, kMail).substr(0, 4), "451 ");
   }
   const auto stopped = rig_.Stop();

@@ -15,7 +15,6 @@ namespace mffs {
 namespace {
 
 constexpr std::uint64_t kMiB = 1u << 20;
-constexpr std::uint64_t kUnhurried = 64 * kMiB;
 constexpr std::uint64_t kFast = std::uint64_t{1} << 40;
 
 // A preallocated, unwritten file, and a second descriptor that writes into it as a volume would.
@@ -131,12 +130,14 @@ TEST_F(BackgroundZeroerTest, TellsWhoWasRefusedWhenTheChunkIsDone) {
 }
 
 TEST_F(BackgroundZeroerTest, StopsInTheMiddle) {
-  auto zeroer = Open(kUnhurried);
+  auto zeroer = Open(1);  // It rests for days after its first chunk.
   zeroer->Offer(0, kBytes);
   zeroer->Start();
-  const auto start = std::chrono::steady_clock::now();
+  while (zeroer->progress().handled_bytes == 0) std::this_thread::yield();
   zeroer.reset();
-  EXPECT_LT(std::chrono::steady_clock::now() - start, std::chrono::milliseconds(400));
+  const auto unwritten = UnwrittenRanges(fd_, 0, kBytes);
+  ASSERT_TRUE(unwritten.has_value());
+  EXPECT_EQ(*unwritten, (std::vector<ByteRange>{{kMiB, kBytes - kMiB}}));
 }
 
 TEST(PreallocateFile, ReservesGrowsAndKeepsWhatIsThere) {

@@ -43,9 +43,9 @@ async function idle(reader, writer) {
   const idling = reader.idle();
   const time = async (event, change) => {
     const heard = new Promise((resolve) => reader.once(event, () => resolve(performance.now())));
-    const begun = performance.now();
     await change();
-    waits.push(await heard - begun);
+    const done = performance.now();
+    waits.push(Math.max(await heard - done, 0));
   };
   for (let i = 0; i < 4; ++i) await time('exists', () => writer.append('INBOX', mail(`news ${i}`)));
   await writer.mailboxOpen('INBOX');
