@@ -190,6 +190,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
                                         .outlives_lead = IsOutcome,
                                         .pass_on = std::bind_front(PassOutcomeOn, parts),
                                         .version_of = VersionOfEntry});
+  parts->is_in_cluster = true;
   parts->replicas->SetCopiesMin(static_cast<std::uint32_t>(parts->config.cluster_copies_min));
   co_return base::Result<>();
 }

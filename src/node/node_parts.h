@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
 #include <string>
 #include <thread>
@@ -91,6 +92,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<replog::LocalCoordinator> coordinator;
   std::unique_ptr<history::History> history;
   std::unique_ptr<cluster::replica::Replicas> replicas;  // Null: the log has its partitions alone.
+  std::atomic<bool> is_in_cluster{false};                // There are `replicas`. For other threads.
   std::unique_ptr<replog::Log> log;
   std::unique_ptr<store::MailStore> store;
   deliver::NextHopTable next_hops;

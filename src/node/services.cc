@@ -97,6 +97,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
       .log_limit = &parts->log_limit,
       .admission = parts->admission.get(),
       .company = &parts->company.emplace(parts->executor(), parts->world.clock),
+      .is_in_cluster = &parts->is_in_cluster,
       .tls = parts->tls.get(),
       .clock = parts->world.clock,
       .random = &parts->random,

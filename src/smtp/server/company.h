@@ -15,19 +15,22 @@ namespace smtp {
 // two mails for a write, which takes a fifth of a mail's processor time. Only sessions know that more is about to come,
 // and that the thread has other work meanwhile. docs/decisions/0081-fewer-wake-ups.md
 //
-// Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 5 ms.
+// Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 5 ms. In a cluster a
+// write wakes three nodes, so more mails wait for each other there, for 30 ms at most.
 //
 // Thread: one shard; each has its own. Borrows the clock.
 class Company {
  public:
   Company(async::Executor executor, const base::Clock* clock);
 
+  enum class Writes : std::uint8_t { kOneCopy, kCopies };
+
   void SessionBegins() { sessions_ += 1; }
   void SessionEnds();
 
   // Of a mail that is about to be stored. True: Wait() is next. The last one of a company only lets the
   // others go first.
-  bool MustWait();
+  bool MustWait(Writes writes = Writes::kOneCopy);
   async::Task<void> Wait();
 
   // Whether a session lets the others that are ready go on before it sends its reply. Then the replies of a turn leave
@@ -40,6 +43,7 @@ class Company {
 
   const base::Clock* clock_;
   base::Pace pace_;
+  Writes writes_ = Writes::kOneCopy;  // As the last mail said.
   base::SteadyTime hurried_until_;
   base::SteadyTime pauses_until_;  // Nobody waits before.
   base::SteadyTime crowded_until_;

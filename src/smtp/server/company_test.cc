@@ -46,7 +46,7 @@ TEST_F(CompanyTest, NoMailWaitsWhileAThousandASecondCome) {
   BeginSessions(100);
   for (int i = 0; i < 5000; ++i) {
     clock_.Advance(std::chrono::milliseconds(1));
-    ASSERT_FALSE(company_.MustWait()) << i;
+    ASSERT_FALSE(company_.MustWait(i < 2500 ? Company::Writes::kOneCopy : Company::Writes::kCopies)) << i;
   }
 }
 
@@ -90,6 +90,18 @@ TEST_F(CompanyTest, RepliesGatherOnlyWhileMailsFindCompany) {
   EXPECT_TRUE(company_.GathersReplies());
   clock_.Advance(std::chrono::milliseconds(50));
   EXPECT_FALSE(company_.GathersReplies());
+}
+
+TEST_F(CompanyTest, OfManySessionsTwelveGoTogetherAndInAClusterThirtyTwo) {
+  BeginSessions(1000);
+  using Writes = Company::Writes;
+  for (const auto& [writes, together] : {std::pair(Writes::kOneCopy, 12), std::pair(Writes::kCopies, 32)}) {
+    clock_.Advance(std::chrono::seconds(1));
+    UseUpCalm();
+    int waiting = 0;
+    for (; !company_.GathersReplies() && waiting < 100; ++waiting) ASSERT_TRUE(company_.MustWait(writes));
+    EXPECT_EQ(waiting, together);
+  }
 }
 
 TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {

@@ -114,7 +114,8 @@ async::Task<void> Session::WriteInSpareTime() {
 bool Session::WaitsForCompany() {
   if (services_->company == nullptr || (services_->admission != nullptr && services_->admission->is_busy()))
     return false;
-  return services_->company->MustWait();
+  const bool is_in_cluster = services_->is_in_cluster != nullptr && services_->is_in_cluster->load();
+  return services_->company->MustWait(is_in_cluster ? Company::Writes::kCopies : Company::Writes::kOneCopy);
 }
 
 bool Session::GathersReplies() const {

@@ -1,6 +1,7 @@
 // What an SMTP session is told: limits, policy, and whom it works with.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -106,9 +107,10 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   SubmissionLimit* submission_limit = nullptr;
   LogLimit* log_limit = nullptr;
-  Admission* admission = nullptr;  // Null: there is time for all.
-  Company* company = nullptr;      // Of the sessions' thread. Null: no mail waits for others.
-  net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
+  Admission* admission = nullptr;                    // Null: there is time for all.
+  Company* company = nullptr;                        // Of the sessions' thread. Null: no mail waits for others.
+  const std::atomic<bool>* is_in_cluster = nullptr;  // Null: it never is.
+  net::TlsContext* tls = nullptr;                    // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
   base::Random* random = nullptr;
   SessionMetrics metrics{};
