@@ -25,7 +25,7 @@ constexpr std::uint32_t kLongestWriteInHangs = 4;  // Times DriverOptions::disk_
 // --- Groups ---
 
 Result<> Driver::Open(OpenGroup open) {
-  if (groups_.contains(open.group)) {
+  if (Find(open.group) != nullptr) {
     return Error(Errc::kExists, "group " + std::to_string(open.group.value()) + " is open already");
   }
   // A write cut short may have left its state without its entries. Nobody was told of them.
@@ -38,7 +38,7 @@ Result<> Driver::Open(OpenGroup open) {
   for (const auto& [index, entry] : open.special) member.NoteEntry(index, entry);
   member.commit = open.snapshot.index;
   member.durable = open.state;
-  groups_.emplace(open.group, std::move(member));
+  groups_[open.group] = std::move(member);
   orders_.emplace_back(std::move(open));
   return {};
 }
@@ -47,7 +47,13 @@ void Driver::Close(GroupId group) {
   Member* const member = Find(group);
   if (member == nullptr) return;
   RefuseReads(group, *member);
-  groups_.erase(group);
+  groups_.Erase(group);
+  // What that commits would be told to a member that is opened in its place.
+  std::erase_if(orders_, [group](const Order& order) {
+    const auto* const confirm = std::get_if<ConfirmWrite>(&order);
+    return confirm != nullptr && confirm->group == group;
+  });
+  deferred_ = 0;
   orders_.emplace_back(CloseGroup{group});
 }
 
@@ -55,19 +61,15 @@ void Driver::SetMayStand(GroupId group, bool may_stand) {
   if (Member* const member = Find(group)) member->may_stand = may_stand;
 }
 
-Driver::Member* Driver::Find(GroupId group) {
-  const auto found = groups_.find(group);
-  return found == groups_.end() ? nullptr : &found->second;
-}
-
 bool Driver::IsAsleep(GroupId group) const {
-  const auto found = groups_.find(group);
-  return found != groups_.end() && found->second.is_asleep;
+  const Member* const member = groups_.Find(group);
+  return member != nullptr && member->is_asleep;
 }
 
 // --- Time ---
 
 void Driver::Tick() {
+  deferred_ = 0;
   bool is_writing = false;
   for (auto& [group, member] : groups_) {
     if (member.patient_ticks > 0) member.patient_ticks -= 1;
@@ -147,6 +149,7 @@ void Driver::GiveUpLead(GroupId group, Member& member) {
 
 void Driver::Wake(Member& member) {
   member.is_asleep = false;
+  member.has_news = true;
   member.idle_ticks = 0;
 }
 
@@ -220,7 +223,17 @@ void Driver::Receive(GroupId group, Member& member, const Message& message) {
   if (message.type == Type::kSnapshot && message.snapshot->index > member.commit) {
     return OfferSnapshot(group, member, message);
   }
+  // The engine says nothing of a group while it is written.
+  member.has_news = true;
+  if (member.writing || IsLateAnswer(member, message)) return Defer(StepMessage{group, message});
   orders_.emplace_back(StepMessage{group, message});
+}
+
+// Of a member that has all, and without which all is committed. It is no heir: a leader without a vote looks for one.
+bool Driver::IsLateAnswer(const Member& member, const Message& message) {
+  return message.type == Type::kAppendAnswer && !message.is_refusal && message.term == member.term && member.serves &&
+         message.index == member.last && member.commit == member.last && !member.hands_over &&
+         member.members.back().second.IsVoter(member.id);
 }
 
 // Only a member that has all that the leader has, and would notice the leader's end.
@@ -266,14 +279,25 @@ void Driver::Written(GroupId group) {
   member->durable = *std::exchange(member->writing, std::nullopt);
   member->write_ticks = unanswered_ticks_ = 0;
   for (Message& message : std::exchange(member->held, {})) Send(group, std::move(message));
-  orders_.emplace_back(ConfirmWrite{group});
+  if (IsEndOfWriteAwaited(*member)) {
+    orders_.emplace_back(ConfirmWrite{group});
+  } else {
+    Defer(ConfirmWrite{group});
+  }
   if (member->offer_waits) SnapshotFetched(group);
 }
 
+// Mostly a leader goes on only with the first answer, and a follower, whose answer was held here, with the next entry.
+bool Driver::IsEndOfWriteAwaited(const Member& member) {
+  if (member.has_news || member.last_change > member.commit || !member.reads.empty()) return true;
+  if (member.Leads()) return !member.serves || member.durable.commit > member.commit;
+  return member.leader == MemberId() || member.durable.commit >= member.last;
+}
+
 Result<Members> Driver::MembersAt(GroupId group, Index index) const {
-  const auto found = groups_.find(group);
-  if (found == groups_.end()) return Error(Errc::kNotFound, "there is no group " + std::to_string(group.value()));
-  const auto& history = found->second.members;
+  const Member* const member = groups_.Find(group);
+  if (member == nullptr) return Error(Errc::kNotFound, "there is no group " + std::to_string(group.value()));
+  const auto& history = member->members;
   const auto after = std::ranges::upper_bound(history, index, {}, &std::pair<Index, Members>::first);
   if (after == history.begin()) return Error(Errc::kNotFound, "there is a newer snapshot than the one asked for");
   if (std::prev(after)->second.IsJoint()) return Error(Errc::kBusy, "the group's members are changing");
@@ -318,6 +342,7 @@ void Driver::Transfer(GroupId group, MemberId to) {
   if (member == nullptr || !member->Leads()) return;
   Wake(*member);
   member->rest_ticks = 0;
+  member->hands_over = true;
   orders_.emplace_back(TransferLead{group, to});
 }
 
@@ -328,10 +353,10 @@ void Driver::Read(GroupId group, std::uint64_t token) {
     return;
   }
   Wake(*member);
-  // All reads between two calls of Run() share a round.
-  const bool is_asked = !member->reads.empty() && member->reads.back().first > last_round_;
-  member->reads.emplace_back(last_round_ + 1, token);
-  if (!is_asked) orders_.emplace_back(RequestRead{group, last_round_ + 1});
+  // All reads between two turns of the engine share a round.
+  const bool is_asked = !member->reads.empty() && member->reads.back().first > turns_;
+  member->reads.emplace_back(turns_ + 1, token);
+  if (!is_asked) orders_.emplace_back(RequestRead{group, turns_ + 1});
 }
 
 void Driver::RefuseReads(GroupId group, Member& member) {
@@ -342,11 +367,18 @@ void Driver::RefuseReads(GroupId group, Member& member) {
 
 // --- The engine's answer ---
 
+// To enter the engine costs nine system calls, and more than most orders do.
+void Driver::Defer(Order order) {
+  orders_.push_back(std::move(order));
+  deferred_ += 1;
+}
+
 Result<Actions> Driver::Run() {
-  if (!orders_.empty()) {
-    ++last_round_;
+  if (orders_.size() > deferred_) {
+    ++turns_;
     ASSIGN_OR_RETURN(std::vector<Report> reports, core_.Turn(orders_));
     orders_.clear();
+    deferred_ = 0;
     for (Report& report : reports) std::visit([this](auto& any) { Handle(std::move(any)); }, report);
   }
   return std::exchange(actions_, {});
@@ -357,6 +389,7 @@ void Driver::Handle(NeedWrite report) {
   if (member == nullptr) return;
   CHECK(!member->writing);
   member->writing = report.state;
+  member->has_news = false;
   member->written_last = member->last;
   if (report.install) {
     member->last = report.install->index;
@@ -442,7 +475,7 @@ void Driver::Handle(const RoleChanged& report) {
   member->role = report.role;
   member->leader = report.leader;
   member->term = report.term;
-  member->serves = member->has_given_up = false;
+  member->serves = member->has_given_up = member->hands_over = false;
   member->rest_ticks = member->owed_ticks = 0;
   if (report.leader != MemberId{}) member->stand_in_ticks = 0;
   RefuseReads(report.group, *member);
@@ -471,6 +504,7 @@ void Driver::Handle(const Proposed& report) {
 void Driver::Handle(const GroupIdle& report) {
   Member* const member = Find(report.group);
   if (member == nullptr || !member->reads.empty() || !member->serves) return;
+  member->hands_over = false;
   member->rest_ticks = options_.leader_rest_ticks;
   member->idle_ticks += 1 + options_.leader_rest_ticks;
   if (member->idle_ticks < options_.sleep_after_ticks) return;
@@ -484,7 +518,7 @@ void Driver::Handle(const GroupIdle& report) {
 
 void Driver::Handle(GroupClosed report) {
   if (Member* const member = Find(report.group)) RefuseReads(report.group, *member);
-  groups_.erase(report.group);
+  groups_.Erase(report.group);
   actions_.closed.push_back(std::move(report));
 }
 

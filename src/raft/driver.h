@@ -2,13 +2,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "base/indexed_map.h"
 #include "base/result.h"
 #include "raft/actions.h"
 #include "raft/core.h"
@@ -65,6 +65,8 @@ class Driver {
   void Written(GroupId group);
 
   void Propose(GroupId group, std::uint32_t count);
+  // So many empty entries come before the next that is proposed.
+  void PassOver(GroupId group, std::uint32_t count) { orders_.emplace_back(PassOverIndexes{group, count}); }
   // Several changes are one joint change. One that makes no sense now is refused, or becomes an empty entry.
   void Change(GroupId group, std::vector<MemberChange> changes);
   // To itself: a hand-over that is under way ends.
@@ -79,11 +81,14 @@ class Driver {
   // That snapshot is durable here; the entries up to `upto`, which it covers, are given up.
   void SnapshotTaken(GroupId group, Snapshot snapshot, Index upto);
 
-  // Hands all events since the last call to the engine. Errors: those of Core::Turn.
+  // Hands the events since the last call to the engine. If nobody waits for what it makes of any of them, they go with
+  // later ones, or with the next tick. Errors: those of Core::Turn.
   base::Result<Actions> Run();
 
   bool IsAsleep(GroupId group) const;
   bool disk_hangs() const { return disk_hangs_; }
+  // Of the engine, so far.
+  std::uint64_t turns() const { return turns_; }
 
  private:
   struct Member {
@@ -96,14 +101,16 @@ class Driver {
     Term term;
     bool serves = false;        // Leads, and the first entry of its term is committed.
     bool has_given_up = false;  // It leads, but does not serve: the disk hangs, or did.
-    Index last;                 // Of the log, what is being written included.
-    Index last_change;          // No entry behind this one changes the members.
+    bool hands_over = false;
+    Index last;         // Of the log, what is being written included.
+    Index last_change;  // No entry behind this one changes the members.
     Index commit;
 
     HardState durable;
     std::optional<HardState> writing;
     Index written_last;  // All up to here was durable when the write began.
     std::uint32_t write_ticks = 0;
+    bool has_news = false;      // For the engine, since the write began.
     std::vector<Message> held;  // Until the write has ended.
 
     bool is_asleep = false;
@@ -123,13 +130,16 @@ class Driver {
     }
   };
 
-  Member* Find(GroupId group);
+  Member* Find(GroupId group) { return groups_.Find(group); }
+  void Defer(Order order);
   void Wake(Member& member);
   bool Rests(Member& member) const;
   void TickMember(GroupId group, Member& member);
   void GiveSignOfLife(GroupId group, const Member& member);
   void GiveUpLead(GroupId group, Member& member);
   void Receive(GroupId group, Member& member, const Message& message);
+  static bool IsLateAnswer(const Member& member, const Message& message);
+  static bool IsEndOfWriteAwaited(const Member& member);
   void FallAsleep(Member& member, const Message& message);
   void OfferSnapshot(GroupId group, Member& member, const Message& message);
   std::uint32_t RankWithout(NodeId gone, GroupId group, const Member& member) const;
@@ -156,13 +166,14 @@ class Driver {
   const NodeId node_;
   Core& core_;
   const DriverOptions options_;
-  std::map<GroupId, Member> groups_;  // In order: a run must replay.
+  base::IndexedMap<GroupId, Member> groups_;  // In order: a run must replay.
   std::set<NodeId> silent_;
   std::uint32_t unanswered_ticks_ = 0;  // By the disk.
   bool disk_hangs_ = false;
   std::uint32_t hang_ticks_ = 0;
-  std::uint64_t last_round_ = 0;
-  std::vector<Order> orders_;  // Since the last Run().
+  std::uint64_t turns_ = 0;
+  std::vector<Order> orders_;  // Since the engine's last turn.
+  std::size_t deferred_ = 0;   // So many of them can wait.
   Actions actions_;
 };
 

@@ -44,6 +44,11 @@ struct ProposeEntries {
   GroupId group;
   std::uint32_t count = 1;
 };
+// Empty entries, of which no Proposed tells.
+struct PassOverIndexes {
+  GroupId group;
+  std::uint32_t count = 1;
+};
 // All of the last NeedWrite is durable.
 struct ConfirmWrite {
   GroupId group;
@@ -74,7 +79,7 @@ struct ReleaseLog {
   Snapshot snapshot;
 };
 using Order = std::variant<OpenGroup, CloseGroup, TickGroup, StepMessage, ProposeEntries, ConfirmWrite, ChangeMembers,
-                           RequestRead, TransferLead, StandNow, ExpireLead, ReleaseLog>;
+                           RequestRead, TransferLead, StandNow, ExpireLead, ReleaseLog, PassOverIndexes>;
 
 // --- Reports ---
 

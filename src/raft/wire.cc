@@ -26,7 +26,8 @@ enum class OrderCode : std::uint8_t {
   kTransfer,
   kCampaign,
   kExpire,
-  kRelease
+  kRelease,
+  kPassOver
 };
 enum class ReportCode : std::uint8_t {
   kWrite = 1,
@@ -119,6 +120,7 @@ struct OrderFields {
   void operator()(const TickGroup& order) { out.U8(order.may_stand ? 1 : 0); }
   void operator()(const StepMessage& order) { Put(order.message, out); }
   void operator()(const ProposeEntries& order) { out.Varint(order.count); }
+  void operator()(const PassOverIndexes& order) { out.Varint(order.count); }
   void operator()(const ConfirmWrite&) {}
   void operator()(const ChangeMembers& order) { Put(order.changes, out); }
   void operator()(const RequestRead& order) { out.Varint(order.round); }
@@ -289,7 +291,7 @@ Result<Message> DecodeMessage(Decoder& in) {
 void Encode(const Order& order, std::string& out) {
   Encoder encoder(out);
   encoder.U8(static_cast<std::uint8_t>(order.index() + 1));  // OrderCode numbers the alternatives in their order.
-  static_assert(std::variant_size_v<Order> == static_cast<std::size_t>(OrderCode::kRelease));
+  static_assert(std::variant_size_v<Order> == static_cast<std::size_t>(OrderCode::kPassOver));
   encoder.Varint(std::visit([](const auto& any) { return any.group.value(); }, order));
   std::visit(OrderFields{encoder}, order);
 }

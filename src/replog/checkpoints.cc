@@ -53,7 +53,7 @@ mffs::RecordOwner::CheckpointState Checkpoints::Take() {
     const bool has_lost = !install && context_->HasLostEntries(partition->id);
     Index committed = partition->committed;
     if (has_lost) {
-      const Replica& replica = context_->replicas.at(partition->id);
+      const Replica& replica = *context_->replicas.Find(partition->id);
       state.scan_after = std::min(state.scan_after, replica.found_after);
       committed = std::max(committed, replica.found_last);
     }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "base/indexed_map.h"
 #include "base/result.h"
 #include "mffs/buffer_pool.h"
 #include "mffs/volume.h"
@@ -56,7 +57,7 @@ struct Context {
   PartitionTable partitions;
   MovedPlaces moved;
   PartBodies part_bodies;
-  std::map<PartitionId, Replica> replicas;
+  base::IndexedMap<PartitionId, Replica> replicas;
   const std::shared_ptr<OpenBodies> open_bodies;
   BodyCache cache;
   LogStatus counters;
@@ -97,8 +98,15 @@ struct Context {
   }
   // Such a copy stays as it is, for a repair, until it is erased.
   bool HasLostEntries(PartitionId copy) const {
-    const auto found = replicas.find(copy);
-    return found != replicas.end() && found->second.is_damaged;
+    const Replica* const replica = replicas.Find(copy);
+    return replica != nullptr && replica->is_damaged;
+  }
+  // What rotted at the end of a queue's log left no trace. Its indexes name mails, and to a mailbox that has got one of
+  // them another mail of that name would be the same one, and be dropped: so these many are passed over.
+  std::uint32_t CountIndexesInDoubt() const {
+    constexpr std::uint32_t kEntriesInPlaceMax = 256;  // More than the sectors around a bad one hold.
+    constexpr std::uint64_t kPlacesMax = 16;
+    return kEntriesInPlaceMax * static_cast<std::uint32_t>(std::min(damaged_places, kPlacesMax));
   }
   void RefreshLsnFloor() { lsn_floor = volume->Status().durable_lsn; }
 };

@@ -31,14 +31,9 @@ async::Task<base::Result<>> LeadUsed(Context* context, Proposals* proposals) {
   co_return base::Result<>();
 }
 
-// What rotted at the end of a queue's log left no trace. Its indexes name mails, and to a mailbox that has got one of
-// them another mail of that name would be the same one, and be dropped: so they are passed over.
 async::Task<base::Result<>> PassOverLostIndexes(Context* context, Proposals* proposals) {
-  constexpr std::uint32_t kEntriesInPlaceMax = 256;  // More than the sectors around a bad one hold.
-  constexpr std::uint64_t kPlacesMax = 16;
-  const auto places = static_cast<std::uint32_t>(std::min(context->damaged_places, kPlacesMax));
-  const std::uint32_t count = kEntriesInPlaceMax * places;
-  // In a cluster the other members know them.
+  const std::uint32_t count = context->CountIndexesInDoubt();
+  // In a cluster that is for who leads.
   if (count == 0 || context->options.replicator != nullptr) co_return base::Result<>();
   for (std::uint32_t n = 0; n < context->options.queue_partitions; ++n) {
     Partition* const partition = context->partitions.Find(PartitionId(kFirstQueuePartition.value() + n));

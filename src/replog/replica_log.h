@@ -91,6 +91,10 @@ class ReplicaLog {
   std::uint64_t MeasureRoom(mffs::Need need);
   // Clients are put off for that, though some mail may still fit.
   bool IsNearlyFull() const;
+  // So many indexes behind its last one may have named mails before the start, whose entries have rotted.
+  std::uint32_t CountIndexesInDoubt(PartitionId partition) const {
+    return PartitionTable::IsQueue(partition) ? context_->CountIndexesInDoubt() : 0;
+  }
   // Whether the volume has anything of it.
   bool HasRecords(PartitionId partition) const;
   // Of the mailboxes' state machine, which applies in their order and in its own time. Queues apply at once.

@@ -182,7 +182,7 @@ async::Task<base::Result<>> StateInstall::FinishWithNothing() {
   // Those behind an entry that was lost are in no state. They come again under the same names.
   constexpr Index kAll(std::numeric_limits<std::uint64_t>::max());
   for (const BodyId id : context_->part_bodies.Of(partition_->id, kAll)) context_->part_bodies.Erase(id);
-  context_->replicas.erase(partition_->id);
+  context_->replicas.Erase(partition_->id);
   CO_RETURN_IF_ERROR(co_await context_->MachineOf(partition_->id)->ErasePartition(partition_->id));
   partition_->is_loading = false;
   co_return base::Result<>();

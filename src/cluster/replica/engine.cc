@@ -49,8 +49,8 @@ Replicas::Engine::Engine(async::Executor executor, NodeId node, std::unique_ptr<
       tasks_(executor, "replicas") {}
 
 Copy* Replicas::Engine::Find(PartitionId partition) {
-  const auto found = copies_.find(partition);
-  return found == copies_.end() || found->second.note.member == raft::MemberId() ? nullptr : &found->second;
+  Copy* const copy = copies_.Find(partition);
+  return copy == nullptr || copy->note.member == raft::MemberId() ? nullptr : copy;
 }
 
 const Copy* Replicas::Engine::Find(PartitionId partition) const {
@@ -338,6 +338,11 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   copy->backlog_pace.clear();
   copy->lead = lead;
   copy->ticks_without_lead = 0;
+  // Where others vote too, they have what this disk has lost.
+  if (lead.is_ours && copy->indexes_in_doubt > 0 && copy->MayHaveOnlyCopy()) {
+    driver_.PassOver(change.group, std::exchange(copy->indexes_in_doubt, 0));
+    PlanRun();
+  }
   news_.NotifyAll();
 }
 
@@ -358,7 +363,7 @@ void Replicas::Engine::GiveUp(PartitionId partition, const std::string& why) {
                                   {"note", "the other members have all, and give this node a new copy"}});
   driver_.Close(GroupId(partition.value()));
   RefuseAll(copy, NotLed());
-  copies_.erase(partition);
+  copies_.Erase(partition);
   news_.NotifyAll();
 }
 

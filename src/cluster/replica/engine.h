@@ -11,6 +11,7 @@
 
 #include "async/notifier.h"
 #include "async/task_group.h"
+#include "base/indexed_map.h"
 #include "cluster/replica/copy.h"
 #include "cluster/replica/intake.h"
 #include "cluster/replica/neighbour.h"
@@ -71,7 +72,7 @@ class Replicas::Engine final : private NeighbourUser {
 
   const Copy* Find(replog::PartitionId partition) const;
   std::uint64_t TakeProposedBytes(replog::PartitionId partition);
-  const std::map<replog::PartitionId, Copy>& copies() const { return copies_; }
+  const base::IndexedMap<replog::PartitionId, Copy>& copies() const { return copies_; }
   raft::NodeId node() const { return node_; }
   Notes* notes() { return &notes_; }
   const ReplicasOptions& options() const { return options_; }
@@ -245,7 +246,7 @@ class Replicas::Engine final : private NeighbourUser {
   raft::Driver driver_;
   Notes notes_;
   replog::Log* log_ = nullptr;  // Between Start() and Stop().
-  std::map<replog::PartitionId, Copy> copies_;
+  base::IndexedMap<replog::PartitionId, Copy> copies_;
   std::set<replog::PartitionId> queued_;                            // Where something was proposed since the last turn.
   std::vector<std::unique_ptr<Neighbour>> neighbours_;              // The newest last.
   std::set<std::pair<replog::PartitionId, raft::NodeId>> sending_;  // States that are on their way.

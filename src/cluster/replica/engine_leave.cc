@@ -22,7 +22,7 @@ Task<Result<>> Replicas::Engine::Leave(PartitionId partition, base::WallTime now
   }
   driver_.Close(raft::GroupId(partition.value()));
   RefuseAll(copy, Error(Errc::kTimeout, "this node has left the partition, and cannot tell what became of it"));
-  copies_.erase(partition);
+  copies_.Erase(partition);
   news_.NotifyAll();
   // Until the note is durable a start opens the member again, which must find all that it has acknowledged.
   CO_RETURN_IF_ERROR(co_await NoteThatItLeft(partition, now));

@@ -1,5 +1,6 @@
 // What Replicas::Engine does with the log of this node, and with its notes.
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -65,6 +66,7 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
   for (replog::FoundReplica& found : log->replicas().TakeFound()) {
     Copy& copy = copies_[found.partition];
     copy.partition = found.partition;
+    copy.indexes_in_doubt = log->replicas().CountIndexesInDoubt(found.partition);
     for (const replog::ReplicaTerm& run : found.terms) {
       copy.terms.push_back({Index(run.first.value()), raft::Term(run.term.value())});
     }
@@ -86,7 +88,7 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
                                           ", for which the configuration has too few partitions");
     }
     if (note.HasLeft()) {
-      copies_.erase(partition);
+      copies_.Erase(partition);
       log->replicas().DropUnapplied(partition);
       continue;
     }
@@ -102,14 +104,14 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
 }
 
 Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
-  const auto others_have = [this](const auto& row) {
-    return OthersHaveAll(notes_.Find(row.first), row.second, LogOf(row.second));
+  const auto others_have = [this](const Copy& copy) {
+    return OthersHaveAll(notes_.Find(copy.partition), copy, LogOf(copy));
   };
   // The entry that gave others their votes may be among the lost ones. Then the other copies tell.
-  const bool is_only_voter = std::ranges::none_of(copies_, others_have);
+  const bool is_only_voter = std::ranges::none_of(copies_ | std::views::values, others_have);
   for (const PartitionId partition : damaged) {
-    const auto copy = copies_.find(partition);
-    const std::optional<Error>& lost_state = LogOf(copy->second).lost_state;
+    const Copy* const copy = copies_.Find(partition);
+    const std::optional<Error>& lost_state = LogOf(*copy).lost_state;
     if (lost_state.has_value() && !others_have(*copy)) return Error(*lost_state);
     if (is_only_voter) return LossOfOnlyCopy(partition);
     const char* const why =
@@ -117,7 +119,7 @@ Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
     base::LogError("replica_lost", {{"partition", partition.value()},
                                     {"error", why},
                                     {"note", "the other members have all, and give this node a new copy"}});
-    copies_.erase(copy);
+    copies_.Erase(partition);
   }
   return {};
 }

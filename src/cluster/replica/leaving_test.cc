@@ -268,6 +268,8 @@ TEST_P(RottenSnapshot, OtherPartitionsAreServedAndKeepTheirMail) {
     EXPECT_TRUE(rig().Read(kLeaver, kQueue, index).value_or("") == mail);
     EXPECT_TRUE(rig().at(kLeaver).log->replicas().HasMail(rig().at(kLeaver).keeper->states[kQueue].kept[index].body));
   }
+  rig().TakeSnapshot(kLeaver, kQueue);  // It ends the entries whose indexes were passed over.
+  ASSERT_TRUE(rig().RunUntil([&] { return rig().at(kLeaver).log->replicas().Of(kQueue)->in_force.reached >= after; }));
   EXPECT_LT(LiveBytes(rig(), kLeaver), empty_bytes_ + 2 * mail.size() + 50'000);
 }
 

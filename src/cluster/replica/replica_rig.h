@@ -178,6 +178,9 @@ class ClusterRig {
   // A bit flips in that byte of the record.
   void Rot(std::uint32_t node, const mffs::Location& place, std::uint32_t at_byte);
 
+  // For a test that loses committed entries: other ones may come in their places.
+  void ForgetStates() { digests_.clear(); }
+
   async::Executor executor() { return context_.get_executor(); }
   template <class T>
   T Run(async::Task<T> task) {

@@ -33,6 +33,24 @@ class TwoNodes : public ReplicasTest {
   std::optional<ClusterRig> rig_;
 };
 
+// A mailbox takes no name twice, and would drop the new mail.
+TEST_F(ReplicasTest, TheOnlyVoterOfAQueueGivesNoIndexAgainThatRotHasTakenFromItsEnd) {
+  ClusterRig rig = Make(2);
+  for (const PartitionId partition : {kBox, kQueue}) rig.Found(partition, {1});
+  PutNow(rig, kBox, "first", "x");
+  std::vector<Index> lost;
+  for (int n = 0; n < 3; ++n) lost.push_back(PutNow(rig, kQueue, "rots", MailText(1, 20'000)));
+  for (int n = 0; n < 3; ++n) PutNow(rig, kBox, "behind", MailText(2, 20'000));
+  for (const Index index : lost) rig.Rot(1, rig.at(1).keeper->states[kQueue].kept.at(index).body.extents.front(), 10);
+  rig.CutPower(1);
+  rig.ForgetStates();
+  rig.Start(1);
+  const Index next = PutNow(rig, kQueue, "new", "x");
+  EXPECT_GT(next, lost.back());
+  LetJoin(rig, kQueue, 2);
+  EXPECT_EQ(rig.Read(2, kQueue, next).value_or(""), "x");
+}
+
 TEST_F(TwoNodes, TheAnswerWaitsForBothDisks) {
   rig().at(2).device->HoldSyncs(true);
   const OutcomePtr put = rig().Put(1, kBox, "held", "x");

@@ -68,6 +68,9 @@ func (g *group) order(order byte, r *reader) func() {
 	case orderPropose:
 		count := r.number()
 		return func() { g.propose(count) }
+	case orderPassOver:
+		count := r.number()
+		return func() { g.append(count, nil) }
 	case orderWritten:
 		return g.written
 	case orderChange:
@@ -198,17 +201,22 @@ func (g *group) expire() {
 }
 
 func (g *group) propose(count uint64) {
-	accepted := uint64(0)
-	if count > 0 && g.isLeader() {
-		entries := make([]pb.Entry, count)
-		for i := range entries {
-			entries[i].Data = plainData
-		}
-		if g.raw.Step(pb.Message{Type: pb.MsgProp, From: g.raw.BasicStatus().ID, Entries: entries}) == nil {
-			accepted = count
-		}
+	if !g.append(count, plainData) {
+		count = 0
 	}
-	g.tellProposed(accepted)
+	g.tellProposed(count)
+}
+
+// False: none of them was taken.
+func (g *group) append(count uint64, data []byte) bool {
+	if count == 0 || !g.isLeader() {
+		return false
+	}
+	entries := make([]pb.Entry, count)
+	for i := range entries {
+		entries[i].Data = data
+	}
+	return g.raw.Step(pb.Message{Type: pb.MsgProp, From: g.raw.BasicStatus().ID, Entries: entries}) == nil
 }
 
 func (g *group) change(change pb.ConfChangeV2) {

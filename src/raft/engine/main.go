@@ -15,7 +15,7 @@ import (
 )
 
 // Raised with every change of the layout. The program refuses an object of another layout.
-const layout = 1
+const layout = 2
 
 var (
 	nodesLock  sync.Mutex

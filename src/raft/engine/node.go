@@ -20,6 +20,7 @@ const (
 	orderCampaign = 10
 	orderExpire   = 11
 	orderRelease  = 12
+	orderPassOver = 13
 )
 
 // All groups of one node. One thread at a time.
