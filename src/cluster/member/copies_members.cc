@@ -83,6 +83,9 @@ bool Copies::HasGroupsToFound() const {
 bool Copies::Tend(bool asks_silent) {
   const std::vector<Host> hosts = peers_->Hosts();
   TendQueues(hosts);
+  for (const PartitionId lost : replicas_->Lost()) {
+    if (WasRemoved(lost) && at_work_.insert(lost).second) tasks_.Spawn(Leave(lost));
+  }
   for (const PartitionId partition : partitions_) {
     if (at_work_.size() >= kAtWorkMax) break;
     const bool has_copy = replicas_->SelfOf(partition) != MemberId();

@@ -33,6 +33,7 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<base::Result<>> Found(replog::PartitionId partition, raft::Members members);
   async::Task<base::Result<>> Join(replog::PartitionId partition, raft::MemberId self);
   async::Task<base::Result<>> Leave(replog::PartitionId partition, base::WallTime now);
+  std::vector<replog::PartitionId> Lost() const;
   std::map<replog::PartitionId, base::WallTime> Trash() const;
   async::Task<base::Result<>> Erase(replog::PartitionId partition);
   async::Task<base::Result<>> Change(replog::PartitionId partition, std::vector<raft::MemberChange> changes);
@@ -169,6 +170,7 @@ class Replicas::Engine final : private NeighbourUser {
   async::Task<void> OpenRenamed(std::vector<replog::PartitionId> partitions);
 
   // --- Copies that are given up (engine_leave.cc) ---
+  bool IsLost(replog::PartitionId partition) const;
   async::Task<base::Result<>> NoteThatItLeft(replog::PartitionId partition, base::WallTime at);
   async::Task<base::Result<>> EraseLog(replog::PartitionId partition);
   // For the note of a new copy.

@@ -15,6 +15,7 @@ using replog::PartitionId;
 Task<Result<>> Replicas::Engine::Leave(PartitionId partition, base::WallTime now) {
   const Changing changing(this, partition);
   CO_RETURN_IF_ERROR(changing.Check());
+  if (IsLost(partition)) co_return co_await NoteThatItLeft(partition, now);
   Copy* const copy = Find(partition);
   if (copy == nullptr) co_return Result<>();
   if (copy->writes > 0 || copy->fetch || copy->is_renamed || log_->replicas().IsWriting(partition)) {
@@ -43,6 +44,19 @@ Task<Result<>> Replicas::Engine::NoteThatItLeft(PartitionId partition, base::Wal
 std::uint64_t Replicas::Engine::PastOf(PartitionId partition) const {
   const Note* const note = notes_.Find(partition);
   return note == nullptr ? 0 : note->past;
+}
+
+bool Replicas::Engine::IsLost(PartitionId partition) const {
+  const Note* const note = notes_.Find(partition);
+  return note != nullptr && !note->HasLeft() && copies_.Find(partition) == nullptr;
+}
+
+std::vector<PartitionId> Replicas::Engine::Lost() const {
+  std::vector<PartitionId> lost;
+  for (const auto& [partition, note] : notes_.all()) {
+    if (IsLost(partition) && !changing_.contains(partition)) lost.push_back(partition);
+  }
+  return lost;
 }
 
 std::map<PartitionId, base::WallTime> Replicas::Engine::Trash() const {

@@ -46,6 +46,14 @@ class Leaving : public ReplicasTest {
     Change(Kind::kRemove, member_);
     ASSERT_TRUE(rig().RunUntil([&] { return Finish(leaver().Leave(kBox, kThen)).has_value(); }));
   }
+  void LoseAnEntry() {
+    const Index rotten = std::prev(mails_.end(), 2)->first;
+    const mffs::Location place = rig().at(kLeaver).keeper->states[kBox].kept.at(rotten).body.extents.front();
+    PutEach();
+    rig().Rot(kLeaver, place, 10);
+    Restart();
+    ASSERT_EQ(leaver().SelfOf(kBox), raft::MemberId()) << "the damage was not noticed";
+  }
   // The node starts again afterwards. True: the erasure had ended within so many operations.
   bool EraseUntilThePowerIsCut(std::uint64_t operations) {
     rig().at(kLeaver).device->CutPowerAfter(operations);
@@ -155,15 +163,22 @@ TEST_F(Leaving, ANewCopyIsWholeWhereverThePowerWasCutWhileTheOldOneWasErased) {
 
 TEST_F(Leaving, ACopyThatHasLostAnEntryToRotIsMadeAnew) {
   Begin();
-  const Index rotten = std::prev(mails_.end(), 2)->first;
-  const mffs::Location place = rig().at(kLeaver).keeper->states[kBox].kept.at(rotten).body.extents.front();
-  PutEach();
-  const mffs::Geometry geometry{.segment_bytes = 1u << 20};
-  rig().at(kLeaver).device->FlipBit(geometry.SegmentOffset(place.segment) + place.offset + 10, 0);
-  Restart();
-  ASSERT_EQ(leaver().SelfOf(kBox), raft::MemberId()) << "the damage was not noticed";
+  ASSERT_NO_FATAL_FAILURE(LoseAnEntry());
   Change(Kind::kRemove, member_);
   JoinAgainAndExpectAll();
+  EXPECT_TRUE(leaver().Lost().empty());
+}
+
+TEST_F(Leaving, ACopyThatHasLostAnEntryAndIsWantedHereNoMoreGoesIntoTheTrash) {
+  Begin();
+  ASSERT_NO_FATAL_FAILURE(LoseAnEntry());
+  EXPECT_EQ(leaver().Lost(), std::vector{kBox});
+  RemoveAndLeave();
+  Restart();
+  EXPECT_TRUE(leaver().Lost().empty());
+  EXPECT_EQ(leaver().Trash(), (std::map{std::pair(kBox, kThen)}));
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  EXPECT_LT(LiveBytes(rig(), kLeaver), empty_bytes_ + 50'000);
 }
 
 // Damage that no copy's leader can make good.

@@ -35,6 +35,9 @@ Task<Result<>> Replicas::Join(PartitionId partition, raft::MemberId self) {
 Task<Result<>> Replicas::Leave(PartitionId partition, base::WallTime now) {
   return engine_->Leave(partition, now);
 }
+std::vector<PartitionId> Replicas::Lost() const {
+  return engine_->Lost();
+}
 std::map<PartitionId, base::WallTime> Replicas::Trash() const {
   return engine_->Trash();
 }

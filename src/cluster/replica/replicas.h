@@ -105,10 +105,12 @@ class Replicas final : public replog::Replicator {
   // Change(). What is left here of an earlier copy, a damaged one too, is erased. Errors: kExists (here is a copy, or
   // the log of a node that was alone), kBusy.
   async::Task<base::Result<>> Join(replog::PartitionId partition, raft::MemberId self);
-  // Its group has removed this node's member. The copy is closed for good, and its log is trash. Errors: kBusy (it is
-  // at work: try again).
+  // Its group has removed this node's member. The copy is closed for good, and its log is trash; also that of a lost
+  // one. Errors: kBusy (it is at work: try again).
   async::Task<base::Result<>> Leave(replog::PartitionId partition, base::WallTime now);
-  // Those whose logs are still here, and since when.
+  // Copies that are of no more use, since they are damaged, and have neither left nor been made anew.
+  std::vector<replog::PartitionId> Lost() const;
+  // Those that have left and whose logs are still here, and since when.
   std::map<replog::PartitionId, base::WallTime> Trash() const;
   // Gives back the room of a log that is no copy any more. Errors: kExists (it is one), kBusy.
   async::Task<base::Result<>> Erase(replog::PartitionId partition);
