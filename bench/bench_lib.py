@@ -1,6 +1,7 @@
 """What benchmarks share: running peers and nodes, pairs of measurements, tables, JSON lines."""
 
 import concurrent.futures
+import ctypes
 import functools
 import json
 import os
@@ -101,16 +102,12 @@ def spread(values):
     return f"{min(values):.2f}..{max(values):.2f}"
 
 
-def cpu_seconds(pid):
-    """Processor time of all threads of a process so far (schedstat: nanoseconds on a processor)."""
-    total = 0
-    for task in os.listdir(f"/proc/{pid}/task"):
-        try:
-            with open(f"/proc/{pid}/task/{task}/schedstat") as file:
-                total += int(file.read().split()[0])
-        except FileNotFoundError:
-            pass
-    return total / 1e9
+def cpu_seconds(pid: int) -> float:
+    """Processor time of a process so far, that of threads which have ended included."""
+    clock = ctypes.c_int()
+    if code := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
+        raise OSError(code, os.strerror(code))
+    return time.clock_gettime(clock.value)
 
 
 def memory_bytes(pid):

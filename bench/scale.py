@@ -12,7 +12,7 @@ reach their mailboxes.
 Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
 tenth of the speed), relay (3, 4 and 8 nodes send all mail on to smtp-sink; a mail counts when it has left the queue).
 
-Usage: scale.py [--seconds 10] [--mebibytes 2] [CASE ...]
+Usage: scale.py [--seconds 10] [--mebibytes N] [CASE ...]
 """
 
 import argparse
@@ -54,7 +54,8 @@ SLOW_BAR = 0.85
 IDLE_BAR = 33  # Percent. With less the processors decide, not the disks: take a smaller --mebibytes.
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
-CASES = ("grow", "join", "slow", "relay")
+# With the mebibytes a second of each disk. In the first, eight nodes are to leave two slow cores a third idle.
+CASES = {"grow": 1, "join": 2, "slow": 2, "relay": 2}
 
 
 class Figures(NamedTuple):
@@ -319,21 +320,17 @@ def relay(results: Results, speed: int, seconds: float) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
-    parser.add_argument("--mebibytes", type=float, default=2, help="a second, of each disk")
+    parser.add_argument("--mebibytes", type=float, help=f"a second, of each disk; else {CASES}")
     parser.add_argument("cases", nargs="*", choices=[[], *CASES])
     arguments = parser.parse_args()
-    speed = int(arguments.mebibytes * (1 << 20))
-    print(f"each disk reads and writes {speed / 1e6:.1f} MB/s; mails count when they are accepted", flush=True)
     results = Results("scale")
-    cases = arguments.cases or CASES
-    if "grow" in cases:
-        grow(results, speed, arguments.seconds)
-    if "join" in cases:
-        join(results, speed)
-    if "slow" in cases:
-        slow(results, speed, arguments.seconds)
-    if "relay" in cases:
-        relay(results, speed, arguments.seconds)
+    for case in arguments.cases or CASES:
+        speed = int((arguments.mebibytes or CASES[case]) * (1 << 20))
+        print(f"{case}: each disk reads and writes {speed / 1e6:.1f} MB/s; mails count when they are accepted", flush=True)
+        if case == "join":
+            join(results, speed)
+        else:
+            {"grow": grow, "slow": slow, "relay": relay}[case](results, speed, arguments.seconds)
 
 
 if __name__ == "__main__":

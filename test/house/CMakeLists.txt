@@ -18,6 +18,7 @@ house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
 house_test(mutants mutants_test.py unit)
 house_test(ports ports_test.py unit)
+house_test(bench_lib bench_lib_test.py unit)
 
 # What is made from the program, or stands in files that name it.
 function(house_program_test name)
