@@ -1,13 +1,13 @@
 #include "smtp/server/company.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace smtp {
 namespace {
 
 constexpr std::chrono::milliseconds kBetweenCalmMails{1};
 constexpr std::uint32_t kCalmMailsAtOnce = 100;
+constexpr std::chrono::milliseconds kBetweenLooks{5};
 // One session in so many waits; the others are at the disk, or keep the thread at work. With a third, or with three
 // quarters, a mail takes more of the processor's time.
 constexpr std::size_t kSessionsForOneThatWaits = 2;
@@ -20,21 +20,21 @@ constexpr std::chrono::milliseconds kCrowdedFor{50};  // After enough mails have
 
 struct Rules {
   std::size_t mails_max = 0;  // More gain little.
-  std::chrono::milliseconds wait_max;
+  std::uint32_t looks_max = 0;
   // After a mail that came too soon. Else each millisecond would let one go alone, however many come.
   std::chrono::milliseconds hurried_for;
 };
 
 Rules RulesFor(Company::Writes writes) {
   using std::chrono::milliseconds;
-  if (writes == Company::Writes::kOneCopy) return {12, milliseconds(5), milliseconds(10)};
-  return {32, milliseconds(30), milliseconds(100)};
+  if (writes == Company::Writes::kOneCopy) return {12, 1, milliseconds(10)};
+  return {32, 6, milliseconds(100)};
 }
 
 }  // namespace
 
 Company::Company(async::Executor executor, const base::Clock* clock)
-    : clock_(clock), pace_(kBetweenCalmMails, kCalmMailsAtOnce), timer_(executor) {}
+    : clock_(clock), pace_(kBetweenCalmMails, kCalmMailsAtOnce), look_(executor), going_(executor) {}
 
 void Company::SessionEnds() {
   sessions_ -= 1;
@@ -47,7 +47,8 @@ bool Company::MustWait(Writes writes) {
   if (!pace_.GoesInTime(now)) hurried_until_ = now + RulesFor(writes).hurried_for;
   if (waiting_ == 0) {
     if (now >= hurried_until_ || Wanted() < kCompanyMin || now < pauses_until_) return false;
-    timer_.expires_after(RulesFor(writes).wait_max);
+    looks_left_ = RulesFor(writes).looks_max;
+    PlanLook();
   }
   if (++waiting_ >= Wanted()) LetGo();
   return true;
@@ -55,9 +56,22 @@ bool Company::MustWait(Writes writes) {
 
 async::Task<void> Company::Wait() {
   if (waiting_ == 0) co_return co_await asio::post(co_await asio::this_coro::executor, async::use_task);
-  const auto [code] = co_await timer_.async_wait(async::as_result);
-  if (code || std::exchange(waiting_, 0) == 0) co_return;
+  co_await going_.Wait();
+}
+
+void Company::PlanLook() {
+  waiting_at_look_ = waiting_;
+  look_.expires_after(kBetweenLooks);
+  look_.async_wait([this, alive = std::weak_ptr(alive_)](boost::system::error_code is_cancelled) {
+    if (!is_cancelled && !alive.expired() && waiting_ > 0) Look();
+  });
+}
+
+// A few busy sessions must not wait for the mails that others trickle in.
+void Company::Look() {
+  if (--looks_left_ > 0 && waiting_ >= waiting_at_look_ + kCompanyMin) return PlanLook();
   if (++waits_in_vain_ >= kWaitsInVainMax) pauses_until_ = clock_->SteadyNow() + kPauseOfCompany;
+  EndWait();
 }
 
 std::size_t Company::Wanted() const {
@@ -65,10 +79,15 @@ std::size_t Company::Wanted() const {
 }
 
 void Company::LetGo() {
-  waiting_ = 0;
   waits_in_vain_ = 0;
   crowded_until_ = clock_->SteadyNow() + kCrowdedFor;
-  timer_.cancel();
+  EndWait();
+}
+
+void Company::EndWait() {
+  waiting_ = 0;
+  look_.cancel();
+  going_.NotifyAll();
 }
 
 }  // namespace smtp

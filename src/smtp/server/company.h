@@ -4,8 +4,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 
 #include "async/asio.h"
+#include "async/notifier.h"
 #include "base/clock.h"
 #include "base/pace.h"
 
@@ -16,7 +18,7 @@ namespace smtp {
 // and that the thread has other work meanwhile. docs/decisions/0081-fewer-wake-ups.md
 //
 // Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 5 ms. In a cluster a
-// write wakes three nodes, so more mails wait for each other there, for 30 ms at most.
+// write wakes three nodes, so more mails wait for each other there, for 30 ms at most and while more keep coming.
 //
 // Thread: one shard; each has its own. Borrows the clock.
 class Company {
@@ -39,7 +41,10 @@ class Company {
 
  private:
   std::size_t Wanted() const;
+  void PlanLook();
+  void Look();
   void LetGo();
+  void EndWait();
 
   const base::Clock* clock_;
   base::Pace pace_;
@@ -49,8 +54,12 @@ class Company {
   base::SteadyTime crowded_until_;
   std::size_t sessions_ = 0;
   std::size_t waiting_ = 0;
+  std::size_t waiting_at_look_ = 0;
+  std::uint32_t looks_left_ = 0;
   std::uint32_t waits_in_vain_ = 0;  // In a row.
-  async::SteadyTimer timer_;         // Of the first that waits; cancelled when enough do.
+  async::SteadyTimer look_;
+  async::Notifier going_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For a look that is due already.
 };
 
 }  // namespace smtp

@@ -23,7 +23,7 @@ class CompanyTest : public ::testing::Test {
   }
   async::Task<void> Complete() {
     completed_ += 1;
-    if (company_.MustWait()) co_await company_.Wait();
+    if (company_.MustWait(writes_)) co_await company_.Wait();
     gone_ += 1;
   }
   // So many go at once after a quiet time.
@@ -38,6 +38,7 @@ class CompanyTest : public ::testing::Test {
   base::SimClock clock_;
   Company company_{context_.get_executor(), &clock_};
   async::TaskGroup mails_{context_.get_executor(), "mails"};
+  Company::Writes writes_ = Company::Writes::kOneCopy;
   int completed_ = 0;
   int gone_ = 0;
 };
@@ -102,6 +103,21 @@ TEST_F(CompanyTest, OfManySessionsTwelveGoTogetherAndInAClusterThirtyTwo) {
     for (; !company_.GathersReplies() && waiting < 100; ++waiting) ASSERT_TRUE(company_.MustWait(writes));
     EXPECT_EQ(waiting, together);
   }
+}
+
+TEST_F(CompanyTest, InAClusterMailsWaitOnOnlyWhileMoreKeepComing) {
+  writes_ = Company::Writes::kCopies;
+  BeginSessions(100);
+  UseUpCalm();
+  context_.poll();
+  for (int i = 0; i < 3; ++i) {
+    for (int mail = 0; mail < 4; ++mail) ASSERT_TRUE(company_.MustWait(writes_));
+    context_.restart();
+    ASSERT_EQ(context_.run_one(), 1u) << "a look is planned";
+  }
+  ASSERT_TRUE(company_.MustWait(writes_));
+  ASSERT_EQ(context_.run_one(), 1u);
+  EXPECT_EQ(context_.run_one(), 0u) << "one more mail was too few to wait on";
 }
 
 TEST_F(CompanyTest, NobodyWaitsForSessionsThatHaveEnded) {
