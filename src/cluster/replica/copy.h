@@ -87,7 +87,7 @@ struct Copy {
   raft::Index applied_before;
 
   // While this member may have the only copy.
-  std::uint32_t indexes_in_doubt = 0;  // Behind its log, since the start. They are passed over when it leads.
+  bool has_passed_over = false;  // The indexes that the start has left in doubt.
   std::vector<Unshared> unshared;
   raft::Index overdue;         // The others have not taken it in time.
   raft::Index answered_alone;  // The last one that was answered without them.

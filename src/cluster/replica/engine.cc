@@ -339,8 +339,9 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   copy->lead = lead;
   copy->ticks_without_lead = 0;
   // Where others vote too, they have what this disk has lost.
-  if (lead.is_ours && copy->indexes_in_doubt > 0 && copy->MayHaveOnlyCopy()) {
-    driver_.PassOver(change.group, std::exchange(copy->indexes_in_doubt, 0));
+  const std::uint32_t in_doubt = log_->replicas().CountIndexesInDoubt(copy->partition);
+  if (in_doubt > 0 && lead.is_ours && copy->MayHaveOnlyCopy() && !std::exchange(copy->has_passed_over, true)) {
+    driver_.PassOver(change.group, in_doubt);
     PlanRun();
   }
   news_.NotifyAll();

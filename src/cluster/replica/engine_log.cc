@@ -31,7 +31,7 @@ constexpr std::uint32_t kCutTicks = 50;
 constexpr std::uint32_t kFetchingTicks = 50;  // So long a member counts as catching up after a sign of it.
 
 // Whether other nodes must have all that this one has: one of them votes, by the changes of members that are known to
-// be committed. A member that has left, or knows no members yet, holds nothing alone.
+// be committed. A member that knows no members yet holds nothing alone.
 bool OthersHaveAll(const Note* note, const Copy& copy, const replog::Partition& log) {
   if (note == nullptr) return false;
   if (note->points.empty()) return true;
@@ -66,7 +66,6 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
   for (replog::FoundReplica& found : log->replicas().TakeFound()) {
     Copy& copy = copies_[found.partition];
     copy.partition = found.partition;
-    copy.indexes_in_doubt = log->replicas().CountIndexesInDoubt(found.partition);
     for (const replog::ReplicaTerm& run : found.terms) {
       copy.terms.push_back({Index(run.first.value()), raft::Term(run.term.value())});
     }
@@ -104,12 +103,16 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
 }
 
 Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
-  const auto others_have = [this](const Copy& copy) {
-    return OthersHaveAll(notes_.Find(copy.partition), copy, LogOf(copy));
+  const auto has_left = [this](PartitionId partition) {
+    return notes_.Find(partition) != nullptr && notes_.Find(partition)->HasLeft();
+  };
+  const auto others_have = [&](const Copy& copy) {
+    return !has_left(copy.partition) && OthersHaveAll(notes_.Find(copy.partition), copy, LogOf(copy));
   };
   // The entry that gave others their votes may be among the lost ones. Then the other copies tell.
   const bool is_only_voter = std::ranges::none_of(copies_ | std::views::values, others_have);
   for (const PartitionId partition : damaged) {
+    if (has_left(partition)) continue;
     const Copy* const copy = copies_.Find(partition);
     const std::optional<Error>& lost_state = LogOf(*copy).lost_state;
     if (lost_state.has_value() && !others_have(*copy)) return Error(*lost_state);

@@ -181,6 +181,20 @@ TEST_F(Leaving, ACopyThatHasLostAnEntryAndIsWantedHereNoMoreGoesIntoTheTrash) {
   EXPECT_LT(LiveBytes(rig(), kLeaver), empty_bytes_ + 50'000);
 }
 
+TEST_F(Leaving, ACopyInTheTrashIsNoSignThatOthersHaveWhatTheOnlyVoterHasLost) {
+  Begin();
+  RemoveAndLeave();
+  constexpr PartitionId kOwn{2};
+  rig().Found(kOwn, {kLeaver});
+  const Index rotten = PutNow(rig(), kOwn, "rots", MailText(1, 60'000));
+  for (int n = 0; n < 3; ++n) PutNow(rig(), kOwn, "behind", MailText(2, 60'000));
+  rig().Rot(kLeaver, rig().at(kLeaver).keeper->states[kOwn].kept.at(rotten).body.extents.front(), 10);
+  rig().CutPower(kLeaver);
+  const Result<> started = rig().TryStart(kLeaver);
+  ASSERT_FALSE(started.has_value());
+  EXPECT_TRUE(started.error().message().contains("`posthorn mffs repair`")) << started.error().message();
+}
+
 // Damage that no copy's leader can make good.
 class FailedStart : public Leaving {
  protected:
