@@ -91,9 +91,9 @@ asan: install-test configure-asan test-lanes ## run the unit and node tests unde
 	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan $(IN_LANES) -L 'unit|sim'
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
-TSAN_TESTS = async_test mffs_test replog_test gateway_test
+TSAN_TESTS = async_test mffs_test replog_test gateway_test raft_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
-tsan: install-test configure-tsan ## run the tests of async, mffs, replog and gateway, and the program with four session threads under load, under ThreadSanitizer
+tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gateway and raft, and the program with four session threads under load, under ThreadSanitizer
 	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn raft_engine
 	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
 	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'

@@ -20,9 +20,10 @@ constexpr std::uint32_t kLayout = 2;  // src/raft/engine/main.go has the other o
 constexpr std::size_t kAnswerSize = 64 * 1024;
 
 // Never closed: its threads outlive every Core. One of them naps for 20 us at a time while the engine is in use, and
-// would be woken thousands of times a second. They inherit how late their timers may be.
+// would be woken thousands of times a second. They inherit how late their timers may be; a call that meets
+// the collector is now and then as late.
 void* OpenObject(const std::filesystem::path& object) {
-  constexpr unsigned long kSlackNanoseconds = 50'000'000;
+  constexpr unsigned long kSlackNanoseconds = 20'000'000;
   const int before = prctl(PR_GET_TIMERSLACK);
   prctl(PR_SET_TIMERSLACK, kSlackNanoseconds);
   void* const handle = dlopen(object.c_str(), RTLD_NOW | RTLD_LOCAL | RTLD_NODELETE);
