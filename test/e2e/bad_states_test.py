@@ -192,7 +192,7 @@ class BadStatesTest(unittest.TestCase):
     def test_relay_domains_whose_recipients_nobody_knows_are_warned_of(self):
         with Node(mail='relay_domains = ["behind.test"]') as node:
             await_log(node, " addresses_unchecked ")
-            await_log(node, "mail.relay_recipient_files")
+            await_log(node, r"mail\.relay_recipient_files")
         with Node(mail='relay_domains = ["behind.test"]', auth="[callout]\nrelay_domains = true") as node:
             self.assertNotIn("addresses_unchecked", node.log())
 

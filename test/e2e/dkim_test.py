@@ -137,7 +137,7 @@ class DkimTest(unittest.TestCase):
         with open(os.path.join(self.node.folder, "no.key"), "w") as file:
             file.write("no key\n")
         self.assertEqual(self.node.run("dkim", "add", "other.test", "--key", file.name, check=False).returncode, 1)
-        await_log(self.node, "dkim.add")
+        await_log(self.node, r"dkim\.add")
         self.assertNotIn("PRIVATE KEY", self.node.log())
 
 

@@ -69,7 +69,6 @@ class Filter(unittest.TestCase):
             self.assertIn("program_attached", [reason["name"] for reason in traced["verdict"]["reasons"]])
             text = node.run("trace", traced["mail_id"]).stdout
             self.assertRegex(text, r'verdict \d+\.\d, suspect: program_attached 5\.0 \("letter\.pdf" is a Windows program\)')
-            wait_until(lambda: "mail_judged" in node.log(), "its line in the log")
             await_log(node, rf"mail_judged id={traced['mail_id']} class=suspect score=\d+\.\d reasons=.*program_attached=5\.0")
 
     def test_junk_is_made_when_the_user_has_none(self):

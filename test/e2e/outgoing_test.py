@@ -101,7 +101,7 @@ class Outgoing(unittest.TestCase):
                 wait_until(lambda: reports(node, "bob@example.test") == [("no-member@far.test", "failed", "5.1.1")], "the owner hears of his list")
                 write_aliases("alice")
                 os.kill(node.pid, signal.SIGHUP)
-                wait_until(lambda: " reloaded " in node.log(), "the new table is in force")
+                await_log(node, " reloaded ")
                 from_outside("you@far.test", "list@example.test")
                 wait_until(lambda: ("no-member@far.test", "failed", "5.1.1") in reports(node), "the new owner hears of it")
                 # Its sender cannot be told either.

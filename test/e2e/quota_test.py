@@ -42,7 +42,7 @@ class QuotaTest(unittest.TestCase):
         self.node.change_config(old, new)
         before = self.node.log().count(" reloaded ")
         os.kill(self.node.pid, signal.SIGHUP)
-        wait_until(lambda: self.node.log().count(" reloaded ") > before, "a reload")
+        await_log(self.node, " reloaded ", before + 1)
 
     def metric(self, name):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}/metrics") as page:
@@ -62,7 +62,7 @@ class QuotaTest(unittest.TestCase):
         self.assertEqual(self.send([ALICE, BOB]).get(ALICE, (0,))[0], 452)  # bob gets his.
         self.assertEqual(self.subjects(BOB), ["large"])
         self.assertEqual(self.metric('posthorn_store_refusals_total{protocol="smtp",reason="over_quota"}'), 2)
-        await_log(self.node, 'reply="452 4.2.2 ')
+        await_log(self.node, r'reply="452 4\.2\.2 ')
         with self.login() as client:
             _, header = client.fetch("3", "(BODY.PEEK[HEADER])")
             warning = header[0][1].decode()

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import POSTHORN, NodeProcess, await_log, message, wait_until
+from posthorn_node import POSTHORN, NodeProcess, await_log, message
 from run_tests import run_tests
 
 CONFIG = """
@@ -93,7 +93,7 @@ class RunAsTest(unittest.TestCase):
             with smtplib.SMTP("127.0.0.77", 25) as client:
                 client.sendmail("you@example.org", ["alice@example.test"], message("hello"))
             os.kill(node.pid, signal.SIGHUP)
-            wait_until(lambda: " reloaded " in node.log(), "the reload")
+            await_log(node, " reloaded ")
             self.check_files()
             self.assertEqual(node.stop(), 0)
         self.assertNotIn(" error ", node.log())
@@ -112,7 +112,7 @@ class RunAsTest(unittest.TestCase):
             self.assertNotIn(" config_unreadable ", node.log())
         os.chmod(node.config, 0o600)
         with node:
-            wait_until(lambda: " config_unreadable " in node.log(), "the warning")
+            await_log(node, " config_unreadable ")
 
     def test_a_volume_in_a_folder_of_roots_is_made_and_handed_over(self):
         path = self.folder + "/volume.mffs"

@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import unittest
 
-from posthorn_node import POSTHORN, Node, free_port, wait_until
+from posthorn_node import POSTHORN, Node, await_log, free_port, wait_until
 from remote_server import RemoteServer
 
 # A mailbox keeps lines as they came; Python's client is strict by default.
@@ -131,7 +131,7 @@ class SpoolTest(unittest.TestCase):
                 file.write("hello\n")
             wait_until(lambda: not waiting(node), "it is out of the way")
             self.assertTrue(os.path.exists(f"{node.folder}/spool/aside.odd"))
-            wait_until(lambda: "spool_mail_kept_aside" in node.log(), "the log tells of it")
+            await_log(node, "spool_mail_kept_aside")
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root to become somebody else")
     def test_users_see_and_touch_nothing_of_each_others(self):

@@ -14,7 +14,7 @@ import unittest
 from unittest import mock
 import urllib.request
 
-from posthorn_node import POSTHORN, Node, message, wait_until
+from posthorn_node import POSTHORN, Node, await_log, message, wait_until
 
 ALICE = "alice@example.test"
 
@@ -41,7 +41,7 @@ class StartTest(unittest.TestCase):
             process = subprocess.Popen([POSTHORN, "serve", "--config", node.config], stderr=log)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
-        wait_until(lambda: " volume_open " in node.log(), "the start is under way")
+        await_log(node, " volume_open ")
         process.terminate()
         self.assertEqual(process.wait(20), -signal.SIGTERM)
 
