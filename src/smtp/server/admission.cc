@@ -277,6 +277,7 @@ double Admission::DiskLoad() {
 void Admission::Tick(const LoadReadings& readings) {
   const double load = DiskLoad();
   const bool is_on = is_on_.load(kRelaxed);
+  is_slow_.store(load > 1, kRelaxed);
   limit_.Tick(load, places_taken_.load(kRelaxed));
   if (ticks_of_waiting_.load(kRelaxed) > 0) ticks_of_waiting_.fetch_sub(1, kRelaxed);
   disk_.Tick(load / kOverloadedFrom);

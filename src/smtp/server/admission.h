@@ -190,6 +190,12 @@ class Admission {
   bool is_busy() const {
     return storing_limit_.load(kRelaxed) < StoringLimit::kMost / 2 || ticks_of_waiting_.load(kRelaxed) > 0;
   }
+  // It is slow now, or such mail is about. is_busy() outlasts a single slow write by seconds.
+  bool is_contended() const {
+    const bool has_parked = delays_mail() || ticks_of_waiting_.load(kRelaxed) > 0 || places_taken_.load(kRelaxed) > 0 ||
+                            along_bytes_.load(kRelaxed) > 0;
+    return is_busy() && (is_slow_.load(kRelaxed) || has_parked);
+  }
   // Mail that may wait does so now.
   bool delays_mail() const { return waiting_.load(kRelaxed) > 0; }
   // Places or processor lack, and not only the disk: it matters how long clients are silent.
@@ -249,6 +255,7 @@ class Admission {
   std::atomic<std::uint64_t> stored_us_{0};
   std::atomic<std::uint64_t> stored_{0};
   std::atomic<std::uint64_t> storing_us_{0};  // On average, as of the last tick.
+  std::atomic<bool> is_slow_{false};          // By that.
   std::atomic<std::uint64_t> alone_us_{0};    // Of a mail for which nothing else is in the way.
 
   // Of Tick() alone.

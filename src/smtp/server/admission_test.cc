@@ -317,6 +317,17 @@ TEST_F(AdmissionTest, ClientsAreRefusedOnlyWhenMailWaitsMuchLonger) {
   EXPECT_TRUE(admission_.TakesConnection(stranger_, false));
 }
 
+TEST_F(AdmissionTest, AfterOneSlowWriteTheDiskIsContendedOnlyWhileMailThatMayWaitIsAbout) {
+  MakeBusy(50ms, 1);
+  EXPECT_TRUE(admission_.is_contended());
+  Store(8ms);
+  Tick({});
+  ASSERT_TRUE(admission_.is_busy());
+  EXPECT_FALSE(admission_.is_contended());
+  const auto spam = admission_.BeginStoring(kLargeSuspect);
+  EXPECT_TRUE(admission_.is_contended());
+}
+
 TEST_F(AdmissionTest, ADiskThatIsAlwaysSlowIsNotBusy) {
   for (int i = 0; i < 100; ++i) {
     Store(40ms);

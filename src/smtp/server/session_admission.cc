@@ -109,10 +109,10 @@ async::Task<void> Session::WriteInSpareTime() {
   }
 }
 
-// A disk that is busy gathers mail by itself, and the sessions of what may wait would count as company that never
+// A disk that is slow gathers mail by itself, and the sessions of what may wait would count as company that never
 // comes.
 bool Session::WaitsForCompany() {
-  if (services_->company == nullptr || (services_->admission != nullptr && services_->admission->is_busy()))
+  if (services_->company == nullptr || (services_->admission != nullptr && services_->admission->is_contended()))
     return false;
   const bool is_in_cluster = services_->is_in_cluster != nullptr && services_->is_in_cluster->load();
   return services_->company->MustWait(is_in_cluster ? Company::Writes::kCopies : Company::Writes::kOneCopy);
