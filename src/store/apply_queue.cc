@@ -66,8 +66,11 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
   Added(kItemBytes + entry.meta.size(), hurry == Hurry::kAtOnce || !MayGather());
 }
 
+// Entries come in bunches, of which the first are in time: they would take all others with them.
 bool ApplyQueue::MayGather() {
-  return !calm_.GoesInTime(std::chrono::steady_clock::now());
+  const base::SteadyTime now = std::chrono::steady_clock::now();
+  if (!calm_.GoesInTime(now)) gathers_until_ = now + 2 * kGatheringMax;
+  return now < gathers_until_;
 }
 
 void ApplyQueue::AddWork(Work work, std::uint64_t bytes, Done done) {

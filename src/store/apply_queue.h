@@ -150,7 +150,8 @@ class ApplyQueue {
   std::atomic<std::uint64_t> shown_{0};    // As finished_, behind `visible_`; stays where it is when the index fails.
   std::array<std::atomic<std::uint64_t>, 1024> last_groups_{};  // By partition: the last one with an entry of it.
   bool hand_over_posted_ = false;
-  base::Pace calm_;               // Of entries that nobody waits for.
+  base::Pace calm_;  // Of entries that nobody waits for.
+  base::SteadyTime gathers_until_;
   async::SteadyTimer gathering_;  // Ends the time of a group that is not due.
   std::deque<Waiter*> waiters_;   // In the order of their groups.
   async::Notifier room_;
