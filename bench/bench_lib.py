@@ -5,6 +5,7 @@ import ctypes
 import functools
 import json
 import os
+import pathlib
 import platform
 import re
 import socket
@@ -108,6 +109,18 @@ def cpu_seconds(pid: int) -> float:
     if code := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
         raise OSError(code, os.strerror(code))
     return time.clock_gettime(clock.value)
+
+
+def await_zeroes(pids: list[int]) -> None:
+    """Until those nodes have filled their new volumes with zeroes: that takes processor time once, and not for each mail."""
+    def is_zeroing(pid: int) -> bool:
+        try:
+            return any(name.read_text() == "zeroer\n" for name in pathlib.Path(f"/proc/{pid}/task").glob("*/comm"))
+        except OSError:  # A thread has ended meanwhile.
+            return True
+
+    while any(map(is_zeroing, pids)):
+        time.sleep(0.5)
 
 
 def memory_bytes(pid):

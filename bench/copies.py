@@ -19,7 +19,7 @@ import threading
 import time
 from typing import NamedTuple
 
-from bench_lib import ROOT, WORK, Results, cpu_seconds, load, median
+from bench_lib import ROOT, WORK, Results, await_zeroes, cpu_seconds, load, median
 from load_run import percentile
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
@@ -65,11 +65,12 @@ def run(count: int, seconds: float) -> Figures:
     shutil.rmtree(folder, ignore_errors=True)
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(ClusterNode(
-            number, os.path.join(folder, str(number)), ANY_PORTS, volume_size="2GiB", network="127.77.0",
+            number, os.path.join(folder, str(number)), ANY_PORTS, volume_size=f"{512 + int(64 * seconds)}MiB", network="127.77.0",
             mail='auto_create_accounts = ["example.test"]', more="[filter]\nenabled = false"))
             for number in range(1, count + 1)]
         home = form(nodes) if count > 1 else nodes[0]
         first, _ = send(home, 0.001)  # It makes the accounts.
+        await_zeroes([node.pid for node in nodes])
         before = sum(cpu_seconds(node.pid) for node in nodes)
         done = threading.Event()
         timed = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(time_answers, home, done)

@@ -2,15 +2,16 @@
 """How mails a second grow with the nodes of a cluster, each mail in three copies.
 
 All nodes share this machine's processors, so each node's disk is limited to the same few bytes a second. The load is
-Postfix's smtp-source: mails of 4 KiB to 1,000 accounts over connections that are kept. In the case grow it comes to all nodes
-alike, as when the DNS names all, and then once more to the node that serves alone. In the other cases it comes to that node.
+Postfix's smtp-source: mails of 4 KiB to 1,000 accounts over connections that are kept. It comes to all nodes alike, as
+when the DNS names all; in the cases join and slow, and once more in the case processor, to the node that serves alone.
 The cases join and slow have a client of their own for the same load, whose sessions go on whatever becomes of the others.
 
 "Mails a second" are those that got their 250, be they in a mailbox or in the queue by then. After each load all must
 reach their mailboxes.
 
-Cases: grow (1, 3, 4, 6 and 8 nodes), join (a fourth node joins three under that load), slow (two of eight disks have a
-tenth of the speed), relay (3, 4 and 8 nodes send all mail on to smtp-sink; a mail counts when it has left the queue).
+Cases: grow (1, 3, 4, 6 and 8 nodes), processor (the time a mail of 3 and of 8 nodes, which get the load in turns), join
+(a fourth node joins three under that load), slow (two of eight disks have a tenth of the speed), relay (3, 4 and 8 nodes
+send all mail on to smtp-sink; a mail counts when it has left the queue).
 
 Usage: scale.py [--seconds 10] [--mebibytes N] [CASE ...]
 """
@@ -34,7 +35,7 @@ import urllib.request
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from bench_lib import ACCOUNTS, ROOT, WORK, Results, cpu_seconds, load
+from bench_lib import ACCOUNTS, ROOT, WORK, Results, await_zeroes, cpu_seconds, load, median
 from peers import Sink
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
@@ -48,14 +49,15 @@ SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to part them.
 COUNTS = (3, 4, 6, 8)
 GROWTH_BAR = 0.85
 PROCESSOR_BAR = 1.3
+PROCESSOR_PAIRS = 3
 FAIR_SHARE = 0.8
 JOIN_BAR = 60
 SLOW_BAR = 0.85
 IDLE_BAR = 33  # Percent. With less the processors decide, not the disks: take a smaller --mebibytes.
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
-# With the mebibytes a second of each disk. In the first, eight nodes are to leave two slow cores a third idle.
-CASES = {"grow": 1, "join": 2, "slow": 2, "relay": 2}
+# With the mebibytes a second of each disk. In the first two, eight nodes are to leave two slow cores a third idle.
+CASES = {"grow": 1.5, "processor": 1.5, "join": 2, "slow": 2, "relay": 2}
 
 
 class Figures(NamedTuple):
@@ -76,11 +78,12 @@ Sender = Callable[[ClusterNode, threading.Event], Answers]  # Sends until the ev
 @contextlib.contextmanager
 def cluster(speeds: Sequence[int], formed: int | None = None) -> Iterator[tuple[ClusterNode, list[ClusterNode]]]:
     """The node that serves, and all: one for each of the bytes a second. Only so many have joined."""
-    folder = os.path.join(WORK, "scale")
+    folder = os.path.join(WORK, "scale", f"of-{len(speeds)}")
     shutil.rmtree(folder, ignore_errors=True)
     with contextlib.ExitStack() as stack:
+        stack.push(lambda failure, *_: shutil.rmtree(folder) if failure is None else None)
         pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(16))
-        nodes = [ClusterNode(number, os.path.join(folder, str(number)), ANY_PORTS, network="127.77.0",
+        nodes = [ClusterNode(number, os.path.join(folder, str(number)), ANY_PORTS, network=f"127.77.{len(speeds)}",
                              volume=f"bytes_per_second = {speed}", mail='relay_domains = ["far.test"]', more=KEYS + RELAY_KEYS)
                  for number, speed in enumerate(speeds, 1)]
         for node in nodes:
@@ -203,6 +206,8 @@ def run(speeds: Sequence[int], seconds: float, send: Sender = send_batches) -> F
 
 
 def measure_at(doors: Sequence[ClusterNode], home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
+    await_fronts([node for node in nodes if node is not home])
+    await_zeroes([node.pid for node in nodes])
     with loaded(home, functools.partial(send_batches, nodes=doors)):
         return measure(nodes, seconds)
 
@@ -229,27 +234,28 @@ def seconds_until(is_so: Callable[[], bool], most: float) -> float:
 def grow(results: Results, speed: int, seconds: float) -> None:
     results.add("1 node, 1 copy", "mails/s", run([speed], seconds).rate, "mails/s")
     figures: dict[int, Figures] = {}
-    at_one: list[Figures] = []
     for count in COUNTS:
         with cluster([speed] * count) as (home, nodes):
-            await_fronts([node for node in nodes if node is not home])
             figures[count] = measure_at(nodes, home, nodes, seconds)
-            if count in (COUNTS[0], COUNTS[-1]):
-                at_one.append(measure_at([home], home, nodes, seconds))
         even = figures[3].rate * count / 3
         ratio = figures[count].rate / even
         is_judged = count > 3
         results.add(f"{count} nodes", "mails/s", figures[count].rate, "mails/s", f"{count}/3 of three", even, ratio,
                     GROWTH_BAR if is_judged else None, ratio >= GROWTH_BAR if is_judged else None, nodes=count)
-    most = figures[COUNTS[-1]]
-    ratio = most.processor_us / figures[3].processor_us
-    results.add(f"{COUNTS[-1]} nodes", "processor time a mail", most.processor_us, "us", "three nodes",
-                figures[3].processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
-    results.add(f"{COUNTS[-1]} nodes", "processors idle", 100 * most.idle, "%", bar=IDLE_BAR, holds=100 * most.idle >= IDLE_BAR)
-    three, most = at_one
-    ratio = most.processor_us / three.processor_us
-    results.add(f"{COUNTS[-1]} nodes, all mail to one", "processor time a mail", most.processor_us, "us", "three nodes",
-                three.processor_us, ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR)
+    idle = 100 * figures[COUNTS[-1]].idle
+    results.add(f"{COUNTS[-1]} nodes", "processors idle", idle, "%", bar=IDLE_BAR, holds=idle >= IDLE_BAR)
+
+
+def compare_processor_time(results: Results, speed: int, seconds: float) -> None:
+    """In turns, since this machine's speed may change from one minute to the next."""
+    with cluster([speed] * COUNTS[0]) as small, cluster([speed] * COUNTS[-1]) as large:
+        for case, to_one in ((f"{COUNTS[-1]} nodes", False), (f"{COUNTS[-1]} nodes, all mail to one", True)):
+            pairs = [[measure_at([home] if to_one else nodes, home, nodes, seconds).processor_us for home, nodes in (small, large)]
+                     for _ in range(PROCESSOR_PAIRS)]
+            ratios = [most / three for three, most in pairs]
+            ratio = median(ratios)
+            results.add(case, "processor time a mail", median([most for _, most in pairs]), "us", "three nodes",
+                        median([three for three, _ in pairs]), ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR, len(pairs), ratios=ratios)
 
 
 def join(results: Results, speed: int) -> None:
@@ -330,7 +336,7 @@ def main() -> None:
         if case == "join":
             join(results, speed)
         else:
-            {"grow": grow, "slow": slow, "relay": relay}[case](results, speed, arguments.seconds)
+            {"grow": grow, "processor": compare_processor_time, "slow": slow, "relay": relay}[case](results, speed, arguments.seconds)
 
 
 if __name__ == "__main__":
