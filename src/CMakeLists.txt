@@ -27,7 +27,7 @@ posthorn_module(smtp/client DEPS posthorn_smtp_proto posthorn_net)
 posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ICU OpenSSL::Crypto)
 posthorn_module(routing DEPS posthorn_mail)
 posthorn_module(cluster/member COLD HOT_FILES item_stream.cc errands.cc copies_leads.cc copies_members.cc copy_steps.cc lead_reports.cc
-                load_tally.cc peer_line.cc peer_links.cc
+                load_tally.cc peer_line.cc peer_links.cc words.cc
                 DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)

@@ -120,6 +120,12 @@ bool IsReply(const Word& word) {
          std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word);
 }
 
+bool IsOfEachMail(const Word& word) {
+  return std::holds_alternative<word::Begin>(word) || std::holds_alternative<word::Begun>(word) ||
+         std::holds_alternative<word::Stored>(word) || std::holds_alternative<word::Arrived>(word) ||
+         std::holds_alternative<word::End>(word) || std::holds_alternative<word::Fact>(word);
+}
+
 std::string Encode(const Word& word) {
   std::string bytes;
   gateway::wire::Writer out(bytes);

@@ -58,6 +58,7 @@ using AccountFinder = async::Task<base::Result<store::Account>> (MailStore::*)(K
 
 using FindAccount = Call<AccountFinder<std::string>(&MailStore::FindAccount), kReads>;
 using FindAccountById = Call<AccountFinder<store::AccountId>(&MailStore::FindAccount), kReads>;
+using FindRecipient = Call<&MailStore::FindRecipient, kReads>;
 using FindCredentials = Call<&MailStore::FindCredentials, kReads>;
 using ListAccounts = Call<&Host::ListAccounts, kWaits>;
 using CreateAccount = Call<&MailStore::CreateAccount, kChangesAgain>;
@@ -126,7 +127,7 @@ using All =
                MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
                ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
-               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause>;
+               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient>;
 
 // Those that leave an open answer.
 template <class Call>
@@ -147,10 +148,17 @@ template <class One>
 constexpr bool kReadsBytes =
     std::is_same_v<One, ReadMessage> || std::is_same_v<One, ReadMany> || std::is_same_v<One, Sift>;
 
+// That a recipient exists is believed for seconds anyway, and its mail goes by the log.
+template <class One>
+constexpr bool kAwaitsConfirmation = One::nature == kReads && !std::is_same_v<One, FindRecipient>;
+
+template <class One>
+constexpr bool kFindsAddress = std::is_same_v<One, FindAccount> || std::is_same_v<One, FindRecipient>;
+
 // A mail is refused for good by it, so it never rests on an earlier confirmation of the lead.
 template <class One>
 bool IsFinalNo(const typename One::Answer& answer) {
-  return std::is_same_v<One, FindAccount> && !answer && answer.error().code() == base::Errc::kNotFound;
+  return kFindsAddress<One> && !answer && answer.error().code() == base::Errc::kNotFound;
 }
 
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----

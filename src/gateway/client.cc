@@ -28,7 +28,7 @@ namespace {
 
 constexpr std::size_t kSiftedByStoreMin = 64;
 
-bool FitsInto(const FarAccounts::Known& account, const store::Usage& usage, std::uint64_t bytes,
+bool FitsInto(const store::Recipient& account, const store::Usage& usage, std::uint64_t bytes,
               const store::QuotaRule& rule) {
   return store::HasRoom(usage, {.bytes = bytes, .mails = 1}, store::LimitsOf(account.own_quota, rule.limits));
 }
@@ -286,6 +286,16 @@ Task<Result<store::Account>> Client::FindAccount(std::string address) {
 
 Task<Result<store::Account>> Client::FindAccount(AccountId account) {
   return Ask<call::FindAccountById>(account);
+}
+
+Task<Result<store::Recipient>> Client::FindRecipient(std::string address, bool is_one_of_many) {
+  if (!is_one_of_many) {
+    Result<store::Recipient> found = co_await Ask<call::FindRecipient>(address);
+    // A leader with an older program does not know the call.
+    if (found || found.error().code() != base::Errc::kUnsupported) co_return found;
+  }
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(std::move(address)));
+  co_return store::RecipientOf(account);
 }
 
 Task<Result<store::Account>> Client::CreateAccount(std::string address, store::Credentials credentials) {

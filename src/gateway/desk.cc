@@ -50,7 +50,7 @@ Task<std::string> Desk::AnswerCall(const Question* question) {
     *body = *std::move(mail);
   }
   const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
-  if (Call::nature == Nature::kReads && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
+  if (call::kAwaitsConfirmation<Call> && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
   }
   if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);

@@ -2,26 +2,26 @@
 
 namespace gateway {
 
-std::optional<FarAccounts::Known> FarAccounts::Find(std::string_view address) const {
+std::optional<store::Recipient> FarAccounts::Find(std::string_view address) const {
   const base::SteadyTime now = clock_->SteadyNow();
-  return table_.With([&](const Table& table) -> std::optional<Known> {
+  return table_.With([&](const Table& table) -> std::optional<store::Recipient> {
     const auto found = table.rows.find(address);
     if (found == table.rows.end()) return std::nullopt;
     const Row& row = found->second;
-    const bool holds =
-        now < row.heard + kBelievedFor && row.changes == table.changes.at(store::PartitionOf(row.known.id).value());
+    const bool holds = now < row.heard + kBelievedFor &&
+                       row.asked.changes == table.changes.at(store::PartitionOf(row.known.id).value());
     return holds ? std::optional(row.known) : std::nullopt;
   });
 }
 
-std::optional<FarAccounts::Known> FarAccounts::FindOlder(std::string_view address) const {
+std::optional<store::Recipient> FarAccounts::FindOlder(std::string_view address) const {
   return table_.With([address](const Table& table) {
     const auto found = table.rows.find(address);
     return found == table.rows.end() ? std::nullopt : std::optional(found->second.known);
   });
 }
 
-std::optional<FarAccounts::Known> FarAccounts::Recall(std::string_view address) const {
+std::optional<store::Recipient> FarAccounts::Recall(std::string_view address) const {
   const base::SteadyTime now = clock_->SteadyNow();
   return table_.With([&](const Table& table) {
     const auto found = table.rows.find(address);
@@ -30,26 +30,26 @@ std::optional<FarAccounts::Known> FarAccounts::Recall(std::string_view address) 
   });
 }
 
-std::uint64_t FarAccounts::Changes(replog::PartitionId partition) const {
-  return table_.With([partition](const Table& table) -> std::uint64_t {
+FarAccounts::Moment FarAccounts::Now(replog::PartitionId partition) const {
+  const std::uint64_t changes = table_.With([partition](const Table& table) -> std::uint64_t {
     return partition.value() < table.changes.size() ? table.changes[partition.value()] : 0;
   });
+  return {.changes = changes, .time = clock_->SteadyNow()};
 }
 
-void FarAccounts::Keep(const store::Account& account, std::uint64_t changes_before) {
-  const Row row{.known = {.id = account.id, .usage = account.usage, .own_quota = account.own_quota},
-                .heard = clock_->SteadyNow(),
-                .changes = changes_before};
+void FarAccounts::Keep(const std::string& address, const store::Recipient& account, Moment before) {
+  const Row row{.known = account, .heard = clock_->SteadyNow(), .asked = before};
   table_.With([&](Table& table) {
     if (store::PartitionOf(account.id).value() >= table.changes.size()) return;
     if (table.rows.size() >= kAccountsMax) table.rows.erase(table.victim.Find(table.rows));
-    table.rows.insert_or_assign(account.address, row);
+    table.rows.insert_or_assign(address, row);
   });
 }
 
-void FarAccounts::AddUsage(std::string_view address, const store::Usage& more) {
+void FarAccounts::AddUsage(std::string_view address, const store::Usage& more, Moment before) {
   table_.With([&](Table& table) {
-    if (const auto found = table.rows.find(address); found != table.rows.end()) found->second.known.usage += more;
+    const auto found = table.rows.find(address);
+    if (found != table.rows.end() && found->second.asked.time <= before.time) found->second.known.usage += more;
   });
 }
 

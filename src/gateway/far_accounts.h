@@ -28,23 +28,28 @@ class FarAccounts {
   static constexpr std::chrono::hours kRecalledFor{1};
   static constexpr std::size_t kAccountsMax = 100'000;
 
-  struct Known {
-    store::AccountId id;
-    store::Usage usage;
-    store::OwnQuota own_quota;
+  struct Moment {
+    std::uint64_t changes = 0;  // Of a partition.
+    base::SteadyTime time;
   };
 
   FarAccounts(const base::Clock* clock, std::uint32_t partitions) : clock_(clock), table_(partitions) {}
 
-  std::optional<Known> Find(std::string_view address) const;
+  std::optional<store::Recipient> Find(std::string_view address) const;
   // Also what is no longer believed: for a mail whose recipients were found when it began.
-  std::optional<Known> FindOlder(std::string_view address) const;
+  std::optional<store::Recipient> FindOlder(std::string_view address) const;
   // What was heard within kRecalledFor, whatever has changed since: for when the leader is not to be waited for.
-  std::optional<Known> Recall(std::string_view address) const;
-  // Before the question. Its answer is kept only if nothing was forgotten in between.
-  std::uint64_t Changes(replog::PartitionId partition) const;
-  void Keep(const store::Account& account, std::uint64_t changes_before);
-  void AddUsage(std::string_view address, const store::Usage& more);
+  std::optional<store::Recipient> Recall(std::string_view address) const;
+  // Before a question.
+  Moment Now(replog::PartitionId partition) const;
+  // Its answer is kept only if nothing was forgotten in between.
+  void Keep(const std::string& address, const store::Recipient& account, Moment before);
+  // Its usage lacks all mail that is on its way.
+  void Keep(const std::string& address, const store::Account& account, Moment before) {
+    Keep(address, store::RecipientOf(account), {.changes = before.changes, .time = {}});
+  }
+  // Unless the leader was asked after that mail had left, and so has counted it.
+  void AddUsage(std::string_view address, const store::Usage& more, Moment before);
   // There is no such account any more.
   void Drop(const std::string& address);
   // Something else has changed there, or may have.
@@ -52,9 +57,9 @@ class FarAccounts {
 
  private:
   struct Row {
-    Known known;
+    store::Recipient known;
     base::SteadyTime heard;
-    std::uint64_t changes = 0;
+    Moment asked;
   };
   struct Hash {
     using is_transparent = void;

@@ -112,8 +112,7 @@ bool Router::RefusesAll(const Error& error) {
 bool Router::IsForHere(const Errand& errand) const {
   // Store or queue say what is wrong with a call that names no partition.
   if (!leaders_.Knows(errand.partition)) return true;
-  const bool lacks_confirmation = errand.nature == Nature::kReads && !errand.is_confirmed;
-  if (lacks_confirmation ? leaders_.MayRead(errand.partition) : leaders_.IsHere(errand.partition)) return true;
+  if (errand.lacks_confirmation ? leaders_.MayRead(errand.partition) : leaders_.IsHere(errand.partition)) return true;
   return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
 }
 
@@ -130,8 +129,8 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
       co_return errand->is_repeat ? InDoubt() : Unled();
     }
     if (leader == kThisNode) {
-      errand->is_confirmed = co_await leaders_.Confirm(errand->partition);
-      if (errand->is_confirmed) continue;
+      errand->lacks_confirmation = !co_await leaders_.Confirm(errand->partition);
+      if (!errand->lacks_confirmation) continue;
     } else if (leader != kNobody) {
       Result<std::string> answer = co_await Attempt(leader, errand);
       if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);

@@ -97,7 +97,7 @@ class Router {
     std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
-    bool is_confirmed = false;                    // That this node leads, since the call began.
+    bool lacks_confirmation = false;              // It needs one that this node leads, and has had none since it began.
     std::chrono::steady_clock::time_point end{};  // Of its attempts.
   };
   struct Wait;
@@ -132,7 +132,7 @@ class Router {
   async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq);
   template <class Call>
   void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
-             std::uint64_t changes_before);
+             FarAccounts::Moment before);
 
   const World world_;
   Leaders leaders_;
@@ -154,7 +154,8 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                 .nature = Call::nature,
                 .mail = call::MailIn(&arguments),
                 .has_mail_of_client = call::kHasMailOfClient<Call>,
-                .era = leaders_.era()};
+                .era = leaders_.era(),
+                .lacks_confirmation = call::kAwaitsConfirmation<Call>};
   if constexpr (call::kReadsBytes<Call>) {
     if (!leaders_.MayRead(errand.partition) && leaders_.IsInStep(errand.partition)) {
       typename Call::Arguments the_same = arguments;
@@ -164,14 +165,14 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   }
   while (!IsForHere(errand)) {
     if (errand.arguments.empty()) wire::Writer(errand.arguments).PutAll(arguments);
-    const std::uint64_t changes = far_accounts_.Changes(errand.partition);
+    const FarAccounts::Moment before = far_accounts_.Now(errand.partition);
     ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&errand));
     if (!said) continue;
     typename Call::Answer answer;
     wire::Reader in(std::string_view(*said).substr(1));
     in.Get(answer);
     if (!in.AtEnd()) co_return wire::Unreadable();
-    Learn<Call>(arguments, answer, errand, changes);
+    Learn<Call>(arguments, answer, errand, before);
     if (!answer && LeavesDoubt(errand, answer.error())) co_return InDoubt();
     co_return answer;
   }
@@ -211,9 +212,9 @@ async::Task<Answer> Router::Watch(replog::PartitionId partition, std::uint64_t s
 
 template <class Call>
 void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
-                   std::uint64_t changes_before) {
-  if constexpr (std::is_same_v<Call, call::FindAccount>) {
-    if (answer) return far_accounts_.Keep(*answer, changes_before);
+                   FarAccounts::Moment before) {
+  if constexpr (call::kFindsAddress<Call>) {
+    if (answer) return far_accounts_.Keep(std::get<0>(arguments), *answer, before);
     if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
   } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
     if (!answer) return far_accounts_.Forget(errand.partition);
@@ -221,7 +222,8 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     std::set<std::string_view> counted;  // An account gets one copy, under however many names.
     for (const store::DeliveryTarget& target : delivery.targets) {
       if (!counted.insert(target.address).second) continue;
-      far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1});
+      far_accounts_.AddUsage(target.address, {.bytes = delivery.body.size_bytes() + target.prefix.size(), .mails = 1},
+                             before);
     }
   } else if constexpr (kChangesAccounts<Call>) {
     if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));

@@ -30,7 +30,7 @@ constexpr NodeNumber kFar{2};
 constexpr const char* kAnn = "ann@example.test";
 
 // What becomes of a question.
-enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost, kRefused };
+enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost, kRefused, kNotKnown };
 
 class RouterTest : public testing::Test {
  protected:
@@ -65,6 +65,7 @@ class RouterTest : public testing::Test {
     if (fate == Fate::kNotSent) co_return Error(Errc::kBusy, "no link");
     if (fate == Fate::kQuestionLost) co_return Error(Errc::kClosed, "the link has ended");
     if (fate == Fate::kRefused) co_return Refusal(Error(Errc::kNoSpace, "the volume is full"));
+    if (fate == Fate::kNotKnown) co_return Refusal(wire::Unreadable());
     questions_.push_back(question);
     last_answer_ = far_.Run(far_router_.desk().Answer(std::move(question)));
     if (fate == Fate::kAnswerLost) co_return Error(Errc::kClosed, "the link has ended");
@@ -451,6 +452,32 @@ TEST_F(RouterTest, AWaitThatNobodyCanAnswerEndsAtOnce) {
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(9));
 }
 
+TEST_F(RouterTest, ARecipientIsFoundWithItsUsageAlsoByALeaderWithAnOlderProgram) {
+  ASSERT_TRUE(DeliverText("text").has_value());
+  for (const Fate fate : {Fate::kAnswered, Fate::kNotKnown}) {
+    router_.ForgetAccounts(partition());
+    fates_ = {fate};
+    EXPECT_EQ(near_.Do(client_.FindRecipient(kAnn)).usage.mails, 1U);
+    EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
+    fates_ = {fate};
+    EXPECT_EQ(near_.Run(client_.FindRecipient("nobody@example.test")).error().code(), Errc::kNotFound);
+  }
+  far_.Do(far_.store().RemoveAccount(kAnn));
+  EXPECT_EQ(near_.Run(client_.FindRecipient(kAnn)).error().code(), Errc::kNotFound);
+  EXPECT_EQ(client_.FindKnownAccount(kAnn), std::nullopt);
+}
+
+TEST_F(RouterTest, OnlyTheStepsOfASmallMailFromOutsideWaitForConvoys) {
+  near_.Do(client_.FindRecipient(kAnn));
+  ASSERT_TRUE(DeliverText("text").has_value());
+  EXPECT_EQ(std::ranges::count_if(std::exchange(questions_, {}), IsOfMailOnItsWay), 2);
+  ASSERT_TRUE(DeliverText(std::string(2 * replog::BodyWriter::kPartBytes, 'x')).has_value());
+  near_.Do(client_.FindRecipient(kAnn, true));
+  near_.Do(client_.ReadMessage(inbox_, 1, 0, 100));
+  near_.Do(client_.Append(inbox_, {}, {}, near_.MakeBody("text")));
+  EXPECT_EQ(std::ranges::count_if(questions_, IsOfMailOnItsWay), 0);
+}
+
 TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
   std::vector<std::uint32_t> uids;
   while (uids.size() < 64) {
@@ -540,6 +567,35 @@ TEST_F(ConfirmedReads, OneRoundServesAllReadsForAWhileButNoUnknownRecipient) {
   }
   confirms_ = false;
   EXPECT_EQ(near_.Run(client_.FindAccount(nobody)).error().code(), Errc::kBusy);
+}
+
+TEST_F(ConfirmedReads, ThatARecipientExistsNeedsNoRoundButThatItDoesNotNeedsOne) {
+  far_router_.leaders().SetConfirming(Majority({}));
+  near_.Do(client_.FindRecipient(kAnn));
+  EXPECT_EQ(rounds_, 0);
+  EXPECT_EQ(near_.Run(client_.FindRecipient("nobody@example.test")).error().code(), Errc::kNotFound);
+  EXPECT_EQ(rounds_, 1);
+}
+
+TEST(FarAccounts, CountAMailOnceWhetherTheLeaderWasAskedBeforeItOrAfter) {
+  base::SimClock clock;
+  FarAccounts accounts(&clock, 1);
+  const auto next = [&] {
+    clock.Advance(std::chrono::milliseconds(1));
+    return accounts.Now(PartitionId(0));
+  };
+  const FarAccounts::Moment earlier = next();
+  const FarAccounts::Moment asked = next();
+  const FarAccounts::Moment later = next();
+  const auto mails_after = [&](const auto& answer, FarAccounts::Moment sent) {
+    accounts.Keep(kAnn, answer, asked);
+    accounts.AddUsage(kAnn, {.bytes = 10, .mails = 1}, sent);
+    return accounts.Find(kAnn).value().usage.mails;
+  };
+  next();
+  EXPECT_EQ(mails_after(store::Recipient(), earlier), 0U);
+  EXPECT_EQ(mails_after(store::Recipient(), later), 1U);
+  EXPECT_EQ(mails_after(store::Account(), earlier), 1U);
 }
 
 // Else nobody would come to serve while one partition has no voter with a sound index.

@@ -54,6 +54,9 @@ auto Fields(Of<store::Credentials> auto& v) {
 auto Fields(Of<store::Account> auto& v) {
   return std::tie(v.id, v.address, v.usage, v.own_quota, v.has_special_mailboxes, v.has_scram_keys);
 }
+auto Fields(Of<store::Recipient> auto& v) {
+  return std::tie(v.id, v.usage, v.own_quota);
+}
 auto Fields(Of<store::Flags> auto& v) {
   return std::tie(v.system, v.keywords);
 }

@@ -113,6 +113,10 @@ void AddClusterMetrics(Node::Parts* parts) {
   parts->metrics.AddCounterCallback(
       "posthorn_cluster_elections", "Times that a partition with a copy here has got a leader.",
       [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
+  parts->metrics.AddCounterCallback(
+      "posthorn_cluster_convoys",
+      "Times that mail has gathered before it went to other nodes, since the disk was behind.",
+      [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountConvoys()); });
   parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
                              [parts] { return CountSilentNodes(*parts); });
   parts->metrics.AddCallback("posthorn_cluster_config_differences",

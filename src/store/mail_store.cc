@@ -122,6 +122,14 @@ std::optional<AccountId> MailStore::FindCachedAccount(std::string_view address) 
   return account.has_value() && engine_->ledger().Knows(*account) ? account : std::nullopt;
 }
 
+async::Task<base::Result<Recipient>> MailStore::FindRecipient(std::string address) {
+  if (const std::optional<AccountId> id = engine_->accounts().Find(address); id && !engine_->queue().failure()) {
+    if (const std::optional<Recipient> known = engine_->ledger().Describe(*id)) co_return *known;
+  }
+  ASSIGN_OR_CO_RETURN(const Account account, co_await FindAccount(std::move(address)));
+  co_return RecipientOf(account);
+}
+
 async::Task<base::Result<Credentials>> MailStore::FindCredentials(std::string address) {
   const replog::PartitionId partition = PartitionOf(address);
   ASSIGN_OR_CO_RETURN(FoundAccount found, co_await engine_->Read(partition, [partition, address](const ReadView& view) {

@@ -197,6 +197,8 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<Account>> FindAccount(std::string address);  // kNotFound.
   // Without waiting: the account when it is known on the shard. The hot path of RCPT TO.
   std::optional<AccountId> FindCachedAccount(std::string_view address) const;
+  // From memory too, if it can: then it waits for no entry that is still to be applied. kNotFound.
+  async::Task<base::Result<Recipient>> FindRecipient(std::string address);
   async::Task<base::Result<Account>> FindAccount(AccountId account);            // kNotFound.
   async::Task<base::Result<Credentials>> FindCredentials(std::string address);  // kNotFound.
   // How many accounts have a password and lack keys for SCRAM: as of the entries applied so far, without a read. From

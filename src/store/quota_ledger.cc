@@ -59,6 +59,14 @@ void QuotaLedger::Keep(AccountId account, const QuotaRow& row, std::uint64_t ind
   });
 }
 
+std::optional<Recipient> QuotaLedger::Describe(AccountId account) const {
+  return books_.With([account](const Books& books) -> std::optional<Recipient> {
+    const Known* const known = books.Find(account);
+    if (known == nullptr) return std::nullopt;
+    return Recipient{.id = account, .usage = known->usage + known->set_aside, .own_quota = known->own};
+  });
+}
+
 bool QuotaLedger::Knows(AccountId account) const {
   return books_.With([account](const Books& books) { return books.Find(account) != nullptr; });
 }

@@ -35,6 +35,8 @@ class QuotaLedger {
   std::uint64_t evictions() const;
   void Keep(AccountId account, const QuotaRow& row, std::uint64_t index, std::uint64_t evictions_before);
   bool Knows(AccountId account) const;
+  // With what is set aside. Nothing: it is not known.
+  std::optional<Recipient> Describe(AccountId account) const;
   // Its accounts.
   void Forget(replog::PartitionId partition);
   // Known accounts that have no room for any mail.

@@ -58,6 +58,16 @@ struct Account {
   bool has_scram_keys = false;
 };
 
+// What RCPT needs to know of an account.
+struct Recipient {
+  AccountId id;
+  Usage usage;
+  OwnQuota own_quota;
+};
+inline Recipient RecipientOf(const Account& account) {
+  return {.id = account.id, .usage = account.usage, .own_quota = account.own_quota};
+}
+
 // What a mailbox is for (RFC 6154). In the log and the index: never renumber.
 enum class SpecialUse : std::uint8_t { kNone = 0, kDrafts = 1, kSent = 2, kJunk = 3, kTrash = 4, kArchive = 5 };
 inline constexpr SpecialUse kLastSpecialUse = SpecialUse::kArchive;

@@ -1,12 +1,15 @@
 """Disks of a cluster are slow: one of them, or all under a flood."""
 
 import concurrent.futures
+import itertools
+import json
 import re
 import smtplib
+import threading
 import time
 
 from cluster_case import PATIENCE, ClusterCase, run_cluster_tests
-from posthorn_node import message
+from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import form, settle
@@ -33,8 +36,9 @@ class SlowTest(ClusterCase):
         form(nodes).add_accounts(ACCOUNTS)
         return nodes
 
-    def count_elections(self, nodes):
-        return [re.search(r"^posthorn_cluster_elections_total (.*)", self.page(node, "/metrics"), re.MULTILINE)[1] for node in nodes]
+    def count(self, what, nodes):
+        pattern = re.compile(rf"^posthorn_cluster_{what}_total (.*)", re.MULTILINE)
+        return [float(pattern.search(self.page(node, "/metrics"))[1]) for node in nodes]
 
     def test_one_slow_disk_holds_up_no_mail_and_gets_all_later(self):
         speed = 256 << 10
@@ -55,11 +59,44 @@ class SlowTest(ClusterCase):
     def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
         home, *_ = nodes = self.form_with(1 << 20, 1 << 20, 1 << 20)
         ledger = self.start_clients([home])
-        elections = self.count_elections(nodes)
+        elections = self.count("elections", nodes)
         self.flood(home)
         self.assert_kept(ledger, home)
         self.assertEqual(ledger.refusals, [])
-        self.assertEqual(self.count_elections(nodes), elections)
+        self.assertEqual(self.count("elections", nodes), elections)
+
+    def test_many_small_mails_travel_in_convoys_while_the_disks_are_behind(self):
+        nodes = self.form_with(*[1 << 20] * 4)
+        home = settle(nodes)
+        accounts = [f"many{number}@example.test" for number in range(160)]
+        home.add_accounts(accounts)
+        at_first = sum(self.count("convoys", nodes))
+        done = threading.Event()
+
+        def send(node, account):
+            mails = 0
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                while mails == 0 or not done.is_set():
+                    client.sendmail("you@example.org", account, message(str(mails), body=LARGE[:4000]))
+                    mails += 1
+            return mails
+
+        with concurrent.futures.ThreadPoolExecutor(len(accounts)) as pool:
+            sent = pool.map(send, itertools.cycle(nodes), accounts)
+            try:
+                wait_until(lambda: sum(self.count("convoys", nodes)) >= at_first + 160, "two seconds of convoys", PATIENCE)
+            finally:
+                done.set()
+        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        rows = map(json.loads, home.run("user", "list", "--json").stdout.splitlines())
+        self.assertEqual({row["address"]: row["mails"] for row in rows if row["mails"]}, dict(zip(accounts, sent)))
+
+        def have_ended():
+            before = self.count("convoys", nodes)
+            time.sleep(0.2)  # Four would leave.
+            return self.count("convoys", nodes) == before
+        wait_until(have_ended, "the end of convoys", PATIENCE)
+        self.assertEqual([send(node, ACCOUNTS[0]) for node in nodes], [1] * 4, "nothing waits for one any more")
 
 
 if __name__ == "__main__":

@@ -31,8 +31,12 @@ struct Errands::Asking {
   std::uint64_t last_number = 0;
 };
 
-Errands::Errands(async::Executor executor, Open open, Answer answer)
-    : executor_(executor), open_(std::move(open)), answer_(std::move(answer)), tasks_(executor, "errands") {}
+Errands::Errands(async::Executor executor, Open open, Answer answer, CanWait can_wait)
+    : executor_(executor),
+      open_(std::move(open)),
+      answer_(std::move(answer)),
+      can_wait_(std::move(can_wait)),
+      tasks_(executor, "errands") {}
 
 Errands::~Errands() = default;
 
@@ -41,6 +45,10 @@ Task<void> Errands::Stop() {
   for (const auto& [node, asking] : asking_) asking->wire.Close();
   co_await tasks_.Join();
   co_await tasks_.Stop();
+}
+
+peer::Leaves Errands::LeavingOf(std::string_view question) const {
+  return can_wait_(question) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
 }
 
 // --- Who asks ---
@@ -60,7 +68,8 @@ Task<Result<std::string>> Errands::Ask(raft::NodeId node, std::string question) 
   }
   async::OneShot<Result<std::string>> answer;
   asking.open[++asking.last_number] = {.end = steady_clock::now() + kAnswerMax, .answer = &answer};
-  asking.wire.Put(asking.last_number, std::exchange(question, {}));
+  const peer::Leaves leaves = LeavingOf(question);
+  asking.wire.Put(asking.last_number, std::exchange(question, {}), leaves);
   co_return co_await answer.Wait();
 }
 
@@ -121,8 +130,9 @@ Task<void> Errands::TakeQuestions(ItemStream* wire, async::TaskGroup* answering)
 }
 
 Task<void> Errands::AnswerOne(ItemStream* wire, std::uint64_t number, std::string question) {
+  const peer::Leaves leaves = LeavingOf(question);
   const std::string answer = co_await answer_(std::move(question));
-  wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view());
+  wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view(), leaves);
 }
 
 }  // namespace cluster::member

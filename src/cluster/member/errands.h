@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "async/asio.h"
 #include "async/task_group.h"
@@ -31,7 +32,10 @@ class Errands {
   using Open = std::function<base::Result<std::shared_ptr<PeerSession>>(raft::NodeId node)>;
   using Answer = std::function<async::Task<std::string>(std::string question)>;
 
-  Errands(async::Executor executor, Open open, Answer answer);
+  // Whether a question and its answer may go in convoys.
+  using CanWait = std::function<bool(std::string_view question)>;
+
+  Errands(async::Executor executor, Open open, Answer answer, CanWait can_wait);
   ~Errands();
   async::Task<void> Stop();
 
@@ -46,6 +50,7 @@ class Errands {
  private:
   struct Asking;
 
+  peer::Leaves LeavingOf(std::string_view question) const;
   async::Task<void> Run(raft::NodeId node, std::shared_ptr<Asking> asking);
   async::Task<void> TakeAnswers(Asking* asking);
   async::Task<void> Expire(Asking* asking);
@@ -55,6 +60,7 @@ class Errands {
   const async::Executor executor_;
   const Open open_;
   const Answer answer_;
+  const CanWait can_wait_;
   std::map<raft::NodeId, std::shared_ptr<Asking>> asking_;  // Shared with the task that runs each.
   std::set<ItemStream*> served_;                            // In the frames of Serve().
   bool is_stopping_ = false;

@@ -52,7 +52,7 @@ Member::Member(MemberWorld world, std::unique_ptr<Journal> journal)
       starts_(journal_->memory().identity.volume, journal_->memory().starts, journal_->memory().noted),
       errands_(
           world_.executor, [this](NodeId node) { return links_->Converse(node, peer::ChannelClass::kErrands); },
-          world_.hosting.mailboxes.answer),
+          world_.hosting.mailboxes.answer, world_.hosting.mailboxes.can_wait),
       tasks_(world_.executor, "cluster member") {}
 
 Member::~Member() = default;

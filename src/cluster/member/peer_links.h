@@ -33,7 +33,8 @@ class PeerSession {
   // last may be lost).
   virtual async::Task<base::Result<std::string>> Read() = 0;
   // Returns when all is on its way. Errors: kClosed.
-  virtual async::Task<base::Result<>> Write(std::string_view bytes) = 0;
+  virtual async::Task<base::Result<>> Send(std::string_view bytes, peer::Leaves leaves) = 0;
+  async::Task<base::Result<>> Write(std::string_view bytes) { return Send(bytes, peer::Leaves::kAtOnce); }
   // Nothing more is written here. The other side may go on.
   virtual void End() = 0;
   // Both directions are over.

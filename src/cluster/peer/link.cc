@@ -83,9 +83,8 @@ Task<void> Link::ReadAll() {
   while (is_open_) {
     for (Event& event : stream_.came()) user_.Take(std::move(event));
     stream_.came().clear();
-    // Credit may have come, or channels may have ended.
-    if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
-    room_.NotifyAll();
+    if (stream_.multiplexer().TakeNewsOfCredit() || stream_.multiplexer().OwesCredit()) SendNow();
+    room_.NotifyAll();  // Channels may have ended.
     Result<> read = co_await stream_.Read();
     if (!read.has_value()) co_return Finish(std::move(read).error());
     stream_.connection().SetDeadline(options_.silence_max);
@@ -94,7 +93,8 @@ Task<void> Link::ReadAll() {
 
 Task<void> Link::WriteAll() {
   while (is_open_) {
-    if (!stream_.multiplexer().HasFrame()) {
+    is_due_ = is_due_ && stream_.multiplexer().HasFrame();
+    if (!is_due_) {
       co_await to_send_.Wait();
       continue;
     }
@@ -114,42 +114,57 @@ void Link::Finish(Error why) {
 
 // --- What it carries ---
 
-Result<> Link::Post(std::string message) {
+void Link::Give(std::size_t bytes, Leaves leaves) {
+  convoy_bytes_ += bytes;
+  if (leaves == Leaves::kAtOnce || !awaits_convoy_ || is_due_ || convoy_bytes_ >= kConvoyBytesMax) SendNow();
+}
+
+void Link::SendNow() {
+  convoy_bytes_ = 0;
+  if (!std::exchange(is_due_, true)) to_send_.NotifyAll();
+}
+
+void Link::SendConvoy(bool another_follows) {
+  awaits_convoy_ = another_follows;
+  if (convoy_bytes_ > 0 || stream_.multiplexer().HasFrame()) SendNow();
+}
+
+Result<> Link::Post(std::string message, Leaves leaves) {
   if (!is_open_) return Error(Errc::kClosed, "there is no link to that node");
-  to_send_.NotifyAll();
+  Give(message.size(), leaves);
   return stream_.multiplexer().Post(std::move(message));
 }
 
 Result<ChannelId> Link::Open(ChannelClass kind) {
   if (!is_open_) return Error(Errc::kClosed, "there is no link to that node");
-  to_send_.NotifyAll();
+  SendNow();
   return stream_.multiplexer().Open(kind);
 }
 
 void Link::End(ChannelId channel) {
   stream_.multiplexer().End(channel);
-  to_send_.NotifyAll();
+  SendNow();
 }
 
 void Link::Reset(ChannelId channel) {
   stream_.multiplexer().Reset(channel);
-  to_send_.NotifyAll();
+  SendNow();
   room_.NotifyAll();
 }
 
 void Link::Consumed(ChannelId channel, std::size_t bytes) {
   stream_.multiplexer().Consumed(channel, bytes);
-  if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
+  if (stream_.multiplexer().OwesCredit()) SendNow();
 }
 
-Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes) {
-  while (!bytes.empty()) {
+Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes, Leaves leaves) {
+  for (bool is_first = true; !bytes.empty(); is_first = false) {
     if (!is_open_ || !stream_.multiplexer().IsOpen(channel)) {
       co_return Error(Errc::kClosed, "the other node has ended this");
     }
     const std::size_t taken = stream_.multiplexer().Write(channel, bytes);
     bytes.remove_prefix(taken);
-    if (taken > 0) to_send_.NotifyAll();
+    if (taken > 0 || is_first) Give(taken, bytes.empty() ? leaves : Leaves::kAtOnce);
     if (!bytes.empty()) co_await room_.Wait();
   }
   co_return Result<>();

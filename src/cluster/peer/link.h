@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -34,6 +36,12 @@ class LinkUser {
   virtual void Take(Event event) = 0;
 };
 
+// Of what is given to a link. docs/decisions/0097-convoys.md
+enum class Leaves : std::uint8_t {
+  kAtOnce,
+  kInConvoy,  // While there are convoys: with the next one, or with whatever leaves sooner.
+};
+
 struct LinkOptions {
   std::chrono::seconds introduction_max{10};
   // Without a byte for so long the link is over. Both sides must say something more often: groups that sleep do not.
@@ -44,6 +52,9 @@ struct LinkOptions {
 // user.
 class Link {
  public:
+  // A convoy of so much leaves by itself.
+  static constexpr std::size_t kConvoyBytesMax = StreamLimits::kUnsentBytesMax / 2;
+
   // `expected`: who must be there, for a connection that this node has made; 0: any node.
   Link(async::Executor executor, std::unique_ptr<net::Connection> connection, const Credentials& credentials, Side side,
        raft::NodeId expected, LinkUser& user, LinkOptions options = {});
@@ -57,19 +68,24 @@ class Link {
   raft::NodeId peer() const { return stream_.peer(); }
 
   // As in Multiplexer.
-  base::Result<> Post(std::string message);
+  base::Result<> Post(std::string message, Leaves leaves = Leaves::kAtOnce);
   base::Result<ChannelId> Open(ChannelClass kind);
   void End(ChannelId channel);
   void Reset(ChannelId channel);
   void Consumed(ChannelId channel, std::size_t bytes);
   // Returns when all of `bytes` is taken. Errors: kClosed (the channel or the link is over).
-  async::Task<base::Result<>> Write(ChannelId channel, std::string_view bytes);
+  async::Task<base::Result<>> Write(ChannelId channel, std::string_view bytes, Leaves leaves = Leaves::kAtOnce);
+
+  // What has gathered leaves. `another_follows`: else nothing waits from now on, as at first.
+  void SendConvoy(bool another_follows);
 
  private:
   async::Task<base::Result<>> Introduce();
   async::Task<base::Result<>> LetJoin();
   async::Task<void> ReadAll();
   async::Task<void> WriteAll();
+  void Give(std::size_t bytes, Leaves leaves);
+  void SendNow();
   void Finish(base::Error why);
 
   const raft::NodeId expected_;
@@ -79,6 +95,9 @@ class Link {
   async::Notifier to_send_;  // There may be something.
   async::Notifier room_;     // There may be some.
   bool is_open_ = false;
+  bool is_due_ = true;  // Frames leave until there is none.
+  bool awaits_convoy_ = false;
+  std::size_t convoy_bytes_ = 0;  // That wait for it.
   base::Result<> end_;
 };
 

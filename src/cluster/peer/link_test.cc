@@ -67,7 +67,8 @@ class LinkTest : public testing::Test {
 
   // Node 2 connects to node 1.
   void Connect(raft::NodeId expected = raft::NodeId(1)) {
-    auto pair = net::MemoryConnection::MakePair(context_.get_executor(), &sweep_, {.piece_bytes_max = 1000});
+    auto pair =
+        net::MemoryConnection::MakePair(context_.get_executor(), &sweep_, {.piece_bytes_max = piece_bytes_max_});
     client_.emplace(context_.get_executor(), std::move(pair.client), *second_, Side::kConnected, expected, at_client_);
     server_.emplace(context_.get_executor(), std::move(pair.server), *first_, Side::kAccepted, raft::NodeId(),
                     at_server_);
@@ -89,6 +90,7 @@ class LinkTest : public testing::Test {
     } while (context_.poll() > 0);
   }
 
+  std::size_t piece_bytes_max_ = 1000;
   asio::io_context context_;
   base::SimClock clock_;
   net::DeadlineSweep sweep_;
@@ -118,6 +120,87 @@ TEST_F(LinkTest, CarriesMessagesAndBodiesBetweenNodesThatWelcomeEachOther) {
   ASSERT_TRUE(end && end->has_value());
   EXPECT_TRUE(at_server_.bytes[body] == text);
   EXPECT_EQ(at_client_.messages, std::vector<std::string>{"vote?"});
+}
+
+class Convoys : public LinkTest {
+ protected:
+  Convoys() {
+    piece_bytes_max_ = 1u << 20;
+    Connect();
+    body_ = *client_->Open(ChannelClass::kBody);
+    client_->SendConvoy(true);
+    server_->SendConvoy(true);
+    Settle();
+  }
+  void Post(Link* link, const char* message, Leaves leaves) {
+    EXPECT_TRUE(link->Post(message, leaves).has_value());
+    Settle();
+  }
+  // Returns how much of the body has arrived by then.
+  std::size_t WriteInConvoy(std::size_t bytes) {
+    text_.assign(bytes, 'm');
+    tasks_.Spawn(Keep(client_->Write(body_, text_, Leaves::kInConvoy), &written_));
+    Settle();
+    return at_server_.bytes[body_].size();
+  }
+
+  ChannelId body_;
+  std::string text_;
+  std::optional<Result<>> written_;
+};
+
+TEST_F(Convoys, WhatCanWaitLeavesWithTheNextOneWhateverComesMeanwhile) {
+  for (const bool another_follows : {true, false}) {
+    at_server_.messages.clear();
+    at_server_.bytes.clear();
+    Post(&*client_, "heartbeat", Leaves::kInConvoy);
+    Post(&*server_, "vote?", Leaves::kAtOnce);
+    EXPECT_EQ(WriteInConvoy(100), 0U);
+    EXPECT_EQ(at_server_.messages.size(), 0U);
+    client_->SendConvoy(another_follows);
+    Settle();
+    EXPECT_EQ(at_server_.messages.size(), 1U);
+    EXPECT_EQ(at_server_.bytes[body_].size(), 100U);
+  }
+  EXPECT_EQ(WriteInConvoy(1), 101U);
+}
+
+TEST_F(Convoys, WhatCannotWaitTakesTheRestWithIt) {
+  Post(&*client_, "heartbeat", Leaves::kInConvoy);
+  Post(&*client_, "vote?", Leaves::kAtOnce);
+  EXPECT_EQ(at_server_.messages, (std::vector<std::string>{"heartbeat", "vote?"}));
+  EXPECT_EQ(WriteInConvoy(100), 0U);
+  client_->End(body_);
+  Settle();
+  EXPECT_EQ(at_server_.bytes[body_].size(), 100U);
+}
+
+TEST_F(Convoys, NeitherMuchMailNorItsCreditWaits) {
+  EXPECT_EQ(WriteInConvoy(Link::kConvoyBytesMax - 1), 0U);
+  EXPECT_EQ(WriteInConvoy(1), Link::kConvoyBytesMax);
+  Post(&*server_, "heartbeat", Leaves::kInConvoy);
+  EXPECT_GT(WriteInConvoy(2'000'000), 2'000'000U);
+}
+
+TEST_F(Convoys, ThatBytesHaveArrivedIsToldAtOnceThoughNobodyReadsThem) {
+  const std::size_t window = kClassRules[static_cast<std::size_t>(ChannelClass::kBody)].window_bytes;
+  at_server_.is_slow = true;
+  for (std::size_t sent = 0; sent <= StreamLimits::kFlightBytesMax; sent += window) {
+    body_ = *client_->Open(ChannelClass::kBody);
+    EXPECT_EQ(WriteInConvoy(window), window);
+  }
+}
+
+TEST_F(Convoys, WhatHadNoCreditForTheLastOneLeavesWhenItGetsSome) {
+  const std::size_t window = kClassRules[static_cast<std::size_t>(ChannelClass::kBody)].window_bytes;
+  at_server_.is_slow = true;
+  ASSERT_EQ(WriteInConvoy(window), window);
+  ASSERT_EQ(WriteInConvoy(100), window);
+  client_->SendConvoy(false);
+  Settle();
+  server_->Consumed(body_, window);
+  Settle();
+  EXPECT_EQ(at_server_.bytes[body_].size(), window + 100);
 }
 
 TEST_F(LinkTest, ABodyThatNobodyReadsHoldsUpNoMessage) {

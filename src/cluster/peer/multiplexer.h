@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -89,6 +90,10 @@ class Multiplexer {
   // Appends the frame that is to be sent next. False: there is none now.
   bool NextFrame(std::string& out);
   bool HasFrame() const;
+  // One of them lets the other side go on sending.
+  bool OwesCredit() const;
+  // Whether the other side has let this one go on, since the last call.
+  bool TakeNewsOfCredit() { return std::exchange(got_credit_, false); }
 
   // Errors: kCorrupt (the other side breaks the rules: close the connection).
   base::Result<> Receive(std::string_view bytes, std::vector<Event>& events);
@@ -149,6 +154,7 @@ class Multiplexer {
   std::array<ChannelId, kClassRules.size()> served_last_{};
   std::size_t next_class_ = 0;
   std::size_t in_flight_ = 0;
+  bool got_credit_ = false;
 
   FrameReader reader_;
   std::string message_;      // As far as it has come.

@@ -19,7 +19,6 @@ using base::Result;
 namespace {
 
 constexpr std::string_view kNodeName = "node ";
-constexpr std::size_t kRecordsRoomBytes = 256;  // What TLS adds to a few records.
 
 std::shared_ptr<SSL_CTX> NewSettings() {
   SSL_CTX* const settings = SSL_CTX_new(TLS_method());
@@ -187,7 +186,7 @@ Error SecurePipe::Failure() const {
 Result<> SecurePipe::Receive(std::string_view bytes, std::string& text) {
   unread_ = bytes;  // OpenSSL takes all of them before it wants more, and keeps a part of a record.
   if (!is_open_) RETURN_IF_ERROR(Shake());
-  while (is_open_) {
+  while (is_open_ && (!unread_.empty() || SSL_has_pending(ssl_.get()) == 1)) {
     ERR_clear_error();
     int outcome = 0;
     const std::size_t before = text.size();
@@ -209,14 +208,9 @@ void SecurePipe::Send(std::string_view text) {
   CHECK(is_open_);
   ERR_clear_error();
   std::size_t size = 0;
-  unsent_.reserve(unsent_.size() + text.size() + kRecordsRoomBytes);
   // Memory takes all of it.
   while (!text.empty() && SSL_write_ex(ssl_.get(), text.data(), text.size(), &size) == 1) text.remove_prefix(size);
   ERR_clear_error();
-}
-
-std::string SecurePipe::TakeUnsent() {
-  return std::exchange(unsent_, {});
 }
 
 }  // namespace cluster::peer

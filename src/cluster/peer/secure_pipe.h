@@ -43,11 +43,12 @@ class SecurePipe {
   SecurePipe& operator=(const SecurePipe&) = delete;
 
   // Takes what came from the other side, and appends what it says to `text`. Errors: kDenied (it is not who it must be,
-  // or no node at all), kClosed (it has ended the stream). TakeUnsent() may have a last word for it.
+  // or no node at all), kClosed (it has ended the stream). unsent() may have a last word for it.
   base::Result<> Receive(std::string_view bytes, std::string& text);
   // After IsOpen().
   void Send(std::string_view text);
-  std::string TakeUnsent();
+  // For the other side. Who sends it takes it out.
+  std::string& unsent() { return unsent_; }
 
   bool IsOpen() const { return is_open_; }
   // Which node the other side is; 0: a stranger.

@@ -25,9 +25,9 @@ struct Wire {
   // Until nobody says anything.
   void Run() {
     for (int silent = 0; silent < 2;) {
-      const std::string there = client.TakeUnsent();
+      const std::string there = std::exchange(client.unsent(), {});
       if (!there.empty() && client_end.has_value()) server_end = server.Receive(there, at_server);
-      const std::string back = server.TakeUnsent();
+      const std::string back = std::exchange(server.unsent(), {});
       if (!back.empty()) client_end = client.Receive(back, at_client);
       silent = there.empty() && back.empty() ? silent + 1 : 0;
     }

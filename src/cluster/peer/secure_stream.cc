@@ -11,18 +11,13 @@ using base::Result;
 
 Task<Result<>> SecureStream::Shake() {
   while (!pipe_.IsOpen()) {
-    const std::string first = pipe_.TakeUnsent();
-    if (!first.empty()) CO_RETURN_IF_ERROR(co_await connection_->Write(first));
+    CO_RETURN_IF_ERROR(co_await WriteUnsent());
     Result<> read = co_await Read();
     if (read.has_value()) continue;
-    // The other side should hear why.
-    const std::string last = pipe_.TakeUnsent();
-    if (!last.empty()) base::Ignore(co_await connection_->Write(last));
+    base::Ignore(co_await WriteUnsent());  // The other side should hear why.
     co_return read;
   }
-  const std::string rest = pipe_.TakeUnsent();
-  if (!rest.empty()) CO_RETURN_IF_ERROR(co_await connection_->Write(rest));
-  co_return Result<>();
+  co_return co_await WriteUnsent();
 }
 
 Task<Result<>> SecureStream::Say(Introduction introduction) {
@@ -42,19 +37,30 @@ Task<Result<Introduction>> SecureStream::Hear() {
 
 Task<Result<>> SecureStream::Read() {
   ASSIGN_OR_CO_RETURN(const std::size_t size, co_await connection_->Read(buffer_));
-  text_.clear();
-  CO_RETURN_IF_ERROR(pipe_.Receive(std::string_view(buffer_.data(), size), text_));
-  co_return multiplexer_.Receive(text_, came_);
+  for (std::size_t at = 0; at < size; at += kFrameBytesMax) {
+    text_.clear();
+    CO_RETURN_IF_ERROR(pipe_.Receive(std::string_view(buffer_.data(), size).substr(at, kFrameBytesMax), text_));
+    CO_RETURN_IF_ERROR(multiplexer_.Receive(text_, came_));
+  }
+  co_return Result<>();
 }
 
 Task<Result<>> SecureStream::Write() {
-  text_.clear();
   // They share a system call.
-  while (text_.size() < kBytesAtOnce - kFrameBytesMax && multiplexer_.NextFrame(text_)) {
+  for (bool has_more = true; has_more && pipe_.unsent().size() < kBytesAtOnce - 2 * kFrameBytesMax;) {
+    text_.clear();
+    while (has_more && text_.size() < kFrameBytesMax / 2) has_more = multiplexer_.NextFrame(text_);
+    pipe_.Send(text_);
   }
-  pipe_.Send(text_);
-  const std::string bytes = pipe_.TakeUnsent();
-  co_return co_await connection_->Write(bytes);
+  return WriteUnsent();
+}
+
+Task<Result<>> SecureStream::WriteUnsent() {
+  // What TLS has to say meanwhile must not touch these.
+  written_.clear();
+  written_.swap(pipe_.unsent());
+  if (written_.empty()) co_return Result<>();
+  co_return co_await connection_->Write(written_);
 }
 
 }  // namespace cluster::peer

@@ -40,13 +40,16 @@ class SecureStream {
 
  private:
   // Of a system call. The mails that a busy node writes together fit into it: each further one wakes the other node.
-  static constexpr std::size_t kBytesAtOnce = 8 * kFrameBytesMax;
+  static constexpr std::size_t kBytesAtOnce = 16 * kFrameBytesMax;
+
+  async::Task<base::Result<>> WriteUnsent();
 
   const std::unique_ptr<net::Connection> connection_;
   SecurePipe pipe_;
   Multiplexer multiplexer_;
   std::vector<Event> came_;
-  std::string text_;  // Of one Read() or Write(), until that waits. It keeps its memory.
+  std::string text_;     // A frame or so of it at a time, so that it stays in the caches.
+  std::string written_;  // It keeps its memory.
   std::array<char, kBytesAtOnce> buffer_;
 };
 

@@ -1,6 +1,7 @@
 // Copy: what a node knows of its copy of one partition, beside what the log and the engine know.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -59,7 +60,8 @@ struct Copy {
   raft::Members members;
   std::uint64_t life = 0;    // Another one after each Open: what was begun before it counts no longer.
   std::uint32_t writes = 0;  // Under way.
-  bool is_renamed = false;   // It is closed, and will be opened as another member.
+  std::chrono::steady_clock::time_point write_began;  // The last of them.
+  bool is_renamed = false;                            // It is closed, and will be opened as another member.
 
   // Of all entries in the log, oldest first.
   std::vector<raft::TermRun> terms;

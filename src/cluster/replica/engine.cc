@@ -21,6 +21,7 @@ using replog::ReplicaLog;
 
 namespace {
 
+constexpr std::uint32_t kTicksASecond = 10;
 constexpr std::uint32_t kAllHaveTicks = 5;
 constexpr std::uint32_t kInStepTicks = 20;
 // After the lead is lost the new leader may still commit what was proposed here: for so long its word is awaited.
@@ -398,6 +399,7 @@ void Replicas::Engine::Tick() {
     if (neighbour->Tick()) driver_.PeerSilent(neighbour->link()->peer());
   }
   if (++ticks_ % kAllHaveTicks == 0) TellAllHave();
+  if (ticks_ % kTicksASecond == 0) JudgeConvoys();
   for (auto& [partition, copy] : copies_) {
     const bool waits = !copy.waiting.empty() || !copy.changes.empty();
     if (waits && !copy.lead.is_ours && ++copy.ticks_without_lead > kWaitTicks) {

@@ -22,6 +22,17 @@ constexpr std::uint32_t kDeadTicks = 20;
 // A message is cut before it comes near to what a link takes.
 constexpr std::size_t kPostBytes = 256 * 1024;
 
+// Elections wait for nothing, nor do the heartbeats that confirm a read.
+peer::Leaves LeavingOf(std::span<const raft::Packet> packets) {
+  const auto can_wait = [](const raft::Packet& packet) {
+    using enum raft::Message::Type;
+    const raft::Message::Type type = packet.message.type;
+    if (type == kHeartbeat || type == kHeartbeatAnswer) return packet.message.context.empty();
+    return type == kAppendAnswer || type == kSleep;
+  };
+  return std::ranges::all_of(packets, can_wait) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
+}
+
 }  // namespace
 
 Neighbour::Neighbour(async::Executor executor, peer::Link* link, replog::Log* log, NeighbourUser* user)
@@ -40,11 +51,11 @@ Task<void> Neighbour::Stop() {
 
 // --- What goes there ---
 
-void Neighbour::Post(Kind kind, std::string_view bytes) {
+void Neighbour::Post(Kind kind, std::string_view bytes, peer::Leaves leaves) {
   std::string message{Replicas::kMessageMark, static_cast<char>(kind)};
   message += bytes;
   // Where there is no room the group says it again.
-  base::Ignore(link_->Post(std::move(message)));
+  base::Ignore(link_->Post(std::move(message), leaves));
 }
 
 void Neighbour::Send(std::span<const raft::Packet> packets) {
@@ -53,7 +64,7 @@ void Neighbour::Send(std::span<const raft::Packet> packets) {
     Encode(packet, bytes);
     if (bytes.size() >= kPostBytes) Post(Kind::kPackets, std::exchange(bytes, std::string()));
   }
-  if (!bytes.empty()) Post(Kind::kPackets, bytes);
+  if (!bytes.empty()) Post(Kind::kPackets, bytes, LeavingOf(packets));
 }
 
 void Neighbour::Send(raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) {
@@ -90,7 +101,7 @@ void Neighbour::Send(std::span<const AllHave> news) {
     e.U32(one.group.value());
     e.U64(one.index.value());
   }
-  Post(Kind::kAllHave, bytes);
+  Post(Kind::kAllHave, bytes, peer::Leaves::kInConvoy);
 }
 
 void Neighbour::Send(const Capacity& capacity) {
@@ -99,7 +110,7 @@ void Neighbour::Send(const Capacity& capacity) {
   e.U64(capacity.new_bytes);
   e.U64(capacity.accepted_bytes);
   e.U8(capacity.applies_late ? 1 : 0);
-  Post(Kind::kAlive, bytes);
+  Post(Kind::kAlive, bytes, peer::Leaves::kInConvoy);
 }
 
 bool Neighbour::Tick() {

@@ -241,7 +241,8 @@ async::Task<void> Session::FindAccounts() {
   const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     AccountState state = AccountState::kExists;
-    if (wanted[i].is_local()) state = co_await LookUp(&wanted[i].account);
+    if (wanted[i].is_local())
+      state = co_await LookUp(&wanted[i].account, wanted.size() > 1 || !transaction_->recipients().empty());
     if (state == AccountState::kNotKnown) {
       RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
       co_return;
@@ -266,16 +267,15 @@ async::Task<void> Session::FindAccounts() {
 }
 
 // The account stays where it is until the answer is there.
-async::Task<Session::AccountState> Session::LookUp(const std::string* account) {
-  auto found = co_await services_->mail->FindAccount(*account);
-  if (!found && found.error().code() == base::Errc::kNotFound) {
-    const std::string domain = account->substr(account->rfind('@') + 1);
-    if (!settings_->auto_create_domains.contains(domain)) co_return AccountState::kMissing;
-    found = co_await services_->mail->CreateAccount(*account, {.password_hash = "!"});
-    // Another session may have made it while we waited.
-    if (!found && found.error().code() == base::Errc::kExists) co_return AccountState::kExists;
-  }
-  co_return found ? AccountState::kExists : AccountState::kNotKnown;
+async::Task<Session::AccountState> Session::LookUp(const std::string* account, bool is_one_of_many) {
+  const auto found = co_await services_->mail->FindRecipient(*account, is_one_of_many);
+  if (found) co_return AccountState::kExists;
+  if (found.error().code() != base::Errc::kNotFound) co_return AccountState::kNotKnown;
+  const std::string domain = account->substr(account->rfind('@') + 1);
+  if (!settings_->auto_create_domains.contains(domain)) co_return AccountState::kMissing;
+  const auto made = co_await services_->mail->CreateAccount(*account, {.password_hash = "!"});
+  // Another session may have made it while we waited.
+  co_return made || made.error().code() == base::Errc::kExists ? AccountState::kExists : AccountState::kNotKnown;
 }
 
 // Better said before the client has sent its bytes. Where only some of an alias's members are full, their mail waits in
