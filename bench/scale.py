@@ -56,7 +56,7 @@ SLOW_BAR = 0.85
 IDLE_BAR = 33  # Percent. With less the processors decide, not the disks: take a smaller --mebibytes.
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
-# With the mebibytes a second of each disk. In the first two, eight nodes are to leave two slow cores a third idle.
+# With the mebibytes a second of each disk. In the first two, eight nodes are to leave two cores a third idle.
 CASES = {"grow": 1.5, "processor": 1.5, "join": 2, "slow": 2, "relay": 2}
 
 

@@ -1,7 +1,4 @@
-// Two nodes with a store each: the near one asks, and the far one leads all partitions.
 #include "gateway/router.h"
-
-#include <deque>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,9 +8,9 @@
 #include "async/deadline.h"
 #include "async/given.h"
 #include "gateway/client.h"
+#include "gateway/router_testing.h"
 #include "gateway/testing.h"
 #include "queue/testing.h"
-#include "store/inbox_testing.h"
 #include "store/testing.h"
 
 namespace gateway {
@@ -25,77 +22,6 @@ using base::Error;
 using base::Result;
 using replog::PartitionId;
 using ::testing::ElementsAre;
-
-constexpr NodeNumber kFar{2};
-constexpr const char* kAnn = "ann@example.test";
-
-// What becomes of a question.
-enum class Fate : std::uint8_t { kAnswered, kNotSent, kQuestionLost, kAnswerLost, kRefused, kNotKnown };
-
-class RouterTest : public testing::Test {
- protected:
-  RouterTest() {
-    for (const PartitionId partition : MailboxPartitions(near_.log())) router_.leaders().Set(partition, kFar, false);
-    account_ = far_.AddAccount(kAnn).id;
-    inbox_ = far_.Do(far_.store().FindMailbox(account_, "INBOX")).id;
-  }
-  ~RouterTest() override {
-    near_.Run(router_.Stop());
-    far_.Run(far_router_.Stop());
-  }
-
-  Result<store::Delivered> DeliverText(const std::string& text, std::size_t names = 1) {
-    store::Delivery delivery;
-    delivery.internal_date = base::WallTimeOf(++mails_);
-    delivery.targets.assign(names, {.address = kAnn, .delivery_id = {}, .prefix = ""});
-    delivery.body = near_.MakeBody(text);
-    store::DeliveryOrigin origin;
-    origin.mark = "the same for equal mails";
-    return near_.Run(client_.DeliverDirectly(std::move(delivery), std::move(origin)));
-  }
-  std::vector<std::string> Inbox() { return store::MailsOfInbox(far_, account_); }
-  PartitionId partition() const { return store::PartitionOf(account_); }
-
-  static Router::World WorldOf(store::TestNode* node, gateway::Send send) {
-    return {node->executor(), &node->log(), &node->store(), &node->clock(), std::move(send)};
-  }
-  Task<Result<std::string>> Send(std::string question) {
-    const Fate fate = fates_.empty() ? Fate::kAnswered : fates_.front();
-    if (!fates_.empty()) fates_.pop_front();
-    if (fate == Fate::kNotSent) co_return Error(Errc::kBusy, "no link");
-    if (fate == Fate::kQuestionLost) co_return Error(Errc::kClosed, "the link has ended");
-    if (fate == Fate::kRefused) co_return Refusal(Error(Errc::kNoSpace, "the volume is full"));
-    if (fate == Fate::kNotKnown) co_return Refusal(wire::Unreadable());
-    questions_.push_back(question);
-    last_answer_ = far_.Run(far_router_.desk().Answer(std::move(question)));
-    if (fate == Fate::kAnswerLost) co_return Error(Errc::kClosed, "the link has ended");
-    co_return last_answer_;
-  }
-
-  Task<void> LeadWhenAsked() {
-    while (questions_.empty()) co_await async::Sleep(std::chrono::milliseconds(1));
-    far_router_.leaders().Set(partition(), kThisNode, true);
-    router_.leaders().Set(partition(), kFar, false);
-  }
-
-  Task<void> HandOverWhenAsked() {
-    while (questions_.empty()) co_await async::Sleep(std::chrono::milliseconds(1));
-    router_.leaders().SetServes(false);
-    far_router_.leaders().Set(partition(), kThisNode, true);
-  }
-
-  store::TestNode near_;
-  store::TestNode far_;
-  Router router_{WorldOf(&near_, [this](NodeNumber, std::string question) { return Send(std::move(question)); })};
-  Router far_router_{WorldOf(&far_, nullptr)};
-  Client client_{{.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router_}};
-  store::AccountId account_;
-  store::MailboxId inbox_;
-  std::deque<Fate> fates_;  // Of the next ones.
-  std::vector<std::string> questions_;
-  std::string last_answer_;
-  std::int64_t mails_ = 0;
-};
 
 TEST_F(RouterTest, MailOfAnySizeLiesAtTheLeaderAndIsReadFromThere) {
   const std::uint64_t near_bytes = near_.volume().Status().space.live_bytes;
@@ -231,142 +157,6 @@ TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarA
   near_.Do(client_.FindAccount(kAnn));
   near_.clock().Advance(FarAccounts::kBelievedFor);
   EXPECT_FALSE(client_.FindKnownAccount(kAnn).has_value());
-}
-
-TEST_F(RouterTest, ALargeMailOfWhichAPieceWasLostBeginsAnewAndLeavesNothingBehind) {
-  const std::string text(3 * replog::BodyWriter::kPartBytes, 'x');
-  fates_ = {Fate::kAnswered, Fate::kAnswered, Fate::kAnswerLost};
-  ASSERT_TRUE(near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).has_value());
-  EXPECT_TRUE(Inbox() == std::vector{text});
-  far_.Run(far_router_.desk().Stop());
-  far_.Do(far_.volume().Checkpoint());
-  EXPECT_LT(far_.volume().Status().space.live_bytes, text.size() + 100'000);
-}
-
-class EarlyParts : public RouterTest {
- protected:
-  static constexpr std::size_t kPart = replog::BodyWriter::kPartBytes;
-
-  EarlyParts() {
-    while (text_.size() < 5 * kPart + 9) text_ += std::to_string(text_.size());
-  }
-  // All but its last part is written.
-  replog::BodyWriter Arrive(Client* client) {
-    replog::BodyWriter writer = client->NewBodyFor(partition(), mffs::Stream::kMailbox);
-    near_.Do(writer.Write(text_));
-    near_.Run(Pass());
-    return writer;
-  }
-  static Task<void> Pass() { co_await async::Sleep(std::chrono::milliseconds(1)); }
-  Task<Result<std::string>> SendLate(const bool* hangs, async::Notifier* woken, std::string question) {
-    while (*hangs) co_await woken->Wait();
-    co_return co_await Send(std::move(question));
-  }
-  void Append(replog::BodyWriter writer, Client* client) {
-    near_.Do(client->Append(inbox_, {}, {}, near_.Do(writer.Finish())));
-  }
-  std::size_t BytesSent() const {
-    std::size_t bytes = 0;
-    for (const std::string& question : questions_) bytes += DecodeQuestion(question).value().mail.size();
-    return bytes;
-  }
-  // In whole parts.
-  std::size_t PartsAtLeader() {
-    far_.Do(far_.volume().Checkpoint());
-    return far_.volume().Status().space.live_bytes / kPart;
-  }
-
-  std::string text_;
-};
-
-TEST_F(EarlyParts, AreAtTheLeaderBeforeTheirMailEndsAndTravelOnce) {
-  replog::BodyWriter writer = Arrive(&client_);
-  EXPECT_EQ(BytesSent(), 5 * kPart);
-  Append(std::move(writer), &client_);
-  EXPECT_EQ(BytesSent(), text_.size());
-  EXPECT_TRUE(Inbox() == std::vector{text_});
-}
-
-TEST_F(EarlyParts, OfAMailThatIsGivenUpLeaveNothingAtTheLeader) {
-  {
-    const replog::BodyWriter writer = Arrive(&client_);
-    EXPECT_GE(PartsAtLeader(), 2U);
-  }
-  near_.Run(Pass());
-  EXPECT_EQ(PartsAtLeader(), 0U);
-}
-
-TEST_F(EarlyParts, MayBeLostAtAnyPlaceAndTheMailComesWhole) {
-  std::vector<std::string> expected;
-  for (const Fate fate : {Fate::kNotSent, Fate::kQuestionLost, Fate::kAnswerLost}) {
-    // Six parts, and the question whether the leader still has them.
-    for (std::size_t before = 0; before < 7; ++before) {
-      fates_.assign(before, Fate::kAnswered);
-      fates_.push_back(fate);
-      Append(Arrive(&client_), &client_);
-      expected.push_back(text_);
-      ASSERT_TRUE(fates_.empty());
-    }
-  }
-  EXPECT_TRUE(Inbox() == expected);
-}
-
-TEST_F(EarlyParts, ThatTheLeaderHasDroppedAreSentAgain) {
-  replog::BodyWriter writer = Arrive(&client_);
-  const std::uint64_t upload = DecodeQuestion(questions_.at(0)).value().upload;
-  far_.Run(far_router_.desk().Answer(Encode({.upload = upload, .offset = kNoOffset, .mail = {}, .arguments = {}})));
-  Append(std::move(writer), &client_);
-  EXPECT_TRUE(Inbox() == std::vector{text_});
-}
-
-TEST_F(EarlyParts, AreWithdrawnFromANodeThatLeadsNoMore) {
-  replog::BodyWriter writer = Arrive(&client_);
-  replog::Body body = near_.Do(writer.Finish());
-  router_.leaders().Set(partition(), NodeNumber(3), false);
-  near_.Do(client_.Append(inbox_, {}, {}, std::move(body)));
-  EXPECT_EQ(BytesSent(), 2 * text_.size());
-  EXPECT_EQ(PartsAtLeader(), 5U);
-}
-
-TEST_F(EarlyParts, GoOfAFewMailsAtATime) {
-  text_.resize(kPart + 1);
-  std::vector<replog::BodyWriter> writers;
-  while (writers.size() < Uploads::kEarlyMax + 3) writers.push_back(Arrive(&client_));
-  EXPECT_EQ(BytesSent(), Uploads::kEarlyMax * kPart);
-  Append(std::move(writers.back()), &client_);
-  EXPECT_TRUE(Inbox() == std::vector{text_});
-  writers.clear();
-  questions_.clear();
-  const replog::BodyWriter next = Arrive(&client_);
-  EXPECT_EQ(BytesSent(), kPart);
-}
-
-TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
-  async::Notifier woken(near_.executor());
-  bool hangs = true;
-  Router router(
-      WorldOf(&near_, [&](NodeNumber, std::string question) { return SendLate(&hangs, &woken, std::move(question)); }));
-  router.leaders().Set(partition(), kFar, false);
-  Client client({.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router});
-  const auto began = std::chrono::steady_clock::now();
-  replog::BodyWriter writer = Arrive(&client);
-  EXPECT_LT(std::chrono::steady_clock::now() - began, 4 * Uploads::kPieceAwaitedMax);
-  hangs = false;
-  woken.NotifyAll();
-  Append(std::move(writer), &client);
-  EXPECT_EQ(BytesSent(), text_.size());
-  EXPECT_TRUE(Inbox() == std::vector{text_});
-  near_.Run(router.Stop());
-}
-
-TEST_F(EarlyParts, OfANodeThatFallsSilentAreGivenUpByTheLeader) {
-  Host host(&far_.store(), nullptr, &far_router_.leaders());
-  Desk desk(far_.executor(), &host, &far_router_.leaders(), std::chrono::milliseconds(20));
-  ASSERT_TRUE(Uploads::IsTaken(far_.Run(desk.Answer(Encode({.upload = 1, .mail = text_, .arguments = {}})))));
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  while (PartsAtLeader() > 0 && std::chrono::steady_clock::now() < end) far_.Run(Pass());
-  EXPECT_EQ(PartsAtLeader(), 0U);
-  far_.Run(desk.Stop());
 }
 
 TEST_F(RouterTest, NoQuestionThatIsCutShortOrTooLongDoesAnything) {
@@ -575,27 +365,6 @@ TEST_F(ConfirmedReads, ThatARecipientExistsNeedsNoRoundButThatItDoesNotNeedsOne)
   EXPECT_EQ(rounds_, 0);
   EXPECT_EQ(near_.Run(client_.FindRecipient("nobody@example.test")).error().code(), Errc::kNotFound);
   EXPECT_EQ(rounds_, 1);
-}
-
-TEST(FarAccounts, CountAMailOnceWhetherTheLeaderWasAskedBeforeItOrAfter) {
-  base::SimClock clock;
-  FarAccounts accounts(&clock, 1);
-  const auto next = [&] {
-    clock.Advance(std::chrono::milliseconds(1));
-    return accounts.Now(PartitionId(0));
-  };
-  const FarAccounts::Moment earlier = next();
-  const FarAccounts::Moment asked = next();
-  const FarAccounts::Moment later = next();
-  const auto mails_after = [&](const auto& answer, FarAccounts::Moment sent) {
-    accounts.Keep(kAnn, answer, asked);
-    accounts.AddUsage(kAnn, {.bytes = 10, .mails = 1}, sent);
-    return accounts.Find(kAnn).value().usage.mails;
-  };
-  next();
-  EXPECT_EQ(mails_after(store::Recipient(), earlier), 0U);
-  EXPECT_EQ(mails_after(store::Recipient(), later), 1U);
-  EXPECT_EQ(mails_after(store::Account(), earlier), 1U);
 }
 
 // Else nobody would come to serve while one partition has no voter with a sound index.

@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import smtplib
@@ -151,6 +152,9 @@ class ClusterCase(unittest.TestCase):
     def page(node, path):
         with urllib.request.urlopen(f"http://{node.ip}:{node.ports['http']}{path}") as answer:
             return answer.read().decode()
+
+    def metric(self, node, row):
+        return float(re.search(rf"^{re.escape(row)} (\S+)$", self.page(node, "/metrics"), re.MULTILINE)[1])
 
     @staticmethod
     def edit(node, old, new):

@@ -100,7 +100,7 @@ class FrontTest(ClusterCase):
         wait_until(lambda: all("protocol=pop3" in node.log() for node in (one, other)), "their logs", PATIENCE)
 
     def live_bytes(self, node):
-        return float(re.search(r'^posthorn_volume_bytes{kind="live"} (\S+)', self.page(node, "/metrics"), re.MULTILINE)[1])
+        return self.metric(node, 'posthorn_volume_bytes{kind="live"}')
 
     def begin_large_mail(self, node, leader, recipients, text):
         """Returns the connection when most of it is at the leader, with its end unsent."""

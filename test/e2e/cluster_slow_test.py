@@ -3,7 +3,6 @@
 import concurrent.futures
 import itertools
 import json
-import re
 import smtplib
 import threading
 import time
@@ -37,8 +36,7 @@ class SlowTest(ClusterCase):
         return nodes
 
     def count(self, what, nodes):
-        pattern = re.compile(rf"^posthorn_cluster_{what}_total (.*)", re.MULTILINE)
-        return [float(pattern.search(self.page(node, "/metrics"))[1]) for node in nodes]
+        return [self.metric(node, f"posthorn_cluster_{what}_total") for node in nodes]
 
     def test_one_slow_disk_holds_up_no_mail_and_gets_all_later(self):
         speed = 256 << 10
