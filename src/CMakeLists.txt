@@ -12,7 +12,7 @@ posthorn_module(smtp/proto DEPS posthorn_mail)
 posthorn_module(imap/proto DEPS posthorn_mail)
 posthorn_module(pop3/proto DEPS posthorn_base)
 posthorn_module(replog TIMED DEPS posthorn_mffs posthorn_mail)
-posthorn_module(cluster/map COLD HOT_FILES planner.cc user_map.cc DEPS posthorn_raft)
+posthorn_module(cluster/map DEPS posthorn_raft)
 posthorn_module(cluster/peer DEPS posthorn_net posthorn_raft OpenSSL::SSL OpenSSL::Crypto)
 posthorn_module(cluster/replica DEPS posthorn_replog posthorn_cluster_peer)
 posthorn_module(queue DEPS posthorn_replog)
@@ -26,9 +26,7 @@ posthorn_module(filter DEPS posthorn_filter_known posthorn_filter_guests posthor
 posthorn_module(smtp/client DEPS posthorn_smtp_proto posthorn_net)
 posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ICU OpenSSL::Crypto)
 posthorn_module(routing DEPS posthorn_mail)
-posthorn_module(cluster/member COLD HOT_FILES item_stream.cc errands.cc copies_leads.cc copies_members.cc copy_steps.cc lead_reports.cc
-                load_tally.cc peer_line.cc peer_links.cc words.cc
-                DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
+posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net posthorn_mail Boost::json)
@@ -56,7 +54,7 @@ file(READ admin/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/page_assets.cc.in admin/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/page_assets.cc)
-posthorn_module(node COLD HOT_FILES session_starts.cc DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
+posthorn_module(node COLD HOT_FILES mail_router.cc session_starts.cc DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.

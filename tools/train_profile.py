@@ -2,7 +2,7 @@
 """Writes cmake/posthorn.profdata: how often each branch of the program is taken under load. The compiler arranges the code by it.
 
 The program that POSTHORN names must have been built with -DPOSTHORN_PROFILE=count; `make profile` does both. It gets a little of the load
-of each benchmark, without the peers. That takes about two minutes, and root for a network of its own.
+of each benchmark, without the peers. That takes about three minutes, and root for a network of its own.
 
 Usage: train_profile.py [--seconds 2]
 """
@@ -27,6 +27,7 @@ import mail_corpus  # noqa: E402
 import peers  # noqa: E402
 import real_mail  # noqa: E402
 import relay  # noqa: E402
+import scale  # noqa: E402
 import servers  # noqa: E402
 import smtp  # noqa: E402
 
@@ -76,9 +77,17 @@ def copy_mail(seconds: float) -> None:
     copies.run(3, seconds)
 
 
+def spread_mail(seconds: float) -> None:
+    """Among more nodes than there are copies."""
+    with scale.cluster([2 << 20] * 5) as (home, nodes):
+        scale.measure_at(nodes, home, nodes, 10 * seconds)
+        for node in nodes:
+            node.stop()  # One that is killed writes no counts.
+
+
 LOADS: dict[str, Callable[[float], None]] = {
     "plain mail": bring_plain_mail, "signed mail": bring_signed_mail, "real mail": bring_real_mail, "mail that goes on": relay_mail,
-    "IMAP and POP3": read_mail, "a cluster": copy_mail}
+    "IMAP and POP3": read_mail, "three nodes": copy_mail, "five nodes": spread_mail}
 
 
 def highest_count(function: str) -> int:

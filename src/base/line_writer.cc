@@ -1,6 +1,5 @@
 #include "base/line_writer.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -11,11 +10,8 @@
 namespace base {
 namespace {
 
-constexpr std::chrono::milliseconds kBetweenWrites{5};
-constexpr std::uint32_t kWritesAtOnce = 200;
-// The lines of some ten mails. Where a write has more, the next one waits so many times longer.
-constexpr std::size_t kUsualWriteBytes = 4u << 10;
-constexpr std::size_t kTimesLongerMax = 4;
+constexpr std::chrono::milliseconds kBetweenWrites{20};
+constexpr std::uint32_t kWritesAtOnce = 50;
 
 }  // namespace
 
@@ -44,23 +40,16 @@ bool LineWriter::Add(std::string_view lines) {
 void LineWriter::Work() {
   pthread_setname_np(pthread_self(), "log");
   Pace pace(kBetweenWrites, kWritesAtOnce);
-  SteadyTime next_write;
-  bool is_flood = false;
   std::string lines;
   std::unique_lock lock(mutex_);
   for (;;) {
-    wake_.wait_until(lock, next_write, [this] { return is_ending_; });
+    wake_.wait_until(lock, pace.earliest(), [this] { return is_ending_; });
     is_asleep_ = waiting_.empty();
     wake_.wait(lock, [this] { return is_ending_ || !waiting_.empty(); });
     if (waiting_.empty()) return;
     lines.swap(waiting_);
     lock.unlock();
-    const SteadyTime now = std::chrono::steady_clock::now();
-    pace.Went(now);
-    next_write = pace.earliest();
-    // A flood goes on as such, though the pauses have earned it a few writes at once.
-    is_flood = (is_flood || next_write > now) && lines.size() >= kUsualWriteBytes;
-    if (is_flood) next_write = now + kBetweenWrites * std::min(1 + lines.size() / kUsualWriteBytes, kTimesLongerMax);
+    pace.Went(std::chrono::steady_clock::now());
     write_(lines);
     lines.clear();
     lock.lock();

@@ -11,8 +11,7 @@
 
 namespace base {
 
-// A line goes out at once. Where more than 200 a second keep coming they gather for 5 ms, and take one write together;
-// with a megabyte a second, for 20 ms.
+// A line goes out at once. Where more than 50 a second keep coming they gather for 20 ms, and take one write together.
 //
 // Thread: any. Destruction waits until all that was taken is written. Memory: twice `waiting_bytes_max`.
 class LineWriter {

@@ -44,17 +44,16 @@ TEST(LineWriter, WritesAllInOrderAndManyLinesInFewWrites) {
     }
   }
   EXPECT_TRUE(written == added);
-  EXPECT_LE(writes, 202 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(5));
+  EXPECT_LE(writes, 52 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(20));
 }
 
 TEST(LineWriter, WritesAFloodFiftyTimesASecond) {
-  const std::string many(16u << 10, 'x');
   std::counting_semaphore<> has_written{0};
   LineWriter writer([&](std::string_view) { has_written.release(); }, 1u << 20);
   const auto time_of = [&](int writes) {
     const auto began = std::chrono::steady_clock::now();
     for (int i = 0; i < writes; ++i) {
-      EXPECT_TRUE(writer.Add(many));
+      EXPECT_TRUE(writer.Add("x\n"));
       has_written.acquire();
     }
     return std::chrono::steady_clock::now() - began;

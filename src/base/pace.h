@@ -22,12 +22,6 @@ class Pace {
   // When the next one may go.
   SteadyTime earliest() const { return paid_until_ - credit_; }
   void Went(SteadyTime now) { paid_until_ = std::min(std::max(paid_until_, now), now + credit_) + interval_; }
-  // Went(), and whether it was in time.
-  bool GoesInTime(SteadyTime now) {
-    const bool is_in_time = earliest() <= now;
-    Went(now);
-    return is_in_time;
-  }
 
  private:
   std::chrono::microseconds interval_;

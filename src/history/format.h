@@ -2,11 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include <boost/container/flat_map.hpp>
 
 #include "base/clock.h"
 #include "base/result.h"
@@ -61,7 +62,7 @@ struct EventsHead {
 static_assert(EventsHead::kEncodedSize == 4 + 4 + 4 + 4 + 8 + 8);
 
 // For each partition the last index of which the history has all events.
-using Marks = std::map<replog::PartitionId, replog::Index>;
+using Marks = boost::container::flat_map<replog::PartitionId, replog::Index>;
 void EncodeMarks(const Marks& marks, std::string* out);
 base::Result<Marks> DecodeMarks(std::string_view in);
 

@@ -278,7 +278,8 @@ void Driver::Written(GroupId group) {
   if (member == nullptr || !member->writing) return;
   member->durable = *std::exchange(member->writing, std::nullopt);
   member->write_ticks = unanswered_ticks_ = 0;
-  for (Message& message : std::exchange(member->held, {})) Send(group, std::move(message));
+  for (Message& message : member->held) Send(group, std::move(message));
+  member->held.clear();
   if (IsEndOfWriteAwaited(*member)) {
     orders_.emplace_back(ConfirmWrite{group});
   } else {

@@ -155,6 +155,45 @@ TEST_F(DriverTest, AGroupThatKeepsUpHasFewHeartbeatsUnlessANodeIsSilent) {
   EXPECT_EQ(heartbeats_of_work(), 120U);
 }
 
+class BusyGroupTest : public DriverTest {
+ protected:
+  std::size_t HeartbeatsOfWork(int ticks) {
+    Forget();
+    for (int i = 0; i < ticks; ++i) {
+      nodes_[leader_].driver->Propose(kGroup, 3);
+      Settle();
+      Tick();
+    }
+    return Sent(leader_, Message::Type::kHeartbeat);
+  }
+  void Begin() {
+    Found({On(1), On(2), On(3)});
+    leader_ = WaitForLeader();
+  }
+
+  std::uint32_t leader_ = 0;
+};
+
+TEST_F(BusyGroupTest, HasHeartbeatsOnlyWhenItsWorkEndsOrAMemberLacksSome) {
+  Begin();
+  EXPECT_EQ(HeartbeatsOfWork(60), 0U);
+  for (auto& [id, node] : nodes_) EXPECT_TRUE(node.all.leads.empty()) << id;
+  Tick();
+  Tick();
+  EXPECT_EQ(Sent(leader_, Message::Type::kHeartbeat), 2U);
+  nodes_[leader_ % 3 + 1].driver.reset();
+  EXPECT_EQ(HeartbeatsOfWork(60), 60U);
+}
+
+TEST_F(BusyGroupTest, AsksAgainForAReadWhoseHeartbeatsWereLost) {
+  Begin();
+  nodes_[leader_].driver->Read(kGroup, 7);
+  ASSERT_FALSE(nodes_[leader_].driver->Run()->frames.empty());
+  EXPECT_EQ(HeartbeatsOfWork(20), 2U);
+  ASSERT_EQ(nodes_[leader_].all.reads.size(), 1U);
+  EXPECT_TRUE(nodes_[leader_].all.reads[0].is_confirmed);
+}
+
 TEST_F(DriverTest, MembersThatRestMissTheirLeaderAsSoonAsOthers) {
   const auto ticks_until_one_stands = [this](DriverOptions options) {
     nodes_.clear();

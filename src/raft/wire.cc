@@ -297,7 +297,9 @@ void Encode(const Order& order, std::string& out) {
 }
 
 Result<std::vector<Report>> DecodeReports(std::string_view in) {
+  constexpr std::size_t kUsualBytes = 12;
   std::vector<Report> reports;
+  reports.reserve(in.size() / kUsualBytes);
   Decoder decoder(in);
   Reader reader(decoder);
   while (decoder.remaining() > 0) {

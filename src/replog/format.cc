@@ -34,6 +34,7 @@ base::Result<> CheckVersion(base::Decoder& in, std::string_view what, std::uint8
 }  // namespace
 
 void EntryHead::EncodeTo(std::string& out) const {
+  out.reserve(out.size() + kFixedBytes + (meta_in_body() ? 0 : meta.size()));
   base::Encoder e(out);
   e.U8(kFormatVersion);
   e.U8(type);

@@ -250,7 +250,8 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
   context_->snapshot_wanted(partition);
 
   const async::Executor executor = context_->executor;
-  Committed committed{.epoch = pending.epoch, .index = pending.index, .body = pending.body, .applied = {}};
+  Committed committed{.epoch = pending.epoch, .index = pending.index, .body = {}, .applied = {}};
+  if (pending.waiter.has_value()) committed.body = pending.body;
   if (draft.type == 0) return Answer(executor, entry, std::move(committed));
   partition->last_told = pending.index;
   const EntryView view{.partition = partition->id,

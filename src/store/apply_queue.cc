@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kBetweenTries{200};
 // Entries gather only while more than 200 a second keep coming. Who asks then waits for 512 at most.
 constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
-constexpr std::chrono::milliseconds kGatheringMax{100};
+constexpr std::chrono::milliseconds kGatheringMax{250};
 constexpr std::size_t kGatheredMax = 512;
 // A tenth of a millisecond or two. The kernel would let a whole group keep the core from a thread that clients wait
 // for.
@@ -44,7 +44,7 @@ ApplyQueue::ApplyQueue(async::Executor executor, Index* index, const Gate* gate,
       visible_(std::move(visible)),
       changes_(index, options.cached_mailboxes_max),
       pending_(std::make_unique<Group>()),
-      calm_(kBetweenCalmEntries, kCalmEntriesAtOnce),
+      rush_(kBetweenCalmEntries, kCalmEntriesAtOnce),
       gathering_(executor),
       room_(executor),
       worker_({.name = "store-apply", .threads = 1, .jobs_max = 1}) {
@@ -63,14 +63,8 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
   item.done = std::move(done);
   pending_->text.append(entry.meta);
   last_groups_[entry.partition.value() % last_groups_.size()].store(handed_over_ + 1, std::memory_order_release);
-  Added(kItemBytes + entry.meta.size(), hurry == Hurry::kAtOnce || !MayGather());
-}
-
-// Entries come in bunches, of which the first are in time: they would take all others with them.
-bool ApplyQueue::MayGather() {
-  const base::SteadyTime now = std::chrono::steady_clock::now();
-  if (!calm_.GoesInTime(now)) gathers_until_ = now + 2 * kGatheringMax;
-  return now < gathers_until_;
+  const bool gathers = hurry == Hurry::kWhenAskedFor && rush_.Comes(std::chrono::steady_clock::now(), kGatheringMax);
+  Added(kItemBytes + entry.meta.size(), !gathers);
 }
 
 void ApplyQueue::AddWork(Work work, std::uint64_t bytes, Done done) {

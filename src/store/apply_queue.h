@@ -14,8 +14,8 @@
 #include "async/notifier.h"
 #include "async/one_shot.h"
 #include "async/worker_pool.h"
-#include "base/pace.h"
 #include "base/result.h"
+#include "base/rush.h"
 #include "replog/types.h"
 #include "store/changeset.h"
 
@@ -36,7 +36,7 @@ class Gate {
 
 // Wake-ups cost more than copies: while a group is at the worker, what comes gathers in the next one; each group is one
 // wake-up of the worker, one batch (entries that read other rows than the batch remembers cut it), and one post back to
-// the shard. Under load entries that nobody waits for gather for up to 100 ms, or until somebody does. Such a
+// the shard. Under load entries that nobody waits for gather for up to 250 ms, or until somebody does. Such a
 // group is applied in small batches, between which the worker leaves its core to others; until somebody waits for it,
 // or the next one is due.
 //
@@ -117,7 +117,6 @@ class ApplyQueue {
     async::OneShot<bool> visible;
   };
 
-  bool MayGather();
   void Added(std::uint64_t bytes, bool is_due);
   void MakeDue();
   void AwaitUpTo(std::uint64_t group);
@@ -150,8 +149,7 @@ class ApplyQueue {
   std::atomic<std::uint64_t> shown_{0};    // As finished_, behind `visible_`; stays where it is when the index fails.
   std::array<std::atomic<std::uint64_t>, 1024> last_groups_{};  // By partition: the last one with an entry of it.
   bool hand_over_posted_ = false;
-  base::Pace calm_;  // Of entries that nobody waits for.
-  base::SteadyTime gathers_until_;
+  base::Rush rush_;               // Of entries that nobody waits for.
   async::SteadyTimer gathering_;  // Ends the time of a group that is not due.
   std::deque<Waiter*> waiters_;   // In the order of their groups.
   async::Notifier room_;

@@ -287,7 +287,7 @@ void MapGroup::Post(raft::Frame frame) {
     std::string bytes;
     raft::Encode(packet.message, bytes);
     base::Encoder(bytes).Text(says);
-    peers_->Post(frame.to, std::move(bytes));
+    peers_->Post(frame.to, std::move(bytes), peer::LeavingOf(packet.message));
   }
 }
 

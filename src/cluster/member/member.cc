@@ -218,7 +218,7 @@ Task<peer::JoinAnswer> Member::Admit(peer::JoinRequest request) {
 }
 
 void Member::LinkOpened(NodeId node) {
-  SendPulse(node);
+  Say(node, Word::kPulse, Encode(OwnPulse()));
   if (const Leads* const own = copies_ ? copies_->reports().Of(self()) : nullptr) Say(node, Word::kLeads, Encode(*own));
 }
 
@@ -231,15 +231,19 @@ void Member::LinkClosed(NodeId node) {
 
 // --- What they say ---
 
-void Member::Say(NodeId to, Word word, std::string_view fields) {
+void Member::Say(NodeId to, Word word, std::string_view fields, peer::Leaves leaves) {
   std::string bytes = Begin(word);
   base::Encoder(bytes).Varint(journal_->written());
   bytes += fields;
-  links_->Post(to, std::move(bytes));
+  links_->Post(to, std::move(bytes), leaves);
 }
 
-void Member::Post(NodeId to, std::string message) {
-  Say(to, Word::kMap, message);
+void Member::SayToAll(Word word, std::string_view fields, peer::Leaves leaves) {
+  for (const NodeId node : links_->open()) Say(node, word, fields, leaves);
+}
+
+void Member::Post(NodeId to, std::string message, peer::Leaves leaves) {
+  Say(to, Word::kMap, message, leaves);
 }
 
 Pulse Member::OwnPulse() const {
@@ -255,10 +259,6 @@ Pulse Member::OwnPulse() const {
           .disk = disk_judge_.pace(),
           .gives_up_copies = copies_ && copies_->GivesUpCopies(),
           .shuns_queues = copies_ && world_.hosting.queues.shuns()};
-}
-
-void Member::SendPulse(NodeId to) {
-  Say(to, Word::kPulse, Encode(OwnPulse()));
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -323,7 +323,7 @@ Task<Result<>> Member::Enter(map::Entry entry) {
 }
 
 void Member::ServiceChanged() {
-  for (const NodeId node : links_->open()) SendPulse(node);
+  SayToAll(Word::kPulse, Encode(OwnPulse()));
   world_.clients_go_to(Home());
 }
 
@@ -431,24 +431,30 @@ Task<Result<peer::JoinToken>> Member::MakeToken() {
 // Waits for nobody: without these words the other nodes would take this one for gone.
 Task<void> Member::Beat() {
   base::SteadyTime next{};
-  base::SteadyTime last_round{};
   raft::Index told;
   for (;;) {
     FollowMap();
-    // The map's leader gives votes, too, by how far each node has come.
-    if (std::exchange(told, map_->applied()) != told || world_.clock->SteadyNow() >= next) {
-      if (copies_ && world_.clock->SteadyNow() >= last_round + kPulse) {
-        last_round = world_.clock->SteadyNow();
-        JudgeDisk();
-        // A message may be lost.
-        if (const Leads* const own = copies_->reports().Of(self())) Tell(*own);
-      }
+    if (std::exchange(told, map_->applied()) != told) TellOfNewMap();
+    if (world_.clock->SteadyNow() >= next) {
       next = world_.clock->SteadyNow() + kPulse;
-      for (const NodeId node : links_->open()) SendPulse(node);
-      if (copies_) NoteMailVolume();
+      if (copies_) {
+        JudgeDisk();
+        NoteMailVolume();
+        // A message may be lost.
+        const Leads* const own = copies_->reports().Of(self());
+        if (own != nullptr) SayToAll(Word::kLeads, Encode(*own), peer::Leaves::kInConvoy);
+      }
+      SayToAll(Word::kPulse, Encode(OwnPulse()), peer::Leaves::kInConvoy);
     }
     co_await map_->WaitFor(next - world_.clock->SteadyNow());
   }
+}
+
+// The map's leader gives votes by how far each node has come, and the others learn from it whether they are behind.
+void Member::TellOfNewMap() {
+  const NodeId leader = map_->leader().node;
+  if (leader == self() || !links_->IsOpen(leader)) return SayToAll(Word::kPulse, Encode(OwnPulse()));
+  Say(leader, Word::kPulse, Encode(OwnPulse()));
 }
 
 Task<void> Member::Tend() {

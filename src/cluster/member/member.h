@@ -136,7 +136,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> HostClient(raft::NodeId from, std::shared_ptr<PeerSession> session);
 
   // --- MapPeers ---
-  void Post(raft::NodeId to, std::string message) override;
+  void Post(raft::NodeId to, std::string message, peer::Leaves leaves) override;
   async::Task<base::Result<std::string>> FetchMap(raft::NodeId from, raft::Index index) override;
 
   // --- CopyPeers ---
@@ -165,8 +165,9 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Tend();
   void FollowMap();
   Pulse OwnPulse() const;
-  void Say(raft::NodeId to, Word word, std::string_view fields);
-  void SendPulse(raft::NodeId to);
+  void Say(raft::NodeId to, Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
+  void SayToAll(Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
+  void TellOfNewMap();
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();
@@ -179,6 +180,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
 
   const MemberWorld world_;
   const base::SteadyTime started_at_;
+  base::SteadyTime next_plan_;
   std::unique_ptr<Journal> journal_;
   raft::StartList starts_;
   std::unique_ptr<PeerLinks> links_;

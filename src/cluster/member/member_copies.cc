@@ -22,6 +22,7 @@ namespace {
 
 constexpr std::chrono::seconds kShortAnswerMax{2};
 constexpr std::chrono::seconds kLateEntryMax{5};
+constexpr std::chrono::seconds kAfterEmptyPlan{1};  // A plan takes milliseconds.
 constexpr std::uint32_t kArrivalsMax = 64;  // A node fetches some of them at a time, while the others change members.
 // Hosts() has judged that: to the planner any two times will do.
 constexpr std::chrono::seconds kDoubted{1};
@@ -70,8 +71,7 @@ Task<Result<std::string>> Member::AskOfHistory(NodeId node, std::string question
 }
 
 void Member::Tell(const Leads& leads) {
-  const std::string fields = Encode(leads);
-  for (const NodeId node : links_->open()) Say(node, Word::kLeads, fields);
+  SayToAll(Word::kLeads, Encode(leads));
 }
 
 // --- Who has which copy ---
@@ -170,9 +170,12 @@ std::vector<map::Move> Member::PlanMoves() const {
 
 // On the node that serves. A plan that knew only some of the partitions would even out the wrong ones.
 Task<void> Member::Spread() {
+  if (world_.clock->SteadyNow() < next_plan_) co_return;
+  std::vector<map::Move> moves = PlanMoves();
+  if (moves.empty()) next_plan_ = world_.clock->SteadyNow() + kAfterEmptyPlan;
   const CopyCounts counts = copies_->Count();
   std::vector<Task<void>> entries;
-  for (map::Move& move : PlanMoves()) {
+  for (map::Move& move : moves) {
     auto& place = std::get<map::Place>(move.what);
     const auto is_lost = [this](NodeId node) { return FactsOf(node).silent_for >= world_.lost_after; };
     if (counts.led == counts.all || std::ranges::any_of(place.before, is_lost))

@@ -181,9 +181,9 @@ std::string PeerLinks::TroubleWith(NodeId node) const {
 
 // --- What they carry ---
 
-void PeerLinks::Post(NodeId to, std::string message) {
+void PeerLinks::Post(NodeId to, std::string message, peer::Leaves leaves) {
   const auto line = open_.find(to);
-  if (line != open_.end()) base::Ignore(line->second->link().Post(std::move(message)));
+  if (line != open_.end()) base::Ignore(line->second->link().Post(std::move(message), leaves));
 }
 
 Result<std::shared_ptr<PeerSession>> PeerLinks::Converse(NodeId node, peer::ChannelClass kind) {

@@ -82,7 +82,7 @@ class PeerLinks {
   bool IsOpen(raft::NodeId node) const { return open_.contains(node); }
   std::vector<raft::NodeId> open() const;
   // May be lost: then whoever sent it will send again.
-  void Post(raft::NodeId to, std::string message);
+  void Post(raft::NodeId to, std::string message, peer::Leaves leaves);
   // Errors: the other node's own; kClosed (there is no link, or it ended), kTimeout.
   async::Task<base::Result<std::string>> Ask(raft::NodeId node, std::string question,
                                              std::chrono::seconds most = std::chrono::seconds(20));

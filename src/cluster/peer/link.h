@@ -12,6 +12,7 @@
 #include "async/notifier.h"
 #include "base/result.h"
 #include "cluster/peer/hello.h"
+#include "cluster/peer/leaves.h"
 #include "cluster/peer/multiplexer.h"
 #include "cluster/peer/secure_pipe.h"
 #include "cluster/peer/secure_stream.h"
@@ -34,12 +35,6 @@ class LinkUser {
   virtual void Opened() {}
   // Something came, after that.
   virtual void Take(Event event) = 0;
-};
-
-// Of what is given to a link. docs/decisions/0097-convoys.md
-enum class Leaves : std::uint8_t {
-  kAtOnce,
-  kInConvoy,  // While there are convoys: with the next one, or with whatever leaves sooner.
 };
 
 struct LinkOptions {

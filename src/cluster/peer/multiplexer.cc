@@ -87,9 +87,9 @@ bool Multiplexer::IsWritable(ChannelId id) const {
 std::size_t Multiplexer::Write(ChannelId id, std::string_view bytes) {
   if (!IsWritable(id)) return 0;
   const auto channel = channels_.find(id);
-  std::string& unsent = channel->second.unsent;
+  base::ByteQueue& unsent = channel->second.unsent;
   const std::string_view taken = bytes.substr(0, UnsentMax(channel->second.kind) - unsent.size());
-  unsent.append(taken);
+  unsent.Add(taken);
   Refresh(channel);
   return taken.size();
 }
@@ -214,10 +214,10 @@ void Multiplexer::SendData(Channels::iterator channel, std::string& out) {
   state.credit -= size;
   in_flight_ += size;
   state.has_ended = state.wants_end && size == state.unsent.size();
-  if (is_new) state.unsent.insert(0, 1, static_cast<char>(state.kind));
-  const std::string_view payload = std::string_view(state.unsent).substr(0, size + (is_new ? 1 : 0));
+  std::string_view payload = state.unsent.Take(size);
+  std::string opening;
+  if (is_new) payload = opening.append(1, static_cast<char>(state.kind)).append(payload);
   Encode({.kind = FrameKind::kData, .opens = is_new, .ends = state.has_ended, .channel = id, .payload = payload}, out);
-  state.unsent.erase(0, payload.size());
   Refresh(channel);
   RemoveIfDone(channel);
 }

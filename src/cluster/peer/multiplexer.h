@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/byte_queue.h"
 #include "base/result.h"
 #include "cluster/peer/frame.h"
 
@@ -109,7 +110,7 @@ class Multiplexer {
     ChannelClass kind = ChannelClass::kCall;
     bool is_own = false;
     // To the other side.
-    std::string unsent;
+    base::ByteQueue unsent;
     std::size_t credit = 0;
     bool wants_end = false;
     bool has_ended = false;

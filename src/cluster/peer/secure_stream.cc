@@ -46,11 +46,14 @@ Task<Result<>> SecureStream::Read() {
 }
 
 Task<Result<>> SecureStream::Write() {
+  // Large buffers begin at a page, and each header shifts what is copied by a few bytes. AMD's Zen 3 copies twenty
+  // times slower to a place that lies 1 to 31 bytes further in its page than the source does.
+  constexpr std::size_t kTextAt = 256;
   // They share a system call.
   for (bool has_more = true; has_more && pipe_.unsent().size() < kBytesAtOnce - 2 * kFrameBytesMax;) {
-    text_.clear();
+    text_.resize(kTextAt);
     while (has_more && text_.size() < kFrameBytesMax / 2) has_more = multiplexer_.NextFrame(text_);
-    pipe_.Send(text_);
+    pipe_.Send(std::string_view(text_).substr(kTextAt));
   }
   return WriteUnsent();
 }

@@ -65,7 +65,7 @@ bool Copy::MayHaveOnlyCopy() const {
 
 Index Copy::OthersHave() const {
   Index most;
-  for (const auto& [member, index] : have) most = std::max(most, index);
+  for (const auto& [member, other] : others) most = std::max(most, other.has);
   return most;
 }
 
@@ -97,10 +97,10 @@ Result<raft::OpenGroup> Copy::AsRead(const replog::Partition& log) const {
   return open;
 }
 
-bool Copy::MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const {
+bool Copy::MayHearLater(const OtherMember& member, raft::Index commit) const {
+  const Index told = member.told_commit;
   // A packet that tells no more than the one before asks how far the member is. One that is removed gets no heartbeat.
-  return told != raft::Index() && commit > told && !refusing.contains(member) &&
-         special.upper_bound(told) == special.end();
+  return told != raft::Index() && commit > told && !member.refuses && special.upper_bound(told) == special.end();
 }
 
 }  // namespace cluster::replica

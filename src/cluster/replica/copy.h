@@ -7,9 +7,11 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
+
+#include <boost/container/flat_map.hpp>
+#include <boost/container/small_vector.hpp>
 
 #include "async/one_shot.h"
 #include "base/result.h"
@@ -49,6 +51,15 @@ struct Fetched {
   std::vector<replog::ReplicaEntryPtr> entries;
 };
 
+// What a copy knows of another member of its group.
+struct OtherMember {
+  raft::Index has;          // As it told this one.
+  raft::Index told_commit;  // By the last packet of entries that was meant for it.
+  bool is_heard = false;    // Since the link to its node was opened.
+  bool refuses = false;     // The last entries that it was sent did not fit to its log.
+  BacklogPace backlog_pace;
+};
+
 // An entry of the group's own as the log has it.
 replog::ReplicaEntryPtr OwnEntryOf(const raft::Entry& entry);
 
@@ -65,7 +76,7 @@ struct Copy {
 
   // Of all entries in the log, oldest first.
   std::vector<raft::TermRun> terms;
-  std::map<raft::Index, raft::Entry> special;
+  boost::container::flat_map<raft::Index, raft::Entry> special;
 
   std::vector<replog::ReplicaEntryPtr> queued;  // Proposed since the last turn.
   std::uint64_t proposed_bytes = 0;             // Of mail, since Replicas::TakeProposedBytes().
@@ -77,13 +88,9 @@ struct Copy {
   std::vector<Awaited> reads;
   std::uint32_t ticks_without_lead = 0;
 
-  // What the other members have, as they told this one, and what all have, as their leader told.
-  std::map<raft::MemberId, raft::Index> have;
-  std::set<raft::MemberId> heard;                     // Since the link to their node was opened.
-  std::set<raft::MemberId> refusing;                  // The last entries that they were sent did not fit to their logs.
-  std::map<raft::MemberId, raft::Index> told_commit;  // By the last packet of entries that was meant for each.
-  std::map<raft::MemberId, BacklogPace> backlog_pace;
-  raft::Index all_have;
+  // Inside the copy, since each mail needs them: so a reference to one ends when another is added.
+  boost::container::small_flat_map<raft::MemberId, OtherMember, 2> others;
+  raft::Index all_have;  // As their leader told.
   // How far this copy had come at the last look, and at the one before it. Who has less than that is behind.
   raft::Index applied_lately;
   raft::Index applied_before;
@@ -124,9 +131,9 @@ struct Copy {
   // What it has committed may lie on no other node: it votes alone, or did so before the change of members that is
   // under way. Nobody else gets the lead without all of that.
   bool MayHaveOnlyCopy() const;
-  // Whether that member need not be told now that the entries behind `told` are committed, up to `commit`. The next
-  // entries or the next heartbeat say it too, and a packet of its own would double the packets of each mail.
-  bool MayHearLater(raft::MemberId member, raft::Index told, raft::Index commit) const;
+  // Whether that member need not be told now that the entries up to `commit` are committed. The next entries or the
+  // next heartbeat say it too, and a packet of its own would double the packets of each mail.
+  bool MayHearLater(const OtherMember& member, raft::Index commit) const;
   // The most that another member has.
   raft::Index OthersHave() const;
   // As the engine opens it. Errors: kCorrupt (its log and the note do not fit).

@@ -126,10 +126,11 @@ void Replicas::Engine::Stand(PartitionId partition) {
 Health Replicas::Engine::HealthOf(PartitionId partition, raft::MemberId member) const {
   const Copy* const copy = Find(partition);
   if (copy != nullptr && member == copy->note.member) return Health::kInStep;
-  if (copy == nullptr || !Reaches(member.node) || !copy->heard.contains(member)) return Health::kSilent;
-  const auto has = copy->have.find(member);
-  const bool has_some = has != copy->have.end() && has->second != Index();
-  return has_some && has->second >= copy->applied_before ? Health::kInStep : Health::kBehind;
+  if (copy == nullptr || !Reaches(member.node)) return Health::kSilent;
+  const auto other = copy->others.find(member);
+  if (other == copy->others.end() || !other->second.is_heard) return Health::kSilent;
+  const Index has = other->second.has;
+  return has != Index() && has >= copy->applied_before ? Health::kInStep : Health::kBehind;
 }
 
 Task<Result<>> Replicas::Engine::Confirm(PartitionId partition) {
@@ -259,14 +260,16 @@ void Replicas::Engine::SendEntries(Neighbour* to, Copy* copy, raft::Packet packe
   std::vector<raft::Entry> all = std::exchange(packet.message.entries, {});
   // The engine looks for where the two logs agree, with each heartbeat anew. Mail would be read and sent for nothing.
   const raft::MemberId member = packet.message.to;
-  if (copy->refusing.contains(member) && packet.message.index > copy->have[member]) all.clear();
+  if (const OtherMember& other = copy->others[member]; other.refuses && packet.message.index > other.has) all.clear();
   const std::size_t allowed = AllowBacklog(copy, member, packet.message.index, all.size());
   // Only by its refusal of such a packet the engine learns where the member is.
   const bool is_out_of_turn = allowed == 0 && !all.empty();
   all.resize(allowed);
   if (slow_.contains(member.node)) all.resize(AllowSlow(copy, member, packet.message.index, all.size()));
-  const Index told = std::exchange(copy->told_commit[member], packet.message.commit);
-  if (all.empty() && !is_out_of_turn && copy->MayHearLater(member, told, packet.message.commit)) return;
+  OtherMember& other = copy->others[member];
+  const bool can_wait = all.empty() && !is_out_of_turn && copy->MayHearLater(other, packet.message.commit);
+  other.told_commit = packet.message.commit;
+  if (can_wait) return;
   std::size_t at = 0;
   do {
     raft::Packet piece = packet;
@@ -332,11 +335,13 @@ void Replicas::Engine::FollowLead(const raft::LeadChange& change) {
   if (copy == nullptr) return;
   const Lead lead{.term = change.term, .leader = change.leader, .is_ours = change.is_ours};
   if (lead == copy->lead) return;
-  if (lead.leader != copy->lead.leader) copy->have.clear();
   if (lead.leader != raft::MemberId() && (lead.leader != copy->lead.leader || lead.term != copy->lead.term))
     ++elections_;
-  copy->told_commit.clear();
-  copy->backlog_pace.clear();
+  for (auto& [member, other] : copy->others) {
+    if (lead.leader != copy->lead.leader) other.has = {};
+    other.told_commit = {};
+    other.backlog_pace = {};
+  }
   copy->lead = lead;
   copy->ticks_without_lead = 0;
   // Where others vote too, they have what this disk has lost.
@@ -428,7 +433,7 @@ void Replicas::Engine::LinkOpened(peer::Link* link) {
   neighbours_.push_back(std::make_unique<Neighbour>(executor_, link, log_, user));
   // It may have started anew: groups that sleep must tell it who leads, and hear which members it still has.
   for (auto& [partition, copy] : copies_) {
-    std::erase_if(copy.heard, [link](raft::MemberId member) { return member.node == link->peer(); });
+    for (auto& [member, other] : copy.others) other.is_heard = other.is_heard && member.node != link->peer();
   }
   driver_.PeerSilent(link->peer());
   intake_.Hear(link->peer(), {});
@@ -517,15 +522,15 @@ bool Replicas::Engine::Screen(Copy* copy, raft::Message* message) {
   using Type = raft::Message::Type;
   // Entries come by another way, which brings their mail.
   if (message->to != copy->note.member || message->type == Type::kAppend) return false;
-  copy->heard.insert(message->from);
+  OtherMember& other = copy->others[message->from];
+  other.is_heard = true;
   if (message->type == Type::kAppendAnswer) {
     if (!message->is_refusal && message->index == Index()) return true;  // A sign of life, from one that is writing.
     if (message->is_refusal) {
-      copy->refusing.insert(message->from);
+      other.refuses = true;
     } else if (message->term == copy->lead.term) {  // An answer of an older term may speak of other entries.
-      copy->refusing.erase(message->from);
-      Index& have = copy->have[message->from];
-      have = std::max(have, message->index);
+      other.refuses = false;
+      other.has = std::max(other.has, message->index);
       copy->fetching.erase(message->from.node);
       if (!copy->unshared.empty()) SettleUnshared(copy);
     }

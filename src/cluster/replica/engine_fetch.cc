@@ -254,7 +254,7 @@ void Replicas::Engine::TellAllHave() {
     Index all(log_->replicas().Of(partition)->applied.value());
     const std::vector<raft::MemberId> members = copy.members.All();
     for (const raft::MemberId member : members) {
-      if (member != copy.note.member) all = std::min(all, copy.have[member]);
+      if (member != copy.note.member) all = std::min(all, copy.others[member].has);
     }
     if (all <= copy.all_have) continue;
     copy.all_have = all;

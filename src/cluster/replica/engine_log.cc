@@ -385,8 +385,8 @@ bool Replicas::Engine::IsNeeded(const Copy& copy, replog::Index index) const {
   if (kept == 0 || kept > kEntriesKept) return false;
   if (log_->replicas().room_wanted() == replog::RoomWanted::kNo && !LogOf(copy).snapshot_is_urgent) return true;
   // Only for those who will have it in a moment. The others get the state instead of the entries.
-  return copy.lead.is_ours && std::ranges::any_of(copy.have, [&](const auto& row) {
-           return row.second.value() < index.value() && HealthOf(copy.partition, row.first) == Health::kInStep;
+  return copy.lead.is_ours && std::ranges::any_of(copy.others, [&](const auto& row) {
+           return row.second.has.value() < index.value() && HealthOf(copy.partition, row.first) == Health::kInStep;
          });
 }
 

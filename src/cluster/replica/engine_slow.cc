@@ -33,7 +33,8 @@ std::uint64_t Replicas::Engine::AllowFetch(const Copy& copy, raft::NodeId node) 
 std::size_t Replicas::Engine::AllowBacklog(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count) {
   const bool is_backlog = count > 0 && after.value() < LogOf(*copy).applied.value();
   if (!is_backlog || copy->MayHaveOnlyCopy() || !CanDoWithout(*copy, member.node)) return count;
-  return copy->backlog_pace[member].Allow(after, count, copy->have[member], ticks_);
+  OtherMember& other = copy->others[member];
+  return other.backlog_pace.Allow(after, count, other.has, ticks_);
 }
 
 // What is held back the engine offers again with each heartbeat. The disk there is kept at work, so it is known when it
@@ -43,8 +44,8 @@ std::size_t Replicas::Engine::AllowSlow(Copy* copy, raft::MemberId member, raft:
   Trickle& trickle = trickles_[member.node];
   Copy* const before = Find(trickle.partition);
   const bool is_under_way = ticks_ < trickle.until_tick && before != nullptr && before->lead.is_ours &&
-                            before->have[trickle.member] < trickle.last;
-  if (is_under_way || after > copy->have[member]) return 0;
+                            before->others[trickle.member].has < trickle.last;
+  if (is_under_way || after > copy->others[member].has) return 0;
   count = std::min(count, kTrickleEntries);
   trickle = {.partition = copy->partition,
              .member = member,

@@ -23,7 +23,9 @@ Error Damaged() {
 }  // namespace
 
 std::string Encode(const EntryText& text) {
+  constexpr std::size_t kUsualBytesBeforeMeta = 32;
   std::string out;
+  out.reserve(kUsualBytesBeforeMeta + text.meta.size());
   base::Encoder e(out);
   e.U8(static_cast<std::uint8_t>(text.state));
   if (text.state == EntryText::State::kGone) return out;

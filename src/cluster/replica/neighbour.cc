@@ -22,14 +22,8 @@ constexpr std::uint32_t kDeadTicks = 20;
 // A message is cut before it comes near to what a link takes.
 constexpr std::size_t kPostBytes = 256 * 1024;
 
-// Elections wait for nothing, nor do the heartbeats that confirm a read.
 peer::Leaves LeavingOf(std::span<const raft::Packet> packets) {
-  const auto can_wait = [](const raft::Packet& packet) {
-    using enum raft::Message::Type;
-    const raft::Message::Type type = packet.message.type;
-    if (type == kHeartbeat || type == kHeartbeatAnswer) return packet.message.context.empty();
-    return type == kAppendAnswer || type == kSleep;
-  };
+  const auto can_wait = [](const raft::Packet& one) { return peer::LeavingOf(one.message) == peer::Leaves::kInConvoy; };
   return std::ranges::all_of(packets, can_wait) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
 }
 

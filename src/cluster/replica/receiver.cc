@@ -28,8 +28,7 @@ bool IsState(const raft::Message& message) {
 }  // namespace
 
 void Receiver::Add(std::string_view bytes) {
-  came_.erase(0, std::exchange(taken_, 0));
-  came_ += bytes;
+  came_.Add(bytes);
   changed_.NotifyAll();
 }
 
@@ -185,8 +184,7 @@ Task<Result<>> Receiver::AwaitBytes() {
 
 std::string_view Receiver::Take(std::size_t bytes_max) {
   if (is_fetched_) takers_->FetchedBytesCome(link_->peer());
-  const std::string_view piece = std::string_view(came_).substr(taken_, bytes_max);
-  taken_ += piece.size();
+  const std::string_view piece = came_.Take(bytes_max);
   link_->Consumed(channel_, piece.size());
   return piece;
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "async/notifier.h"
+#include "base/byte_queue.h"
 #include "cluster/peer/link.h"
 #include "cluster/replica/entry_text.h"
 #include "replog/log.h"
@@ -54,7 +55,7 @@ class Receiver {
   async::Task<base::Result<replog::Body>> ReceiveMail(const EntryText* text, Packet* packet);
   async::Task<base::Result<>> Skip(std::uint64_t bytes);
   async::Task<base::Result<std::string>> ReadBlock();
-  bool HasBytes() const { return taken_ < came_.size(); }
+  bool HasBytes() const { return !came_.empty(); }
   async::Task<base::Result<>> AwaitBytes();
   // At most so many, of those that are here. They are valid until more come.
   std::string_view Take(std::size_t bytes_max);
@@ -64,8 +65,7 @@ class Receiver {
   replog::Log* const log_;
   Takers* const takers_;
   async::Notifier changed_;
-  std::string came_;
-  std::size_t taken_ = 0;    // Of those.
+  base::ByteQueue came_;
   bool is_fetched_ = false;  // The packet that comes now.
   bool is_closed_ = false;
 };

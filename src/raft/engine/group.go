@@ -23,6 +23,9 @@ const (
 	reportStale     = 10
 )
 
+// From one tick to the next.
+const busyEntries = 3
+
 // One member of one group: the library's state machine, and the step of it that is being written.
 type group struct {
 	id        uint64
@@ -31,13 +34,16 @@ type group struct {
 	isClosed  bool
 	isTicked  bool // In this turn.
 
-	raw       *raft.RawNode
-	log       *storage
-	ready     raft.Ready
-	isWriting bool
-	told      role
-	leaving   leaving
-	handOvers int
+	raw        raft.RawNode
+	isWriting  bool
+	told       role
+	lastAtTick uint64 // Of the log.
+	log        storage
+	ready      raft.Ready
+	leaving    leaving
+	handOvers  int
+
+	readAsked, readConfirmed uint64 // The contexts of the last ones.
 
 	call      *pb.Message // A leader's call to stand, which came while this member could not.
 	callTicks int
@@ -52,46 +58,52 @@ type role struct {
 	term  uint64
 }
 
-// Reads an order to its end and returns what carries it out; nil if there is no such order.
-func (g *group) order(order byte, r *reader) func() {
+// Reads an order to its end, whatever becomes of the group, since the next one follows. Then carries it out.
+func (g *group) carryOut(order byte, r *reader) {
+	var run func()
 	switch order {
 	case orderOpen:
-		return g.open(r)
+		run = g.open(r)
 	case orderClose:
-		return g.close
+		run = g.close
 	case orderTick:
 		mayStand := r.u8() != 0
-		return func() { g.tick(mayStand) }
+		run = func() { g.tick(mayStand) }
 	case orderStep:
 		g.node.came = r.message()
-		return func() { g.step(&g.node.came) }
+		run = func() { g.step(&g.node.came) }
 	case orderPropose:
 		count := r.number()
-		return func() { g.propose(count) }
+		run = func() { g.propose(count) }
 	case orderPassOver:
 		count := r.number()
-		return func() { g.append(count, nil) }
+		run = func() { g.append(count, nil) }
 	case orderWritten:
-		return g.written
+		run = g.written
 	case orderChange:
 		change := r.change()
-		return func() { g.change(change) }
+		run = func() { g.change(change) }
 	case orderRead:
 		context := r.number()
-		return func() { g.raw.ReadIndex(binary.LittleEndian.AppendUint64(nil, context)) }
+		run = func() { g.read(context) }
 	case orderTransfer:
 		to := r.number()
-		return func() { g.raw.TransferLeader(to) }
+		run = func() { g.raw.TransferLeader(to) }
 	case orderCampaign:
-		return g.campaign
+		run = g.campaign
 	case orderExpire:
-		return g.expire
+		run = g.expire
 	case orderRelease:
 		upto := r.number()
 		snapshot := pb.SnapshotMetadata{Index: r.number(), Term: r.number(), ConfState: r.members()}
-		return func() { g.log.release(snapshot, upto) }
+		run = func() { g.log.release(snapshot, upto) }
+	default:
+		r.ok = false
 	}
-	return nil
+	if r.ok && !g.isClosed {
+		g.node.touch(g)
+		g.node.guard(g, run)
+	}
 }
 
 func (g *group) open(r *reader) func() {
@@ -103,14 +115,13 @@ func (g *group) open(r *reader) func() {
 		log.runs = append(log.runs, run{r.number(), r.number()})
 	}
 	for count := r.count(); count > 0; count-- {
-		index := r.number()
-		log.special[index] = r.entry(index)
+		log.keepSpecial(r.entry(r.number()))
 	}
 	log.last = last
 	return func() {
 		g.log = log
 		raw, err := raft.NewRawNode(&raft.Config{
-			ID: member, ElectionTick: g.node.electionTicks, HeartbeatTick: g.node.heartbeatTicks, Storage: log,
+			ID: member, ElectionTick: g.node.electionTicks, HeartbeatTick: g.node.heartbeatTicks, Storage: &g.log,
 			// Bytes of entries that are empty: some 300 a message. How much mail goes with them is the program's affair.
 			MaxSizePerMsg: 4096, MaxInflightMsgs: 64, MaxUncommittedEntriesSize: g.node.openEntriesMax,
 			CheckQuorum: true, PreVote: true, DisableProposalForwarding: true,
@@ -118,13 +129,12 @@ func (g *group) open(r *reader) func() {
 		if err != nil {
 			panic(err)
 		}
-		g.raw = raw
+		g.raw = *raw
 	}
 }
 
 func (g *group) close() {
 	g.isClosed = true
-	g.raw, g.log, g.ready = nil, nil, raft.Ready{}
 	delete(g.node.groups, g.id)
 }
 
@@ -145,8 +155,23 @@ func (g *group) tick(mayStand bool) {
 		g.raw.TickQuiesced()
 		return
 	}
-	g.raw.Tick()
+	if !g.isHeardAnyway() {
+		g.raw.Tick()
+	}
 	g.isTicked = true
+}
+
+// A busy leader needs no heartbeat: all members have taken entries since its last tick, and the next ones will tell them
+// what is committed. But only heartbeats ask again for a read whose first ones were lost.
+func (g *group) isHeardAnyway() bool {
+	isBusy := g.log.last >= g.lastAtTick+busyEntries
+	g.lastAtTick = g.log.last
+	return isBusy && g.readAsked == g.readConfirmed && g.isIdle()
+}
+
+func (g *group) read(context uint64) {
+	g.readAsked = context
+	g.raw.ReadIndex(binary.LittleEndian.AppendUint64(nil, context))
 }
 
 // A leader whose members all have all, committed, and answered since the last check.
@@ -322,14 +347,15 @@ func (g *group) drain() {
 		}
 		g.tellMessages()
 		for _, read := range g.ready.ReadStates {
+			g.readConfirmed = binary.LittleEndian.Uint64(read.RequestCtx)
 			g.node.out.u8(reportReadable)
-			g.node.out.numbers(g.id, binary.LittleEndian.Uint64(read.RequestCtx), read.Index)
+			g.node.out.numbers(g.id, g.readConfirmed, read.Index)
 		}
 		if !g.isWriting {
 			g.finish()
 		}
 	}
-	if g.log != nil && g.log.isStale {
+	if g.log.isStale {
 		g.log.isStale = false
 		g.node.out.u8(reportStale)
 		g.node.out.numbers(g.id)

@@ -64,19 +64,14 @@ func (n *node) carryOut(r *reader) {
 		// Closed earlier in this turn, or by a panic that the program has yet to hear of.
 		g = &group{id: id, node: n, isClosed: true}
 	}
-	// Read first, whatever becomes of the group: the next order follows.
-	run := g.order(order, r)
-	if run == nil {
-		r.ok = false
-	}
-	if !r.ok || g.isClosed {
-		return
-	}
+	g.carryOut(order, r)
+}
+
+func (n *node) touch(g *group) {
 	if !g.isTouched {
 		g.isTouched = true
 		n.touched = append(n.touched, g)
 	}
-	n.guard(g, run)
 }
 
 // Where a log does not fit the library panics. That ends this group and no other; what it said in this call is dropped.

@@ -10,21 +10,22 @@ import (
 // What the library reads back of a group's log: the term of each entry, as runs, and the few entries that mean something
 // to it. A log of a million mails takes as much memory as one of ten.
 type storage struct {
-	state    pb.HardState
-	snapshot pb.SnapshotMetadata // What a member gets that is too far behind.
-	runs     []run               // In order; the first one holds the entry before the log's first.
-	before   uint64              // Index of the entry before the log's first.
-	last     uint64
-	special  map[uint64]pb.Entry // All that are not plain.
-	members  pb.ConfState        // Of all that is applied.
-	isStale  bool                // A snapshot was asked for, and the newest is of no use to all members.
+	runs        []run  // In order; the first one holds the entry before the log's first.
+	before      uint64 // Index of the entry before the log's first.
+	last        uint64
+	special     map[uint64]pb.Entry // All that are not plain.
+	lastSpecial uint64              // None of them lies behind it.
+	isStale     bool                // A snapshot was asked for, and the newest is of no use to all members.
+	members     pb.ConfState        // Of all that is applied.
+	state       pb.HardState
+	snapshot    pb.SnapshotMetadata // What a member gets that is too far behind.
 }
 
 // Entries of one term, from `first` to the next run.
 type run struct{ first, term uint64 }
 
-func newStorage(state pb.HardState, snapshot pb.SnapshotMetadata) *storage {
-	s := &storage{state: state}
+func newStorage(state pb.HardState, snapshot pb.SnapshotMetadata) storage {
+	s := storage{state: state}
 	s.restore(snapshot)
 	return s
 }
@@ -54,8 +55,15 @@ func (s *storage) append(entries []pb.Entry) {
 			s.runs = append(s.runs, run{entry.Index, entry.Term})
 		}
 		if entry.Type != pb.EntryNormal || len(entry.Data) == 0 {
-			s.special[entry.Index] = *entry
+			s.keepSpecial(*entry)
 		}
+	}
+}
+
+func (s *storage) keepSpecial(entry pb.Entry) {
+	s.special[entry.Index] = entry
+	if entry.Index > s.lastSpecial {
+		s.lastSpecial = entry.Index
 	}
 }
 
@@ -115,9 +123,11 @@ func (s *storage) Entries(low, high, sizeMax uint64) ([]pb.Entry, error) {
 		for at+1 < len(s.runs) && s.runs[at+1].first <= index {
 			at++
 		}
-		entry, isSpecial := s.special[index]
-		if !isSpecial {
-			entry = pb.Entry{Index: index, Term: s.runs[at].term, Data: plainData}
+		entry := pb.Entry{Index: index, Term: s.runs[at].term, Data: plainData}
+		if index <= s.lastSpecial {
+			if special, isThere := s.special[index]; isThere {
+				entry = special
+			}
 		}
 		size += uint64(entry.Size())
 		if size > sizeMax && len(entries) > 0 {

@@ -21,8 +21,7 @@ constexpr std::chrono::milliseconds kCrowdedFor{50};  // After enough mails have
 struct Rules {
   std::size_t mails_max = 0;  // More gain little.
   std::uint32_t looks_max = 0;
-  // After a mail that came too soon. Else each millisecond would let one go alone, however many come.
-  std::chrono::milliseconds hurried_for;
+  std::chrono::milliseconds rush_lasts;
 };
 
 Rules RulesFor(Company::Writes writes) {
@@ -34,7 +33,7 @@ Rules RulesFor(Company::Writes writes) {
 }  // namespace
 
 Company::Company(async::Executor executor, const base::Clock* clock)
-    : clock_(clock), pace_(kBetweenCalmMails, kCalmMailsAtOnce), look_(executor), going_(executor) {}
+    : clock_(clock), rush_(kBetweenCalmMails, kCalmMailsAtOnce), look_(executor), going_(executor) {}
 
 void Company::SessionEnds() {
   sessions_ -= 1;
@@ -44,9 +43,9 @@ void Company::SessionEnds() {
 bool Company::MustWait(Writes writes) {
   writes_ = writes;
   const base::SteadyTime now = clock_->SteadyNow();
-  if (!pace_.GoesInTime(now)) hurried_until_ = now + RulesFor(writes).hurried_for;
+  const bool is_rush = rush_.Comes(now, RulesFor(writes).rush_lasts);
   if (waiting_ == 0) {
-    if (now >= hurried_until_ || Wanted() < kCompanyMin || now < pauses_until_) return false;
+    if (!is_rush || Wanted() < kCompanyMin || now < pauses_until_) return false;
     looks_left_ = RulesFor(writes).looks_max;
     PlanLook();
   }

@@ -9,7 +9,7 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "base/clock.h"
-#include "base/pace.h"
+#include "base/rush.h"
 
 namespace smtp {
 
@@ -47,10 +47,9 @@ class Company {
   void EndWait();
 
   const base::Clock* clock_;
-  base::Pace pace_;
+  base::Rush rush_;
   Writes writes_ = Writes::kOneCopy;  // As the last mail said.
-  base::SteadyTime hurried_until_;
-  base::SteadyTime pauses_until_;  // Nobody waits before.
+  base::SteadyTime pauses_until_;     // Nobody waits before.
   base::SteadyTime crowded_until_;
   std::size_t sessions_ = 0;
   std::size_t waiting_ = 0;
