@@ -10,7 +10,7 @@ namespace base {
 
 // Taking moves no bytes, and adding moves no more than were taken.
 //
-// Thread: one. Pure. Memory: twice the most that has waited.
+// Thread: one. Pure. It holds at most twice what has waited at a time.
 class ByteQueue {
  public:
   bool empty() const { return size() == 0; }

@@ -36,7 +36,7 @@ namespace {
 // Of 100 ms: for a disk that does not answer, and for the engine's own elections. Those are the last resort: a node
 // whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
-// While all is well a group has a heartbeat each 0.8 s.
+// While all is well a group has a heartbeat each 0.8 s. A busy one has none, and the first 1.2 s after its work.
 constexpr raft::DriverOptions kDriver{
     .disk_ticks_max = kPatienceTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};
 // An index that has room again has a backlog, and may fill that room at once.

@@ -22,8 +22,8 @@ struct DriverOptions {
   // False: the user says who stands (Stand).
   bool spreads_leads = true;
   // A group in which all is well needs time only for heartbeats that say nothing new. So many ticks pass a leader by
-  // after one at which its members had all: its heartbeats come that much seldomer, and must still come well within an
-  // election's time.
+  // after one at which its members had all: its heartbeats come that much seldomer. They must still come well within an
+  // election's time if one more tick is left out, as the engine does for a busy leader.
   std::uint32_t leader_rest_ticks = 0;
   // So many ticks are kept from a member after each word of its leader, and made up for if no other comes. Fewer than
   // an election's time.

@@ -15,7 +15,7 @@
 namespace cluster::map {
 
 struct NodeReport {
-  std::chrono::seconds silent_for{0};  // The map's leader heard nothing of it for so long.
+  std::chrono::seconds silent_for{0};  // Who plans has heard nothing of it for so long.
   bool is_slow = false;                // Its disk holds mail up.
   std::uint64_t volume_bytes = 0;      // 0: it has not told.
   std::uint64_t volume_used_bytes = 0;

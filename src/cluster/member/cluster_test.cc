@@ -194,17 +194,16 @@ TEST_F(ClusterTest, EachNodeMayChangeTheMapAndAllFollow) {
   }
 }
 
-TEST_F(ClusterTest, TheMapsLeaderAndEachOtherNodeHearAtOnceHowFarTheOtherHasCome) {
+TEST_F(ClusterTest, AllHearAtOnceHowFarTheMapOfEachHasCome) {
   Form(3);
   const auto began = std::chrono::steady_clock::now();
   for (int i = 0; i < 20; ++i) {
     ASSERT_TRUE(Set(*nodes_[0], std::to_string(i)).has_value());
-    Member& leader = nodes_[nodes_[0]->member().map().leader().node.value() - 1]->member();
-    const auto has_heard = [&](const Member& one, const Member& other) {
-      return one.FactsOf(other.self()).pulse->map_applied == leader.map().applied();
-    };
-    for (const auto& node : nodes_) {
-      WaitUntil([&] { return has_heard(leader, node->member()) && has_heard(node->member(), leader); });
+    for (const auto& one : nodes_) {
+      for (const auto& other : nodes_) {
+        const Member& hears = one->member();
+        WaitUntil([&] { return hears.FactsOf(other->member().self()).pulse->map_applied == hears.map().applied(); });
+      }
     }
   }
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(10)) << "each waited for the next pulse";

@@ -434,27 +434,21 @@ Task<void> Member::Beat() {
   raft::Index told;
   for (;;) {
     FollowMap();
-    if (std::exchange(told, map_->applied()) != told) TellOfNewMap();
-    if (world_.clock->SteadyNow() >= next) {
-      next = world_.clock->SteadyNow() + kPulse;
-      if (copies_) {
-        JudgeDisk();
-        NoteMailVolume();
-        // A message may be lost.
-        const Leads* const own = copies_->reports().Of(self());
-        if (own != nullptr) SayToAll(Word::kLeads, Encode(*own), peer::Leaves::kInConvoy);
-      }
+    const bool is_due = world_.clock->SteadyNow() >= next;
+    if (is_due) next = world_.clock->SteadyNow() + kPulse;
+    if (is_due && copies_) {
+      JudgeDisk();
+      NoteMailVolume();
+      // A message may be lost.
+      const Leads* const own = copies_->reports().Of(self());
+      if (own != nullptr) SayToAll(Word::kLeads, Encode(*own), peer::Leaves::kInConvoy);
+    }
+    // The map's leader gives votes, too, by how far each node has come.
+    if (std::exchange(told, map_->applied()) != told || is_due) {
       SayToAll(Word::kPulse, Encode(OwnPulse()), peer::Leaves::kInConvoy);
     }
     co_await map_->WaitFor(next - world_.clock->SteadyNow());
   }
-}
-
-// The map's leader gives votes by how far each node has come, and the others learn from it whether they are behind.
-void Member::TellOfNewMap() {
-  const NodeId leader = map_->leader().node;
-  if (leader == self() || !links_->IsOpen(leader)) return SayToAll(Word::kPulse, Encode(OwnPulse()));
-  Say(leader, Word::kPulse, Encode(OwnPulse()));
 }
 
 Task<void> Member::Tend() {

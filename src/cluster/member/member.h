@@ -167,7 +167,6 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   Pulse OwnPulse() const;
   void Say(raft::NodeId to, Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
   void SayToAll(Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
-  void TellOfNewMap();
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();

@@ -386,6 +386,7 @@ func (g *group) tellRole() {
 		return
 	}
 	g.told = now
+	g.readAsked = g.readConfirmed // The library has dropped it.
 	g.node.out.u8(reportRole)
 	g.node.out.numbers(g.id, uint64(now.state), now.lead, now.term)
 }
