@@ -172,8 +172,9 @@ std::vector<map::Move> Member::PlanMoves() const {
 Task<void> Member::Spread() {
   if (world_.clock->SteadyNow() < next_plan_) co_return;
   std::vector<map::Move> moves = PlanMoves();
-  if (moves.empty()) next_plan_ = world_.clock->SteadyNow() + kAfterEmptyPlan;
   const CopyCounts counts = copies_->Count();
+  // While copies move, a rest would let the next ones begin in bunches.
+  if (moves.empty() && counts.settled == counts.all) next_plan_ = world_.clock->SteadyNow() + kAfterEmptyPlan;
   std::vector<Task<void>> entries;
   for (map::Move& move : moves) {
     auto& place = std::get<map::Place>(move.what);
