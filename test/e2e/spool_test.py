@@ -102,6 +102,7 @@ class SpoolTest(unittest.TestCase):
             self.assertEqual(cron.get_content().strip(), "Gr\u00fc\u00dfe.")
             # Also what comes while it runs, as from a sendmail that found it too busy.
             node.process.send_signal(19)  # SIGSTOP
+            os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
             self.send(node, [ALICE], "Subject: it hangs\n\n")
             self.assertEqual(len(waiting(node)), 1)
             node.process.send_signal(18)
