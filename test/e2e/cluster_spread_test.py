@@ -202,13 +202,18 @@ class SpreadTest(ClusterCase):
         second.kill()
         self.assert_kept(ledger, first)
 
+    def add_account_at(self, node, numbers):
+        """A new one of which those nodes have copies."""
+        names = (f"at{min(numbers)}.{number}@example.test" for number in itertools.count())
+        account = next(name for name in names if numbers <= set(node.copies_of(name)))
+        node.add_accounts([account])
+        return account
+
     def test_a_large_mailbox_moves_off_a_small_node(self):
         nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
         home = form(nodes)
 
-        accounts = (f"large{number}@example.test" for number in itertools.count())
-        account = next(account for account in accounts if 4 in home.copies_of(account))
-        home.add_accounts([account])
+        account = self.add_account_at(home, {4})
         # More than a quarter of the small volume.
         subjects = [f"large {number}" for number in range(36)]
         with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
@@ -238,9 +243,7 @@ class SpreadTest(ClusterCase):
     def assert_mail_needs_no_map(self, nodes):
         """Of five nodes two are left."""
         left, lost = nodes[:2], nodes[2:]
-        names = (f"both{number}@example.test" for number in itertools.count())
-        account = next(name for name in names if {1, 2} <= set(left[0].copies_of(name)))
-        left[0].add_accounts([account])
+        account = self.add_account_at(left[0], {1, 2})
         wait_until(lambda: len(map_voters(left[0].ask("status"))) == 5, "five voters", PATIENCE)
         for node in lost:
             self.kill(node, left)
@@ -254,7 +257,8 @@ class SpreadTest(ClusterCase):
         nodes = self.make_cluster(5)
         self.assert_mail_needs_no_map(nodes)
         home = settle(nodes)
-        for user in USERS:
+        stranded = self.add_account_at(home, {4, 5})
+        for user in (*USERS, stranded):
             self.send(home, user, "kept")
         known = {user: self.inbox(home, user) for user in USERS}
         settle(nodes)
@@ -266,7 +270,11 @@ class SpreadTest(ClusterCase):
         # Who has lost nothing is served meanwhile. Of the other partitions nobody knows whether they have such an account.
         pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(len(USERS)))
         wait_until(lambda: set(pool.map(lambda user: self.answer_to(home, "no" + user), USERS)) == {550, 451}, "both answers", PATIENCE)
+        # A node that still leads finds out by a mail. That one is in doubt, and gets 451 however often it comes.
+        with contextlib.suppress(OSError), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+            client.sendmail("you@example.org", stranded, message("in doubt"))
         # For those that this node has heard of the queue takes the mail.
+        self.send(home, stranded, "meanwhile")
         taken = set()
         for user in USERS:
             with contextlib.suppress(OSError), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", timeout=2) as client:
@@ -284,6 +292,7 @@ class SpreadTest(ClusterCase):
         before, known = known, {user: self.inbox(home, user) for user in USERS}
         self.assertEqual({user: {"kept": known[user]["kept"]} for user in USERS}, before)
         self.assertLessEqual(taken, {user for user in USERS if "meanwhile" in known[user]})
+        self.assertEqual(set(self.inbox(home, stranded)) - {"in doubt"}, {"kept", "meanwhile"})
 
         # Of the partitions that only the three had no copy is left.
         sixth = self.make_node(6)
