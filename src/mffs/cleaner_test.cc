@@ -1,9 +1,11 @@
 // Cleaning when something goes wrong meanwhile: nothing live is lost, nothing released comes back.
+#include <boost/asio/detached.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "async/deadline.h"
 #include "base/random.h"
+#include "mffs/disk_watch.h"
 #include "mffs/volume_testing.h"
 
 namespace mffs {
@@ -144,6 +146,62 @@ TEST_F(Cleaning, ARecordReleasedWhileItIsCopiedIsGoneAtBothPlaces) {
   std::uint64_t moved = 0;
   for (const auto& [index, place] : owner_.places) moved += PaddedRecordBytes(place.size);
   EXPECT_EQ(ColdBytes(), moved) << "a copy that nobody knows is live";
+}
+
+// A volume of 100 segments whose disk has just taken a second for a write. One segment is nearly dead.
+class CleaningOnSlowDisk : public testing::Test {
+ protected:
+  CleaningOnSlowDisk() {
+    CHECK(machine_.Format().has_value() && machine_.Open().has_value());
+    machine_.StartFor(&owner_);
+    Append(10'000);
+    const std::vector<Location> dead = Fill(1);
+    CHECK(machine_.Checkpoint().has_value());
+    machine_.device.HoldSyncs(true);
+    asio::co_spawn(machine_.context, LetASecondPass(), asio::detached);
+    Append(100);
+    for (const Location& location : dead) machine_.volume->Release(location);
+  }
+  async::Task<void> LetASecondPass() {
+    do {
+      co_await async::Sleep(1ms);
+    } while (machine_.device.held() == 0);
+    machine_.clock.Advance(1s);
+    machine_.device.HoldSyncs(false);
+  }
+  Location Append(std::size_t bytes) {
+    return machine_.Append(Stream::kMailbox, TestKey(++appended_), "", std::string(bytes, 'm')).value();
+  }
+  std::vector<Location> Fill(int segments) {
+    std::vector<Location> places(3 * segments + 1);
+    for (Location& place : places) place = Append(300'000);
+    return places;
+  }
+  // Cleaning looks about when a checkpoint has ended.
+  bool Cleans() {
+    for (int i = 0; i < 5; ++i) CHECK(machine_.Checkpoint().has_value());
+    return owner_.notes > 0;
+  }
+
+  MovingOwner owner_;
+  TestMachine machine_{SimImage(102 * kMiB)};
+  std::uint64_t appended_ = 0;
+};
+
+TEST_F(CleaningOnSlowDisk, WaitsUntilTheDiskHasKeptUpForAWhile) {
+  EXPECT_FALSE(Cleans());
+  machine_.clock.Advance(DiskWatch::kCalmFor / 2);
+  EXPECT_FALSE(Cleans());
+  machine_.clock.Advance(DiskWatch::kCalmFor / 2);
+  EXPECT_TRUE(Cleans());
+}
+
+TEST_F(CleaningOnSlowDisk, WaitsOnlyWhileAQuarterOfTheSegmentsIsFree) {
+  ASSERT_FALSE(Cleans());
+  Fill(65);
+  EXPECT_FALSE(Cleans());
+  Fill(10);
+  EXPECT_TRUE(Cleans());
 }
 
 // What is left of the older one has shown that it lasts. The younger one, though emptier, is still losing mail.

@@ -12,6 +12,7 @@ namespace mffs {
 namespace {
 
 constexpr std::uint32_t kCleanBelowUnderPressure = 95;
+constexpr std::int64_t kCleaningWaitsFromFree = 25;    // Percent of the segments.
 constexpr std::chrono::milliseconds kLookAgain{1000};  // How long a loop sleeps at most.
 
 // Counts something while it is under way, also if that ends by cancellation.
@@ -372,6 +373,9 @@ async::Task<void> Volume::Engine::ReplaceNext() {
 async::Task<std::chrono::milliseconds> Volume::Engine::CleanOnce() {
   if (owner_ == nullptr || writer_.read_only()) co_return kLookAgain;
   const bool pressure = IsUnderPressure();
+  const bool is_behind = disk_watch_.IsBehind({clock_->SteadyNow(), writer_.commits(), writer_.writing_time()});
+  const bool can_wait = !pressure && AvailableSegments() * 100 >= kCleaningWaitsFromFree * geometry_.segment_count;
+  if (is_behind && can_wait) co_return kLookAgain;
   const auto victim = cleaner_.Victim(pressure ? kCleanBelowUnderPressure : options_.clean_below_live_percent);
   if (!victim.has_value() || !cleaner_.HasRoomFor(*victim)) co_return kLookAgain;
   is_cleaning_ = true;

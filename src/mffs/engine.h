@@ -11,6 +11,7 @@
 #include "async/task_group.h"
 #include "mffs/checkpointer.h"
 #include "mffs/cleaner.h"
+#include "mffs/disk_watch.h"
 #include "mffs/gathering_writer.h"
 #include "mffs/record_reader.h"
 #include "mffs/recovery.h"
@@ -114,6 +115,7 @@ class Volume::Engine {
   RecordReader patient_reader_;  // Before Start().
   Checkpointer checkpointer_;
   Cleaner cleaner_;
+  DiskWatch disk_watch_{clock_->SteadyNow()};
   SegmentSealer sealer_;
   Scrubber scrubber_;
   RecordOwner* owner_ = nullptr;  // Null before Start().

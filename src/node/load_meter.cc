@@ -17,18 +17,14 @@ LoadMeter::Totals LoadMeter::TotalsNow() const {
   timespec used{};
   ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
   const mffs::VolumeStatus volume = parts_->volume->Status();
-  return {.at = parts_->world.clock->SteadyNow(),
+  return {.disk = {parts_->world.clock->SteadyNow(), volume.commits, volume.writing_time},
           .processor = std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
           .changes = parts_->log->Status().entries_committed,
-          .writes = volume.commits,
-          .bytes_written = volume.bytes_written,
-          .writing = volume.writing_time};
+          .bytes_written = volume.bytes_written};
 }
 
 void LoadMeter::ReadDisk(const Totals& now) {
-  constexpr double kNearlyAlways = 0.8;
-  constexpr std::chrono::milliseconds kLongWrite{20};  // Where overload starts (smtp::Admission).
-  const std::chrono::duration<double> writing = now.writing - before_.writing;
+  const std::chrono::duration<double> writing = now.disk.writing_time - before_.disk.writing_time;
   if (writing.count() == 0) {
     // It is idle, or in the middle of a very long write.
     load_.disk_holds_up = load_.disk_holds_up && !parts_->volume->HasSpareTime();
@@ -36,13 +32,12 @@ void LoadMeter::ReadDisk(const Totals& now) {
   }
   load_.disk_bytes_per_second =
       static_cast<std::uint64_t>(static_cast<double>(now.bytes_written - before_.bytes_written) / writing.count());
-  load_.disk_holds_up =
-      writing >= kNearlyAlways * (now.at - before_.at) && writing >= kLongWrite * (now.writes - before_.writes);
+  load_.disk_holds_up = mffs::HoldsWritesUp(before_.disk, now.disk);
 }
 
 cluster::member::Load LoadMeter::Read() {
   const Totals now = TotalsNow();
-  const std::chrono::duration<double> passed = now.at - before_.at;
+  const std::chrono::duration<double> passed = now.disk.at - before_.disk.at;
   if (passed >= std::chrono::milliseconds(500)) {
     const double busy =
         (now.processor - before_.processor) / passed / std::max(std::thread::hardware_concurrency(), 1u);

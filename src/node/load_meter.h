@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "cluster/member/words.h"
+#include "mffs/disk_watch.h"
 #include "node/node.h"
 #include "store/mail_store.h"
 
@@ -21,12 +22,10 @@ class LoadMeter {
 
  private:
   struct Totals {
-    base::SteadyTime at;
+    mffs::Writing disk;
     std::chrono::nanoseconds processor{};
     std::uint64_t changes = 0;
-    std::uint64_t writes = 0;
     std::uint64_t bytes_written = 0;
-    std::chrono::nanoseconds writing{};
   };
   Totals TotalsNow() const;
   void ReadDisk(const Totals& now);
