@@ -11,7 +11,7 @@ namespace {
 
 // An account that cannot be looked up now counts as one: the notice waits for it in the queue.
 async::Task<bool> IsMissing(gateway::Client* mailboxes, std::string account) {
-  if (mailboxes->FindKnownAccount(account).has_value()) co_return false;
+  if (mailboxes->IsKnownRecipient(account)) co_return false;
   const auto found = co_await mailboxes->FindAccount(std::move(account));
   co_return !found.has_value() && found.error().code() == base::Errc::kNotFound;
 }

@@ -74,6 +74,16 @@ TEST_F(UsersAtFronts, ANewPasswordEndsTheWaitsAtAllNodes) {
   EXPECT_THAT(cluster_.node(1).waits, ElementsAre());
 }
 
+TEST_F(UsersAtFronts, AnAccountThatWasRemovedElsewhereIsNotRecalled) {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): its router leads all, and so never hears of one.
+  auto& heard = const_cast<gateway::FarAccounts&>(cluster_.node(1).router.far_accounts());
+  heard.Keep(kAnn, store::Recipient(), {});
+  ASSERT_TRUE(heard.Recall(kAnn).has_value());
+  cluster_.node(TestCluster::kHome).authenticator.Forget(kAnn);
+  Settle(TestCluster::kHome);
+  EXPECT_FALSE(heard.Recall(kAnn).has_value());
+}
+
 TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSaltsAlsoAfterARestart) {
   const std::string secret = cluster_.node(TestCluster::kHome).authenticator.scram_secret();
   for (const std::size_t node : {1U, 2U}) {

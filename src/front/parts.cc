@@ -13,6 +13,7 @@ bool TakeNews(const Parts& parts, const Word& word) {
     parts.authenticator->Repeat(login->attempt, login->is_right);
   } else if (const auto* const credentials = std::get_if<word::NewCredentials>(&word)) {
     parts.authenticator->ForgetHere(credentials->account);
+    parts.router->DropAccount(credentials->account);
   } else if (const auto* const mail = std::get_if<word::Submitted>(&word)) {
     parts.submissions->Repeat(mail->account, mail->recipients, mail->rates, parts.clock->SteadyNow());
   } else {

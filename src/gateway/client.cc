@@ -33,6 +33,12 @@ bool FitsInto(const store::Recipient& account, const store::Usage& usage, std::u
   return store::HasRoom(usage, {.bytes = bytes, .mails = 1}, store::LimitsOf(account.own_quota, rule.limits));
 }
 
+// More than the largest mail, and than other nodes are likely to bring within FarAccounts::kRecalledFor.
+bool HasAmpleRoom(const store::Recipient& account, const store::QuotaRule& rule) {
+  constexpr store::Usage kAmple{.bytes = 256u << 20, .mails = 10'000};
+  return store::HasRoom(account.usage, kAmple, store::LimitsOf(account.own_quota, rule.limits));
+}
+
 }  // namespace
 
 template <class Part, class T, class... Params, class... Args>
@@ -130,15 +136,25 @@ bool Client::IsHeldUp(replog::PartitionId partition) const {
 
 std::optional<AccountId> Client::FindKnownAccount(std::string_view address) const {
   if (IsHere(address)) return engine_.store->FindCachedAccount(address);
-  if (const auto known = engine_.router->far_accounts().Find(address)) return known->id;
+  const auto known = engine_.router->far_accounts().Find(address);
+  return known ? std::optional(known->id) : std::nullopt;
+}
+
+// Old news is good for a yes only: whether a mailbox is still full its leader has to say.
+bool Client::IsKnownRecipient(std::string_view address) const {
+  if (FindKnownAccount(address)) return true;
+  if (IsHere(address)) return false;
   const replog::PartitionId partition = PartitionOf(address);
-  if (!IsHeldUp(partition)) return std::nullopt;
-  // Old news is good for a yes only: whether a mailbox is still full its leader has to say.
-  const auto own =
-      engine_.router->leaders().HasCopy(partition) ? engine_.store->FindCachedAccount(address) : std::nullopt;
-  if (own) return engine_.store->HasRoom(address, 1) ? own : std::nullopt;
+  if (!IsHeldUp(partition)) {
+    if (!engine_.router->IsMailLate()) return false;
+    const auto undoubted = engine_.router->far_accounts().RecallUndoubted(address);
+    return undoubted && HasAmpleRoom(*undoubted, quota_rule());
+  }
+  if (engine_.router->leaders().HasCopy(partition) && engine_.store->FindCachedAccount(address)) {
+    return engine_.store->HasRoom(address, 1);
+  }
   const auto recalled = engine_.router->far_accounts().Recall(address);
-  return recalled && FitsInto(*recalled, recalled->usage, 1, quota_rule()) ? std::optional(recalled->id) : std::nullopt;
+  return recalled && FitsInto(*recalled, recalled->usage, 1, quota_rule());
 }
 
 bool Client::HasRoom(std::string_view address, std::uint64_t bytes) const {

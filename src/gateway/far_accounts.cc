@@ -22,11 +22,21 @@ std::optional<store::Recipient> FarAccounts::FindOlder(std::string_view address)
 }
 
 std::optional<store::Recipient> FarAccounts::Recall(std::string_view address) const {
+  const std::optional<Row> row = RecentRow(address);
+  return row ? std::optional(row->known) : std::nullopt;
+}
+
+std::optional<store::Recipient> FarAccounts::RecallUndoubted(std::string_view address) const {
+  const std::optional<Row> row = RecentRow(address);
+  return row && !row->is_doubted ? std::optional(row->known) : std::nullopt;
+}
+
+std::optional<FarAccounts::Row> FarAccounts::RecentRow(std::string_view address) const {
   const base::SteadyTime now = clock_->SteadyNow();
   return table_.With([&](const Table& table) {
     const auto found = table.rows.find(address);
     const bool holds = found != table.rows.end() && now < found->second.heard + kRecalledFor;
-    return holds ? std::optional(found->second.known) : std::nullopt;
+    return holds ? std::optional(found->second) : std::nullopt;
   });
 }
 
@@ -50,6 +60,12 @@ void FarAccounts::AddUsage(std::string_view address, const store::Usage& more, M
   table_.With([&](Table& table) {
     const auto found = table.rows.find(address);
     if (found != table.rows.end() && found->second.asked.time <= before.time) found->second.known.usage += more;
+  });
+}
+
+void FarAccounts::Doubt(std::string_view address) {
+  table_.With([address](Table& table) {
+    if (const auto found = table.rows.find(address); found != table.rows.end()) found->second.is_doubted = true;
   });
 }
 

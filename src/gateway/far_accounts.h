@@ -40,9 +40,11 @@ class FarAccounts {
   std::optional<store::Recipient> FindOlder(std::string_view address) const;
   // What was heard within kRecalledFor, whatever has changed since: for when the leader is not to be waited for.
   std::optional<store::Recipient> Recall(std::string_view address) const;
+  // The same, unless there was a Doubt() since.
+  std::optional<store::Recipient> RecallUndoubted(std::string_view address) const;
   // Before a question.
   Moment Now(replog::PartitionId partition) const;
-  // Its answer is kept only if nothing was forgotten in between.
+  // Its answer is believed only if nothing was forgotten in between.
   void Keep(const std::string& address, const store::Recipient& account, Moment before);
   // Its usage lacks all mail that is on its way.
   void Keep(const std::string& address, const store::Account& account, Moment before) {
@@ -50,7 +52,9 @@ class FarAccounts {
   }
   // Unless the leader was asked after that mail had left, and so has counted it.
   void AddUsage(std::string_view address, const store::Usage& more, Moment before);
-  // There is no such account any more.
+  // A mail for it was refused: it may be full, or gone.
+  void Doubt(std::string_view address);
+  // There may be no such account any more.
   void Drop(const std::string& address);
   // Something else has changed there, or may have.
   void Forget(replog::PartitionId partition);
@@ -60,6 +64,7 @@ class FarAccounts {
     store::Recipient known;
     base::SteadyTime heard;
     Moment asked;
+    bool is_doubted = false;
   };
   struct Hash {
     using is_transparent = void;
@@ -71,6 +76,8 @@ class FarAccounts {
     base::HashVictim victim;
     std::vector<std::uint64_t> changes;  // By partition.
   };
+
+  std::optional<Row> RecentRow(std::string_view address) const;
 
   const base::Clock* clock_;
   mutable base::Guarded<Table> table_;

@@ -42,23 +42,24 @@ HoldUps::Duration HoldUps::WaitAt(const Row& row, SteadyTime now) {
 }
 
 HoldUps::Passage::Passage(HoldUps* hold_ups, replog::PartitionId partition, std::uint64_t size_bytes)
-    : clock_(hold_ups->clock_),
+    : hold_ups_(hold_ups),
       row_(&hold_ups->rows_[hold_ups->RowOf(partition)]),
-      begun_(row_->begun.insert(clock_->SteadyNow() +
+      begun_(row_->begun.insert(hold_ups->clock_->SteadyNow() +
                                 kForAPart * static_cast<std::int64_t>(size_bytes / replog::BodyWriter::kPartBytes))) {
   row_->oldest = *row_->begun.begin();
 }
 
 HoldUps::Passage::~Passage() {
-  const SteadyTime now = clock_->SteadyNow();
+  const SteadyTime now = hold_ups_->clock_->SteadyNow();
   row_->last_took = now - *begun_;
+  if (now - *begun_ >= kShortWait) hold_ups_->late_until_ = now + std::chrono::seconds(1);
   row_->last_counts_until = now + kRemembered;
   row_->begun.erase(begun_);
   row_->oldest = row_->begun.empty() ? SteadyTime::max() : *row_->begun.begin();
 }
 
 void HoldUps::Passage::WasRefused() {
-  row_->refuses_until = clock_->SteadyNow() + kRemembered;
+  row_->refuses_until = hold_ups_->clock_->SteadyNow() + kRemembered;
 }
 
 }  // namespace gateway

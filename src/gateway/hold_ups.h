@@ -16,11 +16,13 @@ namespace gateway {
 // What a mail waits at a partition is told by the oldest one that is on its way there, and by the last one that has
 // ended. That it waits as long everywhere says nothing against a partition: the queue would only double the work.
 //
-// Thread: the engine's; IsHeldUp() on any. Borrows the clock. Memory: a few words for each mail that is on its way.
+// Thread: the engine's; IsHeldUp() and IsMailLate() on any. Borrows the clock. Memory: a few words for each mail that
+// is on its way.
 class HoldUps {
   struct Row;
 
  public:
+  static constexpr std::chrono::milliseconds kShortWait{200};
   static constexpr std::chrono::seconds kLongWait{1};
   static constexpr int kSlowerBy = 4;  // Than the queue.
   static constexpr std::chrono::seconds kRemembered{10};
@@ -31,6 +33,8 @@ class HoldUps {
 
   // Of mailboxes, or of a node's queue.
   bool IsHeldUp(replog::PartitionId partition) const;
+  // Within the last second a mail has ended that had waited for kShortWait, wherever it went.
+  bool IsMailLate() const { return clock_->SteadyNow() < late_until_.load(); }
 
   // While it lives a mail is on its way. The partitions of the site's queue count as one.
   class Passage {
@@ -44,7 +48,7 @@ class HoldUps {
     void WasRefused();
 
    private:
-    const base::Clock* const clock_;
+    HoldUps* const hold_ups_;
     Row* const row_;
     const std::multiset<base::SteadyTime>::iterator begun_;
   };
@@ -69,6 +73,7 @@ class HoldUps {
 
   const base::Clock* const clock_;
   std::vector<Row> rows_;  // The last ones are those of queues.
+  std::atomic<base::SteadyTime> late_until_{};
 };
 
 }  // namespace gateway

@@ -89,6 +89,10 @@ void Router::NoteChange(PartitionId partition) {
   if (world_.on_change) world_.on_change(partition);
 }
 
+void Router::NoteRefusal(const store::Delivery& delivery) {
+  for (const store::DeliveryTarget& target : delivery.targets) far_accounts_.Doubt(target.address);
+}
+
 // ---- Partitions that are held up ----
 
 // Where one node leads all, their voters are those of the queue.

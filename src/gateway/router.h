@@ -63,9 +63,12 @@ class Router {
   void SetNodeQueues(std::span<const NodeQueue> queues);
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
+  // Another node may have removed it.
+  void DropAccount(const std::string& address) { far_accounts_.Drop(address); }
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool IsHeldUp(replog::PartitionId partition) const;
+  bool IsMailLate() const { return hold_ups_.IsMailLate(); }
   QueueChoice& queue_choice() { return queue_choice_; }
   void SendEarly(replog::BodyWriter* writer, replog::PartitionId partition);
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
@@ -118,6 +121,7 @@ class Router {
     return errand.is_repeat && RefusesAll(error);
   }
   void NoteChange(replog::PartitionId partition);
+  void NoteRefusal(const store::Delivery& delivery);
   static base::Error Unled();
   static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
@@ -180,6 +184,8 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) {
     visit.emplace(&leaders_, errand.partition, errand.has_mail_of_client);
   }
+  // Of the time when another node led it.
+  if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));
   typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
   if (visit && call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();
@@ -217,8 +223,11 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     if (answer) return far_accounts_.Keep(std::get<0>(arguments), *answer, before);
     if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
   } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
-    if (!answer) return far_accounts_.Forget(errand.partition);
     const auto& delivery = std::get<store::Delivery>(arguments);
+    if (!answer) {
+      NoteRefusal(delivery);
+      return far_accounts_.Forget(errand.partition);
+    }
     std::set<std::string_view> counted;  // An account gets one copy, under however many names.
     for (const store::DeliveryTarget& target : delivery.targets) {
       if (!counted.insert(target.address).second) continue;
@@ -227,6 +236,9 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     }
   } else if constexpr (kChangesAccounts<Call>) {
     if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));
+    if constexpr (std::is_same_v<Call, call::Deliver>) {
+      if (!answer || !answer->empty()) NoteRefusal(std::get<store::Delivery>(arguments));
+    }
     NoteChange(errand.partition);
   }
 }

@@ -200,7 +200,7 @@ TEST_F(HeldUpPartition, ARecipientThatWasHeardOfWithinAnHourIsTakenWithoutAQuest
   bed_.Advance(gateway::FarAccounts::kRecalledFor - 1s);
   EXPECT_THAT(AnswerTo(kAlice), StartsWith("250"));
   bed_.Advance(1s);
-  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
+  EXPECT_FALSE(far_.client()->IsKnownRecipient(kAlice));
 }
 
 TEST_F(HeldUpPartition, ARecipientWithRoomIsFoundInThisNodesCopy) {
@@ -209,7 +209,7 @@ TEST_F(HeldUpPartition, ARecipientWithRoomIsFoundInThisNodesCopy) {
   EXPECT_THAT(Send(kCarol), StartsWith("250"));
   bed_.node().Deliver(std::string(kCarol), "text");
   bed_.node().Do(bed_.node().store().SetQuota(std::string(kCarol), {.mails = 1}));
-  EXPECT_FALSE(far_.client()->FindKnownAccount(kCarol).has_value());
+  EXPECT_FALSE(far_.client()->IsKnownRecipient(kCarol));
 }
 
 TEST_F(HeldUpPartition, AnAccountThatIsKnownToBeGoneIsNotRecalled) {
@@ -218,8 +218,8 @@ TEST_F(HeldUpPartition, AnAccountThatIsKnownToBeGoneIsNotRecalled) {
   bed_.node().Do(bed_.node().store().RemoveAccount(std::string(kCarol)));
   EXPECT_THAT(AnswerTo(kCarol), StartsWith("550"));
   LoseLeader();
-  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
-  EXPECT_FALSE(far_.client()->FindKnownAccount(kCarol).has_value());
+  EXPECT_FALSE(far_.client()->IsKnownRecipient(kAlice));
+  EXPECT_FALSE(far_.client()->IsKnownRecipient(kCarol));
 }
 
 TEST_F(HeldUpPartition, WhatIsKnownOfAQuotaStillRefuses) {
@@ -236,7 +236,97 @@ TEST_F(HeldUpPartition, AMailboxThatWasFullIsAskedAboutAgain) {
   HearOf(kAlice);
   bed_.Advance(gateway::FarAccounts::kBelievedFor);
   LoseLeader();
-  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value());
+  EXPECT_FALSE(far_.client()->IsKnownRecipient(kAlice));
+}
+
+// Its mail waits, but not so long that the queue would take it.
+class PartitionBehind : public HeldUpPartition {
+ protected:
+  // Until what the leader has said is old, and a mail for alice has waited so long.
+  void Pass(std::chrono::milliseconds waited = gateway::HoldUps::kShortWait) {
+    bed_.Advance(gateway::HoldUps::kRemembered);
+    const int earlier = far_.stalled();
+    replog::Body body = bed_.node().MakeBody("text");
+    async::TaskGroup beside(bed_.node().executor(), "test");
+    far_.SetStalls(true);
+    beside.Spawn(Bring(kAlice, std::move(body)));
+    far_.AwaitStalled(earlier + 1);
+    bed_.node().clock().Advance(waited);
+    far_.SetStalls(false);
+    bed_.node().Run(beside.Join());
+  }
+  // As from the queue.
+  async::Task<void> Bring(std::string_view address, replog::Body body) {
+    store::Delivery delivery;
+    delivery.targets.push_back(
+        {.address = std::string(address), .delivery_id = mail::DeliveryId::None(), .prefix = {}});
+    delivery.body = std::move(body);
+    base::Ignore(co_await far_.client()->Deliver(std::move(delivery)));
+  }
+  void LimitCarolTo(std::uint64_t mails) {
+    bed_.node().Do(bed_.node().store().SetQuota(std::string(kCarol), {.mails = mails}));
+  }
+  bool Knows(std::string_view address) { return far_.client()->IsKnownRecipient(address); }
+};
+
+TEST_F(PartitionBehind, IsNotAskedAgainForARecipientWithinAnHour) {
+  Pass(gateway::HoldUps::kShortWait - 1ms);
+  EXPECT_FALSE(Knows(kAlice));
+  Pass();
+  EXPECT_TRUE(Knows(kAlice));
+  EXPECT_FALSE(Knows(kCarol));
+  EXPECT_FALSE(far_.client()->FindKnownAccount(kAlice).has_value()) << "a command takes no old number of an account";
+  far_.SetStalls(true);
+  EXPECT_THAT(AnswerTo(kAlice), StartsWith("250"));
+  bed_.Advance(1s);
+  EXPECT_FALSE(Knows(kAlice));
+  bed_.Advance(gateway::FarAccounts::kRecalledFor);
+  Pass();
+  EXPECT_FALSE(Knows(kAlice));
+}
+
+TEST_F(PartitionBehind, IsAskedForAMailboxWithoutAmpleRoom) {
+  LimitCarolTo(10'001);
+  HearOf(kCarol);
+  for (const bool stays_known : {true, false}) {
+    ASSERT_THAT(Send(kCarol), StartsWith("250"));
+    Pass();
+    EXPECT_EQ(Knows(kCarol), stays_known);
+  }
+  for (const std::uint64_t mebibytes : {256, 257}) {
+    bed_.node().Do(bed_.node().store().SetQuota(std::string(kCarol), {.bytes = mebibytes << 20, .mails = 0}));
+    HearOf(kCarol);
+    Pass();
+    EXPECT_EQ(Knows(kCarol), mebibytes == 257);
+  }
+}
+
+TEST_F(PartitionBehind, IsAskedForAnAccountThatWasRemovedWhileThisNodeLedIt) {
+  HearOf(kCarol);
+  far_.SetLeader(gateway::kThisNode);
+  bed_.node().Do(far_.client()->RemoveAccount(std::string(kCarol)));
+  far_.SetLeader(gateway::FarPartition::kFar);
+  Pass();
+  EXPECT_THAT(AnswerTo(kCarol), StartsWith("550"));
+}
+
+TEST_F(PartitionBehind, IsAskedOnceItHasRefusedAMail) {
+  bed_.node().Deliver(std::string(kCarol), "text");
+  for (const bool is_direct : {true, false}) {
+    LimitCarolTo(20'000);
+    HearOf(kCarol);
+    LimitCarolTo(1);
+    Pass();
+    ASSERT_TRUE(Knows(kCarol));
+    if (is_direct) {
+      EXPECT_THAT(Send(kCarol), StartsWith("451"));
+    } else {
+      bed_.node().Run(Bring(kCarol, bed_.node().MakeBody("text")));
+    }
+    Pass();
+    EXPECT_THAT(AnswerTo(kCarol), StartsWith("452")) << is_direct;
+    EXPECT_TRUE(Knows(kAlice));
+  }
 }
 
 TEST_F(HeldUpPartition, NoneIsOnANodeThatLeadsAll) {

@@ -110,7 +110,7 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
 Session::Next Session::Consider(RcptTo&& rcpt, routing::Expansion expansion) {
   if (!MayTake(rcpt, expansion)) return Next::kNothing;
   const auto is_found = [this](const routing::Destination& destination) {
-    if (destination.is_local()) return services_->mail->FindKnownAccount(destination.account).has_value();
+    if (destination.is_local()) return services_->mail->IsKnownRecipient(destination.account);
     return !MustBeChecked(destination);
   };
   if (std::ranges::all_of(expansion.destinations, is_found)) {
