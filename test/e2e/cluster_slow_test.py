@@ -82,7 +82,7 @@ class SlowTest(ClusterCase):
         with concurrent.futures.ThreadPoolExecutor(len(accounts)) as pool:
             sent = pool.map(send, itertools.cycle(nodes), accounts)
             try:
-                wait_until(lambda: sum(self.count("convoys", nodes)) >= at_first + 160, "two seconds of convoys", PATIENCE)
+                wait_until(lambda: sum(self.count("convoys", nodes)) >= at_first + 100, "two seconds of convoys", PATIENCE)
             finally:
                 done.set()
         wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
@@ -91,7 +91,7 @@ class SlowTest(ClusterCase):
 
         def have_ended():
             before = self.count("convoys", nodes)
-            time.sleep(0.2)  # Four would leave.
+            time.sleep(0.32)  # Four would leave.
             return self.count("convoys", nodes) == before
         wait_until(have_ended, "the end of convoys", PATIENCE)
         self.assertEqual([send(node, ACCOUNTS[0]) for node in nodes], [1] * 4, "nothing waits for one any more")

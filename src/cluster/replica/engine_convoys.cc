@@ -10,7 +10,8 @@ namespace cluster::replica {
 // A disk that is slower than those of the others must not slow the mail that only passes through its node.
 void Replicas::Engine::JudgeConvoys() {
   constexpr std::size_t kLinksMin = 3;  // Over fewer, mail travels in bunches by itself.
-  wants_convoys_ = convoy_judge_.Look() && neighbours_.size() >= kLinksMin && !slow_.contains(node_);
+  wants_convoys_ =
+      convoy_judge_.Look(std::chrono::steady_clock::now()) && neighbours_.size() >= kLinksMin && !slow_.contains(node_);
   if (wants_convoys_ && !std::exchange(sends_convoys_, true)) tasks_.Spawn(SendConvoys());
 }
 

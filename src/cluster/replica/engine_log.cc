@@ -345,7 +345,7 @@ void Replicas::Engine::Written(PartitionId partition, std::uint64_t life, const 
   changed_.NotifyAll();
   if (!result.has_value() || is_stopping_) return;
   driver_.Written(GroupId(partition.value()));
-  convoy_judge_.Written(std::chrono::steady_clock::now() - copy->write_began);
+  convoy_judge_.Written(copy->write_began, std::chrono::steady_clock::now());
   PlanRun();
 }
 
