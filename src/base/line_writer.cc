@@ -5,18 +5,18 @@
 
 #include <pthread.h>
 
-#include "base/pace.h"
-
 namespace base {
 namespace {
 
-constexpr std::chrono::milliseconds kBetweenWrites{20};
-constexpr std::uint32_t kWritesAtOnce = 50;
+constexpr std::chrono::milliseconds kBetweenCalmLines{20};
 
 }  // namespace
 
 LineWriter::LineWriter(std::function<void(std::string_view)> write, std::size_t waiting_bytes_max)
-    : write_(std::move(write)), waiting_bytes_max_(waiting_bytes_max), thread_([this] { Work(); }) {}
+    : write_(std::move(write)),
+      waiting_bytes_max_(waiting_bytes_max),
+      rush_(kBetweenCalmLines, kCalmLinesAtOnce),
+      thread_([this] { Work(); }) {}
 
 LineWriter::~LineWriter() {
   {
@@ -31,7 +31,8 @@ bool LineWriter::Add(std::string_view lines) {
   std::unique_lock lock(mutex_);
   if (waiting_.size() + lines.size() > waiting_bytes_max_) return false;
   waiting_.append(lines);
-  const bool must_wake = std::exchange(is_asleep_, false);
+  gathers_ = rush_.Comes(std::chrono::steady_clock::now(), kGatheringMax);
+  const bool must_wake = std::exchange(is_asleep_, false) || IsDue();
   lock.unlock();
   if (must_wake) wake_.notify_one();
   return true;
@@ -39,17 +40,15 @@ bool LineWriter::Add(std::string_view lines) {
 
 void LineWriter::Work() {
   pthread_setname_np(pthread_self(), "log");
-  Pace pace(kBetweenWrites, kWritesAtOnce);
   std::string lines;
   std::unique_lock lock(mutex_);
   for (;;) {
-    wake_.wait_until(lock, pace.earliest(), [this] { return is_ending_; });
+    if (gathers_) wake_.wait_for(lock, kGatheringMax, [this] { return IsDue(); });
     is_asleep_ = waiting_.empty();
     wake_.wait(lock, [this] { return is_ending_ || !waiting_.empty(); });
     if (waiting_.empty()) return;
     lines.swap(waiting_);
     lock.unlock();
-    pace.Went(std::chrono::steady_clock::now());
     write_(lines);
     lines.clear();
     lock.lock();

@@ -44,23 +44,27 @@ TEST(LineWriter, WritesAllInOrderAndManyLinesInFewWrites) {
     }
   }
   EXPECT_TRUE(written == added);
-  EXPECT_LE(writes, 52 + (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(20));
+  EXPECT_LE(writes, LineWriter::kCalmLinesAtOnce + 2 +
+                        (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(20));
 }
 
-TEST(LineWriter, WritesAFloodFiftyTimesASecond) {
-  std::counting_semaphore<> has_written{0};
-  LineWriter writer([&](std::string_view) { has_written.release(); }, 1u << 20);
-  const auto time_of = [&](int writes) {
-    const auto began = std::chrono::steady_clock::now();
-    for (int i = 0; i < writes; ++i) {
-      EXPECT_TRUE(writer.Add("x\n"));
-      has_written.acquire();
-    }
-    return std::chrono::steady_clock::now() - began;
+// How long ten writes take, for each of which so many lines come. It begins in a rush.
+std::chrono::steady_clock::duration TimeOfTenWrites(std::size_t lines, std::size_t waiting_bytes_max) {
+  std::counting_semaphore<> written{0};
+  LineWriter writer([&](std::string_view text) { written.release(std::ssize(text)); }, waiting_bytes_max);
+  const auto write = [&](std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) EXPECT_TRUE(writer.Add("\n"));
+    for (std::size_t i = 0; i < count; ++i) written.acquire();
   };
-  while (time_of(1) < std::chrono::milliseconds(15) || time_of(1) < std::chrono::milliseconds(15)) {
-  }
-  EXPECT_GE(time_of(11), std::chrono::milliseconds(200));
+  write(2 * LineWriter::kCalmLinesAtOnce);
+  const auto began = std::chrono::steady_clock::now();
+  for (int i = 0; i < 10; ++i) write(lines);
+  return std::chrono::steady_clock::now() - began;
+}
+
+TEST(LineWriter, WritesAFloodTenTimesASecondUnlessMuchWaits) {
+  EXPECT_GE(TimeOfTenWrites(1000, 1u << 20), 9 * LineWriter::kGatheringMax);
+  EXPECT_LT(TimeOfTenWrites(1000, 4000), 9 * LineWriter::kGatheringMax);
 }
 
 TEST(LineWriter, TakesNoMoreThanItsLimitWhileNobodyReadsAndGoesOnAfterwards) {

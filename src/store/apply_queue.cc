@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kBetweenTries{200};
 // Entries gather only while more than 200 a second keep coming. Who asks then waits for 512 at most.
 constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
-constexpr std::chrono::milliseconds kGatheringMax{250};
+constexpr std::chrono::milliseconds kGatheringMax{500};
 constexpr std::size_t kGatheredMax = 512;
 // A tenth of a millisecond or two. The kernel would let a whole group keep the core from a thread that clients wait
 // for.

@@ -36,7 +36,7 @@ class Gate {
 
 // Wake-ups cost more than copies: while a group is at the worker, what comes gathers in the next one; each group is one
 // wake-up of the worker, one batch (entries that read other rows than the batch remembers cut it), and one post back to
-// the shard. Under load entries that nobody waits for gather for up to 250 ms, or until somebody does. Such a
+// the shard. Under load entries that nobody waits for gather for up to 500 ms, or until somebody does. Such a
 // group is applied in small batches, between which the worker leaves its core to others; until somebody waits for it,
 // or the next one is due.
 //
