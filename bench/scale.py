@@ -44,12 +44,13 @@ from cluster_nodes import ANY_PORTS, ClusterNode, await_fronts, form, settle
 SIZE = 4096
 SOURCES = 4  # At least. Each ends its sessions after a mail to each account, while the others go on.
 SESSIONS = 400  # Of all.
+SESSIONS_A_MEBIBYTE = 800 / 3  # In the cases grow and processor: mail is to wait as long at any speed of the disks.
 WARM_UP = 3
 SLOW_PATIENCE = 150  # For the cluster to find the slow disks, and to part them.
 COUNTS = (3, 4, 6, 8)
 GROWTH_BAR = 0.85
 PROCESSOR_BAR = 1.3
-PROCESSOR_PAIRS = 3
+PROCESSOR_PAIRS = 10
 FAIR_SHARE = 0.8
 JOIN_BAR = 60
 SLOW_BAR = 0.85
@@ -57,7 +58,7 @@ IDLE_BAR = 33  # Percent. With less the processors decide, not the disks: take a
 KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"  # The load takes a refusal for an error.
 RELAY_KEYS = f'\n[deliver]\nroutes = ["far.test smtp:127.0.0.1:{Sink.port}"]'
 # With the mebibytes a second of each disk. In the first two, eight nodes are to leave two cores a third idle.
-CASES = {"grow": 1.5, "processor": 1.5, "join": 2, "slow": 2, "relay": 2}
+CASES = {"grow": 3, "processor": 3, "join": 2, "slow": 2, "relay": 2}
 
 
 class Figures(NamedTuple):
@@ -106,7 +107,8 @@ def all_are_led(home: ClusterNode) -> bool:
     return bool(counts["led"] == counts["all"])
 
 
-def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[ClusterNode] = (), domain: str = "example.test") -> Answers:
+def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[ClusterNode] = (), domain: str = "example.test",
+                 sessions: int = SESSIONS) -> Answers:
     """To all these nodes alike, if there are any."""
     doors = list(nodes or [home])
     doors *= -(-SOURCES // len(doors))
@@ -114,7 +116,7 @@ def send_batches(home: ClusterNode, done: threading.Event, nodes: Sequence[Clust
     def send(node: ClusterNode) -> int:
         mails = 0
         while not done.is_set():
-            mails += load(node.ports["smtp"], 0.001, SIZE, SESSIONS // len(doors), True, f"user@{domain}", host=node.ip)[0]
+            mails += load(node.ports["smtp"], 0.001, SIZE, sessions // len(doors), True, f"user@{domain}", host=node.ip)[0]
         return mails
 
     with concurrent.futures.ThreadPoolExecutor(len(doors)) as pool:
@@ -205,10 +207,10 @@ def run(speeds: Sequence[int], seconds: float, send: Sender = send_batches) -> F
         return measure(nodes, seconds)
 
 
-def measure_at(doors: Sequence[ClusterNode], home: ClusterNode, nodes: Sequence[ClusterNode], seconds: float) -> Figures:
+def measure_at(doors: Sequence[ClusterNode], home: ClusterNode, nodes: Sequence[ClusterNode], speed: int, seconds: float) -> Figures:
     await_fronts([node for node in nodes if node is not home])
     await_zeroes([node.pid for node in nodes])
-    with loaded(home, functools.partial(send_batches, nodes=doors)):
+    with loaded(home, functools.partial(send_batches, nodes=doors, sessions=round(SESSIONS_A_MEBIBYTE * speed / (1 << 20)))):
         return measure(nodes, seconds)
 
 
@@ -236,7 +238,7 @@ def grow(results: Results, speed: int, seconds: float) -> None:
     figures: dict[int, Figures] = {}
     for count in COUNTS:
         with cluster([speed] * count) as (home, nodes):
-            figures[count] = measure_at(nodes, home, nodes, seconds)
+            figures[count] = measure_at(nodes, home, nodes, speed, seconds)
         even = figures[3].rate * count / 3
         ratio = figures[count].rate / even
         is_judged = count > 3
@@ -248,9 +250,9 @@ def grow(results: Results, speed: int, seconds: float) -> None:
 
 def compare_processor_time(results: Results, speed: int, seconds: float) -> None:
     """In turns, since this machine's speed may change from one minute to the next."""
-    with cluster([speed] * COUNTS[0]) as small, cluster([speed] * COUNTS[-1]) as large:
-        for case, to_one in ((f"{COUNTS[-1]} nodes", False), (f"{COUNTS[-1]} nodes, all mail to one", True)):
-            pairs = [[measure_at([home] if to_one else nodes, home, nodes, seconds).processor_us for home, nodes in (small, large)]
+    for case, to_one in ((f"{COUNTS[-1]} nodes", False), (f"{COUNTS[-1]} nodes, all mail to one", True)):
+        with cluster([speed] * COUNTS[0]) as small, cluster([speed] * COUNTS[-1]) as large:
+            pairs = [[measure_at([home] if to_one else nodes, home, nodes, speed, seconds).processor_us for home, nodes in (small, large)]
                      for _ in range(PROCESSOR_PAIRS)]
             ratios = [most / three for three, most in pairs]
             ratio = median(ratios)
@@ -303,6 +305,14 @@ def slow(results: Results, speed: int, seconds: float) -> None:
     results.add("2 of 8 disks slow", "then until all is delivered", drained, "s")
 
 
+def logged_deliveries(nodes: Sequence[ClusterNode]) -> int:
+    return sum(node.log().count("status=delivered") for node in nodes)
+
+
+def have_logged(nodes: Sequence[ClusterNode], mails: int) -> bool:
+    return logged_deliveries(nodes) >= mails
+
+
 def relay(results: Results, speed: int, seconds: float) -> None:
     rates: dict[int, float] = {}
     for count in (3, 4, 8):
@@ -315,7 +325,8 @@ def relay(results: Results, speed: int, seconds: float) -> None:
             while json.loads(home.run("status", "--json").stdout)["queue"]["mails"] > 0:
                 time.sleep(0.2)
             rates[count] = mails / (time.monotonic() - began)
-            if (sent := sum(node.log().count("status=delivered") for node in nodes)) != mails:
+            seconds_until(functools.partial(have_logged, nodes, mails), 2)
+            if (sent := logged_deliveries(nodes)) != mails:
                 sys.exit(f"{mails} mails were acknowledged, {sent} were sent on")
         even = rates[3] * count / 3
         ratio = rates[count] / even
