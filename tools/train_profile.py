@@ -79,8 +79,9 @@ def copy_mail(seconds: float) -> None:
 
 def spread_mail(seconds: float) -> None:
     """Among more nodes than there are copies."""
-    with scale.cluster([2 << 20] * 5) as (home, nodes):
-        scale.measure_at(nodes, home, nodes, 10 * seconds)
+    speed = 2 << 20
+    with scale.cluster([speed] * 5) as (home, nodes):
+        scale.measure_at(nodes, home, nodes, speed, 10 * seconds)
         for node in nodes:
             node.stop()  # One that is killed writes no counts.
 
