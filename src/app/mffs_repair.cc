@@ -78,7 +78,7 @@ Result<std::string> UndoFileOf(const MffsRepairOptions& options) {
 
 Task<Result<std::size_t>> PutBack(mffs::BlockDevice* device, const mffs::Undo* undo) {
   CO_RETURN_IF_ERROR(co_await mffs::ApplyUndo(undo, device, mffs::kSurveyDeadline));
-  co_return undo->sectors.size();
+  co_return undo->ChangedSectors();
 }
 
 // Like WithImage, for writing.

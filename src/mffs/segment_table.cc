@@ -26,8 +26,7 @@ std::expected<std::uint32_t, SegmentTable::Refusal> SegmentTable::Take(Stream st
     const std::uint32_t number = next_;
     next_ = (next_ + 1) % size();
     const Segment& segment = segments_[number];
-    const bool is_free = segment.state == SegmentState::kFree && segment.holds == 0;
-    if (!is_free && !(takes_leftovers && segment.is_leftover)) continue;
+    if (!segment.MayBeTaken(takes_leftovers)) continue;
     if (segment.generation == 0 && claim_ && !claim_(number)) continue;
     TakeOne(number, stream, first_lsn);
     return number;

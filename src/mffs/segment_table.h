@@ -39,6 +39,10 @@ struct Segment {
   Lsn first_lsn;
   Lsn last_lsn;
   LiveMap live;
+
+  bool MayBeTaken(bool also_leftovers) const {
+    return (state == SegmentState::kFree && holds == 0) || (also_leftovers && is_leftover);
+  }
 };
 
 // Thread: one. A value, so that recovery builds one and hands it over.

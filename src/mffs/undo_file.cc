@@ -15,12 +15,16 @@
 #include "base/crc32c.h"
 #include "base/descriptor.h"
 #include "base/write_all.h"
+#include "mffs/recovery.h"
 
 namespace mffs {
 namespace {
 
 constexpr std::string_view kMagic = "MFFSund1";
 constexpr std::uint64_t kSectorsMax = 1u << 22;  // 16 GiB: far more than a repair changes.
+constexpr std::uint32_t kWitnessFlag = 1;
+// More than one: a mount passes over a segment that is being zeroed, or whose first write fails.
+constexpr std::size_t kWitnessesMax = 8;
 constexpr std::size_t kEntryBytes = 8 + 4 + 4 + kSectorBytes;
 constexpr std::size_t kWrittenBytes = 8 + 4 * std::tuple_size_v<decltype(WrittenSector::checksums)>;
 
@@ -59,9 +63,23 @@ base::Result<> WriteWhole(int fd, std::string_view text, const std::string& path
   return {};
 }
 
+// The headers of the segments that a mount takes first. It acknowledges records long before it changes a superblock.
+async::Task<std::vector<std::uint64_t>> FirstWritesOfAMount(BlockDevice* device, IoDeadline deadline) {
+  std::vector<std::uint64_t> offsets;
+  const base::Result<Recovered> volume = co_await Recover(device, deadline, RecoveryBase::kSuperblock);
+  if (!volume.has_value()) co_return offsets;
+  for (std::uint32_t number = 0; number < volume->table.size() && offsets.size() < kWitnessesMax; ++number) {
+    const Segment& segment = volume->table[number];
+    if (segment.MayBeTaken(volume->table.free_count() == 0)) {
+      offsets.push_back(volume->superblock.geometry.SegmentOffset(number));
+    }
+  }
+  co_return offsets;
+}
+
 }  // namespace
 
-async::Task<Undo> TakeUndo(const OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline) {
+async::Task<Undo> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline) {
   Undo undo{.device_bytes = device->size_bytes(), .sectors = {}, .written = {}};
   for (const auto& [offset, bytes] : overlay->sectors()) {
     const SectorsRead read = co_await ReadSectorsSingly(device, offset, 1, deadline);
@@ -69,6 +87,16 @@ async::Task<Undo> TakeUndo(const OverlayDevice* overlay, BlockDevice* device, Io
     undo.sectors.push_back(
         {.offset = offset, .new_checksum = base::Crc32c(bytes), .old_bytes = {old_bytes.begin(), old_bytes.end()}});
   }
+  for (const std::uint64_t offset : co_await FirstWritesOfAMount(overlay, deadline)) {
+    const SectorsRead read = co_await ReadSectorsSingly(device, offset, 1, deadline);
+    if (overlay->sectors().contains(offset) || !read.is_read.front()) continue;
+    const base::ByteSpan bytes = read.memory.span();
+    undo.sectors.push_back({.offset = offset,
+                            .new_checksum = base::Crc32c(bytes),
+                            .is_witness = true,
+                            .old_bytes = {bytes.begin(), bytes.end()}});
+  }
+  std::ranges::sort(undo.sectors, {}, &UndoSector::offset);
   for (const OverlayDevice::Written& write : overlay->writes()) {
     for (std::size_t at = 0; at < write.bytes.size(); at += kSectorBytes) {
       undo.written.push_back(Summarize(write.offset + at, base::ByteSpan(write.bytes).subspan(at, kSectorBytes)));
@@ -95,6 +123,7 @@ async::Task<base::Result<>> ApplyUndo(const Undo* undo, BlockDevice* device, IoD
                                       sector.offset, device->name()));
   }
   for (const UndoSector& sector : undo->sectors) {
+    if (sector.is_witness) continue;
     IoMemory memory(kSectorBytes);
     std::ranges::copy(sector.old_bytes, memory.data());
     CO_RETURN_IF_ERROR(co_await WriteDurably(device, sector.offset, std::move(memory), deadline));
@@ -110,7 +139,7 @@ std::string EncodeUndo(const Undo& undo) {
   for (const UndoSector& sector : undo.sectors) {
     out.U64(sector.offset);
     out.U32(sector.new_checksum);
-    out.U32(0);
+    out.U32(sector.is_witness ? kWitnessFlag : 0);
     text.append(base::AsText(sector.old_bytes));
   }
   for (const WrittenSector& written : undo.written) {
@@ -137,7 +166,7 @@ base::Result<Undo> DecodeUndo(std::string_view text) {
     UndoSector sector;
     sector.offset = in.U64();
     sector.new_checksum = in.U32();
-    in.U32();
+    sector.is_witness = (in.U32() & kWitnessFlag) != 0;
     const base::ByteSpan bytes = base::AsBytes(in.Raw(kSectorBytes));
     sector.old_bytes.assign(bytes.begin(), bytes.end());
     const bool fits = sector.offset % kSectorBytes == 0 && sector.offset < undo.device_bytes &&

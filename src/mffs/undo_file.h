@@ -1,6 +1,7 @@
 // UndoFile: what the sectors held that a tool is about to change. docs/format/undo.md
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
@@ -19,6 +20,7 @@ namespace mffs {
 struct UndoSector {
   std::uint64_t offset = 0;
   std::uint32_t new_checksum = 0;
+  bool is_witness = false;  // The change leaves it alone, and the next mount does not.
   std::vector<std::byte> old_bytes;
 };
 // What one write of the change makes of a sector, in pieces as small as a disk writes whole.
@@ -31,11 +33,13 @@ struct Undo {
   std::uint64_t device_bytes = 0;
   std::vector<UndoSector> sectors;     // By offset.
   std::vector<WrittenSector> written;  // By offset; one that is written twice stands here twice.
+
+  std::size_t ChangedSectors() const { return std::ranges::count(sectors, false, &UndoSector::is_witness); }
 };
 
 // What the device, which the overlay was made over, holds where the overlay was written. A sector that cannot be read
-// is kept as zeroes: there is nothing to go back to.
-async::Task<Undo> TakeUndo(const OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline);
+// is kept as zeroes: there is nothing to go back to. If the overlay holds a volume, with witnesses.
+async::Task<Undo> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline);
 
 // Puts the old sectors back, durably, whether the change was made whole or was cut short. Nothing is written unless
 // every sector is as the change can have left it: a volume that was used since is left alone. May be repeated after a

@@ -78,6 +78,32 @@ TEST(Repair, BringsAVolumeWithoutSuperblocksBackWhole) {
   EXPECT_EQ(CheckImage(repaired.image).damage(), 0u);
 }
 
+// It takes mail while its first checkpoint is written: killed then, it has changed no sector that the repair has.
+TEST(Repair, IsNotUndoneAfterANodeTookMailAndLeftTheSuperblocksAlone) {
+  MailRig rig;
+  rig.Fill();
+  mffs::SimImage image = rig.Image();
+  EraseSuperblocks(image);
+  const Repaired repaired = RepairImage(image);
+  ExpectSaved(rig, image, repaired);
+  mffs::SimImage used = rig.Image();
+  for (std::size_t copy = 0; copy < mffs::kSuperblockCopies; ++copy) {
+    const std::uint64_t offset = mffs::SuperblockOffset(copy, GeometryOf(repaired.image).end);
+    base::Bytes sector(mffs::kSectorBytes);
+    repaired.image.Read(offset, sector);
+    used.Write(offset, sector);
+  }
+  const auto undo = mffs::DecodeUndo(mffs::EncodeUndo(repaired.undo));
+  ASSERT_TRUE(undo) << undo.error().message();
+  asio::io_context context{1};
+  mffs::SimDevice device(context.get_executor(), used);
+  const auto undone = async::RunTask(context, mffs::ApplyUndo(&*undo, &device, 10s));
+  ASSERT_FALSE(undone);
+  EXPECT_THAT(undone.error().message(), HasSubstr("was used since"));
+  EXPECT_TRUE(device.Snapshot() == used);
+  ExpectUndone(repaired.image, *undo, image);
+}
+
 // Entries of the queue whose fields do not fit into their heads: they lie behind the mail.
 TEST(Repair, TakesAnEntryWithDamagedFieldsOutOfTheLog) {
   MailRig rig;

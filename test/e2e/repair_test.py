@@ -93,6 +93,8 @@ class RepairTest(unittest.TestCase):
         self.assertEqual(mffs("repair", self.volume, "--write", "--keep", self.undo + "2").returncode, 0)
         self.node.start()
         self.assertEqual(self.subjects(), before)
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
+            client.sendmail("you@example.org", [ALICE], message("afterwards", "x"))
         self.node.kill()
 
         late = mffs("repair", self.volume, "--undo", self.undo + "2")
