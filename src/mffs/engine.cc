@@ -15,18 +15,6 @@ constexpr std::uint32_t kCleanBelowUnderPressure = 95;
 constexpr std::int64_t kCleaningWaitsFromFree = 25;    // Percent of the segments.
 constexpr std::chrono::milliseconds kLookAgain{1000};  // How long a loop sleeps at most.
 
-// Counts something while it is under way, also if that ends by cancellation.
-class UnderWay {
- public:
-  explicit UnderWay(std::uint64_t* count) : count_(count) { ++*count_; }
-  ~UnderWay() { --*count_; }
-  UnderWay(const UnderWay&) = delete;
-  UnderWay& operator=(const UnderWay&) = delete;
-
- private:
-  std::uint64_t* count_;
-};
-
 async::Task<void> MendBy(RecordOwner* owner, RecordKey key, Location place) {
   if (owner != nullptr) co_await owner->Mend(key, place);
 }
@@ -59,7 +47,7 @@ Volume::Engine::Engine(async::Executor executor, BlockDevice* device, const base
       sealer_(executor, device, &table_, geometry_, options_.write_deadline),
       scrubber_(executor, {device, &table_, geometry_, options_.write_deadline, clock},
                 {.within = options_.scrub_within,
-                 .is_busy = [this] { return writer_.pending_bytes() > 0 || reads_under_way_ > 0; },
+                 .is_busy = [this] { return writer_.pending_bytes() > 0 || read_gate_.is_reading(); },
                  .describe = options_.describe_record,
                  .mend = [this](RecordKey key, Location place) { return MendBy(owner_, key, place); }},
                 recovered.superblock.scrub),
@@ -157,7 +145,8 @@ base::Error Volume::Engine::Explain(const Location& location, base::Error error)
 
 async::Task<base::Result<Record>> Volume::Engine::Read(Location location) {
   if (!table_.IsCurrent(location)) co_return base::Error(base::Errc::kNotFound, "there is no such record any more");
-  const UnderWay counted(&reads_under_way_);
+  ReadGate::Turn turn(&read_gate_, location.size);
+  if (!turn.has_come()) co_await turn.Await();
   auto record = co_await reader().Read(location);
   if (!record.has_value()) co_return Explain(location, std::move(record).error());
   co_return record;
@@ -166,7 +155,8 @@ async::Task<base::Result<Record>> Volume::Engine::Read(Location location) {
 async::Task<base::Result<std::string>> Volume::Engine::ReadBody(Location location, std::uint32_t offset,
                                                                 std::uint32_t size) {
   if (!table_.IsCurrent(location)) co_return base::Error(base::Errc::kNotFound, "there is no such record any more");
-  const UnderWay counted(&reads_under_way_);
+  ReadGate::Turn turn(&read_gate_, std::min(size, location.size));
+  if (!turn.has_come()) co_await turn.Await();
   auto text = co_await reader().ReadBody(location, offset, size);
   if (!text.has_value()) co_return Explain(location, std::move(text).error());
   co_return text;
@@ -175,8 +165,10 @@ async::Task<base::Result<std::string>> Volume::Engine::ReadBody(Location locatio
 async::Task<base::Result<RecordReader::Run>> Volume::Engine::ReadRun(Location location, std::uint32_t bytes) {
   if (!table_.IsCurrent(location)) co_return base::Error(base::Errc::kNotFound, "there is no such record any more");
   const std::uint32_t end_sector = table_[location.segment].end_sector;
-  const UnderWay counted(&reads_under_way_);
-  auto run = co_await reader().ReadRun(location, options_.prefetching ? bytes : 0, end_sector);
+  if (!options_.prefetching) bytes = 0;
+  ReadGate::Turn turn(&read_gate_, std::max(bytes, location.size));
+  if (!turn.has_come()) co_await turn.Await();
+  auto run = co_await reader().ReadRun(location, bytes, end_sector);
   if (!run.has_value()) co_return Explain(location, std::move(run).error());
   std::erase_if(*run, [&](const auto& entry) {
     return entry.first != location && (entry.second.key.type >= kOwnTypesFirst || !table_.IsLive(entry.first));
@@ -186,7 +178,8 @@ async::Task<base::Result<RecordReader::Run>> Volume::Engine::ReadRun(Location lo
 
 async::Task<base::Result<RecordSpan>> Volume::Engine::ReadSpan(Location first, Location last) {
   if (!table_.IsCurrent(first)) co_return base::Error(base::Errc::kNotFound, "there is no such record any more");
-  const UnderWay counted(&reads_under_way_);
+  ReadGate::Turn turn(&read_gate_, std::uint64_t{last.offset} + last.size - std::min(first.offset, last.offset));
+  if (!turn.has_come()) co_await turn.Await();
   co_return co_await reader().ReadSpan(first, last);
 }
 
@@ -369,13 +362,16 @@ async::Task<void> Volume::Engine::ReplaceNext() {
   next.done->Set(std::move(replaced));
 }
 
+bool Volume::Engine::IsDiskBehind() {
+  return disk_watch_.IsBehind({clock_->SteadyNow(), writer_.commits(), writer_.writing_time()});
+}
+
 // Returns how long to wait before the next step.
 async::Task<std::chrono::milliseconds> Volume::Engine::CleanOnce() {
   if (owner_ == nullptr || writer_.read_only()) co_return kLookAgain;
   const bool pressure = IsUnderPressure();
-  const bool is_behind = disk_watch_.IsBehind({clock_->SteadyNow(), writer_.commits(), writer_.writing_time()});
   const bool can_wait = !pressure && AvailableSegments() * 100 >= kCleaningWaitsFromFree * geometry_.segment_count;
-  if (is_behind && can_wait) co_return kLookAgain;
+  if (IsDiskBehind() && can_wait) co_return kLookAgain;
   const auto victim = cleaner_.Victim(pressure ? kCleanBelowUnderPressure : options_.clean_below_live_percent);
   if (!victim.has_value() || !cleaner_.HasRoomFor(*victim)) co_return kLookAgain;
   is_cleaning_ = true;

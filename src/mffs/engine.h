@@ -13,6 +13,7 @@
 #include "mffs/cleaner.h"
 #include "mffs/disk_watch.h"
 #include "mffs/gathering_writer.h"
+#include "mffs/read_gate.h"
 #include "mffs/record_reader.h"
 #include "mffs/recovery.h"
 #include "mffs/scrubber.h"
@@ -99,6 +100,7 @@ class Volume::Engine {
   void OnSpaceWanted();
   void ResolveStall();
   async::Task<void> CleanLoop();
+  bool IsDiskBehind();
   async::Task<std::chrono::milliseconds> CleanOnce();
   async::Task<void> ReplaceNext();
   void OnBlockDurable();
@@ -116,6 +118,7 @@ class Volume::Engine {
   Checkpointer checkpointer_;
   Cleaner cleaner_;
   DiskWatch disk_watch_{clock_->SteadyNow()};
+  ReadGate read_gate_{executor_, options_.write_deadline, [this] { return IsDiskBehind(); }};  // For the owner's reads.
   SegmentSealer sealer_;
   Scrubber scrubber_;
   RecordOwner* owner_ = nullptr;  // Null before Start().
@@ -131,8 +134,7 @@ class Volume::Engine {
   std::uint64_t bytes_at_checkpoint_ = 0;
   base::SteadyTime last_checkpoint_at_;
   std::uint64_t corrupt_reads_ = 0;
-  std::uint64_t reads_under_way_ = 0;  // Of the owner's.
-  std::optional<Geometry> grows_to_;   // What the next checkpoint makes of the volume.
+  std::optional<Geometry> grows_to_;  // What the next checkpoint makes of the volume.
   bool superblock_is_overdue_ = false;
   bool answers_again_ = false;  // The device, which had kept silent.
   SpaceWatch space_watch_;

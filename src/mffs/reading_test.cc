@@ -1,4 +1,7 @@
 // Reading back: windows into bodies, runs of neighbours, damage.
+#include <algorithm>
+
+#include <boost/asio/detached.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -85,6 +88,57 @@ TEST_F(Reading, ARunIsAsLongAsAskedFor) {
   EXPECT_THAT(PlacesOf(*ReadRun(places[0], 1)), testing::ElementsAre(places[0]));
   // The record and two more blocks of three sectors.
   EXPECT_THAT(PlacesOf(*ReadRun(places[0], 9 * 4096)), testing::ElementsAre(places[0], places[1], places[2]));
+}
+
+// Many large reads are asked for at once, on a disk that does one thing after the other.
+class ManyReads : public Reading {
+ protected:
+  static constexpr int kReads = 40;
+  static constexpr std::uint32_t kBytes = 256u << 10;
+
+  void LetAWriteTakeASecond() {
+    machine_.device.HoldSyncs(true);
+    TestAppender appender(machine_.volume.get(), 100);
+    appender.Append(Stream::kTransit, 2);
+    RunUntil(machine_.context, [&] { return machine_.device.held() > 0; });
+    machine_.clock.Advance(std::chrono::seconds(1));
+    machine_.device.HoldSyncs(false);
+    RunUntil(machine_.context, [&] { return !appender.done().empty(); });
+  }
+  template <class T>
+  static async::Task<void> NoteEnd(async::Task<T> read, int number, std::vector<int>* ended) {
+    EXPECT_TRUE((co_await std::move(read)).has_value());
+    ended->push_back(number);
+  }
+  // How many of them have ended when a write has that was asked for behind them.
+  template <class Read>
+  int EndedBeforeAWrite(Read read) {
+    machine_.device.SetThrottle({.bytes_per_second = 100 * kMiB});
+    std::vector<int> ended;
+    for (int i = 0; i < kReads; ++i) asio::co_spawn(machine_.context, NoteEnd(read(), i, &ended), asio::detached);
+    RunUntil(machine_.context, [&] { return !ended.empty(); });
+    EXPECT_TRUE(machine_.Append(Stream::kTransit, TestKey(3), "", "mail").has_value());
+    const auto before = static_cast<int>(ended.size());
+    RunUntil(machine_.context, [&] { return ended.size() == kReads; });
+    EXPECT_TRUE(std::ranges::is_sorted(ended));
+    return before;
+  }
+
+  TestMachine& machine_ = open_.machine;
+  const Location place_ = AppendOneByOne(1, kBytes).front();
+};
+
+TEST_F(ManyReads, AllGoAtOnceToADiskThatKeepsUp) {
+  EXPECT_EQ(EndedBeforeAWrite([&] { return machine_.volume->Read(place_); }), kReads);
+}
+
+TEST_F(ManyReads, LetWritesPassWhileTheDiskIsBehind) {
+  LetAWriteTakeASecond();
+  Volume& volume = *machine_.volume;
+  EXPECT_LT(EndedBeforeAWrite([&] { return volume.Read(place_); }), kReads / 4);
+  EXPECT_LT(EndedBeforeAWrite([&] { return volume.ReadBody(place_, 0, kBytes); }), kReads / 4);
+  EXPECT_LT(EndedBeforeAWrite([&] { return volume.ReadRun(place_, kBytes); }), kReads / 4);
+  EXPECT_LT(EndedBeforeAWrite([&] { return volume.ReadSpan(place_, place_); }), kReads / 4);
 }
 
 TEST_F(Reading, WithoutPrefetchingARunIsOneRecord) {
