@@ -4,7 +4,9 @@
 The load is Postfix's smtp-source at the node that serves: mails of 4 KiB to 1,000 accounts over 64 connections that are
 kept. One more client times the acknowledgement of its mails meanwhile. Processor time is that of all nodes.
 
-Usage: copies.py [--seconds 10] [--pairs 3]
+With an older program (--against, or AGAINST=PROGRAM) a node alone is also compared with one of that.
+
+Usage: copies.py [--seconds 10] [--pairs 3] [--against PROGRAM]
 """
 
 import argparse
@@ -21,13 +23,18 @@ from typing import NamedTuple
 
 from bench_lib import ROOT, WORK, Results, await_zeroes, cpu_seconds, load, median
 from load_run import percentile
+from node import POSTHORN
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_nodes import ANY_PORTS, ClusterNode, form, settle
+from compare_programs import compare
 
 SIZE = 4096
 SESSIONS = 64
 PROCESSOR_BAR = 2.5
+ALONE_BAR = 1.05
+ALONE_PAIRS = 20
+ALONE_SECONDS = 2
 TIMED_EVERY = 0.01
 
 
@@ -92,6 +99,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
     parser.add_argument("--pairs", type=int, default=3)
+    parser.add_argument("--against", default=os.environ.get("AGAINST"), metavar="PROGRAM")
     arguments = parser.parse_args()
     pairs = [(run(1, arguments.seconds), run(3, arguments.seconds)) for _ in range(arguments.pairs)]
     results = Results("copies")
@@ -102,6 +110,9 @@ def main() -> None:
         results.add("three copies", metric, median([three[at] for _, three in pairs]), unit, "one node alone",
                     median([alone[at] for alone, _ in pairs]), ratio, bar, None if bar is None else ratio <= bar,
                     arguments.pairs)
+    if arguments.against:
+        ratio = compare(os.path.abspath(arguments.against), POSTHORN, "4k-kept", ALONE_PAIRS, ALONE_SECONDS)
+        results.add("one node alone", "processor time, of the older", ratio, "x", bar=ALONE_BAR, holds=ratio <= ALONE_BAR, runs=ALONE_PAIRS)
 
 
 if __name__ == "__main__":

@@ -305,12 +305,13 @@ def slow(results: Results, speed: int, seconds: float) -> None:
     results.add("2 of 8 disks slow", "then until all is delivered", drained, "s")
 
 
-def logged_deliveries(nodes: Sequence[ClusterNode]) -> int:
-    return sum(node.log().count("status=delivered") for node in nodes)
+def await_logged(nodes: Sequence[ClusterNode], mails: int) -> int:
+    """The deliveries that their logs have when those have so many, or after two seconds."""
+    def logged() -> int:
+        return sum(node.log().count("status=delivered") for node in nodes)
 
-
-def have_logged(nodes: Sequence[ClusterNode], mails: int) -> bool:
-    return logged_deliveries(nodes) >= mails
+    seconds_until(lambda: logged() >= mails, 2)
+    return logged()
 
 
 def relay(results: Results, speed: int, seconds: float) -> None:
@@ -325,8 +326,7 @@ def relay(results: Results, speed: int, seconds: float) -> None:
             while json.loads(home.run("status", "--json").stdout)["queue"]["mails"] > 0:
                 time.sleep(0.2)
             rates[count] = mails / (time.monotonic() - began)
-            seconds_until(functools.partial(have_logged, nodes, mails), 2)
-            if (sent := logged_deliveries(nodes)) != mails:
+            if (sent := await_logged(nodes, mails)) != mails:
                 sys.exit(f"{mails} mails were acknowledged, {sent} were sent on")
         even = rates[3] * count / 3
         ratio = rates[count] / even

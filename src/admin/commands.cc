@@ -37,7 +37,8 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .sessions = parts.sessions,
                .warnings = parts.warnings,
                .notes = parts.notes,
-               .serving = parts.serving}),
+               .serving = parts.serving,
+               .cluster_status = parts.cluster_status}),
       trace_(parts.history, parts.mail->queues(), parts.clock, parts.cluster),
       dkim_(parts.signing_keys, parts.domains),
       learn_(parts.teacher) {

@@ -55,6 +55,7 @@ struct NodeParts {
   StatusCommand::FindWarnings warnings{};
   StatusCommand::FindWarnings notes{};
   StatusCommand::FindServing serving{};
+  StatusCommand::FindCluster cluster_status{};
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Teacher* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};

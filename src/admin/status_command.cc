@@ -58,6 +58,10 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
     const auto serving = co_await async::WithDeadline(parts_.serving(), kWarningsWaitMax);
     if (serving) answer["serving"] = ServingJson(*serving);
   }
+  if (parts_.cluster_status) {
+    const auto cluster = co_await async::WithDeadline(parts_.cluster_status(), kWarningsWaitMax);
+    if (cluster && *cluster) answer["cluster"] = **cluster;
+  }
   answer["warnings"] = co_await Find(&parts_.warnings, "warning");
   answer["notes"] = co_await Find(&parts_.notes, "note");
   co_return answer;

@@ -37,12 +37,13 @@ struct Serving {
   std::string certificate_until{};          // "2027-03-24"; empty: not known.
 };
 
-// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves and the warnings are left out
-// if the disk keeps them waiting.
+// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves, its cluster and the warnings
+// are left out if the disk or another node keeps them waiting.
 class StatusCommand {
  public:
   using FindWarnings = std::function<async::Task<std::vector<StatusWarning>>()>;
   using FindServing = std::function<async::Task<Serving>()>;
+  using FindCluster = std::function<async::Task<base::Result<boost::json::object>>()>;
 
   // As in NodeParts.
   struct Parts {
@@ -53,9 +54,10 @@ class StatusCommand {
     std::string version;
     std::string hostname;
     std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
-    FindWarnings warnings{};  // Null: nobody looks for them.
-    FindWarnings notes{};     // What could be better though nothing is wrong; likewise.
-    FindServing serving{};    // Null: it is not told.
+    FindWarnings warnings{};       // Null: nobody looks for them.
+    FindWarnings notes{};          // What could be better though nothing is wrong; likewise.
+    FindServing serving{};         // Null: it is not told.
+    FindCluster cluster_status{};  // Null, or it fails: likewise.
   };
   // The uptime counts from here.
   explicit StatusCommand(Parts parts) : parts_(std::move(parts)), started_at_(parts_.clock->SteadyNow()) {}

@@ -66,16 +66,15 @@ void PrintNodes(const Invocation& invocation, const json::object& status) {
 }
 
 // Who serves clients, and how safe the mail is.
-void PrintService(const Invocation& invocation, const json::object& status) {
+std::string ServiceLine(const json::object& status) {
   const std::uint64_t home = NumberOf(status, "serves_clients");
-  invocation.out() << (home == 0 ? "clients are served by nobody now" : fmt::format("node {} serves clients", home));
-  const json::value* const partitions = status.if_contains("partitions");
-  if (home != 0 && partitions != nullptr && partitions->is_object()) {
-    const json::object& counts = partitions->get_object();
-    invocation.out() << fmt::format("; {} of {} partitions have copies on three nodes", NumberOf(counts, "safe"),
-                                    NumberOf(counts, "all"));
+  if (home == 0) return "clients are served by nobody now";
+  std::string line = fmt::format("node {} serves clients", home);
+  if (const json::object counts = ObjectOf(status, "partitions"); !counts.empty()) {
+    line += fmt::format("; {} of {} partitions have copies on three nodes", NumberOf(counts, "safe"),
+                        NumberOf(counts, "all"));
   }
-  invocation.out() << '\n';
+  return line;
 }
 
 void PrintWarnings(const Invocation& invocation, const json::object& status) {
@@ -150,13 +149,30 @@ int RunAndFollow(const Invocation& invocation, std::string_view command, json::o
   if (!status) return invocation.Fail(status.error());
   if (invocation.is_json()) return invocation.PrintJson(*status);
   PrintNodes(invocation, *status);
-  PrintService(invocation, *status);
+  invocation.out() << ServiceLine(*status) << '\n';
   PrintWarnings(invocation, *status);
   invocation.Print(sentence + "\n");
   return kExitOk;
 }
 
 }  // namespace
+
+std::string ClusterLine(const json::object& status) {
+  std::uint64_t nodes = 0;
+  std::uint64_t connections = 0;
+  std::vector<std::uint64_t> silent;
+  for (const json::object& node : RowsOf(status, "nodes")) {
+    if (TextOf(node, "state") == "removed") continue;
+    nodes += 1;
+    connections += NumberOf(ObjectOf(node, "load"), "connections");
+    if (!FlagOf(node, "is_this_node") && !FlagOf(node, "is_linked")) silent.push_back(NumberOf(node, "node"));
+  }
+  std::string line = fmt::format("nodes: {}; this is node {}", nodes, NumberOf(status, "node"));
+  if (!silent.empty()) line += fmt::format("; SILENT: node {}", fmt::join(silent, ", "));
+  line += fmt::format("; {}; connections at all nodes: {}", ServiceLine(status), connections);
+  if (!TextsOf(status, "warnings").empty()) line += "; SEE THE WARNINGS of `posthorn cluster status`";
+  return line;
+}
 
 ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const group = root->add_subcommand("cluster", "Make several nodes one mail system");
@@ -292,7 +308,7 @@ int ClusterSubcommands::Join() {
 int ClusterSubcommands::Status() {
   return Run(*invocation_, "cluster.status", {}, [this](const json::object& status) {
     PrintNodes(*invocation_, status);
-    PrintService(*invocation_, status);
+    invocation_->out() << ServiceLine(status) << '\n';
     PrintWarnings(*invocation_, status);
   });
 }

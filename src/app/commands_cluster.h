@@ -10,6 +10,9 @@
 
 namespace app {
 
+// An answer to cluster.status in one line.
+std::string ClusterLine(const boost::json::object& status);
+
 // Holds what the options are parsed into. Owned by RunCommandLine.
 class ClusterSubcommands {
  public:

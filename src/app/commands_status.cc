@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/commands_cluster.h"
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
 
@@ -112,6 +113,7 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
   const std::pair<const char*, std::string> lines[] = {
       {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
                            ReadableDuration(uptime))},
+      {"cluster", status.contains("cluster") ? ClusterLine(ObjectOf(status, "cluster")) : ""},
       {"serving", ServingLine(ObjectOf(status, "serving"))},
       {"sessions", SessionsLine(ObjectOf(status, "sessions"))},
       {"volume", VolumeLine(volume)},

@@ -11,7 +11,7 @@ from cluster_case import PATIENCE, ClusterCase, run_cluster_tests
 from posthorn_node import message, wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import form, settle
+from cluster_nodes import await_fronts, form, settle
 
 ACCOUNTS = [f"user{number}@example.test" for number in range(36)]
 LARGE = ("x" * 998 + "\r\n") * 200
@@ -53,6 +53,26 @@ class SlowTest(ClusterCase):
         self.kill(home, [other, slow])
         self.assert_kept(ledger, slow)
         self.assertEqual(list(self.inbox(slow, ACCOUNTS[-1])), ["large"])
+
+    def test_one_slow_disk_does_not_slow_partitions_without_a_copy_there(self):
+        speed = 128 << 10
+        *quick, slow = nodes = self.form_with(0, 0, 0, 0)
+        home = settle(nodes)
+        slow.stop()
+        self.edit(slow, "bytes_per_second = 0", f"bytes_per_second = {speed}")
+        slow.start()
+        await_fronts(self.without(nodes, home))
+        apart = [account for account in ACCOUNTS if slow.number not in home.copies_of(account)]
+        backlog = (len(ACCOUNTS) - len(apart)) * len(LARGE) / speed
+        self.assertGreater(backlog, 20, "seconds")
+        self.flood(quick[0])
+
+        began = time.monotonic()
+        for node, account in zip(itertools.cycle(quick), apart):
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("you@example.org", account, message("apart", body=LARGE))
+            self.assertEqual(list(self.inbox(node, account)), ["large", "apart"])
+        self.assertLess(time.monotonic() - began, len(apart) * len(LARGE) / speed / 2, "half of what that disk would need")
 
     def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
         home, *_ = nodes = self.form_with(1 << 20, 1 << 20, 1 << 20)

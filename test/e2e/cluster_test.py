@@ -330,7 +330,8 @@ class ClusterTest(ClusterCase):
     def test_commands_and_clients_are_answered_at_any_node(self):
         nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
                                 more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.9:1"]')
-        one, other = self.without(nodes, form(nodes))
+        home = form(nodes)
+        one, other = self.without(nodes, home)
         carol = "carol@example.test"
         one.run("user", "add", carol, "--password-stdin", stdin="posthorn\n")
         self.assertIn(carol, other.run("user", "list").stdout)
@@ -353,6 +354,9 @@ class ClusterTest(ClusterCase):
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("this node has copies and", one.run("status").stdout)
+        self.assertIn(f"nodes: 3; this is node {one.number}; node {home.number} serves clients", " ".join(one.run("status").stdout.split()))
+        self.kill(other, [one])
+        self.assertIn(f"SILENT: node {other.number};", " ".join(one.run("status").stdout.split()))
 
     def test_an_idle_client_that_is_passed_on_costs_less_than_32_kib(self):
         nodes = self.make_nodes(2, more="[limits]\nconnections_per_client = 1000")

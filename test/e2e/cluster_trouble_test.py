@@ -71,7 +71,7 @@ class TroubleTest(ClusterCase):
         nodes = [self.make_node(1, "128MiB"), self.make_node(2), self.make_node(3)]
         first = form(nodes)
         first.add_accounts(["large@example.test"])
-
+        ledger = self.start_clients(nodes)
         answers = set()
 
         def has_handed_over():
@@ -84,7 +84,7 @@ class TroubleTest(ClusterCase):
                 answers.add(getattr(error, "smtp_code", None))
             return self.has_successor(nodes)
         wait_until(has_handed_over, "that another node serves", PATIENCE)
-        self.assert_kept(self.start_clients(nodes), nodes[1])
+        self.assert_kept(ledger, nodes[1])
 
     def test_its_index_has_no_room(self):
         first = self.make_node(1, more='[memory]\nindex = "4MiB"')
