@@ -59,8 +59,8 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
     if (serving) answer["serving"] = ServingJson(*serving);
   }
   if (parts_.cluster_status) {
-    const auto cluster = co_await async::WithDeadline(parts_.cluster_status(), kWarningsWaitMax);
-    if (cluster && *cluster) answer["cluster"] = **cluster;
+    // It waits 2 s at most for the node that serves, and then counts by itself.
+    if (auto cluster = co_await parts_.cluster_status()) answer["cluster"] = *std::move(cluster);
   }
   answer["warnings"] = co_await Find(&parts_.warnings, "warning");
   answer["notes"] = co_await Find(&parts_.notes, "note");

@@ -37,8 +37,8 @@ struct Serving {
   std::string certificate_until{};          // "2027-03-24"; empty: not known.
 };
 
-// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves, its cluster and the warnings
-// are left out if the disk or another node keeps them waiting.
+// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves and the warnings are left out
+// if the disk keeps them waiting.
 class StatusCommand {
  public:
   using FindWarnings = std::function<async::Task<std::vector<StatusWarning>>()>;

@@ -130,7 +130,8 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
     invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kNameColumns);
   }
   const std::vector<json::object> warnings = RowsOf(status, "warnings");
-  if (warnings.empty()) invocation.Print("warnings  none\n");
+  if (warnings.empty() && TextsOf(ObjectOf(status, "cluster"), "warnings").empty())
+    invocation.Print("warnings  none\n");
   for (const json::object& warning : warnings) {
     const std::string text = Printable(TextOf(warning, "key") + ": " + TextOf(warning, "warning"));
     invocation.Print("warning: " + text + "\n");
@@ -155,8 +156,8 @@ int Status(const Invocation& invocation) {
 }  // namespace
 
 void AddStatusSubcommand(CLI::App* root, Invocation* invocation) {
-  CLI::App* const status =
-      root->add_subcommand("status", "Show how a running node does: domains, space, sessions, queue, recovery");
+  CLI::App* const status = root->add_subcommand(
+      "status", "Show how a running node does: domains, space, sessions, queue, recovery, cluster");
   status->footer(
       "Examples:\n  posthorn status\n  posthorn status --json\n"
       "Exit code 75: the node is not running.");

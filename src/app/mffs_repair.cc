@@ -55,7 +55,7 @@ Task<Result<Outcome>> Run(mffs::BlockDevice* device, Job* job) {
   ASSIGN_OR_CO_RETURN(outcome.report, co_await salvage::Repair(&overlay, job->with, &job->changed, &job->left));
   outcome.sectors = overlay.sectors().size();
   if (!job->options->write || !outcome.report.will_start || overlay.writes().empty()) co_return outcome;
-  const mffs::Undo undo = co_await mffs::TakeUndo(&overlay, device, mffs::kSurveyDeadline);
+  ASSIGN_OR_CO_RETURN(const mffs::Undo undo, co_await mffs::TakeUndo(&overlay, device, mffs::kSurveyDeadline));
   CO_RETURN_IF_ERROR(mffs::StoreUndo(undo, job->keep));
   CO_RETURN_IF_ERROR(co_await mffs::ApplyWrites(&overlay, device, mffs::kSurveyDeadline));
   outcome.is_written = true;

@@ -64,9 +64,10 @@ base::Result<> WriteWhole(int fd, std::string_view text, const std::string& path
 }
 
 // The headers of the segments that a mount takes first. It acknowledges records long before it changes a superblock.
-async::Task<std::vector<std::uint64_t>> FirstWritesOfAMount(BlockDevice* device, IoDeadline deadline) {
+async::Task<base::Result<std::vector<std::uint64_t>>> FirstWritesOfAMount(BlockDevice* device, IoDeadline deadline) {
   std::vector<std::uint64_t> offsets;
   const base::Result<Recovered> volume = co_await Recover(device, deadline, RecoveryBase::kSuperblock);
+  if (!volume.has_value() && volume.error().code() == base::Errc::kTimeout) co_return base::Error(volume.error());
   if (!volume.has_value()) co_return offsets;
   for (std::uint32_t number = 0; number < volume->table.size() && offsets.size() < kWitnessesMax; ++number) {
     const Segment& segment = volume->table[number];
@@ -79,7 +80,7 @@ async::Task<std::vector<std::uint64_t>> FirstWritesOfAMount(BlockDevice* device,
 
 }  // namespace
 
-async::Task<Undo> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline) {
+async::Task<base::Result<Undo>> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline) {
   Undo undo{.device_bytes = device->size_bytes(), .sectors = {}, .written = {}};
   for (const auto& [offset, bytes] : overlay->sectors()) {
     const SectorsRead read = co_await ReadSectorsSingly(device, offset, 1, deadline);
@@ -87,7 +88,8 @@ async::Task<Undo> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadli
     undo.sectors.push_back(
         {.offset = offset, .new_checksum = base::Crc32c(bytes), .old_bytes = {old_bytes.begin(), old_bytes.end()}});
   }
-  for (const std::uint64_t offset : co_await FirstWritesOfAMount(overlay, deadline)) {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::uint64_t> witnesses, co_await FirstWritesOfAMount(overlay, deadline));
+  for (const std::uint64_t offset : witnesses) {
     const SectorsRead read = co_await ReadSectorsSingly(device, offset, 1, deadline);
     if (overlay->sectors().contains(offset) || !read.is_read.front()) continue;
     const base::ByteSpan bytes = read.memory.span();

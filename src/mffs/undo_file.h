@@ -38,8 +38,8 @@ struct Undo {
 };
 
 // What the device, which the overlay was made over, holds where the overlay was written. A sector that cannot be read
-// is kept as zeroes: there is nothing to go back to. If the overlay holds a volume, with witnesses.
-async::Task<Undo> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline);
+// is kept as zeroes: there is nothing to go back to. If the overlay holds a volume, with witnesses. Errors: kTimeout.
+async::Task<base::Result<Undo>> TakeUndo(OverlayDevice* overlay, BlockDevice* device, IoDeadline deadline);
 
 // Puts the old sectors back, durably, whether the change was made whole or was cut short. Nothing is written unless
 // every sector is as the change can have left it: a volume that was used since is left alone. May be repeated after a

@@ -37,7 +37,7 @@ class UndoFileTest : public testing::Test {
     Must(WriteDurably(&overlay_, 100 * kSectorBytes, Filled('d'), kDeadline));
   }
   void Must(async::Task<base::Result<>> task) { CHECK(async::RunTask(context_, std::move(task)).has_value()); }
-  Undo Take() { return async::RunTask(context_, TakeUndo(&overlay_, &device_, kDeadline)); }
+  Undo Take() { return async::RunTask(context_, TakeUndo(&overlay_, &device_, kDeadline)).value(); }
   base::Result<> Apply(const Undo& undo) { return async::RunTask(context_, ApplyUndo(&undo, &device_, kDeadline)); }
 
   asio::io_context context_;

@@ -65,11 +65,20 @@ async::Task<base::Result<>> StateInstall::Begin() {
   Finder finder(this);
   CO_RETURN_IF_ERROR(co_await context_->MachineOf(partition_->id)->WriteSnapshot(partition_->id, &finder));
   for (const std::size_t number : finder.kept()) {
-    ASSIGN_OR_CO_RETURN(const mffs::Record record,
-                        co_await context_->volume->Read(partition_->in_force.pieces[number].location));
+    ASSIGN_OR_CO_RETURN(const mffs::Record record, co_await ReadPiece(number));
     CO_RETURN_IF_ERROR(FindMailsIn(record.body));
   }
   co_return base::Result<>();
+}
+
+async::Task<base::Result<mffs::Record>> StateInstall::ReadPiece(std::size_t number) {
+  const std::vector<PiecePlace>& pieces = partition_->in_force.pieces;
+  for (;;) {
+    const mffs::Location place = pieces[number].location;
+    base::Result<mffs::Record> record = co_await context_->volume->Read(place);
+    // Cleaning may have moved it while the read waited.
+    if (record.has_value() || number >= pieces.size() || pieces[number].location == place) co_return record;
+  }
 }
 
 base::Result<> StateInstall::FindMailsIn(std::string_view piece) {
@@ -228,8 +237,7 @@ async::Task<base::Result<>> StateInstall::Load() {
   if (!machine->BeginSnapshot(partition_->id, partition_->in_force.reached)) co_return base::Result<>();
   for (std::size_t i = 0; i < partition_->in_force.pieces.size(); ++i) {
     if (partition_->in_force.pieces[i].kind != PieceKind::kStateMachine) continue;
-    ASSIGN_OR_CO_RETURN(const mffs::Record record,
-                        co_await context_->volume->Read(partition_->in_force.pieces[i].location));
+    ASSIGN_OR_CO_RETURN(const mffs::Record record, co_await ReadPiece(i));
     CO_RETURN_IF_ERROR(machine->LoadSnapshotPiece(partition_->id, record.body));
   }
   CO_RETURN_IF_ERROR(co_await machine->EndSnapshot(partition_->id));

@@ -47,6 +47,7 @@ class StateInstall {
     bool is_kept = true;  // By the new state.
   };
 
+  async::Task<base::Result<mffs::Record>> ReadPiece(std::size_t number);  // Of the snapshot in force.
   base::Result<> FindMailsIn(std::string_view piece);
   async::Task<base::Result<>> Put(PieceKind kind, std::string piece);
   async::Task<base::Result<>> PutLargeMails();

@@ -45,7 +45,7 @@ inline async::Task<base::Result<RepairReport>> PlanAndApply(mffs::BlockDevice* d
                                                             mffs::Undo* undo) {
   mffs::OverlayDevice overlay(co_await asio::this_coro::executor, device);
   ASSIGN_OR_CO_RETURN(RepairReport report, co_await Repair(&overlay, std::move(options), changed, left));
-  *undo = co_await mffs::TakeUndo(&overlay, device, std::chrono::seconds(10));
+  ASSIGN_OR_CO_RETURN(*undo, co_await mffs::TakeUndo(&overlay, device, std::chrono::seconds(10)));
   CO_RETURN_IF_ERROR(co_await mffs::ApplyWrites(&overlay, device, std::chrono::seconds(10)));
   co_return report;
 }

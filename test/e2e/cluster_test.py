@@ -355,6 +355,9 @@ class ClusterTest(ClusterCase):
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
         self.assertIn("this node has copies and", one.run("status").stdout)
         self.assertIn(f"nodes: 3; this is node {one.number}; node {home.number} serves clients", " ".join(one.run("status").stdout.split()))
+        with self.frozen(home):
+            self.assertIn("nodes: 3;", one.run("status").stdout)
+        settle(nodes)
         self.kill(other, [one])
         self.assertIn(f"SILENT: node {other.number};", " ".join(one.run("status").stdout.split()))
 
