@@ -239,8 +239,7 @@ bool Driver::IsLateAnswer(const Member& member, const Message& message) {
 // Only a member that has all that the leader has, and would notice the leader's end.
 void Driver::FallAsleep(Member& member, const Message& message) {
   const bool has_all = member.commit == message.index && member.last == message.index && !member.writing;
-  member.is_asleep = has_all && !member.Leads() && member.leader == message.from && member.term == message.term &&
-                     !silent_.contains(message.from.node);
+  member.is_asleep = has_all && !member.Leads() && member.leader == message.from && member.term == message.term;
 }
 
 // The engine gets the offer when the state is here: so it goes on answering the leader meanwhile.

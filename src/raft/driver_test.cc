@@ -121,6 +121,29 @@ TEST_F(DriverTest, AMessageToAFormerMemberReachesNobody) {
   EXPECT_TRUE(nodes_[2].all.frames.empty());
 }
 
+TEST_F(DriverTest, AMemberSleepsOnlyByItsLeaderAndWithAllThatThatHas) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t leader = WaitForLeader();
+  Tick();
+  const std::uint32_t id = leader % 3 + 1;
+  Driver& driver = *nodes_[id].driver;
+  const Message right{.type = Message::Type::kSleep,
+                      .from = On(leader),
+                      .to = On(id),
+                      .term = nodes_[id].all.leads.back().term,
+                      .index = nodes_[leader].all.commits.back().index};
+  const auto sleeps_by = [&driver](const Message& message) {
+    driver.Receive(message.from.node, std::vector<Packet>{{kGroup, message}});
+    return driver.IsAsleep(kGroup);
+  };
+  std::vector<Message> wrong(3, right);
+  wrong[0].from = On(id % 3 + 1);
+  wrong[1].term = Term(right.term.value() - 1);
+  wrong[2].index = right.index.Next();
+  for (std::size_t i = 0; i < wrong.size(); ++i) EXPECT_FALSE(sleeps_by(wrong[i])) << i;
+  EXPECT_TRUE(sleeps_by(right));
+}
+
 TEST_F(DriverTest, AGroupWithoutWorkSleepsAndWakesForAProposal) {
   Found({On(1), On(2), On(3)});
   const std::uint32_t leader = WaitForLeader();
@@ -328,6 +351,22 @@ TEST_F(DriverTest, AJointChangeEndsOnceWhileEntriesCome) {
     ASSERT_EQ(node.all.members.size(), 2U) << id;  // The joint ones, and those after it.
     EXPECT_EQ(node.all.members[1].members, (Members{{On(1), On(2), On(3)}, {}, {}, {}})) << id;
   }
+}
+
+// One that leaves by the change would refuse such a snapshot, and a majority may need it.
+TEST_F(DriverTest, NoSnapshotIsTakenWithinAJointChange) {
+  Found({On(1)}, {On(2), On(3)});
+  ASSERT_EQ(WaitForLeader(), 1U);
+  for (int i = 0; i < 5; ++i) Tick();
+  Forget();
+  nodes_[1].driver->Change(kGroup, {{MemberChange::Kind::kVoter, On(2)}, {MemberChange::Kind::kVoter, On(3)}});
+  Settle();
+  const std::vector<MembersChanged>& changes = nodes_[1].all.members;
+  ASSERT_EQ(changes.size(), 2U);
+  const auto within = nodes_[1].driver->MembersAt(kGroup, changes[0].index);
+  ASSERT_FALSE(within.has_value());
+  EXPECT_EQ(within.error().code(), base::Errc::kBusy);
+  EXPECT_EQ(nodes_[1].driver->MembersAt(kGroup, changes[1].index).value(), changes[1].members);
 }
 
 TEST_F(DriverTest, AChangeOfMembersIsWrittenAsCommittedBeforeItCounts) {
