@@ -9,6 +9,7 @@
 #include <rocksdb/table.h>
 
 #include "base/log.h"
+#include "store/key_order.h"
 #include "store/keys.h"
 #include "store/quota_rows.h"
 #include "store/sorted_batch.h"
@@ -50,6 +51,7 @@ rocksdb::Options MakeOptions(std::uint64_t memory_bytes, const rocksdb::Compacti
   options.max_open_files = static_cast<int>(std::clamp<std::uint64_t>(memory_bytes / (256u << 10), 256, 8192));
   options.compaction_filter = filter;
   options.allow_concurrent_memtable_write = false;  // One writer.
+  options.memtable_factory = KeyOrder::MakeMemtables();
   options.memtable_insert_with_hint_prefix_extractor = SortedBatch::MakeHints();
   options.memtable_whole_key_filtering = true;  // A delivery id is nearly always new.
   options.memtable_prefix_bloom_size_ratio = 0.05;
