@@ -41,7 +41,9 @@ BodyPieces::Views Body::in_memory() const {
 
 std::uint32_t Body::Digest() const {
   if (state_ == nullptr) return 0;
-  return state_->open == nullptr ? state_->pieces.Checksum() : DigestOf(state_->open->extents);
+  if (state_->open != nullptr) return DigestOf(state_->open->extents);
+  if (!state_->checksum.has_value()) state_->checksum = state_->pieces.Checksum();
+  return *state_->checksum;
 }
 
 std::string Body::CopyHead() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/crc32c.h"
+#include "replog/following_read.h"
 
 namespace replog {
 namespace {
@@ -67,12 +68,8 @@ async::Task<base::Result<std::string>> BodyReader::Read(BodyRef body, std::uint6
 }
 
 async::Task<base::Result<std::string>> BodyReader::ReadExtent(mffs::Location place, Window window, Prefetch prefetch) {
-  for (;;) {
-    const mffs::Location now = context_->moved.Resolve(place);
-    base::Result<std::string> bytes = co_await ReadOnce(now, window, prefetch);
-    // Cleaning may have moved it while the read was on its way.
-    if (bytes.has_value() || context_->moved.Resolve(place) == now) co_return bytes;
-  }
+  return FollowingRead([this, place] { return context_->moved.Resolve(place); },
+                       [this, window, prefetch](mffs::Location now) { return ReadOnce(now, window, prefetch); });
 }
 
 async::Task<base::Result<std::string>> BodyReader::ReadOnce(mffs::Location place, Window window, Prefetch prefetch) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "replog/body.h"
 #include "replog/open_bodies.h"
@@ -24,6 +25,7 @@ struct Body::State {
 
   std::uint64_t size_bytes = 0;
   BodyPieces pieces;
+  std::optional<std::uint32_t> checksum;  // Of those, once somebody has asked.
   std::shared_ptr<OpenBody> open;
   std::weak_ptr<OpenBodies> registry;
   std::unique_ptr<PartTaker> taker;

@@ -211,18 +211,17 @@ void Proposals::Encode(Pending* pending) {
   if (Body::State* body = draft.body.state_.get(); body != nullptr && body->size_bytes > 0) {
     head.flags |= EntryHead::kHasMail;
     head.mail_bytes = body->size_bytes;
+    head.mail_digest = draft.body.Digest();
     const OpenBody* open = body->open.get();
     if (open != nullptr) {
       head.flags |= EntryHead::kMailInParts;
       head.parts = static_cast<std::uint32_t>(open->extents.size());
-      head.mail_digest = DigestOf(open->extents);
       pending->body.id = open->id;
       EncodeExtents(open->extents, pending->extent_table);
       FillExtents(*open, &pending->body);
       context_->part_bodies.Put(open->id, {pending->partition->id, pending->index});
       pending->parts = body->TakeParts();
     } else {
-      head.mail_digest = body->pieces.Checksum();
       pending->body.id = BodyId(pending->index.value());
     }
     pending->body.size_bytes = body->size_bytes;

@@ -1,10 +1,12 @@
 #include "replog/replica_log.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "async/deadline.h"
 #include "base/check.h"
 #include "replog/body_state.h"
+#include "replog/following_read.h"
 #include "replog/found_records.h"
 
 namespace replog {
@@ -260,7 +262,8 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
                        .type = draft.type,
                        .cls = draft.cls,
                        .meta = draft.meta,
-                       .body = pending.body};
+                       .body = pending.body,
+                       .is_copy = !pending.waiter.has_value()};
   const std::uint64_t counted = PartitionTable::IsQueue(partition->id) ? 0 : 1;
   entries_given_ += counted;
   if (!pending.waiter.has_value() || pending.until == Until::kCommitted) {
@@ -298,15 +301,10 @@ async::Task<base::Result<StoredEntry>> ReplicaLog::Read(PartitionId id, Index in
     const TailEntry* const entry = partition == nullptr ? nullptr : partition->tail.Find(index);
     return entry == nullptr ? mffs::Location() : context_->moved.Resolve(entry->location);
   };
-  mffs::Location place = place_now();
-  base::Result<mffs::Record> record = base::Error(base::Errc::kNotFound, "the entry is no longer in the log");
-  while (!place.IsNowhere()) {
-    record = co_await context_->volume->Read(place);
-    const mffs::Location now = place_now();
-    if (record.has_value() || now == place) break;
-    place = now;  // Cleaning has moved it meanwhile.
-  }
-  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place, .entry = index}, record));
+  if (place_now().IsNowhere()) co_return base::Error(base::Errc::kNotFound, "the entry is no longer in the log");
+  const base::Result<mffs::Record> record =
+      co_await FollowingRead(place_now, std::bind_front(&mffs::Volume::Read, context_->volume));
+  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place_now(), .entry = index}, record));
   ASSIGN_OR_CO_RETURN(const EntryHead head, EntryHead::Decode(record->head));
   const std::string_view bytes = record->body;
   if (bytes.size() != head.meta_offset() + (head.meta_in_body() ? head.meta_bytes : 0)) {

@@ -1,12 +1,14 @@
 #include "replog/state_install.h"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <utility>
 #include <vector>
 
 #include "base/check.h"
 #include "replog/body_state.h"
+#include "replog/following_read.h"
 #include "replog/proposals.h"
 
 namespace replog {
@@ -72,13 +74,10 @@ async::Task<base::Result<>> StateInstall::Begin() {
 }
 
 async::Task<base::Result<mffs::Record>> StateInstall::ReadPiece(std::size_t number) {
-  const std::vector<PiecePlace>& pieces = partition_->in_force.pieces;
-  for (;;) {
-    const mffs::Location place = pieces[number].location;
-    base::Result<mffs::Record> record = co_await context_->volume->Read(place);
-    // Cleaning may have moved it while the read waited.
-    if (record.has_value() || number >= pieces.size() || pieces[number].location == place) co_return record;
-  }
+  const auto where = [&pieces = partition_->in_force.pieces, number] {
+    return number < pieces.size() ? pieces[number].location : mffs::Location();
+  };
+  return FollowingRead(where, std::bind_front(&mffs::Volume::Read, context_->volume));
 }
 
 base::Result<> StateInstall::FindMailsIn(std::string_view piece) {

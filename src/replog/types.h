@@ -60,6 +60,7 @@ struct EntryView {
   std::string_view meta;  // What the state machine encoded.
   BodyRef body;
   bool is_replay = false;  // Read back at start, not proposed now.
+  bool is_copy = false;    // Another node has proposed it, and serves those who ask for it.
 };
 
 }  // namespace replog

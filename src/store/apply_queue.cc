@@ -19,14 +19,25 @@ constexpr std::uint64_t kGroupBytes = 1u << 20;
 constexpr std::uint64_t kItemBytes = 256;  // What an entry takes besides its meta.
 constexpr std::size_t kSpareTextBytes = 1u << 20;
 constexpr std::chrono::milliseconds kBetweenTries{200};
-// Entries gather only while more than 200 a second keep coming. Who asks then waits for 512 at most.
+// Entries gather only while more than 200 a second keep coming.
 constexpr std::chrono::milliseconds kBetweenCalmEntries{5};
 constexpr std::uint32_t kCalmEntriesAtOnce = 200;
 constexpr std::chrono::milliseconds kGatheringMax{500};
-constexpr std::size_t kGatheredMax = 512;
-// A tenth of a millisecond or two. The kernel would let a whole group keep the core from a thread that clients wait
-// for.
-constexpr std::size_t kEntriesBeforeGivingWay = 10;
+
+struct Portions {
+  std::size_t gathered_max = 0;
+  // The kernel would let a whole group keep the core from a thread that clients wait for.
+  std::size_t before_giving_way = 0;
+};
+// Who asks waits for some 8 ms at most, and another thread for a tenth of a millisecond or two.
+constexpr Portions kOwnPortions{.gathered_max = 512, .before_giving_way = 10};
+// Nobody asks. A batch has several mails of a mailbox then, whose rows of mailbox, quota and partition are written
+// once.
+constexpr Portions kPortionsOfCopies{.gathered_max = 2048, .before_giving_way = 64};
+
+const Portions& PortionsFor(bool has_only_copies) {
+  return has_only_copies ? kPortionsOfCopies : kOwnPortions;
+}
 
 // RocksDB ends this by itself when there is space again: it looks each five seconds. It calls it "incomplete" where it
 // could take more writes but has no memory for them.
@@ -62,6 +73,7 @@ void ApplyQueue::Add(const replog::EntryView& entry, Done done, Hurry hurry) {
   item.meta_bytes = entry.meta.size();
   item.done = std::move(done);
   pending_->text.append(entry.meta);
+  pending_->has_only_copies = pending_->has_only_copies && entry.is_copy;
   last_groups_[entry.partition.value() % last_groups_.size()].store(handed_over_ + 1, std::memory_order_release);
   const bool gathers = hurry == Hurry::kWhenAskedFor && rush_.Comes(std::chrono::steady_clock::now(), kGatheringMax);
   Added(kItemBytes + entry.meta.size(), !gathers);
@@ -86,7 +98,7 @@ void ApplyQueue::Added(std::uint64_t bytes, bool is_due) {
   if (is_due || pending_->bytes >= kGroupBytes) AwaitUpTo(handed_over_ + 1);
   if (pending_->bytes >= kGroupBytes) {
     HandOver();
-  } else if (is_due || pending_->items.size() >= kGatheredMax) {
+  } else if (is_due || pending_->items.size() >= PortionsFor(pending_->has_only_copies).gathered_max) {
     MakeDue();
   } else if (pending_->items.size() == 1) {
     gathering_.expires_after(kGatheringMax);
@@ -157,7 +169,7 @@ void ApplyQueue::Process(Group& group) {
     item.entry.meta = std::string_view(group.text).substr(item.meta_offset, item.meta_bytes);
     if (!item.work) {
       group.results[at] = ApplyEntry(changes_, item.entry);
-      if (++applied % kEntriesBeforeGivingWay == 0) GiveWay(group);
+      if (++applied % PortionsFor(group.has_only_copies).before_giving_way == 0) GiveWay(group);
       continue;
     }
     const auto flushed = changes_.Flush();
@@ -243,6 +255,7 @@ void ApplyQueue::Finish(std::unique_ptr<Group> group) {
   group->text.clear();
   group->bytes = 0;
   group->is_due = false;
+  group->has_only_copies = true;
   group->effects = {};
   group->failure.reset();
   spare_ = std::move(group);

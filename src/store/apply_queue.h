@@ -105,8 +105,9 @@ class ApplyQueue {
   struct Group {
     std::uint64_t number = 0;
     std::uint64_t bytes = 0;
-    bool is_due = false;  // It waits for no more entries.
-    std::string text;     // The entries' meta, one after the other.
+    bool is_due = false;          // It waits for no more entries.
+    bool has_only_copies = true;  // Of its entries: replog::EntryView::is_copy.
+    std::string text;             // The entries' meta, one after the other.
     std::vector<Item> items;
     std::vector<base::Result<std::string>> results;
     Effects effects;

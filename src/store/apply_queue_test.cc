@@ -19,14 +19,15 @@ class ApplyQueueTest : public testing::Test {
   static constexpr replog::PartitionId kPartition{1};
 
   // In a turn of its own, as the entries of one commit after the other.
-  void AddEntry(Hurry hurry) {
+  void AddEntry(Hurry hurry, bool is_copy = false) {
     const std::string meta = EncodeEntry(CloseAnswersEntry{});
     queue_.Add(
         {.partition = kPartition,
          .epoch = replog::Epoch(1),
          .index = replog::Index(++added_),
          .type = static_cast<std::uint8_t>(EntryType::kCloseAnswers),
-         .meta = meta},
+         .meta = meta,
+         .is_copy = is_copy},
         [this](const base::Result<std::string>& result) { applied_ += result.has_value() ? 1 : 0; }, hurry);
     context_.restart();
     context_.poll();
@@ -55,6 +56,24 @@ TEST_F(ApplyQueueTest, ManyEntriesThatNobodyWaitsForGoInFewGroupsAndTheLastOnesB
   const auto by_time =
       static_cast<std::uint64_t>((std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(4));
   EXPECT_LE(groups_, 200 + 20'000 / 512 + by_time + 1);
+}
+
+TEST_F(ApplyQueueTest, CopiesGatherInLargerGroupsUntilAnEntryOfThisNodeIsAmongThem) {
+  // The fewest of some rounds, since the machine may hold up any one until its time is over.
+  const auto groups_of_700 = [this](bool all_are_copies) {
+    std::uint64_t fewest = UINT64_MAX;
+    for (int round = 0; round < 5; ++round) {
+      for (int i = 0; i < 1000; ++i) AddEntry(Hurry::kWhenAskedFor);
+      EXPECT_TRUE(async::RunTask(context_, queue_.Applied()).has_value());
+      const std::uint64_t before = groups_;
+      for (int i = 0; i < 700; ++i) AddEntry(Hurry::kWhenAskedFor, all_are_copies || i != 600);
+      EXPECT_TRUE(async::RunTask(context_, queue_.Applied()).has_value());
+      fewest = std::min(fewest, groups_ - before);
+    }
+    return fewest;
+  };
+  EXPECT_EQ(groups_of_700(true), 1U);
+  EXPECT_EQ(groups_of_700(false), 2U);
 }
 
 TEST_F(ApplyQueueTest, WhoAsksNeedNotWaitForTheEndOfTheGathering) {

@@ -29,19 +29,21 @@ const busyEntries = 3
 // One member of one group: the library's state machine, and the step of it that is being written.
 type group struct {
 	id        uint64
+	member    uint64
 	node      *node
 	isTouched bool
 	isClosed  bool
 	isTicked  bool // In this turn.
 
-	raw        raft.RawNode
-	isWriting  bool
-	told       role
-	lastAtTick uint64 // Of the log.
-	log        storage
-	ready      raft.Ready
-	leaving    leaving
-	handOvers  int
+	raw         raft.RawNode
+	isWriting   bool
+	isUnsettled bool // A joint change is under way, or this member has no vote.
+	told        role
+	lastAtTick  uint64 // Of the log.
+	log         storage
+	ready       raft.Ready
+	leaving     leaving
+	handOvers   int
 
 	readAsked, readConfirmed uint64 // The contexts of the last ones.
 
@@ -119,7 +121,7 @@ func (g *group) open(r *reader) func() {
 	}
 	log.last = last
 	return func() {
-		g.log = log
+		g.member, g.log = member, log
 		raw, err := raft.NewRawNode(&raft.Config{
 			ID: member, ElectionTick: g.node.electionTicks, HeartbeatTick: g.node.heartbeatTicks, Storage: &g.log,
 			// Bytes of entries that are empty: some 300 a message. How much mail goes with them is the program's affair.
@@ -130,6 +132,7 @@ func (g *group) open(r *reader) func() {
 			panic(err)
 		}
 		g.raw = *raw
+		g.lookAtMembers()
 	}
 }
 
@@ -225,52 +228,42 @@ func (g *group) expire() {
 	}
 }
 
-func (g *group) propose(count uint64) {
-	if !g.append(count, plainData) {
-		count = 0
-	}
-	g.tellProposed(count)
-}
+func (g *group) propose(count uint64) { g.tellProposed(count, g.append(count, plainData)) }
 
-// False: none of them was taken.
-func (g *group) append(count uint64, data []byte) bool {
+// Returns the index of the last one; 0: none of them was taken.
+func (g *group) append(count uint64, data []byte) uint64 {
 	if count == 0 || !g.isLeader() {
-		return false
+		return 0
 	}
 	entries := make([]pb.Entry, count)
 	for i := range entries {
 		entries[i].Data = data
 	}
-	return g.raw.Step(pb.Message{Type: pb.MsgProp, From: g.raw.BasicStatus().ID, Entries: entries}) == nil
+	if g.raw.Step(pb.Message{Type: pb.MsgProp, From: g.member, Entries: entries}) != nil {
+		return 0
+	}
+	return entries[count-1].Index // The library numbers them where they lie.
 }
 
 func (g *group) change(change pb.ConfChangeV2) {
-	accepted := uint64(0)
+	last := uint64(0)
 	if g.isLeader() && len(change.Changes) > 0 && g.isPossible(change) && g.raw.ProposeConfChange(change) == nil {
-		accepted = 1
+		last = g.last()
 	}
-	g.tellProposed(accepted)
+	g.tellProposed(1, last)
 }
 
-func (g *group) tellProposed(count uint64) {
-	last := uint64(0)
-	if count > 0 {
-		last = g.last()
+// `last` is 0 if they were refused.
+func (g *group) tellProposed(count, last uint64) {
+	if last == 0 {
+		count = 0
 	}
 	g.node.out.u8(reportProposed)
 	g.node.out.numbers(g.id, count, last, g.raw.BasicStatus().Term)
 }
 
 // A leader's newest entry, which may not be written yet.
-func (g *group) last() uint64 {
-	self, last := g.raw.BasicStatus().ID, uint64(0)
-	g.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-		if id == self {
-			last = progress.Match
-		}
-	})
-	return last
-}
+func (g *group) last() uint64 { return g.raw.Status().Progress[g.member].Match }
 
 // A change that cannot be applied would end the group on every member, so it is tried on a copy first. Nor may a leader
 // take itself out of the voters: it hands over before.
@@ -308,10 +301,17 @@ func (g *group) isPossible(change pb.ConfChangeV2) bool {
 	return stays
 }
 
+func (g *group) lookAtMembers() {
+	g.isUnsettled = g.log.isJoint() || !contains(g.log.members.Voters, g.member)
+}
+
 // A leader ends a joint change as soon as that is committed. The library could do it by itself, but version 3.4 writes the
 // end anew with each entry that is committed meanwhile, and panics at the second one. Who was elected while the change
 // that removes it was under way hands over: the library would have it lead on as a stranger.
 func (g *group) settleMembers() {
+	if !g.isUnsettled {
+		return
+	}
 	status := g.raw.BasicStatus()
 	if status.RaftState != raft.StateLeader || status.LeadTransferee != 0 {
 		return
@@ -458,6 +458,7 @@ func (g *group) finish() {
 
 func (g *group) tellMembers(index uint64, members pb.ConfState) {
 	g.log.members = members
+	g.lookAtMembers()
 	g.node.out.u8(reportMembers)
 	g.node.out.numbers(g.id, index)
 	g.node.out.members(members)
