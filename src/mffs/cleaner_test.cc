@@ -1,5 +1,4 @@
 // Cleaning when something goes wrong meanwhile: nothing live is lost, nothing released comes back.
-#include <boost/asio/detached.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -157,17 +156,9 @@ class CleaningOnSlowDisk : public testing::Test {
     Append(10'000);
     const std::vector<Location> dead = Fill(1);
     CHECK(machine_.Checkpoint().has_value());
-    machine_.device.HoldSyncs(true);
-    asio::co_spawn(machine_.context, LetASecondPass(), asio::detached);
+    machine_.LetNextSyncTakeASecond();
     Append(100);
     for (const Location& location : dead) machine_.volume->Release(location);
-  }
-  async::Task<void> LetASecondPass() {
-    do {
-      co_await async::Sleep(1ms);
-    } while (machine_.device.held() == 0);
-    machine_.clock.Advance(1s);
-    machine_.device.HoldSyncs(false);
   }
   Location Append(std::size_t bytes) {
     return machine_.Append(Stream::kMailbox, TestKey(++appended_), "", std::string(bytes, 'm')).value();

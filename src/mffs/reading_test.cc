@@ -97,13 +97,8 @@ class ManyReads : public Reading {
   static constexpr std::uint32_t kBytes = 256u << 10;
 
   void LetAWriteTakeASecond() {
-    machine_.device.HoldSyncs(true);
-    TestAppender appender(machine_.volume.get(), 100);
-    appender.Append(Stream::kTransit, 2);
-    RunUntil(machine_.context, [&] { return machine_.device.held() > 0; });
-    machine_.clock.Advance(std::chrono::seconds(1));
-    machine_.device.HoldSyncs(false);
-    RunUntil(machine_.context, [&] { return !appender.done().empty(); });
+    machine_.LetNextSyncTakeASecond();
+    ASSERT_TRUE(machine_.Append(Stream::kTransit, TestKey(100), "", "mail").has_value());
   }
   template <class T>
   static async::Task<void> NoteEnd(async::Task<T> read, int number, std::vector<int>* ended) {

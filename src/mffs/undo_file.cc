@@ -90,8 +90,9 @@ async::Task<base::Result<Undo>> TakeUndo(OverlayDevice* overlay, BlockDevice* de
   }
   ASSIGN_OR_CO_RETURN(const std::vector<std::uint64_t> witnesses, co_await FirstWritesOfAMount(overlay, deadline));
   for (const std::uint64_t offset : witnesses) {
+    if (overlay->sectors().contains(offset)) continue;
     const SectorsRead read = co_await ReadSectorsSingly(device, offset, 1, deadline);
-    if (overlay->sectors().contains(offset) || !read.is_read.front()) continue;
+    if (!read.is_read.front()) continue;
     const base::ByteSpan bytes = read.memory.span();
     undo.sectors.push_back({.offset = offset,
                             .new_checksum = base::Crc32c(bytes),

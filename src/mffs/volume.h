@@ -219,7 +219,8 @@ class Volume {
 
   // Reads a record; its location is known when it is durable. Errors: kNotFound (the segment was freed), kCorrupt (a
   // sector that the device refuses to read counts as damaged), kIo (no answer in time, for which a read before Start()
-  // is patient: what is damaged then is left out for good).
+  // is patient: what is damaged then is left out for good). While the disk is behind with its writes, this and the
+  // next two may wait for their turn.
   async::Task<base::Result<Record>> Read(Location location);
   // Part of a record's body, checked by the sectors' checksums: for windows into large bodies.
   async::Task<base::Result<std::string>> ReadBody(Location location, std::uint32_t offset, std::uint32_t size);

@@ -10,9 +10,11 @@
 #include <string>
 #include <vector>
 
+#include <boost/asio/detached.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "async/deadline.h"
 #include "async/testing.h"
 #include "base/check.h"
 #include "base/clock.h"
@@ -152,6 +154,16 @@ class TestMachine {
     return async::RunTask(context, volume->AppendCopy(stream, key, std::move(head), std::move(body)));
   }
   base::Result<Record> Read(Location location) { return async::RunTask(context, volume->Read(location)); }
+  // By the clock. The disk counts as behind then.
+  void LetNextSyncTakeASecond() {
+    device.HoldSyncs(true);
+    asio::co_spawn(context, EndHeldSync(), asio::detached);
+  }
+  async::Task<void> EndHeldSync() {
+    while (device.held() == 0) co_await async::Sleep(std::chrono::milliseconds(1));
+    clock.Advance(std::chrono::seconds(1));
+    device.HoldSyncs(false);
+  }
   base::Result<> Checkpoint() { return async::RunTask(context, volume->Checkpoint()); }
   base::Result<> Close() {
     started = false;
