@@ -6,7 +6,7 @@ kept. One more client times the acknowledgement of its mails meanwhile. Processo
 
 With an older program (--against, or AGAINST=PROGRAM) a node alone is also compared with one of that.
 
-Usage: copies.py [--seconds 10] [--pairs 3] [--against PROGRAM]
+Usage: copies.py [--seconds 6] [--pairs 10] [--against PROGRAM]
 """
 
 import argparse
@@ -97,8 +97,8 @@ def run(count: int, seconds: float) -> Figures:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seconds", type=float, default=10)
-    parser.add_argument("--pairs", type=int, default=3)
+    parser.add_argument("--seconds", type=float, default=6)
+    parser.add_argument("--pairs", type=int, default=10)
     parser.add_argument("--against", default=os.environ.get("AGAINST"), metavar="PROGRAM")
     arguments = parser.parse_args()
     pairs = [(run(1, arguments.seconds), run(3, arguments.seconds)) for _ in range(arguments.pairs)]

@@ -2,7 +2,8 @@
 """How long clients of a cluster wait when one node fails, and whether anything is lost.
 
 Each account has a sender and a reader, connected to the nodes that stay. A figure is the longest time between two
-mails that were taken, or between two reads, of one client in one round: it includes the client's own pause.
+mails that were taken, or between two reads, of one client in one round: it includes the client's own pause. The same is
+measured just before each failure: what clients wait then is due to the load alone.
 
 Cases, of three nodes: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop
 (SIGTERM: it hands over), follower (kill -9 of another node). Of five: others (kill -9 of one that leads a part of the
@@ -22,6 +23,7 @@ import shutil
 import sys
 import time
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from bench_lib import ROOT, WORK, Results
 from load_run import percentile
@@ -33,6 +35,13 @@ from wired_nodes import NETWORK, WiredNode, bridge
 
 BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "others": 1000}
 PAUSE = 0.025
+
+
+class Gaps(NamedTuple):
+    """The longest of each client, in milliseconds."""
+
+    deliveries: list[float]
+    reads: list[float]
 
 
 def make_nodes(stack: contextlib.ExitStack, count: int, is_wired: bool) -> list[ClusterNode]:
@@ -69,13 +78,19 @@ def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
             for times in clients.values()]
 
 
-def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[list[float], list[float]]:
-    """The gaps of senders and of readers. The node is back when this returns."""
+def await_gaps(ledger: Ledger, since: float) -> Gaps:
+    ledger.await_progress(10)
+    return Gaps(longest_gaps(ledger.deliveries, since), longest_gaps(ledger.reads, since))
+
+
+def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[Gaps, Gaps]:
+    """The gaps before the failure and through it. The node is back when this returns."""
     home = settle(nodes)
     victim = {"follower": nodes[nodes.index(home) - 1], "others": nodes[-1]}.get(case, home)
     await_fronts([node for node in nodes if node is not home])
     ledger.nodes = [node for node in nodes if node is not victim]
     ledger.await_progress(10)
+    before = await_gaps(ledger, time.monotonic())
     since = time.monotonic()
     if isinstance(victim, WiredNode):
         victim.plug(False)
@@ -83,13 +98,12 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
         victim.stop()
     else:
         victim.kill()
-    ledger.await_progress(10)
-    gaps = longest_gaps(ledger.deliveries, since), longest_gaps(ledger.reads, since)
+    through = await_gaps(ledger, since)
     if isinstance(victim, WiredNode):
         victim.plug(True)
     else:
         victim.start()
-    return gaps
+    return before, through
 
 
 def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
@@ -107,7 +121,9 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
         ledger.stop()
         faults = ledger.faults(settle(nodes))
     for side, metric in enumerate(("delivery", "IMAP read")):
-        values = [gap for of_round in gaps for gap in of_round[side]]
+        calm = [gap for before, _ in gaps for gap in before[side]]
+        results.add(case, f"{metric} before, p99", percentile(calm, 99), "ms", runs=rounds)
+        values = [gap for _, through in gaps for gap in through[side]]
         results.add(case, f"{metric}, p50", percentile(values, 50), "ms", runs=rounds)
         worst = percentile(values, 99)
         results.add(case, f"{metric}, p99", worst, "ms", bar=BARS_MS[case], holds=worst <= BARS_MS[case], runs=rounds)
