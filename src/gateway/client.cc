@@ -147,8 +147,8 @@ bool Client::IsKnownRecipient(std::string_view address) const {
   const replog::PartitionId partition = PartitionOf(address);
   if (!IsHeldUp(partition)) {
     if (!engine_.router->IsMailLate()) return false;
-    const auto undoubted = engine_.router->far_accounts().RecallUndoubted(address);
-    return undoubted && HasAmpleRoom(*undoubted, quota_rule());
+    const auto recalled = engine_.router->far_accounts().Recall(address);
+    return recalled && HasAmpleRoom(*recalled, quota_rule());
   }
   if (engine_.router->leaders().HasCopy(partition) && engine_.store->FindCachedAccount(address)) {
     return engine_.store->HasRoom(address, 1);
@@ -340,7 +340,9 @@ Task<Result<>> Client::SetQuota(std::string address, store::OwnQuota own) {
 }
 
 Task<Result<>> Client::RemoveAccount(std::string address) {
-  return Ask<call::RemoveAccount>(std::move(address));
+  Result<> removed = co_await Ask<call::RemoveAccount>(address);
+  if (engine_.router != nullptr) engine_.router->DropAccount(address);
+  co_return removed;
 }
 
 // ---- Mailboxes ----

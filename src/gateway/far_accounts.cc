@@ -22,35 +22,26 @@ std::optional<store::Recipient> FarAccounts::FindOlder(std::string_view address)
 }
 
 std::optional<store::Recipient> FarAccounts::Recall(std::string_view address) const {
-  const std::optional<Row> row = RecentRow(address);
-  return row ? std::optional(row->known) : std::nullopt;
-}
-
-std::optional<store::Recipient> FarAccounts::RecallUndoubted(std::string_view address) const {
-  const std::optional<Row> row = RecentRow(address);
-  return row && !row->is_doubted ? std::optional(row->known) : std::nullopt;
-}
-
-std::optional<FarAccounts::Row> FarAccounts::RecentRow(std::string_view address) const {
   const base::SteadyTime now = clock_->SteadyNow();
   return table_.With([&](const Table& table) {
     const auto found = table.rows.find(address);
     const bool holds = found != table.rows.end() && now < found->second.heard + kRecalledFor;
-    return holds ? std::optional(found->second) : std::nullopt;
+    return holds ? std::optional(found->second.known) : std::nullopt;
   });
 }
 
 FarAccounts::Moment FarAccounts::Now(replog::PartitionId partition) const {
-  const std::uint64_t changes = table_.With([partition](const Table& table) -> std::uint64_t {
-    return partition.value() < table.changes.size() ? table.changes[partition.value()] : 0;
+  const base::SteadyTime now = clock_->SteadyNow();
+  return table_.With([&](const Table& table) {
+    const std::uint64_t changes = partition.value() < table.changes.size() ? table.changes[partition.value()] : 0;
+    return Moment{.changes = changes, .removals = table.removals, .time = now};
   });
-  return {.changes = changes, .time = clock_->SteadyNow()};
 }
 
 void FarAccounts::Keep(const std::string& address, const store::Recipient& account, Moment before) {
   const Row row{.known = account, .heard = clock_->SteadyNow(), .asked = before};
   table_.With([&](Table& table) {
-    if (store::PartitionOf(account.id).value() >= table.changes.size()) return;
+    if (store::PartitionOf(account.id).value() >= table.changes.size() || before.removals != table.removals) return;
     if (table.rows.size() >= kAccountsMax) table.rows.erase(table.victim.Find(table.rows));
     table.rows.insert_or_assign(address, row);
   });
@@ -63,14 +54,15 @@ void FarAccounts::AddUsage(std::string_view address, const store::Usage& more, M
   });
 }
 
-void FarAccounts::Doubt(std::string_view address) {
-  table_.With([address](Table& table) {
-    if (const auto found = table.rows.find(address); found != table.rows.end()) found->second.is_doubted = true;
-  });
-}
-
 void FarAccounts::Drop(const std::string& address) {
   table_.With([&address](Table& table) { table.rows.erase(address); });
+}
+
+void FarAccounts::Remove(const std::string& address) {
+  table_.With([&address](Table& table) {
+    table.rows.erase(address);
+    table.removals += 1;
+  });
 }
 
 void FarAccounts::Forget(replog::PartitionId partition) {

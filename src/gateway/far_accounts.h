@@ -30,6 +30,7 @@ class FarAccounts {
 
   struct Moment {
     std::uint64_t changes = 0;  // Of a partition.
+    std::uint64_t removals = 0;
     base::SteadyTime time;
   };
 
@@ -40,22 +41,20 @@ class FarAccounts {
   std::optional<store::Recipient> FindOlder(std::string_view address) const;
   // What was heard within kRecalledFor, whatever has changed since: for when the leader is not to be waited for.
   std::optional<store::Recipient> Recall(std::string_view address) const;
-  // The same, unless there was a Doubt() since.
-  std::optional<store::Recipient> RecallUndoubted(std::string_view address) const;
   // Before a question.
   Moment Now(replog::PartitionId partition) const;
-  // Its answer is believed only if nothing was forgotten in between.
+  // Its answer is believed only if nothing was forgotten in between, and not even recalled if an account was removed.
   void Keep(const std::string& address, const store::Recipient& account, Moment before);
   // Its usage lacks all mail that is on its way.
   void Keep(const std::string& address, const store::Account& account, Moment before) {
-    Keep(address, store::RecipientOf(account), {.changes = before.changes, .time = {}});
+    Keep(address, store::RecipientOf(account), {.changes = before.changes, .removals = before.removals, .time = {}});
   }
   // Unless the leader was asked after that mail had left, and so has counted it.
   void AddUsage(std::string_view address, const store::Usage& more, Moment before);
-  // A mail for it was refused: it may be full, or gone.
-  void Doubt(std::string_view address);
-  // There may be no such account any more.
+  // Its leader knows no such account, or has refused a mail for it.
   void Drop(const std::string& address);
+  // The same for one that may have been removed just now: answers that are on their way may still tell of it.
+  void Remove(const std::string& address);
   // Something else has changed there, or may have.
   void Forget(replog::PartitionId partition);
 
@@ -64,7 +63,6 @@ class FarAccounts {
     store::Recipient known;
     base::SteadyTime heard;
     Moment asked;
-    bool is_doubted = false;
   };
   struct Hash {
     using is_transparent = void;
@@ -75,9 +73,8 @@ class FarAccounts {
     std::unordered_map<std::string, Row, Hash, std::equal_to<>> rows;
     base::HashVictim victim;
     std::vector<std::uint64_t> changes;  // By partition.
+    std::uint64_t removals = 0;
   };
-
-  std::optional<Row> RecentRow(std::string_view address) const;
 
   const base::Clock* clock_;
   mutable base::Guarded<Table> table_;

@@ -27,5 +27,18 @@ TEST(FarAccounts, CountAMailOnceWhetherTheLeaderWasAskedBeforeItOrAfter) {
   EXPECT_EQ(mails_after(store::Account(), earlier), 1U);
 }
 
+TEST(FarAccounts, AnAnswerThatWasOnItsWayBringsNoRemovedAccountBack) {
+  const std::string ann = "ann@example.test";
+  base::SimClock clock;
+  FarAccounts accounts(&clock, 1);
+  const FarAccounts::Moment before = accounts.Now(replog::PartitionId(0));
+  accounts.Remove(ann);
+  accounts.Keep(ann, store::Recipient(), before);
+  accounts.Keep(ann, store::Account(), before);
+  EXPECT_FALSE(accounts.Recall(ann).has_value());
+  accounts.Keep(ann, store::Account(), accounts.Now(replog::PartitionId(0)));
+  EXPECT_TRUE(accounts.Find(ann).has_value());
+}
+
 }  // namespace
 }  // namespace gateway

@@ -89,8 +89,8 @@ void Router::NoteChange(PartitionId partition) {
   if (world_.on_change) world_.on_change(partition);
 }
 
-void Router::NoteRefusal(const store::Delivery& delivery) {
-  for (const store::DeliveryTarget& target : delivery.targets) far_accounts_.Doubt(target.address);
+void Router::DropTargets(const store::Delivery& delivery) {
+  for (const store::DeliveryTarget& target : delivery.targets) far_accounts_.Drop(target.address);
 }
 
 // ---- Partitions that are held up ----
@@ -105,6 +105,10 @@ Task<Result<queue::QueueId>> Router::EnqueueHere(call::Enqueue::Arguments argume
   auto bringing = call::Enqueue::MakeAt(host_.queues(), &arguments);
   if (leaders_.AreAllHere()) return bringing;
   return Watch(replog::kFirstQueuePartition, size_bytes, std::move(bringing));
+}
+
+bool Router::RefusesAccount(const Error& error) {
+  return error.code() == Errc::kNotFound || error.code() == Errc::kLimit;
 }
 
 bool Router::RefusesAll(const Error& error) {

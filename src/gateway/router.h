@@ -63,8 +63,8 @@ class Router {
   void SetNodeQueues(std::span<const NodeQueue> queues);
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
-  // Another node may have removed it.
-  void DropAccount(const std::string& address) { far_accounts_.Drop(address); }
+  // It may have been removed. From any thread.
+  void DropAccount(const std::string& address) { far_accounts_.Remove(address); }
   // From any thread.
   const FarAccounts& far_accounts() const { return far_accounts_; }
   bool IsHeldUp(replog::PartitionId partition) const;
@@ -114,14 +114,16 @@ class Router {
 
   template <class Answer>
   async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
-  // Whether the error is of the partition, and not of one mail or account.
+  // Whether the error says that an account is gone, or may be full.
+  static bool RefusesAccount(const base::Error& error);
+  // Whether it is of the partition, and not of one mail or account.
   static bool RefusesAll(const base::Error& error);
   // Such a refusal of one attempt says nothing of an earlier one.
   static bool LeavesDoubt(const Errand& errand, const base::Error& error) {
     return errand.is_repeat && RefusesAll(error);
   }
   void NoteChange(replog::PartitionId partition);
-  void NoteRefusal(const store::Delivery& delivery);
+  void DropTargets(const store::Delivery& delivery);
   static base::Error Unled();
   static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
@@ -184,8 +186,6 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) {
     visit.emplace(&leaders_, errand.partition, errand.has_mail_of_client);
   }
-  // Of the time when another node led it.
-  if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));
   typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
   if (visit && call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();
@@ -225,7 +225,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
   } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
     const auto& delivery = std::get<store::Delivery>(arguments);
     if (!answer) {
-      NoteRefusal(delivery);
+      if (RefusesAccount(answer.error())) DropTargets(delivery);
       return far_accounts_.Forget(errand.partition);
     }
     std::set<std::string_view> counted;  // An account gets one copy, under however many names.
@@ -235,9 +235,8 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
                              before);
     }
   } else if constexpr (kChangesAccounts<Call>) {
-    if constexpr (std::is_same_v<Call, call::RemoveAccount>) far_accounts_.Drop(std::get<0>(arguments));
     if constexpr (std::is_same_v<Call, call::Deliver>) {
-      if (!answer || !answer->empty()) NoteRefusal(std::get<store::Delivery>(arguments));
+      if (answer ? !answer->empty() : RefusesAccount(answer.error())) DropTargets(std::get<store::Delivery>(arguments));
     }
     NoteChange(errand.partition);
   }

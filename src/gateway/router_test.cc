@@ -159,6 +159,24 @@ TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarA
   EXPECT_FALSE(client_.FindKnownAccount(kAnn).has_value());
 }
 
+TEST_F(RouterTest, AMailboxThatHasBecomeFullIsAskedForAnewAndHoldsNoOtherUp) {
+  near_.Do(client_.FindAccount(kAnn));
+  far_.Do(far_.store().SetQuota(kAnn, {.bytes = 3}));
+  EXPECT_FALSE(DeliverText("7 bytes").has_value());
+  EXPECT_FALSE(client_.IsHeldUp(partition()));
+  EXPECT_FALSE(router_.far_accounts().Recall(kAnn).has_value());
+}
+
+TEST_F(RouterTest, AFullVolumeHoldsItsPartitionUpAndWhatIsKnownOfItsAccountsServesMeanwhile) {
+  near_.Do(client_.FindAccount(kAnn));
+  fates_ = {Fate::kRefused};
+  EXPECT_FALSE(DeliverText("text").has_value());
+  EXPECT_TRUE(client_.IsHeldUp(partition()));
+  EXPECT_TRUE(client_.IsKnownRecipient(kAnn));
+  near_.Do(client_.RemoveAccount(kAnn));
+  EXPECT_FALSE(client_.IsKnownRecipient(kAnn));
+}
+
 TEST_F(RouterTest, NoQuestionThatIsCutShortOrTooLongDoesAnything) {
   ASSERT_TRUE(DeliverText("text").has_value());
   const std::string whole = questions_.at(0);

@@ -383,9 +383,14 @@ async::Task<base::Result<>> Session::DeliverDirectly(std::vector<store::Delivery
                                .protocol = std::string(protocol()),
                                .aliases = transaction_->aliases(),
                                .mark = answer_->EncodedMark()};
-  ASSIGN_OR_CO_RETURN(const store::Delivered delivered,
-                      co_await services_->mail->DeliverDirectly(std::move(delivery), std::move(origin)));
-  answer_->Stored(*transaction_->CommonPartition(), delivered.entry);
+  base::Result<store::Delivered> delivered =
+      co_await services_->mail->DeliverDirectly(std::move(delivery), std::move(origin));
+  // Whether a mailbox is full indeed, and which one, its client hears at the next attempt.
+  if (!delivered && delivered.error().code() == base::Errc::kLimit) {
+    co_return base::Error(base::Errc::kBusy, delivered.error().message());
+  }
+  CO_RETURN_IF_ERROR(delivered);
+  answer_->Stored(*transaction_->CommonPartition(), delivered->entry);
   co_return base::Result<>();
 }
 
