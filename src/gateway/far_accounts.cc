@@ -41,7 +41,8 @@ FarAccounts::Moment FarAccounts::Now(replog::PartitionId partition) const {
 void FarAccounts::Keep(const std::string& address, const store::Recipient& account, Moment before) {
   const Row row{.known = account, .heard = clock_->SteadyNow(), .asked = before};
   table_.With([&](Table& table) {
-    if (store::PartitionOf(account.id).value() >= table.changes.size() || before.removals != table.removals) return;
+    if (store::PartitionOf(account.id).value() >= table.changes.size()) return;
+    if (before.removals != table.removals && !table.rows.contains(address)) return;
     if (table.rows.size() >= kAccountsMax) table.rows.erase(table.victim.Find(table.rows));
     table.rows.insert_or_assign(address, row);
   });

@@ -43,7 +43,7 @@ class FarAccounts {
   std::optional<store::Recipient> Recall(std::string_view address) const;
   // Before a question.
   Moment Now(replog::PartitionId partition) const;
-  // Its answer is believed only if nothing was forgotten in between, and not even recalled if an account was removed.
+  // Its answer is believed only if nothing was forgotten in between, and adds no address if one was removed.
   void Keep(const std::string& address, const store::Recipient& account, Moment before);
   // Its usage lacks all mail that is on its way.
   void Keep(const std::string& address, const store::Account& account, Moment before) {

@@ -93,6 +93,12 @@ void Router::DropTargets(const store::Delivery& delivery) {
   for (const store::DeliveryTarget& target : delivery.targets) far_accounts_.Drop(target.address);
 }
 
+void Router::DropTargets(const store::Delivery& delivery, const std::vector<std::size_t>& refused) {
+  for (const std::size_t at : refused) {
+    if (at < delivery.targets.size()) far_accounts_.Drop(delivery.targets[at].address);
+  }
+}
+
 // ---- Partitions that are held up ----
 
 // Where one node leads all, their voters are those of the queue.

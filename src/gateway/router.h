@@ -123,7 +123,9 @@ class Router {
     return errand.is_repeat && RefusesAll(error);
   }
   void NoteChange(replog::PartitionId partition);
+  // All, or those at these positions.
   void DropTargets(const store::Delivery& delivery);
+  void DropTargets(const store::Delivery& delivery, const std::vector<std::size_t>& refused);
   static base::Error Unled();
   static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
@@ -236,7 +238,9 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     }
   } else if constexpr (kChangesAccounts<Call>) {
     if constexpr (std::is_same_v<Call, call::Deliver>) {
-      if (answer ? !answer->empty() : RefusesAccount(answer.error())) DropTargets(std::get<store::Delivery>(arguments));
+      const auto& delivery = std::get<store::Delivery>(arguments);
+      if (answer) DropTargets(delivery, *answer);
+      if (!answer && RefusesAccount(answer.error())) DropTargets(delivery);
     }
     NoteChange(errand.partition);
   }

@@ -1,13 +1,13 @@
 #include "mail/word_probe.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <string>
 #include <string_view>
 
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/header.h"
 #include "mail/text.h"
 
@@ -55,8 +55,7 @@ bool IsInSomeField(std::string_view header, std::string_view needle) {
 }
 
 TEST(WordProbe, NeverRulesOutWhatTheSearchFinds) {
-  const char* const given = std::getenv("POSTHORN_SEED");
-  const std::uint64_t seed = given != nullptr ? std::strtoull(given, nullptr, 10) : base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE("POSTHORN_SEED=" + std::to_string(seed));
   base::Random random(seed);
   // The first nine are plain.

@@ -346,9 +346,10 @@ std::vector<mffs::Location> ReplicaLog::StateOf(PartitionId id) const {
 }
 
 async::Task<base::Result<std::string>> ReplicaLog::ReadPiece(PartitionId id, mffs::Location place) {
-  place = context_->moved.Resolve(place);
-  base::Result<mffs::Record> record = co_await context_->volume->Read(place);
-  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place}, record));
+  const auto place_now = [this, place] { return context_->moved.Resolve(place); };
+  base::Result<mffs::Record> record =
+      co_await FollowingRead(place_now, std::bind_front(&mffs::Volume::Read, context_->volume));
+  CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place_now()}, record));
   co_return std::move(record->body);
 }
 

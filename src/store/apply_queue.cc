@@ -29,10 +29,10 @@ struct Portions {
   // The kernel would let a whole group keep the core from a thread that clients wait for.
   std::size_t before_giving_way = 0;
 };
-// Who asks waits for some 8 ms at most, and another thread for a tenth of a millisecond or two.
+// Who asks waits for some 8 ms, and another thread for a tenth of a millisecond or two.
 constexpr Portions kOwnPortions{.gathered_max = 512, .before_giving_way = 10};
-// Nobody asks. A batch has several mails of a mailbox then, whose rows of mailbox, quota and partition are written
-// once.
+// A batch has several mails of a mailbox then, whose rows of mailbox, quota and partition are written once. The first
+// entry of this node behind them may wait three times as long.
 constexpr Portions kPortionsOfCopies{.gathered_max = 2048, .before_giving_way = 64};
 
 const Portions& PortionsFor(bool has_only_copies) {

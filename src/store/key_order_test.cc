@@ -1,7 +1,6 @@
 #include "store/key_order.h"
 
 #include <compare>
-#include <cstdlib>
 #include <string>
 
 #include <gtest/gtest.h>
@@ -10,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace store {
 namespace {
@@ -38,8 +38,7 @@ std::string RowBeginningWith(std::string key, base::Random& random) {
 }
 
 TEST(KeyOrder, IsThatOfTheLibrary) {
-  const char* const given = std::getenv("POSTHORN_SEED");
-  const std::uint64_t seed = given != nullptr ? std::stoull(given) : base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE("POSTHORN_SEED=" + std::to_string(seed));
   base::Random random(seed);
   const std::unique_ptr<rocksdb::Env> memory(rocksdb::NewMemEnv(rocksdb::Env::Default()));

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "store/index.h"
 #include "store/keys.h"
 
@@ -14,7 +15,7 @@ namespace store {
 namespace {
 
 TEST(SortedBatch, RowsAndDeletedRangesInAnyOrderLeaveWhatTheyShould) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   std::string folder = std::filesystem::temp_directory_path() / "posthorn-batch-XXXXXX";
