@@ -61,6 +61,7 @@ routing::Sources AddressSources(const NodeConfig& config) {
           .domain_aliases = DomainAliases(config),
           .relay_domains = config.relay_domains,
           .alias_files = config.alias_files,
+          .included_copies = config.included_copies,
           .virtual_files = config.virtual_files,
           .sender_login_files = config.sender_login_files,
           .relay_recipient_files = config.relay_recipient_files,

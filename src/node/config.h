@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -77,6 +78,7 @@ struct NodeConfig {
   std::vector<std::string> domain_aliases;
   std::vector<std::string> relay_domains;
   std::vector<std::string> alias_files;
+  std::map<std::string, std::string> included_copies;  // No key: the cluster's, by the paths that those include.
   std::vector<std::string> virtual_files;
   std::vector<std::string> relay_recipient_files;
   std::vector<std::string> trusted_networks;

@@ -40,6 +40,7 @@ ConfigChanges CompareConfigs(const NodeConfig& in_force, const NodeConfig& next)
       changes.need_restart.push_back(key.name);
     }
   }
+  changes.effective.included_copies = next.included_copies;
   const auto same = [](const auto& a, const auto& b) { return a == b; };
   if (!std::ranges::equal(in_force.next_hops, next.next_hops, same)) {
     changes.effective.next_hops = next.next_hops;

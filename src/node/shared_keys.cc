@@ -4,6 +4,7 @@
 #include <chrono>
 #include <filesystem>
 #include <span>
+#include <sstream>
 #include <utility>
 #include <variant>
 
@@ -17,6 +18,7 @@
 #include "cluster/member/large_setting.h"
 #include "mail/digest.h"
 #include "node/config_files.h"
+#include "routing/included_files.h"
 
 namespace node {
 namespace {
@@ -27,6 +29,9 @@ using base::Result;
 
 constexpr std::uint8_t kSharedKeysVersion = 1;
 constexpr std::string_view kNextHops = "next_hop";
+constexpr const char* kAliases = "mail.alias_files";
+// To TOML a remark, so a program that does not know it reads its own file. The digest and the path follow.
+constexpr std::string_view kIncluded = "# included ";
 
 // Of the keys that a reload changes all are shared, but those that tell of one machine.
 constexpr std::string_view kOfOneNode[] = {"log.",
@@ -111,6 +116,38 @@ Result<std::string> ReadSharedFile(const std::string& key, const std::string& pa
                                          path, ItemOf(key)));
 }
 
+// One that is no file here is left out: each node then reads its own, or says that it cannot.
+Result<> AddIncluded(const std::vector<std::string>& alias_files, SharedKeys* shared) {
+  for (const std::string& alias_file : alias_files) {
+    for (const std::string& path : routing::FilesIncludedBy(alias_file)) {
+      Result<std::string> bytes = ReadSharedFile(kAliases, path);
+      if (!bytes && bytes.error().code() == Errc::kLimit) return std::move(bytes).error();
+      if (!bytes) continue;
+      const std::string digest = DigestOf(*bytes);
+      shared->files[digest] = *std::move(bytes);
+      shared->items[kAliases] += fmt::format("{}{} {}\n", kIncluded, digest, base::ToHex(base::AsBytes(path)));
+    }
+  }
+  return {};
+}
+
+Result<std::map<std::string, std::string>> IncludedCopies(const SharedKeys& shared, const std::string& folder) {
+  std::map<std::string, std::string> copies;
+  std::istringstream lines(shared.items.at(kAliases));
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with(kIncluded)) continue;
+    std::string digest;
+    std::string digits;
+    std::istringstream(line.substr(kIncluded.size())) >> digest >> digits;
+    std::string path(digits.size() / 2, '\0');
+    if (!shared.files.contains(digest) || !base::FromHex(digits, std::as_writable_bytes(std::span(path)))) {
+      return Error(Errc::kInvalid, "the cluster's configuration lacks a file that an alias includes");
+    }
+    copies[path] = fmt::format("{}/{}", folder, digest);
+  }
+  return copies;
+}
+
 }  // namespace
 
 bool IsSharedItem(std::string_view name) {
@@ -143,6 +180,7 @@ Result<SharedKeys> ReadSharedKeys(const NodeConfig& config) {
     shared.files[*path] = std::move(bytes);
   }
   shared.items = ItemsOf(named);
+  if (!IsKeptOwn(config, kAliases)) RETURN_IF_ERROR(AddIncluded(config.alias_files, &shared));
   std::erase_if(shared.items, [&config](const auto& item) { return IsKeptOwn(config, item.first); });
   return shared;
 }
@@ -164,6 +202,9 @@ Result<NodeConfig> WithSharedKeys(NodeConfig own, const SharedKeys& shared, cons
     std::visit([&](auto member) { own.*member = std::move(read.*member); }, key.member);
   }
   if (is_taken(std::string(kNextHops))) own.next_hops = std::move(read.next_hops);
+  if (is_taken(kAliases)) {
+    ASSIGN_OR_RETURN(own.included_copies, IncludedCopies(shared, folder));
+  }
   return own;
 }
 

@@ -63,6 +63,18 @@ TEST_F(SharedKeysTest, BringValuesAndFilesToAnotherNodeAndLeaveItWhatIsItsOwn) {
   EXPECT_EQ(TextAt(taken->alias_files.at(0)), "info: alice\n");
 }
 
+TEST_F(SharedKeysTest, BringTheFilesThatAliasesIncludeAndDifferWhenOneOfThoseDoes) {
+  const std::string list = Save("the list", "alice\n");
+  NodeConfig theirs;
+  theirs.alias_files = {Save("aliases", "all: |command,\n :include:\"" + list + "\"\nnone: :include:/no/such/file\n")};
+  const SharedKeys before = *ReadSharedKeys(theirs);
+  const NodeConfig taken = CompareConfigs({}, Take(theirs, {}).value()).effective;
+  Save("the list", "bob\n");
+  EXPECT_NE(ReadSharedKeys(theirs)->items, before.items);
+  ASSERT_THAT(taken.included_copies, testing::ElementsAre(testing::Key(list)));
+  EXPECT_EQ(TextAt(taken.included_copies.at(list)), "alice\n");
+}
+
 TEST_F(SharedKeysTest, AreTheSameForTheSameFilesAtOtherPaths) {
   NodeConfig one;
   NodeConfig other;
@@ -87,6 +99,7 @@ TEST_F(SharedKeysTest, OwnKeysAreNeitherGivenNorTaken) {
 TEST_F(SharedKeysTest, WhatAFileWouldNotBeAllowedToSayIsRefused) {
   for (const auto& [name, lines] : {std::pair{"mail.recipient_delimiter", "mail.recipient_delimiter = \"\"\n"},
                                     {"queue.retry_min", "queue.retry_min = 99999999\n"},
+                                    {"mail.alias_files", "mail.alias_files = []\n# included ../../etc/passwd 2f61\n"},
                                     {"filter.rules", "filter.rules = \"../../etc/passwd\"\n"}}) {
     EXPECT_FALSE(WithSharedKeys({}, {.items = {{name, lines}}, .files = {}}, "/folder")) << name;
   }

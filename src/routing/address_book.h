@@ -31,6 +31,7 @@ struct Sources {
   std::vector<std::string> domain_aliases;  // "example.net = example.org".
   std::vector<std::string> relay_domains;   // Canonical. Mail for them is taken from anybody and sent on.
   std::vector<std::string> alias_files;
+  std::map<std::string, std::string> included_copies{};  // What is read in the place of a path that an alias includes.
   std::vector<std::string> virtual_files;
   std::vector<std::string> sender_login_files;
   std::vector<std::string> relay_recipient_files;

@@ -200,7 +200,9 @@ Result<> BookLoader::Include(const std::string& path, std::vector<Target>* targe
   if (includes_ > sources_.limits.includes_max) {
     return Invalid(fmt::format("there are more than {} includes", sources_.limits.includes_max));
   }
-  ASSIGN_OR_RETURN(const std::string text, ReadTableFile(path, sources_.limits.file_bytes_max));
+  const auto copy = sources_.included_copies.find(path);
+  const std::string& file = copy == sources_.included_copies.end() ? path : copy->second;
+  ASSIGN_OR_RETURN(const std::string text, ReadTableFile(file, sources_.limits.file_bytes_max));
   const TargetRules rules{.default_domain = book_->default_domain_, .targets_max = sources_.limits.targets_max};
   LogicalLines lines(text, sources_.limits.line_bytes_max);
   LogicalLines::Line line;

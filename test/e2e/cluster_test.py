@@ -416,8 +416,11 @@ class ClusterTest(ClusterCase):
 
         # One that was down meanwhile serves by it at once, and its start takes nothing back.
         self.kill(third, [first, second])
-        aliases.write_text("sales: bob\n")
+        sales = pathlib.Path(self.folder, "sales")
+        sales.write_text("bob\n")
+        aliases.write_text(f"sales: :include:{sales}\n")
         first.run("reload")
+        sales.unlink()
         third.start()
         self.kill(first, [second, third])
         aliases.unlink()

@@ -1,0 +1,30 @@
+#include "routing/included_files.h"
+
+#include <utility>
+#include <vector>
+
+#include "routing/limits.h"
+#include "routing/table_file.h"
+#include "routing/table_text.h"
+
+namespace routing {
+
+std::set<std::string> FilesIncludedBy(const std::string& alias_file) {
+  const Limits limits;
+  const std::string text = ReadTableFile(alias_file, limits.file_bytes_max).value_or("");
+  std::set<std::string> paths;
+  LogicalLines lines(text, limits.line_bytes_max);
+  for (LogicalLines::Line line; paths.size() < limits.includes_max && lines.Next(&line);) {
+    const base::Result<AliasLine> alias = SplitAlias(line.text);
+    if (!alias) continue;
+    std::vector<std::string> left_out;
+    const TargetRules rules{
+        .default_domain = "any.invalid", .includes = true, .targets_max = limits.targets_max, .left_out = &left_out};
+    for (Target& target : ParseTargets(alias->targets, rules).value_or(std::vector<Target>())) {
+      if (target.kind == TargetKind::kInclude) paths.insert(std::move(target.text));
+    }
+  }
+  return paths;
+}
+
+}  // namespace routing
