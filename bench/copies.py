@@ -113,6 +113,8 @@ def main() -> None:
     if arguments.against:
         ratio = compare(os.path.abspath(arguments.against), POSTHORN, "4k-kept", ALONE_PAIRS, ALONE_SECONDS)
         results.add("one node alone", "processor time, of the older", ratio, "x", bar=ALONE_BAR, holds=ratio <= ALONE_BAR, runs=ALONE_PAIRS)
+    else:
+        print("one node alone against an older program: left out; AGAINST=PROGRAM names one")
 
 
 if __name__ == "__main__":

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """How long clients of a cluster wait when one node fails, and whether anything is lost.
 
-Each account has a sender and a reader, connected to the nodes that stay. A figure is the longest time between two
-mails that were taken, or between two reads, of one client in one round: it includes the client's own pause. The same is
-measured just before each failure: what clients wait then is due to the load alone.
+Each round has other accounts, so that 32 rounds of 8 have one of each partition. Each account has a sender and a reader,
+connected to the nodes that stay. A figure is the longest time between two mails that were taken, or between two reads,
+of one client in one round: it includes the client's own pause. The same is measured just before each failure: what
+clients wait then is due to the load alone.
 
 Cases, of three nodes: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop
 (SIGTERM: it hands over), follower (kill -9 of another node). Of five: others (kill -9 of one that leads a part of the
@@ -12,7 +13,7 @@ mailboxes; only users of the other parts count).
 A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
 hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
 
-Usage: failover.py [--rounds 20] [--accounts 8] [--real-passwords] [CASE ...]
+Usage: failover.py [--rounds 32] [--accounts 8] [--real-passwords] [CASE ...]
 """
 
 import argparse
@@ -22,7 +23,7 @@ import os
 import shutil
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from bench_lib import ROOT, WORK, Results
@@ -30,7 +31,7 @@ from load_run import percentile
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 from cluster_ledger import Ledger
-from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, settle
+from cluster_nodes import ANY_PORTS, PASSWORD, ClusterNode, await_fronts, form, partition_of, settle
 from wired_nodes import NETWORK, WiredNode, bridge
 
 BARS_MS = {"kill": 2000, "cut": 4000, "stop": 300, "follower": 1000, "others": 1000}
@@ -64,6 +65,13 @@ def add_accounts(node: ClusterNode, accounts: Sequence[str], have_real_passwords
         return
     for account in accounts:
         node.run("user", "add", account, "--password-stdin", stdin=PASSWORD + "\n")
+
+
+def one_of_each_partition() -> Iterator[str]:
+    """Addresses, and behind the last partition other ones from the first on."""
+    for lap in itertools.count():
+        names = (f"user{lap}-{number}@example.test" for number in range(10_000))
+        yield from {partition_of(name): name for name in names}.values()
 
 
 def may_lead(node: ClusterNode, account: str, home: ClusterNode) -> bool:
@@ -111,15 +119,17 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
     with contextlib.ExitStack() as stack:
         nodes = make_nodes(stack, 5 if case == "others" else 3, is_wired=case == "cut")
         home = form(nodes)
-        names = (f"user{number}@example.test" for number in itertools.count())
-        accounts = list(itertools.islice((name for name in names if not may_lead(nodes[-1], name, home)), arguments.accounts))
-        add_accounts(home, accounts, arguments.real_passwords)
-        ledger = Ledger(nodes, accounts, PAUSE)
-        ledger.start()
-        stack.callback(ledger.stop)
-        gaps = [fail_once(case, nodes, ledger) for _ in range(rounds)]
-        ledger.stop()
-        faults = ledger.faults(settle(nodes))
+        names = (name for name in one_of_each_partition() if not may_lead(nodes[-1], name, home))
+        ledgers = [Ledger(nodes, list(itertools.islice(names, arguments.accounts)), PAUSE) for _ in range(rounds)]
+        add_accounts(home, [account for ledger in ledgers for account in ledger.accounts], arguments.real_passwords)
+        gaps = []
+        for ledger in ledgers:
+            ledger.start()
+            stack.callback(ledger.stop)
+            gaps.append(fail_once(case, nodes, ledger))
+            ledger.stop()
+        home = settle(nodes)
+        faults = [fault for ledger in ledgers for fault in ledger.faults(home)]
     for side, metric in enumerate(("delivery", "IMAP read")):
         calm = [gap for before, _ in gaps for gap in before[side]]
         results.add(case, f"{metric} before, p99", percentile(calm, 99), "ms", runs=rounds)
@@ -128,9 +138,10 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
         worst = percentile(values, 99)
         results.add(case, f"{metric}, p99", worst, "ms", bar=BARS_MS[case], holds=worst <= BARS_MS[case], runs=rounds)
     is_planned = case == "stop"
-    results.add(case, "refused", len(ledger.refusals), "mails", bar=0 if is_planned else None,
-                holds=not ledger.refusals if is_planned else None, runs=rounds)
-    results.add(case, "accepted", len(ledger.accepted), "mails", runs=rounds)
+    refused = sum(len(ledger.refusals) for ledger in ledgers)
+    results.add(case, "refused", refused, "mails", bar=0 if is_planned else None,
+                holds=refused == 0 if is_planned else None, runs=rounds)
+    results.add(case, "accepted", sum(len(ledger.accepted) for ledger in ledgers), "mails", runs=rounds)
     results.add(case, "lost or changed", len(faults), "mails", bar=0, holds=not faults, runs=rounds)
     for fault in faults[:10]:
         print(" ", fault)
@@ -138,7 +149,7 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=20)
+    parser.add_argument("--rounds", type=int, default=32)
     parser.add_argument("--accounts", type=int, default=8)
     parser.add_argument("--real-passwords", action="store_true")
     parser.add_argument("cases", nargs="*", metavar="CASE")

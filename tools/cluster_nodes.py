@@ -58,6 +58,11 @@ CHEAP_HASH = "$5$rounds=1000$bench$wXSfZXKBZvtmBjnIYOy.7qkHoPhRhIWYdeJbEP4rMJ1" 
 Json = dict[str, Any]
 
 
+def partition_of(account: str) -> int:
+    partition: int = crc32c(account.encode()) >> 24
+    return partition
+
+
 class ClusterNode(NodeProcess):
     """One of them, at the address `network`.`number`.
 
@@ -100,7 +105,7 @@ class ClusterNode(NodeProcess):
 
     def copies_of(self, account: str) -> list[int]:
         """The numbers of the nodes that the user map names for its partition."""
-        partition = crc32c(account.encode()) >> 24
+        partition = partition_of(account)
         copies: list[int] = next(row["copies"] for row in self.call("cluster.map")["partitions"] if row["first"] <= partition <= row["last"])
         return copies
 
