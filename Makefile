@@ -12,7 +12,7 @@ FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
 SEED ?=
-FROM ?= HEAD~1
+FROM ?= 644755b0
 CONFIG ?= config/dev.toml
 
 CONFIGURE := cmake -G Ninja -DCMAKE_C_COMPILER=clang-19 -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo
@@ -101,7 +101,7 @@ tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gatew
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose
 
-upgrade-test: install-test build ## build the commit FROM=HEAD~1, and upgrade clusters of it node by node while clients go on
+upgrade-test: install-test build ## build the commit FROM=644755b0, and upgrade clusters of it node by node while clients go on
 	@scripts/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e && for test in cluster cluster_queue; do \
 	  OLDER_POSTHORN=$(CURDIR)/build/older/build/release/src/posthorn python3 $${test}_test.py -k upgraded || exit 1; done

@@ -24,7 +24,7 @@ import subprocess
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PATCHES = ROOT / "test" / "mutants"
@@ -247,7 +247,13 @@ def outcomes_of(mutants, tests, jobs):
     room = threading.Semaphore(2 * jobs)  # Built and not yet tried: each takes tens of megabytes.
     with ThreadPoolExecutor(max_workers=jobs) as pool:
         whole = pool.submit(check_without_mutant, link_binaries("without a mutant", tests))
+        engine_is_mutated = False
         for mutant in mutants:
+            # All tests open the same file of the Raft engine, so none may run while that is built anew.
+            mutates_engine = any(name.endswith(".go") for name in mutant.files)
+            if mutates_engine or engine_is_mutated:
+                wait([whole, *(outcome for outcome in outcomes if isinstance(outcome, Future))])
+            engine_is_mutated = mutates_engine
             began = time.monotonic()
             try:
                 binaries = build_mutant(mutant, jobs)

@@ -194,7 +194,9 @@ class QueueTest(ClusterCase):
         nodes = self.make_cluster(4, program=[OLDER])
         self.let_remote("tempfail")
         waiting = []
+        partitions = settle(nodes).ask("status")["partitions"]["all"]
         for node in nodes:
+            self.assertEqual(settle(nodes).ask("status")["partitions"]["all"], partitions)
             waiting.append(f"before{node.number}@remote.test")
             self.send(node, waiting[-1], "during the upgrade")
             node.stop()
