@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long clients of a cluster wait when one node fails, and whether anything is lost.
 
-Each round has other accounts, so that 32 rounds of 8 have one of each partition. Each account has a sender and a reader,
+Each round has other accounts, so that 32 rounds of 8 have one of each partition that counts. Each account has a sender and a reader,
 connected to the nodes that stay. A figure is the longest time between two mails that were taken, or between two reads,
 of one client in one round: it includes the client's own pause. The same is measured just before each failure: what
 clients wait then is due to the load alone.
@@ -97,6 +97,7 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
     victim = {"follower": nodes[nodes.index(home) - 1], "others": nodes[-1]}.get(case, home)
     await_fronts([node for node in nodes if node is not home])
     ledger.nodes = [node for node in nodes if node is not victim]
+    ledger.start()
     ledger.await_progress(10)
     before = await_gaps(ledger, time.monotonic())
     since = time.monotonic()
@@ -111,6 +112,7 @@ def fail_once(case: str, nodes: Sequence[ClusterNode], ledger: Ledger) -> tuple[
         victim.plug(True)
     else:
         victim.start()
+    ledger.stop()
     return before, through
 
 
@@ -124,10 +126,8 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
         add_accounts(home, [account for ledger in ledgers for account in ledger.accounts], arguments.real_passwords)
         gaps = []
         for ledger in ledgers:
-            ledger.start()
             stack.callback(ledger.stop)
             gaps.append(fail_once(case, nodes, ledger))
-            ledger.stop()
         home = settle(nodes)
         faults = [fault for ledger in ledgers for fault in ledger.faults(home)]
     for side, metric in enumerate(("delivery", "IMAP read")):
