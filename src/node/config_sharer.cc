@@ -73,6 +73,7 @@ std::vector<std::string> ConfigSharer::NewsIn(const SharedKeys& own, const Share
   if (before.empty() && before_->keys) before = DigestsOf(*before_->keys);
   std::vector<std::string> news;
   for (const auto& [name, lines] : own.items) {
+    if (lines.empty()) continue;  // The cluster keeps its copy of a list that this node lacks.
     const auto in_map = shared.items.find(name);
     const bool has_changed = before.contains(name) && before.at(name) != DigestOf(lines);
     if (in_map == shared.items.end() || (in_map->second != lines && (is_all || has_changed))) news.push_back(name);

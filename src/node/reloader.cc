@@ -40,7 +40,10 @@ ConfigChanges CompareConfigs(const NodeConfig& in_force, const NodeConfig& next)
       changes.need_restart.push_back(key.name);
     }
   }
-  changes.effective.included_copies = next.included_copies;
+  if (in_force.included_copies != next.included_copies) {
+    changes.effective.included_copies = next.included_copies;
+    if (in_force.alias_files == next.alias_files) changes.applied.emplace_back("mail.alias_files");
+  }
   const auto same = [](const auto& a, const auto& b) { return a == b; };
   if (!std::ranges::equal(in_force.next_hops, next.next_hops, same)) {
     changes.effective.next_hops = next.next_hops;

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <filesystem>
 #include <span>
-#include <sstream>
 #include <utility>
 #include <variant>
 
@@ -30,8 +29,7 @@ using base::Result;
 constexpr std::uint8_t kSharedKeysVersion = 1;
 constexpr std::string_view kNextHops = "next_hop";
 constexpr const char* kAliases = "mail.alias_files";
-// To TOML a remark, so a program that does not know it reads its own file. The digest and the path follow.
-constexpr std::string_view kIncluded = "# included ";
+constexpr std::string_view kIncluded = ":include:";  // So the names of those items begin.
 
 // Of the keys that a reload changes all are shared, but those that tell of one machine.
 constexpr std::string_view kOfOneNode[] = {"log.",
@@ -116,34 +114,31 @@ Result<std::string> ReadSharedFile(const std::string& key, const std::string& pa
                                          path, ItemOf(key)));
 }
 
-// One that is no file here is left out: each node then reads its own, or says that it cannot.
-Result<> AddIncluded(const std::vector<std::string>& alias_files, SharedKeys* shared) {
-  for (const std::string& alias_file : alias_files) {
-    for (const std::string& path : routing::FilesIncludedBy(alias_file)) {
-      Result<std::string> bytes = ReadSharedFile(kAliases, path);
-      if (!bytes && bytes.error().code() == Errc::kLimit) return std::move(bytes).error();
-      if (!bytes) continue;
-      const std::string digest = DigestOf(*bytes);
-      shared->files[digest] = *std::move(bytes);
-      shared->items[kAliases] += fmt::format("{}{} {}\n", kIncluded, digest, base::ToHex(base::AsBytes(path)));
-    }
+Result<> AddIncluded(const std::string& alias_file, SharedKeys* shared) {
+  for (const std::string& path : routing::FilesIncludedBy(alias_file)) {
+    std::string name = std::string(kIncluded) + path;
+    std::ranges::replace_if(name, [](unsigned char c) { return c <= ' '; }, '?');
+    std::string& item = shared->items[name];
+    Result<std::string> bytes = ReadSharedFile(kAliases, path);
+    if (!bytes && bytes.error().code() == Errc::kLimit) return std::move(bytes).error();
+    if (!bytes) continue;
+    const std::string digest = DigestOf(*bytes);
+    shared->files[digest] = *std::move(bytes);
+    item = fmt::format("{} {}", digest, path);
   }
   return {};
 }
 
 Result<std::map<std::string, std::string>> IncludedCopies(const SharedKeys& shared, const std::string& folder) {
   std::map<std::string, std::string> copies;
-  std::istringstream lines(shared.items.at(kAliases));
-  for (std::string line; std::getline(lines, line);) {
-    if (!line.starts_with(kIncluded)) continue;
-    std::string digest;
-    std::string digits;
-    std::istringstream(line.substr(kIncluded.size())) >> digest >> digits;
-    std::string path(digits.size() / 2, '\0');
-    if (!shared.files.contains(digest) || !base::FromHex(digits, std::as_writable_bytes(std::span(path)))) {
-      return Error(Errc::kInvalid, "the cluster's configuration lacks a file that an alias includes");
+  for (const auto& [name, item] : shared.items) {
+    if (!name.starts_with(kIncluded) || item.empty()) continue;
+    const std::size_t space = item.find(' ');
+    const std::string digest = item.substr(0, space);
+    if (space == std::string::npos || !shared.files.contains(digest)) {
+      return Error(Errc::kInvalid, "the cluster's configuration lacks the file of " + name);
     }
-    copies[path] = fmt::format("{}/{}", folder, digest);
+    copies[item.substr(space + 1)] = fmt::format("{}/{}", folder, digest);
   }
   return copies;
 }
@@ -164,6 +159,11 @@ std::string DigestOf(std::string_view bytes) {
 
 void SharedKeys::Take(const SharedKeys& other, const std::string& name) {
   items[name] = other.items.at(name);
+  if (name == kAliases) {
+    std::erase_if(items, [&other](const auto& item) {
+      return item.first.starts_with(kIncluded) && !other.items.contains(item.first);
+    });
+  }
   files.insert(other.files.begin(), other.files.end());
   std::erase_if(files, [this](const auto& file) {
     return std::ranges::none_of(items, [&file](const auto& item) { return item.second.contains(file.first); });
@@ -180,7 +180,9 @@ Result<SharedKeys> ReadSharedKeys(const NodeConfig& config) {
     shared.files[*path] = std::move(bytes);
   }
   shared.items = ItemsOf(named);
-  if (!IsKeptOwn(config, kAliases)) RETURN_IF_ERROR(AddIncluded(config.alias_files, &shared));
+  if (!IsKeptOwn(config, kAliases)) {
+    for (const std::string& alias_file : config.alias_files) RETURN_IF_ERROR(AddIncluded(alias_file, &shared));
+  }
   std::erase_if(shared.items, [&config](const auto& item) { return IsKeptOwn(config, item.first); });
   return shared;
 }
@@ -202,7 +204,7 @@ Result<NodeConfig> WithSharedKeys(NodeConfig own, const SharedKeys& shared, cons
     std::visit([&](auto member) { own.*member = std::move(read.*member); }, key.member);
   }
   if (is_taken(std::string(kNextHops))) own.next_hops = std::move(read.next_hops);
-  if (is_taken(kAliases)) {
+  if (!IsKeptOwn(own, kAliases)) {
     ASSIGN_OR_RETURN(own.included_copies, IncludedCopies(shared, folder));
   }
   return own;

@@ -17,10 +17,11 @@ bool IsSharedItem(std::string_view name);
 
 struct SharedKeys {
   // By name, as lines of TOML. In the place of a path stands the digest of the file: equal items have equal text.
+  // Each file that an alias includes is one too, ":include:/path". It is empty if this node cannot read the file.
   std::map<std::string, std::string> items;
   std::map<std::string, std::string> files;  // By their digests.
 
-  // That item of `other` in the place of this one's.
+  // That item of `other` in the place of this one's. With the aliases go the files that only the old ones include.
   void Take(const SharedKeys& other, const std::string& name);
   friend bool operator==(const SharedKeys&, const SharedKeys&) = default;
 };

@@ -70,9 +70,23 @@ TEST_F(SharedKeysTest, BringTheFilesThatAliasesIncludeAndDifferWhenOneOfThoseDoe
   const SharedKeys before = *ReadSharedKeys(theirs);
   const NodeConfig taken = CompareConfigs({}, Take(theirs, {}).value()).effective;
   Save("the list", "bob\n");
-  EXPECT_NE(ReadSharedKeys(theirs)->items, before.items);
+  const SharedKeys after = *ReadSharedKeys(theirs);
+  EXPECT_NE(after.items, before.items);
+  EXPECT_EQ(after.items.at("mail.alias_files"), before.items.at("mail.alias_files"));
   ASSERT_THAT(taken.included_copies, testing::ElementsAre(testing::Key(list)));
   EXPECT_EQ(TextAt(taken.included_copies.at(list)), "alice\n");
+}
+
+TEST_F(SharedKeysTest, NewAliasesKeepTheListsThatTheyIncludeThoughTheirNodeLacksThem) {
+  const std::string kept = Save("kept", "alice\n");
+  NodeConfig config;
+  config.alias_files = {Save("aliases", "one: :include:" + kept + "\ntwo: :include:" + Save("dropped", "bob\n"))};
+  SharedKeys shared = *ReadSharedKeys(config);
+  std::filesystem::remove(kept);
+  Save("aliases", "one: :include:" + kept);
+  shared.Take(*ReadSharedKeys(config), "mail.alias_files");
+  EXPECT_THAT(WithSharedKeys({}, shared, "/folder")->included_copies, testing::ElementsAre(testing::Key(kept)));
+  EXPECT_EQ(shared.files.size(), 2U);
 }
 
 TEST_F(SharedKeysTest, AreTheSameForTheSameFilesAtOtherPaths) {
@@ -99,7 +113,7 @@ TEST_F(SharedKeysTest, OwnKeysAreNeitherGivenNorTaken) {
 TEST_F(SharedKeysTest, WhatAFileWouldNotBeAllowedToSayIsRefused) {
   for (const auto& [name, lines] : {std::pair{"mail.recipient_delimiter", "mail.recipient_delimiter = \"\"\n"},
                                     {"queue.retry_min", "queue.retry_min = 99999999\n"},
-                                    {"mail.alias_files", "mail.alias_files = []\n# included ../../etc/passwd 2f61\n"},
+                                    {":include:/list", "../../etc/passwd /list"},
                                     {"filter.rules", "filter.rules = \"../../etc/passwd\"\n"}}) {
     EXPECT_FALSE(WithSharedKeys({}, {.items = {{name, lines}}, .files = {}}, "/folder")) << name;
   }

@@ -120,9 +120,9 @@ class CommandsTest(ClusterCase):
             command.send_signal(signal.SIGINT)
         self.assertEqual(command.returncode, -signal.SIGINT)
 
-        def copies_left():
-            return next(row["copies"] for row in drained.ask("status")["nodes"] if row["node"] == drained.number)
-        wait_until(lambda: copies_left() == 0, "that it has given all away", PATIENCE)
+        def votes_left():
+            return next(row["votes"] for row in drained.ask("status")["nodes"] if row["node"] == drained.number)
+        wait_until(lambda: votes_left() == 0, "that it has given its votes away", PATIENCE)
 
     def test_a_certificate_that_is_renewed_at_one_node_is_shown_by_the_other(self):
         certificate, key = (os.path.join(self.folder, name) for name in ("cert.pem", "key.pem"))

@@ -421,6 +421,7 @@ class ClusterTest(ClusterCase):
         aliases.write_text(f"sales: :include:{sales}\n")
         first.run("reload")
         sales.unlink()
+        first.run("reload")  # The cluster keeps its copy.
         third.start()
         self.kill(first, [second, third])
         aliases.unlink()
