@@ -1,20 +1,18 @@
-"""Commands that bring nodes into a cluster and take them out are cut short, given twice, or meet a damaged volume; a certificate is renewed."""
+"""Commands that bring nodes into a cluster and take them out are cut short, given twice, or meet a damaged volume."""
 
-import contextlib
 import email
 import json
 import os
 import pathlib
 import signal
 import smtplib
-import ssl
 import subprocess
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from posthorn_node import POSTHORN, await_log, free_port, wait_until
 
 # tools/ is on the path by posthorn_node.
-from cluster_nodes import await_fronts, form, settle
+from cluster_nodes import form, settle
 
 SECTOR = 4096
 
@@ -123,27 +121,6 @@ class CommandsTest(ClusterCase):
         def votes_left():
             return next(row["votes"] for row in drained.ask("status")["nodes"] if row["node"] == drained.number)
         wait_until(lambda: votes_left() == 0, "that it has given its votes away", PATIENCE)
-
-    def test_a_certificate_that_is_renewed_at_one_node_is_shown_by_the_other(self):
-        certificate, key = (os.path.join(self.folder, name) for name in ("cert.pem", "key.pem"))
-
-        def renew():
-            subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=mail.example.test",
-                            "-out", certificate, "-keyout", key], check=True, capture_output=True)
-            return ssl.PEM_cert_to_DER_cert(pathlib.Path(certificate).read_text())
-
-        def shown_by(node):
-            with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
-                client.starttls()
-                return client.sock.getpeercert(binary_form=True)
-            return None
-        renew()
-        first, second = self.make_node(1, "128MiB", more=f'[tls]\ncertificate = "{certificate}"\nkey = "{key}"'), self.make_node(2, "128MiB")
-        form([first, second])
-        await_fronts([second])  # It runs its sessions itself.
-        renewed = renew()
-        first.run("reload")
-        wait_until(lambda: shown_by(second) == renewed, "the new certificate", PATIENCE)
 
 
 if __name__ == "__main__":

@@ -4,11 +4,14 @@ import base64
 import concurrent.futures
 import contextlib
 import json
+import pathlib
 import poplib
 import re
 import smtplib
 import socket
+import ssl
 import struct
+import subprocess
 
 from cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from filter_learning_test import parcel
@@ -276,6 +279,28 @@ class FrontTest(ClusterCase):
             self.assertEqual(reader.readline(), b"* 7 EXISTS\r\n")
         self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
         self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
+
+    def test_a_certificate_that_is_renewed_at_one_node_is_shown_by_the_other(self):
+        certificate, key = (pathlib.Path(self.folder, name) for name in ("cert.pem", "key.pem"))
+
+        def renew():
+            subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=mail.example.test",
+                            "-out", certificate, "-keyout", key], check=True, capture_output=True)
+            return ssl.PEM_cert_to_DER_cert(certificate.read_text())
+
+        def shown_by(node):
+            with contextlib.suppress(OSError), smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                client.starttls()
+                return client.sock.getpeercert(binary_form=True)
+            return None
+        renew()
+        first = self.make_node(1, "128MiB", more=f'[tls]\ncertificate = "{certificate}"\nkey = "{key}"')
+        second = self.make_node(2, "128MiB")
+        form([first, second])
+        await_fronts([second])
+        renewed = renew()
+        first.run("reload")
+        wait_until(lambda: shown_by(second) == renewed, "the new certificate", PATIENCE)
 
 
 if __name__ == "__main__":
