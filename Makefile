@@ -12,7 +12,7 @@ FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
 SEED ?=
-FROM ?= 644755b0
+FROM ?= 15f171fa
 CONFIG ?= config/dev.toml
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
 DATA ?=
@@ -104,7 +104,7 @@ tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gatew
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose
 
-upgrade-test: install-test build ## build the commit FROM=644755b0, and upgrade clusters of it node by node while clients go on
+upgrade-test: install-test build ## build the commit FROM=15f171fa, and upgrade clusters of it node by node while clients go on
 	@scripts/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e && for test in cluster cluster_queue; do \
 	  OLDER_POSTHORN=$(CURDIR)/build/older/build/release/src/posthorn python3 $${test}_test.py -k upgraded || exit 1; done

@@ -190,7 +190,7 @@ class QueueTest(ClusterCase):
         self.assertEqual({recipient: self.remote.taken(recipient) for recipient in waiting}, dict.fromkeys(waiting, 1))
 
     @unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
-    def test_the_queues_begin_when_the_last_node_is_upgraded(self):
+    def test_queued_mail_leaves_once_after_all_nodes_are_upgraded(self):
         nodes = self.make_cluster(4, program=[OLDER])
         self.let_remote("tempfail")
         waiting = []
