@@ -11,15 +11,20 @@ namespace {
 constexpr std::size_t kHeadBytes = 2 + 4 + 2 + 4;  // Key size, value size, file, line.
 constexpr std::size_t kSlotsMin = 16;
 
+std::uint32_t HashOfKey(std::string_view key) {
+  return static_cast<std::uint32_t>(std::hash<std::string_view>()(key));
+}
+
 }  // namespace
 
 std::optional<FlatTable::Entry> FlatTable::Add(std::string_view key, std::string_view value, Origin origin) {
   CHECK(key.size() <= kKeyBytesMax);
   CHECK(bytes_.size() + CostOf(key, value) < kBytesMax);
   if (4 * (size_ + 1) > 3 * slots_.size()) Grow();
-  const std::size_t slot = SlotOf(key);
-  if (slots_[slot] != 0) return EntryAt(slots_[slot] - 1);
-  slots_[slot] = static_cast<std::uint32_t>(bytes_.size()) + 1;
+  const std::uint32_t hash = HashOfKey(key);
+  Slot& slot = slots_[SlotOf(key, hash)];
+  if (slot.position != 0) return EntryAt(slot.position - 1);
+  slot = {.position = static_cast<std::uint32_t>(bytes_.size()) + 1, .hash = hash};
   char head[kHeadBytes];
   base::StoreLe(head, static_cast<std::uint16_t>(key.size()));
   base::StoreLe(head + 2, static_cast<std::uint32_t>(value.size()));
@@ -40,9 +45,9 @@ void FlatTable::Seal() {
 
 std::optional<FlatTable::Entry> FlatTable::Find(std::string_view key) const {
   if (size_ == 0) return std::nullopt;
-  const std::size_t slot = SlotOf(key);
-  if (slots_[slot] == 0) return std::nullopt;
-  return EntryAt(slots_[slot] - 1);
+  const Slot& slot = slots_[SlotOf(key, HashOfKey(key))];
+  if (slot.position == 0) return std::nullopt;
+  return EntryAt(slot.position - 1);
 }
 
 FlatTable::Entry FlatTable::EntryAt(std::size_t at) const {
@@ -54,18 +59,25 @@ FlatTable::Entry FlatTable::EntryAt(std::size_t at) const {
           .origin = {.file = base::LoadLe<std::uint16_t>(head + 6), .line = base::LoadLe<std::uint32_t>(head + 8)}};
 }
 
-std::size_t FlatTable::SlotOf(std::string_view key) const {
+std::size_t FlatTable::SlotOf(std::string_view key, std::uint32_t hash) const {
   const std::size_t mask = slots_.size() - 1;
-  std::size_t slot = std::hash<std::string_view>()(key) & mask;
-  while (slots_[slot] != 0 && EntryAt(slots_[slot] - 1).key != key) slot = (slot + 1) & mask;
-  return slot;
+  const auto is_of_another = [&](const Slot& slot) {
+    return slot.position != 0 && (slot.hash != hash || EntryAt(slot.position - 1).key != key);
+  };
+  std::size_t at = hash & mask;
+  while (is_of_another(slots_[at])) at = (at + 1) & mask;
+  return at;
 }
 
 void FlatTable::Grow() {
-  std::vector<std::uint32_t> old(slots_.empty() ? kSlotsMin : 2 * slots_.size());
+  std::vector<Slot> old(slots_.empty() ? kSlotsMin : 2 * slots_.size());
   old.swap(slots_);
-  for (const std::uint32_t position : old) {
-    if (position != 0) slots_[SlotOf(EntryAt(position - 1).key)] = position;
+  const std::size_t mask = slots_.size() - 1;
+  for (const Slot& slot : old) {
+    if (slot.position == 0) continue;
+    std::size_t at = slot.hash & mask;
+    while (slots_[at].position != 0) at = (at + 1) & mask;
+    slots_[at] = slot;
   }
 }
 

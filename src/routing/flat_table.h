@@ -11,7 +11,7 @@
 namespace routing {
 
 // Written once, then only read. Thread: any, once it is no longer written.
-// Memory: key, value, 12 bytes an entry, and 5 to 11 for its place.
+// Memory: key, value, 12 bytes an entry, and 11 to 22 for its place.
 class FlatTable {
  public:
   // Where an entry was read.
@@ -54,13 +54,19 @@ class FlatTable {
   }
 
  private:
+  // With the hash here, probing and growing read no entry: in a large table each of those would be a cache miss.
+  struct Slot {
+    std::uint32_t position = 0;  // 0: empty, else 1 + where the entry begins.
+    std::uint32_t hash = 0;
+  };
+
   Entry EntryAt(std::size_t at) const;
   // The slot that holds the key, or the empty one where it belongs. There is always an empty one.
-  std::size_t SlotOf(std::string_view key) const;
+  std::size_t SlotOf(std::string_view key, std::uint32_t hash) const;
   void Grow();
 
-  std::string bytes_;                 // Per entry: sizes and origin, key, value.
-  std::vector<std::uint32_t> slots_;  // A power of two; 0: empty, else 1 + where the entry begins.
+  std::string bytes_;        // Per entry: sizes and origin, key, value.
+  std::vector<Slot> slots_;  // A power of two.
   std::size_t size_ = 0;
 };
 
