@@ -79,6 +79,7 @@ SenderCommands::Answer SenderCommands::List(Arguments arguments) {
 
 SenderCommands::Answer SenderCommands::Put(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(std::string sender, SenderOf(arguments));
+  CO_RETURN_IF_ERROR(filter::known::CheckHasNoWildcard(sender));
   ASSIGN_OR_CO_RETURN(const std::string opinion, arguments.Text("opinion", kAddressBytesMax));
   if (opinion != "good" && opinion != "bad") {
     co_return Error(Errc::kInvalid, "\"opinion\" must be \"good\" or \"bad\"");

@@ -53,6 +53,12 @@ TEST(RulesStep, FindsTextAsAReaderSeesIt) {
       {R"(client ^192\.0\.2\.)", "\"192.0.2.\" in client"},
       {"client ^mx.remote.test$", "\"mx.remote.test\" in client"},
       {"client ^$", ""},
+      {"client 192.0.2.0/24", "\"192.0.2.7\" in client"},
+      {"client 192.0.3.0/24", ""},
+      {"header ^Subject:.*services", "\"Subject: SEO services\" in Subject"},
+      {"header /^(To|From): j\\w+/", "\"From: J\xc3\xb6rg\" in From"},
+      {"header ^To:.*services", ""},
+      {"from: jo\u0308rg", "\"J\xc3\xb6rg\" in From"},
   };
   for (const auto& [rule, detail] : rows) {
     const Findings findings = Look(StepOf("own 2.5 " + rule), kMail);
@@ -63,6 +69,14 @@ TEST(RulesStep, FindsTextAsAReaderSeesIt) {
     EXPECT_EQ(findings.reasons.front().detail, detail);
     EXPECT_EQ(findings.refused_by, "");
   }
+}
+
+TEST(RulesStep, AHeaderRuleWithAColonStillSeesTheValueAlone) {
+  EXPECT_EQ(Names(Look(StepOf("reply 1 header ^re:"), MailOf("Subject: Re: hello\r\n\r\n"))), "reply");
+}
+
+TEST(RulesStep, SeesAnUmlautOfTwoCharactersAsOne) {
+  EXPECT_EQ(Names(Look(StepOf("fee 1 Subject: geb\u00fchr"), MailOf("Subject: Gebu\u0308hr\r\n\r\n"))), "fee");
 }
 
 TEST(RulesStep, SeesTheCharactersOfAllHtmlEntities) {

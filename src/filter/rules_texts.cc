@@ -7,6 +7,7 @@
 
 #include "filter/mail_parts.h"
 #include "mail/ascii.h"
+#include "mail/composed_text.h"
 #include "mail/eight_bytes.h"
 #include "mail/header.h"
 #include "mail/text.h"
@@ -28,7 +29,7 @@ bool IsAsOnOneLine(char before, std::uint64_t eight) {
 
 // Patterns have plain spaces, quotes and hyphens, since the file was read so; and nobody foresees where a line breaks.
 std::string OnOneLine(std::string text) {
-  text = mail::AsSeen(std::move(text));
+  text = mail::Composed(mail::AsSeen(std::move(text)));
   char* const bytes = text.data();
   const std::size_t size = text.size();
   std::size_t out = 0;
@@ -56,9 +57,12 @@ void AddFields(const rules::RuleSet& rules, const Mail& mail, std::vector<rules:
   mail::HeaderReader reader(mail.header());
   while (const auto field = reader.Next()) {
     if (!rules.LooksAtField(field->name)) continue;
-    texts->push_back({.place = Place::kField,
-                      .field = std::string(field->name),
-                      .text = OnOneLine(mail::DecodeHeaderText(field->body))});
+    const std::string name(field->name);
+    std::string text = OnOneLine(mail::DecodeHeaderText(field->body));
+    if (rules.LooksAt(Place::kHeaderLine)) {
+      texts->push_back({.place = Place::kHeaderLine, .field = name, .text = name + ": " + text});
+    }
+    texts->push_back({.place = Place::kField, .field = name, .text = std::move(text)});
   }
 }
 

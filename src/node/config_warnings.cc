@@ -19,6 +19,8 @@
 #include "net/listen_socket.h"
 #include "node/address_sources.h"
 #include "node/config_files.h"
+#include "node/filter_rules.h"
+#include "node/known_senders.h"
 #include "node/listeners.h"
 #include "node/routes.h"
 
@@ -202,6 +204,10 @@ bool Arrives(const routing::AddressBook& book, const mail::Address& recipient,
 std::vector<Problem> ConfigWarnings(const NodeConfig& config) {
   std::vector<Problem> warnings = AddressWarnings(config);
   std::ranges::move(ReachWarnings(config), std::back_inserter(warnings));
+  std::ranges::move(FilterRuleWarnings(config), std::back_inserter(warnings));
+  if (const auto files = ReadSenderFiles(config)) {
+    std::ranges::move(SenderFileWarnings(**files), std::back_inserter(warnings));
+  }
   WarnOfHostname(config, &warnings);
   WarnOfNextHops(config, &warnings);
   WarnOfSourceAddresses(config, &warnings);

@@ -18,6 +18,9 @@ base::Result<std::shared_ptr<const filter::rules::RuleSet>> LoadFilterRules(cons
 // All that is wrong with the file.
 std::vector<routing::Problem> CheckFilterRules(const NodeConfig& config);
 
+// Rules that are taken but cannot match.
+std::vector<routing::Problem> FilterRuleWarnings(const NodeConfig& config);
+
 // Reads them for the node's start, and at each reload. A start goes without those that are wrong, and says so: mail
 // comes in all the same. A reload goes on with the old ones.
 void UseFilterRules(Node::Parts* parts);

@@ -62,6 +62,11 @@ std::shared_ptr<const SenderFiles> FilesAtStart(const NodeConfig& config) {
   return std::make_shared<SenderFiles>();
 }
 
+void UseSenderFiles(Node::Parts* parts, std::shared_ptr<const SenderFiles> files) {
+  parts->sender_file_warnings = SenderFileWarnings(*files);
+  parts->known_senders->SetFiles(std::move(files));
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const SenderFiles>> ReadSenderFiles(const NodeConfig& config) {
@@ -69,6 +74,20 @@ Result<std::shared_ptr<const SenderFiles>> ReadSenderFiles(const NodeConfig& con
   ASSIGN_OR_RETURN(files->good, ReadSenderFile(config.filter_good_senders));
   ASSIGN_OR_RETURN(files->bad, ReadSenderFile(config.filter_bad_senders));
   return files;
+}
+
+std::vector<routing::Problem> SenderFileWarnings(const SenderFiles& files) {
+  std::vector<routing::Problem> warnings;
+  for (const auto& [key, senders] :
+       {std::pair("filter.good_senders", &files.good), {"filter.bad_senders", &files.bad}}) {
+    for (const std::string& sender : *senders) {
+      const Result<> can_match = filter::known::CheckHasNoWildcard(sender);
+      if (can_match) continue;
+      warnings.push_back({key, 0, can_match.error().message()});
+      break;
+    }
+  }
+  return warnings;
 }
 
 void MakeKnownSenders(Node::Parts* parts) {
@@ -83,10 +102,10 @@ void MakeKnownSenders(Node::Parts* parts) {
       .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
   parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
                                                        "Accounts whose mail was held because they suddenly sent spam.");
-  parts->known_senders->SetFiles(FilesAtStart(parts->config));
+  UseSenderFiles(parts, FilesAtStart(parts->config));
   parts->reloader.Add("senders", [parts](const NodeConfig& effective) -> Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
-    return [parts, files] { parts->known_senders->SetFiles(files); };
+    return [parts, files] { UseSenderFiles(parts, files); };
   });
 }
 

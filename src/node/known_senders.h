@@ -3,16 +3,21 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "filter/known_senders.h"
 #include "node/config.h"
 #include "node/node_parts.h"
+#include "routing/problem.h"
 
 namespace node {
 
 // The lists that the configuration names. Blocks. Errors: one sentence with the file, the line and the reason.
 base::Result<std::shared_ptr<const filter::SenderFiles>> ReadSenderFiles(const NodeConfig& config);
+
+// Entries of those lists that cannot match.
+std::vector<routing::Problem> SenderFileWarnings(const filter::SenderFiles& files);
 
 // Before the filter is made, which learns from them.
 void MakeKnownSenders(Node::Parts* parts);

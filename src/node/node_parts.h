@@ -59,6 +59,7 @@
 #include "queue/mail_queue.h"
 #include "replog/local_coordinator.h"
 #include "replog/log.h"
+#include "routing/problem.h"
 #include "store/mail_store.h"
 
 namespace filter::dnsbl {
@@ -130,8 +131,10 @@ struct Node::Parts : SessionWorld {
   std::shared_ptr<filter::SharedClassifier> classifier;  // Of the filter.
   std::shared_ptr<const filter::signals::DomainLists> domain_lists;
   std::shared_ptr<const filter::rules::RuleSet> filter_rules;  // The operator's own; null: there are none.
-  std::unique_ptr<filter::Teacher> teacher;                    // Of the classifier; null: a test has its own judge.
-  std::unique_ptr<filter::ImplicitLabels> implicit_labels;     // Null likewise.
+  std::vector<routing::Problem> filter_rule_warnings;
+  std::vector<routing::Problem> sender_file_warnings;
+  std::unique_ptr<filter::Teacher> teacher;                 // Of the classifier; null: a test has its own judge.
+  std::unique_ptr<filter::ImplicitLabels> implicit_labels;  // Null likewise.
   filter::FilterMetrics filter_metrics;
   std::unique_ptr<filter::dnsbl::ListMonitor> dns_list_monitor;
   filter::Judge* judge = nullptr;  // Of mail in the queue: the first of `judges`, or a test's own.

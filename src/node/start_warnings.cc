@@ -95,6 +95,11 @@ async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts)
   co_return found ? *std::move(found) : std::vector<routing::Problem>();
 }
 
+void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
+  std::ranges::copy(parts.filter_rule_warnings, std::back_inserter(*warnings));
+  std::ranges::copy(parts.sender_file_warnings, std::back_inserter(*warnings));
+}
+
 // Once for all domains: who signs nothing may mean to.
 void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
   std::vector<std::string> unsigned_domains;
@@ -126,6 +131,7 @@ void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>*
 
 async::Task<void> LogStartWarnings(Node::Parts* parts) {
   std::vector<routing::Problem> others = co_await FindReachWarnings(parts);
+  AddFilterWarnings(*parts, &others);
   // A node's first account is made after its first start.
   const auto accounts = co_await parts->mail->ListAccounts("", 1);
   if (!accounts || !accounts->empty()) {
@@ -146,6 +152,7 @@ async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
   std::ranges::move(co_await FindPostmasterWarnings(parts), std::back_inserter(warnings));
   std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));
   AddSigningWarnings(*parts, &warnings);
+  AddFilterWarnings(*parts, &warnings);
   std::ranges::move(DnsListWarnings(*parts), std::back_inserter(warnings));
   co_return warnings;
 }

@@ -53,6 +53,13 @@ class Rules(unittest.TestCase):
         self.node.run("reload")
         self.assertEqual((self.send("hello"), self.send("never", "ann@spam.test")), (550, 250))
 
+    def test_a_rule_that_cannot_match_is_a_warning_and_blocks_no_reload(self):
+        self.write("never_again refuse Subject: hello\nprize 3 body win $100\n")
+        for command in (("config", "check"), ("reload",), ("status",)):
+            done = self.node.run(*command)
+            self.assertIn(f"{self.file}:2: the rule prize, or a part of it, cannot match", done.stdout + done.stderr, command)
+        self.assertEqual(self.send("hello"), 550)
+
     def test_a_start_leaves_out_what_is_wrong(self):
         self.node.stop()
         self.write("never_again refuse Subject: hello\nseo_offer 8 Subject seo\n")

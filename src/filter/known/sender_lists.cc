@@ -75,6 +75,13 @@ Result<std::string> ParseListed(std::string_view text) {
                fmt::format("\"{}\" is neither an address (ann@example.org) nor a domain (example.org)", Shown(text)));
 }
 
+Result<> CheckHasNoWildcard(std::string_view listed) {
+  if (!listed.contains('*')) return {};
+  return Error(Errc::kInvalid, fmt::format("\"{}\" cannot match, since sender lists have no wildcards: list the whole "
+                                           "domain, or write a rule for `sender` in filter.rules",
+                                           Shown(listed)));
+}
+
 Result<std::set<std::string, std::less<>>> ParseSenderFile(std::string_view text) {
   std::set<std::string, std::less<>> senders;
   for (std::size_t number = 1; !text.empty(); ++number) {

@@ -23,6 +23,9 @@ std::string_view ToString(Opinion opinion);
 // "example.org", also written "@example.org" and "*@example.org". Errors: kInvalid, a sentence.
 base::Result<std::string> ParseListed(std::string_view text);
 
+// A local part may have a '*', but whoever lists one means a wildcard. Errors: kInvalid, a sentence.
+base::Result<> CheckHasNoWildcard(std::string_view listed);
+
 // A text with one of these a line; '#' begins a remark. Lines are as mail::TextOfFile() and AsSeen() leave them.
 // Errors: kInvalid, the first bad line with its number: "line 3: ...".
 base::Result<std::set<std::string, std::less<>>> ParseSenderFile(std::string_view text);

@@ -9,15 +9,16 @@ namespace filter::rules {
 
 // What of a mail a rule looks at.
 enum class Place : std::uint8_t {
-  kField,   // A header field of one name, without this name.
-  kHeader,  // Any header field, without its name.
-  kBody,    // What a reader sees of the text, as one line.
-  kUrl,     // Where links and pictures lead to, one a line.
-  kFile,    // Names of attachments, one a line.
-  kType,    // Types of MIME parts, one a line: "text/html".
-  kSender,  // The envelope sender; empty for <>.
-  kClient,  // The client's address, and on a line of its own the name that it gives itself.
-  kRules,   // Other rules.
+  kField,       // A header field of one name, without this name.
+  kHeader,      // Any header field, without its name.
+  kHeaderLine,  // Any header field, with its name and without: a rule for `header` whose pattern begins with a name.
+  kBody,        // What a reader sees of the text, as one line.
+  kUrl,         // Where links and pictures lead to, one a line.
+  kFile,        // Names of attachments, one a line.
+  kType,        // Types of MIME parts, one a line: "text/html".
+  kSender,      // The envelope sender; empty for <>.
+  kClient,      // The client's address, and on a line of its own the name that it gives itself.
+  kRules,       // Other rules.
 };
 
 // Another rule, which must have hit, or must not.

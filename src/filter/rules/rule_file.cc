@@ -14,7 +14,9 @@
 #include "base/result.h"
 #include "filter/rules/columns.h"
 #include "filter/rules/pattern.h"
+#include "filter/rules/typed_pattern.h"
 #include "mail/ascii.h"
+#include "mail/composed_text.h"
 
 namespace filter::rules {
 namespace {
@@ -129,6 +131,10 @@ void RuleReader::TakeLine(std::string_view line, std::uint32_t number) {
   if (IsNoRule(line) || (out_.rules.empty() && IsTitles(line))) return;
   Result<Rule> rule = ReadRule(Columns(line));
   if (!rule) return Complain(number, rule.error().message());
+  std::string why = WhyItCannotMatch(*rule);
+  if (!why.empty() && out_.warnings.size() < limits_.problems_max) {
+    out_.warnings.push_back({number, fmt::format("the rule {}, or a part of it, cannot match: {}", rule->name, why)});
+  }
   by_name_.emplace(rule->name, static_cast<std::uint32_t>(out_.rules.size()));
   out_.rules.push_back(*std::move(rule));
 }
@@ -169,7 +175,7 @@ Result<Rule> RuleReader::ReadRule(Columns columns) {
   if (!pattern.was_quoted && MayHaveRemark(pattern.text)) {
     return Invalid(R"(is the # in the pattern? Then write \#. A remark stands on a line of its own)");
   }
-  RETURN_IF_ERROR(TakePattern(std::string(WithoutSlashes(pattern.text)), &rule));
+  RETURN_IF_ERROR(TakePattern(mail::Composed(std::string(WithoutSlashes(pattern.text))), &rule));
   return rule;
 }
 
@@ -195,7 +201,14 @@ Result<> RuleReader::TakePattern(std::string pattern, Rule* rule) {
   if (pattern.size() > limits_.pattern_bytes_max) {
     return Invalid(fmt::format("the pattern is longer than {} bytes: make two rules of it", limits_.pattern_bytes_max));
   }
+  if (rule->place == Place::kClient) pattern = PatternOfNetwork(pattern).value_or(pattern);
+  if (rule->place == Place::kHeader && BeginsWithFieldName(pattern)) rule->place = Place::kHeaderLine;
+  // Errors quote the pattern, so they come from the one that was typed.
   ASSIGN_OR_RETURN(const PatternFacts facts, CheckPattern(pattern));
+  // One that repeats \w hundreds of times would be too large, and keeps ASCII's.
+  if (std::string widened = WithUnicodeWords(pattern); widened != pattern && CheckPattern(widened)) {
+    pattern = std::move(widened);
+  }
   if (rule->place == Place::kBody && !facts.has_word) {
     if (wordless_ >= limits_.wordless_max) {
       return Invalid(fmt::format(

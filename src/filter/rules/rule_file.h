@@ -20,7 +20,7 @@ struct Limits {
   std::size_t problems_max = 100;  // Told.
 };
 
-// A line that is no rule, and why.
+// What is wrong with a line.
 struct Problem {
   std::uint32_t line = 0;  // From 1.
   std::string text;
@@ -29,6 +29,7 @@ struct Problem {
 struct Reading {
   std::vector<Rule> rules;  // Those that are right, in their order.
   std::vector<Problem> problems;
+  std::vector<Problem> warnings;  // Of rules that are taken, but cannot match.
 };
 
 // `text` is UTF-8 with LF and plain characters (mail::AsSeen). Columns have white space between them, or are as

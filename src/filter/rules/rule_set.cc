@@ -46,6 +46,7 @@ std::string NameOf(const Text& text) {
   switch (text.place) {
     case Place::kField:
     case Place::kHeader:
+    case Place::kHeaderLine:
       return text.field;
     case Place::kBody:
       return "body";
@@ -112,7 +113,7 @@ RuleSet::RuleSet(std::vector<Rule> rules, std::unique_ptr<const Patterns> patter
 RuleSet::~RuleSet() = default;
 
 bool RuleSet::LooksAtField(std::string_view name) const {
-  return LooksAt(Place::kHeader) || fields_.contains(mail::LowerAscii(name));
+  return LooksAt(Place::kHeader) || LooksAt(Place::kHeaderLine) || fields_.contains(mail::LowerAscii(name));
 }
 
 std::vector<int> RuleSet::Patterns::ThatMayHit(std::string_view text) const {
@@ -160,7 +161,7 @@ bool Search::Step() {
 }
 
 bool Search::Wants(const Rule& rule) const {
-  if (rule.place == Place::kHeader) return text_.place == Place::kField;
+  if (text_.place == Place::kField && (rule.place == Place::kHeader || rule.place == Place::kHeaderLine)) return true;
   return rule.place == text_.place && (rule.place != Place::kField || mail::EqualsIgnoreCase(rule.field, text_.field));
 }
 
