@@ -14,12 +14,13 @@
 #include "app/mail_files.h"
 #include "async/run_to_end.h"
 #include "async/worker_pool.h"
+#include "filter/known_step.h"
 #include "mail/charset.h"
 #include "mail/line_ends.h"
-#include "mail/unwrapped_mail.h"
 #include "node/dns_lists.h"
 #include "node/domain_lists.h"
 #include "node/filter_rules.h"
+#include "node/known_senders.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_resolver.h"
 
@@ -35,24 +36,26 @@ namespace {
 constexpr std::size_t kNameBytesMax = 255;
 
 // As it came over the wire: files mostly have the line ends of their system.
-std::string WithCrlf(std::string bytes) {
+std::string WithCrlf(std::string_view bytes) {
   mail::LineEndNormalizer normalizer;
   std::string text;
-  normalizer.Append(mail::UnwrappedMail(std::move(bytes)), text);
+  normalizer.Append(bytes, text);
   normalizer.FinishAsItIs(text);
   return text;
 }
 
-Result<std::string> ReadMail(const std::string& path, std::istream* input) {
-  ASSIGN_OR_RETURN(std::string bytes, ReadMailFile(path, input));
-  return WithCrlf(std::move(bytes));
-}
-
-async::Task<mail::Verdict> Judge(filter::Judge* judge, filter::Arrival arrival, std::string_view text) {
-  const std::unique_ptr<filter::Inspection> inspection = judge->Inspect(arrival);
-  inspection->Add(text);
+// Each mail has a filter of its own, so that none earns its sender a reputation that counts for the next.
+async::Task<mail::Verdict> JudgeAlone(const LocalFilter* local, filter::SavedMail saved) {
+  filter::KnownSenders senders(local->world.clock);
+  senders.SetFiles(local->sender_files);
+  filter::Rules rules = local->rules;
+  rules.steps.push_back(std::make_shared<filter::KnownStep>(&senders, rules.suspect_from));
+  filter::Filter filter(local->world, std::move(rules));
+  const filter::Arrival arrival{.client_ip = saved.client_ip, .helo = saved.helo, .sender = saved.sender};
+  const std::unique_ptr<filter::Inspection> inspection = filter.Inspect(arrival);
+  inspection->Add(saved.text);
   filter::Judgement judgement = co_await inspection->End();
-  co_await judge->Stop();
+  co_await filter.Stop();
   co_return std::move(judgement.verdict);
 }
 
@@ -61,13 +64,14 @@ json::string Utf8(const std::string& text) {
 }
 
 // Each reason has a detail, be it empty.
-json::object ToJson(const std::string& file, const json::object& verdict) {
+json::object ToJson(const MailFileReader& file, const json::object& verdict) {
   json::array reasons;
   for (json::object& reason : RowsOf(verdict, "reasons")) {
     reason["detail"] = Utf8(TextOf(reason, "detail"));
     reasons.push_back(std::move(reason));
   }
-  return {{"file", Utf8(file)},
+  return {{"file", Utf8(file.path())},
+          {"mail", file.number()},
           {"score", verdict.at("score")},
           {"class", verdict.at("class")},
           {"reasons", std::move(reasons)}};
@@ -82,7 +86,9 @@ FilterSubcommands::FilterSubcommands(CLI::App* root, Invocation* invocation) : i
       "Examples:\n  posthorn filter check mail.eml\n  posthorn filter learn --spam spam.mbox\n"
       "  posthorn filter good ann@example.org");
   CLI::App* const check = filter->add_subcommand("check", "Say verdict and reasons of mails in files; needs no node");
-  check->add_option("FILES", files_, "Mails, one a file (.eml); - is standard input")->required()->type_name("");
+  check->add_option("FILES", files_, "Mails (.eml) or mbox files, also compressed; - is standard input")
+      ->required()
+      ->type_name("");
   check->add_option("--client", client_, "IP address that the mails came from (default: by their first Received field)")
       ->type_name("IP");
   check->add_option("--helo", helo_, "Name that the client gave itself (default: by the same field)")
@@ -97,7 +103,7 @@ FilterSubcommands::FilterSubcommands(CLI::App* root, Invocation* invocation) : i
       "the configuration's [filter], if there is one.\n"
       "Examples:\n  posthorn filter check mail.eml\n  posthorn filter check --json --dns spam/*.eml\n"
       "  posthorn queue cat 80000001-2a | posthorn filter check -\n"
-      "Exit codes: 0 all were judged, 1 a file could not be read.");
+      "Exit codes: 0 all were judged, 1 a file could not be read or is no mail.");
   invocation->SetAction(check, [this] { return Check(); });
   replay_ = std::make_unique<FilterReplaySubcommand>(filter, invocation);
 }
@@ -130,17 +136,22 @@ int FilterSubcommands::Check() {
   // Without --dns the file of their keys is not needed, which few users may read.
   const auto dns_lists = asks_dns_ ? node::LoadDnsLists(*config) : filter::dnsbl::Lists();
   if (!dns_lists) return invocation_->Fail(dns_lists.error());
+  const auto sender_files = node::ReadSenderFiles(*config);
+  if (!sender_files) return invocation_->Fail(sender_files.error());
   // The seed only says where things lie in memory.
   const filter::Rules rules = node::FilterKeysOf(*config).Rules(
       {.classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(1)),
        .own_rules = *own,
        .domain_lists = *lists,
        .dns_lists = *dns_lists});
-  return *async::RunToEnd(
-      &shard, CheckFiles({.executor = shard.executor(), .clock = &clock, .resolver = resolver.get()}, rules));
+  const LocalFilter local{.world = {.executor = shard.executor(), .clock = &clock, .resolver = resolver.get()},
+                          .rules = rules,
+                          .sender_files = *sender_files};
+  const Result<int> exit_code = async::RunToEnd(&shard, CheckFiles(&local));
+  return exit_code ? *exit_code : invocation_->Fail(exit_code.error());
 }
 
-async::Task<Result<int>> FilterSubcommands::CheckFiles(filter::Filter::World world, filter::Rules rules) {
+async::Task<Result<int>> FilterSubcommands::CheckFiles(const LocalFilter* local) {
   int exit_code = kExitOk;
   std::optional<admin::ControlClient> node;
   if (!is_alone_) {
@@ -149,32 +160,35 @@ async::Task<Result<int>> FilterSubcommands::CheckFiles(filter::Filter::World wor
   if (!node && !recipient_.empty())
     invocation_->Warn("--to counts for nothing: only a running node knows its users.\n");
   for (const std::string& file : files_) {
-    const auto bytes = ReadMail(file, invocation_->terminal().in);
-    if (!bytes) {
-      exit_code = invocation_->Fail(bytes.error());
-      continue;
+    auto reader = MailFileReader::Open(file, invocation_->terminal().in);
+    auto bytes = reader ? reader->NextMail() : std::unexpected(reader.error());
+    for (; bytes && *bytes; bytes = reader->NextMail()) {
+      CO_RETURN_IF_ERROR(co_await CheckMail(&*reader, WithCrlf(**bytes), &node, local));
     }
-    filter::SavedMail saved = filter::ReadSavedMail(*bytes);
-    if (!client_.empty()) saved.client_ip = client_;
-    if (!helo_.empty()) saved.helo = helo_;
-    if (!sender_.empty()) saved.sender = sender_;
-    if (node) {
-      const Result<json::object> verdict = AskNode(&*node, saved);
-      if (verdict) {
-        Tell(file, saved, *verdict, true);
-        continue;
-      }
-      if (verdict.error().code() != Errc::kUnsupported) co_return invocation_->Fail(verdict.error());
-      node.reset();
-    }
-    filter::Filter filter(world, rules);
-    const mail::Verdict verdict = co_await Judge(
-        &filter,
-        {.client_ip = saved.client_ip, .helo = saved.helo, .account = {}, .sender = saved.sender, .recipients = {}},
-        saved.text);
-    Tell(file, saved, admin::VerdictJson(verdict), false);
+    if (!bytes) exit_code = invocation_->Fail(bytes.error());
   }
   co_return exit_code;
+}
+
+async::Task<Result<>> FilterSubcommands::CheckMail(const MailFileReader* file, std::string text,
+                                                   std::optional<admin::ControlClient>* node,
+                                                   const LocalFilter* local) const {
+  filter::SavedMail saved = filter::ReadSavedMail(text);
+  if (!client_.empty()) saved.client_ip = client_;
+  if (!helo_.empty()) saved.helo = helo_;
+  if (!sender_.empty()) saved.sender = sender_;
+  if (*node) {
+    const Result<json::object> verdict = AskNode(&**node, saved);
+    if (verdict) {
+      Tell(*file, saved, *verdict, true);
+      co_return Result<>();
+    }
+    if (verdict.error().code() != Errc::kUnsupported) co_return Error(verdict.error());
+    node->reset();
+  }
+  const mail::Verdict verdict = co_await JudgeAlone(local, saved);
+  Tell(*file, saved, admin::VerdictJson(verdict), false);
+  co_return Result<>();
 }
 
 Result<json::object> FilterSubcommands::AskNode(admin::ControlClient* node, const filter::SavedMail& mail) const {
@@ -189,14 +203,14 @@ Result<json::object> FilterSubcommands::AskNode(admin::ControlClient* node, cons
                             {std::string(mail.text)});
 }
 
-void FilterSubcommands::Tell(const std::string& file, const filter::SavedMail& mail, const json::object& verdict,
+void FilterSubcommands::Tell(const MailFileReader& file, const filter::SavedMail& mail, const json::object& verdict,
                              bool is_of_node) const {
   if (invocation_->is_json()) {
     invocation_->PrintJson(ToJson(file, verdict));
     return;
   }
   std::ostream& out = invocation_->out();
-  out << fmt::format("{}: {}, {:.1f} points\n", Printable(file), TextOf(verdict, "class"),
+  out << fmt::format("{}: {}, {:.1f} points\n", Printable(file.Name()), TextOf(verdict, "class"),
                      verdict.at("score").to_number<double>());
   for (const json::object& reason : RowsOf(verdict, "reasons")) {
     out << fmt::format("  {:<20} {:>5.1f}  {}\n", TextOf(reason, "name"), reason.at("weight").to_number<double>(),

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,12 +10,20 @@
 
 #include "app/commands_filter_replay.h"
 #include "app/commands_invocation.h"
+#include "app/mail_files.h"
 #include "base/result.h"
 #include "filter/filter.h"
 #include "filter/saved_mail.h"
 #include "node/config.h"
 
 namespace app {
+
+// What judges mails without a node, or if the node's filter is off.
+struct LocalFilter {
+  filter::Filter::World world;
+  filter::Rules rules;
+  std::shared_ptr<const filter::SenderFiles> sender_files;
+};
 
 // `check` asks the node, and does without one. Holds what the options are parsed into. Owned by RunCommandLine.
 class FilterSubcommands {
@@ -23,11 +32,14 @@ class FilterSubcommands {
 
  private:
   int Check();
-  // The exit code. Without a node, or if its filter is off, the mails are judged here, by `world` and `rules`.
-  async::Task<base::Result<int>> CheckFiles(filter::Filter::World world, filter::Rules rules);
+  // The exit code, which tells of the files. Errors: those of the node.
+  async::Task<base::Result<int>> CheckFiles(const LocalFilter* local);
+  // Lets go of a node whose filter is off.
+  async::Task<base::Result<>> CheckMail(const MailFileReader* file, std::string text,
+                                        std::optional<admin::ControlClient>* node, const LocalFilter* local) const;
   base::Result<node::NodeConfig> Config() const;
   base::Result<boost::json::object> AskNode(admin::ControlClient* node, const filter::SavedMail& mail) const;
-  void Tell(const std::string& file, const filter::SavedMail& mail, const boost::json::object& verdict,
+  void Tell(const MailFileReader& file, const filter::SavedMail& mail, const boost::json::object& verdict,
             bool is_of_node) const;
 
   Invocation* invocation_;

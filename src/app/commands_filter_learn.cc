@@ -1,7 +1,6 @@
 #include "app/commands_filter_learn.h"
 
 #include <algorithm>
-#include <iterator>
 #include <string_view>
 #include <utility>
 
@@ -33,23 +32,19 @@ std::string BeginningOf(std::string_view mail) {
 
 }  // namespace
 
-Result<std::vector<std::string>> ReadMailsToLearn(const std::string& path, std::istream* input) {
-  std::vector<std::string> mails;
-  RETURN_IF_ERROR(ForEachMailIn(path, input, [&mails](std::string_view mail) { mails.push_back(BeginningOf(mail)); }));
-  return mails;
-}
-
 FilterLearnSubcommand::FilterLearnSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const learn =
       root->get_subcommand("filter")->add_subcommand("learn", "Tell the filter that mails in files are spam, or good");
-  learn->add_option("FILES", files_, "Mails (.eml) or mbox files; - is standard input")->required()->type_name("");
+  learn->add_option("FILES", files_, "Mails (.eml) or mbox files, also compressed; - is standard input")
+      ->required()
+      ->type_name("");
   CLI::Option* const spam = learn->add_flag("--spam", is_spam_, "They are spam");
   learn->add_flag("--ham", is_good_, "They are good mail")->excludes(spam);
   learn->footer(
       "It counts for all users. A mail that was learned by mistake: teach it the other way.\n"
       "Examples:\n  posthorn filter learn --spam spam/*.eml\n  posthorn filter learn --ham good.mbox\n"
       "  posthorn queue cat 80000001-2a | posthorn filter learn --ham -\n"
-      "Exit codes: 0 all were learned, 1 a file could not be read, 75 the node is not running.");
+      "Exit codes: 0 all were learned, 1 a file could not be read or is no mail, 75 the node is not running.");
   invocation->SetAction(learn, [this] { return Learn(); });
 }
 
@@ -62,22 +57,27 @@ int FilterLearnSubcommand::Learn() {
   if (!node) return invocation_->Fail(node.error());
   int exit_code = kExitOk;
   for (const std::string& file : files_) {
-    auto mails = ReadMailsToLearn(file, invocation_->terminal().in);
-    if (!mails) {
-      exit_code = invocation_->Fail(mails.error());
-      continue;
-    }
-    for (std::size_t at = 0; at < mails->size(); at += kMailsOfRequest) {
-      const std::size_t end = std::min(at + kMailsOfRequest, mails->size());
-      const std::vector<std::string> some(std::make_move_iterator(mails->begin() + static_cast<std::ptrdiff_t>(at)),
-                                          std::make_move_iterator(mails->begin() + static_cast<std::ptrdiff_t>(end)));
-      if (const auto sent = Send(&*node, some, false); !sent) return invocation_->Fail(sent.error());
-    }
+    const Result<int> sent = SendFile(&*node, file);
+    if (!sent) return invocation_->Fail(sent.error());
+    exit_code = std::max(exit_code, *sent);
   }
   // The node answers when all of it is on the disk.
   if (const auto kept = Send(&*node, {}, true); !kept) return invocation_->Fail(kept.error());
   Tell();
   return exit_code;
+}
+
+Result<int> FilterLearnSubcommand::SendFile(admin::ControlClient* node, const std::string& file) {
+  auto reader = MailFileReader::Open(file, invocation_->terminal().in);
+  if (!reader) return invocation_->Fail(reader.error());
+  std::vector<std::string> mails;
+  auto mail = reader->NextMail();
+  for (; mail && *mail; mail = reader->NextMail()) {
+    mails.push_back(BeginningOf(**mail));
+    if (mails.size() == kMailsOfRequest) RETURN_IF_ERROR(Send(node, std::exchange(mails, {}), false));
+  }
+  if (!mails.empty()) RETURN_IF_ERROR(Send(node, mails, false));
+  return mail ? kExitOk : invocation_->Fail(mail.error());
 }
 
 Result<> FilterLearnSubcommand::Send(admin::ControlClient* node, const std::vector<std::string>& mails, bool is_last) {

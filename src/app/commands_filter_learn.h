@@ -31,6 +31,8 @@ class FilterLearnSubcommand {
   };
 
   int Learn();
+  // The exit code, which tells of the file. Errors: those of the node.
+  base::Result<int> SendFile(admin::ControlClient* node, const std::string& file);
   base::Result<> Send(admin::ControlClient* node, const std::vector<std::string>& mails, bool is_last);
   void Tell() const;
 
@@ -40,9 +42,5 @@ class FilterLearnSubcommand {
   bool is_good_ = false;
   Learned learned_;
 };
-
-// The beginnings of the mails in a file, as the classifier wants them: one, or those of an mbox. "-": standard input.
-// Errors: kNotFound, kInvalid, kIo.
-base::Result<std::vector<std::string>> ReadMailsToLearn(const std::string& path, std::istream* input);
 
 }  // namespace app

@@ -6,6 +6,7 @@
 
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
+#include "node/config.h"
 
 namespace app {
 
@@ -16,6 +17,19 @@ namespace {
 std::string ForWhom(const json::object& entry) {
   const std::string user = TextOf(entry, "user");
   return user.empty() ? "all users" : Printable(user);
+}
+
+// Nothing for a user who may not read the configuration.
+std::string LinesOnSenderFiles(const std::string& config_path) {
+  const auto config = node::LoadConfig(config_path);
+  if (!config) return {};
+  std::string lines;
+  for (const auto& [opinion, path] :
+       {std::pair("good", config->filter_good_senders), {"bad", config->filter_bad_senders}}) {
+    if (path.empty()) continue;
+    lines += fmt::format("{0} senders are also listed in {1} (filter.{0}_senders)\n", opinion, Printable(path));
+  }
+  return lines;
 }
 
 }  // namespace
@@ -91,9 +105,13 @@ int FilterSendersSubcommands::List() {
                                      Printable(TextOf(entry, "sender")), ForWhom(entry)));
     }
   }
-  if (senders.empty() && !invocation_->is_json()) {
-    invocation_->Print("nobody is listed; `posthorn filter good ADDRESS` and `bad` do that\n");
+  if (invocation_->is_json()) return kExitOk;
+  const std::string files = LinesOnSenderFiles(invocation_->ConfigPath());
+  if (senders.empty()) {
+    invocation_->Print(fmt::format("nobody is listed{}; `posthorn filter good ADDRESS` and `bad` do that\n",
+                                   files.empty() ? "" : " by command"));
   }
+  invocation_->Print(files);
   return kExitOk;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
@@ -41,16 +42,16 @@ int TlsReportsSubcommand::Run() {
 }
 
 int TlsReportsSubcommand::Read(const std::string& file) {
-  int exit_code = kExitOk;
-  std::size_t number = 0;
-  const base::Result<> read = ForEachMailIn(file, invocation_->terminal().in, [&](std::string_view mail) {
-    number += 1;
-    const base::Result<> added = reports_.Add(mail);
-    if (added || added.error().code() == base::Errc::kNotFound) return;
-    const std::string where = number == 1 ? file : fmt::format("{}, mail {}", file, number);
-    exit_code = invocation_->Fail(base::Error(added.error().code(), where + ": " + added.error().message()));
-  });
-  return read ? exit_code : invocation_->Fail(read.error());
+  auto reader = MailFileReader::Open(file, invocation_->terminal().in);
+  if (!reader) return invocation_->Fail(reader.error());
+  for (int exit_code = kExitOk;;) {
+    const auto mail = reader->Next();
+    if (!mail) return invocation_->Fail(mail.error());
+    if (!*mail) return exit_code;
+    base::Result<> added = reports_.Add(**mail);
+    if (added || added.error().code() == base::Errc::kNotFound) continue;
+    exit_code = invocation_->Fail(std::move(added).error().In(reader->Name()));
+  }
 }
 
 void TlsReportsSubcommand::PrintTables() const {

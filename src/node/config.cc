@@ -512,6 +512,7 @@ std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string
 }
 
 base::Result<std::string> ReadConfigText(const std::string& path) {
+  constexpr std::size_t kConfigBytesMax = 64u << 20;
   // A shell's `<(...)` and /dev/stdin have somebody who writes. Another pipe would be waited for; devices have no end.
   using Type = std::filesystem::file_type;
   std::error_code unknown;
@@ -525,7 +526,13 @@ base::Result<std::string> ReadConfigText(const std::string& path) {
   std::string text;
   char piece[16u << 10];
   // Not by iterators of the buffer: they throw when the path is a folder's, or the disk fails.
-  while (file.read(piece, sizeof piece), file.gcount() > 0) text.append(piece, static_cast<std::size_t>(file.gcount()));
+  while (file.read(piece, sizeof piece), file.gcount() > 0) {
+    text.append(piece, static_cast<std::size_t>(file.gcount()));
+    if (text.size() <= kConfigBytesMax) continue;
+    return base::Error(
+        base::Errc::kInvalid,
+        fmt::format("the configuration {} has more than {} MiB: is it the right file?", path, kConfigBytesMax >> 20));
+  }
   if (!file.is_open() || file.bad()) return base::ErrnoError("read the configuration " + path, errno);
   return text;
 }

@@ -127,6 +127,10 @@ class FilterLearning(unittest.TestCase):
             text = node.run("filter", "learn", "--spam", spam).stdout
             self.assertIn("Learned as spam: 0", text)
             self.assertIn("Known before: 3", text)
+            refused = node.run("filter", "learn", "--spam", "-", stdin="%PDF-1.7\n", check=False)
+            self.assertEqual(refused.returncode, 1)
+            self.assertIn("is no mail: it is a PDF", refused.stderr)
+            self.assertIn("Learned as spam: 0", refused.stdout)
             node.kill()
             node.start()
             send(node, parcel(9), recipients=[BOB])

@@ -10,11 +10,12 @@ import pathlib
 import smtplib
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 
 from dns_server import DnsServer
-from posthorn_node import Node, await_log, wait_until
+from posthorn_node import POSTHORN, Node, await_log, wait_until
 
 ALICE = "alice@example.test"
 PROGRAM = base64.b64encode(b"MZ\x90\0\3\0\0\0\4\0\0\0\xff\xff\0\0" + bytes(100)).decode()
@@ -183,7 +184,20 @@ class Filter(unittest.TestCase):
                 (answer,) = rows(node, "filter", "check", path)
                 self.assertEqual((answer["file"], answer["class"]), (path, expected))
                 self.assertAlmostEqual(answer["score"], sum(reason["weight"] for reason in answer["reasons"]))
+            with open(path, "w", newline="") as file:
+                file.writelines(f"From x@y.test Thu Dec 24 06:00:00 2026\n{text}\n" for text in (GOOD, spam("letter")))
+            answers = rows(node, "filter", "check", path)
+            self.assertEqual([(answer["mail"], answer["class"]) for answer in answers], [(1, "normal"), (2, "suspect")])
             node.start()
+
+    def test_a_huge_file_is_refused_by_name_with_little_memory(self):
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write(GOOD)
+            file.truncate(3 << 30)
+            for command in (("filter", "check", "--alone"), ("tls-reports",), ("config", "check", "--config")):
+                done = subprocess.run(["prlimit", "--as=2000000000", POSTHORN, *command, file.name], capture_output=True, text=True)
+                self.assertEqual(done.returncode, 1, command)
+                self.assertRegex(done.stdout + done.stderr, f"{file.name} .*more than [0-9]+ MiB")
 
 
     def test_clients_from_outside(self):

@@ -97,6 +97,17 @@ class KnownSenders(unittest.TestCase):
                 smtp.sendmail(ANN, [ALICE], letter("listed"))
             wait_until(lambda: "listed" in mails(node, "Junk"), "the old list is in force")
 
+    def test_the_files_count_without_the_node_and_a_wildcard_is_named(self):
+        with tempfile.TemporaryDirectory() as folder, Node(top=f'filter.bad_senders = "{folder}/bad"') as node:
+            with open(f"{folder}/bad", "w") as file:
+                file.write(f"{ANN}\na*@far.test\n")
+            for command in (("config", "check"), ("reload",), ("filter", "bad", "a*@far.test")):
+                done = node.run(*command, check=command[0] != "filter")
+                self.assertIn('"a*@far.test" cannot match', done.stdout + done.stderr, command)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn(f"also listed in {folder}/bad", node.run("filter", "senders").stdout)
+            self.assertIn("bad_sender", node.run("filter", "check", "--alone", "-", stdin=letter("listed")).stdout)
+
     def test_clients_from_outside(self):
         """FromOutside, in a network of its own where this machine has addresses that the Internet could have."""
         if OUTSIDE:
