@@ -3,6 +3,7 @@
 
 What changed is what differs from the commit in .ci/last-linted-commit, the last one in which nothing was found (all files
 if .clang-tidy changed since, or if there is no such commit). --all writes HEAD into that file when nothing is found.
+The coroutine checks skip files that have no coroutine.
 
 clang-tidy takes files as the build does, in pieces of up to sixteen: most of its time goes into the same headers. A piece
 that passed is remembered in build/tidy-cache under a hash of its files, of the project headers that they include, of its
@@ -43,6 +44,7 @@ PIECE_SECONDS_MAX = 1200
 # Precompiled headers need not be there, and each file shall include what it uses.
 PRECOMPILED = re.compile(r" -Winvalid-pch -Xclang -include-pch -Xclang \S+ -Xclang -include -Xclang \S+")
 INCLUDE = re.compile(rb'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
+COROUTINE = re.compile(rb"\bco_(await|return|yield)\b|CO_RETURN")
 DIAGNOSTIC = re.compile(r"^(/[^:]+):\d+:\d+: (?:warning|error): ")
 
 
@@ -172,7 +174,8 @@ def changed_pieces(sources, tidy, everything):
         return pieces, ".clang-tidy changed"
     chosen = set()
     for name in sorted(differing & set(sources)):
-        chosen |= pieces_that_show(ROOT / name, pieces, tidy)
+        if COROUTINE.search((ROOT / name).read_bytes()):
+            chosen |= pieces_that_show(ROOT / name, pieces, tidy)
     return sorted(chosen), f"differ from {commit[:10]}"
 
 
