@@ -53,6 +53,7 @@ test   tmux                  the terminal of neomutt
 test   libsasl2-modules      SASL for mbsync: PLAIN, SCRAM-SHA-256
 test   openssl               client of the end-to-end tests: s_client
 test   python3               the end-to-end tests; smtplib, poplib, imaplib
+test   strace                the flags of a node's signal handlers
 test   libfaketime           a node of a cluster whose clock is wrong
 test   procps                process figures in tests
 test   iproute2              sockets and network namespaces in tests

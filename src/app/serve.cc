@@ -17,6 +17,7 @@
 #include "app/spool_taker.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
+#include "base/check.h"
 #include "base/journal.h"
 #include "base/log.h"
 #include "node/address_sources.h"
@@ -38,6 +39,16 @@ base::LogLevel LevelOf(const std::string& name) {
 }
 
 using Signals = asio::basic_signal_set<async::Executor>;
+
+// The Raft engine runs Go code on small stacks, which a handler without SA_ONSTACK may overflow (Go's os/signal). Go
+// adds the flag only to handlers that exist when it is loaded, and Asio has no way to ask for it.
+void AddSignal(Signals* signals, int signal) {
+  signals->add(signal);
+  struct sigaction action{};
+  CHECK(::sigaction(signal, nullptr, &action) == 0);
+  action.sa_flags |= SA_ONSTACK;
+  CHECK(::sigaction(signal, &action, nullptr) == 0);
+}
 
 // One run of the program as a node. Lives on the stack of Serve().
 struct ServeRun {
@@ -157,7 +168,8 @@ async::Task<void> HandleSignals(ServeRun* run, Signals* signals) {
 async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<RunAs> user) {
   // The others end a process that is starting at once, which the next start makes good: it may take long, and is no
   // time to wait for.
-  Signals signals(run->shard->executor(), SIGHUP);
+  Signals signals(run->shard->executor());
+  AddSignal(&signals, SIGHUP);
   async::TaskGroup signs_of_life(run->shard->executor(), "watchdog");
   node::NodeWorld world{.shard = run->shard, .clock = run->clock, .device = nullptr};
   world.volume_options.answers_again = [run] { OnDiskIsBack(run); };
@@ -177,8 +189,8 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
     run->shard->Abort();
     co_return;
   }
-  signals.add(SIGINT);
-  signals.add(SIGTERM);
+  AddSignal(&signals, SIGINT);
+  AddSignal(&signals, SIGTERM);
   run->node = node->get();
   MakeSpool(spooled);
   std::fputs((*node)->Welcome().c_str(), stdout);

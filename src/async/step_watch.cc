@@ -30,7 +30,7 @@ StepWatch::StepWatch(std::string thread, nanoseconds limit)
   ::backtrace(calls_.data(), 1);  // The first call loads a library, which a signal must not.
   struct sigaction action{};
   action.sa_sigaction = &StepWatch::OnSignal;
-  action.sa_flags = SA_SIGINFO | SA_RESTART;
+  action.sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK;  // The thread may be on a small stack of the Raft engine.
   CHECK(::sigaction(kSignal, &action, nullptr) == 0);
   sigevent event{};
   event.sigev_notify = SIGEV_THREAD_ID;

@@ -28,6 +28,18 @@ FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
 
 
 class ClusterTest(ClusterCase):
+    def test_no_signal_handler_runs_on_a_stack_of_the_raft_engine(self):
+        node = self.make_node(1, more="[log]\nsteps_over_ms = 10000")
+        node.ask("init")
+        node.stop()
+        calls = pathlib.Path(self.folder, "calls")
+        node.program = ("strace", "-D", "-f", "--seccomp-bpf", "-o", calls, "-e", "trace=rt_sigaction", POSTHORN)
+        node.start()
+        actions = dict(re.findall(r"rt_sigaction\((SIG\w+), (\{[^}]*\})", calls.read_text()))
+        handled = {name: action for name, action in actions.items() if "sa_handler=0x" in action}
+        self.assertLessEqual({"SIGHUP", "SIGINT", "SIGTERM", "SIGPROF"}, set(handled))
+        self.assertEqual([name for name, action in handled.items() if "SA_ONSTACK" not in action], [])
+
     def test_nothing_is_lost_whichever_nodes_die_or_hang(self):
         nodes = self.make_nodes(3)
         ledger = self.start_clients(nodes[:1])  # It founds the cluster while it serves.
