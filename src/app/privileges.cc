@@ -51,6 +51,18 @@ std::optional<group> LookUpGroup(const std::string& name) {
   });
 }
 
+// As login and systemd give them: the sockets of clamd and of milters belong to such groups.
+std::vector<gid_t> GroupsOf(const RunAs& user) {
+  std::vector<gid_t> groups(1);
+  int count = 1;
+  while (::getgrouplist(user.name.c_str(), user.group_id, groups.data(), &count) < 0) {
+    groups.resize(static_cast<std::size_t>(count));
+  }
+  groups.resize(static_cast<std::size_t>(count));
+  std::erase(groups, gid_t{0});
+  return groups;
+}
+
 void RaiseToHard(int resource, const char* name) {
   rlimit limit{};
   if (::getrlimit(static_cast<__rlimit_resource_t>(resource), &limit) != 0) return;
@@ -129,6 +141,7 @@ base::Result<RunAs> FindUser(std::string_view run_as) {
   if (user.user_id == 0 || user.group_id == 0) {
     return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" has root's rights", run_as));
   }
+  user.groups = GroupsOf(user);
   return user;
 }
 
@@ -180,7 +193,7 @@ base::Result<> HandOverFile(const std::string& path, const RunAs& user) {
 
 base::Result<> BecomeUser(const RunAs& user) {
   // The calls of the C library, which reach all threads; the bare system calls would leave the others root.
-  const bool became = ::setgroups(1, &user.group_id) == 0 &&
+  const bool became = ::setgroups(user.groups.size(), user.groups.data()) == 0 &&
                       ::setresgid(user.group_id, user.group_id, user.group_id) == 0 &&
                       ::setresuid(user.user_id, user.user_id, user.user_id) == 0;
   if (!became) return base::ErrnoError("become the user " + user.name, errno);

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <sys/types.h>
 
@@ -13,11 +14,12 @@
 
 namespace app {
 
-// A user of the machine with one group.
+// A user of the machine.
 struct RunAs {
   std::string name;
   uid_t user_id = 0;
   gid_t group_id = 0;
+  std::vector<gid_t> groups{};  // That one, and those that list the user as a member; never root's.
 };
 
 // "user" (with its own group) or "user:group". Errors: kInvalid (no such user or group, or the user is root).
@@ -47,7 +49,7 @@ base::Result<> HandOver(const std::string& folder, const RunAs& user);
 // The same for one regular file; anything else (a block device) is left alone.
 base::Result<> HandOverFile(const std::string& path, const RunAs& user);
 
-// Becomes `user` for good, with its one group, in all threads. Errors: kDenied; then the process must not go on.
+// Becomes `user` for good, with its groups, in all threads. Errors: kDenied; then the process must not go on.
 base::Result<> BecomeUser(const RunAs& user);
 
 }  // namespace app

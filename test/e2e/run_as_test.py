@@ -84,6 +84,19 @@ class RunAsTest(unittest.TestCase):
             self.assertEqual(limits["Max open files"][0], limits["Max open files"][1])
             self.check_files()
 
+    def test_it_has_the_groups_of_that_user_but_never_roots(self):
+        groups = os.path.join(self.folder, "group")
+        with open(groups, "w") as file:
+            file.write("root:x:0:nobody\nopendkim:x:4711:nobody\nclamav:x:4712:daemon,nobody\nother:x:4713:daemon\n")
+        with_groups = ["unshare", "--mount", "sh", "-c", f'mount --bind {groups} /etc/group && exec "$@"', "sh"]
+        if subprocess.run([*with_groups, "true"], check=False).returncode != 0:
+            self.skipTest("there is no mount namespace to be had")
+        node = self.node('run_as = "nobody"')
+        node.program = [*with_groups, POSTHORN]
+        with node:
+            for path in glob.glob(f"/proc/{node.pid}/task/*/status"):
+                self.assertCountEqual(status_of(path)["Groups"].split(), ["4711", "4712", str(NOBODY.pw_gid)])
+
     def test_it_serves_as_that_user_across_a_restart_and_a_reload(self):
         node = self.node('run_as = "nobody"')
         self.addCleanup(node.stop)
