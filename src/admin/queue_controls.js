@@ -5,7 +5,7 @@
 (() => {
   const KEY = "posthorn-queue-key";  // In the storage of this origin, which no other site or port can read.
   const TOLD_MS = 15000;
-  const DONE = { hold: "Held", release: "Released", requeue: "Requeued", remove: "Removed" };
+  const DONE = { hold: "Held", release: "Released", requeue: "Retrying", remove: "Removed" };
   const dialog = document.getElementById("ask");
   let is_busy = false;
   let told_timer;

@@ -38,8 +38,12 @@ std::string Duration(std::int64_t seconds) {
   return ReadableDuration(std::chrono::seconds(seconds));
 }
 
+std::string StateLabel(const std::string& state) {
+  return state == "claimed" ? "delivering" : state;
+}
+
 std::string StateChip(const std::string& state) {
-  return fmt::format(R"(<span class="chip {0}">{0}</span>)", state);
+  return fmt::format(R"(<span class="chip {}">{}</span>)", state, StateLabel(state));
 }
 
 // "in 12 min", "now" or nothing.
@@ -71,19 +75,18 @@ std::string Summary(const json::object& data) {
                      Text(data, "load"), Fact("mails", fmt::format(R"(<a href="#list">{}</a>)", count("mails"))),
                      Fact("size", ReadableBytes(static_cast<std::uint64_t>(Number(status, "bytes")))),
                      Fact("recipients waiting", count("recipients_waiting")),
-                     Fact("with a courier", count("recipients_claimed")), Fact("held", count("recipients_held")));
+                     Fact("being delivered", count("recipients_claimed")), Fact("held", count("recipients_held")));
 }
 
 // A bar for each age, as high as its part of the highest, and the number below.
-std::string Histogram(const json::array& counts, const json::array& names) {
+std::string Histogram(const json::array& counts) {
   std::uint64_t most = 1;
   for (const json::value& count : counts) most = std::max(most, count.to_number<std::uint64_t>());
   std::string bars;
-  for (std::size_t i = 0; i < counts.size() && i < names.size(); ++i) {
-    const auto count = counts[i].to_number<std::uint64_t>();
+  for (const json::value& value : counts) {
+    const auto count = value.to_number<std::uint64_t>();
     const std::uint64_t step = (count * kBarSteps + most - 1) / most;
-    bars += fmt::format(R"(<li class="h{}" data-age="{}"><i></i><b>{}</b></li>)", step,
-                        EscapeHtml(names[i].as_string()), count);
+    bars += fmt::format(R"(<li class="h{}"><i></i><b>{}</b></li>)", step, count);
   }
   return fmt::format(R"(<ol class="ages">{}</ol>)", bars);
 }
@@ -96,14 +99,16 @@ std::string GroupName(const json::object& group, const QueueView& view) {
   return fmt::format(R"(<a href="{}">{}</a>)", EscapeHtml(view.Link(ToText(view.by), value)), Foreign(shown));
 }
 
-std::string GroupRow(const std::string& name, const json::object& group, const json::array& ages) {
+std::string GroupRow(const std::string& name, const json::object& group) {
   std::string next = NextAttempt(group);
   if (next.empty()) next = StateChip(Number(group, "claimed") > 0 ? "claimed" : "held");
+  std::string answer = Answer(group);
+  if (answer.empty() && Number(group, "held") > 0) answer = "held mail waits until it is released or removed";
   const std::string oldest = group.contains("oldest_seconds") ? Duration(Number(group, "oldest_seconds")) : "";
   return fmt::format(
       R"(<tr><th scope="row">{}</th><td class="number" data-name="mails">{}</td><td class="histogram">{}</td>)"
       R"(<td class="number" data-name="oldest">{}</td><td data-name="next">{}</td><td class="answer">{}</td></tr>)",
-      name, Number(group, "mails"), Histogram(group.at("mails_by_age").as_array(), ages), oldest, next, Answer(group));
+      name, Number(group, "mails"), Histogram(group.at("mails_by_age").as_array()), oldest, next, answer);
 }
 
 std::string AgeNames(const json::array& names) {
@@ -119,9 +124,9 @@ std::string Tally(const json::object& data, const QueueView& view) {
   if (groups.empty()) return R"(<div id="tally"><p class="note">No mail waits.</p></div>)";
   std::string rows;
   for (const json::value& group : groups) {
-    rows += GroupRow(GroupName(group.as_object(), view), group.as_object(), ages);
+    rows += GroupRow(GroupName(group.as_object(), view), group.as_object());
   }
-  if (tally.contains("rest")) rows += GroupRow("all others", tally.at("rest").as_object(), ages);
+  if (tally.contains("rest")) rows += GroupRow("all others", tally.at("rest").as_object());
   std::string notes;
   const std::int64_t more = Number(tally, "group_count") - static_cast<std::int64_t>(groups.size());
   if (more > 0) notes += fmt::format(R"(<p class="note">and {} more, with fewer mails each</p>)", more);
@@ -147,23 +152,32 @@ std::string Tabs(const QueueView& view) {
   return fmt::format(R"(<nav class="tabs" aria-label="Count by">{}</nav>)", tabs);
 }
 
-std::string Fate(const json::object& recipient) {
+// Of a held recipient of this mail.
+std::string HoldReason(const json::object& mail, const json::object& recipient) {
+  if (Text(mail, "class") == "held" && mail.contains("verdict")) return "quarantined by the filter";
+  return Answer(recipient).empty() ? "held by an operator" : "waits for release";
+}
+
+std::string Fate(const json::object& mail, const json::object& recipient) {
   std::string text;
   const std::int64_t attempts = Number(recipient, "attempts");
   if (attempts > 0) text += attempts == 1 ? "tried once" : fmt::format("tried {} times", attempts);
-  if (recipient.contains("paused_seconds")) {
+  if (Text(recipient, "state") == "held") {
+    text += (text.empty() ? "" : ", ") + HoldReason(mail, recipient);
+  } else if (recipient.contains("paused_seconds")) {
     text += (text.empty() ? "" : ", ") + ("destination paused for " + Duration(Number(recipient, "paused_seconds")));
   } else if (const std::string due = Due(recipient); !due.empty()) {
     text += (text.empty() ? "due " : ", again ") + due;
   }
-  const std::string answer = Answer(recipient);
-  if (!answer.empty()) text += fmt::format(R"({}<span class="answer">{}</span>)", text.empty() ? "" : ": ", answer);
   return text;
 }
 
-std::string RecipientItem(const json::object& recipient) {
-  return fmt::format(R"(<li>{} <span class="address">{}</span> <span class="fate">{}</span></li>)",
-                     StateChip(Text(recipient, "state")), Foreign(Text(recipient, "address")), Fate(recipient));
+std::string RecipientItem(const json::object& mail, const json::object& recipient) {
+  std::string answer = recipient.contains("is_answer_in_tally") ? "" : Answer(recipient);
+  if (!answer.empty()) answer = fmt::format(R"(<p class="answer">{}</p>)", answer);
+  return fmt::format(R"(<li>{} <span class="address">{}</span> <span class="fate">{}</span>{}</li>)",
+                     StateChip(Text(recipient, "state")), Foreign(Text(recipient, "address")), Fate(mail, recipient),
+                     answer);
 }
 
 // "25.5 points: program_attached 5.0 (what was found), no_date 1.0"; empty: nobody judged the mail.
@@ -187,7 +201,7 @@ std::string MailRow(const json::object& mail) {
   const std::string id = Text(mail, "id");
   const json::array& first = mail.at("first_recipients").as_array();
   std::string recipients;
-  for (const json::value& recipient : first) recipients += RecipientItem(recipient.as_object());
+  for (const json::value& recipient : first) recipients += RecipientItem(mail, recipient.as_object());
   const std::int64_t more = Number(mail, "recipients") - static_cast<std::int64_t>(first.size());
   if (more > 0) recipients += fmt::format(R"(<li class="note">and {} more</li>)", more);
   if (const std::string verdict = Verdict(mail); !verdict.empty() && Text(mail, "class") == "held") {
@@ -226,7 +240,7 @@ std::string Mails(const json::object& data, const QueueView& view) {
         rows);
   }
   std::string links;
-  if (view.after != queue::QueueId{}) {
+  if (view.after != ListCursor{}) {
     links += fmt::format(R"(<a href="{}">from the beginning</a>)", EscapeHtml(view.Link("after", "")));
   }
   if (data.contains("next")) {
@@ -248,7 +262,7 @@ using Choices = std::vector<std::pair<std::string, std::string>>;  // Value and 
 
 Choices AnyOr(const std::vector<std::string>& names) {
   Choices choices{{"", "any"}};
-  for (const std::string& name : names) choices.emplace_back(name, name == "claimed" ? "with a courier" : name);
+  for (const std::string& name : names) choices.emplace_back(name, StateLabel(name));
   return choices;
 }
 
@@ -274,7 +288,8 @@ std::string Form(const QueueView& view) {
   const std::string clear =
       selection.IsEverything() ? "" : fmt::format(R"(<a href="/queue?by={}">all mails</a>)", ToText(view.by));
   return fmt::format(
-      R"(<form action="/queue" method="get" class="filter">{}{}{}{}{}{}{}<div class="buttons"><button>Filter</button>{}</div></form>)",
+      R"(<details id="filter" open><summary>Filter</summary><form action="/queue" method="get" class="filter">)"
+      R"({}{}{}{}{}{}{}<div class="buttons"><button>Filter</button>{}</div></form></details>)",
       hidden, Input("Sender", "sender", selection.sender), Input("Recipient", "recipient", selection.recipient),
       Input("Destination", "destination", selection.destination),
       Select("State", "state", AnyOr(StateNames()), selection.state.has_value() ? ToString(*selection.state) : ""),
@@ -285,16 +300,17 @@ std::string Form(const QueueView& view) {
 // What one may do here. The buttons are made by the script, without which they would do nothing.
 std::string Controls(const json::object& data) {
   if (data.contains("access")) return R"(<div id="controls"></div>)";
-  return R"(<p id="controls" class="note">To hold, release, requeue or remove mail here, open the address that )"
+  return R"(<p id="controls" class="note">To hold, release, retry or remove mail here, open the address that )"
          R"(<code>posthorn queue page</code> prints.</p>)";
 }
 
-std::string RecipientRow(const json::object& recipient) {
+std::string RecipientRow(const json::object& mail, const json::object& recipient) {
+  const std::string next = Text(recipient, "state") == "held" ? HoldReason(mail, recipient) : NextAttempt(recipient);
   return fmt::format(
       R"(<tr><th scope="row">{}</th><td data-name="state">{}</td><td data-name="destination">{}</td>)"
       R"(<td class="number" data-name="attempts">{}</td><td data-name="next">{}</td><td class="answer">{}</td></tr>)",
       Foreign(Text(recipient, "address")), StateChip(Text(recipient, "state")), Foreign(Text(recipient, "destination")),
-      Number(recipient, "attempts"), NextAttempt(recipient), Answer(recipient));
+      Number(recipient, "attempts"), next, Answer(recipient));
 }
 
 std::string Detail(const json::object& data) {
@@ -317,7 +333,8 @@ std::string Detail(const json::object& data) {
     if (!value.empty()) facts += Fact(name, value);
   }
   std::string rows;
-  for (const json::value& recipient : mail.at("recipients").as_array()) rows += RecipientRow(recipient.as_object());
+  for (const json::value& recipient : mail.at("recipients").as_array())
+    rows += RecipientRow(mail, recipient.as_object());
   return fmt::format(
       R"(<div id="mail"><dl class="facts">{}</dl><table class="mail"><thead><tr><th scope="col">Recipient</th>)"
       R"(<th scope="col">State</th><th scope="col">Destination</th><th scope="col" class="number">Attempts</th>)"

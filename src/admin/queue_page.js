@@ -17,7 +17,7 @@
   }
 
   const foreign = (text) => (text ? make("bdi", {}, clean(text)) : null);
-  const chip = (state) => make("span", { class: `chip ${state}` }, state);
+  const chip = (state) => make("span", { class: `chip ${state}` }, state === "claimed" ? "delivering" : state);
   const count = (number) => String(number);
 
   // Control characters as queue_html.cc shows them.
@@ -87,26 +87,27 @@
     return make("dl", { id: "summary", class: "facts" },
       fact("mails", make("a", { href: "#list" }, count(status.mails))), fact("size", size(status.bytes)),
       fact("recipients waiting", count(status.recipients_waiting)),
-      fact("with a courier", count(status.recipients_claimed)), fact("held", count(status.recipients_held)));
+      fact("being delivered", count(status.recipients_claimed)), fact("held", count(status.recipients_held)));
   }
 
   // Too much to do, and what helps; empty while all is well.
   const load = (data) => make("p", { id: "load", class: "note" }, clean(data.load ?? ""));
 
-  function histogram(counts, names) {
+  function histogram(counts) {
     const most = Math.max(1, ...counts);
-    return make("ol", { class: "ages" }, counts.map((number, i) =>
-      make("li", { class: `h${Math.ceil((number * BAR_STEPS) / most)}`, "data-age": names[i] },
+    return make("ol", { class: "ages" }, counts.map((number) =>
+      make("li", { class: `h${Math.ceil((number * BAR_STEPS) / most)}` },
         make("i", {}), make("b", {}, count(number)))));
   }
 
-  function groupRow(name, group, ages) {
+  function groupRow(name, group) {
     const has_next = isPaused(group) || due(group) !== "";
     const next = has_next ? nextAttempt(group) : [chip(group.claimed > 0 ? "claimed" : "held")];
     return make("tr", {}, rowHead(name), numberCell("mails", count(group.mails)),
-      make("td", { class: "histogram" }, histogram(group.mails_by_age, ages)),
+      make("td", { class: "histogram" }, histogram(group.mails_by_age)),
       numberCell("oldest", group.oldest_seconds === undefined ? "" : duration(group.oldest_seconds)),
-      cell("next", ...next), answerCell(answerOf(group)));
+      cell("next", ...next), !answerOf(group) && group.held > 0
+        ? make("td", { class: "answer" }, "held mail waits until it is released or removed") : answerCell(answerOf(group)));
   }
 
   function groupName(group, by) {
@@ -121,8 +122,8 @@
       place.append(make("p", { class: "note" }, "No mail waits."));
       return place;
     }
-    const rows = groups.map((group) => groupRow(groupName(group, by), group, ages));
-    if (rest) rows.push(groupRow("all others", rest, ages));
+    const rows = groups.map((group) => groupRow(groupName(group, by), group));
+    if (rest) rows.push(groupRow("all others", rest));
     const names = make("ol", { class: "ages names" }, ages.map((name) => make("li", {}, name)));
     place.append(make("table", { class: "tally" },
       heads([by], ["Mails", "number"], [make("span", { class: "hidden" }, "Mails by age, up to"), "histogram", names],
@@ -137,30 +138,38 @@
     return place;
   }
 
-  function fate(recipient) {
+  // Of a held recipient of this mail.
+  function holdReason(mail, recipient) {
+    if (mail.class === "held" && mail.verdict) return "quarantined by the filter";
+    return answerOf(recipient) ? "waits for release" : "held by an operator";
+  }
+
+  function fate(mail, recipient) {
     const attempts = recipient.attempts;
     let text = attempts === 0 ? "" : attempts === 1 ? "tried once" : `tried ${attempts} times`;
-    if (isPaused(recipient)) {
+    if (recipient.state === "held") {
+      text += `${text && ", "}${holdReason(mail, recipient)}`;
+    } else if (isPaused(recipient)) {
       text += `${text && ", "}destination paused for ${duration(recipient.paused_seconds)}`;
     } else if (due(recipient)) {
       text += `${text ? ", again" : "due"} ${due(recipient)}`;
     }
-    const answer = answerOf(recipient);
-    if (!answer) return [text];
-    return [text && `${text}: `, make("span", { class: "answer" }, foreign(answer))];
+    return text;
   }
 
-  function recipientItem(recipient) {
+  function recipientItem(mail, recipient) {
+    const answer = recipient.is_answer_in_tally ? "" : answerOf(recipient);
     return make("li", {}, chip(recipient.state), " ",
       make("span", { class: "address" }, foreign(recipient.address)), " ",
-      make("span", { class: "fate" }, fate(recipient)));
+      make("span", { class: "fate" }, fate(mail, recipient)),
+      answer ? make("p", { class: "answer" }, foreign(answer)) : null);
   }
 
   // Buttons that queue_controls.js listens to, of those that would change something. Two texts go with them: the
   // criteria that it sends, and what they mean.
   const VERBS = [["hold", "Hold", "Stop the delivery until the mail is released"],
     ["release", "Release", "Deliver to the held recipients now"],
-    ["requeue", "Requeue", "Try the waiting recipients now"],
+    ["requeue", "Try now", "Try the waiting recipients now"],
     ["remove", "Remove", "Remove, undelivered, for ever"]];
   const controlsOf = (criteria, about) => ({ "data-criteria": JSON.stringify(criteria), "data-about": clean(about) });
   const button = ([verb, name, title]) => make("button", { type: "button", "data-verb": verb, title }, name);
@@ -180,13 +189,12 @@
 
   function allButtons(criteria) {
     const about = aboutAll(criteria);
-    const verbs = VERBS.map(([verb, name, title]) => [verb, criteria.all && verb === "requeue" ? "Flush" : name, title]);
-    return make("span", { class: "controls", ...controlsOf(criteria, about) }, make("b", {}, clean(about)), verbs.map(button));
+    return make("span", { class: "controls", ...controlsOf(criteria, about) }, make("b", {}, clean(about)), VERBS.map(button));
   }
 
   function controls(data) {
     if (!data.access) {
-      return make("p", { id: "controls", class: "note" }, "To hold, release, requeue or remove mail here, open the address that ",
+      return make("p", { id: "controls", class: "note" }, "To hold, release, retry or remove mail here, open the address that ",
         make("code", {}, "posthorn queue page"), " prints.");
     }
     const place = make("div", { id: "controls" });
@@ -204,7 +212,7 @@
   }
 
   function mailRow(mail, may_change) {
-    const items = mail.first_recipients.map(recipientItem);
+    const items = mail.first_recipients.map((recipient) => recipientItem(mail, recipient));
     const more = mail.recipients - items.length;
     if (more > 0) items.push(make("li", { class: "note" }, `and ${more} more`));
     if (mail.verdict && mail.class === "held") {
@@ -214,7 +222,7 @@
       numberCell("age", duration(mail.age_seconds)), numberCell("size", size(mail.bytes)),
       cell("class", mail.class), make("td", { class: "from", "data-name": "sender" }, foreign(`<${mail.sender}>`),
         mail.subject ? make("p", { class: "subject" }, foreign(mail.subject)) : null),
-      make("td", { class: "to" }, make("ul", { class: "recipients" }, items), may_change ? mailButtons(mail) : null));
+      make("td", { class: "to" }, may_change ? mailButtons(mail) : null, make("ul", { class: "recipients" }, items)));
   }
 
   function noMails(data) {
@@ -244,10 +252,11 @@
     return place;
   }
 
-  function recipientRow(recipient) {
+  function recipientRow(mail, recipient) {
+    const next = recipient.state === "held" ? [holdReason(mail, recipient)] : nextAttempt(recipient);
     return make("tr", {}, rowHead(foreign(recipient.address)), cell("state", chip(recipient.state)),
       cell("destination", foreign(recipient.destination)), numberCell("attempts", count(recipient.attempts)),
-      cell("next", ...nextAttempt(recipient)), answerCell(answerOf(recipient)));
+      cell("next", ...next), answerCell(answerOf(recipient)));
   }
 
   function detail(data) {
@@ -269,7 +278,7 @@
     }
     place.append(make("dl", { class: "facts" }, facts), make("table", { class: "mail" },
       heads(["Recipient"], ["State"], ["Destination"], ["Attempts", "number"], ["Next attempt"], ["Last answer"]),
-      make("tbody", {}, mail.recipients.map(recipientRow))));
+      make("tbody", {}, mail.recipients.map((recipient) => recipientRow(mail, recipient)))));
     return place;
   }
 
@@ -335,6 +344,10 @@
     clearTimeout(timer);
     timer = setTimeout(tick, PERIOD_MS);
   }
+
+  // Where the style offers to fold the filter (on a phone), it begins folded unless it is in use.
+  const filter = document.getElementById("filter");
+  if (filter?.querySelector("summary").offsetHeight > 0 && !filter.querySelector(".buttons a")) filter.open = false;
 
   document.addEventListener("queue-changed", tick);
   tick();

@@ -13,7 +13,7 @@
 #include "admin/queue_commands.h"
 #include "admin/queue_html.h"
 #include "admin/queue_json.h"
-#include "admin/queue_walk.h"
+#include "admin/queue_list.h"
 #include "admin/status_command.h"
 #include "base/scoped_count.h"
 
@@ -54,6 +54,25 @@ bool IsIpAddress(std::string_view text) {
   const bool is_bracketed = text.size() > 2 && text.starts_with('[') && text.ends_with(']');
   const std::string address(is_bracketed ? text.substr(1, text.size() - 2) : text);
   return ::inet_pton(is_bracketed ? AF_INET6 : AF_INET, address.c_str(), bytes) == 1;
+}
+
+// Of a recipient or of a group.
+std::string_view ShownAnswer(const json::object& row) {
+  return row.at(row.contains("pause_reason") ? "pause_reason" : "last_answer").as_string();
+}
+
+// The list does not repeat an answer that the table above it shows for the recipient's destination.
+void MarkAnswersOfTally(const json::object& tally, json::object* mail) {
+  for (json::value& value : mail->at("first_recipients").as_array()) {
+    json::object& recipient = value.as_object();
+    const auto shows_it = [&recipient](const json::value& group) {
+      const std::string_view above = ShownAnswer(group.as_object());
+      // The reason of a pause is the recipients' answer without its status code.
+      return group.at("key") == recipient.at("destination") && !above.empty() &&
+             ShownAnswer(recipient).ends_with(above);
+    };
+    if (std::ranges::any_of(tally.at("groups").as_array(), shows_it)) recipient["is_answer_in_tally"] = true;
+  }
 }
 
 }  // namespace
@@ -134,22 +153,24 @@ Task<json::object> QueuePages::DataOf(QueueView view) {
 
 Task<void> QueuePages::AddList(QueueView view, json::object* data) {
   const base::WallTime now = clock_->WallNow();
-  QueueWalk walk(queues_, view.after);
+  ListRequest request{.selection = view.selection,
+                      .cursor = view.after,
+                      .now = now,
+                      .mails_max = options_.mails_max,
+                      .window_mails = kExaminedMax};
+  const ListPage page = co_await ReadListPage(queues_, std::move(request));
   json::array rows;
-  bool is_end = false;
-  while (rows.size() < options_.mails_max && walk.examined() < kExaminedMax && !is_end) {
-    const auto mails = co_await walk.Next(options_.mails_max - rows.size());
-    is_end = mails.empty();
-    for (const queue::QueuedMail& mail : mails) {
-      if (view.selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, view.selection, now));
-    }
+  for (const queue::QueuedMail& mail : page.mails) {
+    json::object row = QueuedMailSummary(mail, view.selection, now);
+    MarkAnswersOfTally(data->at("tally").as_object(), &row);
+    rows.push_back(std::move(row));
   }
   (*data)["mails"] = std::move(rows);
-  (*data)["examined"] = walk.examined();
+  (*data)["examined"] = page.examined;
   (*data)["is_filtered"] = !view.selection.IsEverything();
   // What the controls send to change all that is shown.
   (*data)["criteria"] = view.selection.IsEverything() ? json::object{{"all", true}} : view.selection.ToArguments();
-  if (!is_end) (*data)["next"] = JsonText(walk.reached().ToString());
+  if (page.next) (*data)["next"] = JsonText(page.next->ToString());
 }
 
 bool QueuePages::IsOurName(std::string_view host) const {

@@ -108,9 +108,13 @@ TEST_F(QueuePagesTest, MailOfAPausedDestinationSaysSoAndWhy) {
   EXPECT_THAT(detail, HasSubstr("connect: refused"));
 }
 
-TEST_F(QueuePagesTest, AListGoesOnWhereItsPageEnds) {
+TEST_F(QueuePagesTest, AListHasHeldMailFirstThenTheOldestAndGoesOnWhereItsPageEnds) {
   std::vector<std::string> ids;
-  for (int i = 0; i < 7; ++i) ids.push_back(Add({"a@x.test"}).ToString());
+  for (int i = 0; i < 7; ++i) {
+    ids.push_back(Add({"a@x.test"}).ToString());
+    clock_.Advance(std::chrono::seconds(1));
+  }
+  ASSERT_TRUE(Run(rig_.queue->Hold(*queue::QueueId::Parse(ids[5]))).has_value());
   std::vector<std::string> seen;
   std::string after;
   for (int page = 0; page < 5; ++page) {
@@ -120,9 +124,50 @@ TEST_F(QueuePagesTest, AListGoesOnWhereItsPageEnds) {
     if (!data.contains("next")) break;
     after = std::string(data.at("next").as_string());
   }
-  std::ranges::sort(ids);
-  EXPECT_EQ(seen, ids);
+  EXPECT_THAT(seen, testing::ElementsAre(ids[5], ids[0], ids[1], ids[2], ids[3], ids[4], ids[6]));
   EXPECT_THAT(Get("/queue?recipient=@x.test").body, HasSubstr("<a href=\"/queue?recipient=%40x.test&amp;after="));
+}
+
+TEST_F(QueuePagesTest, AQueueLongerThanAWindowIsListedWholeAndOnce) {
+  std::vector<queue::QueueId> ids;
+  for (int i = 0; i < 12; ++i) ids.push_back(Add({"a@x.test"}));
+  std::vector<queue::QueueId> seen;
+  std::optional<ListCursor> next = ListCursor{};
+  for (int pages = 0; next && pages < 20; ++pages) {
+    ASSERT_EQ(ListCursor::Parse(next->ToString()), next);
+    const ListPage page = Run(
+        ReadListPage(gateway::Queues(rig_.queue.get(), nullptr),
+                     {.selection = {}, .cursor = *next, .now = clock_.WallNow(), .mails_max = 2, .window_mails = 5}));
+    EXPECT_LE(page.examined, 5u);
+    for (const queue::QueuedMail& mail : page.mails) seen.push_back(mail.id);
+    next = page.next;
+  }
+  EXPECT_THAT(seen, testing::UnorderedElementsAreArray(ids));
+}
+
+TEST_F(QueuePagesTest, AnAnswerThatTheTallyShowsIsNotRepeatedForEachMail) {
+  for (const char* const answer : {"451 rare", "451 usual", "451 usual"}) {
+    Add({"a@x.test"});
+    const queue::Claim claim = Run(rig_.queue->NextClaim());
+    ASSERT_TRUE(Run(rig_.queue->Record(claim, {{0, queue::Outcome::kRetryLater, answer}})).has_value());
+  }
+  const std::string in_tally(Data("/queue/data").at("tally").at("groups").at(0).at("last_answer").as_string());
+  const std::string page = Get("/queue").body;
+  const std::string list = page.substr(page.find("<div id=\"mails\">"));
+  EXPECT_THAT(list, Not(HasSubstr(in_tally)));
+  EXPECT_THAT(list, HasSubstr(in_tally == "451 rare" ? "451 usual" : "451 rare"));
+}
+
+TEST_F(QueuePagesTest, HeldMailSaysWhyItIsHeld) {
+  const queue::QueueId failed = Add({"a@x.test"});
+  const queue::Claim claim = Run(rig_.queue->NextClaim());
+  ASSERT_TRUE(Run(rig_.queue->Record(claim, {{0, queue::Outcome::kRejected, "550 no"}})).has_value());
+  const queue::QueueId held = Add({"b@y.test"});
+  ASSERT_TRUE(Run(rig_.queue->Hold(held)).has_value());
+  EXPECT_THAT(Get("/queue").body, testing::AllOf(HasSubstr("held by an operator"), HasSubstr("waits for release"),
+                                                 HasSubstr("held mail waits until it is released or removed")));
+  EXPECT_THAT(Get("/queue?id=" + held.ToString()).body, HasSubstr("held by an operator"));
+  EXPECT_THAT(Get("/queue?id=" + failed.ToString()).body, HasSubstr("waits for release"));
 }
 
 TEST_F(QueuePagesTest, WhatOthersWroteIsOnlyText) {
@@ -190,8 +235,9 @@ TEST_F(QueuePagesTest, OthersMachinesAreServedOnlyIfAsked) {
 }
 
 TEST_F(QueuePagesTest, ABadParameterIsRefusedWithASentence) {
-  for (const char* const query : {"?class=first", "?by=colour", "?after=x", "?id=x", "?older_than_seconds=1h",
-                                  "?state=?", "?older_than_seconds=-1"}) {
+  for (const char* const query :
+       {"?class=first", "?by=colour", "?after=x", "?after=0-0.", "?after=0-0.h1", "?after=0-0.w1.x", "?id=x",
+        "?older_than_seconds=1h", "?state=?", "?older_than_seconds=-1"}) {
     const HttpAnswer answer = Get(std::string("/queue") + query);
     EXPECT_EQ(answer.status, 400u) << query;
     EXPECT_GT(answer.body.size(), 10u);

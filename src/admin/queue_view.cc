@@ -63,7 +63,9 @@ Result<QueueView> QueueView::Parse(std::string_view target) {
       if (!by.has_value()) return Error(Errc::kInvalid, "the queue is counted by destination, sender or class");
       view.by = *by;
     } else if (name == "after") {
-      ASSIGN_OR_RETURN(view.after, ParseShownId(value));
+      const auto after = ListCursor::Parse(value);
+      if (!after.has_value()) return Error(Errc::kInvalid, "this is no position in the list");
+      view.after = *after;
     } else if (name == "id") {
       ASSIGN_OR_RETURN(view.mail, ParseShownId(value));
     }
@@ -84,7 +86,7 @@ std::vector<std::pair<std::string, std::string>> QueueView::Parameters() const {
   if (selection.cls.has_value()) add("class", ToString(*selection.cls));
   if (selection.older_than.has_value()) add("older_than_seconds", std::to_string(selection.older_than->count()));
   if (selection.newer_than.has_value()) add("newer_than_seconds", std::to_string(selection.newer_than->count()));
-  if (after != queue::QueueId{}) add("after", after.ToString());
+  if (after != ListCursor{}) add("after", after.ToString());
   return parameters;
 }
 

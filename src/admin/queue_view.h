@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/queue_list.h"
 #include "admin/queue_selection.h"
 #include "admin/queue_tally.h"
 #include "base/result.h"
@@ -18,7 +19,7 @@ namespace admin {
 struct QueueView {
   TallyBy by = TallyBy::kDestination;
   QueueSelection selection;
-  queue::QueueId after;                // The list begins behind it.
+  ListCursor after;
   std::optional<queue::QueueId> mail;  // Only this one, in full.
 
   // Unknown parameters are ignored, empty ones absent. Errors: kInvalid.

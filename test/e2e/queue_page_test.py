@@ -23,7 +23,7 @@ HOSTILE = '"<script>window.pwned=1</script><img src=x onerror=window.pwned=1>&am
 HOSTILE_ANSWER = "<script>window.pwned=1</script> come back later"
 LIVE_SECONDS = 3
 PATIENCE = 20
-WINDOWS = {"light": {}, "dark": {"scheme": "dark"}, "phone": {"width": 390, "height": 844, "phone": True},
+WINDOWS = {"light": {"width": 1366, "height": 768}, "dark": {"scheme": "dark"}, "phone": {"width": 390, "height": 844, "phone": True},
            "phone-dark": {"width": 390, "height": 844, "phone": True, "scheme": "dark"}}
 
 
@@ -117,6 +117,11 @@ class DestinationsTest(PageTest):
             self.assertEqual({group["key"]: group["mails"] for group in listed["groups"]},
                              {route.split()[1]: mails for route, mails in zip(routes, (3, 6))})
             self.take_pictures("queue-destinations")
+            self.assertNotIn(HOSTILE_ANSWER, self.browser.text("table.mails"), "the table above has it")
+            # On a phone, as the last picture left it: the first screen has a mail, and the filter opens at a touch.
+            self.assertLess(self.browser.evaluate("document.querySelector('table.mails tbody tr').getBoundingClientRect().top"), 700)
+            self.browser.do("click", selector="#filter summary")
+            self.browser.do("fill", selector="input[name=sender]", text=ALICE)
             self.browser.do("click", selector="table.tally tbody th a >> nth=0")
             self.assertEqual(self.browser.count("table.mails tbody tr"), 6)
             self.browser.do("click", selector="table.mails tbody th a >> nth=0")
@@ -155,6 +160,8 @@ class QueuePageTest(PageTest):
         self.show()
         self.assertEqual(self.browser.count("table.mails tbody tr"), 3)
         self.assertIn("example.test", self.browser.text("table.tally"))
+        self.browser.wait_for("#live", "live", PATIENCE)
+        self.assertRegex(self.browser.text("table.mails tbody tr >> nth=0"), "(?s)news@bulk.test.*held by an operator")
         self.browser.do("fill", selector="input[name=sender]", text="@bulk.test")
         self.browser.do("choose", selector="select[name=state]", value="held")
         self.browser.do("click", selector="form button")
@@ -354,8 +361,8 @@ class ControlsTest(PageTest):
             self.click("#ask >> text=Cancel")
             self.click("table.mails tbody th a >> nth=0")
             self.browser.wait_for("#controls", "Your key is valid", PATIENCE)
-            self.click("#controls >> text=Requeue")
-            self.told("Requeued")
+            self.click("#controls >> text=Try now")
+            self.told("Retrying")
             self.browser.picture(f"queue-mail-controls-{kind}")
 
 
