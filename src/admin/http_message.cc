@@ -1,11 +1,13 @@
 #include "admin/http_message.h"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/hex.h"
+#include "mail/ascii.h"
 
 namespace admin {
 namespace {
@@ -19,6 +21,23 @@ std::string Unescape(std::string_view text) {
 bool IsUnreserved(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' ||
          c == '_' || c == '~';
+}
+
+// Removes the text up to the next separator, and the separator.
+std::string_view TakeListItem(std::string_view* list, char separator) {
+  const std::string_view item = list->substr(0, list->find(separator));
+  list->remove_prefix(std::min(item.size() + 1, list->size()));
+  return mail::Trim(item);
+}
+
+double WeightIn(std::string_view parameters) {
+  double weight = 1;
+  while (!parameters.empty()) {
+    const std::string_view parameter = TakeListItem(&parameters, ';');
+    if (!parameter.starts_with("q=") && !parameter.starts_with("Q=")) continue;
+    std::from_chars(parameter.data() + 2, parameter.data() + parameter.size(), weight);
+  }
+  return weight >= 0 && weight <= 1 ? weight : 0;
 }
 
 }  // namespace
@@ -46,6 +65,15 @@ std::string_view CookieIn(std::string_view field, std::string_view name) {
     if (pair.starts_with(name) && pair.substr(name.size()).starts_with('=')) return pair.substr(name.size() + 1);
   }
   return {};
+}
+
+double AcceptWeight(std::string_view field, std::string_view media_type) {
+  double weight = 0;
+  while (!field.empty()) {
+    std::string_view range = TakeListItem(&field, ',');
+    if (mail::EqualsIgnoreCase(TakeListItem(&range, ';'), media_type)) weight = std::max(weight, WeightIn(range));
+  }
+  return weight;
 }
 
 std::string_view PathOf(std::string_view target) {

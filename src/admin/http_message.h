@@ -19,6 +19,7 @@ struct HttpRequest {
   std::string origin{};
   std::string fetch_site{};  // Sec-Fetch-Site.
   std::string queue_key{};   // Posthorn-Key: admin/queue_controls.h.
+  std::string accept{};
 };
 
 struct HttpAnswer {
@@ -35,6 +36,9 @@ HttpAnswer BrowserPage(std::string content_type, std::string body);
 
 // The value of one cookie in a field Cookie (RFC 6265 §4.2.1); empty: there is none.
 std::string_view CookieIn(std::string_view field, std::string_view name);
+
+// The weight, 0 to 1, that a field Accept gives to a media type by name (RFC 9110 §12.5.1); wildcards do not count.
+double AcceptWeight(std::string_view field, std::string_view media_type);
 
 // The path of a target alone: without "http://host" (RFC 9112 §3.2.2) and without a query.
 std::string_view PathOf(std::string_view target);

@@ -9,6 +9,7 @@ namespace admin {
 namespace {
 
 constexpr std::string_view kOpenMetrics = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+constexpr std::string_view kPrometheusText = "text/plain; version=0.0.4; charset=utf-8";
 constexpr std::string_view kIndex =
     "Posthorn\n\n"
     "/metrics  what the node counts, as OpenMetrics text (docs/metrics.md)\n"
@@ -17,6 +18,14 @@ constexpr std::string_view kIndex =
 constexpr std::string_view kIndexOfQueue =
     "/queue    the mail that is not yet delivered, and why, for a browser (docs/cli.md, \"The queue\")\n";
 constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their copies and their load, for a browser\n";
+
+HttpAnswer MetricsAnswer(const base::MetricsRegistry& metrics, std::string_view accept) {
+  const bool wants_text = AcceptWeight(accept, "text/plain") > AcceptWeight(accept, "application/openmetrics-text");
+  return {.status = 200,
+          .content_type = std::string(wants_text ? kPrometheusText : kOpenMetrics),
+          .body = metrics.Render(wants_text ? base::MetricsFormat::kPrometheusText : base::MetricsFormat::kOpenMetrics),
+          .fields = "Vary: Accept\r\n"};
+}
 
 }  // namespace
 
@@ -35,9 +44,7 @@ async::Task<HttpAnswer> HttpPages::Answer(HttpRequest request) const {
     co_return PlainTextAnswer(200, fmt::format("{}{}{}", kIndex, queue_ != nullptr ? kIndexOfQueue : "",
                                                cluster_ != nullptr ? kIndexOfCluster : ""));
   }
-  if (path == "/metrics") {
-    co_return HttpAnswer{.status = 200, .content_type = std::string(kOpenMetrics), .body = metrics_->Render()};
-  }
+  if (path == "/metrics") co_return MetricsAnswer(*metrics_, request.accept);
   if (path == "/healthz") co_return PlainTextAnswer(200, "ok\n");
   if (path == "/readyz") co_return Ready();
   if (ClusterPages::Has(path)) co_return co_await cluster_->Answer(std::move(request));

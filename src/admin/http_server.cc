@@ -48,7 +48,8 @@ IncomingRequest FromMessage(http::request<http::string_body> message) {
                      .cookie = std::string(message[http::field::cookie]),
                      .origin = std::string(message[http::field::origin]),
                      .fetch_site = std::string(message["Sec-Fetch-Site"]),
-                     .queue_key = std::string(message["Posthorn-Key"])},
+                     .queue_key = std::string(message["Posthorn-Key"]),
+                     .accept = std::string(message[http::field::accept])},
           .keep_alive = message.keep_alive()};
 }
 

@@ -83,6 +83,26 @@ TEST_F(HttpServerTest, ServesMetricsAsOpenMetricsText) {
       "# HELP posthorn_smtp_bytes Bytes.\n# TYPE posthorn_smtp_bytes counter\nposthorn_smtp_bytes_total 5\n# EOF\n");
 }
 
+TEST_F(HttpServerTest, ServesMetricsInTheOlderFormatWhereThatIsPreferred) {
+  const struct {
+    std::string accept;
+    bool is_older;
+  } rows[] = {{"text/plain", true},
+              {"TEXT/plain; version=0.0.4, */*", true},
+              {"application/openmetrics-text; q=0.4 , text/plain;version=0.0.4;q=0.5", true},
+              {"application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1", false},
+              {"text/plain, application/openmetrics-text", false},
+              {"text/plain;q=0", false},
+              {"text/plain;q=nan", false},
+              {",;,;q=", false},
+              {"*/*", false}};
+  for (const auto& row : rows) {
+    const std::string answer = Exchange("GET /metrics HTTP/1.0\r\nAccept: " + row.accept + "\r\n\r\n");
+    EXPECT_EQ(answer.contains("Content-Type: text/plain; version=0.0.4"), row.is_older) << row.accept;
+    EXPECT_EQ(answer.ends_with("# EOF\n"), !row.is_older) << row.accept;
+  }
+}
+
 TEST_F(HttpServerTest, IsReadyOrSaysWhyNot) {
   const std::string request = "GET /readyz HTTP/1.0\r\n\r\n";
   std::string answer = Exchange(request);

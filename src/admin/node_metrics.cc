@@ -68,6 +68,16 @@ void RegisterQueue(base::MetricsRegistry* registry, const std::function<queue::Q
       "state=\"paused\"");
 }
 
+void RegisterOldestQueued(base::MetricsRegistry* registry,
+                          const std::function<std::chrono::seconds(queue::RecipientState)>& read) {
+  for (const queue::RecipientState state : {queue::RecipientState::kWaiting, queue::RecipientState::kHeld}) {
+    registry->AddCallback(
+        "posthorn_queue_oldest_mail_age_seconds", "Age of the oldest queued mail with a recipient in this state.",
+        [read, state] { return static_cast<double>(read(state).count()); },
+        fmt::format("state=\"{}\"", ToString(state)));
+  }
+}
+
 void RegisterHistory(base::MetricsRegistry* registry, const std::function<history::HistoryStatus()>& read) {
   registry->AddCallback("posthorn_history_bytes", "Bytes of the volume that the history of mails takes.",
                         [read] { return static_cast<double>(read().bytes); });
@@ -83,7 +93,12 @@ void RegisterNodeMetrics(base::MetricsRegistry* registry, NodeReadings readings)
   RegisterVolume(registry, readings.volume);
   RegisterScrub(registry, readings.scrub);
   RegisterQueue(registry, readings.queue);
+  RegisterOldestQueued(registry, readings.oldest_queued);
   RegisterHistory(registry, readings.history);
+  registry->AddCallback("posthorn_tls_certificate_expiry_time_seconds", "When the certificate in use expires.",
+                        [read = readings.certificate_expiry] {
+                          return std::chrono::duration<double>(read().time_since_epoch()).count();
+                        });
   registry->AddCounterCallback("posthorn_log_entries_committed", "Log entries committed since the start.",
                                [read = readings.log] { return static_cast<double>(read().entries_committed); });
   registry->AddCounterCallback("posthorn_log_snapshot_bytes", "Bytes of snapshots written since the start.",

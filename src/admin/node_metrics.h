@@ -1,6 +1,7 @@
 // RegisterNodeMetrics: the metrics that are read from a node's parts when the page is asked for. docs/metrics.md
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -25,6 +26,8 @@ struct NodeReadings {
   std::function<mffs::ScrubStatus()> scrub;
   std::function<replog::LogStatus()> log;
   std::function<queue::QueueStatus()> queue;
+  std::function<std::chrono::seconds(queue::RecipientState)> oldest_queued;  // As MailQueue::OldestAge.
+  std::function<base::WallTime()> certificate_expiry;
   std::function<history::HistoryStatus()> history;
   std::function<std::uint64_t()> buffers_used_bytes;
   std::function<std::uint64_t()> full_accounts;

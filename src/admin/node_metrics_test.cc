@@ -38,6 +38,11 @@ class NodeMetricsTest : public testing::Test {
                                          .destinations = 9,
                                          .destinations_paused = 2};
              },
+         .oldest_queued =
+             [](queue::RecipientState state) {
+               return std::chrono::seconds(state == queue::RecipientState::kHeld ? 9 : 4);
+             },
+         .certificate_expiry = [] { return base::WallTime(std::chrono::seconds(1'800'000'001)); },
          .history =
              [] { return history::HistoryStatus{.bytes = 70'000, .counts = {.events_written = 11, .events_lost = 1}}; },
          .buffers_used_bytes = [] { return 8192u; },
@@ -67,6 +72,9 @@ TEST_F(NodeMetricsTest, ReadsTheNodeWhenAsked) {
                                  "posthorn_queue_recipients{state=\"held\"} 6\n",
                                  "posthorn_queue_destinations{state=\"open\"} 7\n",
                                  "posthorn_queue_destinations{state=\"paused\"} 2\n",
+                                 "posthorn_queue_oldest_mail_age_seconds{state=\"waiting\"} 4\n",
+                                 "posthorn_queue_oldest_mail_age_seconds{state=\"held\"} 9\n",
+                                 "posthorn_tls_certificate_expiry_time_seconds 1800000001\n",
                                  "posthorn_log_entries_committed_total 12\n",
                                  "posthorn_history_bytes 70000\n",
                                  "posthorn_history_events_written_total 11\n",

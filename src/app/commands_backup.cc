@@ -101,6 +101,13 @@ async::Task<Result<salvage::BackupReport>> CopyVolume(mffs::BlockDevice* device,
   return salvage::TakeBackup(device, folder, std::move(options));
 }
 
+// For the node's metrics. The backup is good whether this succeeds or not.
+void RecordBackup(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  const Result<json::object> recorded = node ? node->Call("volume.backup_done", {}) : Error(node.error());
+  if (!recorded) invocation.Warn("posthorn: the metrics may miss this backup: " + recorded.error().message() + "\n");
+}
+
 // What cannot be done while a node has the volume open.
 bool NodeRuns(const Invocation& invocation) {
   return invocation.ConnectToNode().has_value();
@@ -185,7 +192,9 @@ int BackupSubcommands::Backup() {
       invocation_->Print("in a cluster of more than three nodes each has a part of the mail: back up all of them\n");
     }
   }
-  return report->files_missing.empty() && report->sectors_unreadable == 0 ? kExitOk : kExitFailed;
+  if (!report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
+  RecordBackup(*invocation_);
+  return kExitOk;
 }
 
 void BackupSubcommands::AddRestore(CLI::App* root) {

@@ -108,11 +108,14 @@ void RenderHistogram(std::string& out, std::string_view name, std::string_view l
 
 }  // namespace
 
-std::string MetricsRegistry::Render() const {
+std::string MetricsRegistry::Render(MetricsFormat format) const {
+  const bool is_open_metrics = format == MetricsFormat::kOpenMetrics;
   std::string out;
   for (const auto& family : families_) {
-    AppendFormat(&out, "# HELP {} {}\n# TYPE {} {}\n", family->name, family->help, family->name, family->type);
     const std::string_view suffix = family->type == "counter" ? "_total" : "";
+    // OpenMetrics names the family of a counter without the suffix of its samples, the older format with it.
+    const std::string name = family->name + std::string(is_open_metrics ? "" : suffix);
+    AppendFormat(&out, "# HELP {} {}\n# TYPE {} {}\n", name, family->help, name, family->type);
     for (const auto& sample : family->samples) {
       const std::string braces = sample->labels.empty() ? "" : fmt::format("{{{}}}", sample->labels);
       if (sample->counter) AppendFormat(&out, "{}{}{} {}\n", family->name, suffix, braces, sample->counter->value());
@@ -121,7 +124,7 @@ std::string MetricsRegistry::Render() const {
       if (sample->histogram) RenderHistogram(out, family->name, sample->labels, *sample->histogram);
     }
   }
-  out.append("# EOF\n");
+  if (is_open_metrics) out.append("# EOF\n");
   return out;
 }
 

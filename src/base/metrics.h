@@ -47,6 +47,8 @@ class Histogram {
   std::atomic<std::uint64_t> sum_micro_{0};
 };
 
+enum class MetricsFormat : std::uint8_t { kOpenMetrics, kPrometheusText };  // Versions 1.0.0 and 0.0.4.
+
 // Owns all metrics of a process. Made once in src/node and passed down; registration happens before threads start.
 // A metric lives as long as the registry. `labels` is OpenMetrics text without braces: `protocol="smtp"`.
 // Registering the same name again with other labels adds a sample to the family (help and type must agree).
@@ -68,8 +70,7 @@ class MetricsRegistry {
   void AddCounterCallback(std::string_view name, std::string_view help, std::function<double()> read,
                           std::string_view labels = "");
 
-  // The OpenMetrics exposition, ending with "# EOF".
-  std::string Render() const;
+  std::string Render(MetricsFormat format = MetricsFormat::kOpenMetrics) const;
   // Every family's name, for the test that compares docs/metrics.md with the code.
   std::vector<std::string> Names() const;
 

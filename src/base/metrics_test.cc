@@ -20,6 +20,15 @@ TEST(Metrics, RendersOpenMetricsText) {
             "posthorn_commit_seconds_sum 0.005\n# EOF\n");
 }
 
+TEST(Metrics, RendersPrometheusTextWithTheSuffixInTheNamesOfCounters) {
+  MetricsRegistry registry;
+  registry.AddCounter("posthorn_mails", "Mails.").Add(3);
+  registry.AddGauge("posthorn_sessions", "Sessions open.").Set(2);
+  EXPECT_EQ(registry.Render(MetricsFormat::kPrometheusText),
+            "# HELP posthorn_mails_total Mails.\n# TYPE posthorn_mails_total counter\nposthorn_mails_total 3\n"
+            "# HELP posthorn_sessions Sessions open.\n# TYPE posthorn_sessions gauge\nposthorn_sessions 2\n");
+}
+
 TEST(Metrics, ReadsCallbacksWhenAskedWithTheSuffixOfTheirType) {
   MetricsRegistry registry;
   double commits = 1;

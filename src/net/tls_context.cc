@@ -195,6 +195,14 @@ void TlsContext::Adopt(TlsContext* next) {
   if (opportunistic_ != nullptr) opportunistic_->Adopt(next->opportunistic_.get());
 }
 
+base::WallTime TlsContext::CertificateExpiry() {
+  CHECK(!is_client_);
+  const std::shared_ptr<SSL_CTX> settings = settings_.With([](auto& current) { return current; });
+  std::tm not_after{};
+  if (ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(settings.get())), &not_after) != 1) return {};
+  return base::WallTime(std::chrono::seconds(::timegm(&not_after)));
+}
+
 void TlsContext::RunHandshakesOn(async::WorkerPool* workers) {
   handshake_workers_ = workers;
   if (opportunistic_ != nullptr) opportunistic_->RunHandshakesOn(workers);

@@ -6,6 +6,7 @@
 
 #include <openssl/types.h>
 
+#include "base/clock.h"
 #include "base/guarded.h"
 #include "base/result.h"
 
@@ -62,6 +63,8 @@ class TlsContext {
   // Takes over the certificate of `next`, a server's just loaded. It cannot fail: for a reload of several things, which
   // loads all of them first and changes something only when all are there.
   void Adopt(TlsContext* next);
+  // Of a server's: of the certificate that new connections get, whatever its file holds by now.
+  base::WallTime CertificateExpiry();
 
   // Of a server's, before connections come: each step of a handshake may use the private key, which takes longer than
   // all else that a session does at once. `workers` are borrowed; without them the connection's own thread does it.

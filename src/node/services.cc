@@ -23,6 +23,7 @@
 #include "node/forwarding.h"
 #include "node/fronts.h"
 #include "node/known_senders.h"
+#include "node/last_backup.h"
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
 #include "node/outgoing_resolver.h"
@@ -188,6 +189,8 @@ void RegisterReadings(Node::Parts* parts) {
   readings.scrub = [parts] { return parts->volume->Scrub(); };
   readings.log = [parts] { return parts->log->Status(); };
   readings.queue = [parts] { return parts->queue->Status(); };
+  readings.oldest_queued = [parts](queue::RecipientState state) { return parts->queue->OldestAge(state); };
+  readings.certificate_expiry = [parts] { return parts->tls->CertificateExpiry(); };
   readings.full_accounts = [parts] { return parts->store->full_accounts(); };
   readings.mailbox_memory_bytes = [parts] { return parts->store->mailbox_memory_bytes(); };
   readings.index_failed = [parts] { return parts->store->index_failure().has_value(); };
@@ -296,6 +299,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .teacher = parts->teacher.get(),
                        .before_release = std::move(before_release)});
   AddVolumeGrowth(parts);
+  AddLastBackup(parts);
   AddFilterCheck(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());

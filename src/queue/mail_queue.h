@@ -288,6 +288,9 @@ class MailQueue final : public replog::StateMachine {
   bool TakesNotice(replog::PartitionId partition, const OutcomeEntry& outcome) const;
   // With the partitions that run here.
   QueueStatus Status() const;
+  // Of the same partitions: how long ago the oldest mail was queued that has a recipient in this state, kWaiting (the
+  // claimed ones too) or kHeld. Zero: there is none.
+  std::chrono::seconds OldestAge(RecipientState state) const;
   // Its destinations are those of all mail that this node has.
   QueueStatus StatusOf(std::span<const replog::PartitionId> partitions) const;
   std::vector<replog::PartitionId> SitePartitions() const;

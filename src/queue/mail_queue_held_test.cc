@@ -53,6 +53,26 @@ using States = std::vector<RecipientState>;
 constexpr RecipientState kHeld = RecipientState::kHeld;
 constexpr RecipientState kWaiting = RecipientState::kWaiting;
 
+TEST_F(HeldMailQueue, HasItsOwnOldestAgeWhichFollowsEveryChange) {
+  using Ages = std::pair<std::chrono::seconds, std::chrono::seconds>;
+  const auto waiting_and_held = [this] { return Ages(queue().OldestAge(kWaiting), queue().OldestAge(kHeld)); };
+  const QueueId first = Hold({"a@x.test"});
+  clock_.Advance(hours(1));
+  const QueueId second = Hold({"b@x.test", "c@x.test"});
+  clock_.Advance(hours(1));
+  EXPECT_EQ(waiting_and_held(), Ages(hours(0), hours(2)));
+  ASSERT_TRUE(Run(queue().Release(second, {0}, mail::Class::kHeld)).has_value());
+  EXPECT_EQ(waiting_and_held(), Ages(hours(1), hours(2)));
+  ASSERT_TRUE(Run(queue().Release(first)).has_value());
+  EXPECT_EQ(waiting_and_held(), Ages(hours(2), hours(1)));
+  Crash();
+  EXPECT_EQ(waiting_and_held(), Ages(hours(2), hours(1)));
+  ASSERT_TRUE(Run(queue().Remove(first)).has_value());
+  EXPECT_EQ(waiting_and_held(), Ages(hours(1), hours(1)));
+  ASSERT_TRUE(Run(queue().Remove(second)).has_value());
+  EXPECT_EQ(waiting_and_held(), Ages());
+}
+
 TEST_F(HeldMailQueue, IsReleasedForSomeAndWaitsForTheOthers) {
   const QueueId id = Hold({"a@x.test", "b@x.test", "c@x.test"});
   ASSERT_TRUE(Run(queue().Release(id, {1, 7}, mail::Class::kHeld)).has_value());

@@ -127,13 +127,19 @@ void MailQueue::State::CountOut(replog::PartitionId partition, const MailState& 
 }
 
 void MailQueue::State::CountIn(replog::PartitionId partition, const MailState& mail) {
-  QueueStatus& totals = Of(partition).totals;
+  Hosted& hosted = Of(partition);
+  QueueStatus& totals = hosted.totals;
   mail_count += 1;
   totals.mails += 1;
   totals.bytes += mail.size_bytes();
   for (const RecipientSlot& slot : mail.recipients()) {
-    if (slot.state == RecipientState::kWaiting) totals.recipients_waiting += 1;
-    if (slot.state == RecipientState::kHeld) totals.recipients_held += 1;
+    if (slot.state == RecipientState::kWaiting) {
+      totals.recipients_waiting += 1;
+      hosted.waiting_from = std::min(hosted.waiting_from.value_or(mail.index()), mail.index());
+    } else if (slot.state == RecipientState::kHeld) {
+      totals.recipients_held += 1;
+      hosted.held_from = std::min(hosted.held_from.value_or(mail.index()), mail.index());
+    }
   }
 }
 

@@ -42,6 +42,10 @@ class MailQueue::State {
     QueueStatus totals{};  // Recipients claimed count as waiting here.
     std::uint64_t recipients_claimed = 0;
     bool rests = false;  // Another node has it in its care: nothing of it becomes due.
+    // No mail below these has a waiting or a held recipient; nothing: none at all has. CountIn lowers them, and the
+    // search for the oldest mail raises them, so that it passes a million held mails once and not at every scrape.
+    mutable std::optional<replog::Index> waiting_from{};
+    mutable std::optional<replog::Index> held_from{};
   };
   const std::map<replog::PartitionId, Hosted>& hosted() const { return hosted_; }
   // Made with the first call.

@@ -6,6 +6,20 @@
 #include "queue/mail_queue_state.h"
 
 namespace queue {
+namespace {
+
+// The first mail at or after `from` that has a recipient in `state`, or nullptr. Moves `from` there.
+const MailState* AdvanceToFirstWith(RecipientState state, const MailTable& mails, std::optional<replog::Index>* from) {
+  if (!from->has_value()) return nullptr;
+  const MailState* mail = mails.Find(**from);
+  if (mail == nullptr) mail = mails.Next(**from);
+  const auto is_in_state = [state](const RecipientSlot& slot) { return slot.state == state; };
+  while (mail != nullptr && std::ranges::none_of(mail->recipients(), is_in_state)) mail = mails.Next(mail->index());
+  *from = mail == nullptr ? std::nullopt : std::optional(mail->index());
+  return mail;
+}
+
+}  // namespace
 
 QueuedMail MailQueue::Describe(QueueId id, const MailState& mail) const {
   const SharedStrings& strings = state_->strings;
@@ -88,6 +102,18 @@ QueueStatus MailQueue::Status() const {
     if (state_->IsOfSite(id) || !partition.rests) partitions.push_back(id);
   }
   return StatusOf(partitions);
+}
+
+std::chrono::seconds MailQueue::OldestAge(RecipientState state) const {
+  const base::WallTime now = state_->clock->WallNow();
+  base::WallTime oldest = now;
+  for (const auto& [id, partition] : state_->hosted()) {
+    if (!state_->IsOfSite(id) && partition.rests) continue;
+    auto* const from = state == RecipientState::kHeld ? &partition.held_from : &partition.waiting_from;
+    const MailState* const mail = AdvanceToFirstWith(state, partition.state->mails(), from);
+    if (mail != nullptr) oldest = std::min(oldest, state_->QueuedAt(*mail));
+  }
+  return std::chrono::floor<std::chrono::seconds>(now - oldest);
 }
 
 QueueStatus MailQueue::StatusOf(std::span<const replog::PartitionId> partitions) const {

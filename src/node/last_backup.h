@@ -1,0 +1,12 @@
+// When the last complete backup of this node ended, for the metrics. `posthorn backup` runs in a process of its own and
+// ends with the command `volume.backup_done`. The modification time of an empty file carries that over a restart.
+#pragma once
+
+#include "node/node.h"
+
+namespace node {
+
+// Adds the gauge, and the command to those of the control socket, which are made by now. `parts` outlives them.
+void AddLastBackup(Node::Parts* parts);
+
+}  // namespace node
