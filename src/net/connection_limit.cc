@@ -37,6 +37,17 @@ std::expected<ConnectionLimit::Slot, Refusal> ConnectionLimit::Admit(const PeerA
   return Slot(this, std::move(client));
 }
 
+std::expected<ConnectionLimit::Slot, Refusal> ConnectionLimit::AdmitUnidentified() {
+  const bool has_room = counts_.With([](Counts& counts) {
+    if (counts.total >= counts.most.connections_max) return false;
+    counts.by_client[""] += 1;
+    counts.total += 1;
+    return true;
+  });
+  if (!has_room) return std::unexpected(Refusal::kTooManyConnections);
+  return Slot(this, "");
+}
+
 void ConnectionLimit::Release(const std::string& client) {
   counts_.With([&](Counts& counts) {
     const auto entry = counts.by_client.find(client);

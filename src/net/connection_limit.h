@@ -48,6 +48,8 @@ class ConnectionLimit {
   void SetOptions(ConnectionLimitOptions options);
 
   std::expected<Slot, Refusal> Admit(const PeerAddress& peer, Places places = Places::kAll);
+  // For a connection from a proxy that has not named its client yet. Only the total limits these.
+  std::expected<Slot, Refusal> AdmitUnidentified();
   std::uint32_t connections() {
     return counts_.With([](const Counts& counts) { return counts.total; });
   }

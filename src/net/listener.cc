@@ -14,12 +14,16 @@
 #include "base/log.h"
 #include "base/scoped_count.h"
 #include "net/network.h"
+#include "net/proxy_handshake.h"
 
 namespace net {
 namespace {
 
 using async::Task;
 using base::LogField;
+
+// A proxy that is configured wrongly fails at every connection.
+constexpr std::chrono::seconds kProxyWarningInterval{10};
 
 // Of the one connection that was being accepted, not of the listener: the next one may be fine (accept(2), "Error
 // handling").
@@ -113,7 +117,12 @@ Listener::Accepted Listener::AcceptOne(std::uint32_t before) {
   const int descriptor =
       ::accept4(acceptor_.native_handle(), reinterpret_cast<sockaddr*>(&address), &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
   if (descriptor >= 0) {
-    if (auto client = Admit(descriptor, ToPeerAddress(address))) BeginOrWait(*std::move(client), before);
+    PeerAddress peer = ToPeerAddress(address);
+    if (options_.is_proxy && options_.is_proxy(peer)) {
+      AcceptFromProxy(descriptor, std::move(peer), before);
+    } else if (auto client = Admit(descriptor, std::move(peer))) {
+      BeginOrWait(*std::move(client), before);
+    }
     return Accepted::kOne;
   }
   const int code = errno;
@@ -128,6 +137,36 @@ Listener::Accepted Listener::AcceptOne(std::uint32_t before) {
   }
   in_error_spell_ = true;
   return Accepted::kError;
+}
+
+void Listener::AcceptFromProxy(int descriptor, PeerAddress proxy, std::uint32_t before) {
+  auto slot = limit_->AdmitUnidentified();
+  if (!slot.has_value()) return Refuse(descriptor, proxy, slot.error());
+  accepting_.Spawn(AdmitProxiedClient({base::Descriptor(descriptor), std::move(proxy), *std::move(slot)}, before));
+}
+
+Task<void> Listener::AdmitProxiedClient(Admitted proxy, std::uint32_t before) {
+  std::optional<ConnectionLimit::Slot> slot(std::move(proxy.slot));
+  std::optional<TcpSocket> socket = MakeSocket(proxy.descriptor.Release());
+  if (!socket) co_return;
+  const auto in_time = co_await async::WithDeadline(ReadProxyHeader(&*socket), options_.proxy_header_max);
+  const base::Result<ProxyHeader> header =
+      in_time ? *in_time : base::Error(base::Errc::kTimeout, "the PROXY header did not arrive in time");
+  if (!header) co_return LogBadProxyHeader(proxy.peer, header.error());
+  slot.reset();
+  if (auto client = Admit(socket->release(), ProxiedClient(*header, proxy.peer))) {
+    BeginOrWait(*std::move(client), before);
+  }
+}
+
+void Listener::LogBadProxyHeader(const PeerAddress& proxy, const base::Error& error) {
+  const auto now = std::chrono::steady_clock::now();
+  if (error.code() == base::Errc::kClosed || now < next_proxy_warning_) return;
+  next_proxy_warning_ = now + kProxyWarningInterval;
+  base::LogWarning(
+      "proxy_header_failed",
+      {LogField("protocol", options_.protocol), LogField("proxy", proxy.ip), LogField("error", error.message()),
+       LogField("do", "make the proxy send the header, or take it out of proxy.networks")});
 }
 
 void Listener::Take(int descriptor, PeerAddress peer) {
@@ -157,16 +196,20 @@ void Listener::BeginOrWait(Admitted client, std::uint32_t before) {
 void Listener::Begin(Admitted client, const PassOn& pass_on) {
   const int descriptor = client.descriptor.Release();
   if (pass_on && pass_on(descriptor, client.peer, &client.slot)) return;
+  std::optional<TcpSocket> socket = MakeSocket(descriptor);
+  if (!socket) return;
+  auto connection = std::make_unique<TcpConnection>(*std::move(socket), std::move(client.peer), sweep_);
+  sessions_.Spawn(RunSession(std::move(connection), std::move(client.slot)));
+}
+
+std::optional<TcpSocket> Listener::MakeSocket(int descriptor) {
   TcpSocket socket(executor_);
   boost::system::error_code code;
   socket.assign(family_, descriptor, code);
-  if (code) {
-    // The reactor could not take it (epoll is out of memory): as if it had never come.
-    ::close(descriptor);
-    return;
-  }
-  auto connection = std::make_unique<TcpConnection>(std::move(socket), std::move(client.peer), sweep_);
-  sessions_.Spawn(RunSession(std::move(connection), std::move(client.slot)));
+  if (!code) return socket;
+  // The reactor could not take it (epoll is out of memory): as if it had never come.
+  ::close(descriptor);
+  return std::nullopt;
 }
 
 void Listener::Refuse(int descriptor, const PeerAddress& peer, Refusal refusal) {

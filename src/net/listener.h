@@ -37,12 +37,16 @@ struct ListenerOptions {
   std::function<bool(const PeerAddress&)> goes_first = nullptr;
   // Asked where only the places are left that the limit keeps. Null: anybody may have them.
   std::function<bool(const PeerAddress&)> has_kept_place = nullptr;
+  // Asked first. A connection from a proxy must begin with a PROXY header, and all else here then sees the client that
+  // the header names. Null: there are no proxies.
+  std::function<bool(const PeerAddress&)> is_proxy = nullptr;
 
-  std::string protocol;                               // For log lines: "smtp".
-  TlsContext* implicit_tls = nullptr;                 // TLS from the first byte (RFC 8314); null: plain. Borrowed.
-  std::chrono::seconds handshake_max{30};             // Of implicit TLS.
-  std::uint32_t accepts_per_turn = 64;                // Then sessions get their turn.
-  std::chrono::milliseconds accept_error_delay{100};  // After an error that another accept at once would meet again.
+  std::string protocol;                                // For log lines: "smtp".
+  TlsContext* implicit_tls = nullptr;                  // TLS from the first byte (RFC 8314); null: plain. Borrowed.
+  std::chrono::seconds handshake_max{30};              // Of implicit TLS.
+  std::chrono::milliseconds proxy_header_max{10'000};  // Covers several TCP retransmissions.
+  std::uint32_t accepts_per_turn = 64;                 // Then sessions get their turn.
+  std::chrono::milliseconds accept_error_delay{100};   // After an error that another accept at once would meet again.
 };
 
 // A session ends by returning; its connection closes when it is destroyed. Each is a task of the listener's.
@@ -82,11 +86,16 @@ class Listener {
   async::Task<void> AcceptLoop();
   // `before`: so many were accepted in this turn.
   Accepted AcceptOne(std::uint32_t before);
+  void AcceptFromProxy(int descriptor, PeerAddress proxy, std::uint32_t before);
+  async::Task<void> AdmitProxiedClient(Admitted proxy, std::uint32_t before);
+  void LogBadProxyHeader(const PeerAddress& proxy, const base::Error& error);
   // Nothing: it is refused, and closed.
   std::optional<Admitted> Admit(int descriptor, PeerAddress peer);
   std::expected<ConnectionLimit::Slot, Refusal> TakePlace(const PeerAddress& peer);
   void BeginOrWait(Admitted client, std::uint32_t before);
   void Begin(Admitted client, const PassOn& pass_on);
+  // Nothing: it is closed.
+  std::optional<TcpSocket> MakeSocket(int descriptor);
   void Refuse(int descriptor, const PeerAddress& peer, Refusal refusal);
   async::Task<void> RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot);
 
@@ -100,10 +109,11 @@ class Listener {
   DeadlineSweep* sweep_;
   ListenerOptions options_;
   bool in_error_spell_ = false;
+  std::chrono::steady_clock::time_point next_proxy_warning_;
   std::atomic<std::size_t> session_count_{0};
   std::set<TcpConnection*> connections_;  // Of the sessions, where they may have to be closed.
   Lobby lobby_;
-  async::TaskGroup accepting_;
+  async::TaskGroup accepting_;  // The accept loop, and the waits for PROXY headers.
   async::TaskGroup sessions_;
 };
 

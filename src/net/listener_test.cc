@@ -53,6 +53,11 @@ Task<void> Echo(std::unique_ptr<Connection> connection) {
 }
 
 constexpr const char* kKnownClient = "127.0.0.9";
+constexpr const char* kProxy = "127.0.0.8";
+
+std::string ProxyLineOf(const std::string& client) {
+  return "PROXY TCP4 " + client + " 198.51.100.1 40000 25\r\n";
+}
 
 class ListenerTest : public testing::Test {
  protected:
@@ -73,8 +78,10 @@ class ListenerTest : public testing::Test {
                             .refusal_line = [](Refusal) { return std::string("421 too many\r\n"); },
                             .goes_first = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
                             .has_kept_place = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
+                            .is_proxy = [](const PeerAddress& peer) { return peer.ip == kProxy; },
                             .protocol = "echo",
                             .implicit_tls = implicit_tls,
+                            .proxy_header_max = proxy_header_max_,
                             .accept_error_delay = 1ms};
     listener_ = std::make_unique<Listener>(context_.get_executor(), std::move(sockets->front()), limit_.get(), &sweep_,
                                            std::move(options));
@@ -97,6 +104,13 @@ class ListenerTest : public testing::Test {
     }
   }
 
+  std::unique_ptr<TcpConnection> ConnectAsProxy(const std::string& first_bytes) {
+    auto connection = Connect(kProxy);
+    connection->TryWrite(first_bytes);
+    return connection;
+  }
+
+  std::chrono::milliseconds proxy_header_max_ = 1h;
   asio::io_context context_;
   base::SystemClock clock_;
   DeadlineSweep sweep_;
@@ -192,6 +206,10 @@ TEST_F(ListenerTest, SpeaksTlsFromTheFirstByteWhenAsked) {
   const auto client_tls = TlsContext::ForClient();
   ASSERT_TRUE(RunTask(context_, client->StartTls(client_tls.get())).has_value());
   EXPECT_EQ(RunTask(context_, ReadLine(client.get())), "hello over TLS\n");
+  const auto proxied = ConnectAsProxy(ProxyLineOf("192.0.2.7"));
+  ASSERT_TRUE(RunTask(context_, proxied->StartTls(client_tls.get())).has_value());
+  EXPECT_EQ(RunTask(context_, ReadLine(proxied.get())), "hello over TLS\n");
+  EXPECT_EQ(begun_.back(), "192.0.2.7");
   // One that speaks plaintext is closed, and the listener lives on.
   const auto plain = Connect();
   plain->TryWrite("EHLO client.example.test\r\n");
@@ -199,6 +217,81 @@ TEST_F(ListenerTest, SpeaksTlsFromTheFirstByteWhenAsked) {
   client->TryWrite("still here\n");
   EXPECT_EQ(RunTask(context_, ReadLine(client.get())), "still here\n");
   RunTask(context_, listener_->Stop());
+}
+
+TEST_F(ListenerTest, AProxyHeaderMayBeCutAnywhereAndWhatFollowsItIsTheSessions) {
+  Listen();
+  const std::string header = ProxyLineOf("192.0.2.7");
+  for (std::size_t cut = 0; cut < header.size(); ++cut) {
+    const auto proxy = ConnectAsProxy(header.substr(0, cut));
+    context_.restart();
+    context_.poll();
+    ASSERT_EQ(begun_.size(), cut);
+    proxy->TryWrite(header.substr(cut) + "early\n");
+    proxy->EndWriting();
+    EXPECT_EQ(RunTask(context_, ReadAll(proxy.get())), "hello\nearly\n");
+    EXPECT_EQ(begun_.back(), "192.0.2.7");
+  }
+}
+
+TEST_F(ListenerTest, AProxyHeaderMayBeAsLongAsItsFormatAllows) {
+  using namespace std::string_literals;
+  Listen();
+  const auto proxy = Connect(kProxy);
+  const std::string bytes = "\r\n\r\n\0\r\nQUIT\n\x20\0\xff\xff"s + std::string(0xffff, 'x') + "early\n";
+  ASSERT_TRUE(RunTask(context_, proxy->Write(bytes)).has_value());
+  proxy->EndWriting();
+  EXPECT_EQ(RunTask(context_, ReadAll(proxy.get())), "hello\nearly\n");
+}
+
+TEST_F(ListenerTest, AProxyHeaderOfAnybodyElseIsNotBelieved) {
+  Listen();
+  const auto client = Connect();
+  client->TryWrite(ProxyLineOf("192.0.2.7"));
+  client->EndWriting();
+  EXPECT_EQ(RunTask(context_, ReadAll(client.get())), "hello\n" + ProxyLineOf("192.0.2.7"));
+  EXPECT_EQ(begun_.back(), "127.0.0.1");
+}
+
+TEST_F(ListenerTest, AProxyWithoutAWholeHeaderGetsNoSession) {
+  proxy_header_max_ = 20ms;
+  Listen();
+  for (const char* const bytes : {"", "PROXY TCP4 192.0", "EHLO client.test\r\n"}) {
+    EXPECT_EQ(RunTask(context_, ReadAll(ConnectAsProxy(bytes).get())), "") << bytes;
+  }
+  while (limit_->connections() > 0) context_.run_one();
+  EXPECT_TRUE(begun_.empty());
+}
+
+TEST_F(ListenerTest, LimitsCountTheClientsOfAProxyAndNotTheProxy) {
+  Listen({.connections_max = 10, .connections_per_client_max = 1});
+  const auto first = ConnectAsProxy(ProxyLineOf("192.0.2.7"));
+  const auto second = ConnectAsProxy(ProxyLineOf("192.0.2.8"));
+  EXPECT_EQ(RunTask(context_, ReadLine(first.get())), "hello\n");
+  EXPECT_EQ(RunTask(context_, ReadLine(second.get())), "hello\n");
+  EXPECT_EQ(RunTask(context_, ReadAll(ConnectAsProxy(ProxyLineOf("192.0.2.7")).get())), "421 too many\r\n");
+  EXPECT_EQ(limit_->connections(), 2u);
+}
+
+TEST_F(ListenerTest, ConnectionsThatAwaitAProxyHeaderCountInTheTotalAndAreClosedAtTheStop) {
+  Listen({.connections_max = 3, .connections_per_client_max = 1});
+  ConnectMeanwhile(kProxy, 3);
+  EXPECT_EQ(RunTask(context_, ReadAll(Connect(kProxy).get())), "421 too many\r\n");
+  EXPECT_EQ(limit_->connections(), 3u);
+  RunTask(context_, listener_->Stop());
+  EXPECT_EQ(limit_->connections(), 0u);
+  char byte = 0;
+  EXPECT_EQ(::recv(clients_.back().native_handle(), &byte, 1, 0), 0);
+}
+
+TEST_F(ListenerTest, AKnownClientOfAProxyGoesFirstToo) {
+  Listen();
+  ConnectMeanwhile(kProxy, 60);
+  for (asio::ip::tcp::socket& proxy : clients_) {
+    proxy.send(asio::buffer(ProxyLineOf(&proxy == &clients_.back() ? kKnownClient : "192.0.2.7")));
+  }
+  while (begun_.size() < 60) context_.run_one();
+  EXPECT_LT(std::ranges::find(begun_, kKnownClient) - begun_.begin(), 30);
 }
 
 // UBSan's check of virtual calls probes memory through a pipe, and reports a false error when it gets no descriptors.

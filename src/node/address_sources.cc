@@ -44,8 +44,7 @@ std::vector<std::string> TrustedNetworks(const NodeConfig& config) {
   std::vector<std::string> networks = config.trusted_networks;
   const auto address = LocalSmtpAddress(config);
   if (!address || !routing::Networks().Add(address->ip)) return networks;
-  routing::Networks trusted;
-  for (const std::string& network : networks) base::Ignore(trusted.Add(network));  // The loader tells what is wrong.
+  const routing::Networks trusted = routing::Networks::Of(networks);  // The loader tells what is wrong.
   const bool is_v6 = address->ip.find(':') != std::string::npos;
   if (trusted.Contains(is_v6 ? "::1" : "127.0.0.1")) networks.push_back(address->ip);
   return networks;

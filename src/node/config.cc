@@ -345,6 +345,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.callout_deadline.count() > 0 && config.callout_deadline.count() <= 60, "callout.deadline",
        "must be 1 to 60");
   check("auth.shared_networks", CheckNetworks("auth.shared_networks", config.auth_shared_networks));
+  check("proxy.networks", CheckNetworks("proxy.networks", config.proxy_networks));
   check("quota.warn_at", CheckWarnAt(config));
   must(config.filter_suspect_at > 0, "filter.suspect_at",
        "must be at least 1; filter.enabled = false lets all mail through");

@@ -322,6 +322,10 @@ std::vector<ConfigKey> ListenKeys() {
            "Who may look at `/queue`, which shows addresses of correspondents: `loopback` (the node's own machine) or "
            "`all`. To change the queue there takes a key: `posthorn queue page`.",
            kReload}),
+      {"proxy.networks", &C::proxy_networks,
+       "Addresses or networks of load balancers. Their connections must begin with a PROXY header (version 1 or 2), at "
+       "every port but `cluster.listen`. They can claim any client address ([load-balancer.md](load-balancer.md)).",
+       kReload},
   };
 }
 

@@ -137,6 +137,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[quota]\nwhen_full = \"burst\"", "tempfail, reject"},
            Row{"[quota]\nwarn_at = [0]", "1 to 100"},
            Row{"[filter]\nrelays_in_front = [\"front.test\"]", "filter.relays_in_front"},
+           Row{"[proxy]\nnetworks = [\"0.0.0.0/0\"]", "proxy.networks"},
            Row{"[dmarc]\nreport_every = 60", "3600 to 86400"},
            Row{"[dmarc]\nreport_every = 5000", "a day a multiple"},
            Row{"[quota]\nwarn_at = [101]", "1 to 100"},

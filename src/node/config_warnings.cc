@@ -23,6 +23,7 @@
 #include "node/known_senders.h"
 #include "node/listeners.h"
 #include "node/routes.h"
+#include "routing/networks.h"
 
 namespace node {
 namespace {
@@ -89,6 +90,19 @@ void WarnOfListeners(const NodeConfig& config, std::vector<Problem>* warnings) {
     warnings->push_back({"imap.listen_tls", 0,
                          "no other machine reaches IMAP or POP3: nobody can read mail there; listen on \"[::]:993\""});
   }
+}
+
+// sendmail connects from the address that it connects to, or from 127.0.0.1 to any other address of 127.0.0.0/8.
+void WarnOfProxyNetworks(const NodeConfig& config, std::vector<Problem>* warnings) {
+  const auto address = LocalSmtpAddress(config);
+  if (!address) return;
+  const std::string source = address->ip.starts_with("127.") ? "127.0.0.1" : address->ip;
+  if (!routing::Networks::Of(config.proxy_networks).Contains(source)) return;
+  warnings->push_back({"proxy.networks", 0,
+                       fmt::format("sendmail connects from {} without a PROXY header, so local mail is not accepted: "
+                                   "name only the load balancer, and give one on this machine an address of its own "
+                                   "(haproxy: `source 127.0.0.2`)",
+                                   source)});
 }
 
 void WarnOfVolumeSize(const NodeConfig& config, std::vector<Problem>* warnings) {
@@ -220,6 +234,7 @@ std::vector<Problem> ConfigWarnings(const NodeConfig& config) {
 std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   std::vector<Problem> warnings;
   WarnOfListeners(config, &warnings);
+  WarnOfProxyNetworks(config, &warnings);
   WarnOfVolumeSize(config, &warnings);
   WarnOfFiles(config, &warnings);
   WarnOfCertificate(config, &warnings);

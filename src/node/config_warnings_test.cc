@@ -42,6 +42,15 @@ TEST(ConfigWarnings, NameAListenAddressThatThisMachineDoesNotHave) {
   EXPECT_THAT(warnings, Not(Contains(HasSubstr("no address 127."))));
 }
 
+TEST(ConfigWarnings, NameAProxyNetworkThatSendmailConnectsFrom) {
+  const auto warnings = [](std::string_view listen, std::string_view proxy) {
+    return WarningsOf(fmt::format("dev = true\nsmtp.listen = [\"{}\"]\nproxy.networks = [\"{}\"]\n", listen, proxy));
+  };
+  EXPECT_THAT(warnings("0.0.0.0:25", "127.0.0.0/8"), Contains(HasSubstr("sendmail connects from 127.0.0.1")));
+  EXPECT_THAT(warnings("10.0.0.1:25", "10.0.0.0/24"), Contains(HasSubstr("sendmail connects from 10.0.0.1")));
+  EXPECT_THAT(warnings("0.0.0.0:25", "127.0.0.2"), Not(Contains(HasSubstr("proxy.networks"))));
+}
+
 // A node whose files are in a folder of their own.
 class FilesTest : public testing::Test {
  protected:

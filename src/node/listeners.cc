@@ -158,6 +158,12 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
   options.implicit_tls = service.implicit_tls;
   const bool is_for_clients = !service.is_for_operators && !service.is_for_nodes;
   if (is_for_clients) options.has_kept_place = is_known_;
+  // Nodes connect to each other directly, and a proxy may share its machine with one of them.
+  if (!service.is_for_nodes) {
+    options.is_proxy = [this](const net::PeerAddress& peer) {
+      return proxies_.With([&peer](const routing::Networks& proxies) { return proxies.Contains(peer.ip); });
+    };
+  }
   if (is_for_clients && pass_on_) {
     options.pass_on = [this, protocol = service.protocol](int descriptor, const net::PeerAddress& client,
                                                           net::ConnectionLimit::Slot* slot) {
@@ -193,6 +199,11 @@ async::Task<void> Listeners::CloseSessions(IsOf is_of) {
     if (is_stopping_) co_return;  // Its shard may run no more.
     co_await RunAt(place.get(), std::bind_front(CloseSessionsAt, is_of));
   }
+}
+
+void Listeners::SetProxies(const std::vector<std::string>& networks) {
+  routing::Networks next = routing::Networks::Of(networks);
+  proxies_.With([&next](routing::Networks& proxies) { std::swap(proxies, next); });
 }
 
 async::Task<void> Listeners::Stop() {

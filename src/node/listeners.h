@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "base/guarded.h"
 #include "base/metrics.h"
 #include "net/connection_limit.h"
 #include "net/deadline_sweep.h"
 #include "net/listener.h"
 #include "node/config.h"
+#include "routing/networks.h"
 #include "routing/problem.h"
 
 namespace node {
@@ -77,6 +79,8 @@ class Listeners {
   async::Task<void> CloseSessions(IsOf is_of);
   // For connections from now on.
   void SetLimits(const net::ConnectionLimitOptions& limits) { limit_.SetOptions(limits); }
+  // Likewise: those from these networks begin with a PROXY header, at all services but the one for other nodes.
+  void SetProxies(const std::vector<std::string>& networks);
   async::Task<void> Stop();
 
   // Open ones, of all protocols together.
@@ -112,6 +116,7 @@ class Listeners {
 
   net::ConnectionLimit limit_;
   net::ConnectionLimit nodes_limit_{{.connections_max = 1000, .connections_per_client_max = 1000}};
+  base::Guarded<routing::Networks> proxies_;
   PassOn pass_on_;
   std::function<bool(const net::PeerAddress&)> is_known_;
   std::vector<std::unique_ptr<Place>> places_;  // The node's own first.

@@ -50,12 +50,6 @@ filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
   return rules;
 }
 
-routing::Networks NetworksOf(const std::vector<std::string>& texts) {
-  routing::Networks networks;
-  for (const std::string& text : texts) base::Ignore(networks.Add(text));  // Checked before.
-  return networks;
-}
-
 FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
   return {.classifier = parts->classifier,
           .own_rules = parts->filter_rules,
@@ -115,7 +109,9 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
                       .puts_off = puts_off,
                       .enforces_dmarc = enforces_dmarc};
   if (!relays_in_front.empty()) {
-    rules.is_in_front = [relays = NetworksOf(relays_in_front)](const std::string& ip) { return relays.Contains(ip); };
+    rules.is_in_front = [relays = routing::Networks::Of(relays_in_front)](const std::string& ip) {
+      return relays.Contains(ip);
+    };
   }
   rules.steps.push_back(std::make_shared<filter::HeaderStep>(
       filter::HeaderStep::Options{.hostname = hostname, .domains = {domains.begin(), domains.end()}}));
@@ -145,7 +141,7 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
 }
 
 bool IsInFront(const NodeConfig& config, const std::string& ip) {
-  return NetworksOf(config.filter_relays_in_front).Contains(ip);
+  return routing::Networks::Of(config.filter_relays_in_front).Contains(ip);
 }
 
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::string account) {

@@ -62,6 +62,8 @@ constexpr std::tuple kOfSessions{
 // What parts are told.
 constexpr std::tuple kOfParts{
     Setting{ConnectionLimitsOf, [](Node::Parts* parts, const auto& limits) { parts->listeners->SetLimits(limits); }},
+    Setting{[](const NodeConfig& config) { return config.proxy_networks; },
+            [](Node::Parts* parts, const auto& networks) { parts->listeners->SetProxies(networks); }},
     Setting{[](const NodeConfig& config) { return config.limits_by_load; },
             [](Node::Parts* parts, bool is_on) { parts->admission->SetOn(is_on); }},
     Setting{LoginKeysOf, [](Node::Parts* parts, const auto& keys) { parts->authenticator->SetRules(keys.Rules()); }},
@@ -190,8 +192,7 @@ auth::LoginRules LoginKeys::Rules() const {
   auth::LoginRules rules{.cache_ttl = cache_ttl, .scram_upgrade = scram_upgrade, .domain = domain};
   if (scram == "on") rules.scram = auth::ScramOffer::kOn;
   if (scram == "off") rules.scram = auth::ScramOffer::kOff;
-  routing::Networks shared;
-  for (const std::string& network : shared_networks) base::Ignore(shared.Add(network));  // Checked before.
+  const routing::Networks shared = routing::Networks::Of(shared_networks);
   if (shared.size() > 0) rules.is_shared = [shared](const std::string& ip) { return shared.Contains(ip); };
   return rules;
 }

@@ -49,6 +49,12 @@ base::Error Invalid(std::string_view network, std::string_view problem) {
 
 }  // namespace
 
+Networks Networks::Of(const std::vector<std::string>& networks) {
+  Networks all;
+  for (const std::string& network : networks) base::Ignore(all.Add(network));
+  return all;
+}
+
 base::Result<> Networks::Add(std::string_view network) {
   const std::size_t slash = network.find('/');
   const auto ip = ParseIp(network.substr(0, slash));

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,9 @@ namespace routing {
 // IPv4 addresses are looked at as IPv6's mapped ones (RFC 4291 §2.5.5.2), so both forms of one mean the same.
 class Networks {
  public:
+  // Of a list that is checked elsewhere: what is no network is left out.
+  static Networks Of(const std::vector<std::string>& networks);
+
   // "192.0.2.0/24", "2001:db8::/32", "192.0.2.7". Errors: kInvalid (no network, bits beyond the prefix, or everybody).
   base::Result<> Add(std::string_view network);
 
