@@ -9,6 +9,7 @@
 #include "app/commands_pages.h"
 #include "app/commands_password.h"
 #include "app/commands_text.h"
+#include "filter/sender/key_file.h"
 
 namespace app {
 
@@ -19,6 +20,7 @@ namespace {
 
 constexpr std::size_t kKeyFileBytesMax = 16u << 10;
 
+// Returns the key as PEM, which is what the node takes.
 Result<std::string> ReadKeyFile(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::string text(kKeyFileBytesMax + 1, '\0');
@@ -26,7 +28,9 @@ Result<std::string> ReadKeyFile(const std::string& path) {
   text.resize(static_cast<std::size_t>(file.gcount()));
   if (text.empty()) return base::Error(base::Errc::kNotFound, path + " cannot be read, or is empty");
   if (text.size() > kKeyFileBytesMax) return base::Error(base::Errc::kInvalid, path + " is too large for a key");
-  return text;
+  auto key = filter::sender::ParseKeyFile(std::move(text));
+  if (!key) return std::move(key).error().In(path);
+  return key->ToPem();
 }
 
 }  // namespace
@@ -39,7 +43,8 @@ DkimSubcommands::DkimSubcommands(CLI::App* root, Invocation* invocation) : invoc
   list->footer("Examples:\n  posthorn dkim list\n  posthorn dkim list --json");
   CLI::App* const add = group->add_subcommand("add", "Make a key, and print the DNS record that it needs");
   add->add_option("--selector", selector_, "Its name in the DNS; by default one that says the day")->type_name("NAME");
-  add->add_option("--key", key_file_, "Take this private key (PEM) instead of making one")->type_name("FILE");
+  add->add_option("--key", key_file_, "Import this private key (PEM, DER, base64) instead of making one")
+      ->type_name("FILE");
   add->add_flag("--ed25519", ed25519_, "Also an Ed25519 key, which newer servers know");
   add->footer(
       "Examples:\n  posthorn dkim add example.org\n  posthorn dkim add example.org --ed25519\n"

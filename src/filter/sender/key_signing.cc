@@ -102,7 +102,21 @@ Result<SigningKey> SigningKey::FromPem(std::string_view pem) {
   if (evp == nullptr) {
     return Error(Errc::kInvalid, "the file holds no private key in PEM form, or one with a passphrase");
   }
-  auto key = std::make_shared<const Key>(evp);
+  return IfUsable(std::make_shared<const Key>(evp));
+}
+
+Result<SigningKey> SigningKey::FromDer(std::string_view der) {
+  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+  EVP_PKEY* const evp = d2i_AutoPrivateKey(nullptr, &bytes, static_cast<long>(der.size()));
+  ERR_clear_error();
+  if (evp == nullptr) {
+    return Error(Errc::kInvalid, "the file holds no private key, or one that is damaged or has a passphrase");
+  }
+  return IfUsable(std::make_shared<const Key>(evp));
+}
+
+Result<SigningKey> SigningKey::IfUsable(std::shared_ptr<const Key> key) {
+  const EVP_PKEY* const evp = key->evp;
   const int id = EVP_PKEY_get_base_id(evp);
   if (id == EVP_PKEY_ED25519) return SigningKey(KeyType::kEd25519, std::move(key));
   if (id != EVP_PKEY_RSA)

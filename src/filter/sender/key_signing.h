@@ -22,6 +22,8 @@ class SigningKey {
   // A private key as OpenSSL, opendkim-genkey and others write it, not encrypted. Errors: kInvalid, with a sentence for
   // the operator. RSA keys under 1,024 bits are refused, as every verifier does (RFC 8301 §3.2).
   static base::Result<SigningKey> FromPem(std::string_view pem);
+  // The same in DER: PKCS #8 or PKCS #1.
+  static base::Result<SigningKey> FromDer(std::string_view der);
 
   // PKCS #8. Whoever reads it can sign in the name of the domain: the file belongs to the node alone (mode 0600).
   std::string ToPem() const;
@@ -35,6 +37,8 @@ class SigningKey {
  private:
   struct Key;
   SigningKey(KeyType type, std::shared_ptr<const Key> key);
+  // Refuses a key that no verifier would accept.
+  static base::Result<SigningKey> IfUsable(std::shared_ptr<const Key> key);
 
   KeyType type_;
   std::shared_ptr<const Key> key_;
