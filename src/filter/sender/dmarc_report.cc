@@ -163,7 +163,8 @@ void AddAuthentication(const DmarcRow& row, Xml* xml) {
   }
   xml->Open("spf");
   xml->Add("domain", row.spf_domain);
-  xml->Add("scope", row.is_spf_of_helo ? "helo" : "mfrom");
+  // The element is optional, and the schema of RFC 9990 allows no other value.
+  if (!row.is_spf_of_helo) xml->Add("scope", "mfrom");
   xml->Add("result", row.spf_result.empty() ? "none" : row.spf_result);
   xml->Close("spf");
   xml->Close("auth_results");

@@ -32,7 +32,7 @@ class DmarcTallyTest : public ::testing::Test {
   }
 
   DmarcTally tally_{20'000};
-  const Spf spf_{.state = Spf::State::kSoftFail, .domain = "bounce.test"};
+  Spf spf_{.state = Spf::State::kSoftFail, .domain = "bounce.test"};
   const std::vector<DkimResult> signatures_ = {
       {.state = DkimResult::State::kFail, .domain = "a.test", .selector = "s1"},
       {.state = DkimResult::State::kPass, .domain = "x.test", .selector = "<s2>"}};
@@ -114,6 +114,11 @@ TEST_F(DmarcReportTest, SaysWhatWasPublishedAndWhatCame) {
     EXPECT_THAT(xml, HasSubstr(part));
   }
   EXPECT_THAT(xml, Not(HasSubstr("<reason>")));
+}
+
+TEST_F(DmarcReportTest, HasNoSpfScopeForABounce) {
+  spf_.is_of_helo = true;
+  EXPECT_THAT(WriteDmarcXml(ReportOf(DmarcOf(Dmarc::State::kPass))), Not(HasSubstr("<scope>")));
 }
 
 TEST_F(DmarcReportTest, SaysWhetherThePolicyWasFollowed) {
