@@ -17,6 +17,9 @@
 namespace deliver::tls_policy {
 namespace {
 
+// Web application firewalls commonly reject a request without a User-Agent.
+constexpr std::string_view kRequestEnd = "User-Agent: Posthorn\r\nConnection: close\r\n\r\n";
+
 namespace http = boost::beast::http;
 using async::Task;
 using base::Errc;
@@ -125,8 +128,7 @@ Task<Result<Answer>> Ask(const HttpsWorld* world, std::string host, std::string 
 }  // namespace
 
 Task<Result<std::string>> GetText(const HttpsWorld* world, std::string host, std::string path, HttpsOptions options) {
-  std::string request =
-      fmt::format("GET {} HTTP/1.1\r\nHost: {}\r\nAccept: text/plain\r\nConnection: close\r\n\r\n", path, host);
+  std::string request = fmt::format("GET {} HTTP/1.1\r\nHost: {}\r\nAccept: text/plain\r\n{}", path, host, kRequestEnd);
   Result<Answer> answer = co_await Ask(world, host, std::move(request), options);
   Result<std::string> text = answer.has_value() ? TextOf(*std::move(answer)) : std::move(answer).error();
   if (!text.has_value()) co_return std::move(text).error().In("https://" + host);
@@ -135,9 +137,8 @@ Task<Result<std::string>> GetText(const HttpsWorld* world, std::string host, std
 
 Task<Result<>> PostFile(const HttpsWorld* world, std::string host, std::string path, std::string type,
                         std::string file) {
-  std::string request =
-      fmt::format("POST {} HTTP/1.1\r\nHost: {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n",
-                  path, host, type, file.size());
+  std::string request = fmt::format("POST {} HTTP/1.1\r\nHost: {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n{}",
+                                    path, host, type, file.size(), kRequestEnd);
   request += file;
   const Result<Answer> answer = co_await Ask(world, host, std::move(request), {});
   if (!answer.has_value()) co_return Error(answer.error()).In("https://" + host);

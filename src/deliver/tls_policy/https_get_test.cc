@@ -71,6 +71,7 @@ TEST_F(HttpsGetTest, GivesTheTextOfAPage) {
   ASSERT_TRUE(text.has_value()) << text.error().message();
   EXPECT_EQ(*text, "hello");
   EXPECT_THAT(request_, HasSubstr("GET /policy.txt HTTP/1.1\nHost: mta-sts.a.test\n"));
+  EXPECT_THAT(request_, HasSubstr("\nUser-Agent: Posthorn\n"));
   EXPECT_THAT(dialled_, ElementsAre("192.0.2.1:443"));
 }
 

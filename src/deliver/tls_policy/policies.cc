@@ -199,6 +199,7 @@ void Policies::Note(const MailHostName& host, const Demand& demand, TlsEnd end) 
       (is_verified ? metrics.dane_verified : metrics.dane_failed)->Add();
     } else {
       (is_verified ? metrics.sts_verified : metrics.sts_failed)->Add();
+      if (!is_verified && demand.is_binding) sts_.Suspect(host.domain);
     }
   }
   if (!options_.reports) return;

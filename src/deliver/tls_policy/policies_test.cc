@@ -46,7 +46,7 @@ class PoliciesTest : public testing::Test {
   Policies policies_{{.executor = bed_.context.get_executor(),
                       .resolver = &bed_.resolver,
                       .clock = &bed_.clock,
-                      .https = {},
+                      .https = {.resolver = &bed_.resolver},
                       .metrics = bed_.counters.metrics()},
                      {.reports = true}};
 };
@@ -172,6 +172,19 @@ TEST_F(PoliciesTest, WhatIsSwitchedOffAsksNothing) {
   EXPECT_EQ(DemandOf().way, Way::kAsBefore);
   EXPECT_EQ(bed_.Run(policies_.FindSts("a.test")).policy, nullptr);
   EXPECT_THAT(bed_.resolver.asked(), IsEmpty());
+}
+
+TEST_F(PoliciesTest, APolicyThatDefersMailIsFetchedAgain) {
+  bed_.AddTxt("_mta-sts.a.test", "v=STSv1; id=1");
+  policies_.sts()->Load("a.test 1 " + std::to_string(base::MicrosOf(bed_.clock.WallNow())) + "\n" +
+                        Sts(StsPolicy::Mode::kEnforce, "mx.old.test").policy->ToString());
+  bed_.clock.Advance(std::chrono::minutes(1));
+  const Demand demand = DemandOf(bed_.Run(policies_.FindSts("a.test")));
+  ASSERT_EQ(demand.way, Way::kNever);
+  EXPECT_EQ(bed_.counters.unfetched.value(), 0u);
+  policies_.Note(host_, demand, TlsEnd::kFailed);
+  bed_.Run(policies_.FindSts("a.test"));
+  EXPECT_EQ(bed_.counters.unfetched.value(), 1u) << "a fetch was tried; this world has no web server";
 }
 
 TEST_F(PoliciesTest, ConnectionsAreCountedAndReported) {

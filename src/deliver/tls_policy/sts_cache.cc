@@ -65,11 +65,17 @@ Task<StsAnswer> StsCache::Find(std::string domain) {
   const auto id = record.has_value() ? ReadStsId(record->records) : std::nullopt;
   const Known* const known = InForce(domain);
   if (!id.has_value()) co_return AnswerOf(domain);
-  const bool is_current = known != nullptr && known->id == *id;
-  if (is_current && world_.clock->WallNow() - known->fetched_at < options_.renewed_after) co_return AnswerOf(domain);
+  const auto is_older = [&](auto age) { return world_.clock->WallNow() - known->fetched_at >= age; };
+  const bool is_current =
+      known != nullptr && known->id == *id && !(known->is_suspect && is_older(options_.suspect_kept));
+  if (is_current && !is_older(options_.renewed_after)) co_return AnswerOf(domain);
   const std::shared_ptr<Fetching> fetching = Begin(domain, *id);
   while (!is_current && fetching != nullptr && !fetching->has_ended) co_await fetching->ended.Wait();
   co_return AnswerOf(domain);
+}
+
+void StsCache::Suspect(const std::string& domain) {
+  if (Known* const known = known_.Find(domain)) known->is_suspect = true;
 }
 
 bool StsCache::IsInForce(const Known& known) const {

@@ -28,6 +28,7 @@ struct StsCacheOptions {
   std::chrono::seconds fetch_max{20};             // Mail waits for the first one.
   std::chrono::seconds again_after_failure{300};  // §3.3: not with each mail.
   std::chrono::hours renewed_after{24};           // In the background, so that a policy in use never ends.
+  std::chrono::seconds suspect_kept{10};          // Bounds how often a policy that defers mail is fetched again.
 };
 
 struct StsMetrics {
@@ -64,6 +65,9 @@ class StsCache {
 
   // `domain` in A-labels and lower case.
   async::Task<StsAnswer> Find(std::string domain);
+  // The domain's policy has deferred a delivery. Domains often correct a policy and forget to change its id, so the
+  // next Find() fetches it again. It stays in force unless that fetch succeeds.
+  void Suspect(const std::string& domain);
 
   // All policies in force as a text, for the time after a restart; the others are forgotten.
   std::string Save();
@@ -77,6 +81,7 @@ class StsCache {
     std::string id;
     std::shared_ptr<const StsPolicy> policy;
     base::WallTime fetched_at{};
+    bool is_suspect = false;
   };
   struct Failure {
     std::string_view kind;

@@ -74,6 +74,29 @@ TEST_F(StsCacheTest, FetchesOnceAndAgainWhenTheIdChanges) {
   EXPECT_EQ(bed_.counters.fetched.value(), 2u);
 }
 
+TEST_F(StsCacheTest, FetchesASuspectPolicyAgainUnderTheSameId) {
+  bed_.AddTxt("_mta-sts.a.test", "v=STSv1; id=1");
+  EXPECT_EQ(Find(), "enforce");
+  web_ = PolicyText("testing");
+  cache_.Suspect("a.test");
+  EXPECT_EQ(Find(), "enforce") << "not for each mail";
+  bed_.clock.Advance(seconds(10));
+  EXPECT_EQ(Find(), "testing");
+  bed_.clock.Advance(seconds(10));
+  EXPECT_EQ(Find(), "testing");
+  EXPECT_EQ(fetched_.size(), 2u);
+}
+
+TEST_F(StsCacheTest, KeepsASuspectPolicyThatCannotBeFetched) {
+  bed_.AddTxt("_mta-sts.a.test", "v=STSv1; id=1");
+  EXPECT_EQ(Find(), "enforce");
+  web_ = Error(Errc::kIo, "connection refused");
+  cache_.Suspect("a.test");
+  bed_.clock.Advance(seconds(10));
+  EXPECT_EQ(Find(), "enforce");
+  EXPECT_EQ(fetched_.size(), 2u);
+}
+
 TEST_F(StsCacheTest, WhoSuppressesAnswersCannotTakeAPolicyAway) {
   bed_.AddTxt("_mta-sts.a.test", "v=STSv1; id=1");
   EXPECT_EQ(Find(), "enforce");
