@@ -20,6 +20,7 @@
 #include "filter/dnsbl/list_set.h"
 #include "filter/guests/endpoint.h"
 #include "mail/address.h"
+#include "mail/ascii.h"
 #include "mail/typed_text.h"
 #include "net/resolver_settings.h"
 #include "node/config_hint.h"
@@ -491,9 +492,13 @@ base::Result<std::uint64_t> ParseBytes(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
   while (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
-  constexpr std::pair<std::string_view, int> kUnits[] = {{"", 0}, {"KiB", 10}, {"MiB", 20}, {"GiB", 30}, {"TiB", 40}};
+  // "GB" and "G" mean GiB, as in Dovecot's quotas and in mail clients.
+  constexpr std::pair<std::string_view, int> kUnits[] = {{"", 0},    {"k", 10},   {"kb", 10}, {"kib", 10}, {"m", 20},
+                                                         {"mb", 20}, {"mib", 20}, {"g", 30},  {"gb", 30},  {"gib", 30},
+                                                         {"t", 40},  {"tb", 40},  {"tib", 40}};
   for (const auto& [name, shift] : kUnits) {
-    if (error == std::errc() && unit == name && number <= (~std::uint64_t{0} >> shift)) return number << shift;
+    const bool fits = number <= (~std::uint64_t{0} >> shift);
+    if (error == std::errc() && mail::EqualsIgnoreCase(unit, name) && fits) return number << shift;
   }
   return base::Error(base::Errc::kInvalid,
                      fmt::format("\"{}\" is no size; write a whole number with KiB, MiB, GiB or TiB", text));
