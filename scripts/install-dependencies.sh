@@ -54,6 +54,8 @@ test   libsasl2-modules      SASL for mbsync: PLAIN, SCRAM-SHA-256
 test   openssl               client of the end-to-end tests: s_client
 test   python3               the end-to-end tests; smtplib, poplib, imaplib
 test   strace                the flags of a node's signal handlers
+test   python3-certbot       renewals of the certificate
+test   pebble                the certificate authority for those
 test   libfaketime           a node of a cluster whose clock is wrong
 test   procps                process figures in tests
 test   iproute2              sockets and network namespaces in tests

@@ -18,9 +18,11 @@
 #include "app/commands_dns_text.h"
 #include "app/commands_pages.h"
 #include "app/commands_password.h"
+#include "app/commands_setup_certbot.h"
 #include "app/commands_setup_machine.h"
 #include "app/commands_text.h"
 #include "mail/address.h"
+#include "mail/ascii.h"
 #include "node/address_sources.h"
 #include "node/config_warnings.h"
 #include "node/dns_records.h"
@@ -146,10 +148,10 @@ Result<> SetupSubcommand::SetUp() {
   if (!starts_not_ && by_systemd && !(is_written && is_running)) RETURN_IF_ERROR(StartNode(is_running));
   if (needs_account) RETURN_IF_ERROR(AddAccount(password));
   if (will_run) AddSigningKey();
-  TellWarnings();
   if (!is_written && will_run && !by_systemd) Say("The node has to be started anew for its new configuration.");
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
   TellWhatIsLeft(config);
+  TellWarnings();  // Last, because some refer to the DNS records above.
   if (starts_not_) Say("Run `posthorn setup " + account_ + "` again to start the node and to make the account.");
   if (will_run || starts_not_) return {};
   return Error(Errc::kClosed, fmt::format("the node does not run yet: start it with `posthorn serve --config {}`, then "
@@ -171,14 +173,9 @@ Result<> SetupSubcommand::GetCertificate() {
   if (!given_.hostname.empty() && given_.hostname != config->HostName()) {
     return Error(Errc::kInvalid, "change the host name first, and make its DNS records: certbot needs them");
   }
-  RETURN_IF_ERROR(RunCertbot(config->HostName()));
-  // certbot runs the hook only for a certificate that is new.
-  if (!HasHookedCertificate()) {
-    return Error(Errc::kNotFound,
-                 fmt::format("certbot has a certificate already: run `RENEWED_LINEAGE=/etc/letsencrypt/live/{} "
-                             "/usr/share/posthorn/certbot-hook`, then this again",
-                             config->HostName()));
-  }
+  ASSIGN_OR_RETURN(const std::string name, SetUpCertbot(config->HostName()));
+  Say(fmt::format("Using certbot's certificate {}. Its renewals keep the key, and are copied to {}.", name,
+                  kHookedCertificate));
   given_.certificate = kHookedCertificate;
   given_.key = kHookedKey;
   return {};
@@ -222,9 +219,11 @@ Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
                                  !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty() ||
                                  !given_.dns_lists.empty();
   if (has_other_options) {
-    return Error(Errc::kExists, fmt::format("{} stays as it is, for it is not as this command wrote it: write there "
-                                            "what the options say, or write it anew with --force",
-                                            path));
+    ASSIGN_OR_RETURN(const std::string lines, LinesToAdd(own));
+    return Error(Errc::kExists,
+                 fmt::format("{} was edited by hand and stays as it is. Replace it with --force, or put these lines "
+                             "into it, each under its section if the file has that already:\n\n{}",
+                             path, mail::Trim(lines)));
   }
   Say(path + " stays as it is, for it is not as this command would write it.");
   const bool is_given = !given_.certificate.empty();
@@ -234,6 +233,18 @@ Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
   if (filled) Say("Only its empty tls.certificate and tls.key are filled in.");
   if (!filled && is_given) Say("It names a certificate already: change tls.certificate and tls.key there.");
   return filled.value_or(own);
+}
+
+Result<std::string> SetupSubcommand::LinesToAdd(const std::string& own) const {
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(own, invocation_->ConfigPath()));
+  SetupAnswers answers{.account = account_, .volume_bytes = config.volume_size};
+  const bool changes_login = !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty();
+  if (changes_login) answers.smarthost = node::SmarthostOf(config);
+  ASSIGN_OR_RETURN(answers, AskForAnswers(Questions(invocation_->terminal(), false), given_, std::move(answers)));
+  if (given_.hostname.empty()) answers.hostname.clear();
+  if (given_.volume_size.empty()) answers.volume_bytes = 0;
+  return ConfigLinesOf(answers) +
+         (given_.dns_lists == "none" ? "\n[filter]\ndns_lists = []\ndns_domain_lists = []" : "");
 }
 
 bool SetupSubcommand::IsRunning() const {

@@ -38,6 +38,8 @@ class SetupSubcommand {
   // The text that it shall have.
   base::Result<std::string> Compose(const Before& before) const;
   base::Result<std::string> FillIn(const std::string& own) const;
+  // What the options would change in an edited configuration, for the operator to add.
+  base::Result<std::string> LinesToAdd(const std::string& own) const;
 
   // Whether the node of the configuration runs, and has the account.
   bool IsRunning() const;

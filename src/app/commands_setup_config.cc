@@ -76,6 +76,15 @@ std::string ComposeConfig(const SetupAnswers& answers) {
   return config;
 }
 
+std::string ConfigLinesOf(const SetupAnswers& answers) {
+  std::string lines;
+  if (!answers.hostname.empty()) lines += "hostname = " + Quoted(answers.hostname) + "\n";
+  if (answers.volume_bytes != 0)
+    lines += "\n[volume]\nsize = " + Quoted(node::FormatBytes(answers.volume_bytes)) + "\n";
+  lines += DnsListSection(answers.dns_lists);
+  return answers.smarthost.empty() ? lines : lines + SmarthostLines(answers);
+}
+
 std::optional<SetupAnswers> ReadAnswers(std::string_view text) {
   const auto config = node::ParseConfig(text, "configuration");
   if (!config || config->postmaster.empty()) return std::nullopt;

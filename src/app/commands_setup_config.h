@@ -26,6 +26,9 @@ struct SetupAnswers {
 
 std::string ComposeConfig(const SetupAnswers& answers);
 
+// Only the lines for the host name, the volume size, the DNS lists and the smarthost, where these are set.
+std::string ConfigLinesOf(const SetupAnswers& answers);
+
 // The answers that a configuration was written with. Nothing when somebody has edited it since, or wrote it himself.
 std::optional<SetupAnswers> ReadAnswers(std::string_view config);
 

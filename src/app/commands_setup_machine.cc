@@ -20,20 +20,6 @@
 namespace app {
 namespace {
 
-// Waits for its end. What it says goes where our errors go.
-bool Succeeds(std::initializer_list<const char*> command) {
-  std::vector<char*> arguments;
-  for (const char* word : command) arguments.push_back(const_cast<char*>(word));
-  arguments.push_back(nullptr);
-  pid_t child = 0;
-  if (::posix_spawnp(&child, arguments.front(), nullptr, nullptr, arguments.data(), environ) != 0) return false;
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0) {
-    if (errno != EINTR) return false;
-  }
-  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
-}
-
 // What the node told systemd last: why it ended, where it could say so.
 std::string LastStatus() {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> output(
@@ -93,14 +79,17 @@ base::Result<> RestartUnit() {
                          "; mend that and run this again");
 }
 
-base::Result<> RunCertbot(const std::string& hostname) {
-  if (Succeeds({"certbot", "certonly", "--standalone", "--keep-until-expiring", "-d", hostname.c_str(), "--deploy-hook",
-                "/usr/share/posthorn/certbot-hook"})) {
-    return {};
+bool Succeeds(std::initializer_list<const char*> command) {
+  std::vector<char*> arguments;
+  for (const char* word : command) arguments.push_back(const_cast<char*>(word));
+  arguments.push_back(nullptr);
+  pid_t child = 0;
+  if (::posix_spawnp(&child, arguments.front(), nullptr, nullptr, arguments.data(), environ) != 0) return false;
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return false;
   }
-  return base::Error(base::Errc::kIo,
-                     "certbot got no certificate: it must be installed (`apt install certbot`), the DNS must lead " +
-                         hostname + " to this machine, and port 80 must be open and unused");
+  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }
 
 }  // namespace app

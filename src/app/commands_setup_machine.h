@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 
 #include "base/result.h"
@@ -23,8 +24,7 @@ bool HasSystemdUnit();
 // The node begins anew with its configuration, now and at each boot. Errors: kIo, with what to look at.
 base::Result<> RestartUnit();
 
-// Lets certbot get a certificate for the name, with the package's hook. certbot has the terminal for its own questions.
-// Errors: kIo, with what to look at.
-base::Result<> RunCertbot(const std::string& hostname);
+// Runs a program of the PATH on our terminal, waits for it, and returns whether it exited with 0.
+bool Succeeds(std::initializer_list<const char*> command);
 
 }  // namespace app
