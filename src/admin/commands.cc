@@ -40,7 +40,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .serving = parts.serving,
                .cluster_status = parts.cluster_status}),
       trace_(parts.history, parts.mail->queues(), parts.clock, parts.cluster),
-      dkim_(parts.signing_keys, parts.domains),
+      dkim_(parts.signing_keys, parts.domains, parts.is_configured_domain),
       learn_(parts.teacher, parts.mail) {
   users_.AddTo(&table_);
   mailboxes_.AddTo(&table_);

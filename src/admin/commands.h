@@ -59,6 +59,7 @@ struct NodeParts {
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Teacher* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};
+  DkimCommands::IsConfigured is_configured_domain{};  // Needed with `signing_keys`.
 };
 
 // Thread: the node's shard.

@@ -58,12 +58,6 @@ json::object ToJson(const KeyReport& report, bool is_new = false) {
   return out;
 }
 
-json::array ToJson(const std::vector<KeyReport>& reports) {
-  json::array out;
-  for (const KeyReport& report : reports) out.push_back(ToJson(report));
-  return out;
-}
-
 // Empty where none is given and none is needed.
 Result<std::string> DomainOf(const Arguments& arguments, bool is_needed) {
   ASSIGN_OR_RETURN(const std::string text, arguments.OptionalText("domain", kDomainBytesMax));
@@ -118,7 +112,13 @@ DkimCommands::Answer DkimCommands::List(Arguments arguments) {
     const bool is_asked_for = domain.empty() || one == domain;
     if (is_asked_for && keys_->List(one).empty() && keys_->SignersOf(one).empty()) without.emplace_back(JsonText(one));
   }
-  co_return json::object{{"keys", ToJson(keys_->List(domain))}, {"without_key", std::move(without)}};
+  json::array keys;
+  for (const KeyReport& report : keys_->List(domain)) {
+    json::object key = ToJson(report);
+    key["configured"] = is_configured_(report.key.domain);
+    keys.push_back(std::move(key));
+  }
+  co_return json::object{{"keys", std::move(keys)}, {"without_key", std::move(without)}};
 }
 
 DkimCommands::Answer DkimCommands::Add(Arguments arguments) {

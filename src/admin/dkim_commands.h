@@ -1,7 +1,9 @@
 // DkimCommands: dkim.list, dkim.add, dkim.roll, dkim.check, dkim.remove.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/json/object.hpp>
@@ -15,8 +17,12 @@ namespace admin {
 // Thread: the node's shard. Answers never hold a private key.
 class DkimCommands {
  public:
-  // Borrowed. `domains` as in NodeParts.
-  DkimCommands(deliver::KeyRing* keys, const std::vector<std::string>* domains) : keys_(keys), domains_(domains) {}
+  // Whether the configuration has a use for keys of a domain.
+  using IsConfigured = std::function<bool(const std::string& domain)>;
+
+  // The pointers are borrowed. `domains` as in NodeParts.
+  DkimCommands(deliver::KeyRing* keys, const std::vector<std::string>* domains, IsConfigured is_configured)
+      : keys_(keys), domains_(domains), is_configured_(std::move(is_configured)) {}
 
   void AddTo(CommandTable* table);
 
@@ -31,6 +37,7 @@ class DkimCommands {
 
   deliver::KeyRing* keys_;
   const std::vector<std::string>* domains_;
+  IsConfigured is_configured_;
 };
 
 }  // namespace admin

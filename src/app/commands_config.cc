@@ -23,7 +23,6 @@
 #include "node/known_senders.h"
 #include "node/listeners.h"
 #include "node/lost_domains.h"
-#include "node/outgoing_tls.h"
 #include "node/routes.h"
 
 namespace app {
@@ -187,9 +186,6 @@ int ConfigSubcommands::Check() {
   if (const auto config = node::LoadConfig(invocation_->ConfigPath())) {
     warnings = node::ConfigWarnings(*config);
     CheckAccounts(*config, &problems, &warnings);
-    // Nothing is wrong: scripts that read the output need not know of it.
-    const std::string why = invocation_->is_json() ? "" : node::WhyNoDane(*config);
-    if (!why.empty()) invocation_->Warn("note: deliver.dane: " + Printable(why) + "\n");
   }
   PrintProblems(problems, "problem", "");
   PrintProblems(warnings, "warning", "warning: ");

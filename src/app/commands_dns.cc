@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,10 +12,12 @@
 #include "app/commands_dns_lookup.h"
 #include "app/commands_dns_text.h"
 #include "app/commands_dns_tls.h"
+#include "app/commands_pages.h"
 #include "app/commands_text.h"
 #include "mail/charset.h"
 #include "net/dns_rdata.h"
 #include "net/interface_addresses.h"
+#include "node/outgoing_tls.h"
 #include "routing/networks.h"
 
 namespace app {
@@ -63,6 +66,19 @@ std::vector<std::string> AddressesToName(std::vector<std::string> known, const D
   return known;
 }
 
+// None if the node does not run or is in no cluster.
+std::vector<std::string> AskForClusterHosts(const Invocation& invocation) {
+  std::vector<std::string> hosts;
+  auto node = invocation.ConnectToNode();
+  if (!node) return hosts;
+  const auto status = node->Call("cluster.status", {});
+  if (!status) return hosts;
+  for (const json::object& member : RowsOf(*status, "nodes")) {
+    if (std::string host = TextOf(member, "hostname"); !host.empty()) hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
 }  // namespace
 
 std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
@@ -73,7 +89,7 @@ DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocatio
   CLI::App* const command = root->add_subcommand(
       "dns", "Print the DNS records that the configuration's domains need; --check looks for them");
   CLI::Option* const check =
-      command->add_flag("--check", checks_, "Ask the DNS for the records, and try whether port 25 leads out");
+      command->add_flag("--check", checks_, "Evaluate the records as other servers do, and try port 25 out");
   command->add_option("--address", addresses_, "A public address of this machine, where it does not know it itself")
       ->type_name("IP");
   command
@@ -127,12 +143,16 @@ int DnsSubcommand::Check(const node::NodeConfig& config, const std::vector<std::
   } else {
     Tell("port 25 out", nullptr, {State::kOk, "not needed, mail leaves through " + smarthost, {}});
   }
+  const std::string no_dane = smarthost.empty() && !invocation_->is_json() ? node::WhyNoDane(config) : "";
+  if (!no_dane.empty()) invocation_->Warn("note: deliver.dane " + Printable(no_dane) + "\n");
   return exit_code_;
 }
 
 void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vector<std::string>& addresses,
                                  DnsLookup* lookup) {
-  const std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
+  std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
+  std::ranges::move(AskForDkimRecords(*invocation_).records, std::back_inserter(records));
+  records.push_back(node::DaneRecord(config));
   const auto answers = lookup->Ask(records);
   const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });
   if (is_silent && !invocation_->is_json()) {
@@ -140,19 +160,18 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
     silence.advice = "look whether the network is up, and whom dns.servers or /etc/resolv.conf names";
     return Tell("all records", nullptr, silence);
   }
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    Tell(Title(records[i]), &records[i], node::JudgeDnsAnswer(records[i], answers[i]));
-  }
-  const DkimRecords dkim = AskForDkimRecords(*invocation_);
-  const auto keys = lookup->Ask(dkim.records);
+  const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
+  const node::CheckedServer server{
+      .config = &config, .addresses = named, .cluster_hosts = AskForClusterHosts(*invocation_)};
+  const std::vector<DnsFinding> findings = lookup->Check(server, records, answers);
   bool has_key_record = false;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    const DnsFinding finding = JudgeDkimAnswer(dkim.records[i], keys[i]);
-    has_key_record |= finding.state == State::kOk;
-    Tell(Title(dkim.records[i]), &dkim.records[i], finding);
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const bool is_optional = records[i].purpose == DnsRecord::Purpose::kDane;
+    if (is_optional && findings[i].state == State::kMissing) continue;
+    has_key_record |= records[i].purpose == DnsRecord::Purpose::kDkim && findings[i].state == State::kOk;
+    Tell(Title(records[i]), &records[i], findings[i]);
   }
   if (has_key_record) HaveDkimKeysChecked(*invocation_);
-  const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
   std::vector<DnsRecord> reverse;
   for (const std::string& ip : named) reverse.push_back(node::ReverseRecord(config, ip));
   const auto names = lookup->Ask(reverse);
@@ -167,7 +186,7 @@ void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const
     json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
     object["state"] = WordOf(finding.state);
     object["found"] = mail::ToUtf8(Printable(finding.found), {});
-    object["advice"] = finding.advice;
+    object["advice"] = mail::ToUtf8(Printable(finding.advice), {});
     invocation_->PrintJson(object);
     return;
   }

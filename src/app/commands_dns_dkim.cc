@@ -6,12 +6,8 @@
 #include "app/commands_dns_text.h"
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
-#include "deliver/domain_key.h"
-#include "net/dns_rdata.h"
 
 namespace app {
-
-using State = node::DnsFinding::State;
 
 DkimRecords AskForDkimRecords(const Invocation& invocation) {
   DkimRecords dkim;
@@ -51,19 +47,6 @@ std::string DkimInstructions(const DkimRecords& dkim) {
   if (dkim.without_key.empty()) return text;
   return text + WrapParagraph(fmt::format("Mail of {} leaves without a signature (DKIM): `posthorn dkim add {}`",
                                           fmt::join(dkim.without_key, ", "), dkim.without_key.front()));
-}
-
-node::DnsFinding JudgeDkimAnswer(const node::DnsRecord& needed, const base::Result<net::DnsAnswer>& answer) {
-  if (!answer) return {State::kUnknown, answer.error().message(), {}};
-  const std::string advice = "`posthorn dkim check` shows the record, and lets the key sign once it is there";
-  std::string found;
-  for (const std::string& rdata : answer->records) {
-    const auto txt = net::ParseTxt(rdata);
-    if (!txt) continue;
-    if (deliver::HasSameKey(*txt, needed.value)) return {State::kOk, {}, {}};
-    found = *txt;
-  }
-  return {found.empty() ? State::kMissing : State::kOther, found, advice};
 }
 
 }  // namespace app

@@ -6,7 +6,6 @@
 
 #include "app/commands_invocation.h"
 #include "base/result.h"
-#include "net/resolver.h"
 #include "node/dns_records.h"
 
 namespace app {
@@ -25,8 +24,5 @@ void HaveDkimKeysChecked(const Invocation& invocation);
 
 // What follows the other records: nothing if there is nothing to say.
 std::string DkimInstructions(const DkimRecords& dkim);
-
-// As node::JudgeDnsAnswer. A key may be written in several ways.
-node::DnsFinding JudgeDkimAnswer(const node::DnsRecord& needed, const base::Result<net::DnsAnswer>& answer);
 
 }  // namespace app

@@ -23,6 +23,27 @@ namespace {
 
 constexpr std::chrono::seconds kConnectMax{10};
 
+template <class T>
+async::Task<void> StoreResult(async::Task<T> task, T* result) {
+  *result = co_await std::move(task);
+}
+
+template <class T>
+std::vector<T> RunConcurrently(asio::io_context* context, std::vector<async::Task<T>> tasks) {
+  std::vector<T> results(tasks.size());
+  std::exception_ptr failure;
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    asio::co_spawn(context->get_executor(), StoreResult(std::move(tasks[i]), &results[i]),
+                   [&failure](const std::exception_ptr& error) {
+                     if (error) failure = error;
+                   });
+  }
+  context->restart();
+  context->run();
+  if (failure) std::rethrow_exception(failure);
+  return results;
+}
+
 bool IsAddress(const std::string& host) {
   in6_addr address{};
   return ::inet_pton(AF_INET, host.c_str(), &address) == 1 || ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
@@ -49,22 +70,18 @@ Result<std::unique_ptr<DnsLookup>> DnsLookup::Make(const node::NodeConfig& confi
 }
 
 std::vector<Result<net::DnsAnswer>> DnsLookup::Ask(const std::vector<node::DnsRecord>& records) {
-  std::vector<Result<net::DnsAnswer>> answers(records.size());
-  std::exception_ptr failure;
-  for (std::size_t i = 0; i < records.size(); ++i) {
-    asio::co_spawn(context_.get_executor(), AskOne(records[i].name, records[i].type, &answers[i]),
-                   [&failure](const std::exception_ptr& error) {
-                     if (error) failure = error;
-                   });
-  }
-  context_.restart();
-  context_.run();
-  if (failure) std::rethrow_exception(failure);
-  return answers;
+  std::vector<async::Task<Result<net::DnsAnswer>>> tasks;
+  for (const node::DnsRecord& record : records) tasks.push_back(resolver_->LookUp(record.name, record.type));
+  return RunConcurrently(&context_, std::move(tasks));
 }
 
-async::Task<void> DnsLookup::AskOne(std::string name, net::DnsType type, Result<net::DnsAnswer>* answer) {
-  *answer = co_await resolver_->LookUp(std::move(name), type);
+std::vector<DnsFinding> DnsLookup::Check(const node::CheckedServer& server, const std::vector<node::DnsRecord>& records,
+                                         const std::vector<Result<net::DnsAnswer>>& answers) {
+  std::vector<async::Task<DnsFinding>> tasks;
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    tasks.push_back(node::CheckDnsRecord(resolver_.get(), &server, records[i], answers[i]));
+  }
+  return RunConcurrently(&context_, std::move(tasks));
 }
 
 DnsFinding CheckWayOut(const std::string& server, const node::NodeConfig& config, DnsLookup* lookup) {

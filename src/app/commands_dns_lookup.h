@@ -11,6 +11,7 @@
 #include "base/result.h"
 #include "net/resolver.h"
 #include "node/config.h"
+#include "node/dns_check.h"
 #include "node/dns_records.h"
 
 namespace app {
@@ -24,10 +25,12 @@ class DnsLookup {
 
   // All at once, so that a network that is down is found out once and not for each record. In the order of `records`.
   std::vector<base::Result<net::DnsAnswer>> Ask(const std::vector<node::DnsRecord>& records);
+  // What other servers make of `answers`, which Ask() gave for `records`. All at once, and in the same order.
+  std::vector<node::DnsFinding> Check(const node::CheckedServer& server, const std::vector<node::DnsRecord>& records,
+                                      const std::vector<base::Result<net::DnsAnswer>>& answers);
 
  private:
   DnsLookup() = default;
-  async::Task<void> AskOne(std::string name, net::DnsType type, base::Result<net::DnsAnswer>* answer);
 
   asio::io_context context_{1};
   base::SystemClock clock_;

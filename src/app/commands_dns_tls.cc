@@ -10,8 +10,6 @@
 #include "base/crc32c.h"
 #include "deliver/tls_policy/sts_policy.h"
 #include "mail/ascii.h"
-#include "net/certificate_facts.h"
-#include "net/tlsa_record.h"
 #include "node/dns_records.h"
 
 namespace app {
@@ -28,14 +26,12 @@ node::DnsRecord Txt(std::string name, std::string value) {
 // A certificate of our own making is another one on each machine.
 std::string DaneInstructions(const node::NodeConfig& config) {
   if (config.tls_certificate.empty()) return {};
-  const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
-  if (!facts || facts->key_digest.empty()) return {};
+  const node::DnsRecord record = node::DaneRecord(config);
+  if (record.value.empty()) return {};
   return WrapParagraph(
              "If your zone is signed with DNSSEC, this makes other servers insist on the key of your certificate "
-             "(DANE). Renew the certificate with the same key from then on, or they send you no mail:") +
-         ZoneText({{.name = "_25._tcp." + mail::LowerAscii(config.HostName()),
-                    .type = net::kTlsaType,
-                    .value = "3 1 1 " + facts->key_digest}});
+             "(DANE). Renewals must then keep the key, as those of `posthorn setup --certbot` do:") +
+         ZoneText({record});
 }
 
 }  // namespace

@@ -38,6 +38,9 @@ int Reload(const Invocation& invocation) {
   for (const std::string& key : TextsOf(*reloaded, "need_restart")) {
     invocation.Print(fmt::format("{} has changed in the file, and {}\n", Printable(key), WhenItCounts(key)));
   }
+  for (const json::object& warning : RowsOf(*reloaded, "warnings")) {
+    invocation.Warn("warning: " + Printable(TextOf(warning, "key") + ": " + TextOf(warning, "warning")) + "\n");
+  }
   return kExitOk;
 }
 

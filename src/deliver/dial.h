@@ -21,4 +21,7 @@ struct DialOptions {
 // What the node uses; tests script their own. The sweep outlives all that is dialled.
 Dial DialNetwork(net::DeadlineSweep* sweep, DialOptions options);
 
+// The address that such a connection to `ip` comes from. Empty: there is no route.
+std::string SourceAddressOf(const DialOptions& options, const std::string& ip);
+
 }  // namespace deliver

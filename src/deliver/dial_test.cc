@@ -15,6 +15,12 @@ namespace {
 
 using Acceptor = asio::basic_socket_acceptor<asio::ip::tcp, async::Executor>;
 
+TEST(SourceAddressOf, IsTheConfiguredOneOrThatOfTheRoute) {
+  EXPECT_EQ(SourceAddressOf({.source_v4 = "192.0.2.7"}, "198.51.100.1"), "192.0.2.7");
+  EXPECT_EQ(SourceAddressOf({.source_v4 = "192.0.2.7"}, "127.0.0.1"), "127.0.0.1");
+  EXPECT_EQ(SourceAddressOf({}, ""), "");
+}
+
 class DialTest : public ::testing::Test {
  protected:
   DialTest() : sweep_(context_.get_executor(), &clock_) {}

@@ -185,17 +185,21 @@ async::Task<Result<>> KeyRing::BeginToSign(DomainKey key) {
 
 // ---- The DNS ----
 
+RecordLook CompareKeyRecords(const net::DnsAnswer& answer, std::string_view record) {
+  RecordLook look{RecordLook::State::kMissing};
+  for (const std::string& rdata : answer.records) {
+    std::optional<std::string> txt = net::ParseTxt(rdata);
+    if (!txt.has_value()) continue;
+    if (!HasSameKey(*txt, record)) return {RecordLook::State::kOther, *std::move(txt)};
+    look.state = RecordLook::State::kThere;
+  }
+  return look;
+}
+
 async::Task<RecordLook> KeyRing::LookFor(net::Resolver* resolver, std::string name, std::string record) const {
   const Result<net::DnsAnswer> answer = co_await resolver->LookUp(std::move(name), net::DnsType::kTxt);
   if (!answer) co_return RecordLook{RecordLook::State::kUnknown, answer.error().message()};
-  RecordLook look{RecordLook::State::kMissing};
-  for (const std::string& rdata : answer->records) {
-    std::optional<std::string> txt = net::ParseTxt(rdata);
-    if (!txt.has_value()) continue;
-    if (HasSameKey(*txt, record)) co_return RecordLook{RecordLook::State::kThere};
-    look = {RecordLook::State::kOther, *std::move(txt)};
-  }
-  co_return look;
+  co_return CompareKeyRecords(*answer, record);
 }
 
 async::Task<Result<std::vector<KeyReport>>> KeyRing::Check(std::string domain) {

@@ -37,6 +37,10 @@ struct RecordLook {
   std::string found{};  // With kOther what stands there, with kUnknown why there was no answer: a stranger's bytes.
 };
 
+// Compares the TXT records at a key's name with `record` (SigningKey::RecordText). Any other record beside the right
+// one makes it kOther, because a verifier may use either (RFC 6376 §3.6.2.2).
+RecordLook CompareKeyRecords(const net::DnsAnswer& answer, std::string_view record);
+
 struct KeyReport {
   DomainKey key;
   KeyState state = KeyState::kWaiting;

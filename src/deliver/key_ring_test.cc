@@ -108,6 +108,13 @@ TEST_F(KeyRingTest, AnotherRecordOrNoAnswerIsNone) {
   EXPECT_EQ(SignersOf("example.org"), Selectors());
 }
 
+TEST_F(KeyRingTest, DoesNotSignWhileASecondRecordStandsBesideItsOwn) {
+  Publish(Add({.domain = "example.org", .selector = "s1"}));
+  dns_.Add("s1._domainkey.example.org", net::DnsType::kTxt, net::EncodeTxt("v=DKIM1; p=AAAA"));
+  EXPECT_EQ(Check().at(0).look.found, "v=DKIM1; p=AAAA");
+  EXPECT_EQ(SignersOf("example.org"), Selectors());
+}
+
 TEST_F(KeyRingTest, ADomainWhoseDnsFailsHoldsUpNoOther) {
   Add({.domain = "a.example", .selector = "s1"});
   Publish(Add({.domain = "z.example", .selector = "s1"}));

@@ -12,4 +12,7 @@ namespace net {
 // Errors: kIo.
 base::Result<std::vector<std::string>> InterfaceAddresses();
 
+// The address that the routing table chooses as the source of a connection to `ip`. Sends nothing. Empty: no route.
+std::string RoutedSourceOf(const std::string& ip);
+
 }  // namespace net

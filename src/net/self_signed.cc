@@ -21,10 +21,6 @@ using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
 using Memory = std::unique_ptr<BIO, decltype(&BIO_free)>;
 
-TlsFiles FilesIn(const std::string& dir) {
-  return {.certificate = dir + "/tls-cert.pem", .key = dir + "/tls-key.pem"};
-}
-
 void AddExtension(X509* certificate, int nid, const std::string& value) {
   X509V3_CTX context;
   X509V3_set_ctx(&context, certificate, certificate, nullptr, nullptr, 0);
@@ -84,15 +80,19 @@ Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostn
   CHECK(PEM_write_bio_PrivateKey(key_text.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) == 1);
   CHECK(PEM_write_bio_X509(certificate_text.get(), certificate.get()) == 1);
 
-  const TlsFiles files = FilesIn(dir);
+  const TlsFiles files = SelfSignedFilesIn(dir);
   // The certificate last: a start cut off between the two makes both anew.
   RETURN_IF_ERROR(base::ReplaceFile(files.key, Contents(key_text.get())));
   RETURN_IF_ERROR(base::ReplaceFile(files.certificate, Contents(certificate_text.get()), {.mode = 0644}));
   return files;
 }
 
+TlsFiles SelfSignedFilesIn(const std::string& dir) {
+  return {.certificate = dir + "/tls-cert.pem", .key = dir + "/tls-key.pem"};
+}
+
 Result<TlsFiles> EnsureSelfSigned(const std::string& dir, const std::string& hostname) {
-  const TlsFiles files = FilesIn(dir);
+  const TlsFiles files = SelfSignedFilesIn(dir);
   if (::access(files.certificate.c_str(), F_OK) == 0) return files;
   return MakeSelfSigned(dir, hostname);
 }

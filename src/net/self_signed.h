@@ -17,6 +17,9 @@ inline constexpr std::chrono::days kSelfSignedLifetime{3650};
 base::Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostname,
                                       std::chrono::days lifetime = kSelfSignedLifetime);
 
+// The paths of the pair in `dir`.
+TlsFiles SelfSignedFilesIn(const std::string& dir);
+
 // The pair in `dir`, made if the certificate is not there yet.
 base::Result<TlsFiles> EnsureSelfSigned(const std::string& dir, const std::string& hostname);
 

@@ -27,6 +27,10 @@ struct DaneServer {
 // name).
 base::Result<std::unique_ptr<TlsContext>> MakeDaneContext(DaneServer server);
 
+// Whether a client with that context would accept the certificate chain in a PEM file. Needs no private key. Blocks.
+// Errors: kDenied (it would not), those of MakeDaneContext(), kIo (the file has no readable certificate).
+base::Result<> VerifyByDane(DaneServer server, const std::string& chain_path);
+
 // Why a client's handshake failed: over the server's certificate, or otherwise (kBroken). kNone: none was begun.
 enum class TlsRefusal : std::uint8_t { kNone, kBroken, kUntrusted, kExpired, kOtherName, kOther };
 // Of the last handshake, once it has failed. For a context that serves one connection at a time, and that ForServer()

@@ -105,8 +105,11 @@ TEST_F(TlsProofTest, AnAuthorityVouchesOnlyForTheHostAndItsDomain) {
   const auto result_for = [&](const std::string& name) {
     const TlsFiles files = *MakeSelfSigned(dir_ + "/other", name);
     Certify(files, authority);
-    const auto dane = *MakeDaneContext({.host = "mx.a.test", .domain = "a.test", .records = {record}});
-    return Handshake(TlsContext::Load(files)->get(), dane.get());
+    const DaneServer server{.host = "mx.a.test", .domain = "a.test", .records = {record}};
+    std::string result = Handshake(TlsContext::Load(files)->get(), MakeDaneContext(server)->get());
+    const auto of_file = VerifyByDane(server, files.certificate);
+    EXPECT_EQ(of_file ? "verified" : of_file.error().message(), result) << "without a handshake";
+    return result;
   };
   EXPECT_EQ(result_for("mx.a.test"), "verified");
   EXPECT_EQ(result_for("a.test"), "verified");

@@ -7,9 +7,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "filter/sender/dns_name.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
+#include "net/certificate_facts.h"
 #include "net/dns_rdata.h"
+#include "net/self_signed.h"
+#include "net/tlsa_record.h"
 #include "node/listeners.h"
 #include "routing/networks.h"
 
@@ -118,25 +122,6 @@ std::string_view Target(DnsType type, std::string_view value) {
   return value;
 }
 
-// RFC 7208 §4.5, RFC 7489 §6.6.3: other TXT records of the name are not about this.
-bool IsOfPurpose(Purpose purpose, std::string_view value) {
-  if (purpose == Purpose::kDmarc) return value.starts_with("v=DMARC1");
-  if (purpose != Purpose::kSpf) return true;
-  const std::string lower = mail::LowerAscii(value.substr(0, 7));
-  return lower == "v=spf1" || lower == "v=spf1 ";
-}
-
-// Whether an SPF record lets the domain's MX send without looking into other names.
-bool NamesMx(std::string_view spf) {
-  for (std::size_t at = 0; at < spf.size();) {
-    const std::size_t end = std::min(spf.size(), spf.find(' ', at));
-    const std::string term = mail::LowerAscii(spf.substr(at, end - at));
-    if (term == "mx" || term == "+mx") return true;
-    at = end + 1;
-  }
-  return false;
-}
-
 std::string WhatToMake(const DnsRecord& needed) {
   if (needed.purpose == Purpose::kReverse) {
     return "ask whoever gives you the address to name it " + needed.value + " Many servers refuse mail without that";
@@ -145,27 +130,13 @@ std::string WhatToMake(const DnsRecord& needed) {
   return "add " + (needed.type == DnsType::kTxt ? '"' + needed.value + '"' : needed.value);
 }
 
-DnsFinding JudgeSpf(const DnsRecord& needed, const std::vector<std::string>& there) {
-  const std::string found = fmt::format("{}", fmt::join(there, "; "));
-  if (there.size() > 1) {
-    return {State::kOther, found, "leave one: with two records receivers take SPF for broken (RFC 7208, 4.5)"};
-  }
-  if (NamesMx(there.front())) return {State::kOk, found, {}};
-  return {State::kOther, found,
-          "add mx behind v=spf1, unless what stands there allows this server's address; else " + needed.name +
-              " disowns its mail"};
-}
-
 DnsFinding JudgeValues(const DnsRecord& needed, const std::vector<std::string>& there) {
   const std::string found = fmt::format("{}", fmt::join(there, "; "));
-  const bool is_there = needed.value.empty() || needed.purpose == Purpose::kDmarc ||
-                        std::ranges::any_of(there, [&](const std::string& value) {
+  const bool is_there = needed.value.empty() || std::ranges::any_of(there, [&](const std::string& value) {
                           return Target(needed.type, value) == Target(needed.type, needed.value);
                         });
   if (is_there) return {State::kOk, found, {}};
-  std::string advice = WhatToMake(needed);
-  if (needed.purpose == Purpose::kMx) advice = "mail goes there and not here; when that shall change, " + advice;
-  return {State::kOther, found, std::move(advice)};
+  return {State::kOther, found, WhatToMake(needed)};
 }
 
 }  // namespace
@@ -185,6 +156,14 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
   if (addresses.empty()) records.push_back({.name = HostOf(config)});
   for (const std::string& domain : config.domains) AddDomain(config, domain, &records);
   for (const std::string& domain : AliasDomains(config)) AddDomain(config, domain, &records);
+  // RFC 7208 §2.4: a bounce has no sender domain, so receivers check the HELO name. That of a smarthost is its own.
+  const auto is_spf_of_host = [&](const DnsRecord& r) {
+    return r.purpose == Purpose::kSpf && r.name == HostOf(config);
+  };
+  if (SmarthostOf(config).empty() && std::ranges::none_of(records, is_spf_of_host)) {
+    records.push_back(
+        {.purpose = Purpose::kSpf, .name = HostOf(config), .type = DnsType::kTxt, .value = "v=spf1 a -all"});
+  }
   // Somebody else's mail goes out elsewhere, perhaps: only what brings it here.
   for (const std::string& domain : config.relay_domains) records.push_back(MxOf(config, domain));
   return records;
@@ -192,6 +171,26 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
 
 DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip) {
   return {.purpose = Purpose::kReverse, .name = ReverseName(ip), .type = DnsType::kPtr, .value = HostOf(config) + "."};
+}
+
+DnsRecord DaneRecord(const NodeConfig& config) {
+  const auto facts = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
+  return {.purpose = Purpose::kDane,
+          .name = "_25._tcp." + HostOf(config),
+          .type = net::kTlsaType,
+          .value = facts && !facts->key_digest.empty() ? "3 1 1 " + facts->key_digest : ""};
+}
+
+std::string CertificatePathOf(const NodeConfig& config) {
+  if (!config.tls_certificate.empty()) return config.tls_certificate;
+  return net::SelfSignedFilesIn(config.data_folder).certificate;
+}
+
+bool HasUseForKey(const NodeConfig& config, const std::string& domain) {
+  // A key also signs for the subdomains of its domain.
+  const auto is_covered = [&domain](const std::string& own) { return filter::sender::IsWithin(own, domain); };
+  return domain == HostOf(config) || std::ranges::any_of(config.domains, is_covered) ||
+         std::ranges::any_of(config.relay_domains, is_covered) || std::ranges::any_of(AliasDomains(config), is_covered);
 }
 
 std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine) {
@@ -234,14 +233,14 @@ DnsFinding JudgeDnsAnswer(const DnsRecord& needed, const base::Result<net::DnsAn
   std::vector<std::string> there;
   for (const std::string& rdata : answer->records) {
     auto value = ReadValue(needed.type, rdata);
-    if (value && IsOfPurpose(needed.purpose, *value)) there.push_back(*std::move(value));
+    if (value) there.push_back(*std::move(value));
   }
   if (there.empty()) return {State::kMissing, {}, WhatToMake(needed)};
   // RFC 2181 §10.3.
   if (needed.purpose == Purpose::kAddress && answer->is_alias()) {
     return {State::kOther, "an alias (CNAME)", "give the name addresses of its own: an MX must not lead to an alias"};
   }
-  return needed.purpose == Purpose::kSpf ? JudgeSpf(needed, there) : JudgeValues(needed, there);
+  return JudgeValues(needed, there);
 }
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// Which DNS records the domains of a configuration need, and what the answers of the DNS say about them. Pure.
+// Which DNS records the domains of a configuration need, and what the answers of the DNS say about them.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +22,7 @@ struct DnsRecord {
     kMailProgram,  // RFC 6186, RFC 8314: programs find the server.
     kReverse,      // The name of an address.
     kDkim,         // RFC 6376: a key that signs mail. The running node knows them, and not the configuration.
+    kDane,         // RFC 7672: the certificate that senders must find. Optional.
   };
   Purpose purpose = Purpose::kAddress;
   std::string name;  // Without the last dot.
@@ -38,6 +39,13 @@ std::string_view CommonName(const DnsRecord& record);
 std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vector<std::string>& addresses);
 // The PTR record of an address, which leads to the host name.
 DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip);
+// The TLSA record for the key of the node's certificate. Its value is empty if that cannot be read. Blocks on the file.
+DnsRecord DaneRecord(const NodeConfig& config);
+// The file of tls.certificate, else that of the self-signed certificate.
+std::string CertificatePathOf(const NodeConfig& config);
+
+// Whether a DKIM key of this domain would sign for the host name or for a domain of the configuration.
+bool HasUseForKey(const NodeConfig& config, const std::string& domain);
 
 // Those of a machine's addresses that others on the Internet can know, and that mail leaves from.
 std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine);
@@ -58,8 +66,10 @@ struct DnsFinding {
   };
   State state = State::kOk;
   std::string found;   // What is there; with kUnknown, why there was no answer.
-  std::string advice;  // What to do; empty: nothing.
+  std::string advice;  // What to do; empty: nothing. With kOk: what could be better.
 };
+// Compares values only: kOk if one of the answer's equals the needed one. For what others make of MX, SPF, DMARC, DKIM
+// and TLSA records see dns_check.h.
 DnsFinding JudgeDnsAnswer(const DnsRecord& needed, const base::Result<net::DnsAnswer>& answer);
 
 }  // namespace node

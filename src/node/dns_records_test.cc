@@ -48,7 +48,7 @@ TEST(NeededDnsRecords, BringMailHereAndNameOnlyPortsThatOthersReach) {
                           "example.test MX 10 mx.example.test.", "example.test TXT v=spf1 mx -all",
                           "_dmarc.example.test TXT v=DMARC1; p=none; rua=mailto:postmaster@example.test",
                           "_submissions._tcp.example.test SRV 0 1 465 mx.example.test.",
-                          "_imap._tcp.example.test SRV 0 1 143 mx.example.test."));
+                          "_imap._tcp.example.test SRV 0 1 143 mx.example.test.", "mx.example.test TXT v=spf1 a -all"));
 }
 
 TEST(NeededDnsRecords, OfOtherDomainsAreThoseOfTheirUse) {
@@ -60,7 +60,22 @@ TEST(NeededDnsRecords, OfOtherDomainsAreThoseOfTheirUse) {
       ElementsAre("mx.example.test A ", "a.test MX 10 mx.example.test.", "a.test TXT v=spf1 mx -all",
                   "_dmarc.a.test TXT v=DMARC1; p=none; rua=mailto:postmaster@a.test", "b.test MX 10 mx.example.test.",
                   "b.test TXT v=spf1 mx -all", "_dmarc.b.test TXT v=DMARC1; p=none; rua=mailto:postmaster@b.test",
-                  "c.test MX 10 mx.example.test."));
+                  "mx.example.test TXT v=spf1 a -all", "c.test MX 10 mx.example.test."));
+}
+
+TEST(NeededDnsRecords, HaveOneSpfRecordForAHostThatIsNamedAsItsDomain) {
+  const NodeConfig config = ConfigOf("hostname = \"a.test\"\n[mail]\ndomains = [\"a.test\"]\n");
+  EXPECT_THAT(TextsOf(NeededDnsRecords(config, {})), testing::Contains(HasSubstr("v=spf1")).Times(1));
+}
+
+TEST(HasUseForKey, OfTheHostNameAndOfDomainsAtOrAboveConfiguredOnes) {
+  const NodeConfig config = ConfigOf(
+      "hostname = \"mx.gone.test\"\n[mail]\ndomains = [\"sub.a.test\"]\n"
+      "domain_aliases = [\"b.test = sub.a.test\"]\nrelay_domains = [\"c.test\"]\n");
+  for (const char* domain : {"sub.a.test", "a.test", "b.test", "c.test", "mx.gone.test"}) {
+    EXPECT_TRUE(HasUseForKey(config, domain)) << domain;
+  }
+  EXPECT_FALSE(HasUseForKey(config, "gone.test"));
 }
 
 TEST(ReverseRecord, IsNamedByTheAddressBackwards) {
@@ -90,9 +105,6 @@ TEST(SmarthostOf, IsTheRouteOfAllOtherDomains) {
 
 TEST(JudgeDnsAnswer, TellsWhatIsThereAndWhatToDo) {
   using Purpose = DnsRecord::Purpose;
-  const DnsRecord mx{Purpose::kMx, "d.test", DnsType::kMx, "10 mx.test."};
-  const DnsRecord spf{Purpose::kSpf, "d.test", DnsType::kTxt, "v=spf1 mx -all"};
-  const DnsRecord dmarc{Purpose::kDmarc, "_dmarc.d.test", DnsType::kTxt, "v=DMARC1; p=none"};
   const DnsRecord srv{Purpose::kMailProgram, "_imaps._tcp.d.test", DnsType::kSrv, "0 1 993 mx.test."};
   const DnsRecord address{Purpose::kAddress, "mx.test", DnsType::kA, "192.0.2.1"};
   const DnsRecord any_address{Purpose::kAddress, "mx.test", DnsType::kA, ""};
@@ -105,36 +117,6 @@ TEST(JudgeDnsAnswer, TellsWhatIsThereAndWhatToDo) {
     std::string found;
     std::string advice;  // A part of it.
   } rows[] = {
-      {"MX",
-       mx,
-       {net::EncodeMx({20, "other.test"}), net::EncodeMx({5, "mx.test"})},
-       State::kOk,
-       "20 other.test.; 5 mx.test.",
-       ""},
-      {"no MX", mx, {}, State::kMissing, "", "add 10 mx.test."},
-      {"another MX", mx, {net::EncodeMx({10, "other.test"})}, State::kOther, "10 other.test.", "mail goes there"},
-      {"an MX that is none", mx, {"\1"}, State::kMissing, "", "add 10 mx.test."},
-      {"SPF among others",
-       spf,
-       {net::EncodeTxt("site=1"), net::EncodeTxt("v=SPF1 include:x.test MX ~all")},
-       State::kOk,
-       "v=SPF1 include:x.test MX ~all",
-       ""},
-      {"no SPF", spf, {net::EncodeTxt("v=spf10 mx")}, State::kMissing, "", "add \"v=spf1 mx -all\""},
-      {"SPF of another server",
-       spf,
-       {net::EncodeTxt("v=spf1 include:x.test -all")},
-       State::kOther,
-       "v=spf1 include:x.test -all",
-       "add mx behind v=spf1"},
-      {"SPF that forbids it", spf, {net::EncodeTxt("v=spf1 -mx -all")}, State::kOther, "v=spf1 -mx -all", "add mx"},
-      {"two SPF records",
-       spf,
-       {net::EncodeTxt("v=spf1 mx"), net::EncodeTxt("v=spf1 a")},
-       State::kOther,
-       "v=spf1 mx; v=spf1 a",
-       "leave one"},
-      {"a stricter DMARC", dmarc, {net::EncodeTxt("v=DMARC1; p=reject")}, State::kOk, "v=DMARC1; p=reject", ""},
       {"SRV with other weights", srv, {net::EncodeSrv({5, 5, 993, "mx.test"})}, State::kOk, "5 5 993 mx.test.", ""},
       {"SRV of another port",
        srv,

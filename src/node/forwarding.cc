@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "async/hop.h"
+#include "node/settings.h"
 
 namespace node {
 namespace {
@@ -38,7 +39,7 @@ deliver::DmarcReportSettings DmarcReportSettingsOf(const NodeConfig& config) {
   return {.is_on = config.dmarc_send_reports,
           .every = config.dmarc_report_every,
           .hostname = config.HostName(),
-          .contact = "postmaster@" + (config.domains.empty() ? config.HostName() : config.domains.front())};
+          .contact = ReportContactOf(config)};
 }
 
 void MakeForwarding(Node::Parts* parts) {

@@ -15,6 +15,7 @@
 #include "net/self_signed.h"
 #include "node/allocator.h"
 #include "node/campaigns.h"
+#include "node/certificate_warnings.h"
 #include "node/cluster.h"
 #include "node/front_users.h"
 #include "node/hosting.h"
@@ -302,6 +303,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
     // Shared by the copies of the function that takes it over.
     return [parts, next = std::shared_ptr<net::TlsContext>(std::move(read))] { parts->tls->Adopt(next.get()); };
   });
+  WatchCertificateName(parts);
   return {};
 }
 

@@ -113,6 +113,9 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<StoreDirectory> directory;
   std::unique_ptr<auth::Authenticator> authenticator;
   std::unique_ptr<net::TlsContext> tls;
+  // Whether the certificate is valid for the host name; kLost: an earlier one of this run was.
+  enum class CertificateName : std::uint8_t { kAbsent, kPresent, kLost };
+  CertificateName certificate_name = CertificateName::kAbsent;
 
   std::unique_ptr<deliver::KeyRing> signing_keys;
   std::unique_ptr<deliver::Forwarding> forwarding;

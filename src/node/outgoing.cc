@@ -114,20 +114,21 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
 }
 
 void Outgoing::MakeTls(const NodeConfig& config) {
-  tls_ = std::make_unique<OutgoingTls>(config, OutgoingTls::World{.executor = world_.executor,
-                                                                  .resolver = resolver_.get(),
-                                                                  .clock = world_.clock,
-                                                                  .metrics = world_.metrics,
-                                                                  .mail = world_.mail,
-                                                                  .store = world_.store,
-                                                                  .worker = world_.worker,
-                                                                  .connect =
-                                                                      [this](std::string ip, std::uint16_t port) {
-                                                                        return deliver::DialNetwork(&sweep_, dial_)(
-                                                                            {.name = ip, .ip = ip, .port = port});
-                                                                      },
-                                                                  .is_in_cluster = world_.is_in_cluster,
-                                                                  .report_mark = world_.report_mark});
+  OutgoingTls::World world{.executor = world_.executor,
+                           .resolver = resolver_.get(),
+                           .clock = world_.clock,
+                           .metrics = world_.metrics,
+                           .mail = world_.mail,
+                           .store = world_.store,
+                           .worker = world_.worker,
+                           .connect =
+                               [this](std::string ip, std::uint16_t port) {
+                                 return deliver::DialNetwork(&sweep_, dial_)({.name = ip, .ip = ip, .port = port});
+                               },
+                           .is_in_cluster = world_.is_in_cluster,
+                           .report_mark = world_.report_mark,
+                           .source_of = [this](const std::string& ip) { return deliver::SourceAddressOf(dial_, ip); }};
+  tls_ = std::make_unique<OutgoingTls>(config, std::move(world));
 }
 
 // They go the way that the mail would go, over connections of their own, which are closed sooner.

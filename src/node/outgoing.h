@@ -76,8 +76,6 @@ class Outgoing {
   // Gives back what is under way, says goodbye to idle connections.
   async::Task<void> Stop();
 
-  async::Task<std::string> WhyNoDane() { return tls_->WhyNoDane(); }
-
   deliver::tls_policy::Policies* tls_policies() { return tls_->policies(); }
   const deliver::RemoteCourier& courier() const { return *courier_; }
   // The one that is in force, also after SetResolver().

@@ -48,14 +48,10 @@ net::VouchingServers VouchingServersOf(const NodeConfig& config) {
 
 namespace {
 
-async::Task<std::string> WhyNoDaneWith(net::DnsVoucher* voucher) {
+async::Task<base::Result<std::string>> WhyNoDaneWith(net::DnsVoucher* voucher) {
   const std::string why = co_await voucher->WhyNot();
   if (why.empty()) co_return why;
   co_return "has no effect: " + why + "; install unbound here and let /etc/resolv.conf name 127.0.0.1";
-}
-
-async::Task<base::Result<std::string>> AskAlone(net::DnsVoucher* voucher) {
-  co_return co_await WhyNoDaneWith(voucher);
 }
 
 }  // namespace
@@ -66,17 +62,12 @@ std::string WhyNoDane(const NodeConfig& config) {
   async::Shard shard("dns voucher");
   async::WorkerPool worker({.name = "dns files"});
   net::DnsVoucher voucher({.worker = &worker, .clock = &clock}, VouchingServersOf(config));
-  return async::RunToEnd(&shard, AskAlone(&voucher)).value_or("");
-}
-
-async::Task<std::string> OutgoingTls::WhyNoDane() {
-  if (!policies_.options().dane) co_return std::string();
-  co_return co_await WhyNoDaneWith(&voucher_);
+  return async::RunToEnd(&shard, WhyNoDaneWith(&voucher)).value_or("");
 }
 
 OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
     : world_(std::move(world)),
-      contact_(PostmasterOf(config)),
+      contact_(ReportContactOf(config)),
       data_folder_(config.data_folder),
       voucher_({.worker = world_.worker, .clock = world_.clock}, VouchingServersOf(config)),
       https_{.resolver = world_.resolver, .connect = world_.connect, .refuses_loopback = !config.dev},
@@ -97,7 +88,10 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
                                std::string file) { return Post(std::move(host), std::move(path), std::move(file)); },
                 .sent = &world_.metrics->AddCounter("posthorn_tls_reports_sent",
                                                     "Reports to other domains of how TLS with their servers went.")},
-               {.organization = config.HostName(), .contact = contact_, .mark = world_.report_mark}),
+               {.organization = config.HostName(),
+                .contact = contact_,
+                .mark = world_.report_mark,
+                .source_of = world_.source_of}),
       background_(world_.executor, "TLS policies") {}
 
 void OutgoingTls::Start() {

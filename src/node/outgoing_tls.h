@@ -23,7 +23,8 @@ namespace node {
 
 deliver::tls_policy::PoliciesOptions TlsPoliciesOf(const NodeConfig& config);
 net::VouchingServers VouchingServersOf(const NodeConfig& config);
-// As OutgoingTls::WhyNoDane(), without a node. Waits for a DNS server on this machine.
+// Why DANE protects no outgoing mail though it is on, and what to do; empty: it does, or it is off. Waits for a DNS
+// server on this machine.
 std::string WhyNoDane(const NodeConfig& config);
 
 // Thread: the node's shard. Life: Start(), then Stop() before destruction, while the store still runs.
@@ -41,7 +42,8 @@ class OutgoingTls {
     deliver::tls_policy::ConnectTo connect;
     // Of a cluster each node keeps its own policies, and reports of its own connections.
     std::function<bool()> is_in_cluster;
-    std::string report_mark;  // As in Reporter.
+    std::string report_mark;                                                // As in Reporter.
+    std::function<std::string(const std::string& receiving_ip)> source_of;  // Likewise.
   };
   // A node that dies forgets at most the policies and the counts for reports of this time.
   static constexpr std::chrono::minutes kSavedEvery{60};
@@ -55,9 +57,6 @@ class OutgoingTls {
     policies_.SetOptions(options);
     voucher_.SetServers(servers);
   }
-
-  // Why DANE protects no mail though it is on, and what to do; empty: it does, or it is off.
-  async::Task<std::string> WhyNoDane();
 
   deliver::tls_policy::Policies* policies() { return &policies_; }
 

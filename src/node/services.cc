@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
 
+#include "admin/json_values.h"
 #include "admin/node_metrics.h"
 #include "async/hop.h"
 #include "base/log.h"
@@ -15,8 +16,10 @@
 #include "node/address_sources.h"
 #include "node/admission.h"
 #include "node/campaigns.h"
+#include "node/certificate_warnings.h"
 #include "node/cluster.h"
 #include "node/dns_lists.h"
+#include "node/dns_records.h"
 #include "node/domain_lists.h"
 #include "node/filter_check.h"
 #include "node/filter_rules.h"
@@ -216,6 +219,11 @@ async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
   json::object answer;
   answer["changed"] = ToJson(changes->applied);
   answer["need_restart"] = ToJson(changes->need_restart);
+  json::array warnings;
+  for (const routing::Problem& warning : co_await CertificateWarnings(parts)) {
+    warnings.push_back(json::object{{"key", warning.where}, {"warning", admin::JsonText(warning.text)}});
+  }
+  if (!warnings.empty()) answer["warnings"] = std::move(warnings);
   co_return answer;
 }
 
@@ -242,10 +250,6 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   if (parts->cluster->PassesOn()) {
     const std::string clients = TakesAsFront(*parts) ? "serves its clients as a front" : "passes its clients on";
     notes.push_back({"cluster", "this node has copies and " + clients + "; see `posthorn cluster status`"});
-  }
-  if (parts->config.dev) co_return notes;
-  if (std::string why = co_await parts->outgoing->WhyNoDane(); !why.empty()) {
-    notes.push_back({"deliver.dane", std::move(why)});
   }
   co_return notes;
 }
@@ -297,7 +301,8 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .cluster_status = [parts] { return parts->cluster_commands->Status(admin::Arguments({})); },
                        .signing_keys = parts->signing_keys.get(),
                        .teacher = parts->teacher.get(),
-                       .before_release = std::move(before_release)});
+                       .before_release = std::move(before_release),
+                       .is_configured_domain = std::bind_front(HasUseForKey, std::cref(parts->config))});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
   AddFilterCheck(parts);

@@ -170,7 +170,10 @@ deliver::LocalCourierOptions LocalCourierOptionsOf(const NodeConfig& config) {
 }
 
 std::string PostmasterOf(const NodeConfig& config) {
-  if (!config.postmaster.empty()) return config.postmaster;
+  return config.postmaster.empty() ? ReportContactOf(config) : config.postmaster;
+}
+
+std::string ReportContactOf(const NodeConfig& config) {
   return "postmaster@" + (config.domains.empty() ? config.HostName() : config.domains.front());
 }
 

@@ -15,6 +15,8 @@ store::QuotaRule QuotaRuleOf(const NodeConfig& config);
 deliver::LocalCourierOptions LocalCourierOptionsOf(const NodeConfig& config);
 // Who is told of mail that failed and has no sender.
 std::string PostmasterOf(const NodeConfig& config);
+// The sender and contact of DMARC and TLS reports: a role address, so that no user's own address is disclosed.
+std::string ReportContactOf(const NodeConfig& config);
 bool IsQueuePageForLoopbackOnly(const NodeConfig& config);
 
 // What SMTP, POP3 and IMAP sessions look up each time that they need it. On the shard.

@@ -13,6 +13,7 @@
 
 #include "base/log.h"
 #include "node/address_sources.h"
+#include "node/certificate_warnings.h"
 #include "node/config_warnings.h"
 #include "node/dns_lists.h"
 #include "node/dns_records.h"
@@ -148,6 +149,7 @@ async::Task<void> LogStartWarnings(Node::Parts* parts) {
 async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
   std::vector<routing::Problem> warnings = AddressWarnings(parts->config);
   std::ranges::move(co_await FindReachWarnings(parts), std::back_inserter(warnings));
+  std::ranges::move(co_await CertificateWarnings(parts), std::back_inserter(warnings));
   std::ranges::move(co_await parts->lost_domains->Warnings(), std::back_inserter(warnings));
   std::ranges::move(co_await FindPostmasterWarnings(parts), std::back_inserter(warnings));
   std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));

@@ -138,6 +138,10 @@ class DkimTest(unittest.TestCase):
             file.write("no key\n")
         self.assertEqual(self.node.run("dkim", "add", "other.test", "--key", file.name, check=False).returncode, 1)
         await_log(self.node, r"dkim\.add")
+        self.assertNotIn("warning", self.node.run("dkim").stdout)
+        subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-outform", "DER", "-out", file.name], check=True)
+        self.dkim("add", "gone.test", "--key", file.name, "--selector", "der", "--now")
+        self.assertRegex(self.node.run("dkim").stdout, r"(?s)warning: gone.test is not a domain of this server.*dkim remove gone.test der")
         self.assertNotIn("PRIVATE KEY", self.node.log())
 
 

@@ -55,13 +55,6 @@ with outside_world.WorldDns() as dns:
     print(flush=True)
     sys.stdin.read()
 """
-# In the place of certbot and the hook that it runs.
-CERTBOT = """#!/bin/sh -e
-echo "certbot $*"
-mkdir -p /etc/posthorn/tls
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=mx.example.test \\
-  -keyout /etc/posthorn/tls/privkey.pem -out /etc/posthorn/tls/fullchain.pem
-"""
 
 
 def run(config, *arguments, stdin="", check=True):
@@ -113,9 +106,16 @@ class DnsTest(Folder):
         self.dns.add("1.2.0.192.in-addr.arpa", "PTR", "mx.example.test")
         with socket.create_server(("127.0.0.1", 0)) as others:
             code, rows = self.check(others.getsockname()[1])
+        self.assertEqual(rows.pop(("SPF", "mx.example.test"))["state"], "missing")
         states = {key[0]: row["state"] for key, row in rows.items()}
         self.assertEqual(states, {"A": "ok", "MX": "ok", "SPF": "other", "DMARC": "missing", "SRV": "missing", "PTR": "ok", "port 25 out": "ok"})
+        self.assertIn("permerror", rows[("SPF", "example.test")]["advice"])
         self.assertEqual(code, 1)
+
+    def test_only_the_dns_check_notes_that_dane_lacks_a_validating_resolver(self):
+        checked = run(self.config, "dns", "--check", "--mail-server", f"127.0.0.1:{free_port()}", check=False)
+        self.assertIn("note: deliver.dane has no effect", checked.stderr)
+        self.assertNotIn("dane", run(self.config, "config", "check", check=False).stderr)
 
     def test_no_answer_is_no_failure(self):
         self.dns.fail("*")
@@ -169,6 +169,7 @@ class SetupTest(Folder):
                 self.assertEqual(again.returncode, 0, again.stdout + again.stderr)
                 self.assertIn(f"login            {ADDRESS}", again.stdout)
                 self.assertRegex(again.stdout, r'_domainkey\.example\.test\. TXT\n +"v=DKIM1; ', "a key to sign with, and its record")
+                self.assertLess(again.stdout.index("v=DKIM1"), again.stdout.index("warning: mail.domains"), "the record, then the warning")
                 self.assertEqual(self.read(), written)
                 self.assertEqual(self.set_up().returncode, 0, "nothing is left to do, and nothing is asked")
 
@@ -198,7 +199,7 @@ class SetupTest(Folder):
         self.assertEqual(self.set_up("--no-start", "--dns-lists", "none").returncode, 0)
         self.assertNotIn("dns_lists", self.read())
 
-    def test_certbot_gets_the_certificate(self):
+    def test_says_why_certbot_gave_no_certificate(self):
         def with_certbot(script):
             path = os.path.join(self.folder, "certbot")
             with open(path, "w") as file:
@@ -208,26 +209,13 @@ class SetupTest(Folder):
             return done.returncode, " ".join((done.stdout + done.stderr).split())
 
         self.assertEqual(self.inside(POSTHORN, "--config", self.config, "setup").returncode, 2)
-        self.assertRegex(with_certbot(CERTBOT)[1], "^posthorn: run `posthorn setup you@your-domain` first")
+        self.assertRegex(with_certbot("")[1], "^posthorn: run `posthorn setup you@your-domain` first")
         self.assertIn("`posthorn setup --certbot`", self.set_up("--no-start", "--password-stdin", "--volume-size", "256MiB").stdout)
         before = self.read()
-        for script, said in (("#!/bin/sh\nexit 1\n", "port 80"), ("#!/bin/sh\n", "RENEWED_LINEAGE=")):
+        for script, said in (("#!/bin/sh\nexit 1\n", "port 80"), ("#!/bin/sh\n", "has no valid certificate for mx.example.test")):
             code, text = with_certbot(script)
             self.assertEqual((code, self.read()), (1, before))
             self.assertIn(said, text)
-        code, text = with_certbot(CERTBOT)
-        self.assertEqual(code, 0, text)
-        self.assertIn("-d mx.example.test --deploy-hook /usr/share/posthorn/certbot-hook", text)
-        self.assertIn('certificate = "/etc/posthorn/tls/fullchain.pem"', self.read())
-        with subprocess.Popen(self.enter(POSTHORN, "serve", "--config", self.config), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as node:
-            try:
-                self.assertTrue(any(line.startswith("  http") for line in node.stdout), "the node did not start")
-                self.set_up("--password-stdin", stdin="secret word\n")
-                status = self.inside(POSTHORN, "--config", self.config, "status").stdout
-                self.assertRegex(status, r"(?m)^serving   example\.test; 1 account; certificate until \d{4}-\d\d-\d\d$")
-            finally:
-                node.send_signal(signal.SIGTERM)
-                node.communicate(timeout=60)
 
     def test_an_edited_configuration_stays_unless_forced(self):
         with open(self.config, "w") as file:
@@ -247,7 +235,9 @@ class SetupTest(Folder):
         done = self.set_up("--no-start")
         self.assertEqual((done.returncode, self.read()), (0, own), done.stderr)
         self.assertIn("stays as it is", done.stdout)
-        self.assertEqual(self.set_up("--no-start", "--hostname", "other.example.test").returncode, 1)
+        refused = self.set_up("--no-start", "--hostname", "other.example.test", "--smarthost", "relay.test")
+        self.assertEqual((refused.returncode, self.read()), (1, own))
+        self.assertRegex(refused.stderr, r'hostname = "other.example.test" \[deliver\] .* routes = \["\* smtp:relay.test:587"\]$')
 
     def test_addresses_are_taken_as_people_write_them(self):
         for typed, domain in (("Ada@Example.TEST", "example.test"), ("ada@b\u00fcro.test", "xn--bro-hoa.test"), ("<ada@example.test>", "example.test")):

@@ -168,6 +168,8 @@ std::string TlsReports::ToJson(const std::string& domain, const std::vector<Coun
     for (const auto& [failure, count] : counts.failures) {
       const auto& [kind, where] = failure;
       json::object detail{{"result-type", kind}, {"failed-session-count", count}};
+      const std::string source = reporter.source_of ? reporter.source_of(where.second) : "";
+      if (!source.empty()) detail["sending-mta-ip"] = source;
       if (!where.first.empty()) detail["receiving-mx-hostname"] = where.first;
       if (!where.second.empty()) detail["receiving-ip"] = where.second;
       failures.push_back(std::move(detail));

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -37,6 +38,8 @@ struct Reporter {
   std::string organization;  // Our host name.
   std::string contact;       // An address.
   std::string mark{};        // In the ids of its reports, where several nodes may report under one name.
+  // Our IP address in connections to a receiving one; empty: unknown. Null: reports name none.
+  std::function<std::string(const std::string& receiving_ip)> source_of{};
 };
 
 // A report and what its mail says of it.

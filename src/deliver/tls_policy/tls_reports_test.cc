@@ -36,7 +36,9 @@ TEST(TlsReports, SayWhatTheRfcAsksFor) {
   for (const std::string_view failure : {"", "", "certificate-expired", "certificate-expired", "validation-failure"}) {
     reports.Add("a.test", End(failure));
   }
-  const auto taken = reports.Take(kUs, kDay, kDay + hours(24) - seconds(1));
+  Reporter us = kUs;
+  us.source_of = [](const std::string& receiving_ip) { return receiving_ip == "192.0.2.1" ? "198.51.100.7" : ""; };
+  const auto taken = reports.Take(us, kDay, kDay + hours(24) - seconds(1));
   ASSERT_EQ(taken.size(), 1u);
   EXPECT_EQ(taken[0].domain, "a.test");
   const json::value expected = json::parse(R"({
@@ -48,9 +50,9 @@ TEST(TlsReports, SayWhatTheRfcAsksFor) {
       "policy": {"policy-type": "tlsa", "policy-string": ["3 1 1 ab"], "policy-domain": "a.test"},
       "summary": {"total-successful-session-count": 2, "total-failure-session-count": 3},
       "failure-details": [
-        {"result-type": "certificate-expired", "failed-session-count": 2,
+        {"result-type": "certificate-expired", "failed-session-count": 2, "sending-mta-ip": "198.51.100.7",
          "receiving-mx-hostname": "mx.a.test", "receiving-ip": "192.0.2.1"},
-        {"result-type": "validation-failure", "failed-session-count": 1,
+        {"result-type": "validation-failure", "failed-session-count": 1, "sending-mta-ip": "198.51.100.7",
          "receiving-mx-hostname": "mx.a.test", "receiving-ip": "192.0.2.1"}]}]})");
   EXPECT_EQ(json::serialize(json::parse(taken[0].json)), json::serialize(expected));
   EXPECT_TRUE(reports.Take(kUs, kDay, kDay).empty());
@@ -76,10 +78,9 @@ TEST(ReportMail, CarriesTheReportPacked) {
   const TlsReport report{.domain = "a.test", .id = "1.a.test@mx.us.test", .begin = 1, .end = 2, .json = "{\"a\":1}"};
   const std::string mail = ComposeReport(report, kUs, "tls@a.test", kDay);
   for (const std::string line :
-       {"From: <postmaster@us.test>", "To: <tls@a.test>", "TLS-Report-Domain: a.test",
-        "TLS-Report-Submitter: mx.us.test", "Subject: Report Domain: a.test",
-        "Content-Type: multipart/report; report-type=\"tlsrpt\";", "Content-Type: application/tlsrpt+gzip",
-        " filename=\"mx.us.test!a.test!1!2.json.gz\""}) {
+       {"From: <postmaster@us.test>", "To: <tls@a.test>", "TLS-Report-Domain: a.test", "TLS-Report-Submitter: us.test",
+        "Subject: Report Domain: a.test", "Content-Type: multipart/report; report-type=\"tlsrpt\";",
+        "Content-Type: application/tlsrpt+gzip", " filename=\"us.test!a.test!1!2.json.gz\""}) {
     EXPECT_NE(mail.find(line + "\r\n"), std::string::npos) << line;
   }
   const std::size_t begin = mail.rfind("\r\n\r\n") + 4;

@@ -59,6 +59,19 @@ TEST(DkimSigner, MakesAFieldThatPasses) {
   }
 }
 
+TEST(DkimSigner, CoversTheFieldsOfATlsReport) {
+  SignatureRig rig;
+  const DkimSigner signer = rig.Signer(TestEd25519Key(), "example.org", "ed");
+  const std::string mail =
+      Signed(signer, "TLS-Report-Domain: a.test\r\nTLS-Report-Submitter: b.test\r\n" + WithCrlf(kMail));
+  EXPECT_EQ(rig.Verify(mail).dkim.at(0).state, State::kPass);
+  for (const char* value : {": a.test", ": b.test"}) {
+    std::string forged = mail;
+    forged.at(forged.find(value) + 2) = 'x';
+    EXPECT_EQ(rig.Verify(forged).dkim.at(0).state, State::kFail) << value;
+  }
+}
+
 TEST(DkimSigner, FoldsItsField) {
   const auto signer = DkimSigner::Make(TestRsaKey(), "a-rather-long-name-of-a-department.example.org", "mail-2026-12");
   std::string mail = WithCrlf(kMail);

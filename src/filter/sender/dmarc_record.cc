@@ -41,6 +41,15 @@ struct Values {
   std::optional<std::string_view>* Find(std::string_view name);
 };
 
+Values ReadValues(Tags tags) {
+  Values values;
+  while (const auto tag = tags.Next()) {
+    auto* const value = values.Find(tag->name);
+    if (value != nullptr && !value->has_value()) *value = tag->value;  // Of two, the first counts.
+  }
+  return values;
+}
+
 bool Is(std::optional<std::string_view> value, std::string_view word) {
   return value.has_value() && mail::EqualsIgnoreCase(*value, word);
 }
@@ -54,11 +63,7 @@ std::optional<DmarcRecord> ParseDmarcRecord(std::string_view text) {
   if (!version.has_value() || !mail::EqualsIgnoreCase(version->name, "v") || version->value != "DMARC1") {
     return std::nullopt;
   }
-  Values values;
-  while (const auto tag = tags.Next()) {
-    auto* const value = values.Find(tag->name);
-    if (value != nullptr && !value->has_value()) *value = tag->value;  // Of two, the first counts.
-  }
+  const Values values = ReadValues(tags);
   DmarcRecord record{
       // RFC 7489 §6.3 had "pct=0" where RFC 9989 has "t=y"; what stands between was never kept to (RFC 9989 §A.6).
       .is_test = values.t.has_value() ? Is(values.t, "y") : Is(values.pct, "0"),
@@ -79,6 +84,12 @@ std::optional<DmarcRecord> ParseDmarcRecord(std::string_view text) {
   record.below = sp.policy;
   record.below_missing = np.policy;
   return record;
+}
+
+bool HasValidPolicies(std::string_view text) {
+  const Values values = ReadValues(Tags(text));
+  return !ParsePolicy(values.p.value_or("")).is_wrong && !ParsePolicy(values.sp.value_or("none")).is_wrong &&
+         !ParsePolicy(values.np.value_or("none")).is_wrong;
 }
 
 Dmarc::Policy PolicyFor(const DmarcRecord& record, Place place) {

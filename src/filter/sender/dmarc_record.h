@@ -38,6 +38,9 @@ struct DmarcRecord {
 // Nothing when the text is no DMARC record. Wrong tags count as missing ones (RFC 9989 §4.7).
 std::optional<DmarcRecord> ParseDmarcRecord(std::string_view text);
 
+// Of a DMARC record: whether it has the tag p=, and each policy in it is a valid one. If not, receivers apply none.
+bool HasValidPolicies(std::string_view text);
+
 // What the record asks for mail of a domain that fails. Where the domain stands to that of the record:
 enum class Place : std::uint8_t { kSame, kBelow, kBelowMissing };
 Dmarc::Policy PolicyFor(const DmarcRecord& record, Place place);

@@ -13,6 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!record.has_value()) return 0;
   CHECK(text.contains("DMARC1"));
   CHECK(!record->is_void || record->policy == Dmarc::Policy::kNone);
+  CHECK(!record->is_void || !HasValidPolicies(text));
   for (const Place place : {Place::kSame, Place::kBelow, Place::kBelowMissing}) {
     record->is_test = false;
     const Dmarc::Policy meant = PolicyFor(*record, place);

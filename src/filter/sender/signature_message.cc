@@ -46,6 +46,8 @@ constexpr std::array kSignedNames = std::to_array<SignedName>({
     {"List-Owner", false},
     {"List-Archive", false},
     {"Auto-Submitted", false},
+    {"TLS-Report-Domain", false},  // RFC 8460 §5.3 asks for both.
+    {"TLS-Report-Submitter", false},
 });
 // Of one name. No mail has more of these, and a hostile one shall not make the signature long.
 constexpr std::size_t kSameNameMax = 20;
