@@ -61,6 +61,7 @@ test   procps                process figures in tests
 test   iproute2              sockets and network namespaces in tests
 test   e2fsprogs             volumes on ext4
 test   xfsprogs              volumes on XFS
+test   btrfs-progs           volumes on btrfs
 test   mount                 loop devices and private mounts in tests
 test   chromium              the queue's page in a browser
 test   nodejs                clients of the end-to-end tests from npm: imapflow, nodemailer; drives the browser

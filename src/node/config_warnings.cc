@@ -23,6 +23,7 @@
 #include "node/known_senders.h"
 #include "node/listeners.h"
 #include "node/routes.h"
+#include "node/volume_space_risk.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -227,6 +228,9 @@ std::vector<Problem> ConfigWarnings(const NodeConfig& config) {
   WarnOfSourceAddresses(config, &warnings);
   WarnOfListenAddresses(config, &warnings);
   WarnOfFolders(config, &warnings);
+  if (auto risk = FindVolumeSpaceRisk(config.VolumePath()); risk && risk->needs_action) {
+    warnings.push_back({"volume.path", 0, std::move(risk->text)});
+  }
   WarnOfNameInCertificate(config, &warnings);
   return warnings;
 }

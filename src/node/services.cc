@@ -251,6 +251,9 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
     const std::string clients = TakesAsFront(*parts) ? "serves its clients as a front" : "passes its clients on";
     notes.push_back({"cluster", "this node has copies and " + clients + "; see `posthorn cluster status`"});
   }
+  if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
+    notes.push_back({"volume.path", std::move(risk->text)});
+  }
   co_return notes;
 }
 

@@ -130,7 +130,16 @@ void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>*
 
 }  // namespace
 
+async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts) {
+  auto found =
+      co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return FindVolumeSpaceRisk(path); });
+  co_return found ? *std::move(found) : std::nullopt;
+}
+
 async::Task<void> LogStartWarnings(Node::Parts* parts) {
+  if (const auto risk = co_await FindSpaceRisk(parts)) {
+    base::LogWarning("volume_copy_on_write", {{"path", parts->config.VolumePath()}, {"why", risk->text}});
+  }
   std::vector<routing::Problem> others = co_await FindReachWarnings(parts);
   AddFilterWarnings(*parts, &others);
   // A node's first account is made after its first start.
@@ -153,6 +162,9 @@ async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
   std::ranges::move(co_await parts->lost_domains->Warnings(), std::back_inserter(warnings));
   std::ranges::move(co_await FindPostmasterWarnings(parts), std::back_inserter(warnings));
   std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));
+  if (auto risk = co_await FindSpaceRisk(parts); risk && risk->needs_action) {
+    warnings.push_back({.where = "volume.path", .text = std::move(risk->text)});
+  }
   AddSigningWarnings(*parts, &warnings);
   AddFilterWarnings(*parts, &warnings);
   std::ranges::move(DnsListWarnings(*parts), std::back_inserter(warnings));

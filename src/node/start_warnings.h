@@ -2,13 +2,18 @@
 // node's status. `posthorn config check` tells the same while the node runs.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "async/asio.h"
 #include "node/node.h"
+#include "node/volume_space_risk.h"
 #include "routing/problem.h"
 
 namespace node {
+
+// Of the node's volume, as it is now. One that needs no action is a note and no warning.
+async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts);
 
 // Logs them. When the services are open.
 async::Task<void> LogStartWarnings(Node::Parts* parts);

@@ -28,6 +28,14 @@ std::string UnfinishedName(const NodeConfig& config) {
   return config.VolumePath() + ".unfinished";
 }
 
+// A crash within NameFile can leave the unfinished name as a hard link to the volume. A later first start would take
+// it up and format it, even if the operator has only moved the volume aside.
+void RemoveLeftoverLink(const NodeConfig& config) {
+  std::error_code missing;
+  const std::string path = UnfinishedName(config);
+  if (std::filesystem::hard_link_count(path, missing) > 1 && !missing) std::filesystem::remove(path, missing);
+}
+
 // Its disk is not mounted, or its name is wrong: a node with an empty volume would refuse mail to every account for
 // good.
 base::Result<> CheckIsFirstStart(const NodeConfig& config) {
@@ -72,6 +80,7 @@ void DeleteNewFile(const OpenedVolumeFile& file) {
 }  // namespace
 
 base::Result<OpenedVolumeFile> OpenVolumeFile(async::Executor executor, const NodeConfig& config) {
+  RemoveLeftoverLink(config);
   OpenedVolumeFile opened;
   opened.path = config.VolumePath();
   std::error_code error;

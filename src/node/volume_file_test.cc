@@ -144,6 +144,16 @@ TEST_F(VolumeFileTest, AStartThatIsCutOffBeforeTheFormatIsTakenUpByTheNext) {
   Close();
 }
 
+TEST_F(VolumeFileTest, ALinkThatACrashLeftToAVolumeIsNotFormatted) {
+  const std::string kept = folder_ + "/moved-aside.mffs";
+  std::ofstream(kept) << "mail";
+  std::filesystem::create_hard_link(kept, config_.volume_path + ".unfinished");
+  Open();
+  EXPECT_EQ(std::filesystem::file_size(kept), 4u);
+  EXPECT_EQ(std::filesystem::hard_link_count(kept), 1u);
+  Close();
+}
+
 TEST_F(VolumeFileTest, TwoStartsAtOnceDoNotMakeTheSameVolume) {
   auto first = OpenVolumeFile(context_.get_executor(), config_);
   ASSERT_TRUE(first) << first.error().message();

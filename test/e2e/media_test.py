@@ -1,7 +1,7 @@
 """Volumes on a raw block device (loop), on ext4 and on XFS, through io_uring and through the thread pool, zeroed by the disk and by writing.
 
 The contract of block devices on each medium; then the life of a volume: made, written by many clients, kill -9, opened again, each mail that
-got 250 there once, `mffs check` without a finding. Needs root and loop devices, else it is skipped (exit code 77). All runs in a mount and a
+got 250 there once, `mffs check` without a finding. On btrfs: that overwrites take no new space, and the warnings where they do. Needs root and loop devices, else it is skipped (exit code 77). All runs in a mount and a
 process namespace of its own, and loop devices detach at their last close: whatever kills the test, nothing of it stays behind.
 
 Usage: media_test.py [--rounds N] [--seed S]
@@ -9,10 +9,12 @@ Usage: media_test.py [--rounds N] [--seed S]
 
 import argparse
 import contextlib
+import imaplib
 import json
 import os
 import random
 import shutil
+import smtplib
 import subprocess
 import sys
 import tempfile
@@ -20,13 +22,14 @@ import threading
 import time
 
 import crash_test
-from posthorn_node import POSTHORN, ROOT, Node
+from posthorn_node import POSTHORN, ROOT, Node, await_log, message
 from run_tests import skip
 
 crash_test.ACCOUNTS = crash_test.ACCOUNTS[:8]  # A volume, not an account, is what is tested.
 MFFS_TEST = os.environ.get("MFFS_TEST", os.path.join(ROOT, "build/release/src/mffs_test"))
 IMAGE_BYTES = 320 << 20  # XFS wants 300 MiB.
 VOLUME = "192MiB"
+BTRFS_VOLUME_MIB = 48
 MAILS_MAX = 600     # Far from a full volume, however fast the machine is.
 CONTRACT_BYTES = 4 << 20
 ON_FILES = "Devices/BlockDeviceContract.*:BackgroundZeroer*:PreallocateFile.Reserves*:OpenDevice.*"
@@ -46,7 +49,7 @@ def enter_namespaces():
         return
     if os.geteuid() != 0:
         skip("loop devices and mounts need root")
-    missing = [tool for tool in ("losetup", "mount", "unshare", "mkfs.ext4", "mkfs.xfs") if shutil.which(tool) is None]
+    missing = [tool for tool in ("losetup", "mount", "unshare", "mkfs.ext4", "mkfs.xfs", "mkfs.btrfs") if shutil.which(tool) is None]
     if missing:
         skip(f"these programs are missing: {' '.join(missing)}")
     if not os.path.exists("/dev/loop-control"):
@@ -147,6 +150,86 @@ def on_files(kind, folder, options):
                 os.unlink(path)
 
 
+def volume_advice(node):
+    """What `status` says of the volume's file: its warnings and its notes."""
+    status = json.loads(node.run("status", "--json").stdout)
+    return tuple(" ".join(str(row) for row in status[kind] if "volume.path" in row.values()) for kind in ("warnings", "notes"))
+
+
+def expect(condition, what):
+    if not condition:
+        raise AssertionError(what)
+
+
+def overwrite_volume(node, target):
+    """Sends and deletes twice as much mail as the volume holds; returns how much free space that cost the file system."""
+    free = shutil.disk_usage(target).free
+    text = message("Pictures", ("x" * 998 + "\r\n") * 4000)
+    with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as sender, imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as reader:
+        reader.login("alice@example.test", "posthorn")
+        for _ in range(2 * BTRFS_VOLUME_MIB // 4):
+            sender.sendmail("ann@x.test", ["alice@example.test"], text)
+            reader.select()
+            reader.store("1:*", "+FLAGS.SILENT", "\\Deleted")
+            reader.expunge()
+    run("sync", "--file-system", target)
+    return free - shutil.disk_usage(target).free
+
+
+def on_btrfs(folder):
+    try:
+        with file_system("btrfs", folder) as target:
+            with_copy_on_write(target, os.path.join(folder, "backup"))
+    except AssertionError as error:
+        if "unknown filesystem type" not in str(error):
+            raise
+        print("btrfs: left out, this kernel cannot mount it", flush=True)
+
+
+def with_copy_on_write(target, backup):
+    path = os.path.join(target, "volume.mffs")
+    run("chattr", "+c", target)  # New files inherit compression, which excludes NOCOW.
+    with Node(volume=f'path = "{path}"', volume_size=f"{BTRFS_VOLUME_MIB}MiB", segment_size="1MiB") as node:
+        expect(volume_advice(node) == ("", ""), f"a new volume on btrfs: {volume_advice(node)}")
+        taken = overwrite_volume(node, target)
+        expect(taken < 4 << 20, f"overwrites took {taken} bytes of btrfs")
+        node.run("mffs", "grow", f"{BTRFS_VOLUME_MIB + 8}MiB")
+        expect(volume_advice(node) == ("", ""), f"a grown volume on btrfs: {volume_advice(node)}")
+
+        snapshot, filler = os.path.join(target, "snapshot"), os.path.join(target, "filler")
+        run("btrfs", "subvolume", "snapshot", target, snapshot)
+        expect("snapshot" in volume_advice(node)[1], f"a snapshot and room for it: {volume_advice(node)}")
+        run("fallocate", "--length", str(shutil.disk_usage(target).free - (BTRFS_VOLUME_MIB << 19)), filler)
+        expect("snapshot" in volume_advice(node)[0], f"a snapshot and no room for it: {volume_advice(node)}")
+        os.unlink(filler)
+        run("btrfs", "subvolume", "delete", snapshot)
+        node.run("backup", backup)
+        node.stop()
+
+        # As earlier versions made it.
+        run("chattr", "-c", target)
+        run("cp", "--reflink=never", path, path + ".cow")
+        os.replace(path + ".cow", path)
+        node.start()
+        await_log(node, "volume_copy_on_write")
+        expect("chattr +C" in volume_advice(node)[0], f"a volume without NOCOW: {volume_advice(node)}")
+        checked = node.run("config", "check", check=False)
+        expect("chattr +C" in checked.stdout + checked.stderr, f"config check says {checked}")
+        node.stop()
+
+        # The commands of docs/file-systems.md.
+        run("sh", "-ec", 'cd "$0"; touch volume.new; chattr +C volume.new; cp --reflink=never --sparse=never -p volume.mffs volume.new;'
+                         "sync volume.new; mv volume.new volume.mffs", target)
+        node.start()
+        expect(volume_advice(node) == ("", ""), f"a converted volume: {volume_advice(node)}")
+        node.stop()
+        os.unlink(path)
+        node.run("restore", backup)
+        node.start()
+        expect(volume_advice(node) == ("", ""), f"a restored volume: {volume_advice(node)}")
+    print("btrfs: overwrites take no space, and the node warns where they would", flush=True)
+
+
 def on_devices(folder, options):
     with loop_device(os.path.join(folder, "small.image"), CONTRACT_BYTES) as device:
         contract("raw device, contract", ON_DEVICES, POSTHORN_TEST_DEVICE=device)
@@ -183,6 +266,7 @@ def main():
         on_devices(folder, options)
         on_files("ext4", folder, options)
         on_files("xfs", folder, options)
+        on_btrfs(folder)
         left = [line for line in run("losetup", "--list", "--noheadings", "--output", "BACK-FILE").splitlines() if folder in line]
         if left:
             raise AssertionError(f"loop devices stay behind: {left}")

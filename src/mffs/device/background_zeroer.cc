@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "mffs/device/block_device.h"
+#include "mffs/device/copy_on_write.h"
 #include "mffs/device/preallocate.h"
 
 namespace mffs {
@@ -39,7 +40,9 @@ base::Result<std::unique_ptr<BackgroundZeroer>> BackgroundZeroer::Open(const std
     return base::ErrnoError("get the size of " + path, failed);
   }
   // A block device has no extents: it gets no chunks, and offers fall on deaf ears.
-  const std::uint64_t size = S_ISREG(status.st_mode) ? static_cast<std::uint64_t>(status.st_size) : 0;
+  // Nor does a file that is copied on write, where zeroes would only use up the disk.
+  const bool gains = S_ISREG(status.st_mode) && FindCopyOnWrite(fd) == CopyOnWrite::kNone;
+  const std::uint64_t size = gains ? static_cast<std::uint64_t>(status.st_size) : 0;
   return std::unique_ptr<BackgroundZeroer>(new BackgroundZeroer(fd, size, path, options));
 }
 

@@ -41,7 +41,8 @@ class BackgroundZeroer {
   };
   static constexpr std::uint64_t kChunkBytes = 1u << 20;
 
-  // `path` as given to OpenDevice; a block device is accepted and has nothing to zero. Errors: kNotFound, kDenied, kIo.
+  // `path` as given to OpenDevice; a block device, or a file that is copied on write, is accepted and has nothing to
+  // zero. Errors: kNotFound, kDenied, kIo.
   static base::Result<std::unique_ptr<BackgroundZeroer>> Open(const std::string& path, Options options);
   ~BackgroundZeroer();
   BackgroundZeroer(const BackgroundZeroer&) = delete;

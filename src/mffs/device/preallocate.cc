@@ -1,34 +1,29 @@
 #include "mffs/device/preallocate.h"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <cstring>
+#include <cstdio>
 #include <filesystem>
 
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/fiemap.h>
-#include <linux/fs.h>
-#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/descriptor.h"
+#include "mffs/device/copy_on_write.h"
+#include "mffs/device/extents.h"
 
 namespace mffs {
 namespace {
 
 constexpr int kWriteZeroes = 0x80;  // FALLOC_FL_WRITE_ZEROES; Debian 12's headers are older than it.
-constexpr std::uint32_t kExtentsAtOnce = 32;
 
 base::Result<bool> Reserve(int fd, const std::string& path, ByteRange added, PreallocateOptions options);
 base::Error PreallocateError(const std::string& path, std::uint64_t bytes, int errno_value);
-
-// A request for extents and room for the answer, as FS_IOC_FIEMAP wants them: one after the other.
-using ExtentQuery = std::array<std::byte, sizeof(fiemap) + kExtentsAtOnce * sizeof(fiemap_extent)>;
+int RenameWithoutReplacing(const char* from, const char* to);
 
 }  // namespace
 
@@ -39,6 +34,7 @@ base::Result<bool> PreallocateFile(const std::string& path, std::uint64_t bytes,
   if (file.get() < 0) return PreallocateError(path, bytes, errno);
   const std::uint64_t old_bytes = existed ? static_cast<std::uint64_t>(status.st_size) : 0;
   if (old_bytes >= bytes) return false;
+  if (old_bytes == 0) DisableCopyOnWrite(file.get());
   auto written = Reserve(file.get(), path, {old_bytes, bytes - old_bytes}, options);
   if (!written) {
     if (!existed) ::unlink(path.c_str());
@@ -68,10 +64,9 @@ base::Result<> LengthenFile(const std::string& path, std::uint64_t bytes) {
 }
 
 base::Result<> NameFile(const std::string& from, const std::string& to) {
-  if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) != 0) {
-    if (errno == EEXIST) return base::Error(base::Errc::kExists, to + " exists already");
-    return base::ErrnoError("name the file " + to, errno);
-  }
+  const int error = RenameWithoutReplacing(from.c_str(), to.c_str());
+  if (error == EEXIST) return base::Error(base::Errc::kExists, to + " exists already");
+  if (error != 0) return base::ErrnoError("name the file " + to, error);
   return base::SyncFolderOf(to);
 }
 
@@ -88,27 +83,15 @@ base::Result<std::vector<ByteRange>> UnwrittenRanges(int fd, std::uint64_t offse
   };
   std::uint64_t at = offset;  // Everything before it is accounted for.
   while (at < end) {
-    alignas(fiemap) ExtentQuery query{};
-    auto* head = reinterpret_cast<fiemap*>(query.data());
-    head->fm_start = at;
-    head->fm_length = end - at;
-    head->fm_extent_count = kExtentsAtOnce;
-    if (::ioctl(fd, FS_IOC_FIEMAP, head) != 0) {
-      const bool unknown = errno == EOPNOTSUPP || errno == ENOTTY;
-      if (unknown)
-        return base::Error(base::Errc::kUnsupported, "the file system does not tell which extents are written");
-      return base::ErrnoError("list the extents", errno);
-    }
-    const std::uint32_t count = head->fm_mapped_extents;
-    for (std::uint32_t i = 0; i < count; ++i) {
-      const auto extent = base::LoadLe<fiemap_extent>(query.data() + sizeof(fiemap) + i * sizeof(fiemap_extent));
-      const std::uint64_t from = std::clamp<std::uint64_t>(extent.fe_logical, at, end);
-      const std::uint64_t to = std::clamp<std::uint64_t>(extent.fe_logical + extent.fe_length, from, end);
+    ASSIGN_OR_RETURN(const std::vector<Extent> extents, ReadExtents(fd, at, end - at));
+    for (const Extent& extent : extents) {
+      const std::uint64_t from = std::clamp(extent.offset, at, end);
+      const std::uint64_t to = std::clamp(extent.offset + extent.size, from, end);
       add(at, from);  // A hole.
-      if ((extent.fe_flags & FIEMAP_EXTENT_UNWRITTEN) != 0) add(from, to);
+      if ((extent.flags & FIEMAP_EXTENT_UNWRITTEN) != 0) add(from, to);
       at = to;
     }
-    if (count < kExtentsAtOnce) break;
+    if (extents.size() < kExtentsAtOnce) break;
   }
   add(at, end);
   return ranges;
@@ -129,6 +112,24 @@ base::Result<bool> Reserve(int fd, const std::string& path, ByteRange added, Pre
   const bool reserved = written || ::fallocate(fd, 0, offset, size) == 0;
   if (!reserved || ::fsync(fd) != 0) return PreallocateError(path, added.offset + added.size, errno);
   return written;
+}
+
+// Returns 0 or an errno value.
+int RenameWithoutReplacing(const char* from, const char* to) {
+  const auto is_unsupported = [](int error) { return error == EINVAL || error == ENOSYS || error == EOPNOTSUPP; };
+  if (::renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) == 0) return 0;
+  if (!is_unsupported(errno)) return errno;
+  // NFS and ZFS before 2.2 lack the flag. link() refuses an existing name just as atomically.
+  if (::link(from, to) == 0) {
+    ::unlink(from);  // If this fails the file has two names, as after a crash here.
+    return 0;
+  }
+  if (!is_unsupported(errno) && errno != EPERM) return errno;
+  // No hard links either, as on some FUSE file systems. Only a file that appears between these two calls is replaced.
+  struct stat status{};
+  if (::lstat(to, &status) == 0) return EEXIST;
+  if (errno != ENOENT) return errno;
+  return std::rename(from, to) == 0 ? 0 : errno;
 }
 
 base::Error PreallocateError(const std::string& path, std::uint64_t bytes, int errno_value) {

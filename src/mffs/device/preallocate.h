@@ -19,6 +19,7 @@ struct PreallocateOptions {
 // that first writes cost no file-system metadata; false: it consists of unwritten extents (correct, but slower on first
 // use; see BackgroundZeroer). Blocks: for format and start-up. Errors: kNoSpace (a file made here is removed), kDenied,
 // kNotFound (no such folder), kUnsupported (the file system cannot reserve space), kIo.
+// On btrfs a new file gets the NOCOW attribute, without which overwrites would not use the reserved space.
 base::Result<bool> PreallocateFile(const std::string& path, std::uint64_t bytes, PreallocateOptions options);
 
 // Makes a volume's file as long as that, also while the volume is in use. The new space is reserved, not written. A
@@ -26,6 +27,7 @@ base::Result<bool> PreallocateFile(const std::string& path, std::uint64_t bytes,
 base::Result<> LengthenFile(const std::string& path, std::uint64_t bytes);
 
 // Renames a file within its folder and syncs the folder: whatever happens then, `to` is there. Blocks: for start-up.
+// On a file system without RENAME_NOREPLACE a crash can leave the file under both names.
 // Errors: kExists (there is a `to`, which is kept), kIo.
 base::Result<> NameFile(const std::string& from, const std::string& to);
 
