@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/empty_folder.h"
 #include "base/write_all.h"
 
 namespace salvage {
@@ -71,7 +72,8 @@ base::Result<> RescueFolder::TakeUp(const std::string& volume, bool go_on) {
   bool is_empty = true;
   for (const auto& entry : std::filesystem::directory_iterator(path_, failed)) {
     // One that found the disk full has left no more than that.
-    is_empty = is_empty && IsUnfinished(entry.path().filename().string());
+    const std::string name = entry.path().filename().string();
+    is_empty = is_empty && (IsUnfinished(name) || base::IsFileSystemEntry(name));
   }
   if (failed) return base::ErrnoError("look into " + path_, failed.value());
   if (!is_empty) {

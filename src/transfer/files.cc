@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/empty_folder.h"
 #include "base/write_all.h"
 
 namespace transfer {
@@ -92,7 +93,7 @@ Result<std::string> ClaimFolder(const std::string& path, const ExportMarker& mar
   const ExportMarker before = ReadExportMarker(folder);
   // All that a run leaves which found the disk full.
   ::unlink((file + std::string(kUnfinished)).c_str());
-  if (before.account.empty() && !std::filesystem::is_empty(folder, failed)) {
+  if (before.account.empty() && !base::IsEmptyFolder(folder)) {
     return Error(Errc::kExists,
                  fmt::format("{} is not empty: name an empty folder, or one that was exported to", path));
   }

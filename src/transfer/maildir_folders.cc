@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/empty_folder.h"
 #include "imap/proto/flags.h"
 
 namespace transfer {
@@ -122,6 +123,14 @@ class Walk {
   MaildirFolders found_;
 };
 
+// Leaves errno as it is, which tells the end of a listing from a failure.
+bool IsReadableIn(int folder, const char* name) {
+  const int before = errno;
+  const bool is_readable = ::faccessat(folder, name, R_OK, AT_EACCESS) == 0;
+  errno = before;
+  return is_readable;
+}
+
 }  // namespace
 
 Result<MaildirFolders> FindMaildirFolders(const std::string& path, std::optional<MaildirLayout> layout) {
@@ -143,6 +152,8 @@ Result<std::vector<std::string>> ListNames(const std::string& path, bool hidden)
   while (const dirent* const entry = ::readdir(directory.get())) {
     const std::string_view name = entry->d_name;
     if (name == "." || name == ".." || (name.starts_with('.') && !hidden)) continue;
+    // At the root of a file system, where it is not the user's to read.
+    if (base::IsFileSystemEntry(name) && !IsReadableIn(descriptor, entry->d_name)) continue;
     names.emplace_back(name);
   }
   if (errno != 0) return base::ErrnoError("read " + path, errno);

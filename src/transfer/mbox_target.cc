@@ -155,7 +155,10 @@ Result<> MboxTarget::Finish() {
   if (folder_.empty() || !scope_.is_whole || is_older_) return {};
   std::vector<std::string> gone;
   std::error_code failed;
-  for (fs::recursive_directory_iterator at(folder_, failed), end; !failed && at != end; at.increment(failed)) {
+  // The root of a file system has a lost+found that only root may read.
+  constexpr auto kOptions = fs::directory_options::skip_permission_denied;
+  for (fs::recursive_directory_iterator at(folder_, kOptions, failed), end; !failed && at != end;
+       at.increment(failed)) {
     const std::string path = at->path().string();
     const bool is_unfinished = path.ends_with(std::string(kMboxEnding) + std::string(kUnfinishedMbox));
     const bool is_export = path.ends_with(kMboxEnding) && at->is_regular_file(failed) && !paths_.contains(path) &&
