@@ -45,7 +45,7 @@ posthorn_module(smtp/server DEPS posthorn_gateway posthorn_smtp_proto posthorn_n
 posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_proto posthorn_net posthorn_store posthorn_auth posthorn_filter)
 posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_net posthorn_store posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
-posthorn_module(salvage COLD DEPS posthorn_history Boost::json)
+posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)

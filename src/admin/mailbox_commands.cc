@@ -29,6 +29,10 @@ constexpr std::uint32_t kReadBytesMax = 256u << 10;
 constexpr std::size_t kOriginsMax = 2000;
 constexpr std::size_t kUidsMax = 256;  // Their mails are in memory together.
 
+Error BadSubscribedArgument() {
+  return Error(Errc::kInvalid, "the argument \"subscribed\" must be true or false");
+}
+
 }  // namespace
 
 void MailboxCommands::AddTo(CommandTable* table) {
@@ -38,6 +42,12 @@ void MailboxCommands::AddTo(CommandTable* table) {
   table->Add("mailbox.prepare", {.effect = Effect::kChanges,
                                  .arguments = {"address", "mailbox", "uid_validity", "uid_next", "subscribed"},
                                  .handler = std::bind_front(&MailboxCommands::Prepare, this)});
+  table->Add("mailbox.rename", {.effect = Effect::kChanges,
+                                .arguments = {"address", "mailbox", "to"},
+                                .handler = std::bind_front(&MailboxCommands::Rename, this)});
+  table->Add("mailbox.subscribe", {.effect = Effect::kChanges,
+                                   .arguments = {"address", "mailbox", "subscribed"},
+                                   .handler = std::bind_front(&MailboxCommands::Subscribe, this)});
   table->Add("mailbox.mails", {.effect = Effect::kReads,
                                .arguments = {"id", "after", "limit"},
                                .handler = std::bind_front(&MailboxCommands::Mails, this)});
@@ -98,9 +108,7 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::uint64_t uid_next, NumberIn(arguments.members(), "uid_next", UINT32_MAX));
   ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
   const json::value* const subscribed = arguments.members().if_contains("subscribed");
-  if (subscribed != nullptr && !subscribed->is_bool()) {
-    co_return Error(Errc::kInvalid, "the argument \"subscribed\" must be true or false");
-  }
+  if (subscribed != nullptr && !subscribed->is_bool()) co_return BadSubscribedArgument();
   auto mailbox = co_await parts_.mail->FindMailbox(account, name);
   if (!mailbox && mailbox.error().code() == Errc::kNotFound) {
     const auto made = co_await parts_.mail->CreateMailbox(account, name);
@@ -124,6 +132,25 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   answer["uids_kept"] = set.has_value();
   if (!set) answer["why"] = JsonText(set.error().message());
   co_return answer;
+}
+
+MailboxCommands::Answer MailboxCommands::Rename(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(std::string from, arguments.Text("mailbox", kNameBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string to, arguments.Text("to", kNameBytesMax));
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
+  CO_RETURN_IF_ERROR(co_await parts_.mail->RenameMailbox(account, std::move(from), to));
+  co_return json::object{{"name", JsonText(to)}};
+}
+
+MailboxCommands::Answer MailboxCommands::Subscribe(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(std::string address, arguments.Text("address", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("mailbox", kNameBytesMax));
+  const json::value* const subscribed = arguments.members().if_contains("subscribed");
+  if (subscribed == nullptr || !subscribed->is_bool()) co_return BadSubscribedArgument();
+  ASSIGN_OR_CO_RETURN(const store::AccountId account, co_await FindAccount(std::move(address)));
+  CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, name, subscribed->get_bool()));
+  co_return json::object{{"name", JsonText(name)}};
 }
 
 MailboxCommands::Answer MailboxCommands::Mails(Arguments arguments) {

@@ -1,6 +1,5 @@
-// MailboxCommands: mailbox.list, mailbox.prepare, mailbox.mails, mailbox.read, mailbox.read_many, mailbox.known,
-// mailbox.flags, mailbox.import: what `posthorn import` and `posthorn export` are made of. docs/cli.md, "The control
-// socket".
+// MailboxCommands: the commands mailbox.*, of which `posthorn import`, `export` and `restore --account` are made.
+// docs/cli.md, "The control socket".
 #pragma once
 
 #include <cstdint>
@@ -49,6 +48,8 @@ class MailboxCommands {
 
   Answer List(Arguments arguments);
   Answer Prepare(Arguments arguments);
+  Answer Rename(Arguments arguments);
+  Answer Subscribe(Arguments arguments);
   Answer Mails(Arguments arguments);
   Answer Read(Arguments arguments);
   Answer ReadMany(Arguments arguments);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "admin/json_values.h"
+#include "app/backup_holders.h"
 #include "app/commands_text.h"
 #include "app/mffs_image.h"
 #include "app/privileges.h"
@@ -69,10 +70,6 @@ std::vector<std::string> FilesToCopy(const std::string& config_path, const node:
   return files;
 }
 
-bool IsClusterMemory(const std::string& path) {
-  return fs::path(path).filename() == fs::path(node::ClusterMemoryPath({})).filename();
-}
-
 // A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
 Result<bool> RestorePartInCluster(const std::string& folder, const salvage::BackupRun& run,
                                   const node::NodeConfig& config) {
@@ -84,6 +81,15 @@ Result<bool> RestorePartInCluster(const std::string& folder, const salvage::Back
   fs::create_directories(config.data_folder, failed);
   RETURN_IF_ERROR(node::RestoreClusterMemory(folder + "/configuration" + *memory, config));
   return true;
+}
+
+// Removes what describes the volume that is being replaced.
+void ForgetOldVolume(const node::NodeConfig& config) {
+  std::error_code failed;
+  // The next start makes it from the log.
+  fs::remove_all(config.IndexFolder(), failed);
+  // So that the start knows the volume for an older one, and gives new mail ids that no client has seen.
+  fs::remove(config.data_folder + "/epochs", failed);
 }
 
 json::object ToJson(const std::string& name, const salvage::BackupReport& report) {
@@ -201,10 +207,10 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
   CLI::App* const restore = root->add_subcommand("restore", "Bring back what `posthorn backup` has copied");
   restore->add_option("FOLDER", folder_, "The backup")->required()->type_name("");
   restore->add_option("--run", run_, "An older backup than the newest: a name that --list shows")->type_name("NAME");
-  restore->add_flag("--list", lists_, "Show which backups there are, and change nothing");
-  restore->add_option("--account", address_, "Bring back the mail of this account alone, into the running node")
+  restore->add_flag("--list", lists_, "Show which backups there are, or with --account what each has; change nothing");
+  restore->add_option("--account", address_, "Bring back this account alone, into the running node")
       ->type_name("ADDRESS");
-  restore->add_option("--mailbox", mailboxes_, "Of that account only this mailbox (may be repeated)")
+  restore->add_option("--mailbox", mailboxes_, "Of that account only this mailbox and its subfolders (may be repeated)")
       ->type_name("NAME");
   restore->add_option("--mail", mail_, "Of that account only the mail with this Message-ID, or this id of `trace`")
       ->type_name("ID");
@@ -214,16 +220,16 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       "Without --account everything comes back, and the node must be stopped. A volume that is there already is kept "
       "beside the new one. With --account the node runs: what was deleted or lost since comes back, and nothing "
       "twice.\n"
-      "Exit codes: 0 all is there, 1 it failed.\n"
+      "Exit codes: 0 all is there, 1 it failed or the backup does not have what was asked for.\n"
       "Examples:\n  posthorn restore /mnt/backup/posthorn\n  posthorn restore /mnt/backup/posthorn --list\n"
+      "  posthorn restore /mnt/backup/posthorn --list --account alice@example.test\n"
       "  posthorn restore /mnt/backup/posthorn --account alice@example.test --mailbox Archive");
   invocation_->SetAction(restore, [this] { return Restore(); });
 }
 
 int BackupSubcommands::Restore() {
-  if (lists_) return ListRuns();
-  if (!address_.empty()) return RestoreAccount();
-  if (mail_.empty() && mailboxes_.empty()) return RestoreVolume();
+  if (!address_.empty()) return RunForAccount();
+  if (mail_.empty() && mailboxes_.empty()) return lists_ ? ListRuns() : RestoreVolume();
   invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox go with --account, which says whose they are"));
   return kExitUsage;
 }
@@ -242,7 +248,7 @@ int BackupSubcommands::ListRuns() const {
 
 Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
   ASSIGN_OR_RETURN(const salvage::BackupFolder folder, salvage::BackupFolder::OpenToRead(folder_));
-  ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.ReadRun(run_.empty() ? folder.runs().back() : run_));
+  ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.FindRun(run_));
   std::vector<std::string> restored;
   for (const std::string& path : run.files) {
     std::error_code failed;
@@ -256,22 +262,48 @@ Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
   return restored;
 }
 
-// Returns the name that the volume which was there has now; empty: there was none.
-Result<std::string> BackupSubcommands::MakeRoomFor(const node::NodeConfig& config) const {
-  std::error_code failed;
+Result<std::string> BackupSubcommands::ReplaceVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                                     const node::NodeConfig& config) const {
   const std::string path = config.VolumePath();
-  // Made from the log at the next start: it tells of the mail of the volume that was here.
-  fs::remove_all(config.IndexFolder(), failed);
-  // So that the start knows the volume for an older one, and gives new mail ids that no client has seen.
-  fs::remove(config.data_folder + "/epochs", failed);
-  if (!fs::exists(path, failed)) return std::string();
+  std::error_code failed;
   if (fs::is_block_file(path, failed)) {
-    if (force_) return std::string();
-    return Error(Errc::kExists, path + " is a block device; give --force to overwrite what is on it");
+    if (!force_) return Error(Errc::kExists, path + " is a block device; give --force to overwrite what is on it");
+    ForgetOldVolume(config);
+    RETURN_IF_ERROR(WriteVolume(shard, backup, path));
+    return std::string();
   }
+  // The node's files change only when the new volume is complete. After a failure the next start would otherwise find
+  // neither volume nor index, and begin without accounts.
+  const std::string unfinished = path + ".restoring";
+  fs::create_directories(fs::path(path).parent_path(), failed);
+  fs::remove(unfinished, failed);
+  RETURN_IF_ERROR(mffs::PreallocateFile(unfinished, backup->size_bytes(), {}));
+  if (auto written = WriteVolume(shard, backup, unfinished); !written) {
+    fs::remove(unfinished, failed);
+    return std::move(written).error();
+  }
+  ForgetOldVolume(config);
+  ASSIGN_OR_RETURN(std::string aside, SetVolumeAside(path));
+  RETURN_IF_ERROR(mffs::NameFile(unfinished, path));
+  return aside;
+}
+
+Result<std::string> BackupSubcommands::SetVolumeAside(const std::string& path) const {
+  std::error_code failed;
+  if (!fs::exists(path, failed)) return std::string();
   const std::string aside = fmt::format("{}.before-{}", path, NameOfRun(clock_.WallNow()));
   RETURN_IF_ERROR(mffs::NameFile(path, aside));
   return aside;
+}
+
+Result<> BackupSubcommands::WriteVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                        const std::string& path) const {
+  ASSIGN_OR_RETURN(const auto device, mffs::OpenDevice(shard->executor(), path, {}));
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  return async::RunToEnd<void>(
+      shard, salvage::WriteBackup(backup, device.get(), [&bar](std::uint64_t done, std::uint64_t total) {
+        bar.Update("restoring", ProgressUnit::kBytes, done, total);
+      }));
 }
 
 int BackupSubcommands::RestoreVolume() {
@@ -286,31 +318,9 @@ int BackupSubcommands::RestoreVolume() {
   async::Shard shard("restore");
   auto backup = salvage::OpenBackup(shard.executor(), folder_, run_);
   if (!backup) return invocation_->Fail(backup.error());
-  const auto aside = MakeRoomFor(*config);
+  const auto aside = ReplaceVolume(&shard, backup->get(), *config);
   if (!aside) return invocation_->Fail(aside.error());
   const std::string path = config->VolumePath();
-  std::error_code failed;
-  const bool is_device = fs::is_block_file(path, failed);
-  const std::string unfinished = is_device ? path : path + ".restoring";
-  if (!is_device) {
-    fs::create_directories(fs::path(path).parent_path(), failed);
-    fs::remove(unfinished, failed);
-    if (const auto made = mffs::PreallocateFile(unfinished, (*backup)->size_bytes(), {}); !made) {
-      return invocation_->Fail(made.error());
-    }
-  }
-  const auto device = mffs::OpenDevice(shard.executor(), unfinished, {});
-  if (!device) return invocation_->Fail(device.error());
-  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
-  const auto written = async::RunToEnd<void>(
-      &shard, salvage::WriteBackup(backup->get(), device->get(), [&bar](std::uint64_t done, std::uint64_t total) {
-        bar.Update("restoring", ProgressUnit::kBytes, done, total);
-      }));
-  bar.Finish();
-  if (!written) return invocation_->Fail(written.error());
-  if (!is_device) {
-    if (const auto named = mffs::NameFile(unfinished, path); !named) return invocation_->Fail(named.error());
-  }
   const auto is_of_cluster = RestorePartInCluster(folder_, (*backup)->run(), *config);
   if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());

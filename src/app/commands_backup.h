@@ -7,7 +7,9 @@
 
 #include <CLI/App.hpp>
 
+#include "app/backup_contents.h"
 #include "app/commands_invocation.h"
+#include "app/progress_bar.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "node/config.h"
@@ -28,12 +30,25 @@ class BackupSubcommands {
   int Restore();
   int ListRuns() const;
   int RestoreVolume();
-  // Into the running node.
-  int RestoreAccount();
   base::Result<bool> AskNodeForCheckpoint() const;
   // Brings back the configuration's files that are missing here, and returns them.
   base::Result<std::vector<std::string>> RestoreFiles() const;
-  base::Result<std::string> MakeRoomFor(const node::NodeConfig& config) const;
+  // Both return the name that the volume which was there has now; empty: there was none.
+  base::Result<std::string> ReplaceVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                          const node::NodeConfig& config) const;
+  base::Result<std::string> SetVolumeAside(const std::string& path) const;
+  base::Result<> WriteVolume(async::Shard* shard, salvage::BackupDevice* backup, const std::string& path) const;
+
+  // --- With --account: commands_restore_account.cc ---
+  int RunForAccount();
+  BackupSource::Options SelectionOf(const std::string& run, ProgressBar* bar) const;
+  std::vector<RunContents> ReadRuns(const std::vector<std::string>& runs) const;
+  int ListContents(const salvage::BackupFolder& folder) const;
+  // Into the running node.
+  int RestoreAccount(const salvage::BackupFolder& folder, const std::string& run);
+  // Says why nothing came of this run, and which other backups have what was asked for.
+  int FailWithOtherRuns(const salvage::BackupFolder& folder, const std::string& run, const base::Error& error) const;
+  void TellOtherHolders(const salvage::BackupFolder& folder) const;
 
   Invocation* invocation_;
   base::SystemClock clock_;

@@ -52,7 +52,9 @@ Result<AccountListing> ListAccount(TransferNode* node, const std::string& addres
     listing.export_id = TextOf(answer, "export_id");
     for (const json::value& value : *rows) {
       const json::object* const row = value.if_object();
-      if (row == nullptr || !FlagOf(*row, "exists")) continue;
+      if (row == nullptr) continue;
+      if (FlagOf(*row, "subscribed")) listing.subscriptions.insert(TextOf(*row, "name"));
+      if (!FlagOf(*row, "exists")) continue;
       AccountMailbox& mailbox = listing.mailboxes.emplace_back();
       mailbox.id = TextOf(*row, "id");
       mailbox.use = TextOf(*row, "use");

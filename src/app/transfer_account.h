@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,8 +21,9 @@ struct AccountMailbox {
 
 struct AccountListing {
   std::vector<AccountMailbox> mailboxes;
-  std::string uidl_format;  // Of the node's POP3 server.
-  std::string export_id;    // As in transfer::ExportScope.
+  std::set<std::string> subscriptions;  // Also of names that are no mailboxes.
+  std::string uidl_format;              // Of the node's POP3 server.
+  std::string export_id;                // As in transfer::ExportScope.
 };
 
 // Those that can have mail. Errors: kNotFound (no such account), as of TransferNode::Call.

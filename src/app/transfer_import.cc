@@ -71,7 +71,8 @@ Result<ImportReport> ImportRun::Run() {
     for (const SourceFolder& folder : folders) prepared.emplace_back(folder, Target());
   } else {
     ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, options_.address));
-    const bool is_backup = !account.export_id.empty() && source_->ExportId() == account.export_id;
+    const bool is_backup =
+        options_.is_own_backup || (!account.export_id.empty() && source_->ExportId() == account.export_id);
     restores_ = is_backup || options_.brings_deleted;
     sorter_.emplace(node_, source_, restores_);
     if (restores_) RETURN_IF_ERROR(sorter_->Compare(account, folders));
@@ -216,7 +217,8 @@ Result<> ImportRun::ImportFolder(const SourceFolder& folder, Target* target) {
   if (!target->keeps_uids || folder.uid_next == 0) return {};
   // UIDs of mail that is gone there must not be given to other mail here: neither of what was deleted, nor of what came
   // after a backup was made and was lost with the node. Once: not when a later run finds them left out.
-  const bool is_backup = !source_->ExportId().empty() && !restores_ && !options_.more_follows;
+  const bool is_backup =
+      options_.skips_lost_uids || (!source_->ExportId().empty() && !restores_ && !options_.more_follows);
   const std::uint32_t lost = is_backup && target->uid_next <= folder.uid_next ? kLostUids : 0;
   auto raised = node_->Call("mailbox.prepare", {{"address", options_.address},
                                                 {"mailbox", folder.mailbox},

@@ -12,7 +12,7 @@ using base::Error;
 using base::Result;
 using Part = KnownSenders::Part;
 
-constexpr std::string_view kListsName = "senders/lists";
+constexpr std::string_view kListsName = known::SenderLists::kSiteValueName;
 
 std::string NameOf(Part part) {
   constexpr std::string_view kNames[] = {"senders/correspondents", "senders/reputation", "senders/accounts"};

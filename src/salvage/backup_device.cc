@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 namespace salvage {
@@ -94,12 +93,7 @@ Result<> BackupDevice::ReadSegment(const mffs::CopiedSegment& segment, std::uint
 Result<std::unique_ptr<BackupDevice>> OpenBackup(async::Executor executor, const std::string& path,
                                                  const std::string& run) {
   ASSIGN_OR_RETURN(BackupFolder folder, BackupFolder::OpenToRead(path));
-  const std::string name = run.empty() ? folder.runs().back() : run;
-  if (std::ranges::find(folder.runs(), name) == folder.runs().end()) {
-    return Error(Errc::kNotFound,
-                 fmt::format("{} has no backup \"{}\"; it has {}", path, name, fmt::join(folder.runs(), ", ")));
-  }
-  ASSIGN_OR_RETURN(BackupRun found, folder.ReadRun(name));
+  ASSIGN_OR_RETURN(BackupRun found, folder.FindRun(run));
   return std::make_unique<BackupDevice>(executor, std::move(folder), std::move(found));
 }
 

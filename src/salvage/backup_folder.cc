@@ -14,10 +14,12 @@
 #include <boost/json/serialize.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/empty_folder.h"
 #include "base/hex.h"
 #include "base/write_all.h"
 
@@ -137,7 +139,7 @@ Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
   }
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
-  if (opened.runs_.empty() && !fs::exists(path + "/volumes", failed) && !fs::is_empty(path, failed)) {
+  if (opened.runs_.empty() && !fs::exists(path + "/volumes", failed) && !base::IsEmptyFolder(path)) {
     return Error(Errc::kInvalid, path + " holds something that is no backup: name an empty folder, or a new one");
   }
   RETURN_IF_ERROR(opened.NoteSegments());
@@ -177,6 +179,12 @@ Result<BackupRun> BackupFolder::ReadRun(const std::string& name) const {
   } catch (const std::exception& error) {  // Of Boost.JSON: no JSON, or a member is missing or of another kind.
     return Error(Errc::kCorrupt, fmt::format("{} cannot be read: {}", path, error.what()));
   }
+}
+
+Result<BackupRun> BackupFolder::FindRun(const std::string& name) const {
+  if (name.empty()) return ReadRun(runs_.back());
+  if (std::ranges::find(runs_, name) != runs_.end()) return ReadRun(name);
+  return Error(Errc::kNotFound, fmt::format("{} has no backup \"{}\"; it has {}", path_, name, fmt::join(runs_, ", ")));
 }
 
 Result<> BackupFolder::NoteSegments() {
@@ -239,6 +247,8 @@ Result<> BackupFolder::CopyFile(const std::string& path) {
   const std::string target = fmt::format("{}/configuration{}", path_, fs::path(path).lexically_normal().string());
   std::error_code failed;
   fs::create_directories(fs::path(target).parent_path(), failed);
+  // The backup's folder may be open to all, as a mount point is, and the copies keep their modes.
+  if (!failed) fs::permissions(path_ + "/configuration", fs::perms::owner_all, failed);
   if (failed) return Failed("make the folder of " + target, failed.value());
   const std::string unfinished = target + std::string(kUnfinishedRun);
   RETURN_IF_ERROR(WriteFile(unfinished, text));

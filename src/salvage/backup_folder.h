@@ -41,6 +41,8 @@ class BackupFolder {
   const std::vector<std::string>& runs() const { return runs_; }
   // Errors: kCorrupt, kUnsupported (a newer version wrote it).
   base::Result<BackupRun> ReadRun(const std::string& name) const;
+  // The same for a name that an operator gave, after OpenToRead; empty: the newest. kNotFound lists the runs.
+  base::Result<BackupRun> FindRun(const std::string& name) const;
 
   // What is there of a segment in this generation: nothing has end_sector 0.
   mffs::CopiedSegment Have(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const;

@@ -1,14 +1,16 @@
 #include "salvage/backup_mail.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "filter/known/sender_lists.h"
 #include "mffs/finding.h"
 #include "mffs/image_scan.h"
 #include "mffs/recovery.h"
 #include "mffs/volume_check.h"
-#include "replog/format.h"
+#include "replog/slot_map.h"
 #include "salvage/mail_state.h"
 
 namespace salvage {
@@ -24,7 +26,8 @@ BackupMail::BackupMail(BackupDevice* backup, std::uint64_t records_max)
 Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup, BackupMailOptions options) {
   auto mail = std::unique_ptr<BackupMail>(new BackupMail(backup, options.records_max));
   mffs::ImageScanOptions scan;
-  scan.visit = [records = &mail->records_](const mffs::SurveyedRecord& record) {
+  scan.visit = [records = &mail->records_, left = &mail->left_](const mffs::SurveyedRecord& record) {
+    left->Add(record);
     records->Add({.key = record.header.key,
                   .location = record.location,
                   .lsn = record.lsn,
@@ -49,21 +52,67 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
   ASSIGN_OR_CO_RETURN(const mffs::Recovered recovered,
                       co_await mffs::Recover(backup, mffs::kSurveyDeadline, mffs::RecoveryBase::kSuperblock));
   if (!recovered.base.owner_state.empty()) {
-    ASSIGN_OR_CO_RETURN(state_options.owner_state, replog::OwnerState::Decode(recovered.base.owner_state));
+    ASSIGN_OR_CO_RETURN(mail->checkpoint_, replog::OwnerState::Decode(recovered.base.owner_state));
+    state_options.owner_state = mail->checkpoint_;
+    mail->records_.NoteCheckpoint(mail->checkpoint_, false);
   }
   mffs::Findings findings;
   ASSIGN_OR_CO_RETURN(const auto state,
                       co_await MailState::Load(&mail->reader_, &mail->records_, std::move(state_options), &findings));
-  auto account = state->mailboxes().FindAccount(options.address);
-  if (!account) co_return std::move(account).error().In(backup->name());
-  mail->account_ = *std::move(account);
+  CO_RETURN_IF_ERROR(mail->TakeAccount(state.get(), options.address));
+  if (!mail->is_complete_) mail->AddUnlistedMailboxes();
+  mail->TakeSenderLists(state.get());
+  co_return mail;
+}
+
+// A partition that has moved to other nodes replays like any other, but shows the accounts as they were when it left.
+// Its log is first kept whole. Then it is erased: the checkpoint no longer names it, but its records stay until their
+// segments are cleaned.
+bool BackupMail::Holds(replog::PartitionId partition) const {
+  if (left_.HasLeft(partition)) return false;
+  return !records_.is_of_cluster() ||
+         std::ranges::find(checkpoint_.partitions, partition, &replog::OwnerState::PartitionState::partition) !=
+             checkpoint_.partitions.end();
+}
+
+Result<> BackupMail::TakeAccount(MailState* state, const std::string& address) {
+  auto account = state->mailboxes().FindAccount(address);
+  if (!account && account.error().code() != Errc::kNotFound) return std::move(account).error();
+  const replog::PartitionId partition =
+      account ? store::PartitionOf(account->id)
+              : replog::MailboxPartitionOfSlot(replog::SlotOf(address), checkpoint_.mailbox_partitions);
+  if (!Holds(partition)) return Error(Errc::kNotFound, "there is no account " + address);
+  is_complete_ = state->IsComplete(partition);
+  if (!account && !is_complete_) {
+    return Error(Errc::kCorrupt, fmt::format("the log that would have the account {} is damaged", address));
+  }
+  ASSIGN_OR_RETURN(account_, std::move(account));
   state->mailboxes().Rewind();
   for (;;) {
-    ASSIGN_OR_CO_RETURN(auto message, state->mailboxes().Next());
-    if (!message.has_value()) break;
-    if (message->address == options.address) mail->messages_.push_back(*std::move(message));
+    ASSIGN_OR_RETURN(auto message, state->mailboxes().Next());
+    if (!message.has_value()) return {};
+    if (message->address == address) messages_.push_back(*std::move(message));
   }
-  co_return mail;
+}
+
+// Damage may have taken the name of a mailbox and left its mail.
+void BackupMail::AddUnlistedMailboxes() {
+  std::vector<store::Mailbox>& mailboxes = account_.mailboxes;
+  for (const store::SalvagedMessage& message : messages_) {
+    const auto at = std::ranges::lower_bound(mailboxes, message.mailbox_name, {}, &store::Mailbox::name);
+    if (at != mailboxes.end() && at->name == message.mailbox_name) continue;
+    mailboxes.insert(at, {.id = store::MakeId<store::MailboxId>(message.partition, message.mailbox),
+                          .name = message.mailbox_name,
+                          .subscribed = true,
+                          .uid_validity = message.uid_validity,
+                          .keywords = {}});
+  }
+}
+
+void BackupMail::TakeSenderLists(MailState* state) {
+  if (!Holds(store::SalvagedIndex::SitePartition())) return;
+  sender_lists_ = state->mailboxes().ReadSiteValue(std::string(filter::known::SenderLists::kSiteValueName));
+  if (!*sender_lists_ && sender_lists_->error().code() == Errc::kNotFound) sender_lists_ = std::string();
 }
 
 Task<Result<std::string>> BackupMail::Read(const store::SalvagedMessage* message) const {

@@ -1,21 +1,26 @@
-// BackupMail: the mail of one account as a backup has it.
+// BackupMail: one account, with its mail and its settings, as a backup has it.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "replog/format.h"
 #include "salvage/backup_device.h"
 #include "salvage/body_source.h"
+#include "salvage/left_replicas.h"
 #include "salvage/log_records.h"
 #include "store/salvaged_index.h"
 
 namespace salvage {
+
+class MailState;
 
 struct BackupMailOptions {
   std::string address;         // Canonical.
@@ -33,6 +38,10 @@ class BackupMail {
   static async::Task<base::Result<std::unique_ptr<BackupMail>>> Load(BackupDevice* backup, BackupMailOptions options);
 
   const store::SalvagedAccount& account() const { return account_; }
+  // False: the log of its partition is damaged in the backup, so mail or changes may be missing.
+  bool is_complete() const { return is_complete_; }
+  // The listed senders of all accounts (docs/format/known.md). Nothing: this node of a cluster had no replica of them.
+  const std::optional<base::Result<std::string>>& sender_lists() const { return sender_lists_; }
   // In the order of mailboxes and UIDs.
   const std::vector<store::SalvagedMessage>& messages() const { return messages_; }
 
@@ -41,10 +50,19 @@ class BackupMail {
 
  private:
   BackupMail(BackupDevice* backup, std::uint64_t records_max);
+  // Whether the node held the partition when the backup was taken.
+  bool Holds(replog::PartitionId partition) const;
+  base::Result<> TakeAccount(MailState* state, const std::string& address);
+  void AddUnlistedMailboxes();
+  void TakeSenderLists(MailState* state);
 
   mffs::RecordReader reader_;
   LogRecords records_;
+  LeftReplicas left_;
+  replog::OwnerState checkpoint_;
   store::SalvagedAccount account_;
+  bool is_complete_ = true;
+  std::optional<base::Result<std::string>> sender_lists_;
   std::vector<store::SalvagedMessage> messages_;
 };
 

@@ -302,10 +302,17 @@ base::Result<SalvagedAccount> SalvagedIndex::FindAccount(const std::string& addr
     const auto found = QueryAccount(view, partition, address);
     if (!found && found.error().code() == base::Errc::kNotFound) continue;
     if (!found) return base::Error(found.error());
-    return SalvagedAccount{.id = AccountOf(partition, *found).id,
-                           .credentials = {found->row.password_hash, found->row.scram_keys}};
+    const AccountId id = AccountOf(partition, *found).id;
+    return SalvagedAccount{.id = id,
+                           .credentials = {found->row.password_hash, found->row.scram_keys},
+                           .own_quota = found->quota.own,
+                           .mailboxes = QueryMailboxes(view, id).value_or(std::vector<Mailbox>())};
   }
   return base::Error(base::Errc::kNotFound, "there is no account " + address);
+}
+
+replog::PartitionId SalvagedIndex::SitePartition() {
+  return kSitePartition;
 }
 
 base::Result<std::vector<SiteValue>> SalvagedIndex::SiteValues() const {
@@ -358,6 +365,7 @@ base::Result<std::optional<SalvagedMessage>> SalvagedIndex::ReadMessage(std::str
   message.internal_date = base::WallTime(std::chrono::microseconds(row.date_us));
   message.size_bytes = row.size_bytes;
   message.prefix = row.prefix;
+  message.uidl = row.uidl;
   message.body = row.body;
   if (row.body == 0) return message;
   auto body = parts_->Find<BodyRow>(RowKey(message.partition, RowKind::kBody).U64(row.body));

@@ -31,6 +31,7 @@ struct SalvagedMessage {
   base::WallTime internal_date;
   std::uint64_t size_bytes = 0;  // The prefix and the body.
   std::string prefix;
+  std::string uidl;          // As Message::uidl.
   std::uint64_t body = 0;    // 0: the message has only a prefix.
   replog::BodyRef body_ref;  // Empty: the index does not know where it lies.
 };
@@ -39,6 +40,8 @@ struct SalvagedMessage {
 struct SalvagedAccount {
   AccountId id;
   Credentials credentials;
+  OwnQuota own_quota;
+  std::vector<Mailbox> mailboxes;  // By name, with the names that are only subscribed to or only parents.
 };
 
 // What became of a mail that was in a mailbox, or should have come into one.
@@ -82,9 +85,11 @@ class SalvagedIndex {
 
   std::uint64_t rows_left_out() const { return rows_left_out_; }
 
-  // By its canonical address. Errors: kNotFound.
+  // By its canonical address; without mailboxes if one of their rows is lost. Errors: kNotFound.
   base::Result<SalvagedAccount> FindAccount(const std::string& address) const;
 
+  // The partition that keeps the site values.
+  static replog::PartitionId SitePartition();
   // What was kept for the whole site. Errors of the second: kNotFound, kCorrupt (a piece is lost).
   base::Result<std::vector<SiteValue>> SiteValues() const;
   base::Result<std::string> ReadSiteValue(const std::string& name) const;

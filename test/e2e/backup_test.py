@@ -3,6 +3,8 @@
 import imaplib
 import json
 import os
+import poplib
+import re
 import shutil
 import smtplib
 import subprocess
@@ -154,6 +156,149 @@ class BackupTest(unittest.TestCase):
         self.assertIn("no mail lost@x.test", self.posthorn("restore", self.backups, "--account", ALICE, "--mail", "lost@x.test", code=1))
         self.assertEqual(self.posthorn("restore", self.backups, "--account", f"Alice <{ALICE}>")["imported"], 0)
         self.assertIn("write it as", self.posthorn("restore", self.backups, "--account", "alice", code=2))
+
+    def imap(self):
+        client = imaplib.IMAP4("127.0.0.1", self.node.ports["imap"])
+        client.login(ALICE, "posthorn")
+        return client
+
+    def account(self):
+        """All that alice's mail clients and the operator see of her account."""
+        with self.imap() as client:
+            seen = {"list": sorted(client.list()[1]), "lsub": sorted(client.lsub()[1])}
+            for line in seen["list"]:
+                name = line.split(b'"/" ', 1)[1].decode()
+                count = int(client.select(name, readonly=True)[1][0])
+                mails = client.uid("FETCH", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])")[1] if count else []
+                texts = [(re.sub(rb" ?\\Recent ?", b"", part[0]), part[1]) for part in mails if isinstance(part, tuple)]
+                seen[name] = (client.response("UIDVALIDITY")[1], texts)
+        pop = poplib.POP3("127.0.0.1", self.node.ports["pop3"])
+        pop.user(ALICE)
+        pop.pass_("posthorn")
+        seen["uidl"] = pop.uidl()[1]
+        pop.quit()
+        seen["quota"] = self.posthorn("user", "quota", ALICE)
+        seen["senders"] = self.node.run("filter", "senders", "--user", ALICE).stdout
+        return seen
+
+    def fill_account(self):
+        maildir = os.path.join(self.folder, "Maildir")
+        for part in ("cur", "new", "tmp"):
+            os.makedirs(os.path.join(maildir, part))
+        with open(os.path.join(maildir, "cur", "1700000000.M1.old:2,S"), "w") as file:
+            file.write(message("imported"))
+        with open(os.path.join(maildir, "dovecot-uidlist"), "w") as file:
+            file.write("3 V1262234910 N8\n7 Pits-own-uidl :1700000000.M1.old\n")
+        self.posthorn("import", "maildir", ALICE, maildir, "--no-learn")
+        with self.imap() as client:
+            client.rename("Sent", "Gesendet")
+            client.subscribe("Gesendet")
+            client.unsubscribe("Sent")
+            client.unsubscribe("Archive")
+            client.subscribe("Gone")
+            for name in ("Projects", "Projects/Alpha", "Projects/Empty", "Projects2", "Hidden"):
+                client.create(name)
+                if name != "Hidden":
+                    client.subscribe(name)
+            for name in ("INBOX", "Gesendet", "Projects", "Projects/Alpha", "Projects2", "Hidden"):
+                client.append(name, "(\\Seen $Label1 todo)", '"01-Feb-2020 09:00:00 +0000"', message("in " + name).encode())
+        self.posthorn("user", "quota", ALICE, "--bytes", "50MiB", "--mails", "none")
+        self.posthorn("filter", "bad", "news@x.test", "--user", ALICE)
+
+    def test_an_account_comes_back_with_all_that_it_had(self):
+        self.node.start()
+        self.fill_account()
+        before = self.account()
+        self.assertIn(b"1 its-own-uidl", before["uidl"])
+        self.posthorn("backup", self.backups)
+        with self.imap() as client:
+            lost_uid = client.append("Drafts", None, None, message("after the backup").encode())[1]
+
+        # A setting that was changed since the backup is no loss.
+        self.posthorn("user", "quota", ALICE, "--bytes", "default")
+        done = self.node.run("restore", self.backups, "--account", ALICE)
+        self.assertIn("nothing to restore", done.stdout)
+        self.assertIn(f"posthorn user quota {ALICE} --bytes 52428800`", done.stderr)
+        self.assertFalse(self.posthorn("user", "quota", ALICE)["own_bytes_max"])
+
+        self.posthorn("filter", "forget", "news@x.test", "--user", ALICE)
+        self.posthorn("user", "remove", ALICE, "--yes")
+        self.posthorn("restore", self.backups, "--account", ALICE, "--mailbox", "Typo", code=1)
+        self.assertNotIn(ALICE, self.node.run("user", "list").stdout)
+        report = self.posthorn("restore", self.backups, "--account", ALICE)
+        self.assertEqual([report[key] for key in ("account_created", "quota_restored", "senders", "imported")], [True, True, 1, 7])
+        after = self.account()
+        # An address takes an imported UIDVALIDITY only once, so this mailbox has new UIDs. Its UIDLs are the old ones.
+        self.assertEqual([text for _, text in after.pop("INBOX")[1]], [text for _, text in before.pop("INBOX")[1]])
+        self.assertEqual(after, before)
+        self.assertIn("nothing to restore", self.node.run("restore", self.backups, "--account", ALICE).stdout)
+        with self.imap() as client:
+            self.assertNotEqual(client.append("Drafts", None, None, message("new").encode())[1], lost_uid)
+
+    def test_a_deleted_folder_is_found_in_an_older_backup_and_comes_back_with_its_subfolders(self):
+        self.node.start()
+        self.fill_account()
+        before = self.account()
+        older = self.posthorn("backup", self.backups)["name"]
+        with self.imap() as client:
+            for name in ("Projects/Alpha", "Projects/Empty", "Projects", "Projects2", "Gesendet"):
+                client.unsubscribe(name)
+                client.delete(name)
+            client.select("Hidden")
+            client.store("1", "+FLAGS", "\\Deleted")
+            client.expunge()
+        wait_until(lambda: self.next_name() != older, "the next second")
+        newer = self.posthorn("backup", self.backups)["name"]
+
+        restore = ("restore", self.backups, "--account", ALICE)
+        self.assertRegex(self.posthorn(*restore, "--mailbox", "Projects", code=1), f"(?s)no mailbox Projects.*--run {older}")
+        self.assertRegex(self.posthorn(*restore, "--mailbox", "Hidden", code=1), f"(?s)no mail in Hidden.*--run {older}")
+        contents = self.posthorn(*restore, "--list", "--mailbox", "Projects")["contents"]
+        self.assertEqual([(row["run"], row.get("mails")) for row in contents], [(older, 2), (newer, None)])
+
+        report = self.posthorn(*restore, "--run", older, "--mailbox", "Projects/", "--mailbox", "Gesendet")
+        self.assertEqual(report["mailboxes_created"], ["Gesendet", "Projects", "Projects/Alpha", "Projects/Empty"])
+        after = self.account()
+        for key in ("list", "lsub"):
+            self.assertEqual(after[key], [line for line in before[key] if b"Projects2" not in line])
+        self.assertEqual(after["Projects/Alpha"][1], before["Projects/Alpha"][1])
+
+        # Mail goes into its mailbox under the name that this has now.
+        with self.imap() as client:
+            client.rename("Hidden", "Renamed")
+        self.assertEqual(self.posthorn(*restore, "--run", older, "--mailbox", "Hidden")["imported"], 1)
+        self.assertEqual(len(self.account()["Renamed"][1]), 1)
+
+    def test_a_damaged_backup_is_no_success_and_a_failed_restore_changes_nothing(self):
+        self.node.start()
+        with self.imap() as client:
+            for subject in ("one", "the damaged one", "three"):
+                client.append("INBOX", None, None, message(subject).encode())
+        self.posthorn("backup", self.backups)
+        segments = [os.path.join(folder, name) for folder, _, names in os.walk(os.path.join(self.backups, "volumes")) for name in names]
+        for path in segments:
+            with open(path, "r+b") as file:
+                if (at := file.read().find(b"the damaged one")) >= 0:
+                    file.seek(at // 4096 * 4096)
+                    file.write(bytes(4096))
+        self.assertIn("is damaged in backup", self.node.run("restore", self.backups, "--account", ALICE, check=False).stderr)
+        self.posthorn("restore", self.backups, "--account", ALICE, code=1)
+
+        self.node.stop()
+        files = sorted(os.listdir(self.node.folder))
+        os.unlink(segments[0])
+        self.posthorn("restore", self.backups, code=1)
+        self.assertEqual(sorted(os.listdir(self.node.folder)), files)
+
+    def test_the_root_of_a_file_system_counts_as_an_empty_folder(self):
+        def mount_point(name):
+            os.makedirs(os.path.join(self.folder, name, "lost+found"))
+            return os.path.join(self.folder, name)
+        self.node.start()
+        self.posthorn("backup", mount_point("backups"))
+        self.assertEqual(os.stat(os.path.join(self.backups, "configuration")).st_mode & 0o77, 0)
+        self.node.run("export", "maildir", ALICE, mount_point("maildir"))
+        self.node.run("mffs", "rescue", self.backups, mount_point("rescued"))
 
     @staticmethod
     def next_name():

@@ -309,8 +309,24 @@ class SpreadTest(ClusterCase):
         self.assertEqual({user: self.inbox(sixth, user) for user in still_there},
                          {user: known[user] for user in still_there})
 
+    def restore_accounts(self, nodes, known):
+        """The first node had all accounts once, and its volume still has records of those that it gave away."""
+        def ask(node, user, *more):
+            return nodes[1].run("restore", node.folder + ".backup", "--account", user, *more, check=False)
+        lacking, user = next((node, user) for node in nodes for user in USERS if ask(node, user, "--list").returncode == 1)
+        holders = [node for node in nodes if node is not lacking]
+        refused = ask(lacking, user)
+        self.assertEqual(refused.returncode, 1)
+        for holder in holders:
+            self.assertRegex(refused.stderr, rf"backup of node {lacking.number}, .* use a backup of .*node {holder.number} \(")
+        nodes[2].run("user", "remove", user, "--yes")
+        self.assertIn("brought back 1 mails", ask(holders[0], user).stdout)
+        self.assertEqual(self.inbox(nodes[2], user), {"before all backups": known[user]})
+        self.assertIn("nothing to restore", ask(holders[1], user).stdout)
+
     def test_nodes_come_back_from_their_backups_one_or_all(self):
         nodes = self.make_cluster(4)
+        self.await_trash(nodes)
 
         def restore(node):
             for name in set(os.listdir(node.folder)) - {"posthorn.toml"}:
@@ -324,6 +340,7 @@ class SpreadTest(ClusterCase):
         for node in nodes:
             self.assertIn("back up all", node.run("backup", node.folder + ".backup").stdout)
             self.send(nodes[0], ALICE, f"after backup {node.number}")
+        self.restore_accounts(nodes, known)
         self.send(nodes[0], USERS[0], "in no backup")
         lost_uid = self.inbox(nodes[0], USERS[0])["in no backup"]
         nodes[2].kill()

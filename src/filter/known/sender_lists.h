@@ -38,6 +38,7 @@ const std::string* FindListed(const std::set<std::string, std::less<>>& list, st
 // Thread: the owner's. Pure.
 class SenderLists {
  public:
+  static constexpr std::string_view kSiteValueName = "senders/lists";
   static constexpr std::size_t kOfOneMax = 1'000;
   static constexpr std::size_t kMax = 50'000;
 
