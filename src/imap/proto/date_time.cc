@@ -89,6 +89,8 @@ Result<std::chrono::sys_seconds> ParseDateTime(std::string_view text) {
 }
 
 Result<std::chrono::sys_days> ParseDate(std::string_view text) {
+  // Some clients pad the day with a space in SEARCH too, as in INTERNALDATE.
+  if (text.starts_with(' ')) text.remove_prefix(1);
   const std::size_t first = text.find('-');
   const std::size_t second = first == std::string_view::npos ? first : text.find('-', first + 1);
   if (second == std::string_view::npos || first > 2) return BadDate(text);

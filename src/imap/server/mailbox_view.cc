@@ -105,6 +105,7 @@ void MailboxView::Update::TellExpunged(std::string& out) {
   std::vector<std::uint32_t>& gone = view_->gone_;
   for (std::uint32_t told = 0; told < kMessagesPerStep && expunges_left_ > 0; ++told) {
     out += CountLine(*view_->SequenceOf(gone.back()), "EXPUNGE");
+    has_lost_recent_ = has_lost_recent_ || view_->IsRecent(gone.back());
     view_->uids_.Erase(gone.back());
     gone.pop_back();
     --expunges_left_;
@@ -128,9 +129,10 @@ void MailboxView::Update::TellChanged(std::string& out) {
 void MailboxView::Update::End(std::string& out) {
   view_->modseq_ = std::max(view_->modseq_, changes_->highest_modseq);
   std::erase_if(view_->told_, [this](const auto& told) { return told.second <= view_->modseq_; });
-  if (view_->size() == size_before_) return;
-  out += CountLine(view_->size(), "EXISTS");
-  out += CountLine(view_->recent_count(), "RECENT");
+  const bool has_grown = view_->size() != size_before_;
+  if (has_grown) out += CountLine(view_->size(), "EXISTS");
+  // RFC 3501 §7.3.2.
+  if (has_grown || has_lost_recent_) out += CountLine(view_->recent_count(), "RECENT");
 }
 
 // A message behind all that are known. Two sessions that take turns at being told make a range of each message.

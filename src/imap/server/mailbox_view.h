@@ -101,6 +101,7 @@ class MailboxView::Update {
   std::uint32_t size_before_;  // Without what is expunged.
   std::size_t expunges_left_;  // Of gone_, which is told from its end.
   std::size_t changes_told_ = 0;
+  bool has_lost_recent_ = false;  // A recent message was expunged.
 };
 
 // The store's flags in the protocol's words, and back.

@@ -84,6 +84,12 @@ TEST(MailboxView, HoldsExpungesBackWhileNumbersMustNotChange) {
   EXPECT_FALSE(view.has_held_back());
 }
 
+TEST(MailboxView, TellsRecentAgainWhenARecentMessageIsExpunged) {
+  MailboxView view = ViewOf({3, 8, 9});
+  EXPECT_EQ(Apply(view, {.highest_modseq = 11, .uid_next = 10, .expunged = {3}}), "* 1 EXPUNGE\r\n");
+  EXPECT_EQ(Apply(view, {.highest_modseq = 12, .uid_next = 10, .expunged = {8}}), "* 1 EXPUNGE\r\n* 1 RECENT\r\n");
+}
+
 TEST(MailboxView, FindsWhatIsGoneByWhatIsLeft) {
   MailboxView view = ViewOf({3, 5, 7});
   EXPECT_EQ(Apply(view, {.highest_modseq = 5000,

@@ -91,11 +91,12 @@ TEST(SessionExtensions, MovesAndTellsWhereTo) {
   TestClient& client = bed.ConnectAndSelect();
   EXPECT_THAT(client.Do("MOVE 2:3 archive"), StartsWith("t NO [TRYCREATE]"));
   client.Do("CREATE archive");
-  EXPECT_THAT(client.Do("MOVE 2:3 archive"),
-              MatchesRegex(". OK .COPYUID [0-9]+ 2:3 1:2. moved\r\n. 3 EXPUNGE\r\n. 2 EXPUNGE\r\nt OK MOVE "
-                           "completed\r\n"));
+  EXPECT_THAT(
+      client.Do("MOVE 2:3 archive"),
+      MatchesRegex(". OK .COPYUID [0-9]+ 2:3 1:2. moved\r\n. 3 EXPUNGE\r\n. 2 EXPUNGE\r\n. 3 RECENT\r\nt OK MOVE "
+                   "completed\r\n"));
   EXPECT_THAT(client.Do("UID MOVE 5 archive"),
-              MatchesRegex(". OK .COPYUID [0-9]+ 5 3. moved\r\n. 3 EXPUNGE\r\nt OK MOVE completed\r\n"));
+              MatchesRegex(". OK .COPYUID [0-9]+ 5 3. moved\r\n. 3 EXPUNGE\r\n. 2 RECENT\r\nt OK MOVE completed\r\n"));
   EXPECT_EQ(client.Do("UID MOVE 77 archive"), "t OK nothing to move\r\n");
   EXPECT_THAT(client.Do("STATUS archive (MESSAGES)"), HasSubstr("MESSAGES 3"));
   EXPECT_EQ(client.Do("UID SEARCH ALL"), "* SEARCH 1 4\r\nt OK SEARCH completed\r\n");
@@ -113,7 +114,7 @@ TEST(SessionExtensions, MovesWhatAnotherHasNotTaken) {
   TestClient& two = bed.ConnectAndSelect();
   one.Do("CREATE archive");
   two.Do("MOVE 2 archive");
-  EXPECT_THAT(one.Do("MOVE 2 archive"), StartsWith("* 2 EXPUNGE\r\nt OK all these messages are gone"));
+  EXPECT_THAT(one.Do("MOVE 2 archive"), StartsWith("* 2 EXPUNGE\r\n* 2 RECENT\r\nt OK all these messages are gone"));
   EXPECT_THAT(one.Do("STATUS archive (MESSAGES)"), HasSubstr("MESSAGES 1"));
 }
 
@@ -129,7 +130,7 @@ TEST(SessionExtensions, NumbersStayWhileFetchStoreAndSearchAreAnswered) {
     const std::string answer = one.Do(command);
     EXPECT_THAT(answer, HasSubstr("t OK")) << command;
     EXPECT_THAT(answer, Not(HasSubstr("EXPUNGE\r\n"))) << command;
-    EXPECT_EQ(News(one), "* 1 EXPUNGE\r\nt OK LSUB completed\r\n") << command;
+    EXPECT_EQ(News(one), "* 1 EXPUNGE\r\n* 2 RECENT\r\nt OK LSUB completed\r\n") << command;
   }
 }
 

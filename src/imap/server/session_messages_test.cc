@@ -335,9 +335,9 @@ TEST(Session, ExpungesAndCloses) {
   for (int i = 0; i < 5; ++i) bed.node().Deliver(std::string(kTestAddress), std::string(kSimple));
   TestClient& client = bed.ConnectAndSelect();
   client.Do("STORE 1,3,5 +FLAGS.SILENT (\\Deleted)");
-  EXPECT_EQ(client.Do("UID EXPUNGE 3:4"), "* 3 EXPUNGE\r\nt OK EXPUNGE completed\r\n");
+  EXPECT_EQ(client.Do("UID EXPUNGE 3:4"), "* 3 EXPUNGE\r\n* 4 RECENT\r\nt OK EXPUNGE completed\r\n");
   EXPECT_EQ(client.Do("UID EXPUNGE 99"), "t OK EXPUNGE completed\r\n");
-  EXPECT_EQ(client.Do("EXPUNGE"), "* 4 EXPUNGE\r\n* 1 EXPUNGE\r\nt OK EXPUNGE completed\r\n");
+  EXPECT_EQ(client.Do("EXPUNGE"), "* 4 EXPUNGE\r\n* 1 EXPUNGE\r\n* 2 RECENT\r\nt OK EXPUNGE completed\r\n");
   EXPECT_EQ(client.Do("UID SEARCH ALL"), "* SEARCH 2 4\r\nt OK SEARCH completed\r\n");
   client.Do("STORE 1 +FLAGS.SILENT (\\Deleted)");
   EXPECT_EQ(client.Do("CLOSE"), "t OK CLOSE completed\r\n");

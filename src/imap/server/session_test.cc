@@ -269,7 +269,7 @@ TEST(Session, TellsWhatAnotherSessionChanged) {
   EXPECT_THAT(fetched, HasSubstr("* 2 FETCH (UID 2 FLAGS (\\Flagged \\Recent))\r\n* 4 EXISTS\r\n"));
   EXPECT_THAT(fetched, Not(HasSubstr("EXPUNGE")));
   EXPECT_EQ(one.Do("FETCH 1 FLAGS"), "t OK [EXPUNGEISSUED] some messages are gone\r\n");
-  EXPECT_EQ(one.Do("NOOP"), "* 1 EXPUNGE\r\nt OK NOOP completed\r\n");
+  EXPECT_EQ(one.Do("NOOP"), "* 1 EXPUNGE\r\n* 3 RECENT\r\nt OK NOOP completed\r\n");
   EXPECT_EQ(one.Do("FETCH 1 UID"), "* 1 FETCH (UID 2)\r\nt OK FETCH completed\r\n");
 }
 
@@ -366,7 +366,7 @@ TEST(Session, IdlePushesNewsAndEndsWithDone) {
   other.Do("STORE 1 +FLAGS.SILENT (\\Deleted)");
   EXPECT_THAT(client.ReadLineBeginning("* 1 FETCH"), HasSubstr("FLAGS (\\Deleted \\Recent)"));
   other.Do("EXPUNGE");
-  EXPECT_EQ(client.ReadLineBeginning("* 1 EXPUNGE"), "* 1 EXPUNGE\r\n");
+  EXPECT_EQ(client.ReadLineBeginning("* 0 RECENT"), "* 1 EXPUNGE\r\n* 0 RECENT\r\n");
   client.Send("DONE\r\nb NOOP\r\n");
   EXPECT_EQ(client.ReadLineBeginning("b "), "a OK IDLE completed\r\nb OK NOOP completed\r\n");
 }
