@@ -186,8 +186,9 @@ void MimeScan::Scanner::EndHeader(bool has_body) {
   if (entity.phase == Phase::kPreamble) {
     entity.level = boundaries_.size();
     boundaries_.push_back(FindBoundary(part));
-  } else if (entity.phase != Phase::kEnclosed && IsMessageType(part)) {
-    // A message that is not looked into must not claim an envelope in BODYSTRUCTURE.
+  } else if (entity.phase != Phase::kEnclosed && IsMessageType(part) && part.subtype == "rfc822") {
+    // A message that is not looked into must not claim an envelope in BODYSTRUCTURE. message/global has none there, and
+    // may be encoded (RFC 6532 §3.7).
     part.type = "application";
     part.subtype = "octet-stream";
   }

@@ -42,7 +42,8 @@ struct MimePart {
 
   // multipart/*: its parts, at least one. message/rfc822 (and message/global): exactly one child, the enclosed message.
   // All other types: none. Where the bytes do not allow that (no boundary, too deep, an encoded message), the type is
-  // text/plain in place of multipart, and application/octet-stream in place of message.
+  // text/plain in place of multipart, and application/octet-stream in place of message/rfc822; message/global keeps
+  // its type, and has no child.
   std::vector<MimePart> children;
 
   bool IsMultipart() const { return type == "multipart"; }

@@ -27,7 +27,8 @@ inline void CheckMimePart(std::string_view message, const MimePart& part, std::u
   CHECK(part.IsMultipart() == (part.type == "multipart"));
   CHECK(part.children.empty() || part.IsMultipart() || part.IsMessage());
   CHECK(!part.IsMultipart() || !part.children.empty());
-  CHECK(part.type != "message" || (part.subtype != "rfc822" && part.subtype != "global") || part.children.size() == 1);
+  CHECK(part.type != "message" || part.subtype != "rfc822" || part.children.size() == 1);
+  CHECK(part.type != "message" || part.children.size() <= 1);
   for (const auto& [name, value] : part.parameters) CHECK(!name.empty() && IsCleanText(name) && IsCleanText(value));
   CHECK(IsCleanText(part.content_id) && IsCleanText(part.description) && IsCleanText(part.location));
   std::uint64_t at = part.body.offset;

@@ -99,6 +99,9 @@ const StructureRow kStructures[] = {
      "Content-Type: message/rfc822\r\nContent-Transfer-Encoding: base64\r\n\r\nU3ViamVjdDogeA==",
      "octet-stream{U3ViamVjdDogeA==}"},
     {"message/global", "Content-Type: message/global\r\n\r\n\r\nx", "global(plain{x})"},
+    {"message/global in base64 keeps its type",
+     "Content-Type: message/global\r\nContent-Transfer-Encoding: base64\r\n\r\nU3ViamVjdDogeA==",
+     "global{U3ViamVjdDogeA==}"},
     {"message/partial is a leaf", "Content-Type: message/partial; id=x\r\n\r\nx", "partial{x}"},
     {"digest",
      "Content-Type: multipart/digest; boundary=b\r\n\r\n--b\r\n\r\nSubject: a\r\n\r\none\r\n--b\r\nContent-Type: "
