@@ -497,6 +497,13 @@ Task<std::optional<store::Changes>> Client::ChangesAtHand(MailboxId mailbox, std
   co_return co_await engine_.store->ChangesAtHand(mailbox, modseq);
 }
 
+Task<std::optional<store::Changes>> Client::AppliedChanges(MailboxId mailbox, std::uint64_t modseq) {
+  return async::RunOn(engine_.executor, [this, mailbox, modseq] {
+    const bool is_here = MayRead(store::PartitionOf(mailbox));
+    return async::Given(is_here ? engine_.store->known_mailboxes().AppliedChangesSince(mailbox, modseq) : std::nullopt);
+  });
+}
+
 Task<Result<Uids>> Client::ChangedUids(MailboxId mailbox, std::uint64_t modseq) {
   return Ask<call::ChangedUids>(mailbox, modseq);
 }

@@ -199,6 +199,9 @@ class Client {
   // Without a hop, since nobody may wait for an engine that stands still: sessions on other threads learn only that
   // there are none.
   async::Task<std::optional<store::Changes>> ChangesAtHand(store::MailboxId mailbox, std::uint64_t modseq);
+  // One hop, which waits for neither disk nor index: what the engine has in memory, without entries that are committed
+  // but not yet applied. Nothing: the mailbox is not in memory here.
+  async::Task<std::optional<store::Changes>> AppliedChanges(store::MailboxId mailbox, std::uint64_t modseq);
   // The one call that ends with its caller, since it may wait for long.
   async::Task<void> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
 

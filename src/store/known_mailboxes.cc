@@ -93,4 +93,8 @@ std::optional<Changes> KnownMailboxes::ChangesSince(MailboxId mailbox, std::uint
   return Changes{.highest_modseq = state->highest_modseq, .uid_next = state->uid_next};
 }
 
+std::optional<Changes> KnownMailboxes::AppliedChangesSince(MailboxId mailbox, std::uint64_t modseq) const {
+  return parts_.memory->ChangesSince(mailbox, modseq);
+}
+
 }  // namespace store

@@ -48,6 +48,8 @@ class KnownMailboxes {
 
   // Only that there are none.
   std::optional<Changes> ChangesSince(MailboxId mailbox, std::uint64_t modseq) const;
+  // On the shard only. Unlike all other answers, this one lacks the entries that wait for their apply.
+  std::optional<Changes> AppliedChangesSince(MailboxId mailbox, std::uint64_t modseq) const;
 
  private:
   struct Named {

@@ -41,6 +41,10 @@ bool MailboxMemory::Contains(MailboxId mailbox) const {
   return place != places_.end() && place->second.mailbox != nullptr;
 }
 
+std::optional<Changes> MailboxMemory::ChangesSince(MailboxId mailbox, std::uint64_t modseq) const {
+  return Contains(mailbox) ? places_.at(mailbox).mailbox->ChangesSince(modseq) : std::nullopt;
+}
+
 bool MailboxMemory::HasRoomFor(std::uint64_t messages) const {
   return kBytesPerMailbox + messages * kBytesPerMessage <= bytes_max_ / 2;
 }

@@ -28,6 +28,8 @@ class MailboxMemory {
   // Null: it is not here. Valid until the shard does anything else.
   LiveMailbox* Find(MailboxId mailbox);
   bool Contains(MailboxId mailbox) const;
+  // As LiveMailbox::ChangesSince. Nothing also when it is not here.
+  std::optional<Changes> ChangesSince(MailboxId mailbox, std::uint64_t modseq) const;
   // Whether a mailbox of so many messages may come. One takes half of the memory at most.
   bool HasRoomFor(std::uint64_t messages) const;
 

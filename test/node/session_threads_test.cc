@@ -137,6 +137,33 @@ class NodeSessionThreads : public testing::Test {
   NodeRig rig_{{.image = FormattedImage(128u << 20), .folder = folder_.path(), .session_threads = "4"}};
 };
 
+TEST_F(NodeSessionThreads, ANoopWaitsForABusyEngineToTellOfAcknowledgedMail) {
+  Client poller(rig_.port("imap"));
+  Client saver(rig_.port("imap"));
+  ASSERT_TRUE(BeginImap(&poller, kAddresses[0]) && AskImap(&poller, "SELECT INBOX").ok());
+  ASSERT_TRUE(BeginImap(&saver, kAddresses[0]) && AskImap(&saver, AppendCommand("INBOX", {}, kSame)).ok());
+  rig_.OnShard([&poller] {
+    poller.Send("t NOOP\r\n");
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));  // The engine's thread gets no CPU.
+  });
+  EXPECT_THAT(ReadImapAnswer(&poller, "t").untagged, testing::Contains(testing::HasSubstr("1 EXISTS")));
+}
+
+TEST_F(NodeSessionThreads, ANoopTellsOfAppliedMailWhileLaterMailWaitsForTheIndex) {
+  Client poller(rig_.port("imap"));
+  Client saver(rig_.port("imap"));
+  ASSERT_TRUE(BeginImap(&poller, kAddresses[0]) && AskImap(&poller, "SELECT INBOX").ok());
+  SendSame({kAddresses[0]});
+  ASSERT_TRUE(BeginImap(&saver, kAddresses[0]) && AskImap(&saver, "STATUS INBOX (MESSAGES)").ok());
+  rig_.OnShard([this] { rig_.store().HoldWorkers(true); });
+  Client smtp(rig_.port("smtp"));
+  EXPECT_TRUE(BeginSmtp(&smtp));
+  EXPECT_THAT(SendMail(&smtp, {kAddresses[0]}, "Subject: later\r\n\r\nText.\r\n"), StartsWith("250"));
+  const ImapAnswer answer = AskImap(&poller, "NOOP");
+  rig_.OnShard([this] { rig_.store().HoldWorkers(false); });
+  EXPECT_THAT(answer.untagged, testing::Contains(testing::HasSubstr("1 EXISTS")));
+}
+
 TEST_F(NodeSessionThreads, EachMailOfAMixedLoadIsThereOnce) {
   const std::uint64_t seed = SeedOfTest();
   SCOPED_TRACE(fmt::format("replay: POSTHORN_SEED={}", seed));

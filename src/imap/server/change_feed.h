@@ -16,11 +16,15 @@ namespace imap {
 // what has changed is told with a later command. An answer that comes too late is kept for the next one: a client that
 // does nothing but NOOP hears of everything, however busy the store is.
 //
+// Only the disk and the index stand still, though. The engine's thread never waits for them, and is at worst short of
+// CPU: when the store is late, that thread is asked for the changes that it has in memory, with more patience.
+//
 // Owner: the session, which awaits Stop() before destruction. Thread: the session's shard. Borrows the client.
 class ChangeFeed {
  public:
   static constexpr std::chrono::milliseconds kPatience{20};
   static constexpr std::chrono::milliseconds kPatienceWithOtherNodes{500};
+  static constexpr std::chrono::milliseconds kPatienceWithEngine{2000};
 
   ChangeFeed(async::Executor executor, gateway::Client* store)
       : store_(store), reads_(executor, "imap changes"), done_(executor) {}
@@ -41,6 +45,8 @@ class ChangeFeed {
     friend bool operator==(const Question&, const Question&) = default;
   };
   async::Task<void> Read(Question question);
+  async::Task<Answer> AskMemory(Question question);
+  async::Task<void> ReadMemory(Question question);
 
   gateway::Client* store_;
   async::TaskGroup reads_;
@@ -48,6 +54,8 @@ class ChangeFeed {
   bool reading_ = false;
   Question asked_;  // The last.
   Answer answer_;   // To it, when it has not been taken.
+  bool reading_memory_ = false;
+  std::optional<store::Changes> in_memory_;
 };
 
 }  // namespace imap
