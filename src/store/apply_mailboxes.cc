@@ -12,8 +12,9 @@ base::Error NoName(std::string_view name) {
   return base::Error(base::Errc::kNotFound, "there is no mailbox " + std::string(name));
 }
 
-base::Error TooManyNames() {
-  return base::Error(base::Errc::kLimit, "the account has as many mailboxes as it may");
+base::Error TooManyNames(std::uint32_t names_max) {
+  return base::Error(base::Errc::kLimit, "an account may have at most " + std::to_string(names_max) +
+                                             " folders, with their parents and subscriptions; delete some");
 }
 
 // Whether the name and its missing parents still fit the account's limit.
@@ -59,7 +60,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (row.has_value() && row->mailbox != 0) {
     return base::Error(base::Errc::kExists, "the mailbox " + std::string(entry.name) + " exists already");
   }
-  if (!HasRoomFor(*tree, entry.name, entry.names_max)) return TooManyNames();
+  if (!HasRoomFor(*tree, entry.name, entry.names_max)) return TooManyNames(entry.names_max);
   tree->AddParents(entry.name);
   tree->AddMailbox(entry.name, 0, IfFree(entry.use, *tree));
   tree->Write();
@@ -102,7 +103,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (IsBelow(entry.to, entry.from)) {
     return base::Error(base::Errc::kInvalid, "a mailbox cannot become its own inferior");
   }
-  if (!HasRoomFor(*tree, entry.to, entry.names_max)) return TooManyNames();
+  // This entry's limit is one more than the account's, since the old name leaves.
+  if (!HasRoomFor(*tree, entry.to, entry.names_max)) return TooManyNames(entry.names_max - 1);
   const std::vector<NameTree::NamedRow> below = tree->ReadBelow(entry.from);
   const bool fits = std::ranges::all_of(below, [&](const NameTree::NamedRow& child) {
     return child.first.size() - entry.from.size() + entry.to.size() <= entry.name_bytes_max;
@@ -123,7 +125,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   auto tree = NameTree::Open(&changes, partition, entry.account);
   if (!tree.has_value()) return base::Error(base::Errc::kNotFound, "no such account");
   const auto before = tree->Find(entry.name);
-  if (!before.has_value() && entry.subscribed && tree->account().names >= entry.names_max) return TooManyNames();
+  if (!before.has_value() && entry.subscribed && tree->account().names >= entry.names_max)
+    return TooManyNames(entry.names_max);
   NameRow row = before.value_or(NameRow());
   row.subscribed = entry.subscribed;
   tree->Put(entry.name, before, row);

@@ -132,8 +132,25 @@ TEST(MailStore, RenamesAMailboxOfAnAccountThatHasAllItMayHave) {
     node.Do(node.store().RenameMailbox(alice.id, "A", "D"));
     node.Do(node.store().RenameMailbox(alice.id, "D", "A"));
   }
-  EXPECT_EQ(node.Run(node.store().RenameMailbox(alice.id, "A", "New/A")).error().code(), base::Errc::kLimit);
-  EXPECT_EQ(node.Run(node.store().CreateMailbox(alice.id, "D")).error().code(), base::Errc::kLimit);
+  for (const base::Result<>& refused :
+       {node.Run(node.store().RenameMailbox(alice.id, "A", "New/A")),
+        node.Run(node.store().CreateMailbox(alice.id, "D")), node.Run(node.store().Subscribe(alice.id, "D", true))}) {
+    EXPECT_EQ(refused.error().code(), base::Errc::kLimit);
+    EXPECT_TRUE(refused.error().message().contains("at most 4 folders")) << refused.error().message();
+  }
+}
+
+TEST(MailStore, ListsTheAccountsOfAllPartitionsInOrderPageByPage) {
+  TestNode node;
+  std::vector<std::string> added;
+  for (int i = 10; i < 50; ++i) added.push_back(node.AddAccount("user" + std::to_string(i) + "@example.test").address);
+  std::vector<std::string> listed;
+  for (std::size_t before = 1; std::exchange(before, listed.size()) != listed.size();) {
+    const auto page = node.Do(node.store().ListAccounts(listed.empty() ? "" : listed.back(), 7));
+    EXPECT_EQ(page.size(), std::min<std::size_t>(7, added.size() - listed.size()));
+    for (const Account& account : page) listed.push_back(account.address);
+  }
+  EXPECT_EQ(listed, added);
 }
 
 TEST(MailStore, RenamingInboxMovesItsMessagesAndLeavesItEmpty) {

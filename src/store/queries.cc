@@ -1,7 +1,7 @@
 #include "store/queries.h"
 
 #include <algorithm>
-#include <queue>
+#include <memory>
 
 #include "store/flags.h"
 #include "store/fresh_ids.h"
@@ -43,6 +43,20 @@ Message MakeMessage(std::uint32_t uid, const MessageRow& row, const MailboxRow& 
   return message;
 }
 
+// `address_row` holds the account's number.
+base::Result<FoundAccount> ReadAccountRows(const ReadView& view, replog::PartitionId partition,
+                                           std::string_view address_row) {
+  base::Decoder in(address_row);
+  FoundAccount found;
+  found.number = in.U32();
+  if (!in.AtEnd()) return ReadView::UnreadableRow();
+  ASSIGN_OR_RETURN(found.row, view.GetRow<AccountRow>(RowKey(partition, RowKind::kAccount).U32(found.number)));
+  auto quota = view.GetRow<QuotaRow>(QuotaKey(partition, found.number));
+  if (!quota.has_value() && quota.error().code() != base::Errc::kNotFound) return base::Error(quota.error());
+  if (quota.has_value()) found.quota = *quota;
+  return found;
+}
+
 }  // namespace
 
 base::Error ReadView::UnreadableRow() {
@@ -67,14 +81,7 @@ base::Result<FoundAccount> QueryAccount(const ReadView& view, replog::PartitionI
     return base::Error(base::Errc::kNotFound, "there is no account " + address);
   }
   if (!value.has_value()) return base::Error(value.error());
-  base::Decoder in(*value);
-  FoundAccount found;
-  found.number = in.U32();
-  if (!in.AtEnd()) return ReadView::UnreadableRow();
-  ASSIGN_OR_RETURN(found.row, view.GetRow<AccountRow>(RowKey(partition, RowKind::kAccount).U32(found.number)));
-  auto quota = view.GetRow<QuotaRow>(QuotaKey(partition, found.number));
-  if (!quota.has_value() && quota.error().code() != base::Errc::kNotFound) return base::Error(quota.error());
-  if (quota.has_value()) found.quota = *quota;
+  ASSIGN_OR_RETURN(FoundAccount found, ReadAccountRows(view, partition, *value));
   ASSIGN_OR_RETURN(const PartitionRow state, view.GetRow<PartitionRow>(RowKey(partition, RowKind::kPartition)));
   found.index = state.index;
   return found;
@@ -144,26 +151,40 @@ base::Result<std::vector<AccountId>> QueryDueWarnings(const ReadView& view) {
 base::Result<std::vector<Account>> QueryAccounts(const ReadView& view,
                                                  const std::vector<replog::PartitionId>& partitions,
                                                  const std::string& after, std::uint32_t limit) {
-  // Addresses are ordered within each partition only: keep the `limit` smallest of all, the greatest on top.
-  using Candidate = std::pair<std::string, replog::PartitionId>;
-  std::priority_queue<Candidate> smallest;
-  const auto rows = view.Iterate();
+  // Addresses are ordered within each partition only. A merge reads as many rows as it returns, and one a partition.
+  struct Cursor {
+    replog::PartitionId partition;
+    std::string prefix;
+    std::unique_ptr<rocksdb::Iterator> rows;
+
+    bool has_row() const { return rows->Valid() && rows->key().starts_with(prefix); }
+    std::string_view address() const { return rows->key().ToStringView().substr(prefix.size()); }
+  };
+  const auto is_later = [](const Cursor& a, const Cursor& b) { return a.address() > b.address(); };
+  std::vector<Cursor> heap;
   for (const replog::PartitionId partition : partitions) {
     const RowKey prefix(partition, RowKind::kAddress);
-    for (rows->Seek(RowKey(prefix).Text(after).text()); rows->Valid() && rows->key().starts_with(prefix.text());
-         rows->Next()) {
-      std::string address = rows->key().ToString().substr(prefix.text().size());
-      if (address == after) continue;
-      if (smallest.size() >= limit && (limit == 0 || address >= smallest.top().first)) break;
-      smallest.emplace(std::move(address), partition);
-      if (smallest.size() > limit) smallest.pop();
-    }
-    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+    Cursor cursor{.partition = partition, .prefix = std::string(prefix.text()), .rows = view.Iterate()};
+    cursor.rows->Seek(RowKey(prefix).Text(after).text());
+    if (cursor.has_row() && cursor.address() == after) cursor.rows->Next();
+    if (!cursor.rows->status().ok()) return ToError(cursor.rows->status(), "read the index");
+    if (cursor.has_row()) heap.push_back(std::move(cursor));
   }
-  std::vector<Account> accounts(smallest.size());
-  for (std::size_t i = accounts.size(); i-- > 0; smallest.pop()) {
-    ASSIGN_OR_RETURN(const FoundAccount found, QueryAccount(view, smallest.top().second, smallest.top().first));
-    accounts[i] = AccountOf(smallest.top().second, found);
+  std::ranges::make_heap(heap, is_later);
+  std::vector<Account> accounts;
+  while (!heap.empty() && accounts.size() < limit) {
+    std::ranges::pop_heap(heap, is_later);
+    Cursor& first = heap.back();
+    ASSIGN_OR_RETURN(const FoundAccount found,
+                     ReadAccountRows(view, first.partition, first.rows->value().ToStringView()));
+    accounts.push_back(AccountOf(first.partition, found));
+    first.rows->Next();
+    if (!first.rows->status().ok()) return ToError(first.rows->status(), "read the index");
+    if (first.has_row()) {
+      std::ranges::push_heap(heap, is_later);
+    } else {
+      heap.pop_back();
+    }
   }
   return accounts;
 }
