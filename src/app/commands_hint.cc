@@ -12,33 +12,39 @@
 namespace app {
 namespace {
 
-// The first word that is neither an option nor the value of one; the common ones that have a value are named here.
-std::string_view FirstWord(int argc, const char* const* argv) {
-  for (int i = 1; i < argc; ++i) {
-    const std::string_view word = argv[i];
-    if (word == "--config" || word == "--socket") {
-      ++i;
-    } else if (!word.starts_with('-')) {
-      return word;
-    }
-  }
-  return {};
-}
-
 std::vector<const CLI::App*> SubcommandsOf(const CLI::App& app) {
   return app.get_subcommands([](const CLI::App*) { return true; });
 }
 
-}  // namespace
+// Options of a group may stand behind its subcommand too.
+bool TakesValue(const CLI::App* app, const std::string& word) {
+  for (; app != nullptr; app = app->get_parent()) {
+    if (const CLI::Option* const option = app->get_option_no_throw(word)) return option->get_items_expected_min() > 0;
+  }
+  return false;
+}
 
-std::string HintAtCommand(const CLI::App& root, int argc, const char* const* argv) {
-  const std::string_view typed = FirstWord(argc, argv);
-  if (typed.empty()) return {};
+bool HasPositionals(const CLI::App& app) {
+  return !app.get_options([](const CLI::Option* option) { return option->get_positional(); }).empty();
+}
+
+// "posthorn user"
+std::string PathOf(const CLI::App& app) {
+  return app.get_parent() == nullptr ? app.get_name() : PathOf(*app.get_parent()) + ' ' + app.get_name();
+}
+
+std::string HintAtSubcommand(const CLI::App& group, std::string_view typed) {
+  std::vector<std::string> names;
+  for (const CLI::App* const command : SubcommandsOf(group)) names.push_back(command->get_name());
+  return fmt::format("`{}` has no subcommand \"{}\"; it has: {}", PathOf(group), Printable(typed),
+                     fmt::join(names, ", "));
+}
+
+std::string HintAtFirstWord(const CLI::App& root, std::string_view typed) {
   std::string plain(typed);
   std::erase_if(plain, [](char c) { return c == '-' || c == '_'; });
   std::vector<std::string> meant;
   for (const CLI::App* const group : SubcommandsOf(root)) {
-    if (group->get_name() == typed) return {};
     for (const CLI::App* const command : SubcommandsOf(*group)) {
       const std::string& first = group->get_name();
       const std::string& second = command->get_name();
@@ -50,6 +56,28 @@ std::string HintAtCommand(const CLI::App& root, int argc, const char* const* arg
   const std::string shown = Printable(typed);
   if (meant.empty()) return fmt::format("there is no command \"{}\"; `posthorn --help` shows all", shown);
   return fmt::format("there is no command \"{}\"; it is {}", shown, fmt::join(meant, " or "));
+}
+
+}  // namespace
+
+std::string HintAtCommand(const CLI::App& root, int argc, const char* const* argv) {
+  const CLI::App* group = &root;
+  for (int i = 1; i < argc; ++i) {
+    const std::string word = argv[i];
+    if (word.starts_with('-')) {
+      if (TakesValue(group, word)) ++i;
+      continue;
+    }
+    const std::vector<const CLI::App*> commands = SubcommandsOf(*group);
+    const auto named = std::ranges::find_if(commands, [&word](const CLI::App* one) { return one->check_name(word); });
+    if (named != commands.end()) {
+      group = *named;
+      continue;
+    }
+    if (commands.empty() || HasPositionals(*group)) return {};
+    return group == &root ? HintAtFirstWord(root, word) : HintAtSubcommand(*group, word);
+  }
+  return {};
 }
 
 }  // namespace app

@@ -1,4 +1,4 @@
-// What somebody meant who typed a command that there is not: `posthorn adduser`.
+// What somebody meant who typed a command that there is not: `posthorn adduser`, `posthorn user rename`.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace app {
 
-// A sentence; empty: the first word is a command, or there is none.
+// A sentence; empty: no word stands where a command or subcommand belongs without being one.
 std::string HintAtCommand(const CLI::App& root, int argc, const char* const* argv);
 
 }  // namespace app

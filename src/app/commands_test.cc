@@ -44,6 +44,17 @@ TEST(CommandLine, KnowsWhichCommandWasMeant) {
   EXPECT_THAT(RunPosthorn({"user", "add"}).err, HasSubstr("ADDRESS"));
 }
 
+TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
+  EXPECT_EQ(RunPosthorn({"user", "--config", "x.toml", "rename", "a", "b"}).err,
+            "posthorn: `posthorn user` has no subcommand \"rename\"; it has: add, passwd, remove, quota, list, "
+            "sessions, kick\n");
+  for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
+    const Ran ran = RunPosthorn({"--json", group, "lock"});
+    EXPECT_EQ(ran.exit_code, 2) << group;
+    EXPECT_THAT(ran.err, HasSubstr(std::string(group) + "` has no subcommand \"lock\""));
+  }
+}
+
 TEST(CommandLine, WrongUsageIsCodeTwoAndPointsToHelp) {
   const std::vector<std::vector<const char*>> rows = {{},
                                                       {"fly"},
