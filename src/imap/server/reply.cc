@@ -23,9 +23,11 @@ Reply ReplyTo(const base::Error& error) {
       // Not OVERQUOTA (RFC 5530 §3): the whole server is short of space, not this user, and that passes.
       return No(kCodeUnavailable, "the server has no room for new mail now; try again later");
     case Errc::kBusy:
+      return No(kCodeUnavailable, "the server is busy; try again later");
     case Errc::kTimeout:
     case Errc::kClosed:
-      return No(kCodeUnavailable, "the server is busy; try again later");
+      // A node that died may have committed the change before it could say so.
+      return No(kCodeUnavailable, "the mail store did not answer; the command may have taken effect, so check first");
     case Errc::kReadOnly:
       return No(kCodeUnavailable, "mail can only be read at the moment; try again later");
     case Errc::kCorrupt:

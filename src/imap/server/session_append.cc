@@ -60,7 +60,10 @@ async::Task<std::expected<store::Mailbox, Reply>> Session::AdmitAppend(const Com
   if (missing) co_return std::unexpected(No(kCodeTryCreate, "there is no such mailbox"));
   if (!found.has_value()) co_return std::unexpected(ReplyTo(found.error()));
   const auto admitted = services_->mail->Admit(mffs::Stream::kMailbox, size_bytes);
-  if (!admitted.has_value()) co_return std::unexpected(RefuseAppend(admitted.error()));
+  // During a failover a node takes no mail, but the mailbox's next leader will, and the APPEND waits for it.
+  const bool leader_decides =
+      !admitted.has_value() && admitted.error().code() == base::Errc::kReadOnly && services_->mail->MayBeInCluster();
+  if (!admitted.has_value() && !leader_decides) co_return std::unexpected(RefuseAppend(admitted.error()));
   // Better said before the message is sent; the store decides when it is here.
   if (!services_->mail->HasRoom(conversation_.address, size_bytes)) {
     co_return std::unexpected(RefuseAppend(base::Error(base::Errc::kDenied, "no room for the message")));
