@@ -46,6 +46,9 @@ struct NodeParts {
   const std::string* recipient_delimiter;
   // Whether mail to this account's address goes to others alone, by the address tables. Null: it is not known.
   std::function<bool(const std::string& account)> is_bypassed;
+  // The addresses that lead to this account, by the same tables. Null: it is not known.
+  UserCommands::FindAliases aliases_of{};
+  auth::RemoteSessions* remote_sessions = nullptr;  // Null: the node cannot come into a cluster.
   // Reads the configuration and the files that it names again: the command `reload`. Null: there is none.
   std::function<async::Task<base::Result<boost::json::object>>()> reload;
   // Where the queue page is served. Null: it is not.

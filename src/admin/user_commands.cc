@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/json_values.h"
+#include "auth/password_mistakes.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
@@ -28,8 +29,11 @@ constexpr std::size_t kAddressBytesMax = 1024;  // mail::Address has the real li
 constexpr std::size_t kPasswordBytesMax = 4096;
 constexpr std::uint32_t kPageDefault = 100;
 constexpr std::uint32_t kPageMax = 1000;
+constexpr std::size_t kAliasesNamedMax = 20;
 
-Error NoAccount(const std::string& address) {
+// An error of a call about this account, for the operator.
+Error OfAccount(const Error& error, const std::string& address) {
+  if (error.code() != Errc::kNotFound) return error;
   return Error(Errc::kNotFound, fmt::format("there is no account {}; `posthorn user list` shows all", address));
 }
 
@@ -62,7 +66,7 @@ void UserCommands::AddTo(CommandTable* table) {
                               .arguments = {"address", "password_hash", "scram_keys"},
                               .handler = std::bind_front(&UserCommands::Restore, this)});
   table->Add("user.passwd", {.effect = Effect::kChanges,
-                             .arguments = {"address", "password"},
+                             .arguments = {"address", "password", "keep_sessions"},
                              .handler = std::bind_front(&UserCommands::SetPassword, this)});
   table->Add(
       "user.remove",
@@ -73,6 +77,12 @@ void UserCommands::AddTo(CommandTable* table) {
   table->Add("user.list", {.effect = Effect::kReads,
                            .arguments = {"after", "limit"},
                            .handler = std::bind_front(&UserCommands::List, this)});
+  table->Add("user.sessions", {.effect = Effect::kReads,
+                               .arguments = {"address", "after", "limit"},
+                               .handler = std::bind_front(&UserCommands::Sessions, this)});
+  table->Add(
+      "user.kick",
+      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(&UserCommands::Kick, this)});
 }
 
 UserCommands::Answer UserCommands::Add(Arguments arguments) {
@@ -110,11 +120,20 @@ UserCommands::Answer UserCommands::Restore(Arguments arguments) {
 UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
+  ASSIGN_OR_CO_RETURN(const bool keeps_sessions, arguments.Flag("keep_sessions"));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
   ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
-  auto set = co_await parts_.mail->SetCredentials(address, std::move(made));
-  if (!set && set.error().code() == Errc::kNotFound) co_return NoAccount(address);
-  CO_RETURN_IF_ERROR(set);
+  if (keeps_sessions) co_return co_await SetPasswordKeepingSessions(address, std::move(made));
+  Result<> set = co_await parts_.mail->SetCredentials(address, std::move(made));
+  co_return co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged);
+}
+
+UserCommands::Answer UserCommands::SetPasswordKeepingSessions(std::string address, store::Credentials credentials) {
+  const auto old = co_await parts_.mail->FindCredentials(address);
+  if (!old) co_return OfAccount(old.error(), address);
+  const Result<> set = co_await parts_.mail->SetCredentials(address, credentials);
+  if (!set) co_return OfAccount(set.error(), address);
+  sessions_.Keep({.account = address, .password_hash = old->password_hash}, credentials.password_hash);
   parts_.authenticator->Forget(address);
   json::object answer;
   answer["address"] = JsonText(address);
@@ -124,13 +143,57 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
 UserCommands::Answer UserCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
-  auto removed = co_await parts_.mail->RemoveAccount(address);
-  if (!removed && removed.error().code() == Errc::kNotFound) co_return NoAccount(address);
-  CO_RETURN_IF_ERROR(removed);
-  parts_.authenticator->Forget(address);
-  json::object answer;
-  answer["address"] = JsonText(address);
+  Result<> removed = co_await parts_.mail->RemoveAccount(address);
+  ASSIGN_OR_CO_RETURN(json::object answer,
+                      co_await EndSessions(address, std::move(removed), auth::EndReason::kAccountRemoved));
+  if (!parts_.aliases_of) co_return answer;
+  // The account is gone, whether or not they can be found.
+  const auto aliases = co_await parts_.aliases_of(address);
+  if (!aliases) co_return answer;
+  json::array named;
+  for (std::size_t i = 0; i < std::min(aliases->size(), kAliasesNamedMax); ++i)
+    named.push_back(JsonText((*aliases)[i]));
+  answer["aliases"] = std::move(named);
+  answer["alias_count"] = aliases->size();
   co_return answer;
+}
+
+UserCommands::Answer UserCommands::EndSessions(std::string address, Result<> changed, auth::EndReason reason) {
+  // After a failover nobody knows whether the change was committed. If it was not, the clients log in again.
+  const bool is_in_doubt =
+      !changed && (changed.error().code() == Errc::kTimeout || changed.error().code() == Errc::kClosed);
+  if (!changed && !is_in_doubt) co_return OfAccount(changed.error(), address);
+  parts_.authenticator->Forget(address);
+  json::object answer = co_await sessions_.End(address, reason);
+  CO_RETURN_IF_ERROR(changed);
+  co_return answer;
+}
+
+UserCommands::Answer UserCommands::Sessions(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.OptionalText("address", kAddressBytesMax));
+  auth::SessionQuery query;
+  ASSIGN_OR_CO_RETURN(query.after, arguments.OptionalText("after", 2 * kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(query.limit, arguments.Count("limit", kPageDefault, kPageMax));
+  if (!text.empty()) {
+    ASSIGN_OR_CO_RETURN(query.account, co_await NameOf(text));
+    CO_RETURN_IF_ERROR(co_await FindAccount(query.account));
+  }
+  co_return co_await sessions_.List(std::move(query));
+}
+
+UserCommands::Answer UserCommands::Kick(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+  // First, since that needs no store. A mistyped address must not look like an account without sessions.
+  json::object answer = co_await sessions_.End(address, auth::EndReason::kKicked);
+  if (answer.at("sessions_ended") == 0) CO_RETURN_IF_ERROR(co_await FindAccount(address));
+  co_return answer;
+}
+
+async::Task<Result<store::Account>> UserCommands::FindAccount(std::string address) const {
+  auto account = co_await parts_.mail->FindAccount(address);
+  if (!account) co_return OfAccount(account.error(), address);
+  co_return account;
 }
 
 // Without a limit it only tells.
@@ -139,16 +202,14 @@ UserCommands::Answer UserCommands::Quota(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string bytes_max, arguments.OptionalText("bytes_max", kLimitBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string mails_max, arguments.OptionalText("mails_max", kLimitBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
-  auto account = co_await parts_.mail->FindAccount(address);
-  if (!account && account.error().code() == Errc::kNotFound) co_return NoAccount(address);
+  auto account = co_await FindAccount(address);
   CO_RETURN_IF_ERROR(account);
   if (bytes_max.empty() && mails_max.empty()) co_return ToJson(*account);
   store::OwnQuota own = account->own_quota;
   CO_RETURN_IF_ERROR(ReadLimit("bytes_max", bytes_max, &own.bytes));
   CO_RETURN_IF_ERROR(ReadLimit("mails_max", mails_max, &own.mails));
   auto set = co_await parts_.mail->SetQuota(address, own);
-  if (!set && set.error().code() == Errc::kNotFound) co_return NoAccount(address);
-  CO_RETURN_IF_ERROR(set);
+  if (!set) co_return OfAccount(set.error(), address);
   account->own_quota = own;
   co_return ToJson(*account);
 }
@@ -192,6 +253,7 @@ async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
 }
 
 async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::string password) {
+  CO_RETURN_IF_ERROR(auth::CheckIsNoHash(password));
   ASSIGN_OR_CO_RETURN(auto made, co_await parts_.hashing->Run([password, authenticator = parts_.authenticator] {
     return authenticator->MakeCredentials(password);
   }));

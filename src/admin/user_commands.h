@@ -1,4 +1,4 @@
-// UserCommands: user.add, user.passwd, user.remove, user.quota, user.list.
+// UserCommands: user.add, user.passwd, user.remove, user.quota, user.list, user.sessions, user.kick.
 #pragma once
 
 #include <functional>
@@ -8,6 +8,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/command_table.h"
+#include "admin/site_sessions.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/result.h"
@@ -19,6 +20,7 @@ namespace admin {
 // are.
 class UserCommands {
  public:
+  using FindAliases = std::function<async::Task<base::Result<std::vector<std::string>>>(std::string account)>;
   // As in NodeParts.
   struct Parts {
     gateway::Client* mail;
@@ -27,8 +29,11 @@ class UserCommands {
     const std::vector<std::string>* domains;
     const std::string* recipient_delimiter;
     std::function<bool(const std::string& account)> is_bypassed;
+    FindAliases aliases_of;
+    auth::RemoteSessions* remote_sessions;
   };
-  explicit UserCommands(const Parts& parts) : parts_(parts) {}
+  explicit UserCommands(const Parts& parts)
+      : parts_(parts), sessions_(parts.authenticator->sessions(), parts.remote_sessions) {}
 
   void AddTo(CommandTable* table);
 
@@ -41,6 +46,14 @@ class UserCommands {
   Answer Remove(Arguments arguments);
   Answer Quota(Arguments arguments);
   Answer List(Arguments arguments);
+  Answer Sessions(Arguments arguments);
+  Answer Kick(Arguments arguments);
+
+  Answer SetPasswordKeepingSessions(std::string address, store::Credentials credentials);
+  // After an attempt to change or remove the account, whose outcome is `changed`.
+  Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
+  // Errors: kNotFound, with a sentence for the operator.
+  async::Task<base::Result<store::Account>> FindAccount(std::string address) const;
 
   boost::json::object ToJson(const store::Account& account) const;
 
@@ -50,6 +63,7 @@ class UserCommands {
   async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password);
 
   Parts parts_;
+  SiteSessions sessions_;
 };
 
 // The canonical form of a new account's address as an operator wrote it. Errors: kInvalid (no address, a foreign

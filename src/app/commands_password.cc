@@ -6,6 +6,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "auth/password_mistakes.h"
 #include "node/password_file.h"
 
 namespace app {
@@ -92,6 +93,11 @@ Result<std::string> AskForPasswordOnce(const std::string& user) {
   const std::string password = AskLine(terminal.get(), "Password of " + user + ": ");
   std::fputs("\n", terminal.get());
   return node::CheckPassword(password);
+}
+
+void WarnOfBlanks(const Invocation& invocation, const std::string& password) {
+  const std::string_view warning = auth::WarningOfBlanks(password);
+  if (!warning.empty()) invocation.Warn("warning: " + std::string(warning) + '\n');
 }
 
 Result<> AskToConfirm(const std::string& question) {

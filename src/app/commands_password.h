@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "app/commands_invocation.h"
 #include "base/result.h"
 
 namespace app {
@@ -13,6 +14,9 @@ base::Result<std::string> AskForPassword(const std::string& address);
 
 // Asks once: for a password that somebody else checks. Errors: kInvalid (no terminal, empty).
 base::Result<std::string> AskForPasswordOnce(const std::string& user);
+
+// Says so if a new password begins or ends with white space.
+void WarnOfBlanks(const Invocation& invocation, const std::string& password);
 
 // Asks on the controlling terminal; only "yes" confirms. Errors: kInvalid (no terminal), kDenied (another answer).
 base::Result<> AskToConfirm(const std::string& question);

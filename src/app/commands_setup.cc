@@ -263,6 +263,7 @@ Result<std::string> SetupSubcommand::Password() const {
     auto password =
         password_stdin_ ? node::ReadPasswordLine(invocation_->terminal().in) : AskForPassword(Printable(account_));
     if (password) password = node::CheckNewPassword(*std::move(password));
+    if (password) WarnOfBlanks(*invocation_, *password);
     const bool can_retry = !password_stdin_ && ::isatty(STDIN_FILENO) == 1;
     if (password || !can_retry || tried == kTries) return password;
     Say(password.error().message());

@@ -7,6 +7,8 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <boost/json/value_to.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/commands_pages.h"
 #include "app/commands_password.h"
@@ -56,16 +58,35 @@ std::string UsedText(const json::object& account) {
   return std::to_string(NumberOf(account, "percent")) + "%";
 }
 
+constexpr const char* kSilentNodesRecheck = "a node that is cut off ends these sessions when it can read the account";
+
+std::string WarningOfSilentNodes(std::uint64_t count, std::string_view consequence) {
+  if (count == 0) return {};
+  return fmt::format("warning: {} of the cluster's nodes did not answer; {}; see `posthorn cluster status`\n", count,
+                     consequence);
+}
+
+std::string WarningOfAliases(const json::object& removed) {
+  const std::vector<std::string> named = TextsOf(removed, "aliases");
+  if (named.empty()) return {};
+  const std::uint64_t count = NumberOf(removed, "alias_count");
+  const std::string more = count > named.size() ? fmt::format(" and {} more", count - named.size()) : "";
+  return Printable(fmt::format("warning: these addresses still lead to it: {}{}; change the tables or mail.postmaster, "
+                               "and reload (`posthorn config check` names the lines)",
+                               fmt::join(named, ", "), more)) +
+         '\n';
+}
+
 }  // namespace
 
 UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("user", "Accounts: add, passwd, remove, quota, list");
+  CLI::App* const group = root->add_subcommand("user", "Accounts: add, passwd, remove, quota, list, sessions, kick");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn user add alice@example.test");
   CLI::App* const add = AddCommand(group, "add", "Make an account; asks for its password",
                                    "Examples:\n  posthorn user add alice@example.test\n"
                                    "  posthorn user add alice@example.test --password-stdin < password-file");
-  CLI::App* const passwd = AddCommand(group, "passwd", "Set an account's password; asks for it",
+  CLI::App* const passwd = AddCommand(group, "passwd", "Set an account's password and end its sessions; asks for it",
                                       "Examples:\n  posthorn user passwd alice@example.test\n"
                                       "  posthorn user passwd alice@example.test --password-stdin < password-file");
   CLI::App* const remove = AddCommand(group, "remove", "Remove an account and all its mail, for ever",
@@ -74,6 +95,7 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
   for (CLI::App* const command : {add, passwd}) {
     command->add_flag("--password-stdin", password_stdin_, "Read the password from the first line of standard input");
   }
+  passwd->add_flag("--keep-sessions", keep_sessions_, "Let clients that are logged in stay so");
   remove->add_flag("--yes", yes_, "Do not ask for a confirmation");
   CLI::App* const quota = AddCommand(group, "quota", "Show what an account may store, or change it",
                                      "Examples:\n  posthorn user quota alice@example.test\n"
@@ -88,6 +110,17 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
   invocation->SetAction(remove, [this] { return Remove(); });
   invocation->SetAction(quota, [this] { return Quota(); });
   invocation->SetAction(list, [this] { return List(); });
+  AddSessionCommands(group);
+}
+
+void UserSubcommands::AddSessionCommands(CLI::App* group) {
+  CLI::App* const sessions = group->add_subcommand("sessions", "List the sessions that are logged in, at all nodes");
+  sessions->add_option("ADDRESS", address_, "Only those of this account")->type_name("");
+  sessions->footer("Examples:\n  posthorn user sessions\n  posthorn user sessions alice@example.test --json");
+  CLI::App* const kick = AddCommand(group, "kick", "End an account's sessions; its password stays valid",
+                                    "Example:\n  posthorn user kick alice@example.test");
+  invocation_->SetAction(sessions, [this] { return Sessions(); });
+  invocation_->SetAction(kick, [this] { return Kick(); });
 }
 
 CLI::App* UserSubcommands::AddCommand(CLI::App* group, const char* name, const char* description, const char* footer) {
@@ -114,9 +147,7 @@ int UserSubcommands::Add() {
 int UserSubcommands::SetPassword() {
   const auto account = CallWithPassword("user.passwd");
   if (!account) return invocation_->Fail(account.error());
-  if (invocation_->is_json()) return invocation_->PrintJson(*account);
-  invocation_->out() << "the password of " << TextOf(*account, "address") << " is set\n";
-  return kExitOk;
+  return Report(*account, "the password of " + TextOf(*account, "address") + " is set\n", kSilentNodesRecheck);
 }
 
 int UserSubcommands::Remove() {
@@ -128,8 +159,59 @@ int UserSubcommands::Remove() {
   if (!node) return invocation_->Fail(node.error());
   const auto removed = node->Call("user.remove", {{"address", address_}});
   if (!removed) return invocation_->Fail(removed.error());
-  if (invocation_->is_json()) return invocation_->PrintJson(*removed);
-  invocation_->out() << "removed " << TextOf(*removed, "address") << '\n';
+  const int exit_code = Report(*removed, "removed " + TextOf(*removed, "address") + '\n', kSilentNodesRecheck);
+  if (!invocation_->is_json()) invocation_->Warn(WarningOfAliases(*removed));
+  return exit_code;
+}
+
+int UserSubcommands::Kick() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  const auto kicked = node->Call("user.kick", {{"address", address_}});
+  if (!kicked) return invocation_->Fail(kicked.error());
+  const bool had_none = NumberOf(*kicked, "sessions_ended") == 0;
+  return Report(*kicked, had_none ? TextOf(*kicked, "address") + " has no session\n" : "",
+                "sessions there may still be open, so repeat this later");
+}
+
+int UserSubcommands::Report(const json::object& answer, const std::string& done, const char* of_silent_nodes) const {
+  if (invocation_->is_json()) return invocation_->PrintJson(answer);
+  invocation_->out() << done;
+  if (const std::uint64_t ended = NumberOf(answer, "sessions_ended"); ended > 0) {
+    invocation_->out() << "ended " << ended << (ended == 1 ? " session\n" : " sessions\n");
+  }
+  invocation_->Warn(WarningOfSilentNodes(NumberOf(answer, "silent_nodes"), of_silent_nodes));
+  return kExitOk;
+}
+
+int UserSubcommands::Sessions() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  TextTable table({{"ADDRESS"}, {"PROTOCOL"}, {"CLIENT"}, {"TLS"}, {"SINCE"}, {"NODE"}});
+  std::uint64_t silent_nodes = 0;
+  const auto note_silent = [&](const json::object& page) {
+    silent_nodes = std::max(silent_nodes, NumberOf(page, "silent_nodes"));
+  };
+  const auto show = [&](const json::object& session) {
+    if (invocation_->is_json()) {
+      invocation_->PrintJson(session);
+      return;
+    }
+    table.AddRow({TextOf(session, "address"), TextOf(session, "protocol"), TextOf(session, "client"),
+                  FlagOf(session, "tls") ? "yes" : "no", LocalTimeOf(session, "since", "%Y-%m-%d %H:%M:%S"),
+                  TextOf(session, "node")});
+  };
+  const auto listed = ForEachRow(&*node,
+                                 {.command = "user.sessions",
+                                  .rows = "sessions",
+                                  .page_size = 1000,
+                                  .arguments = {{"address", address_}},
+                                  .on_page = note_silent},
+                                 show);
+  if (!listed) return invocation_->Fail(listed.error());
+  if (!invocation_->is_json())
+    invocation_->out() << (table.size() == 0 ? "no session is logged in\n" : table.ToString());
+  invocation_->Warn(WarningOfSilentNodes(silent_nodes, "sessions there are not listed"));
   return kExitOk;
 }
 
@@ -185,7 +267,9 @@ int UserSubcommands::List() {
 Result<std::string> UserSubcommands::Password() const {
   ASSIGN_OR_RETURN(std::string password, password_stdin_ ? node::ReadPasswordLine(invocation_->terminal().in)
                                                          : AskForPassword(Printable(address_)));
-  return node::CheckNewPassword(std::move(password));
+  ASSIGN_OR_RETURN(password, node::CheckNewPassword(std::move(password)));
+  WarnOfBlanks(*invocation_, password);
+  return password;
 }
 
 Result<> UserSubcommands::ConfirmRemoval() const {
@@ -199,7 +283,9 @@ Result<json::object> UserSubcommands::CallWithPassword(const char* command) cons
   RETURN_IF_ERROR(invocation_->ConnectToNode());
   ASSIGN_OR_RETURN(const std::string password, Password());
   ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
-  return node.Call(command, {{"address", address_}, {"password", password}});
+  json::object arguments{{"address", address_}, {"password", password}};
+  if (keep_sessions_) arguments["keep_sessions"] = true;
+  return node.Call(command, std::move(arguments));
 }
 
 }  // namespace app

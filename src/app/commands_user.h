@@ -1,4 +1,4 @@
-// posthorn user add|passwd|remove|quota|list
+// posthorn user add|passwd|remove|quota|list|sessions|kick
 #pragma once
 
 #include <string>
@@ -19,12 +19,17 @@ class UserSubcommands {
 
  private:
   CLI::App* AddCommand(CLI::App* group, const char* name, const char* description, const char* footer);
+  void AddSessionCommands(CLI::App* group);
   int Add();
   int SetPassword();
   int Remove();
   int Quota();
   int List();
+  int Sessions();
+  int Kick();
 
+  // Prints the answer of a command that ends sessions. `done` is its first line as text, and may be empty.
+  int Report(const boost::json::object& answer, const std::string& done, const char* of_silent_nodes) const;
   base::Result<> ConfirmRemoval() const;
   base::Result<std::string> Password() const;
   base::Result<boost::json::object> CallWithPassword(const char* command) const;
@@ -34,6 +39,7 @@ class UserSubcommands {
   std::string bytes_max_;
   std::string mails_max_;
   bool password_stdin_ = false;
+  bool keep_sessions_ = false;
   bool yes_ = false;
 };
 

@@ -21,6 +21,8 @@
 #include "auth/prepared_password.h"
 #include "auth/scram_exchange.h"
 #include "auth/scram_keys.h"
+#include "auth/session_recheck.h"
+#include "auth/session_registry.h"
 #include "base/bounded_table.h"
 #include "base/bytes.h"
 #include "base/check.h"
@@ -95,6 +97,7 @@ struct Authenticator::State {
         rules(options.rules),
         scram_secret(options.scram_secret.empty() ? RandomBytes(kScramHashBytes) : options.scram_secret),
         memory(options),
+        sessions(with, options.hostname),
         hashing({.threads = options.hashing_threads,
                  .jobs_max = options.hashing_jobs_max,
                  .jobs_per_network_max = options.hashing_jobs_per_network_max}) {
@@ -127,6 +130,8 @@ struct Authenticator::State {
   void CountHere(const Attempt& attempt, bool is_right);
   // Empty: no such account.
   Task<Result<std::optional<Credentials>>> Find(std::string account);
+  // The same for a login. `session` may be null.
+  Task<Result<std::optional<Credentials>>> FindForLogin(std::string account, UserSession* session);
   Task<Result<bool>> Matches(const Attempt* attempt, std::string password, std::optional<Credentials> credentials);
   Task<void> AddScramKeys(std::string account, Credentials credentials);
   // Those of the account, or made up ones that nobody can prove a password of.
@@ -139,6 +144,7 @@ struct Authenticator::State {
   mutable base::Guarded<std::string> scram_secret;
   std::array<std::byte, 32> key;  // Of this process only: what a core dump shows of the cache cannot be looked up.
   base::Guarded<Memory> memory;
+  SessionRegistry sessions;
   HashingQueue hashing;
   std::optional<KnownClients> known_clients;
   std::optional<OtherNodes> others;
@@ -149,14 +155,15 @@ Authenticator::Authenticator(Directory* directory, const base::Clock* clock, Aut
 
 Authenticator::~Authenticator() = default;
 
-Task<Result<std::string>> Authenticator::Verify(std::string address, std::string password, std::string client_ip) {
+Task<Result<std::string>> Authenticator::Verify(std::string address, std::string password, std::string client_ip,
+                                                UserSession* session) {
   State& state = *state_;
   const std::string account = state.AccountOf(address);
   const Attempt attempt = state.AttemptOf(account, client_ip);
   const std::string guess = state.KeyedHash({account, attempt.network, password});
   if (co_await state.IsRefusedAgain(&attempt, guess)) co_return Wrong();
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
-  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.Find(account));
+  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.FindForLogin(account, session));
   const std::size_t compared = HashOf(credentials);
   ASSIGN_OR_CO_RETURN(const bool matches,
                       co_await state.Matches(&attempt, std::move(password), std::move(credentials)));
@@ -189,13 +196,14 @@ Task<Result<std::string>> Authenticator::BeginScram(ScramExchange* exchange) {
 }
 
 Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const ScramExchange* exchange,
-                                                                     std::string client_final, std::string client_ip) {
+                                                                     std::string client_final, std::string client_ip,
+                                                                     UserSession* session) {
   State& state = *state_;
   const std::string account = state.AccountOf(exchange->username());
   const Attempt attempt = state.AttemptOf(account, client_ip);
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
   // Once more: the password may have been changed, or the account removed, since the challenge.
-  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.Find(account));
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.FindForLogin(account, session));
   auto message = exchange->Finish(client_final, state.KeysOf(account, credentials));
   if (!message.has_value() && message.error().code() == Errc::kInvalid) co_return std::move(message).error();
   state.Count(attempt, message.has_value());
@@ -226,6 +234,14 @@ void Authenticator::ForgetHere(const std::string& address) {
     memory.guessing.Forget(account);
     memory.verified.EraseIf([&](const std::string&, const State::Verified& v) { return v.account == account; });
   });
+}
+
+SessionRegistry* Authenticator::sessions() {
+  return &state_->sessions;
+}
+
+Task<bool> Authenticator::RecheckSessions() {
+  return EndStaleSessions(&state_->sessions, state_->directory);
 }
 
 void Authenticator::SetOtherNodes(OtherNodes others) {
@@ -335,6 +351,14 @@ Task<Result<std::optional<Credentials>>> Authenticator::State::Find(std::string 
   if (found.has_value()) co_return std::optional(*std::move(found));
   if (found.error().code() == Errc::kNotFound) co_return std::optional<Credentials>();
   co_return std::move(found).error().In("look up the account");
+}
+
+Task<Result<std::optional<Credentials>>> Authenticator::State::FindForLogin(std::string account, UserSession* session) {
+  // Before the lookup: a change that it does not see ends this login.
+  if (session != nullptr) session->BeginLogin(&sessions, account);
+  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await Find(std::move(account)));
+  if (session != nullptr && credentials.has_value()) session->SetPasswordHash(credentials->password_hash);
+  co_return credentials;
 }
 
 Task<Result<bool>> Authenticator::State::Matches(const Attempt* attempt, std::string password,

@@ -16,6 +16,8 @@
 namespace auth {
 
 class ScramExchange;
+class SessionRegistry;
+class UserSession;
 
 // What an account's password is checked against.
 struct Credentials {
@@ -87,6 +89,7 @@ struct AuthenticatorOptions {
   // Makes up the salts of names that no account has. Kept by the node, so that they stay as those of accounts do;
   // empty: of this process.
   std::string scram_secret;
+  std::string hostname{};  // Of this node, for lists of sessions.
   // How an answer is made late; empty: async::Sleep. Tests record instead of sleeping.
   std::function<async::Task<void>(std::chrono::milliseconds)> wait = nullptr;
 };
@@ -124,8 +127,10 @@ class Authenticator {
 
   // Verifies, and returns the account's address in its canonical form (mail::Address::CanonicalKey, as the directory is
   // asked for it). A wrong password and an unknown account take the same time.
+  // The login of `session`, if there is one, begins here; its owner completes it with UserSession::Open().
   // Errors: kDenied (wrong), kBusy (one of the limits above), kIo: both mean try again later.
-  async::Task<base::Result<std::string>> Verify(std::string address, std::string password, std::string client_ip);
+  async::Task<base::Result<std::string>> Verify(std::string address, std::string password, std::string client_ip,
+                                                UserSession* session = nullptr);
 
   // For logins from now on, and for what is cached already.
   void SetRules(LoginRules rules);
@@ -140,7 +145,7 @@ class Authenticator {
   };
   async::Task<base::Result<std::string>> BeginScram(ScramExchange* exchange);
   async::Task<base::Result<ScramOutcome>> FinishScram(const ScramExchange* exchange, std::string client_final,
-                                                      std::string client_ip);
+                                                      std::string client_ip, UserSession* session);
 
   // A new password's hash, and its keys unless SCRAM is off. Slow: call it on a worker. Errors: as HashPassword.
   base::Result<Credentials> MakeCredentials(const std::string& password) const;
@@ -148,7 +153,12 @@ class Authenticator {
   // Forgets what is cached for an account whose password or existence changed.
   void Forget(const std::string& address);
 
+  // Those that have logged in here.
+  SessionRegistry* sessions();
+
   // ---- In a cluster ----
+  // As EndStaleSessions(), on the engine's thread.
+  async::Task<bool> RecheckSessions();
   // Before the first login.
   void SetOtherNodes(OtherNodes others);
   // How long the attempt has to wait. Errors: kBusy.

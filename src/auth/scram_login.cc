@@ -12,7 +12,7 @@ async::Task<base::Result<std::string>> ScramLogin::Step(std::string message) {
   CHECK(account_.empty());
   if (exchange_.has_value()) {
     ASSIGN_OR_CO_RETURN(Authenticator::ScramOutcome outcome,
-                        co_await authenticator_->FinishScram(&*exchange_, std::move(message), client_ip_));
+                        co_await authenticator_->FinishScram(&*exchange_, std::move(message), client_ip_, session_));
     account_ = std::move(outcome.account);
     co_return std::move(outcome.message);
   }

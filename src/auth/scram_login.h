@@ -21,8 +21,9 @@ class ScramLogin {
  public:
   static constexpr int kSteps = 2;
 
-  ScramLogin(Authenticator* authenticator, std::string client_ip)
-      : authenticator_(authenticator), client_ip_(std::move(client_ip)) {}
+  // `session`: as for Authenticator::Verify().
+  ScramLogin(Authenticator* authenticator, std::string client_ip, UserSession* session = nullptr)
+      : authenticator_(authenticator), client_ip_(std::move(client_ip)), session_(session) {}
 
   // Takes what the client said, and returns what to say, both without base64. After an error the exchange is over.
   // Errors: kInvalid (malformed), kDenied (wrong), kBusy and kIo (try again later).
@@ -36,6 +37,7 @@ class ScramLogin {
  private:
   Authenticator* authenticator_;
   const std::string client_ip_;
+  UserSession* session_;
   std::optional<ScramExchange> exchange_;
   std::string account_;
 };

@@ -1,11 +1,13 @@
 // To users all nodes are one server, wherever their sessions run.
 #include "front/far_users.h"
 
+#include <list>
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "auth/session_testing.h"
 #include "front/testing.h"
 
 namespace front {
@@ -42,10 +44,52 @@ class UsersAtFronts : public ::testing::Test {
     cluster::member::PipeEnd(cluster_.node(node).pipe, 0).Close();
     ASSERT_TRUE(cluster_.Until([&] { return !cluster_.front(node).follows() && cluster_.home().fronts() == 1; }));
   }
+  auth::UserSession& LogIn(std::size_t node) {
+    TestNode& at = cluster_.node(node);
+    at.directory.accounts[kAnn].password_hash = "old";
+    auth::TestSession& session = sessions_.emplace_back(at.mail.home(), at.clock);
+    session.LogIn(at.authenticator.sessions(), {.account = kAnn, .password_hash = "old"});
+    return session.user;
+  }
 
   TestCluster cluster_;
+  std::list<auth::TestSession> sessions_;
   int guesses_ = 0;
 };
+
+TEST_F(UsersAtFronts, TheirSessionsAreListedAndHaveEndedWhenTheCoordinatorSaysSo) {
+  const auth::UserSession& one = LogIn(1);
+  const auth::UserSession& other = LogIn(2);
+  const auto listed = cluster_.Run(cluster_.home().sessions()->List({.account = kAnn, .after = "", .limit = 9}));
+  EXPECT_EQ(listed.sessions.size(), 2u);
+  const auto ended = cluster_.Run(cluster_.home().sessions()->End(kAnn, auth::EndReason::kKicked));
+  EXPECT_EQ(ended.sessions, 2u);
+  EXPECT_EQ(ended.silent_nodes, 0u);
+  EXPECT_TRUE(one.is_ended() && other.is_ended());
+}
+
+TEST_F(UsersAtFronts, AFrontThatIsCutOffIsCountedAndFindsANewPasswordByItself) {
+  const auth::UserSession& session = LogIn(1);
+  Break(1);
+  EXPECT_EQ(cluster_.Run(cluster_.home().sessions()->End(kAnn, auth::EndReason::kPasswordChanged)).silent_nodes, 1u);
+  EXPECT_FALSE(session.is_ended());
+  cluster_.node(1).directory.accounts[kAnn].password_hash = "new";
+  EXPECT_TRUE(cluster_.Until([&] { return session.is_ended(); }));
+}
+
+TEST_F(UsersAtFronts, SessionsThatWereKeptSurviveALaterRecheck) {
+  const auth::UserSession& session = LogIn(1);
+  cluster_.home().sessions()->Keep({.account = kAnn, .password_hash = "old"}, "new");
+  auth::MapDirectory& directory = cluster_.node(1).directory;
+  directory.failure = base::Errc::kBusy;
+  Settle(1);
+  directory.accounts[kAnn].password_hash = "new";
+  directory.failure.reset();
+  Break(1);
+  const int lookups = directory.lookups;
+  ASSERT_TRUE(cluster_.Until([&] { return directory.lookups > lookups + 1; }));
+  EXPECT_FALSE(session.is_ended());
+}
 
 TEST_F(UsersAtFronts, GuessesAtAllNodesStandInOneRow) {
   for (const std::size_t node : {1U, 2U, 0U}) Guess(node);

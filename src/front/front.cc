@@ -8,6 +8,7 @@
 #include "async/deadline.h"
 #include "base/log.h"
 #include "filter/sender/dmarc_counts.h"
+#include "front/front_sessions.h"
 #include "gateway/router.h"
 
 namespace front {
@@ -26,6 +27,8 @@ constexpr std::uint32_t kLooksBetweenCounts = 10;
 constexpr std::size_t kCountsBytesMax = 16u << 20;
 // For the sessions to notice that they have ended, and for the other side to take the last words.
 constexpr milliseconds kLastWordsMax{100};
+// A change that an earlier coordinator has begun may wait for its partition's leader for almost so long.
+constexpr milliseconds kLateChangesWithin{15'000};
 
 }  // namespace
 
@@ -35,6 +38,31 @@ Front::Front(World world)
       users_(world_.parts.executor),
       left_(world_.parts.executor),
       running_(world_.parts.executor, "front") {}
+
+void Front::Start() {
+  running_.Spawn(Run());
+  running_.Spawn(KeepRecheckingSessions());
+}
+
+// The coordinator tells its fronts which sessions to end. A node that has been neither front nor coordinator may have
+// missed that, and compares its sessions with the accounts.
+Task<void> Front::KeepRecheckingSessions() {
+  std::pair<std::uint64_t, bool> last_role{follows_begun_, world_.serves()};
+  std::optional<steady_clock::time_point> last_recheck;
+  for (bool is_due = false;;) {
+    co_await async::Sleep(world_.pause);
+    const std::pair role{follows_begun_, world_.serves()};
+    const bool is_detached = !follows() && !world_.serves();
+    if (std::exchange(last_role, role) != role || is_detached) {
+      is_due = true;
+      last_recheck = steady_clock::now() + kLateChangesWithin;
+    } else if (last_recheck && steady_clock::now() > *last_recheck) {
+      is_due = true;
+      last_recheck.reset();
+    }
+    if (is_due) is_due = !co_await world_.parts.authenticator->RecheckSessions();
+  }
+}
 
 Task<void> Front::Run() {
   for (milliseconds pause = world_.pause;;) {
@@ -87,6 +115,7 @@ Task<void> Front::KeepReaders(std::uint64_t after_follows) {
 // ---- What the node that serves says ----
 
 Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
+  if (TakeSessionWord(world_.parts.authenticator->sessions(), heard, talk_.get())) co_return Result<>();
   if (auto* const load = std::get_if<word::Load>(&heard.word)) {
     co_await TakeLoad(std::move(*load), beside);
   } else if (const auto* const asked = std::get_if<word::AskReceipt>(&heard.word)) {

@@ -56,7 +56,7 @@ class Front {
   };
   explicit Front(World world);
 
-  void Start() { running_.Spawn(Run()); }
+  void Start();
   // This node is about to serve. Returns when it follows no other, and it does not until Resume().
   async::Task<void> Withdraw();
   void Resume() { is_withdrawn_ = is_stopping_; }
@@ -82,6 +82,7 @@ class Front {
 
  private:
   async::Task<void> Run();
+  async::Task<void> KeepRecheckingSessions();
   async::Task<void> Follow(cluster::member::Reached home);
   async::Task<void> KeepReaders(std::uint64_t after_follows);
   async::Task<base::Result<>> Take(Talk::Heard heard, async::TaskGroup* beside);

@@ -28,6 +28,11 @@ std::uint32_t Bounded(double number) {
 
 }  // namespace
 
+Home::Home(World world)
+    : world_(std::move(world)),
+      sessions_([this] { return Talks(); }, world_.other_nodes),
+      left_(world_.parts.executor) {}
+
 Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
   // The service may have ended since the front was let in, and nobody would dismiss it.
   if (is_stopping_ || !world_.serves()) co_return session->Close();
@@ -76,6 +81,12 @@ Task<void> Home::KeepTellingLoad(Talk* talk) {
     if (const std::string now = Encode(load); std::exchange(told, now) != now) talk->Say(load);
     co_await async::Sleep(kLoadToldEvery);
   }
+}
+
+FrontSessions::Talks Home::Talks() const {
+  FrontSessions::Talks talks;
+  for (const Served& front : fronts_) talks.push_back(front.talk);
+  return talks;
 }
 
 void Home::TellBut(const Served* source, const Word& word) {

@@ -14,6 +14,7 @@
 #include "async/notifier.h"
 #include "base/result.h"
 #include "front/far_mails.h"
+#include "front/front_sessions.h"
 #include "front/parts.h"
 #include "front/talk.h"
 #include "front/users_at_front.h"
@@ -40,14 +41,17 @@ class Home {
     // As those of smtp::Services.
     std::function<base::Result<>(const mail::Address& address)> check_release;
     std::function<std::optional<base::Result<mail::Address>>(const mail::Address& recipient)> original_sender;
+    // How many the cluster has beside this one.
+    std::function<std::size_t()> other_nodes;
   };
-  explicit Home(World world) : world_(std::move(world)), left_(world_.parts.executor) {}
+  explicit Home(World world);
 
   // A conversation that a front has begun. Returns when it is over.
   async::Task<void> Serve(std::shared_ptr<cluster::member::PeerSession> session);
   // What was learned here, to all fronts.
   void Tell(const Word& word) { TellBut(nullptr, word); }
   std::size_t fronts() const { return fronts_.size(); }
+  auth::RemoteSessions* sessions() { return &sessions_; }
 
   // The service ends. Their sessions may go on for so long; returns when they have all gone.
   async::Task<void> Dismiss(std::chrono::milliseconds grace);
@@ -68,6 +72,7 @@ class Home {
 
   async::Task<base::Result<>> TellAll(Served* front);
   async::Task<void> KeepTellingLoad(Talk* talk);
+  FrontSessions::Talks Talks() const;
   void TellBut(const Served* source, const Word& word);
 
   base::Result<> Take(Served* front, const Talk::Heard& heard);
@@ -77,6 +82,7 @@ class Home {
 
   const World world_;
   std::list<Served> fronts_;
+  FrontSessions sessions_;
   bool is_stopping_ = false;
   async::Notifier left_;
 };

@@ -13,6 +13,7 @@
 
 #include "async/deadline.h"
 #include "async/worker_pool.h"
+#include "auth/testing.h"
 #include "cluster/member/testing.h"
 #include "front/front.h"
 #include "front/home.h"
@@ -20,18 +21,6 @@
 #include "smtp/server/testing.h"
 
 namespace front {
-
-class NoAccounts final : public auth::Directory {
- public:
-  async::Task<base::Result<auth::Credentials>> Find(std::string /*address*/) override { co_return None(); }
-  async::Task<base::Result<>> AddScramKeys(std::string /*address*/, auth::Credentials /*credentials*/) override {
-    co_return None();
-  }
-  bool AllHaveScramKeys() const override { return true; }
-
- private:
-  static base::Error None() { return {base::Errc::kNotFound, "no such account"}; }
-};
 
 // What each of the three has.
 struct TestNode {
@@ -83,7 +72,7 @@ struct TestNode {
 
   gateway::Router router;
   gateway::Client mail;
-  NoAccounts directory;
+  auth::MapDirectory directory;
   auth::Authenticator authenticator;
   std::vector<std::chrono::milliseconds> waits;  // Of logins.
   smtp::SubmissionLimit submissions;
@@ -123,7 +112,8 @@ class TestCluster {
                               .queue_load = [this] { return queue_load; },
                               .on_stopped = [this](const std::string& account) { stopped.push_back(account); },
                               .check_release = CheckRelease,
-                              .original_sender = OriginalSender});
+                              .original_sender = OriginalSender,
+                              .other_nodes = [] { return std::size_t{2}; }});
     node(kHome).tell = [this](const Word& word) { home_->Tell(word); };
     for (TestNode* const one : {&node(1), &node(2)}) {
       one->front.emplace(

@@ -18,6 +18,18 @@ constexpr ImplicitLesson::Source LastOf(ImplicitLesson::Source /*any*/) {
 
 }  // namespace filter
 
+namespace auth {
+
+// For gateway::wire.
+constexpr EndReason LastOf(EndReason /*any*/) {
+  return EndReason::kAccountRemoved;
+}
+auto Fields(gateway::wire::Of<SessionFacts> auto& v) {
+  return std::tie(v.key, v.account, v.protocol, v.client_ip, v.is_tls, v.since, v.node);
+}
+
+}  // namespace auth
+
 namespace front {
 namespace {
 
@@ -117,13 +129,29 @@ auto FieldsOf(Of<word::MayBeStored> auto& v) {
 auto FieldsOf(Of<word::NewCredentials> auto& v) {
   return std::tie(v.account);
 }
+auto FieldsOf(Of<word::AskSessions> auto& v) {
+  return std::tie(v.query.account, v.query.after, v.query.limit);
+}
+auto FieldsOf(Of<word::Sessions> auto& v) {
+  return std::tie(v.sessions);
+}
+auto FieldsOf(Of<word::EndSessions> auto& v) {
+  return std::tie(v.account, v.reason);
+}
+auto FieldsOf(Of<word::SessionsEnded> auto& v) {
+  return std::tie(v.count);
+}
+auto FieldsOf(Of<word::KeepSessions> auto& v) {
+  return std::tie(v.old.account, v.old.password_hash, v.new_password_hash);
+}
 
 }  // namespace
 
 bool IsReply(const Word& word) {
   return std::holds_alternative<word::Begun>(word) || std::holds_alternative<word::Receipt>(word) ||
          std::holds_alternative<word::AddressSaid>(word) || std::holds_alternative<word::Turn>(word) ||
-         std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word);
+         std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word) ||
+         std::holds_alternative<word::Sessions>(word) || std::holds_alternative<word::SessionsEnded>(word);
 }
 
 bool IsOfEachMail(const Word& word) {

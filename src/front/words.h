@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "auth/authenticator.h"
+#include "auth/session_registry.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "filter/learn_labels.h"
@@ -140,6 +141,26 @@ struct Labelled {
   filter::LabelledMails mails;
 };
 
+// ---- The calls of auth::SessionRegistry at a front ----
+
+struct AskSessions {
+  auth::SessionQuery query;
+};
+struct Sessions {
+  std::vector<auth::SessionFacts> sessions;
+};
+struct EndSessions {
+  std::string account;
+  auth::EndReason reason = auth::EndReason::kKicked;
+};
+struct SessionsEnded {
+  std::uint32_t count = 0;
+};
+struct KeepSessions {
+  auth::SessionCredentials old;
+  std::string new_password_hash;
+};
+
 // ---- The node that serves ----
 
 // The first one also says that the front has all that it needs.
@@ -165,7 +186,8 @@ using Word =
                  word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact, word::DmarcCounts,
                  word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn, word::Turn, word::Login,
                  word::Site, word::Submitted, word::AskRecent, word::Recent, word::AskMaildrop, word::Maildrop,
-                 word::MaildropLeft, word::Labelled, word::MayBeStored, word::NewCredentials, word::Implicit>;
+                 word::MaildropLeft, word::Labelled, word::MayBeStored, word::NewCredentials, word::Implicit,
+                 word::AskSessions, word::Sessions, word::EndSessions, word::SessionsEnded, word::KeepSessions>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

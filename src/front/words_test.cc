@@ -48,6 +48,11 @@ const std::vector<std::pair<Word, std::string>> kWords = {
     {word::MayBeStored{1, replog::PartitionId(2)}, "\34\1\2"s},
     {word::NewCredentials{"u"}, "\35\1u"s},
     {word::Implicit{{filter::ImplicitLesson::Source::kCorrespondent, "x", {"y"}, "u"}}, "\36\1\1x\1\1y\1u"s},
+    {word::AskSessions{{"u", "k", 2}}, "\37\1u\1k\2"s},
+    {word::Sessions{{{"k", "u", "p", "i", true, base::WallTimeOf(3), "n"}}}, "\40\1\1k\1u\1p\1i\1\3\0\0\0\0\0\0\0\1n"s},
+    {word::EndSessions{"u", auth::EndReason::kAccountRemoved}, "\41\1u\2"s},
+    {word::SessionsEnded{3}, "\42\3"s},
+    {word::KeepSessions{{"u", "x"}, "y"}, "\43\1u\1x\1y"s},
 };
 
 const std::vector<std::pair<filter::Fact, std::string>> kFacts = {

@@ -67,6 +67,11 @@ bool IsFit(const Node::Parts* parts) {
          parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
 }
 
+std::size_t CountOtherNodes(const Node::Parts* parts) {
+  const cluster::member::Member* const member = parts->cluster->member();
+  return member == nullptr ? 0 : std::max<std::size_t>(member->map().map().nodes.size(), 1) - 1;
+}
+
 void MakeHome(Node::Parts* parts) {
   parts->home = std::make_unique<front::Home>(front::Home::World{
       .parts = PartsOf(parts),
@@ -77,7 +82,8 @@ void MakeHome(Node::Parts* parts) {
       .queue_load = [parts] { return QueueLoadOf(parts); },
       .on_stopped = std::bind_front(NoteStopped, parts),
       .check_release = [parts](const mail::Address& address) { return parts->held_mail->releases()->Check(address); },
-      .original_sender = [parts](const mail::Address& address) { return parts->forwarding->OriginalSender(address); }});
+      .original_sender = [parts](const mail::Address& address) { return parts->forwarding->OriginalSender(address); },
+      .other_nodes = std::bind_front(CountOtherNodes, parts)});
   parts->cluster->SetTalker(cluster::member::kFrontProtocol, [parts](std::shared_ptr<PeerSession> session) {
     return parts->home->Serve(std::move(session));
   });

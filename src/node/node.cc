@@ -270,6 +270,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
   parts->directory = std::make_unique<StoreDirectory>(parts->mail.get());
   auth::AuthenticatorOptions auth_options;
+  auth_options.hostname = parts->config.HostName();
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
   auth_options.rules = LoginRulesOf(config);
   auth_options.known_clients_file = config.data_folder + "/known-clients";

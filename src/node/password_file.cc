@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "auth/password_mistakes.h"
 #include "mail/charset.h"
 #include "mail/typed_text.h"
 
@@ -52,6 +53,7 @@ Result<std::string> CheckPassword(std::string password) {
 }
 
 Result<std::string> CheckNewPassword(std::string password) {
+  RETURN_IF_ERROR(auth::CheckIsNoHash(password));
   if (mail::IsValidUtf8(password)) return CheckPassword(std::move(password));
   return Error(Errc::kInvalid,
                "the password has characters that are not UTF-8, as mail programs send it; use a terminal in UTF-8 "

@@ -12,6 +12,7 @@
 #include "async/hop.h"
 #include "base/log.h"
 #include "filter/dnsbl/list_monitor.h"
+#include "front/home.h"
 #include "mail/address.h"
 #include "node/address_sources.h"
 #include "node/admission.h"
@@ -235,6 +236,12 @@ bool IsBypassed(const Node::Parts* parts, const std::string& account) {
                               [&account](const routing::Destination& d) { return d.account == account; });
 }
 
+// On a worker: the tables may have a million entries.
+async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* parts, std::string account) {
+  return parts->file_worker.Run(
+      [book = parts->smtp_services.addresses, account = std::move(account)] { return book->AliasesOf(account); });
+}
+
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
@@ -295,6 +302,8 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .message_bytes_max = &parts->config.mail_size_max,
                        .recipient_delimiter = &parts->config.recipient_delimiter,
                        .is_bypassed = std::bind_front(IsBypassed, parts),
+                       .aliases_of = std::bind_front(FindAliasesOf, parts),
+                       .remote_sessions = parts->home ? parts->home->sessions() : nullptr,
                        .reload = std::move(reload),
                        .http_addresses = [parts] { return HttpAddresses(*parts); },
                        .sessions = [parts] { return SessionsByProtocol(*parts); },

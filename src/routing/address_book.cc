@@ -23,6 +23,25 @@ Expansion AddressBook::ResolveUnknown(const mail::Address& recipient) const {
   return Walk(this).ResolveUnknown(recipient);
 }
 
+std::vector<std::string> AddressBook::AliasesOf(std::string_view account) const {
+  const auto reaches = [account](const Expansion& expansion) {
+    return std::ranges::any_of(expansion.destinations,
+                               [account](const Destination& d) { return d.account == account; });
+  };
+  std::vector<std::string> aliases;
+  const std::string postmaster = "postmaster@" + default_domain_;
+  if (postmaster_ == account && postmaster != account && !entries_.Find(postmaster)) aliases.push_back(postmaster);
+  entries_.ForEach([&](const FlatTable::Entry& entry) {
+    const auto address = ParseKey(entry.key);
+    if (address && entry.key != account && reaches(Resolve(*address))) aliases.emplace_back(entry.key);
+  });
+  catch_alls_.ForEach([&](const FlatTable::Entry& entry) {
+    const std::string domain(entry.key);
+    if (reaches(ResolveUnknown({.local = "nobody", .domain = domain}))) aliases.push_back("@" + domain);
+  });
+  return aliases;
+}
+
 bool AddressBook::MaySendAs(std::string_view account, const mail::Address& sender) const {
   const mail::Address own = InOwnDomain(sender);
   // Also when an alias sends its mail elsewhere.

@@ -101,6 +101,10 @@ class AddressBook {
   // account. kUnknown when there is neither.
   Expansion ResolveUnknown(const mail::Address& recipient) const;
 
+  // The entries whose mail reaches the account (canonical), directly or through others, in the order of their files. A
+  // catch-all is "@domain". Takes as long as resolving all entries.
+  std::vector<std::string> AliasesOf(std::string_view account) const;
+
   // May the account (canonical) use this address as a sender's? Its own, with any detail, those that lead to it, and
   // those that a sender login file gives it.
   bool MaySendAs(std::string_view account, const mail::Address& sender) const;

@@ -53,6 +53,22 @@ Sources TestSources(const TableFolder& folder) {
           .limits = {}};
 }
 
+TEST_F(Book, FindsTheAliasesOfAnAccount) {
+  const auto book =
+      Load({.domains = {"example.test", "hosted.test"},
+            .alias_files = {folder_.Write("aliases", "ann: ann, bob\nteam: ann, carol\nall: team\nboss: bob\n")},
+            .virtual_files = {folder_.Write("virtual", "@hosted.test ann@example.test\n")},
+            .postmaster = "carol@example.test",
+            .limits = {}});
+  ASSERT_NE(book, nullptr);
+  EXPECT_THAT(book->AliasesOf("ann@example.test"),
+              testing::IsSupersetOf({"team@example.test", "all@example.test", "@hosted.test"}));
+  EXPECT_THAT(book->AliasesOf("ann@example.test"), testing::Not(testing::Contains("ann@example.test")));
+  EXPECT_THAT(book->AliasesOf("ann@example.test"), testing::Not(testing::Contains("boss@example.test")));
+  EXPECT_THAT(book->AliasesOf("carol@example.test"), testing::Contains("postmaster@example.test"));
+  EXPECT_THAT(book->AliasesOf("dave@example.test"), SizeIs(0));
+}
+
 TEST_F(Book, ResolvesEachKindOfAddress) {
   const auto book = Load(TestSources(folder_));
   ASSERT_NE(book, nullptr);

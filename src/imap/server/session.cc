@@ -58,6 +58,7 @@ async::Task<void> Session::Run() {
   co_await StopIdling();
   co_await conversation_.feed->Stop();
   if (cancelled) end_reason_ = "shutdown";
+  if (user_.is_ended()) end_reason_ = user_.reason();
   if (conversation_.logged_in()) {
     base::LogInfo("imap_logout", {{"account", conversation_.address},
                                   {"client", connection_->peer().ip},
@@ -78,7 +79,13 @@ async::Task<void> Session::Converse() {
   co_await conversation_.out.Flush();
   while (!closing_ && !lost_ && !conversation_.out.failed()) {
     conversation_.out.Release();
+    is_between_responses_ = true;
     auto event = co_await input_.Next();
+    if (user_.is_ended()) {
+      Disconnect();
+      break;
+    }
+    is_between_responses_ = false;
     if (!event.has_value()) {
       Lost(event.error());
       break;
@@ -178,6 +185,14 @@ void Session::Lost(const base::Error& error) {
   end_reason_ = "timeout";
   connection_->SetDeadline(std::chrono::seconds(1));  // The expired one would refuse the last words.
   connection_->TryWrite(StatusLine("*", Condition::kBye, "", "nothing was heard for too long; closing"));
+}
+
+// The operator has ended the session. This may be called at any of its waits: in the middle of a response a BYE could
+// be taken for a part of a literal, so the connection is closed without one.
+void Session::Disconnect() {
+  if (is_between_responses_) connection_->TryWrite(StatusLine("*", Condition::kBye, "", user_.reason()));
+  conversation_.out.Break();
+  connection_->Close();
 }
 
 void Session::EndWhenGone() {

@@ -12,6 +12,7 @@
 #include "async/asio.h"
 #include "async/notifier.h"
 #include "async/task_group.h"
+#include "auth/session_registry.h"
 #include "base/result.h"
 #include "imap/proto/command.h"
 #include "imap/server/client_input.h"
@@ -55,6 +56,7 @@ class Session {
   void SayRefused(const Refused& refused);
   void SayBye(std::string_view text);
   void Lost(const base::Error& error);
+  void Disconnect();
   void EndWhenGone();
   async::Task<void> Leave();
   std::string Capabilities() const;
@@ -96,12 +98,14 @@ class Session {
   Conversation conversation_;
   ClientInput input_;
   std::optional<Idling> idling_;
+  auth::UserSession user_;
 
-  bool closing_ = false;          // The dialogue ends after what is being said.
-  bool lost_ = false;             // The connection is of no use any more.
-  bool starting_tls_ = false;     // TLS follows the OK to STARTTLS.
-  bool client_named_ = false;     // Its ID was logged.
-  bool bad_message_end_ = false;  // The APPEND went on after its message.
+  bool is_between_responses_ = false;  // It waits, and has sent no part of a response.
+  bool closing_ = false;               // The dialogue ends after what is being said.
+  bool lost_ = false;                  // The connection is of no use any more.
+  bool starting_tls_ = false;          // TLS follows the OK to STARTTLS.
+  bool client_named_ = false;          // Its ID was logged.
+  bool bad_message_end_ = false;       // The APPEND went on after its message.
   std::string end_reason_ = "logout";
   std::uint32_t bad_commands_ = 0;
   std::uint32_t login_failures_ = 0;

@@ -32,7 +32,7 @@ async::Task<void> Session::HandleAppend(AppendBegins begins) {
     co_await conversation_.out.Flush();
   }
   auto body = co_await ReceiveMessage(mailbox->id, begins.size_bytes);
-  if (lost_ || closing_) co_return;
+  if (lost_ || closing_ || user_.is_ended()) co_return;
   Reply reply;
   if (!body.has_value()) {
     reply = RefuseAppend(body.error());

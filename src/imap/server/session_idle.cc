@@ -26,7 +26,9 @@ async::Task<Reply> Session::Do(Idle) {
   if (conversation_.selected.has_value()) idling_->tasks.Spawn(WatchMailbox());
   while (!idling_->line.has_value()) {
     if (!idling_->changed) {
+      is_between_responses_ = true;
       co_await idling_->wake.Wait();
+      is_between_responses_ = false;
       continue;
     }
     co_await TellChanges(&conversation_, MailboxView::Expunges::kAllowed);

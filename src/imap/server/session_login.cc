@@ -55,7 +55,7 @@ async::Task<Reply> Session::AuthenticatePlain(std::string message) {
 // RFC 5802. OK has no place for data, so what proves the server to the client is one more continuation, which the
 // client answers with an empty line (RFC 3501 §6.2.2).
 async::Task<Reply> Session::AuthenticateScram(std::string message) {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip);
+  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &user_);
   for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
     auto said = co_await login.Step(std::move(message));
     if (!said.has_value()) {
@@ -94,7 +94,8 @@ async::Task<Reply> Session::Do(Login login) {
 }
 
 async::Task<Reply> Session::LogIn(std::string address, std::string password) {
-  auto verified = co_await services_->authenticator->Verify(address, std::move(password), connection_->peer().ip);
+  auto verified =
+      co_await services_->authenticator->Verify(address, std::move(password), connection_->peer().ip, &user_);
   if (!verified.has_value()) co_return RefuseLogin(address, verified.error());
   co_return co_await OpenAccount(*std::move(verified));
 }
@@ -108,6 +109,8 @@ async::Task<Reply> Session::OpenAccount(std::string address) {
     if (!made.has_value())
       base::LogInfo("special_mailboxes_not_made", {{"account", account->address}, {"reason", made.error().message()}});
   }
+  const auto opened = user_.Open(co_await asio::this_coro::executor, "imap", *connection_, [this] { Disconnect(); });
+  if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
   conversation_.address = std::move(address);
   conversation_.account = account->id;
   input_.SetEnd(std::nullopt);

@@ -22,8 +22,9 @@ Task<void> Session::Run() {
   Next next = Next::kGoOn;
   while (next == Next::kGoOn) {
     auto line = co_await NextLine(kCommandBytesMax);
-    if (!line.has_value()) {
-      if (line.error().code() == base::Errc::kTimeout) end_ = "timeout";
+    // POP3 has no response that could say why. Messages marked with DELE stay.
+    if (!line.has_value() || login_.is_ended()) {
+      if (!line.has_value() && line.error().code() == base::Errc::kTimeout) end_ = "timeout";
       connection_->Close();
       LogEnd();
       co_return;
@@ -115,7 +116,7 @@ void Session::LogEnd() {
                            {"client", connection_->peer().ip},
                            {"retrieved", retrieved_},
                            {"deleted", deleted_},
-                           {"end", end_}});
+                           {"end", login_.is_ended() ? "ended_by_operator" : end_}});
 }
 
 }  // namespace pop3

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "async/asio.h"
+#include "auth/session_registry.h"
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
@@ -103,6 +104,7 @@ class Session {
   std::string user_;              // From USER; empty: none.
   std::string account_;           // Logged in as; empty: not.
   std::optional<Maildrop> drop_;  // Since login.
+  auth::UserSession login_;
   std::uint32_t retrieved_ = 0;
   std::uint32_t deleted_ = 0;
   std::string_view end_ = "connection_lost";  // How the session ended, for its log line.

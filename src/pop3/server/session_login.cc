@@ -131,7 +131,7 @@ std::optional<std::string> Session::DecodeAnswer(std::string_view base64) {
 // RFC 5802. +OK has no place for data, so what proves the server to the client is one more challenge, which the client
 // answers with an empty line (RFC 5034 §4).
 Task<Session::Next> Session::AuthenticateScram(std::string message) {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip);
+  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &login_);
   for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
     auto said = co_await login.Step(std::move(message));
     if (!said.has_value() && said.error().code() == Errc::kInvalid) {
@@ -162,8 +162,8 @@ Task<Session::Next> Session::AuthenticatePlain(std::string message) {
 
 Task<Session::Next> Session::LogIn(std::string address, std::string password) {
   const std::string as_given = address;
-  auto verified =
-      co_await services_->authenticator->Verify(std::move(address), std::move(password), connection_->peer().ip);
+  auto verified = co_await services_->authenticator->Verify(std::move(address), std::move(password),
+                                                            connection_->peer().ip, &login_);
   if (!verified.has_value()) co_return RefuseLogin(as_given, verified.error());
   co_return co_await OpenMaildrop(*std::move(verified));
 }
@@ -193,6 +193,9 @@ Task<Session::Next> Session::OpenMaildrop(std::string address) {
   Maildrop drop(**std::move(lock), inbox->id, inbox->uid_validity, &settings_->uidl_format);
   const auto listed = co_await ListMaildrop(&drop);
   if (!listed.has_value()) co_return RefuseLogin(address, listed.error());
+  const auto opened =
+      login_.Open(co_await asio::this_coro::executor, "pop3", *connection_, [this] { connection_->Close(); });
+  if (!opened.has_value()) co_return RefuseLogin(address, opened.error());
 
   account_ = std::move(address);
   drop_.emplace(std::move(drop));

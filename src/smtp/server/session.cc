@@ -73,6 +73,10 @@ async::Task<bool> Session::HandleBufferedLines() {
   for (;;) {
     // Thousands of lines may lie behind a mail, and each may name a large alias.
     if (!input_.buffered().empty() && turn.IsOver()) co_await turn.Pass();
+    if (user_.is_ended()) {
+      ReplyEnded();
+      co_return false;
+    }
     const auto line = input_.TakeLine(kCommandBytesMax);
     if (!line) co_return true;
     if (line->is_too_long) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "async/asio.h"
+#include "auth/session_registry.h"
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
@@ -197,7 +198,9 @@ class Session {
   async::Task<base::Result<>> AuthenticateLogin();
   async::Task<base::Result<>> AuthenticateScram();
   async::Task<void> Verify(std::string address, std::string password);
-  void LoggedIn(std::string account);
+  async::Task<void> LoggedIn(std::string account);
+  void Disconnect();
+  void ReplyEnded();
   void RefuseLogin(std::string_view name, const base::Error& error);
   std::string_view protocol() const;
 
@@ -216,6 +219,7 @@ class Session {
   bool has_begun_mail_ = false;  // A MAIL command has been admitted on this connection.
   std::string account_;          // Authenticated as; empty: not.
   Auth auth_;                    // The exchange that was asked for.
+  auth::UserSession user_;
   Bdat chunk_;
 
   std::optional<Transaction> transaction_;

@@ -14,6 +14,7 @@ async::Task<bool> Session::UpgradeToTls() {
   // RFC 3207 §4.2: nothing said in plaintext counts, and nothing that was sent behind STARTTLS may be read as if it had
   // come through TLS (CVE-2011-0411).
   input_.Clear();
+  user_.Leave();
   connection_->SetDeadline(PatienceFor(settings_->command_timeout));
   // Users' passwords come over the one; other servers would send their mail without TLS.
   const auto upgraded =
@@ -103,7 +104,7 @@ async::Task<base::Result<>> Session::AuthenticateLogin() {
 // RFC 5802. AUTH has no place for data in its 235, so what proves the server to the client is one more challenge, which
 // the client answers with nothing (RFC 4954 §4).
 async::Task<base::Result<>> Session::AuthenticateScram() {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip);
+  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &user_);
   ASSIGN_OR_CO_RETURN(std::optional<std::string> message, co_await InitialResponse(""));
   for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
     if (!message) co_return base::Result<>();
@@ -116,7 +117,7 @@ async::Task<base::Result<>> Session::AuthenticateScram() {
   }
   if (!message) co_return base::Result<>();
   if (message->empty()) {
-    LoggedIn(login.account());
+    co_await LoggedIn(login.account());
   } else {
     Reply(501, "5.5.2 The exchange was over");
   }
@@ -125,20 +126,40 @@ async::Task<base::Result<>> Session::AuthenticateScram() {
 
 async::Task<void> Session::Verify(std::string address, std::string password) {
   const std::string name = address;
-  auto verified =
-      co_await services_->authenticator->Verify(std::move(address), std::move(password), connection_->peer().ip);
+  auto verified = co_await services_->authenticator->Verify(std::move(address), std::move(password),
+                                                            connection_->peer().ip, &user_);
   if (verified) {
-    LoggedIn(*std::move(verified));
+    co_await LoggedIn(*std::move(verified));
   } else {
     RefuseLogin(name, verified.error());
   }
 }
 
-void Session::LoggedIn(std::string account) {
+async::Task<void> Session::LoggedIn(std::string account) {
+  const auto opened = user_.Open(co_await asio::this_coro::executor, settings_->submission ? "submission" : "smtp",
+                                 *connection_, [this] { Disconnect(); });
+  if (!opened) co_return RefuseLogin(account, opened.error());
   account_ = std::move(account);
   if (services_->metrics.logins != nullptr) services_->metrics.logins->Add();
   auth::LogLogin("smtp", account_, *connection_, base::LogField("mechanism", auth_.mechanism));
   Reply(235, "2.7.0 Authentication successful");
+}
+
+// The operator has ended the session. This may be called at any of its waits.
+void Session::Disconnect() {
+  // A mail that is being stored gets its reply first, or its client would send it again. The session ends after that.
+  if (answer_ != nullptr) return;
+  NoteArrival();
+  // Otherwise a write may be under way, and have sent half a reply.
+  if (out_.empty()) {
+    ReplyEnded();
+    TryFlush();
+  }
+  connection_->Close();
+}
+
+void Session::ReplyEnded() {
+  Reply(421, "4.7.0 Closing: " + std::string(user_.reason()));
 }
 
 void Session::RefuseLogin(std::string_view name, const base::Error& error) {

@@ -215,6 +215,8 @@ async::Task<void> Session::Complete() {
     const MailToStore mail = ToStore(*body);
     if (!BeginStoring(mail)) co_await AwaitStoring(mail);
   }
+  // The last moment: the mail may have waited for filters and for the disk.
+  if (!body_->refusal() && user_.is_ended()) body_->Refuse({451, "4.7.0 Not sent: " + std::string(user_.reason())});
   if (!body_->refusal() && !transaction_->recipients().empty()) {
     const auto stored = co_await Store(*std::move(body), began);
     if (!stored) {
