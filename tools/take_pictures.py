@@ -49,7 +49,7 @@ def main() -> None:
                 with smtplib.SMTP("127.0.0.1", node.ports["submission"]) as client:
                     client.login("alice@example.test", "posthorn")
                     client.sendmail("alice@example.test", recipients, message(subject))
-            browser.window(width=1000, height=PICTURE_HEIGHT)
+            browser.window(width=1200, height=PICTURE_HEIGHT)
             browser.open(f"http://127.0.0.1:{node.ports['http']}/queue")
             for text in ("refused", "too many"):
                 browser.wait_for("table.tally", text, 20)
