@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "cluster/map/balance.h"
+#include "cluster/map/node_settings.h"
 #include "cluster/map/partition_load.h"
 #include "cluster/map/strains.h"
 
@@ -258,10 +259,18 @@ class Round {
     for (const NodeId node : that.wanted.copies) {
       if (!lost_.contains(node)) continue;
       const Copies others = Without(that.wanted.copies, node);
-      if (const auto taker = TakerBeside(that, others)) {
+      // It is worth waiting for: what others took in its place, it would have to get from them afterwards.
+      if (const NodeId successor = SuccessorOf(map_, node); CanSucceed(that, others, successor)) {
+        if (HasRoom(successor)) return Put(that, With(others, successor), "a new node replaces a silent one");
+      } else if (const auto taker = TakerBeside(that, others)) {
         return Put(that, With(others, *taker), "a node is lost");
       }
     }
+  }
+
+  bool CanSucceed(const Standing& that, const Copies& others, NodeId successor) const {
+    return IsWell(successor) && !Contains(others, successor) && Fits(that, successor) &&
+           ZonesOf(With(others, successor)) >= ZonesOf(that.wanted.copies);
   }
 
   void AddMissing(const Standing& that) {

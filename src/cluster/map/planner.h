@@ -68,6 +68,7 @@ struct PlannerOptions {
 //   - No partition keeps two slow nodes, which would make it as slow, if another node can take it.
 //   - Partitions that are where they should be move for a joining node only, by its share, or off one that has more:
 //     partitions, or far more mail or new mail; or off one that is nearly full.
+//   - A lost node's copies go to its successor (node_settings.h), unless zones or space forbid it.
 //   - No move fills its taker.
 //   - Plans end also if what nodes have beside their shares wobbles, by less than lies between `calm` and a limit.
 // Where two nodes are all, the first keeps every lead: its partner learns and has no vote.

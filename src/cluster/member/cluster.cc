@@ -42,6 +42,7 @@ MemberWorld Cluster::WorldOfMember() {
           .file = world_.file,
           .self = world_.self,
           .version = world_.version,
+          .hostname = world_.hostname,
           .serve_client = world_.serve_client,
           .talkers = talkers_,
           .trace = trace_host_,

@@ -28,6 +28,7 @@ struct ClusterWorld {
   std::string file;              // Of the memory.
   map::Node self;                // As this node describes itself to the others.
   std::string version;           // Of the program.
+  std::string hostname{};
   PartitionCounts partitions;
   // As in MemberWorld.
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;

@@ -28,6 +28,7 @@ struct MemberWorld {
   std::string file;                     // Of the memory.
   map::Node self;                       // As this node describes itself: addresses, zone.
   std::string version;                  // Of the program.
+  std::string hostname{};               // For operators.
   // Begins to serve a client that came to another node, and gives the end where its bytes go in and out.
   std::function<base::Result<std::unique_ptr<net::TcpConnection>>(const PassedClient& client)> serve_client;
   Talkers talkers;  // While this node serves.

@@ -455,6 +455,7 @@ Task<void> Member::Tend() {
   for (;;) {
     co_await async::Sleep(kBetweenSteps);
     co_await Describe();
+    co_await PublishHostName();
     if (map_->Leads()) co_await Guide();
     if (copies_ == nullptr || copies_->serves() == raft::Term()) continue;
     co_await GiveAndEndQueues();
@@ -507,7 +508,7 @@ Task<void> Member::Guide() {
   for (const auto& [id, described] : map_->map().nodes) {
     const NodeFacts facts = FactsOf(id);
     MapNode& node = nodes[id];
-    node.is_lost = facts.silent_for >= world_.lost_after;
+    node.is_lost = IsSilentForGood(id);
     if (!facts.pulse || !facts.is_linked) continue;
     node.is_linked = true;
     node.has_copies = counts.MayHaveCopies(id);

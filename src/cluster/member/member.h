@@ -92,6 +92,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // decided; one serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (of some
   // partitions no copy is left, and they must not begin empty), kIo.
   async::Task<base::Result<>> Force(bool may_begin_empty);
+  // Whether all nodes are linked, and still no majority can form: too many were restored or set back.
+  async::Task<bool> NeedsForce();
   // Where copies should go next.
   std::vector<map::Move> PlanMoves() const;
   // As the node that serves sees them; as this one does while none does. Only with copies().
@@ -170,6 +172,11 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();
+  async::Task<void> PublishHostName();
+  // False: the map has changed, or is to: no plan should rest on it as it was.
+  async::Task<bool> TendNodeSettings();
+  // Silent for `lost_after`, or silent while a successor is ready to take its place.
+  bool IsSilentForGood(raft::NodeId node) const;
   async::Task<void> Spread();
   async::Task<void> PlaceOne(map::Place place);
   async::Task<void> GiveAndEndQueues();

@@ -80,22 +80,20 @@ std::vector<Host> Member::Hosts() const {
   std::vector<member::Host> hosts;
   for (const auto& [id, node] : map_->map().nodes) {
     const auto heard = heard_.find(id);
-    const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
     const bool is_there = id == self() || (links_->IsOpen(id) && heard != heard_.end() && heard->second.pulse.hosts);
     const Pulse none;
     const Pulse& pulse = heard == heard_.end() ? none : heard->second.pulse;
     const DiskPace disk = id == self() ? disk_judge_.pace() : pulse.disk;
-    hosts.push_back(
-        {.id = id,
-         .state = node.state,
-         .zone = node.zone,
-         .is_there = is_there,
-         .is_lost = is_there ? disk == DiskPace::kTooSlow : world_.clock->SteadyNow() - last >= world_.lost_after,
-         .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead,
-         .shuns_leads = id == self() ? copies_->shuns_leads() : pulse.shuns_leads,
-         .is_slow = disk != DiskPace::kWell,
-         .busy_percent = id == self() ? busy_percent_ : BusyPercentOf(pulse.load),
-         .shuns_queues = id == self() ? world_.hosting.queues.shuns() : pulse.shuns_queues});
+    hosts.push_back({.id = id,
+                     .state = node.state,
+                     .zone = node.zone,
+                     .is_there = is_there,
+                     .is_lost = is_there ? disk == DiskPace::kTooSlow : IsSilentForGood(id),
+                     .clock_ahead = heard == heard_.end() ? std::chrono::milliseconds(0) : heard->second.clock_ahead,
+                     .shuns_leads = id == self() ? copies_->shuns_leads() : pulse.shuns_leads,
+                     .is_slow = disk != DiskPace::kWell,
+                     .busy_percent = id == self() ? busy_percent_ : BusyPercentOf(pulse.load),
+                     .shuns_queues = id == self() ? world_.hosting.queues.shuns() : pulse.shuns_queues});
   }
   return hosts;
 }
@@ -171,6 +169,8 @@ std::vector<map::Move> Member::PlanMoves() const {
 // On the node that serves. A plan that knew only some of the partitions would even out the wrong ones.
 Task<void> Member::Spread() {
   if (world_.clock->SteadyNow() < next_plan_) co_return;
+  // Successors are named first: else a new node would get its share from the nodes that run.
+  if (!co_await TendNodeSettings()) co_return;
   std::vector<map::Move> moves = PlanMoves();
   const CopyCounts counts = copies_->Count();
   // While copies move, a rest would let the next ones begin in bunches.
@@ -178,7 +178,7 @@ Task<void> Member::Spread() {
   std::vector<Task<void>> entries;
   for (map::Move& move : moves) {
     auto& place = std::get<map::Place>(move.what);
-    const auto is_lost = [this](NodeId node) { return FactsOf(node).silent_for >= world_.lost_after; };
+    const auto is_lost = [this](NodeId node) { return IsSilentForGood(node); };
     if (counts.led == counts.all || std::ranges::any_of(place.before, is_lost))
       entries.push_back(PlaceOne(std::move(place)));
   }

@@ -1,9 +1,12 @@
-// What the operator says of nodes: their weight, and that they are drained, removed, or lost for good.
+// What the operator says of nodes: their weight, and that they are drained, removed, replaced or lost for good.
 #include <algorithm>
 #include <ranges>
+#include <set>
 #include <utility>
 
+#include "async/deadline.h"
 #include "base/log.h"
+#include "cluster/map/node_settings.h"
 #include "cluster/member/member.h"
 
 namespace cluster::member {
@@ -18,6 +21,7 @@ using State = map::Node::State;
 namespace {
 
 constexpr std::chrono::milliseconds kMapFollowsMax{5000};
+constexpr std::chrono::seconds kSurveyWaitMax{2};
 
 }  // namespace
 
@@ -81,6 +85,51 @@ Task<void> Member::ForgetRemoved() {
   if (const NodeFacts facts = FactsOf(node); facts.is_linked && facts.pulse && facts.pulse->attempts > 0) co_return;
   if (!co_await Enter(map::Forget{node})) co_return;
   base::LogInfo("cluster_node_removed", {{"node", node.value()}});
+}
+
+// Into the map, so that it is known also while the node is down. What fails is tried again.
+Task<void> Member::PublishHostName() {
+  const map::UserMap& map = map_->map();
+  const bool is_known = !map.nodes.contains(self()) || map::HostNameOf(map, self()) == world_.hostname;
+  if (is_known || map_->leader() == raft::MemberId()) co_return;
+  base::Ignore(co_await Enter(map::SetHostName(self(), world_.hostname)));
+}
+
+Task<bool> Member::TendNodeSettings() {
+  std::set<NodeId> linked;
+  for (const member::Host& host : Hosts()) {
+    if (host.is_there) linked.insert(host.id);
+  }
+  std::vector<map::Set> settings = map::NextNodeSettings(map_->map(), linked);
+  for (const map::Set& setting : settings) {
+    if (!co_await Set(setting)) break;
+  }
+  co_return settings.empty();
+}
+
+bool Member::IsSilentForGood(NodeId node) const {
+  if (node == self()) return false;
+  const auto heard = heard_.find(node);
+  const base::SteadyTime last = heard == heard_.end() ? started_at_ : heard->second.at;
+  if (world_.clock->SteadyNow() - last >= world_.lost_after) return true;
+  if (links_->IsOpen(node)) return false;
+  const NodeId successor = map::SuccessorOf(map_->map(), node);
+  if (successor == self()) return copies_ != nullptr && !copies_->shuns_leads();
+  const auto of_successor = heard_.find(successor);
+  return of_successor != heard_.end() && links_->IsOpen(successor) && !of_successor->second.pulse.shuns_leads;
+}
+
+Task<bool> Member::NeedsForce() {
+  if (copies_ == nullptr || Home() != NodeId() || map_->map().settings.contains(map::kForcedSetting)) co_return false;
+  std::vector<NodeId> nodes;
+  for (const member::Host& host : Hosts()) {
+    if (!host.is_there) co_return false;
+    nodes.push_back(host.id);
+  }
+  const auto survivors = co_await async::WithDeadline(copies_->FindSurvivors(std::move(nodes)), kSurveyWaitMax);
+  // A partition without any copy is being founded.
+  const auto is_stuck = [](const Survivors& left) { return left.lacks_majority && left.best != NodeId(); };
+  co_return survivors && *survivors&& std::ranges::any_of(**survivors, is_stuck);
 }
 
 bool Member::ReachesMajorityOfMap() const {
