@@ -25,7 +25,7 @@ def explain(nodes):
         print(f"          kill it:        kill -9 {node.pid}")
         print(f"          bring it back:  {program} serve --config {config}")
     print(f"\nWatch the others: {program} --config {os.path.relpath(nodes[1].config)} cluster status")
-    print("Kill the one that serves clients: another one has all mail, and goes on. Ctrl-C stops all nodes.", flush=True)
+    print("Kill the coordinator: another node has all mail, and goes on. Ctrl-C stops all nodes.", flush=True)
 
 
 def main():

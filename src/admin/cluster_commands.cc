@@ -9,6 +9,7 @@
 
 #include "admin/cluster_json.h"
 #include "admin/cluster_warnings.h"
+#include "admin/health_summary.h"
 #include "admin/json_values.h"
 #include "admin/passed_commands.h"
 
@@ -33,12 +34,6 @@ Result<raft::NodeId> NodeOf(const Arguments& arguments) {
 
 std::string NumberOfNode(const Arguments& arguments) {
   return std::to_string(NodeOf(arguments).value_or(raft::NodeId()).value());
-}
-
-json::array TextsJson(const std::vector<std::string>& texts) {
-  json::array array;
-  for (const std::string& text : texts) array.push_back(JsonText(text));
-  return array;
 }
 
 }  // namespace
@@ -112,19 +107,22 @@ ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   if (member->copies() != nullptr) counts = co_await member->CountCopies();
   // That node may not have heard yet what is to be done.
   if (counts.map_applied < known) counts.settled = 0;
+  const bool needs_force = co_await member->NeedsForce();
   json::object status = StatusJson(*member, counts);
+  status["needs_force"] = needs_force;
   for (json::value& row : status.at("nodes").as_array()) {
     const raft::NodeId node(row.at("node").to_number<std::uint32_t>());
-    row.as_object()["config_differs"] = TextsJson(config_.differences_of(node));
+    row.as_object()["config_differs"] = JsonTexts(config_.differences_of(node));
   }
-  status["warnings"] = TextsJson(WarningsOf(*member, counts, config_));
+  status["warnings"] = JsonTexts(WarningsOf(*member, counts, config_, needs_force));
+  SummarizeCluster(status).AddTo(&status);
   co_return status;
 }
 
 ClusterCommands::Answer ClusterCommands::Share(Arguments) {
   CO_RETURN_IF_ERROR(Member());
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> changed, co_await config_.share());
-  co_return json::object{{"changed", TextsJson(changed)}};
+  co_return json::object{{"changed", JsonTexts(changed)}};
 }
 
 ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments arguments) {

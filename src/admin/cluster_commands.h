@@ -37,6 +37,8 @@ class ClusterCommands {
   using Answer = async::Task<base::Result<boost::json::object>>;
   // Errors: kNotFound, with what to do.
   Answer Status(Arguments arguments);
+  // Errors: the same.
+  base::Result<cluster::member::Member*> Member() const;
 
  private:
   Answer Init(Arguments arguments);
@@ -48,9 +50,6 @@ class ClusterCommands {
   Answer Force(Arguments arguments);
   Answer Map(Arguments arguments);
   Answer Plan(Arguments arguments);
-
-  // Errors: kNotFound, with what to do.
-  base::Result<cluster::member::Member*> Member() const;
 
   cluster::member::Cluster* cluster_;
   ClusterConfig config_;

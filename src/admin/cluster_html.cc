@@ -2,11 +2,13 @@
 
 #include <chrono>
 #include <cstdint>
+#include <utility>
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "admin/json_values.h"
 #include "admin/queue_html.h"
 #include "admin/readable.h"
 #include "base/format.h"
@@ -17,14 +19,24 @@ namespace json = boost::json;
 
 namespace {
 
-// A member of the status. What is missing is 0, or empty.
-std::uint64_t CountIn(const json::object& object, std::string_view name) {
-  const json::value* const value = object.if_contains(name);
-  return value == nullptr ? 0 : value->to_number<std::uint64_t>();
-}
+// A text in the status; empty if it is missing.
 std::string EscapedIn(const json::object& object, std::string_view name) {
   const json::value* const value = object.if_contains(name);
   return value == nullptr ? std::string() : EscapeHtml(value->as_string());
+}
+
+// Escaped, with what stands in backquotes as code.
+std::string WithCommands(std::string_view text) {
+  std::string html;
+  bool is_code = false;
+  for (const char c : EscapeHtml(text)) {
+    if (c == '`') {
+      html += std::exchange(is_code, !is_code) ? "</code>" : "<code>";
+    } else {
+      html += c;
+    }
+  }
+  return is_code ? html + "</code>" : html;
 }
 
 std::string Chip(std::string_view kind, std::string_view text) {
@@ -45,27 +57,28 @@ std::string MeterCell(std::string_view name, const std::string& text, std::uint6
 
 std::string NameCell(const json::object& node) {
   const json::array& addresses = node.at("addresses").as_array();
+  const std::string hostname = EscapedIn(node, "hostname");
   std::string where = addresses.empty() ? "" : EscapeHtml(addresses.front().as_string());
   if (const std::string zone = EscapedIn(node, "zone"); !zone.empty()) where += " · <bdi>" + zone + "</bdi>";
   if (node.contains("version")) where += " · " + EscapedIn(node, "version");
-  return fmt::format(R"(<th scope="row">Node {}{}<p class="note">{}</p></th>)", CountIn(node, "node"),
+  return fmt::format(R"(<th scope="row">Node {}{}{}<p class="note">{}</p></th>)", CountIn(node, "node"),
+                     hostname.empty() ? "" : " · <bdi>" + hostname + "</bdi>",
                      node.at("is_this_node").as_bool() ? R"( <span class="note">this one</span>)" : "", where);
 }
 
 std::string RoleCell(const json::object& node, const json::object& status) {
   std::string chips;
   std::string note;
-  if (!node.at("is_linked").as_bool()) {
+  if (node.at("is_linked").as_bool()) {
+    if (CountIn(node, "node") == CountIn(status, "serves_clients")) chips += Chip("claimed", "coordinator");
+    if (CountIn(node, "leads") > 0) chips += Chip("", fmt::format("leader of {}", CountIn(node, "leads")));
+    if (node.contains("votes")) chips += CountIn(node, "votes") > 0 ? Chip("waiting", "voter") : Chip("", "learner");
+    if (node.at("leads_map").as_bool()) chips += Chip("", "map leader");
+  } else {
     const std::chrono::seconds silent(CountIn(node, "silent_seconds"));
-    chips += Chip("paused", "silent for " + ReadableDuration(silent));
+    chips += Chip("paused", "unreachable for " + ReadableDuration(silent));
     note = EscapedIn(node, "trouble");
-  } else if (CountIn(node, "node") == CountIn(status, "serves_clients")) {
-    chips += Chip("claimed", "serves");
   }
-  if (CountIn(node, "leads") > 0) chips += Chip("", fmt::format("leads {}", CountIn(node, "leads")));
-  if (CountIn(node, "votes") > 0) chips += Chip("waiting", "votes");
-  if (node.contains("votes") && CountIn(node, "votes") == 0) chips += Chip("", "follows");
-  if (node.at("leads_map").as_bool()) chips += Chip("", "leads the map");
   if (const std::string state = EscapedIn(node, "state"); state != "active") chips += Chip("held", state);
   return fmt::format(R"(<td class="role">{}{}</td>)", chips, note.empty() ? "" : R"(<p class="note">)" + note + "</p>");
 }
@@ -77,7 +90,7 @@ std::string LoadCells(const json::object& node) {
   const std::uint64_t used = CountIn(load, "volume_used_bytes");
   const std::uint64_t all = CountIn(load, "volume_bytes");
   return MeterCell("volume", fmt::format("{} of {}", ReadableBytes(used), ReadableBytes(all)), used, all, false) +
-         MeterCell("processors", fmt::format("{} %", busy), busy, 100, false) +
+         MeterCell("CPU", fmt::format("{} %", busy), busy, 100, false) +
          fmt::format(
              R"(<td class="number" data-name="changes/s">{}</td><td class="number" data-name="sessions">{}</td>)",
              CountIn(load, "changes_per_second"), CountIn(load, "connections"));
@@ -90,15 +103,15 @@ std::string NodesTable(const json::object& status) {
     const std::uint64_t copies = CountIn(node, "copies");
     const std::uint64_t partitions = CountIn(node, "should_have");
     const std::string copies_cell =
-        node.contains("copies")
-            ? MeterCell("in step", fmt::format("{} of {}", copies, partitions), copies, partitions, true)
+        node.contains("copies") && node.at("is_linked").as_bool()
+            ? MeterCell("in sync", fmt::format("{} of {}", copies, partitions), copies, partitions, true)
             : R"(<td class="unknown"></td>)";
     base::AppendFormat(&rows, R"(<tr id="node-{}">{}{}{}{}</tr>)", CountIn(node, "node"), NameCell(node),
                        RoleCell(node, status), copies_cell, LoadCells(node));
   }
   return fmt::format(
       R"(<section><table class="nodes"><thead><tr><th scope="col">Node</th><th scope="col">Role</th>)"
-      R"(<th scope="col">Partitions in step</th><th scope="col">Volume</th><th scope="col">Processors</th>)"
+      R"(<th scope="col">Replicas in sync</th><th scope="col">Volume</th><th scope="col">CPU</th>)"
       R"(<th scope="col" class="number">Changes/s</th><th scope="col" class="number">Sessions</th></tr></thead>)"
       R"(<tbody>{}</tbody></table></section>)",
       rows);
@@ -111,23 +124,35 @@ std::string ClusterSummary(const json::object& status) {
   const json::array& nodes = status.at("nodes").as_array();
   std::size_t linked = 0;
   for (const json::value& node : nodes) linked += node.at("is_linked").as_bool() ? 1 : 0;
-  const json::value* const counts = status.if_contains("partitions");
-  const std::uint64_t all = counts == nullptr ? 0 : CountIn(counts->as_object(), "all");
-  const std::uint64_t safe = counts == nullptr ? 0 : CountIn(counts->as_object(), "safe");
   const std::uint64_t home = CountIn(status, "serves_clients");
-  return fmt::format(
-      R"(<dl id="summary" class="facts">{}{}{}</dl>)",
-      fact("clients are served by", home == 0 ? "nobody" : fmt::format("node {}", home), home != 0),
-      fact("nodes that answer", fmt::format("{} of {}", linked, nodes.size()), linked == nodes.size()),
-      home == 0 ? "" : fact("partitions with three copies", fmt::format("{} of {}", safe, all), safe == all));
+  std::string replicas;
+  if (const json::value* const counts = status.if_contains("partitions"); counts != nullptr && home != 0) {
+    const std::uint64_t least = CountIn(counts->as_object(), "replicas_min");
+    replicas = fact("replicas of each mail", fmt::format("{}{}", least, least < 3 ? " of 3" : ""), least >= 2);
+  }
+  return fmt::format(R"(<dl id="summary" class="facts">{}{}{}</dl>)",
+                     fact("reachable nodes", fmt::format("{} of {}", linked, nodes.size()), 2 * linked > nodes.size()),
+                     replicas, fact("coordinator", home == 0 ? "none" : fmt::format("node {}", home), home != 0));
 }
+
+constexpr std::string_view kClusterLegend =
+    R"(<dl id="legend" class="note">)"
+    "<div><dt>Partition</dt><dd>A share of the accounts or of the queue. Up to three nodes hold a replica of it.</dd></div>"
+    "<div><dt>In sync</dt><dd>The replica has all acknowledged mail of its partition.</dd></div>"
+    "<div><dt>Voter</dt><dd>Mail is acknowledged once most voters have it. A learner replicates without a vote.</dd></div>"
+    "<div><dt>Leader</dt><dd>Orders the writes of a partition. Another voter takes over if it fails.</dd></div>"
+    "<div><dt>Coordinator</dt><dd>Runs the site's queue and shared state. Clients may connect to any node.</dd></div>"
+    "<div><dt>Map leader</dt><dd>Records which nodes belong to the cluster, and where the replicas go.</dd></div>"
+    "</dl>";
 
 std::string ClusterMain(const json::object& status) {
   std::string warnings;
   for (const json::value& warning : status.at("warnings").as_array()) {
-    base::AppendFormat(&warnings, "<li>{}</li>", EscapeHtml(warning.as_string()));
+    base::AppendFormat(&warnings, "<li>{}</li>", WithCommands(warning.as_string()));
   }
-  return fmt::format(R"({}<ul id="warnings">{}</ul>{})", ClusterSummary(status), warnings, NodesTable(status));
+  return fmt::format(R"(<p id="health" class="{}">{}</p>{}<ul id="warnings">{}</ul>{}{})", EscapedIn(status, "health"),
+                     WithCommands(status.at("summary").as_string()), ClusterSummary(status), warnings,
+                     NodesTable(status), kClusterLegend);
 }
 
 }  // namespace

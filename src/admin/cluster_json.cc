@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "cluster/map/entries.h"
+#include "cluster/map/node_settings.h"
 #include "cluster/map/partition_load.h"
 
 namespace admin {
@@ -78,6 +80,29 @@ json::array LoadsJson(const UserMap& map) {
   return loads;
 }
 
+// A partition of a node's queue that has never had mail.
+bool IsUnused(const UserMap& map, PartitionId id) {
+  return cluster::map::IsOfNodeQueue(id) && !map.IsOpen(id);
+}
+
+// Of the partitions that may hold mail, as this node hears from their leaders.
+void AddRedundancy(const cluster::member::Member& member, json::object* counts) {
+  std::uint64_t leaderless = 0;
+  std::optional<std::ptrdiff_t> replicas_min;
+  for (const replog::PartitionId partition : member.copies()->partitions()) {
+    if (IsUnused(member.map().map(), PartitionId(partition.value()))) continue;
+    const cluster::member::Led* const led = member.copies()->reports().Of(partition).led;
+    if (led == nullptr) {
+      leaderless += 1;
+      continue;
+    }
+    const std::ptrdiff_t in_sync = std::ranges::count_if(led->holders, &cluster::member::Led::Holder::is_in_step);
+    replicas_min = std::min(replicas_min.value_or(in_sync), in_sync);
+  }
+  (*counts)["leaderless"] = leaderless;
+  (*counts)["replicas_min"] = replicas_min.value_or(0);
+}
+
 }  // namespace
 
 json::object StatusJson(const cluster::member::Member& member, const cluster::member::CopyCounts& counts) {
@@ -87,11 +112,15 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
     json::object row = NodeJson(id, node);
     const bool is_self = id == member.self();
     const cluster::member::NodeFacts facts = member.FactsOf(id);
+    row["hostname"] = JsonText(cluster::map::HostNameOf(map.map(), id));
     row["is_this_node"] = is_self;
     row["is_linked"] = facts.is_linked;
     row["map"] = PartIn(map.members(), id);
     row["leads_map"] = id == map.leader().node;
     if (!is_self) row["silent_seconds"] = facts.silent_for.count();
+    if (const NodeId other = cluster::map::ReplacementOf(map.map(), id); !facts.is_linked && other != NodeId()) {
+      row["replaced_by"] = other.value();
+    }
     if (facts.pulse) row["version"] = JsonText(facts.pulse->version);
     if (!is_self && facts.pulse) row["clock_behind_milliseconds"] = facts.clock_ahead.count();
     if (facts.is_linked && facts.pulse && facts.pulse->load.volume_bytes > 0) row["load"] = LoadJson(facts.pulse->load);
@@ -123,6 +152,7 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
                      {"safe", counts.safe},
                      {"settled", counts.settled},
                      {"all", own.all}};
+    AddRedundancy(member, &out.at("partitions").as_object());
   }
   if (!member.failure().empty()) out["failure"] = JsonText(member.failure());
   return out;
@@ -139,7 +169,9 @@ json::object MapJson(const UserMap& map) {
   std::vector<Row> rows;
   const cluster::map::Partition* before = nullptr;
   for (const auto& [id, partition] : map.partitions) {
-    if (before != nullptr && *before == partition && rows.back().last.Next() == id) {
+    const bool is_alike =
+        before != nullptr && *before == partition && IsUnused(map, rows.back().last) == IsUnused(map, id);
+    if (is_alike && rows.back().last.Next() == id) {
       rows.back().last = id;
     } else {
       rows.push_back({id,
@@ -154,6 +186,7 @@ json::object MapJson(const UserMap& map) {
   json::array partitions;
   for (Row& row : rows) {
     row.out["last"] = row.last.value();
+    if (IsUnused(map, row.last)) row.out["is_unused"] = true;
     partitions.push_back(std::move(row.out));
   }
   return {{"cluster", fmt::format("{:016x}", map.cluster)},

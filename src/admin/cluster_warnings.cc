@@ -7,6 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "admin/health_summary.h"
+#include "admin/readable.h"
+#include "cluster/map/node_settings.h"
 #include "cluster/member/copy_steps.h"
 
 namespace admin {
@@ -27,15 +30,6 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
   if (facts.is_linked && facts.pulse && !facts.pulse->load.overload.empty()) {
     warnings->push_back(fmt::format("node {}: {}", node.value(), facts.pulse->load.overload));
   }
-  const auto& nodes = member.map().map().nodes;
-  const auto has_its_place = [&](const auto& row) {
-    return row.first > node && row.second.addresses == nodes.at(node).addresses;
-  };
-  const auto newer = std::ranges::find_if(nodes, has_its_place);
-  if (newer != nodes.end() && !facts.is_linked && nodes.at(node).state != cluster::map::Node::State::kRemoved) {
-    warnings->push_back(fmt::format("node {} has the address of node {}, which is silent: `posthorn cluster remove {}`",
-                                    newer->first.value(), node.value(), node.value()));
-  }
   const std::vector<std::string> keys = config.differences_of(node);
   if (keys.empty()) return;
   warnings->push_back(fmt::format("the files of node {} differ from the cluster's configuration in {}", node.value(),
@@ -44,9 +38,27 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
 
 }  // namespace
 
-std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
-                                    const ClusterConfig& config) {
+std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member) {
+  const cluster::map::UserMap& map = member.map().map();
   std::vector<std::string> warnings;
+  for (const auto& [id, node] : map.nodes) {
+    const cluster::member::NodeFacts facts = member.FactsOf(id);
+    if (facts.is_linked || node.state == cluster::map::Node::State::kRemoved) continue;
+    const raft::NodeId replacement = cluster::map::ReplacementOf(map, id);
+    const std::string remedy =
+        replacement == raft::NodeId()
+            ? "check its process and the network; if its disk is lost, let an empty node join"
+            : fmt::format("node {} replaces it: run `posthorn cluster remove {}`", replacement.value(), id.value());
+    warnings.push_back(fmt::format("{} has been unreachable for {}; {}",
+                                   NodeName(id.value(), cluster::map::HostNameOf(map, id)),
+                                   ReadableDuration(facts.silent_for), remedy));
+  }
+  return warnings;
+}
+
+std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                                    const ClusterConfig& config, bool needs_force) {
+  std::vector<std::string> warnings = WarningsOfSilentNodes(member);
   if (!member.failure().empty()) warnings.push_back("this node is silent in the cluster: " + member.failure());
   if (counts.lacks_second) {
     warnings.emplace_back(
@@ -67,6 +79,10 @@ std::vector<std::string> WarningsOf(const cluster::member::Member& member, const
     warnings.emplace_back(
         "no other node has reached this one yet. If that lasts, see whether cluster.addresses is right, and whether "
         "`posthorn cluster status` at another node names this one; if not, join anew with an empty data_folder");
+  } else if (needs_force) {
+    warnings.emplace_back(
+        "all nodes run and are linked, but too many were restored from backups or set back to form a quorum. "
+        "`posthorn cluster force` continues with the newest replica of each partition");
   } else if (member.map().leader() == raft::MemberId()) {
     warnings.emplace_back(
         "nobody leads the user map: a majority of the nodes that vote must run and reach each other. "

@@ -9,8 +9,10 @@
 
 namespace admin {
 
-// A sentence each. `counts`: of the node that serves.
+// A sentence each. `counts`: of the node that serves. `needs_force`: as Member::NeedsForce().
 std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
-                                    const ClusterConfig& config);
+                                    const ClusterConfig& config, bool needs_force);
+// Those of them that are about nodes which this one does not reach.
+std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member);
 
 }  // namespace admin

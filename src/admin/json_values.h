@@ -1,8 +1,12 @@
 // How the values of the node look in control answers.
 #pragma once
 
+#include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/string.hpp>
 
@@ -12,8 +16,12 @@ namespace admin {
 
 // Text of mail or of another server may be any bytes; JSON must be UTF-8: what is not becomes U+FFFD.
 boost::json::string JsonText(std::string_view bytes);
+boost::json::array JsonTexts(const std::vector<std::string>& texts);
 
 // RFC 3339 in UTC, to the second: "2027-01-15T08:00:00Z".
 boost::json::string JsonTime(base::WallTime time);
+
+// A number in an answer; 0 if it is missing.
+std::uint64_t CountIn(const boost::json::object& object, std::string_view name);
 
 }  // namespace admin

@@ -5,6 +5,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "admin/health_summary.h"
 #include "admin/json_values.h"
 #include "admin/queue_walk.h"
 #include "async/deadline.h"
@@ -19,16 +20,12 @@ constexpr std::size_t kCorruptionsShownMax = 100;
 constexpr std::chrono::seconds kWarningsWaitMax{2};
 
 json::object ServingJson(const Serving& serving) {
-  const auto list = [](const std::vector<std::string>& domains) {
-    json::array names;
-    for (const std::string& domain : domains) names.push_back(JsonText(domain));
-    return names;
-  };
   json::object out;
-  out["domains"] = list(serving.domains);
-  out["relay_domains"] = list(serving.relay_domains);
+  out["domains"] = JsonTexts(serving.domains);
+  out["relay_domains"] = JsonTexts(serving.relay_domains);
   if (serving.accounts) out["accounts"] = *serving.accounts;
   out["has_more_accounts"] = serving.has_more_accounts;
+  out["awaits_join"] = serving.awaits_join;
   out["certificate"] = JsonText(serving.certificate);
   if (!serving.certificate_until.empty()) out["certificate_until"] = JsonText(serving.certificate_until);
   return out;
@@ -64,6 +61,7 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
   }
   answer["warnings"] = co_await Find(&parts_.warnings, "warning");
   answer["notes"] = co_await Find(&parts_.notes, "note");
+  SummarizeNode(answer).AddTo(&answer);
   co_return answer;
 }
 

@@ -33,6 +33,7 @@ struct Serving {
   std::vector<std::string> relay_domains;
   std::optional<std::uint64_t> accounts{};  // Nothing: the index cannot be read.
   bool has_more_accounts = false;           // Than were counted.
+  bool awaits_join = false;                 // It is empty, and defers all mail until it is in a cluster.
   std::string certificate{};                // Its file; empty: a self-signed one.
   std::string certificate_until{};          // "2027-03-24"; empty: not known.
 };

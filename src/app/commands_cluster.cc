@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <sstream>
 #include <thread>
 #include <vector>
 
@@ -36,6 +37,10 @@ std::vector<std::uint64_t> NumbersOf(const json::object& object, std::string_vie
   return numbers;
 }
 
+bool IsReachable(const json::object& node) {
+  return FlagOf(node, "is_this_node") || FlagOf(node, "is_linked");
+}
+
 std::string LinkOf(const json::object& node) {
   if (FlagOf(node, "is_this_node")) return "this node";
   if (FlagOf(node, "is_linked")) return "linked";
@@ -45,41 +50,65 @@ std::string LinkOf(const json::object& node) {
 
 void PrintNodes(const Invocation& invocation, const json::object& status) {
   TextTable table({{"NODE", TextTable::Align::kRight},
+                   {"HOST"},
                    {"ADDRESS"},
                    {"ZONE"},
                    {"STATE"},
                    {"WEIGHT", TextTable::Align::kRight},
-                   {"COPIES", TextTable::Align::kRight},
+                   {"REPLICAS", TextTable::Align::kRight},
                    {"VOTES", TextTable::Align::kRight},
                    {"LEADS", TextTable::Align::kRight},
                    {"MAP"},
                    {"LINK"}});
   for (const json::object& node : RowsOf(status, "nodes")) {
     const std::vector<std::string> addresses = TextsOf(node, "addresses");
-    table.AddRow({std::to_string(NumberOf(node, "node")), addresses.empty() ? "" : addresses.front(),
-                  TextOf(node, "zone"), TextOf(node, "state"), std::to_string(NumberOf(node, "weight")),
-                  std::to_string(NumberOf(node, "copies")), std::to_string(NumberOf(node, "votes")),
-                  std::to_string(NumberOf(node, "leads")), FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"),
-                  LinkOf(node)});
+    const std::string state = TextOf(node, "state");
+    // What an unreachable node holds is not known, which is not the same as nothing.
+    const auto count = [&node](std::string_view name) {
+      return IsReachable(node) ? std::to_string(NumberOf(node, name)) : "-";
+    };
+    table.AddRow({std::to_string(NumberOf(node, "node")), TextOf(node, "hostname"),
+                  addresses.empty() ? "" : addresses.front(), TextOf(node, "zone"),
+                  state == "active" && !IsReachable(node) ? "unreachable" : state,
+                  std::to_string(NumberOf(node, "weight")), count("copies"), count("votes"), count("leads"),
+                  FlagOf(node, "leads_map") ? "leads" : TextOf(node, "map"), LinkOf(node)});
   }
   invocation.out() << table.ToString();
 }
 
-// Who serves clients, and how safe the mail is.
-std::string ServiceLine(const json::object& status) {
+std::string CoordinatorText(const json::object& status) {
   const std::uint64_t home = NumberOf(status, "serves_clients");
-  if (home == 0) return "clients are served by nobody now";
-  std::string line = fmt::format("node {} serves clients", home);
-  if (const json::object counts = ObjectOf(status, "partitions"); !counts.empty()) {
-    line += fmt::format("; {} of {} partitions have copies on three nodes", NumberOf(counts, "safe"),
-                        NumberOf(counts, "all"));
-  }
-  return line;
+  return home == 0 ? "there is no coordinator" : fmt::format("node {} is the coordinator", home);
 }
 
-void PrintWarnings(const Invocation& invocation, const json::object& status) {
-  for (const std::string& warning : TextsOf(status, "warnings")) {
-    invocation.out() << "warning: " << Printable(warning) << '\n';
+void PrintCluster(const Invocation& invocation, const json::object& status) {
+  PrintSummary(invocation, status);
+  PrintNodes(invocation, status);
+  const bool is_served = NumberOf(status, "serves_clients") != 0;
+  invocation.Print(CoordinatorText(status) + (is_served ? "; clients may connect to any node\n" : "\n"));
+  for (const std::string& warning : TextsOf(status, "warnings"))
+    invocation.Print("warning: " + Printable(warning) + "\n");
+}
+
+// With all its files. `is_alone`: only this key was asked for.
+void PrintSharedKey(const Invocation& invocation, const json::object& key, bool is_alone) {
+  const std::vector<std::string> files = TextsOf(key, "files");
+  std::ostream& out = invocation.out();
+  if (is_alone && files.size() == 1 && TerminalColumns(out) == 0) {
+    out << files.front();  // Unchanged, to be saved in the place of the node's own.
+    return;
+  }
+  const auto print = [&out](std::string_view indent, std::string text) {
+    std::ranges::replace(text, '\t', ' ');
+    std::erase(text, '\r');
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) out << indent << Printable(line) << '\n';
+  };
+  if (FlagOf(key, "differs")) out << "# This node's files differ in the next key.\n";
+  print("", TextOf(key, "text"));
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    out << fmt::format("  <file {}>:\n", i + 1);
+    print("    ", files[i]);
   }
 }
 
@@ -120,13 +149,16 @@ bool IsSettled(const json::object& status) {
   return NumberOf(counts, "settled") == NumberOf(counts, "all") && NumberOf(status, "serves_clients") != 0;
 }
 
-// Of the node that tells it. One that has all waits for no other, which may be dead.
-bool HasItsCopies(const json::object& status) {
-  return std::ranges::any_of(RowsOf(status, "nodes"), [&status](const json::object& node) {
-    const std::uint64_t copies = NumberOf(node, "copies");
-    if (NumberOf(node, "node") != NumberOf(status, "node") || copies == 0) return false;
-    return IsSettled(status) || copies == NumberOf(ObjectOf(status, "partitions"), "all");
-  });
+// Of the node that tells it. A silent node may keep the cluster from ever settling: then it is enough to have all mail.
+bool HasJoined(const json::object& status) {
+  const std::vector<json::object> nodes = RowsOf(status, "nodes");
+  const auto self = std::ranges::find_if(nodes, [](const json::object& node) { return FlagOf(node, "is_this_node"); });
+  if (self == nodes.end() || NumberOf(*self, "copies") == 0) return false;
+  const json::object counts = ObjectOf(status, "partitions");
+  const std::uint64_t all = NumberOf(counts, "all");
+  const bool has_all =
+      NumberOf(*self, "copies") == all && (!FlagOf(status, "is_spread") || NumberOf(counts, "safe") == all);
+  return IsSettled(status) || (has_all && !std::ranges::all_of(nodes, IsReachable));
 }
 
 // Gives a command that the nodes carry out by themselves, and shows how far they are until `is_done`.
@@ -148,9 +180,7 @@ int RunAndFollow(const Invocation& invocation, std::string_view command, json::o
   bar.Finish();
   if (!status) return invocation.Fail(status.error());
   if (invocation.is_json()) return invocation.PrintJson(*status);
-  PrintNodes(invocation, *status);
-  invocation.out() << ServiceLine(*status) << '\n';
-  PrintWarnings(invocation, *status);
+  PrintCluster(invocation, *status);
   invocation.Print(sentence + "\n");
   return kExitOk;
 }
@@ -160,18 +190,19 @@ int RunAndFollow(const Invocation& invocation, std::string_view command, json::o
 std::string ClusterLine(const json::object& status) {
   std::uint64_t nodes = 0;
   std::uint64_t connections = 0;
-  std::vector<std::uint64_t> silent;
   for (const json::object& node : RowsOf(status, "nodes")) {
     if (TextOf(node, "state") == "removed") continue;
     nodes += 1;
     connections += NumberOf(ObjectOf(node, "load"), "connections");
-    if (!FlagOf(node, "is_this_node") && !FlagOf(node, "is_linked")) silent.push_back(NumberOf(node, "node"));
   }
-  std::string line = fmt::format("nodes: {}; this is node {}", nodes, NumberOf(status, "node"));
-  if (!silent.empty()) line += fmt::format("; SILENT: node {}", fmt::join(silent, ", "));
-  line += fmt::format("; {}; connections at all nodes: {}", ServiceLine(status), connections);
+  std::string line = fmt::format("nodes: {}; this is node {}; {}; connections at all nodes: {}", nodes,
+                                 NumberOf(status, "node"), CoordinatorText(status), connections);
   if (!TextsOf(status, "warnings").empty()) line += "; SEE THE WARNINGS of `posthorn cluster status`";
   return line;
+}
+
+void PrintSummary(const Invocation& invocation, const json::object& status) {
+  if (status.contains("summary")) invocation.Print(Printable(TextOf(status, "summary")) + "\n\n");
 }
 
 ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
@@ -189,7 +220,7 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
       ->required()
       ->type_name("");
   join->add_option("--token", token_, "From `posthorn cluster token` there")->required()->type_name("TOKEN");
-  CLI::App* const status = group->add_subcommand("status", "Show the nodes, and whether this one reaches them");
+  CLI::App* const status = group->add_subcommand("status", "Show whether mail is safe, and the state of each node");
   status->footer("Examples:\n  posthorn cluster status\n  posthorn cluster status --json");
   CLI::App* const map = group->add_subcommand("map", "Show which nodes should have which partitions of mail");
   map->footer("Examples:\n  posthorn cluster map\n  posthorn cluster map --json");
@@ -197,6 +228,11 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   plan->footer("Examples:\n  posthorn cluster plan\n  posthorn cluster plan --json");
   CLI::App* const share = group->add_subcommand("share", "Let all nodes go by this one's configuration");
   share->footer("Example:\n  posthorn cluster share\nWhat changes in its files, `posthorn reload` shares by itself.");
+  CLI::App* const config =
+      group->add_subcommand("config", "Show the shared configuration and its files, without secrets");
+  config->add_option("KEY", key_, "Only this key; into a pipe or file, its file is printed unchanged")->type_name("");
+  config->footer("Examples:\n  posthorn cluster config\n  posthorn cluster config mail.alias_files > aliases");
+  invocation->SetAction(config, [this] { return Config(); });
   invocation->SetAction(share, [this] { return Share(); });
   invocation->SetAction(init, [this] { return Init(); });
   invocation->SetAction(token, [this] { return Token(); });
@@ -281,19 +317,16 @@ int ClusterSubcommands::Force() {
 }
 
 int ClusterSubcommands::Init() {
-  return Run(*invocation_, "cluster.init", {}, [this](const json::object& status) {
-    invocation_->out() << fmt::format(
-        "This node is node {} of cluster {}, with all its mail. Let other nodes in: posthorn cluster token\n",
-        NumberOf(status, "node"), TextOf(status, "cluster"));
-  });
+  return RunAndFollow(*invocation_, "cluster.init", {}, IsSettled,
+                      "This node has founded a cluster, with all its mail. Let other nodes in: posthorn cluster token");
 }
 
 int ClusterSubcommands::Token() {
   return Run(*invocation_, "cluster.token", {}, [this](const json::object& made) {
     const std::vector<std::string> addresses = TextsOf(made, "addresses");
-    invocation_->out() << fmt::format("Within a day, on the new node:\n  posthorn cluster join {} --token {}\n",
-                                      addresses.empty() ? "ADDRESS" : Printable(addresses.front()),
-                                      TextOf(made, "token"));
+    invocation_->out() << fmt::format(
+        "Within a day, on the new node, which must be running and have no accounts:\n  posthorn cluster join {} --token {}\n",
+        addresses.empty() ? "ADDRESS" : Printable(addresses.front()), TextOf(made, "token"));
   });
 }
 
@@ -301,15 +334,18 @@ int ClusterSubcommands::Join() {
   json::object arguments{{"address", address_}, {"token", token_}};
   // A script may let several nodes join, which then get their shares together.
   if (invocation_->is_json()) return Run(*invocation_, "cluster.join", std::move(arguments), nullptr);
-  return RunAndFollow(*invocation_, "cluster.join", std::move(arguments), HasItsCopies,
-                      "This node has joined, and has its copies.");
+  return RunAndFollow(*invocation_, "cluster.join", std::move(arguments), HasJoined,
+                      "This node has joined, and has its replicas.");
 }
 
 int ClusterSubcommands::Status() {
-  return Run(*invocation_, "cluster.status", {}, [this](const json::object& status) {
-    PrintNodes(*invocation_, status);
-    invocation_->out() << ServiceLine(status) << '\n';
-    PrintWarnings(*invocation_, status);
+  return Run(*invocation_, "cluster.status", {},
+             [this](const json::object& status) { PrintCluster(*invocation_, status); });
+}
+
+int ClusterSubcommands::Config() {
+  return Run(*invocation_, "cluster.config", {{"key", key_}}, [this](const json::object& config) {
+    for (const json::object& key : RowsOf(config, "keys")) PrintSharedKey(*invocation_, key, !key_.empty());
   });
 }
 
@@ -324,6 +360,7 @@ int ClusterSubcommands::Map() {
   return Run(*invocation_, "cluster.map", {}, [this](const json::object& map) {
     TextTable table({{"MAIL"}, {"PARTITIONS", TextTable::Align::kRight}, {"NODES"}});
     for (const json::object& row : RowsOf(map, "partitions")) {
+      if (FlagOf(row, "is_unused")) continue;
       table.AddRow({TextOf(row, "kind"), RangeOf(row), fmt::format("{}", fmt::join(NumbersOf(row, "copies"), ", "))});
     }
     invocation_->out() << table.ToString();

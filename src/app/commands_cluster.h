@@ -12,6 +12,8 @@ namespace app {
 
 // An answer to cluster.status in one line.
 std::string ClusterLine(const boost::json::object& status);
+// The first sentence of that answer, or of one to status.
+void PrintSummary(const Invocation& invocation, const boost::json::object& status);
 
 // Holds what the options are parsed into. Owned by RunCommandLine.
 class ClusterSubcommands {
@@ -25,6 +27,7 @@ class ClusterSubcommands {
   int Token();
   int Join();
   int Status();
+  int Config();
   int Share();
   int Map();
   int Plan();
@@ -37,6 +40,7 @@ class ClusterSubcommands {
   Invocation* invocation_;
   std::string address_;
   std::string token_;
+  std::string key_;
   std::uint32_t node_ = 0;
   std::uint32_t weight_ = 0;
   bool yes_ = false;

@@ -1,7 +1,6 @@
 #include "app/commands_config.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <iterator>
 #include <set>
@@ -15,7 +14,9 @@
 #include "mail/address.h"
 #include "mail/typed_text.h"
 #include "net/tls_context.h"
+#include "node/address_resolution.h"
 #include "node/address_sources.h"
+#include "node/cluster.h"
 #include "node/config_warnings.h"
 #include "node/dns_lists.h"
 #include "node/domain_lists.h"
@@ -29,9 +30,6 @@ namespace app {
 namespace {
 
 namespace json = boost::json;
-using routing::Destination;
-using routing::Expansion;
-using routing::Outcome;
 using routing::Problem;
 
 void CheckCertificate(const node::NodeConfig& config, std::vector<Problem>* problems) {
@@ -40,68 +38,56 @@ void CheckCertificate(const node::NodeConfig& config, std::vector<Problem>* prob
   if (!loaded) problems->push_back({"tls.certificate", 0, loaded.error().message()});
 }
 
-// What is said of an expansion as a whole; nothing when its destinations say it.
-std::string Remark(const Expansion& expansion) {
-  switch (expansion.outcome) {
-    case Outcome::kResolved:
-      return {};
-    case Outcome::kUnknown:
-      return "there is no such address here";
-    case Outcome::kNotOurs:
-      return "the domain is not ours: mail is sent on for clients that have logged in or are in mail.trusted_networks";
-    case Outcome::kLoop:
-    case Outcome::kTableError:
-      return expansion.reason;
+// `resolution`: as of node::ResolutionJson.
+void PrintResolution(const Invocation& invocation, const json::object& resolution) {
+  const std::string outcome = TextOf(resolution, "outcome");
+  if (outcome == "unknown") {
+    invocation.Print("there is no such address here\n");
+  } else if (outcome == "not_ours") {
+    invocation.Print(
+        "the domain is not ours: mail is sent on for clients that have logged in or are in mail.trusted_networks\n");
+  } else if (outcome != "resolved") {
+    invocation.Print(Printable(TextOf(resolution, "reason")) + "\n");
   }
-  return {};
-}
-
-json::object ToJson(const Expansion& expansion) {
-  constexpr std::array kOutcomes = {"resolved", "unknown", "not_ours", "loop", "table_error"};
-  json::object object;
-  object["outcome"] = kOutcomes.at(static_cast<std::size_t>(expansion.outcome));
-  json::array destinations;
-  for (const Destination& destination : expansion.destinations) {
-    json::object one{{"address", destination.address.ToString()}};
-    if (destination.is_local()) one["account"] = destination.account;
-    destinations.push_back(std::move(one));
-  }
-  object["destinations"] = std::move(destinations);
-  json::array missing;
-  for (const std::string& address : expansion.missing) missing.emplace_back(address);
-  object["missing"] = std::move(missing);
-  if (!expansion.owner.empty()) object["owner"] = expansion.owner;
-  if (!expansion.reason.empty()) object["reason"] = expansion.reason;
-  return object;
-}
-
-void Print(const Expansion& expansion, const Expansion& caught, std::ostream& out) {
-  for (const Destination& destination : expansion.destinations) {
-    out << Printable(destination.address.ToString()) << ": ";
-    if (destination.is_discard()) {
+  std::ostream& out = invocation.out();
+  for (const json::object& destination : RowsOf(resolution, "destinations")) {
+    out << Printable(TextOf(destination, "address")) << ": ";
+    if (FlagOf(destination, "is_discard")) {
       out << "the mail is discarded\n";
-    } else if (destination.is_spam_trap()) {
+    } else if (FlagOf(destination, "is_spam_trap")) {
       out << "the address is a spam trap\n";
-    } else if (destination.is_local()) {
-      out << "the account " << Printable(destination.account) << ", if there is one\n";
+    } else if (destination.contains("account")) {
+      out << "the account " << Printable(TextOf(destination, "account")) << ", if there is one\n";
     } else {
       out << "sent on\n";
     }
   }
-  for (const Destination& destination : caught.destinations) {
-    out << Printable(destination.address.ToString()) << ": gets it if there is no such account\n";
+  for (const json::object& destination : RowsOf(resolution, "catch_all")) {
+    out << Printable(TextOf(destination, "address")) << ": gets it if there is no such account\n";
   }
-  for (const std::string& address : expansion.missing) out << Printable(address) << ": there is no such recipient\n";
-  if (!expansion.owner.empty()) out << "bounces go to " << Printable(expansion.owner) << '\n';
+  for (const std::string& address : TextsOf(resolution, "missing")) {
+    out << Printable(address) << ": there is no such recipient\n";
+  }
+  if (resolution.contains("owner")) out << "bounces go to " << Printable(TextOf(resolution, "owner")) << '\n';
 }
 
-constexpr mail::AddressSyntax kSyntax{.utf8 = true, .bare_postmaster = true};
+// A node whose files differ from its cluster's configuration does not serve by them, and has to be asked. Otherwise the
+// files answer, so that an edit can be tried before its reload.
+base::Result<json::object> FindResolution(const Invocation& invocation, const node::NodeConfig& config,
+                                          const mail::Address& address) {
+  if (auto node = invocation.ConnectToNode(); node && node::MayHavePartInCluster(config)) {
+    auto answer = node->Call("cluster.resolve", {{"address", address.ToString()}});
+    if (answer && !TextsOf(*answer, "config_differs").empty()) return answer;
+  }
+  ASSIGN_OR_RETURN(const auto book, node::LoadAddresses(config));
+  return node::ResolutionJson(*book, address);
+}
 
 // Why the text is no address. Where it lacks only a domain, what to type instead.
 base::Error WhatIsWrongWith(const std::string& text, base::Error error, const node::NodeConfig& config) {
   const std::string name = text.ends_with('@') ? text.substr(0, text.size() - 1) : text;
   const std::string whole = name + "@" + (config.domains.empty() ? "example.org" : config.domains.front());
-  if (mail::Address::Parse(whole, kSyntax)) {
+  if (mail::Address::Parse(whole, node::kResolvedAddressSyntax)) {
     error = base::Error(base::Errc::kInvalid, "the address has no domain: type " + Printable(whole));
   }
   return std::move(error).In(Printable(text));
@@ -210,24 +196,19 @@ void ConfigSubcommands::PrintProblems(const std::vector<Problem>& found, std::st
 int ConfigSubcommands::Resolve() {
   const auto config = node::LoadConfig(invocation_->ConfigPath());
   if (!config) return invocation_->Fail(config.error());
-  const auto book = node::LoadAddresses(*config);
-  if (!book) return invocation_->Fail(book.error());
-  const auto address = mail::Address::Parse(mail::TypedAddress(address_), kSyntax);
+  const auto address = mail::Address::Parse(mail::TypedAddress(address_), node::kResolvedAddressSyntax);
   if (!address) return invocation_->Fail(WhatIsWrongWith(address_, address.error(), *config));
-  const Expansion expansion = (*book)->Resolve(*address);
-  const bool is_own = !expansion.is_alias && !expansion.destinations.empty() && expansion.destinations[0].is_local();
-  const Expansion caught = is_own ? (*book)->ResolveUnknown(*address) : Expansion();
-  const bool leads_somewhere = !expansion.destinations.empty();
+  const auto resolution = FindResolution(*invocation_, *config, *address);
+  if (!resolution) return invocation_->Fail(resolution.error());
   if (invocation_->is_json()) {
-    json::object object = ToJson(expansion);
-    if (!caught.destinations.empty()) object["catch_all"] = ToJson(caught)["destinations"];
-    invocation_->PrintJson(object);
+    invocation_->PrintJson(*resolution);
   } else {
-    const std::string remark = Remark(expansion);
-    if (!remark.empty()) invocation_->Print(Printable(remark) + "\n");
-    Print(expansion, caught, invocation_->out());
+    PrintResolution(*invocation_, *resolution);
+    if (resolution->contains("config_differs")) {
+      invocation_->Warn("note: this is by the cluster's configuration, from which this node's files differ\n");
+    }
   }
-  return leads_somewhere ? kExitOk : kExitFailed;
+  return RowsOf(*resolution, "destinations").empty() ? kExitFailed : kExitOk;
 }
 
 }  // namespace app

@@ -35,6 +35,8 @@ int Reload(const Invocation& invocation) {
   if (invocation.is_json()) return invocation.PrintJson(*reloaded);
   invocation.Print("the configuration and the files that it names are in force\n");
   PrintKeys(invocation, *reloaded, "changed", "has changed");
+  PrintKeys(invocation, *reloaded, "config_differs",
+            "differs from the cluster's value, which stays in force: see `posthorn cluster config`");
   for (const std::string& key : TextsOf(*reloaded, "need_restart")) {
     invocation.Print(fmt::format("{} has changed in the file, and {}\n", Printable(key), WhenItCounts(key)));
   }

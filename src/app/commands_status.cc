@@ -114,7 +114,7 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
       {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
                            ReadableDuration(uptime))},
       {"cluster", status.contains("cluster") ? ClusterLine(ObjectOf(status, "cluster")) : ""},
-      {"serving", ServingLine(ObjectOf(status, "serving"))},
+      {"domains", ServingLine(ObjectOf(status, "serving"))},
       {"sessions", SessionsLine(ObjectOf(status, "sessions"))},
       {"volume", VolumeLine(volume)},
       {"written", WrittenLine(volume)},
@@ -124,6 +124,7 @@ void PrintStatus(const Invocation& invocation, const json::object& status) {
                             ReadableBytes(NumberOf(queue, "bytes")), NumberOf(queue, "recipients_waiting"),
                             NumberOf(queue, "recipients_claimed"), NumberOf(queue, "recipients_held"))},
   };
+  PrintSummary(invocation, status);
   for (const auto& [name, value] : lines) {
     if (value.empty()) continue;
     const std::string line = fmt::format("{:<{}}{}\n", name, kNameColumns, Printable(value));

@@ -181,6 +181,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   const node::NodeConfig spooled = config;
   SpoolTaker spool(run->shard->executor(), run->clock, spooled);
   world.reload = [run] { return ReloadNode(run); };
+  world.read_config = [run] { return node::LoadConfig(run->config_path); };
   world.on_progress = [run](const std::string& sentence) { run->notifier.Status(sentence); };
   run->notifier.Status("Starting");
   auto node = co_await node::Node::Start(std::move(config), std::move(world));

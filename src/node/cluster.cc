@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "admin/cluster_warnings.h"
 #include "async/hop.h"
 #include "net/loopback_pair.h"
 #include "node/fronts.h"
@@ -42,16 +43,21 @@ std::vector<std::string> AddressesOf(const NodeConfig& config) {
   return addresses;
 }
 
+async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 1));
+  co_return !accounts.empty();
+}
+
 // A node that joins brings nothing with it: the cluster's nodes would look for its mail elsewhere.
 async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 1));
+  ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
   const std::uint64_t mails = parts->queue->Status().mails;
   // A log that has begun cannot become a copy of another one.
   const replog::LogStatus log = parts->log->Status();
   const bool is_new = log.tail_entries == 0 && log.snapshots_written == 0;
-  if (accounts.empty() && mails == 0 && is_new) co_return base::Result<>();
+  if (!has_account && mails == 0 && is_new) co_return base::Result<>();
   std::string what = "accounts";
-  if (accounts.empty()) what = mails > 0 ? fmt::format("{} mails in its queue", mails) : "had accounts or mail before";
+  if (!has_account) what = mails > 0 ? fmt::format("{} mails in its queue", mails) : "had accounts or mail before";
   co_return base::Error(base::Errc::kExists,
                         "this node has " + what +
                             ", and only an empty one can join; bring them into the cluster with `posthorn export` and "
@@ -102,9 +108,13 @@ double CountSilentNodes(const Node::Parts& parts) {
   return static_cast<double>(std::ranges::count_if(member->map().map().nodes, is_silent));
 }
 
-std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
-  const cluster::member::Member* const member = parts.cluster->member();
-  return member == nullptr ? std::vector<std::string>() : parts.shared_config->DifferencesOf(member->self());
+// The files are read anew: a reload that was refused has left no trace of them.
+async::Task<base::Result<std::vector<std::string>>> ShareFiles(Node::Parts* parts) {
+  if (!parts->world.read_config) co_return base::Error(base::Errc::kUnsupported, "this node has no configuration file");
+  ASSIGN_OR_CO_RETURN(NodeConfig own, parts->world.read_config());
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> changed, co_await parts->shared_config->ShareAll(std::move(own)));
+  CO_RETURN_IF_ERROR(co_await parts->world.reload());
+  co_return changed;
 }
 
 void AddClusterMetrics(Node::Parts* parts) {
@@ -141,6 +151,16 @@ bool MayHavePartInCluster(const NodeConfig& config) {
   return !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
 }
 
+void MakeJoinGate(Node::Parts* parts) {
+  // A node that is joining has no member yet: its own, empty store still answers.
+  const auto may_join = [parts, was_alone = parts->replicas == nullptr] {
+    const bool is_member = parts->cluster != nullptr && parts->cluster->member() != nullptr;
+    return was_alone && !parts->config.cluster_listen.empty() && !is_member;
+  };
+  parts->join_gate = std::make_unique<JoinGate>(JoinGate::World{
+      .executor = parts->executor(), .may_join = may_join, .has_account = [parts] { return HasAnyAccount(parts); }});
+}
+
 void MakeCluster(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
   const replog::LogOptions partitions;
@@ -151,6 +171,7 @@ void MakeCluster(Node::Parts* parts) {
       .file = ClusterMemoryPath(config),
       .self = {.addresses = AddressesOf(config), .zone = config.cluster_zone},
       .version = std::string(Build().version),
+      .hostname = config.HostName(),
       .partitions = {.mailboxes = partitions.mailbox_partitions, .queues = partitions.queue_partitions},
       .serve_client = [parts](const cluster::member::PassedClient& client) { return ServeClient(parts, client); },
       .check_that_it_is_empty = [parts] { return CheckThatItIsEmpty(parts); },
@@ -188,16 +209,17 @@ base::Result<> OpenCluster(Node::Parts* parts) {
 }
 
 std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
   std::vector<std::string> warnings;
+  if (member != nullptr) warnings = admin::WarningsOfSilentNodes(*member);
   if (LacksSecondCopy(parts)) {
     warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
                                    parts.config.cluster_copies_min > 1 ? "gets 451" : "lies on this node only"));
   }
   if (const std::vector<std::string> keys = OwnDifferences(parts); !keys.empty()) {
-    warnings.push_back(
-        fmt::format("this node's files say something else of {} than the cluster goes by; make them the "
-                    "same and reload, or `posthorn cluster share` if these are right",
-                    fmt::join(keys, ", ")));
+    warnings.push_back(fmt::format(
+        "this node's files differ from the cluster's configuration in {}; copy the values that `posthorn cluster config` shows and reload, or run `posthorn cluster share` if the files are right",
+        fmt::join(keys, ", ")));
   }
   if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
     warnings.emplace_back(
@@ -210,11 +232,16 @@ std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
   return warnings;
 }
 
+std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  return member == nullptr ? std::vector<std::string>() : parts.shared_config->DifferencesOf(member->self());
+}
+
 admin::ClusterConfig ClusterConfigOf(Node::Parts* parts) {
   // They are called only for a node that is in a cluster.
   return {.differences_of = [parts](raft::NodeId node) { return parts->shared_config->DifferencesOf(node); },
           .troubles = [parts] { return parts->shared_config->Troubles(); },
-          .share = [parts] { return parts->shared_config->ShareAll(); }};
+          .share = [parts] { return ShareFiles(parts); }};
 }
 
 }  // namespace node

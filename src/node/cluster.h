@@ -18,12 +18,16 @@ std::string ClusterMemoryPath(const NodeConfig& config);
 // It belongs to one, or other nodes can reach it.
 bool MayHavePartInCluster(const NodeConfig& config);
 
+// After the store is opened.
+void MakeJoinGate(Node::Parts* parts);
 // The part is that of a node alone until Cluster::Start(). Before the first service is opened.
 void MakeCluster(Node::Parts* parts);
 // Opens `cluster.listen`.
 base::Result<> OpenCluster(Node::Parts* parts);
 // What an operator has to see to, a sentence each.
 std::vector<std::string> ClusterWarnings(const Node::Parts& parts);
+// The shared keys in which this node's files differ from the cluster's configuration.
+std::vector<std::string> OwnDifferences(const Node::Parts& parts);
 admin::ClusterConfig ClusterConfigOf(Node::Parts* parts);
 
 }  // namespace node

@@ -6,10 +6,12 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/format.h"
 #include "base/random.h"
 #include "cluster/member/large_setting.h"
+#include "node/shared_diff.h"
 
 namespace node {
 
@@ -52,6 +54,7 @@ Task<Result<std::vector<std::string>>> ConfigSharer::Share(NodeConfig config, Sh
   CO_RETURN_IF_ERROR(shared);
   if (shared->items.empty() && !is_all && member()->Home().has_value()) co_return std::vector<std::string>();
   const std::vector<std::string> news = NewsIn(keys, *shared, is_all);
+  if (!is_all) CO_RETURN_IF_ERROR(CheckNotStale(keys, *shared, news));
   if (!news.empty() || taker_->VersionInMap().empty()) {
     // With the node's own files, so that an error names them. What the node has started with is as good as it is.
     SharedKeys others = *shared;
@@ -68,9 +71,13 @@ Task<Result<std::vector<std::string>>> ConfigSharer::Share(NodeConfig config, Sh
   co_return news;
 }
 
+ConfigSharer::Digests ConfigSharer::DigestsBefore() const {
+  const Digests seen = SeenBy(member()->self());
+  return seen.empty() && before_->keys ? DigestsOf(*before_->keys) : seen;
+}
+
 std::vector<std::string> ConfigSharer::NewsIn(const SharedKeys& own, const SharedKeys& shared, bool is_all) const {
-  Digests before = SeenBy(member()->self());
-  if (before.empty() && before_->keys) before = DigestsOf(*before_->keys);
+  const Digests before = DigestsBefore();
   std::vector<std::string> news;
   for (const auto& [name, lines] : own.items) {
     if (lines.empty()) continue;  // The cluster keeps its copy of a list that this node lacks.
@@ -79,6 +86,31 @@ std::vector<std::string> ConfigSharer::NewsIn(const SharedKeys& own, const Share
     if (in_map == shared.items.end() || (in_map->second != lines && (is_all || has_changed))) news.push_back(name);
   }
   return news;
+}
+
+// An item is shared as a whole, so an edit of an old version would undo what other nodes have changed since.
+Result<> ConfigSharer::CheckNotStale(const SharedKeys& own, const SharedKeys& shared,
+                                     const std::vector<std::string>& news) const {
+  const Digests before = DigestsBefore();
+  // After a restart the old version is known by its digest only.
+  const Digests at_hand = before_->keys ? DigestsOf(*before_->keys) : Digests();
+  std::vector<std::string> changes;
+  for (const std::string& name : news) {
+    const auto in_map = shared.items.find(name);
+    // A renewed certificate is no edit of the old one.
+    if (in_map == shared.items.end() || name == "tls.certificate") continue;
+    if (before.at(name) == DigestOf(in_map->second)) continue;
+    const bool has_base = at_hand.contains(name) && at_hand.at(name) == before.at(name);
+    if (!has_base || !KeepsChanges(*before_->keys, shared, own, name))
+      changes.push_back(DescribeChange(shared, own, name));
+  }
+  if (changes.empty()) return {};
+  return Error(
+      Errc::kDenied,
+      fmt::format("this node's files were out of date when they were edited: {}. Copy the values that "
+                  "`posthorn cluster config` shows, reload, and edit again; or overwrite the cluster's values with "
+                  "`posthorn cluster share`",
+                  fmt::join(changes, "; ")));
 }
 
 Task<Result<>> ConfigSharer::Write(SharedKeys shared) {

@@ -23,13 +23,17 @@ class ConfigSharer {
       : cluster_(cluster), before_(before), taker_(taker) {}
 
   // `keys`: those of `config`. `is_all`: also those that merely differ. Returns the items that it has changed. Errors:
-  // they do not fit to the others, or the map cannot be changed.
+  // they do not fit to the others, they would undo what another node has shared, or the map cannot be changed.
   async::Task<base::Result<std::vector<std::string>>> Share(NodeConfig config, SharedKeys keys, bool is_all);
   // What that node's files said when it shared last.
   Digests SeenBy(raft::NodeId node) const;
 
  private:
+  // What this node's files said before they changed.
+  Digests DigestsBefore() const;
   std::vector<std::string> NewsIn(const SharedKeys& own, const SharedKeys& shared, bool is_all) const;
+  base::Result<> CheckNotStale(const SharedKeys& own, const SharedKeys& shared,
+                               const std::vector<std::string>& news) const;
   async::Task<base::Result<>> Write(SharedKeys shared);
   cluster::member::Member* member() const { return cluster_->member(); }
 

@@ -87,6 +87,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await LogStartWarnings(parts.get());
   co_await parts->cluster->Start();
   StartServices(parts.get());
+  parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
   if (parts->front) parts->front->Start();
@@ -268,7 +269,8 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
                                                                           .router = parts->router.get()});
   parts->open_answers = std::make_unique<smtp::OpenAnswers>(parts->mail.get(), parts->world.clock);
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
-  parts->directory = std::make_unique<StoreDirectory>(parts->mail.get());
+  MakeJoinGate(parts);
+  parts->directory = std::make_unique<StoreDirectory>(parts->mail.get(), parts->join_gate.get());
   auth::AuthenticatorOptions auth_options;
   auth_options.hostname = parts->config.HostName();
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
@@ -310,6 +312,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->join_gate) co_await parts->join_gate->Stop();
   if (parts->shared_config) co_await parts->shared_config->Stop();
   if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;

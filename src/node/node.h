@@ -35,6 +35,8 @@ struct NodeWorld {
   std::function<base::Result<>(const std::string& volume_file)> on_opened = nullptr;
   // What the command `reload` does. Called once the node serves. Null: there is no such command.
   std::function<async::Task<base::Result<ConfigChanges>>()> reload = nullptr;
+  // Reads the configuration file anew. Null: `reload` is null too.
+  std::function<base::Result<NodeConfig>()> read_config = nullptr;
   // Called with a sentence every few seconds of a start that takes long. May be null.
   std::function<void(const std::string&)> on_progress = nullptr;
 };

@@ -43,6 +43,7 @@
 #include "mffs/volume.h"
 #include "net/tls_context.h"
 #include "node/held_mail.h"
+#include "node/join_gate.h"
 #include "node/judges.h"
 #include "node/listeners.h"
 #include "node/load_watch.h"
@@ -110,6 +111,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<gateway::Router> router;  // Null: the node cannot come into a cluster.
   std::unique_ptr<gateway::Client> mail;
   std::unique_ptr<smtp::OpenAnswers> open_answers;
+  std::unique_ptr<JoinGate> join_gate;
   std::unique_ptr<StoreDirectory> directory;
   std::unique_ptr<auth::Authenticator> authenticator;
   std::unique_ptr<net::TlsContext> tls;

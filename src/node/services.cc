@@ -37,6 +37,7 @@
 #include "node/session_metrics.h"
 #include "node/session_starts.h"
 #include "node/settings.h"
+#include "node/shared_config_commands.h"
 #include "node/start_warnings.h"
 #include "node/version.h"
 #include "node/volume_growth.h"
@@ -101,6 +102,8 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
       .answers = parts->open_answers.get(),
       .notice_recipients = NoticeRecipientsOf(parts),
       .is_lost_domain = [parts](const std::string& domain) { return parts->lost_domains->Contains(domain); },
+      .may_await_join = [parts] { return parts->join_gate->MayBeClosed(); },
+      .awaits_join = [parts] { return parts->join_gate->IsClosed(); },
       .authenticator = parts->authenticator.get(),
       .submission_limit = &parts->submission_limit,
       .log_limit = &parts->log_limit,
@@ -164,6 +167,7 @@ base::Result<> OpenImap(Node::Parts* parts) {
 
 // Why mail is not accepted now; nothing when it is.
 std::optional<std::string> WhyNotReady(const Node::Parts& parts) {
+  if (parts.join_gate->WasClosed()) return std::string(kAwaitsJoin);
   const mffs::VolumeStatus status = parts.volume->Status();
   if (status.read_only) return "the volume is read-only: " + status.read_only_reason;
   const auto admitted = parts.log->Admit(mffs::Stream::kTransit, 0);
@@ -225,6 +229,7 @@ async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
     warnings.push_back(json::object{{"key", warning.where}, {"warning", admin::JsonText(warning.text)}});
   }
   if (!warnings.empty()) answer["warnings"] = std::move(warnings);
+  if (parts->cluster->member() != nullptr) answer["config_differs"] = admin::JsonTexts(OwnDifferences(*parts));
   co_return answer;
 }
 
@@ -244,6 +249,7 @@ async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* p
 
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> warnings;
+  if (co_await parts->join_gate->IsClosed()) warnings.push_back({"cluster.listen", std::string(kAwaitsJoin)});
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (routing::Problem& warning : co_await FindWarnings(parts)) {
@@ -255,8 +261,8 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> notes;
   if (parts->cluster->PassesOn()) {
-    const std::string clients = TakesAsFront(*parts) ? "serves its clients as a front" : "passes its clients on";
-    notes.push_back({"cluster", "this node has copies and " + clients + "; see `posthorn cluster status`"});
+    notes.push_back({"cluster", TakesAsFront(*parts) ? "this node serves its clients itself, as a front"
+                                                     : "this node proxies its clients to the coordinator"});
   }
   if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
     notes.push_back({"volume.path", std::move(risk->text)});
@@ -318,6 +324,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
   AddFilterCheck(parts);
+  AddSharedConfigCommands(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());

@@ -17,6 +17,7 @@ async::Task<admin::Serving> FindServing(Node::Parts* parts) {
     serving.accounts = std::min<std::uint64_t>(accounts->size(), kAccountsCountedMax);
     serving.has_more_accounts = accounts->size() > kAccountsCountedMax;
   }
+  serving.awaits_join = co_await parts->join_gate->IsClosed();
   serving.certificate = parts->config.tls_certificate;
   if (serving.certificate.empty()) co_return serving;
   const auto facts = co_await parts->file_worker.Run(

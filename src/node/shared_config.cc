@@ -36,7 +36,10 @@ Task<Result<ConfigChanges>> SharedConfig::Reload(NodeConfig own) {
   if (member() != nullptr) {
     ASSIGN_OR_CO_RETURN(keys, co_await ReadKeys(own));
     // A key of this node alone can be changed without the map.
-    if (keys != own_.keys) CO_RETURN_IF_ERROR(co_await sharer_.Share(own, *keys, false));
+    if (keys != own_.keys || !sharing_trouble_.empty()) {
+      CO_RETURN_IF_ERROR(co_await sharer_.Share(own, *keys, false));
+      NoteConfigTrouble(&sharing_trouble_, "");
+    }
   }
   ASSIGN_OR_CO_RETURN(ConfigChanges changes, co_await taker_.TakeWith(own));
   // Before anything is awaited: news that is taken next goes with this configuration.
@@ -45,11 +48,12 @@ Task<Result<ConfigChanges>> SharedConfig::Reload(NodeConfig own) {
   co_return changes;
 }
 
-Task<Result<std::vector<std::string>>> SharedConfig::ShareAll() {
+Task<Result<std::vector<std::string>>> SharedConfig::ShareAll(NodeConfig own) {
   const async::TaskLock::Held held = co_await sharing_.Take();
-  ASSIGN_OR_CO_RETURN(SharedKeys keys, co_await ReadKeys(own_.config));
-  ASSIGN_OR_CO_RETURN(std::vector<std::string> changed, co_await sharer_.Share(own_.config, keys, true));
+  ASSIGN_OR_CO_RETURN(SharedKeys keys, co_await ReadKeys(own));
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> changed, co_await sharer_.Share(std::move(own), keys, true));
   own_.keys = std::move(keys);
+  NoteConfigTrouble(&sharing_trouble_, "");
   co_await taker_.TakeNews();
   co_return changed;
 }
@@ -128,10 +132,11 @@ std::vector<std::string> SharedConfig::Troubles() const {
 void SharedConfig::TellDifferences() {
   const std::vector<std::string> names = DifferencesOf(member()->self());
   if (std::exchange(told_, names) == names || names.empty()) return;
-  base::LogWarning("cluster_config_differs",
-                   {{"keys", fmt::format("{}", fmt::join(names, ","))},
-                    {"note", "this node goes by what the cluster has, not by its own files"},
-                    {"do", "make them the same and reload, or `posthorn cluster share` if these are right"}});
+  base::LogWarning(
+      "cluster_config_differs",
+      {{"keys", fmt::format("{}", fmt::join(names, ","))},
+       {"note", "this node goes by what the cluster has, not by its own files"},
+       {"do", "copy the values of `posthorn cluster config` and reload, or run `posthorn cluster share`"}});
 }
 
 }  // namespace node

@@ -27,13 +27,16 @@ class SharedConfig {
   void Start() { tasks_.Spawn(Follow()); }
   async::Task<void> Stop() { return tasks_.Stop(); }
 
-  // The node's files say this now. Errors: one of them is bad, or the map cannot be changed; nothing has changed then.
+  // The node's files say this now. Errors: one of them is bad or was out of date, or the map cannot be changed; nothing
+  // has changed then.
   async::Task<base::Result<ConfigChanges>> Reload(NodeConfig own);
-  // All that the node's files said at the last reload goes into the map. Returns the items that change by that.
-  async::Task<base::Result<std::vector<std::string>>> ShareAll();
+  // All of `own` goes into the map, also what is out of date. Returns the items that change. Reload() should follow.
+  async::Task<base::Result<std::vector<std::string>>> ShareAll(NodeConfig own);
   // Before the node serves. What cannot be put in force is told by Troubles(): mail does not wait for it.
   async::Task<void> AwaitInForce();
 
+  // As the map has them. Errors: kCorrupt, kUnsupported.
+  base::Result<SharedKeys> ReadShared() const { return taker_.ReadMap(); }
   // The items of which that node's files say something else than the cluster goes by.
   std::vector<std::string> DifferencesOf(raft::NodeId node) const;
   // Whether this node goes by all that it has heard of.

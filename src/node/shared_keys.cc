@@ -29,7 +29,6 @@ using base::Result;
 constexpr std::uint8_t kSharedKeysVersion = 1;
 constexpr std::string_view kNextHops = "next_hop";
 constexpr const char* kAliases = "mail.alias_files";
-constexpr std::string_view kIncluded = ":include:";  // So the names of those items begin.
 
 // Of the keys that a reload changes all are shared, but those that tell of one machine.
 constexpr std::string_view kOfOneNode[] = {"log.",
@@ -116,7 +115,7 @@ Result<std::string> ReadSharedFile(const std::string& key, const std::string& pa
 
 Result<> AddIncluded(const std::string& alias_file, SharedKeys* shared) {
   for (const std::string& path : routing::FilesIncludedBy(alias_file)) {
-    std::string name = std::string(kIncluded) + path;
+    std::string name = std::string(kIncludedItem) + path;
     std::ranges::replace_if(name, [](unsigned char c) { return c <= ' '; }, '?');
     std::string& item = shared->items[name];
     Result<std::string> bytes = ReadSharedFile(kAliases, path);
@@ -132,7 +131,7 @@ Result<> AddIncluded(const std::string& alias_file, SharedKeys* shared) {
 Result<std::map<std::string, std::string>> IncludedCopies(const SharedKeys& shared, const std::string& folder) {
   std::map<std::string, std::string> copies;
   for (const auto& [name, item] : shared.items) {
-    if (!name.starts_with(kIncluded) || item.empty()) continue;
+    if (!name.starts_with(kIncludedItem) || item.empty()) continue;
     const std::size_t space = item.find(' ');
     const std::string digest = item.substr(0, space);
     if (space == std::string::npos || !shared.files.contains(digest)) {
@@ -161,7 +160,7 @@ void SharedKeys::Take(const SharedKeys& other, const std::string& name) {
   items[name] = other.items.at(name);
   if (name == kAliases) {
     std::erase_if(items, [&other](const auto& item) {
-      return item.first.starts_with(kIncluded) && !other.items.contains(item.first);
+      return item.first.starts_with(kIncludedItem) && !other.items.contains(item.first);
     });
   }
   files.insert(other.files.begin(), other.files.end());

@@ -15,6 +15,9 @@ namespace node {
 // An item is a key, as "mail.domains". "tls.certificate" has its key with it, and "next_hop" is all such tables.
 bool IsSharedItem(std::string_view name);
 
+// The names of the items that are included files begin so.
+inline constexpr std::string_view kIncludedItem = ":include:";
+
 struct SharedKeys {
   // By name, as lines of TOML. In the place of a path stands the digest of the file: equal items have equal text.
   // Each file that an alias includes is one too, ":include:/path". It is empty if this node cannot read the file.

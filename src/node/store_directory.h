@@ -5,15 +5,18 @@
 
 #include "auth/authenticator.h"
 #include "gateway/client.h"
+#include "node/join_gate.h"
 
 namespace node {
 
-// Thread: any shard. Borrows the client.
+// Thread: any shard. Borrows the client and the gate.
 class StoreDirectory final : public auth::Directory {
  public:
-  explicit StoreDirectory(gateway::Client* mail) : mail_(mail) {}
+  StoreDirectory(gateway::Client* mail, JoinGate* gate) : mail_(mail), gate_(gate) {}
 
   async::Task<base::Result<auth::Credentials>> Find(std::string address) override {
+    // A mail client that hears "wrong password" asks its user for a new one.
+    if (co_await gate_->IsClosed()) co_return base::Error(base::Errc::kBusy, std::string(kAwaitsJoin));
     ASSIGN_OR_CO_RETURN(store::Credentials found, co_await mail_->FindCredentials(std::move(address)));
     co_return auth::Credentials{.password_hash = std::move(found.password_hash),
                                 .scram_keys = std::move(found.scram_keys)};
@@ -26,6 +29,7 @@ class StoreDirectory final : public auth::Directory {
 
  private:
   gateway::Client* mail_;
+  JoinGate* gate_;
 };
 
 }  // namespace node

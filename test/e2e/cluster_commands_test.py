@@ -1,12 +1,15 @@
 """Commands that bring nodes into a cluster and take them out are cut short, given twice, or meet a damaged volume."""
 
 import email
+import imaplib
 import json
 import os
 import pathlib
+import poplib
 import signal
 import smtplib
 import subprocess
+import urllib.error
 
 from cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from posthorn_node import POSTHORN, await_log, free_port, wait_until
@@ -109,6 +112,60 @@ class CommandsTest(ClusterCase):
             self.assertIn("is removed", first.run("cluster", "remove", "2", "--yes").stdout)
         settle(nodes)
         self.refuses(second, "in a cluster already", *join)
+
+    @staticmethod
+    def answer_to(node, recipient):
+        with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+            client.ehlo()
+            client.mail("you@example.org")
+            return client.rcpt(recipient)[0]
+
+    def assert_defers_all(self, node):
+        self.assertEqual([self.answer_to(node, recipient) for recipient in (ALICE, "far@remote.test")], [451, 451])
+        with smtplib.SMTP(node.ip, node.ports["submission"], "client.test", PATIENCE) as client:
+            self.assertRaisesRegex(smtplib.SMTPAuthenticationError, r"^\(454", client.login, ALICE, "posthorn")
+        with imaplib.IMAP4(node.ip, node.ports["imap"]) as client:
+            self.assertRaisesRegex(client.error, "UNAVAILABLE", client.login, ALICE, "posthorn")
+        client = poplib.POP3(node.ip, node.ports["pop3"])
+        self.addCleanup(client.close)
+        client.user(ALICE)
+        self.assertRaisesRegex(poplib.error_proto, "SYS/TEMP", client.pass_, "posthorn")
+        with self.assertRaises(urllib.error.HTTPError) as refused:
+            self.page(node, "/readyz")
+        with refused.exception as page:
+            self.assertIn(b"posthorn cluster join", page.read())
+        self.assertTrue(node.run("status").stdout.startswith("This node is empty"))
+
+    def test_an_empty_node_defers_all_until_it_has_an_account(self):
+        node = self.make_node(2, "128MiB")
+        self.assert_defers_all(node)
+        node.add_accounts([ALICE])
+        self.assertEqual([self.answer_to(node, recipient) for recipient in (ALICE, "nobody@example.test")], [250, 550])
+        self.assertEqual(self.page(node, "/readyz"), "ready\n")
+
+    def test_three_nodes_are_formed_by_the_manual_and_a_lost_disk_is_replaced(self):
+        first, second, third = self.make_nodes(3, volume_size="128MiB")
+
+        def join(node):
+            return node.run("cluster", "join", first.cluster_address, "--token", first.ask("token")["token"]).stdout
+
+        self.assertRegex(first.run("cluster", "init").stdout, r"^Mail is on this node only(?s:.*) node1\.example\.test .* 260 +260 +260 ")
+        self.send(first, ALICE, "kept")
+        join(second)
+        self.assertRegex(join(third), "^Mail is safe on three nodes")
+        self.assertRegex(first.run("cluster", "map").stdout, r"^MAIL.*\nmailboxes +0-255 +1, 2, 3\nqueue +0-3 +1, 2, 3\n$")
+
+        self.kill(third, [first, second])
+        for command in (["status"], ["cluster", "status"]):
+            self.assertRegex(second.run(*command).stdout, r"^Mail is safe on two nodes, but node 3 \(node3\.example\.test\) is unreachable")
+        self.assertIn("has been unreachable", first.ask("status")["warnings"][0])
+
+        third = self.make_node(3, "128MiB")
+        self.assertEqual(self.answer_to(third, ALICE), 451)
+        self.assertRegex(join(third), "^Mail is safe on three nodes, .* run `posthorn cluster remove 3`")
+        self.assertEqual({tuple(row["copies"]) for row in first.ask("map")["partitions"] if row["kind"] == "mailboxes"}, {(1, 2, 4)})
+        self.assertEqual([row["node"] for row in second.ask("remove", "3", "--yes")["nodes"]], [1, 2, 4])
+        self.assertEqual(set(self.inbox(third)), {"kept"})
 
     def test_a_drain_says_that_it_may_be_stopped_and_goes_on_then(self):
         *others, drained = nodes = self.make_nodes(4, volume_size="128MiB")

@@ -353,6 +353,8 @@ class SpreadTest(ClusterCase):
             restore(node)
         wait_until(lambda: all(row["is_linked"] for row in self.rows(nodes[1]).values()), "all links", PATIENCE)
         self.assertEqual(nodes[1].ask("status")["serves_clients"], 0)
+        wait_until(lambda: nodes[1].ask("status")["needs_force"], "the advice to force", PATIENCE)
+        self.assertNotIn("must run and reach each other", nodes[1].run("cluster", "status").stdout)
         nodes[1].ask("force", "--yes")
         home = settle(nodes)
         self.assertEqual({user: self.inbox(home, user) for user in USERS},

@@ -365,13 +365,13 @@ class ClusterTest(ClusterCase):
         wait_until(lambda: "far@remote.test" in other.run("trace", waiting, check=False).stdout, "its trace", PATIENCE)
         other.run("queue", "remove", waiting, "--yes")
         self.assertEqual(one.run("queue", "list", "--json").stdout, "")
-        self.assertIn("this node has copies and", one.run("status").stdout)
-        self.assertIn(f"nodes: 3; this is node {one.number}; node {home.number} serves clients", " ".join(one.run("status").stdout.split()))
+        self.assertIn("note: cluster: this node ", one.run("status").stdout)
+        self.assertIn(f"nodes: 3; this is node {one.number}; node {home.number} is the coordinator", " ".join(one.run("status").stdout.split()))
         with self.frozen(home):
             self.assertIn("nodes: 3;", one.run("status").stdout)
         settle(nodes)
         self.kill(other, [one])
-        self.assertIn(f"SILENT: node {other.number};", " ".join(one.run("status").stdout.split()))
+        self.assertIn(f"warning: cluster: node {other.number} (node{other.number}.example.test) has been unreachable", one.run("status").stdout)
 
     def test_an_idle_client_that_is_passed_on_costs_less_than_32_kib(self):
         nodes = self.make_nodes(2, more="[limits]\nconnections_per_client = 1000")
@@ -426,6 +426,17 @@ class ClusterTest(ClusterCase):
         aliases.write_text("info alice\n")
         self.assertIn(str(aliases), first.run("reload", check=False).stderr)
 
+        # An edit of files that were out of date is refused, and the node shows what it serves by.
+        self.edit(third, "[mail]", '[mail]\ndomain_aliases = ["third.test = example.test"]')
+        self.assertIn('mail.domain_aliases would lose "second.test = example.test" and gain "third.test = example.test"',
+                      third.run("reload", check=False).stderr)
+        self.assertEqual(third.run("cluster", "config", "mail.alias_files").stdout, "info: alice\n")
+        self.assertIn('mail.domain_aliases = ["second.test = example.test"]', third.run("cluster", "config").stdout)
+        wait_until(lambda: "the account alice@" in third.run("config", "resolve", "info@second.test", check=False).stdout, "the alias", PATIENCE)
+        self.assertEqual(answer_to(third, "info@second.test"), 250)
+        self.edit(third, '\ndomain_aliases = ["third.test = example.test"]', "")
+        self.assertIn("mail.domain_aliases differs from the cluster's value", third.run("reload").stdout)
+
         # One that was down meanwhile serves by it at once, and its start takes nothing back.
         self.kill(third, [first, second])
         sales = pathlib.Path(self.folder, "sales")
@@ -449,7 +460,16 @@ class ClusterTest(ClusterCase):
         settle([second, third])
         wait_until(lambda: answer_to(third, "sales@other.test") == 250, "the other domain", PATIENCE)
 
+        # A restart overwrites no more than a reload does. `share` does, by the files as they are now.
+        third.stop()
+        self.edit(third, "[mail]", '[mail]\ndomain_aliases = ["third.test = example.test"]')
+        third.start()
+        wait_until(lambda: "were out of date" in third.run("status").stdout, "that it is not shared", PATIENCE)
+        self.assertEqual(answer_to(third, "sales@other.test"), 250)
+        self.edit(third, "third.test", "last.test")
         self.assertEqual(third.ask("share")["changed"], ["mail.alias_files", "mail.domain_aliases"])
+        self.assertEqual(answer_to(third, "alice@last.test"), 250)
+        self.assertNotIn("were out of date", third.run("status").stdout)
         wait_until(lambda: answer_to(third, "sales@example.test") == 550, "the end of the alias", PATIENCE)
         wait_until(lambda: not os.listdir(os.path.join(third.folder, "cluster-config")), "the end of its file", PATIENCE)
 
@@ -460,10 +480,10 @@ class ClusterTest(ClusterCase):
         watched, victim = self.without(nodes, home)
         self.start_clients([home])
         with Browser() as browser:
-            browser.window(width=1280, height=520)
+            browser.window(width=1280, height=640)
             browser.open(f"http://{watched.ip}:{watched.ports['http']}/cluster")
             browser.wait_for("#live", "live", PATIENCE)
-            wait_until(lambda: "serves" in browser.text(f"#node-{settle(nodes).number}"), "who serves", PATIENCE)
+            wait_until(lambda: "coordinator" in browser.text(f"#node-{settle(nodes).number}"), "who serves", PATIENCE)
             self.assertIn("<b>room</b>", browser.text("#node-1"))
             browser.wait_for(f"#node-{victim.number}", "260 of 260", PATIENCE)
             wait_until(lambda: browser.text('#node-1 [data-name="changes/s"]') != "0", "a load", PATIENCE)
@@ -471,7 +491,9 @@ class ClusterTest(ClusterCase):
             self.kill(victim, [home, watched])
             self.edit(home, "[mail]", '[mail]\nrelay_domains = ["far.test"]')
             home.run("reload")
-            browser.wait_for(f"#node-{victim.number}", "silent for", PATIENCE)
+            browser.wait_for(f"#node-{victim.number}", "unreachable for", PATIENCE)
+            browser.wait_for("#health.warning", "Mail is safe on two nodes", PATIENCE)
+            self.assertIn(f"node{victim.number}.example.test", browser.text(f"#node-{victim.number}"))
             browser.wait_for("#warnings", "mail.relay_domains", PATIENCE)
             browser.picture("cluster-silent")
             browser.window(width=375, height=700, scheme="dark", phone=True)
@@ -537,7 +559,7 @@ class ClusterTest(ClusterCase):
         self.refuses(second, "had accounts or mail before", "join", first.cluster_address, "--token", token)
         second.stop()
         second = self.make_node(2)
-        self.assertIn("has its copies", second.run("cluster", "join", first.cluster_address, "--token", token).stdout)
+        self.assertIn("has its replicas", second.run("cluster", "join", first.cluster_address, "--token", token).stdout)
         self.assertEqual(second.ask("status")["nodes"][1]["copies"], 260)
         self.assertIn("nothing is to be moved", second.run("cluster", "plan").stdout)
         for command in (["remove", "2"], ["force"]):

@@ -32,6 +32,8 @@ def state_of(node):
              "keys": [{name: key[name] for name in ("domain", "selector", "record")} for key in rows(node, "dkim", "list")]}
     if os.path.exists(os.path.join(node.folder, "cluster-memory")):
         state["cluster"] = {name: value for name, value in rows(node, "cluster", "map")[0].items() if name != "index"}
+        for row in state["cluster"]["partitions"]:
+            row.pop("is_unused", None)  # Derived for display; the programs that wrote the older volumes did not report it.
     return state
 
 

@@ -49,7 +49,7 @@ class RunClusterTest(ClusterCase):
             subprocess.run(re.search(r"kill it: +(.*)", said)[1], shell=True, check=True)
             wait_until(lambda: self.count_mails(ips[1]) == b"1", "the mail at another node", PATIENCE)
             watch = re.search(r"Watch the others: (.*)", said)[1]
-            wait_until(lambda: re.search("node [23] serves clients", subprocess.getoutput(watch)), "a successor", PATIENCE)
+            wait_until(lambda: re.search("node [23] is the coordinator", subprocess.getoutput(watch)), "a successor", PATIENCE)
         with self.running():
             self.assertEqual(self.count_mails(ips[0]), b"1")
 

@@ -82,7 +82,7 @@ class StartTest(unittest.TestCase):
             self.assertEqual(len(foreign.stderr.strip().splitlines()), 1)
             self.assertIn("version", node.run("status", "--json").stdout)
             self.assertTrue(node.run("version").stdout.strip())
-            self.assertRegex(node.run("status").stdout, r"(?m)^serving   example\.test.*; \d+ accounts?; self-signed certificate$")
+            self.assertRegex(node.run("status").stdout, r"(?m)^domains   example\.test.*; \d+ accounts?; self-signed certificate$")
 
     def test_the_service_manager_is_told_why_a_start_failed(self):
         node = Node()

@@ -89,6 +89,10 @@ void AddAliases(const RcptTo& rcpt, const routing::Expansion& expansion, Transac
   if (!rcpt.original.empty()) add(mail::FromXtext(rcpt.original.substr(rcpt.original.find(';') + 1)));
 }
 
+bool MayAwaitJoin(const Services& services) {
+  return services.may_await_join && services.may_await_join();
+}
+
 }  // namespace
 
 Session::Next Session::Handle(RcptTo&& rcpt) {
@@ -100,7 +104,7 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
     RefuseRecipient(rcpt, 452, kTooManyRecipients);
     return Next::kNothing;
   }
-  if (IsForRelease(rcpt) || LooksForwarded(rcpt.recipient)) {
+  if (IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || MayAwaitJoin(*services_)) {
     special_recipient_ = std::move(rcpt);
     return Next::kAskOfAddress;
   }
@@ -126,6 +130,10 @@ Session::Next Session::Consider(RcptTo&& rcpt, routing::Expansion expansion) {
 // Of the few addresses that mean something besides, which their owner on the engine's thread has to say.
 async::Task<void> Session::AskOfAddress() {
   RcptTo rcpt = *std::exchange(special_recipient_, std::nullopt);
+  if (MayAwaitJoin(*services_)) {
+    const bool awaits_join = co_await services_->awaits_join();
+    if (awaits_join) co_return RefuseRecipient(rcpt, 451, "4.3.2 This server is not ready yet, try again later");
+  }
   if (IsForRelease(rcpt)) {
     co_await TakeRelease(std::move(rcpt));
     co_return;

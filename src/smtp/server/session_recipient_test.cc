@@ -23,6 +23,25 @@ TEST(Session, MailForADomainThatIsLeftOutByMistakeIsPutOff) {
   EXPECT_THAT(client.Ask("RCPT TO:<alice@far.test>"), StartsWith("550 5.7.1 "));
 }
 
+async::Task<bool> ValueOfFlag(const bool* flag) {
+  co_return *flag;
+}
+
+TEST(Session, EveryRecipientIsDeferredWhileTheNodeAwaitsItsJoin) {
+  bool awaits_join = true;
+  TestBed bed;
+  bed.services().may_await_join = [] { return true; };
+  bed.services().awaits_join = [&awaits_join] { return ValueOfFlag(&awaits_join); };
+  TestClient& client = bed.Connect();
+  client.Ask("EHLO client.remote.test");
+  client.Ask("MAIL FROM:<a@remote.test>");
+  EXPECT_THAT(client.Ask("RCPT TO:<nobody@example.test>"), StartsWith("451 4.3.2 "));
+  EXPECT_THAT(client.Ask("RCPT TO:<alice@far.test>"), StartsWith("451 4.3.2 "));
+  awaits_join = false;
+  EXPECT_THAT(client.Ask("RCPT TO:<nobody@example.test>"), StartsWith("550 5.1.1 "));
+  EXPECT_THAT(client.Ask("RCPT TO:<alice@example.test>"), StartsWith("250 "));
+}
+
 // It is queued, so that the history knows what became of it.
 TEST(Session, MailThatAnAliasDiscardsIsTaken) {
   const routing::TableFolder folder;

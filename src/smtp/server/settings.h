@@ -104,6 +104,10 @@ struct Services {
   // Whether a mail to this release address would let something through (deliver::held::Releases::Check); kBusy: that is
   // not known now. Null: no address is one.
   std::function<async::Task<base::Result<>>(mail::Address address)> check_release{};
+  // Whether the node is empty and has yet to join its cluster, so that it knows no recipient. The first is the quick
+  // test, and may say yes wrongly. Null: it never is.
+  std::function<bool()> may_await_join{};
+  std::function<async::Task<bool>()> awaits_join{};
   auth::Authenticator* authenticator = nullptr;
   SubmissionLimit* submission_limit = nullptr;
   LogLimit* log_limit = nullptr;
