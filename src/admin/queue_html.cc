@@ -11,6 +11,7 @@
 
 #include "admin/http_message.h"
 #include "admin/readable.h"
+#include "base/printable.h"
 
 namespace admin {
 
@@ -375,7 +376,7 @@ std::string QueueHtml(const json::object& data, const QueueView& view) {
 
 std::string EscapeHtml(std::string_view text) {
   std::string out;
-  for (const char c : text) {
+  for (const char c : base::ReplaceUnprintable(text, "\xef\xbf\xbd")) {
     switch (c) {
       case '&':
         out += "&amp;";
@@ -393,11 +394,7 @@ std::string EscapeHtml(std::string_view text) {
         out += "&#39;";
         break;
       default:
-        if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
-          out += "\xef\xbf\xbd";
-        } else {
-          out.push_back(c);
-        }
+        out.push_back(c);
     }
   }
   return out;

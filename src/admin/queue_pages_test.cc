@@ -183,6 +183,7 @@ TEST_F(QueuePagesTest, WhatOthersWroteIsOnlyText) {
     EXPECT_THAT(page, HasSubstr("&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;&#39;&amp;"));
     EXPECT_THAT(page, HasSubstr("451 &lt;img src=x onerror=alert(2)&gt;"));
     EXPECT_THAT(page, Not(HasSubstr("\x01")));
+    EXPECT_THAT(page, Not(HasSubstr("\xe2\x80\xae")));
   }
   EXPECT_THAT(Get("/queue?id=" + id.ToString()).body, Not(HasSubstr("<img")));
 }

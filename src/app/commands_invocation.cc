@@ -6,9 +6,18 @@
 #include <boost/json/serialize.hpp>
 
 #include "app/commands_text.h"
+#include "base/printable.h"
 #include "node/config.h"
 
 namespace app {
+namespace {
+
+// Any message may quote a mail, a file or another server.
+std::string ForTerminal(std::string_view lines, const std::ostream& out) {
+  return WrapLines(base::ReplaceUnprintable(lines, "?", "\n\t"), TerminalColumns(out));
+}
+
+}  // namespace
 
 void Invocation::AddOptions(CLI::App* root) {
   root->add_option("--config", config_path_, std::string("Configuration file (default ") + kDefaultConfig + ")")
@@ -42,11 +51,11 @@ base::Result<admin::ControlClient> Invocation::ConnectToNode() const {
 }
 
 void Invocation::Print(std::string_view text) const {
-  out() << WrapLines(text, TerminalColumns(out()));
+  out() << ForTerminal(text, out());
 }
 
 void Invocation::Warn(std::string_view text) const {
-  *terminal_.err << WrapLines(text, TerminalColumns(*terminal_.err));
+  *terminal_.err << ForTerminal(text, *terminal_.err);
 }
 
 int Invocation::Fail(const base::Error& error) const {
@@ -55,7 +64,7 @@ int Invocation::Fail(const base::Error& error) const {
 }
 
 int Invocation::PrintJson(const boost::json::object& object) const {
-  out() << boost::json::serialize(object) << '\n';
+  out() << base::EscapeUnprintableInJson(boost::json::serialize(object)) << '\n';
   return kExitOk;
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/printable.h"
 
 namespace app {
 namespace {
@@ -54,16 +55,7 @@ std::string_view TakeLine(std::string_view* text) {
 }  // namespace
 
 std::string Printable(std::string_view text) {
-  std::string out(text);
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    const auto c = static_cast<unsigned char>(out[i]);
-    if (c < 0x20 || c == 0x7f) out[i] = '?';
-    // U+0080 to U+009F, which some terminals obey as they do ESC, are C2 80 to C2 9F.
-    if (c == 0xc2 && i + 1 < out.size() && (static_cast<unsigned char>(out[i + 1]) & 0xe0) == 0x80) {
-      out.replace(i, 2, "?");
-    }
-  }
-  return out;
+  return base::ReplaceUnprintable(text, "?");
 }
 
 std::size_t TerminalColumns(const std::ostream& out) {

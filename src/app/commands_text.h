@@ -14,7 +14,7 @@ namespace app {
 using admin::ReadableBytes;
 using admin::ReadableDuration;
 
-// Bytes that mail or another server chose, safe for a terminal: control characters become '?'.
+// Bytes that mail or another server chose, safe for a terminal: what is not printable (base/printable.h) becomes '?'.
 std::string Printable(std::string_view text);
 
 // For paragraphs that have line ends of their own, also in a file.

@@ -11,6 +11,7 @@
 #include "base/format.h"
 #include "base/journal.h"
 #include "base/line_writer.h"
+#include "base/printable.h"
 #include "base/write_all.h"
 
 namespace base {
@@ -78,31 +79,6 @@ class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
   LineWriter writer_{[](std::string_view lines) { static_cast<void>(WriteAll(STDERR_FILENO, lines)); },
                      kWaitingBytesMax};
 };
-
-// How many bytes at the front of `text` are one character that may be printed as it is; 0: none, the byte is escaped.
-// What is not UTF-8 (RFC 3629 §4: overlong forms and surrogates are not) and control characters of 7 and 8 bits.
-std::size_t PrintableBytes(std::string_view text) {
-  const auto byte = [&](std::size_t at) { return at < text.size() ? static_cast<unsigned char>(text[at]) : 0u; };
-  const auto follow = [&](std::size_t first, std::size_t last) {
-    for (std::size_t at = first; at <= last; ++at) {
-      if (byte(at) < 0x80 || byte(at) > 0xbf) return false;
-    }
-    return true;
-  };
-  const unsigned lead = byte(0), second = byte(1);
-  if (lead < 0x80) return lead >= ' ' && lead != 0x7f ? 1 : 0;
-  if (lead == 0xc2) return second >= 0xa0 && second <= 0xbf ? 2 : 0;
-  if (lead >= 0xc3 && lead <= 0xdf) return follow(1, 1) ? 2 : 0;
-  if (lead >= 0xe0 && lead <= 0xef) {
-    const bool in_range = second >= (lead == 0xe0 ? 0xa0u : 0x80u) && second <= (lead == 0xed ? 0x9fu : 0xbfu);
-    return in_range && follow(2, 2) ? 3 : 0;
-  }
-  if (lead >= 0xf0 && lead <= 0xf4) {
-    const bool in_range = second >= (lead == 0xf0 ? 0x90u : 0x80u) && second <= (lead == 0xf4 ? 0x8fu : 0xbfu);
-    return in_range && follow(2, 3) ? 4 : 0;
-  }
-  return 0;
-}
 
 bool NeedsQuotes(std::string_view value) {
   if (value.empty()) return true;

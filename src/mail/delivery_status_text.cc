@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/printable.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/date.h"
@@ -20,11 +21,14 @@ struct Advice {
   std::string_view code;  // Subject and detail, or the subject with its dot.
   std::string_view text;
 };
+constexpr std::string_view kSenderAdvice =
+    "The other server does not accept the sender address: your own or, if the message was forwarded, the one that the "
+    "forwarding server gave it. Show this notice to your postmaster.";
 constexpr std::array kAdvice{
     Advice{".1.10", "The domain of this address takes no mail. Check the part behind the @ for typing mistakes."},
     Advice{".1.2", "There is no such mail domain. Check the part behind the @ for typing mistakes."},
-    Advice{".1.8", "The other server does not accept your own address. Tell this to your postmaster."},
-    Advice{".1.7", "The other server does not accept your own address. Tell this to your postmaster."},
+    Advice{".1.8", kSenderAdvice},
+    Advice{".1.7", kSenderAdvice},
     Advice{".1.",
            "There is no such mailbox. Check the address for typing mistakes; if it is right, the person may have "
            "another one by now."},
@@ -56,11 +60,8 @@ std::string_view AdviceFor(std::string_view code) {
 
 // Words of anybody, in valid UTF-8 and without line breaks.
 std::string Quoted(std::string_view words) {
-  std::string text(words.substr(0, kQuotedBytesMax));
-  for (char& c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = ' ';
-  }
-  return std::string(Trim(ToUtf8(text, "utf-8")));
+  const std::string text = base::ReplaceUnprintable(ToUtf8(words.substr(0, kQuotedBytesMax), "utf-8"), " ");
+  return std::string(Trim(text));
 }
 
 // Adds a paragraph whose lines begin with `indent`.

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/printable.h"
 #include "mail/ascii.h"
 #include "mail/date.h"
 
@@ -23,13 +24,12 @@ std::size_t LengthAt(char first) {
   return byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4;
 }
 
-// Controls, and marks without a shape: of direction, joiners, spaces without width. `character` is in UTF-8.
+// What is not printable, and marks without a shape: soft hyphens, joiners, spaces without width. `character` is in
+// UTF-8.
 bool IsUnseen(std::string_view character) {
-  if (character.size() == 1) return static_cast<unsigned char>(character[0]) < 0x20 || character[0] == 0x7f;
-  if (character.size() == 2) return character < "\xc2\xa0" || character == "\xc2\xad" || character == "\xd8\x9c";
-  return (character >= "\xe2\x80\x8b" && character <= "\xe2\x80\x8f") ||
-         (character >= "\xe2\x80\xa8" && character <= "\xe2\x80\xae") ||
-         (character >= "\xe2\x81\xa0" && character <= "\xe2\x81\xaf") || character == "\xef\xbb\xbf";
+  return base::PrintableBytes(character) == 0 || character == "\xc2\xad" || character == "\xef\xbb\xbf" ||
+         (character >= "\xe2\x80\x8b" && character <= "\xe2\x80\x8d") ||
+         (character >= "\xe2\x81\xa0" && character <= "\xe2\x81\xa5");
 }
 
 // What mail programs know a link by.
