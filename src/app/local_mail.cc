@@ -12,6 +12,7 @@
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/date.h"
+#include "mail/display_name.h"
 #include "mail/header.h"
 #include "mail/line_ends.h"
 #include "mail/submitted_field.h"
@@ -51,12 +52,15 @@ std::string_view UntilDot(std::string_view text) {
   return dot == std::string_view::npos ? text : text.substr(0, dot + 2);
 }
 
+std::string RecipientListOf(const mail::HeaderField& field) {
+  return mail::QuoteDisplayNames(mail::Unfold(field.body), mail::AddressRole::kRecipient);
+}
+
 // The first line that is no field ends the header, as if an empty line stood before it: `echo hello | sendmail you`.
 ReadHeader ReadFields(std::string_view text, const LocalWriter& writer, const std::string& sender) {
   ReadHeader read;
   if (text.starts_with(mail::kByteOrderMark)) text.remove_prefix(mail::kByteOrderMark.size());
-  // The line of mbox files: "From you Mon Nov 23 ...".
-  if (text.starts_with("From ") || text.starts_with(">From ")) text.remove_prefix(text.find("\r\n") + 2);
+  text.remove_prefix(mail::SizeOfMboxLine(text));
   const bool is_signed = mail::IsSigned(text);
   const mail::Completion completion{.domain = writer.domain, .author = sender};
   mail::HeaderReader reader(text);
@@ -70,10 +74,10 @@ ReadHeader ReadFields(std::string_view text, const LocalWriter& writer, const st
     }
     if (Is(field->name, "Date")) read.has_date = true;
     if (Is(field->name, "Message-ID")) read.has_message_id = true;
-    if (IsAny(field->name, {"To", "Cc", "Bcc"})) read.recipients.push_back(mail::Unfold(field->body));
+    if (IsAny(field->name, {"To", "Cc", "Bcc"})) read.recipients.push_back(RecipientListOf(*field));
     if (IsAny(field->name, {"Resent-To", "Resent-Cc", "Resent-Bcc"})) {
       read.is_resent = true;
-      read.resent_recipients.push_back(mail::Unfold(field->body));
+      read.resent_recipients.push_back(RecipientListOf(*field));
     }
     if (IsAny(field->name, {"Bcc", "Resent-Bcc"})) continue;
     if (is_signed) {

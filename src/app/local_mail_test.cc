@@ -115,6 +115,14 @@ TEST(LocalMail, TakesTextWithoutAHeaderAsTheBody) {
   EXPECT_THAT(Made("", {.recipients = {"bob"}}).message, EndsWith("mx.example.test>\r\n\r\n"));
   EXPECT_THAT(Made("From root Mon Nov 23 00:46:48\nSubject: x\n\ny", {.recipients = {"bob"}}).message,
               EndsWith("Subject: x\r\n\r\ny\r\n"));
+  EXPECT_THAT(Made("From now on\ndaily\n", {.recipients = {"bob"}}).message,
+              EndsWith("\r\n\r\nFrom now on\r\ndaily\r\n"));
+}
+
+TEST(LocalMail, MakesNoRecipientOfHalfANameButKeepsALogin) {
+  const mail::LocalMail mail = Made("To: root, Roe, Ann <ann@far.test>\n\nx\n", {.recipients_in_header = true});
+  EXPECT_THAT(mail.recipients, ::testing::ElementsAre("root@example.test", "ann@far.test"));
+  EXPECT_THAT(mail.message, HasSubstr("To: root@example.test, \"Roe, Ann\" <ann@far.test>\r\n"));
 }
 
 TEST(LocalMail, EndsAtADotUnlessTold) {

@@ -5,6 +5,7 @@
 #include "mail/address.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
+#include "mail/display_name.h"
 #include "mail/long_line_watch.h"
 
 namespace mail {
@@ -43,8 +44,8 @@ std::string CompleteAddresses(std::string_view body, const Completion& completio
   std::string completed;
   std::size_t copied = 0;
   if (!completion.domain.empty() && !IsOneFullAddress(body)) {
-    for (const BareName& name : FindBareNames(body)) {
-      if (IsBroken(body.substr(name.begin, name.end - name.begin)) || !StandsAlone(name, body)) continue;
+    for (const auto& [name, comma] : FindNamesBeforeCommas(body)) {
+      if (comma || IsBroken(body.substr(name.begin, name.end - name.begin)) || !StandsAlone(name, body)) continue;
       completed += body.substr(copied, name.begin - copied);
       copied = name.end;
       if (IsDisplayName(name.local) && !completion.author.empty()) {
@@ -66,8 +67,9 @@ void AppendSubmitted(const HeaderField& field, const Completion& completion, std
   }
   const auto before = static_cast<std::size_t>(field.body.data() - field.raw.data());
   std::string raw(field.raw.substr(0, before));
-  raw += CompleteAddresses(
-      field.body, {.domain = completion.domain, .author = names_author ? completion.author : std::string_view()});
+  raw +=
+      CompleteAddresses(QuoteDisplayNames(field.body, names_author ? AddressRole::kAuthor : AddressRole::kRecipient),
+                        {.domain = completion.domain, .author = names_author ? completion.author : std::string_view()});
   raw += field.raw.substr(before + field.body.size());
   AppendFolded(raw, out);
 }
@@ -76,6 +78,14 @@ bool NamesNobody(std::string_view from) {
   return std::ranges::all_of(ParseAddressList(from, 100), [](const ListedAddress& address) {
     return !address.IsGroupStart() && !address.IsGroupEnd() && address.mailbox == kMissingMailbox;
   });
+}
+
+std::size_t SizeOfMboxLine(std::string_view text) {
+  if (!text.starts_with("From ") && !text.starts_with(">From ")) return 0;
+  HeaderReader reader(text);
+  const HeaderField line = *reader.Next();
+  const std::optional<HeaderField> next = reader.Next();
+  return line.name.empty() && next && !next->name.empty() ? line.raw.size() : 0;
 }
 
 bool IsSigned(std::string_view header) {

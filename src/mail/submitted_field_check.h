@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "mail/address_list.h"
+#include "mail/display_name.h"
 #include "mail/submitted_field.h"
 
 namespace mail {
@@ -28,6 +29,19 @@ inline std::string CheckCompletion(std::string_view body) {
     CHECK(before[i].host == after[i].host || (before[i].host == kMissingHost && after[i].host == "own.test"));
   }
   return completed;
+}
+
+// Quoting display names changes no address that has a domain.
+inline void CheckQuoting(std::string_view body) {
+  const auto whole_addresses = [](std::string_view list) {
+    std::vector<std::string> addresses;
+    for (const ListedAddress& listed : ParseAddressList(list)) {
+      if (listed.host && *listed.host != kMissingHost) addresses.push_back(*listed.mailbox + "@" + *listed.host);
+    }
+    return addresses;
+  };
+  if (body.contains("=?")) return;  // A comma in an encoded word separates nothing afterwards.
+  CHECK(whole_addresses(QuoteDisplayNames(body, AddressRole::kAuthor)) == whole_addresses(body));
 }
 
 }  // namespace mail

@@ -8,6 +8,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   mail::CheckCompletion(text);
+  mail::CheckQuoting(text);
   std::string mended;
   mail::HeaderReader reader(text);
   while (const auto field = reader.Next()) mail::AppendSubmitted(*field, {.domain = "own.test"}, mended);

@@ -23,7 +23,8 @@ TEST(CompleteAddresses, GivesADomainToNamesWithoutOne) {
       {" \"a b\"", " \"a b\"@own.test"},
       {" alice, bob@x.test,carol", " alice@own.test, bob@x.test,carol@own.test"},
       {" alice,\r\n\tbob\r\n , c@x", " alice@own.test,\r\n\tbob@own.test\r\n , c@x"},
-      {" Team: alice, B <b@x>;, carol", " Team: alice@own.test, B <b@x>;, carol@own.test"},
+      {" Team: alice, <b@x>;, carol", " Team: alice@own.test, <b@x>;, carol@own.test"},
+      {" roe, ann <ann@x>, carol", " roe, ann <ann@x>, carol@own.test"},
       {" J\xc3\xb6rg <joerg>", " J\xc3\xb6rg <joerg@own.test>"},
       {" J\xf6rg <joerg>", " J\xf6rg <joerg@own.test>"},
       {" =?utf-8?q?J=C3=B6rg?= <joerg>", " =?utf-8?q?J=C3=B6rg?= <joerg@own.test>"},
@@ -104,6 +105,7 @@ TEST(CompleteAddresses, HoldsForAnyList) {
       body += kPieces[random.Below(std::size(kPieces))];
     SCOPED_TRACE(body);
     CheckCompletion(body);
+    CheckQuoting(body);
   }
 }
 

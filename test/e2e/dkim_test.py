@@ -47,6 +47,15 @@ class DkimTest(unittest.TestCase):
             self.assertEqual((domain, is_right), ("example.test", True), selector)
         return [selector for _, selector, _ in found]
 
+    def test_mail_of_a_careless_script_is_repaired_before_it_is_signed(self):
+        self.node.start()
+        self.publish(self.dkim("add", "example.test", "--now")[0])
+        submit(self.node, ["who@far.test"], "From: Shop, Inc. <alice@example.test>\r\nTo: Roe, Ann <who@far.test>\r\nBackup done.\r\n")
+        wait_until(lambda: self.remote.mails, "the mail")
+        text = self.remote.mails[0].text
+        self.assertIn(b'From: "Shop, Inc." <alice@example.test>\r\nTo: "Roe, Ann" <who@far.test>\r\n\r\nBackup done.\r\n', text)
+        self.assertEqual([is_right for _, _, is_right in signatures(text, self.records)], [True])
+
     def test_a_key_is_made_published_and_rolled_without_a_gap(self):
         self.node.start()
         self.assertEqual(self.signers(), [])

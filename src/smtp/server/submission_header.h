@@ -31,13 +31,15 @@ class SubmissionHeader {
   explicit SubmissionHeader(MissingFields missing) : missing_(std::move(missing)) {}
 
   void Add(std::string_view bytes);
-  // The empty line has come: Mend() now. A mail without one is all header: Mend() at its end.
+  // The empty line has come, or a line that is no field: Mend() now. A mail without either is all header: Mend() at its
+  // end.
   bool is_whole() const { return is_whole_; }
   // The header is longer than kBytesMax; nothing more is taken.
   bool is_too_long() const { return header_bytes_ > kBytesMax; }
 
   // All bytes so far, with what was missing before them, and without Bcc and Resent-Bcc (RFC 5322 §3.6.3). Addresses
-  // without a domain have one (RFC 6409 §4.2). Of a signed mail each field stays as it is. Once.
+  // without a domain have one (RFC 6409 §4.2). An empty line is put before the first line that is no field. Of a signed
+  // mail each field stays as it is. Once.
   std::string Mend();
   // All bytes so far as they came, in place of Mend().
   std::string TakeUnmended() { return std::exchange(bytes_, {}); }
@@ -48,11 +50,15 @@ class SubmissionHeader {
   bool names_authors() const { return names_authors_ && !authors_.empty(); }
 
  private:
+  // `line` begins at `line_begin_`, and has its CRLF unless it is too long for a header.
+  bool EndsHeader(std::string_view line);
   void ReadAuthors(std::string_view body);
 
   MissingFields missing_;
   std::string bytes_;
   std::size_t header_bytes_ = 0;  // Of `bytes_`, as far as the header has come.
+  std::size_t line_begin_ = 0;    // Of the first line that is not known to belong to the header.
+  bool is_signed_ = false;        // By a field before that line.
   bool is_whole_ = false;
   bool names_authors_ = true;
   std::vector<mail::Address> authors_;

@@ -26,7 +26,18 @@ TEST(SubmissionHeader, IsMendedOnceItIsWhole) {
                "Date: d\r\nMessage-ID: i\r\nBcc-List: b\r\n\r\n"},
            Row{"Bcc: a\r\n\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\n"},
            Row{"\r\nb", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nb"},
-           Row{"Date: d\r\nMessage-ID: i\r\nno field\r\n\r\n", true, "Date: d\r\nMessage-ID: i\r\nno field\r\n\r\n"},
+           Row{"Date: d\r\nMessage-ID: i\r\nno field\r\n\r\n", true,
+               "Date: d\r\nMessage-ID: i\r\n\r\nno field\r\n\r\n"},
+           Row{"Done.\r\nDate: d\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nDone.\r\nDate: d\r\n"},
+           Row{" 3 disks\r\n", true, "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\n 3 disks\r\n"},
+           Row{"Date: d\r\n e\r\nDisk 2: bad\r\n", true,
+               "Message-ID: <m@x.test>\r\nDate: d\r\n e\r\n\r\nDisk 2: bad\r\n"},
+           Row{"From now on\r\nall is well\r\n", true,
+               "Date: D\r\nMessage-ID: <m@x.test>\r\n\r\nFrom now on\r\nall is well\r\n"},
+           Row{"From a Mon\r\nDate: d\r\n\r\n", true,
+               "Message-ID: <m@x.test>\r\nX-Mailbox-Line: From a Mon\r\nDate: d\r\n\r\n"},
+           Row{"DKIM-Signature: v=1\r\nno field\r\nDate: d\r\n\r\n", true,
+               "Message-ID: <m@x.test>\r\nDKIM-Signature: v=1\r\nno field\r\nDate: d\r\n\r\n"},
            Row{"Subject: s\r\n", false, "Date: D\r\nMessage-ID: <m@x.test>\r\nSubject: s\r\n"},
            Row{"", false, "Date: D\r\nMessage-ID: <m@x.test>\r\n"},
        }) {
@@ -48,6 +59,8 @@ TEST(SubmissionHeader, GetsAnAuthorAndWholeAddresses) {
       {"no author", "Subject: s\r\n", "From: app@own.test\r\nSubject: s\r\n"},
       {"an author without a name", "From: \r\nSubject: s\r\n", "From: app@own.test\r\nSubject: s\r\n"},
       {"a name without an address", "From: My Shop\r\n", "From: My Shop <app@own.test>\r\n"},
+      {"names with commas", "From: Shop, Inc. <a@b.test>\r\nTo: Roe, Ann <c@d.test>\r\n",
+       "From: \"Shop, Inc.\" <a@b.test>\r\nTo: \"Roe, Ann\" <c@d.test>\r\n"},
       {"a byte order mark",
        "\xef\xbb\xbf"
        "From: a@b.test\r\nSubject: s\r\n",
@@ -67,11 +80,14 @@ TEST(SubmissionHeader, IsTheSameHoweverItIsCut) {
   const std::uint64_t seed = base::SecureRandom64();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
-  const std::string mail = "Subject: s\r\nBcc: a,\r\n b\r\nFrom: x@y.test\r\n\r\nbody\r\n\r\nmore";
-  SubmissionHeader whole(kMissing);
-  whole.Add(mail);
-  const std::string expected = whole.Mend();
-  for (int round = 0; round < 200; ++round) {
+  const std::string mails[] = {"Subject: s\r\nBcc: a,\r\n b\r\nFrom: x@y.test\r\n\r\nbody\r\n\r\nmore",
+                               "From a Mon\r\nSubject: s\r\n t\r\nsome text\r\n more\r\nDKIM-Signature: x\r\n",
+                               "From now on\r\ntext\r\nBcc: a\r\n"};
+  for (std::size_t round = 0; round < 300; ++round) {
+    const std::string& mail = mails[round % std::size(mails)];
+    SubmissionHeader whole(kMissing);
+    whole.Add(mail);
+    const std::string expected = whole.Mend();
     SubmissionHeader header(kMissing);
     std::string_view rest = mail;
     while (!header.is_whole()) {
@@ -124,6 +140,20 @@ TEST(SubmissionHeader, HasNoLimitForTheBodyThatComesWithIt) {
   SubmissionHeader header(kMissing);
   header.Add("X: x\r\n\r\n" + std::string(SubmissionHeader::kBytesMax, 'x'));
   EXPECT_FALSE(header.is_too_long());
+}
+
+TEST(SubmissionHeader, HasNoLimitForALongLineOfText) {
+  SubmissionHeader header(kMissing);
+  header.Add("Subject: s\r\n" + std::string(SubmissionHeader::kBytesMax, 'x'));
+  EXPECT_TRUE(header.is_whole());
+  EXPECT_FALSE(header.is_too_long());
+}
+
+TEST(SubmissionHeader, TakesNoFieldForTextThatTheLimitCuts) {
+  SubmissionHeader header(kMissing);
+  header.Add("X: " + std::string(SubmissionHeader::kBytesMax - 7, 'x') + "\r\nSubj");
+  EXPECT_FALSE(header.is_whole());
+  EXPECT_TRUE(header.is_too_long());
 }
 
 }  // namespace
