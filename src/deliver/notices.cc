@@ -6,7 +6,9 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "filter/sender/forged_sender.h"
 #include "mail/address.h"
+#include "queue/decision.h"
 
 namespace deliver {
 namespace {
@@ -89,6 +91,11 @@ async::Task<base::Result<>> Notices::Record(queue::Claim claim, std::vector<queu
 std::optional<mail::DsnAction> Notices::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                                queue::Decision* decision) const {
   if (IsSenderDoubtful(claim)) return std::nullopt;
+  if (filter::sender::IsSenderForged(claim.envelope.fields, claim.envelope.sender)) {
+    const bool has_failed = decision->state == queue::RecipientState::kHeld;
+    if (has_failed) decision->answer = queue::Tidy("not bounced, since its sender is forged: " + decision->answer);
+    return std::nullopt;
+  }
   if (decision->state == queue::RecipientState::kHeld) return SettleFailure(claim, decision);
   if (claim.envelope.sender.empty()) return std::nullopt;
   const std::uint8_t notify = NotifyOf(claim, outcome.recipient);

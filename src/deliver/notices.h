@@ -32,7 +32,7 @@ struct NoticesOptions {
 // Who is told what (docs/decisions/0020-notices.md):
 // - A failure: the sender, unless NOTIFY forbids it: then the mail goes for this recipient with a line in the log. Mail
 //   without a sender: the postmaster. A notice to the postmaster that fails is held, and so is mail of class suspect or
-//   held: its sender is most often forged.
+//   held, whose sender is most often forged, and mail whose sender SPF or DMARC show to be.
 // - A delay: once, whoever asked for it, and authenticated senders who asked for nothing.
 // - A delivery: whoever asked for it, unless a next hop tells it.
 //

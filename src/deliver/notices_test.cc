@@ -336,6 +336,16 @@ TEST_F(NoticesTest, MailOfDoubtfulSendersIsHeldInsteadOfBounced) {
   }
 }
 
+TEST_F(NoticesTest, MailWithAForgedSenderIsHeldAndSaysWhy) {
+  mail::Envelope envelope = queue::EnvelopeTo({"a@x.test"});
+  envelope.fields = "Authentication-Results: mx.test; spf=fail smtp.mailfrom=" + envelope.sender + "\r\n";
+  const queue::QueueId id = Add(envelope);
+  Record(Take(), {Rejected(0)});
+  ASSERT_EQ(queue().Status().mails, 1u);
+  EXPECT_EQ(queue().Show(id)->recipients[0].state, RecipientState::kHeld);
+  EXPECT_THAT(queue().Show(id)->recipients[0].last_answer, HasSubstr("its sender is forged: 550"));
+}
+
 TEST_F(NoticesTest, AUserHearsWhatBecameOfHisMailThatWasHeld) {
   mail::Envelope envelope = queue::EnvelopeTo({"a@x.test"}, mail::Class::kHeld);
   envelope.auth_account = "sender@example.test";

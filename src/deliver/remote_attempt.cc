@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/log.h"
 #include "deliver/hop_policy.h"
 #include "deliver/tls_policy/report_mail.h"
 #include "queue/delivery_log.h"
@@ -14,6 +15,7 @@ namespace deliver {
 namespace {
 
 constexpr int kGoodbye = 421;
+constexpr std::size_t kLocalPartBytesMax = 64;  // RFC 5321 §4.5.3.1.1.
 // As many attempts end with the first host that puts the mail off: it may be greylisting, which the next host would
 // begin anew. Later ones go on to the next host, which may have what this one lacks.
 constexpr std::uint32_t kAttemptsAtOneHost = 2;
@@ -136,6 +138,11 @@ async::Task<void> RemoteCourier::Attempt::Run() {
     departures = co_await forwarding->DeparturesOf(&claim_);
   }
   for (Departure& departure : departures) co_await SendAs(std::move(departure));
+  if (refused_long_sender_.empty()) co_return;
+  // No shorter address of ours could hold the way back for bounces (decision 0112).
+  base::LogInfo("rewritten_sender_too_long", {{"id", claim_.envelope.id}, {"from", claim_.envelope.sender}});
+  Departure again{.sender = claim_.envelope.sender, .recipients = std::exchange(refused_long_sender_, {})};
+  co_await SendAs(std::move(again));
 }
 
 async::Task<void> RemoteCourier::Attempt::SendAs(Departure departure) {
@@ -308,6 +315,11 @@ void RemoteCourier::Attempt::Settle(const HopSession& session, const std::vector
   const std::string relay = session.endpoint.ToString();
   const std::string cipher = CipherOf(session);
   for (const smtp::RecipientFate& fate : fates) {
+    if (MayBeForLongSender(fate)) {
+      std::erase(pending_, fate.recipient);
+      refused_long_sender_.push_back(fate.recipient);
+      continue;
+    }
     queue::RecipientOutcome outcome{.recipient = fate.recipient,
                                     .outcome = OutcomeOf(fate.fate),
                                     .answer = AnswerOf(fate, relay),
@@ -316,8 +328,8 @@ void RemoteCourier::Attempt::Settle(const HopSession& session, const std::vector
                                     .relay = relay,
                                     .cipher = cipher,
                                     .handover = HandoverOf(hop_, fate)};
-    // The trace shows it: notices of that server and others come to this address.
-    if (rewritten_.has_value() && fate.fate == smtp::Fate::kAccepted) {
+    // The trace shows it: notices of that server and others come to this address, and a refusal may be about it.
+    if (rewritten_.has_value() && fate.fate != smtp::Fate::kTryAgain && fate.code != 0) {
       outcome.answer += fmt::format(", sent as {}", rewritten_->sender.empty() ? "<>" : rewritten_->sender);
     }
     if (MayGoOn(fate)) {
@@ -332,6 +344,15 @@ void RemoteCourier::Attempt::Settle(const HopSession& session, const std::vector
 
 bool RemoteCourier::Attempt::MayGoOn(const smtp::RecipientFate& fate) const {
   return fate.may_go_elsewhere && (!IsAnswer(fate) || claim_.attempts >= kAttemptsAtOneHost);
+}
+
+// Servers have no common reply for it, and some give theirs only at RCPT.
+bool RemoteCourier::Attempt::MayBeForLongSender(const smtp::RecipientFate& fate) const {
+  if (!rewritten_.has_value() || rewritten_->sender.empty()) return false;
+  if (rewritten_->sender.rfind('@') <= kLocalPartBytesMax) return false;
+  const bool is_about_mailbox = fate.status == "5.1.1" || fate.status.starts_with("5.2.");
+  return fate.fate == smtp::Fate::kRefused && fate.code != 0 && fate.is_of_envelope && !is_about_mailbox &&
+         !put_off_.contains(fate.recipient);
 }
 
 void RemoteCourier::Attempt::SettlePending(const Reason& reason) {

@@ -55,6 +55,8 @@ class RemoteCourier::Attempt {
   void Settle(const HopSession& session, const std::vector<smtp::RecipientFate>& fates);
   // The next host is offered the mail for this recipient in the same attempt.
   bool MayGoOn(const smtp::RecipientFate& fate) const;
+  // The rewritten sender is longer than a server must accept, and that may be why it refused this recipient.
+  bool MayBeForLongSender(const smtp::RecipientFate& fate) const;
   static queue::RecipientOutcome OutcomeFor(std::uint32_t recipient, const Reason& reason);
   void Add(queue::RecipientOutcome outcome);
 
@@ -76,6 +78,7 @@ class RemoteCourier::Attempt {
   std::optional<mail::Envelope> rewritten_;  // With the sender that forwarded mail has here.
   base::SteadyTime busy_since_;              // With what is not reported yet.
   Recipients pending_;                       // Those without an outcome.
+  Recipients refused_long_sender_;           // They get the mail with its original sender.
   // What the last host said of those that it put off: their outcome, unless another takes them.
   std::map<std::uint32_t, queue::RecipientOutcome> put_off_;
   std::vector<Endpoint> endpoints_;

@@ -1,21 +1,45 @@
 #include "filter/forged_fields.h"
 
 #include <algorithm>
+#include <set>
+#include <string>
 
 #include "filter/sender/authentication_results.h"
+#include "filter/sender/signature_tags.h"
 #include "mail/ascii.h"
 #include "mail/verdict_fields.h"
 
 namespace filter {
+namespace {
+
+// The names, in lower case, of the X-Spam fields that a DKIM or ARC signature lists. It need not be valid: the mail is
+// stored before that is known, and our own fields stand above these.
+std::set<std::string> FindSignedSpamFields(std::string_view header) {
+  std::set<std::string> names;
+  for (const std::string_view field : {"DKIM-Signature", "ARC-Message-Signature"}) {
+    for (const std::string_view signature : mail::FindHeaders(header, field)) {
+      const auto tags = sender::TagList::Parse(signature);
+      for (const std::string_view name : sender::SplitTagValue(tags ? tags->Find("h").value_or("") : "", ':')) {
+        if (mail::IsVerdictField(name)) names.insert(mail::LowerAscii(name));
+      }
+    }
+  }
+  return names;
+}
+
+}  // namespace
 
 std::vector<mail::HeaderField> FindForgedFields(std::string_view header, std::string_view server,
                                                 SpamFields spam_fields) {
   std::vector<mail::HeaderField> forged = sender::FindForgedResults(header, server);
+  std::set<std::string> signed_names;
+  if (spam_fields == SpamFields::kForgedUnlessSigned) signed_names = FindSignedSpamFields(header);
   mail::HeaderReader reader(header);
   while (const auto field = reader.Next()) {
-    const bool is_forged = spam_fields == SpamFields::kForged
-                               ? mail::IsVerdictField(field->name)
-                               : mail::EqualsIgnoreCase(field->name, mail::kVerdictField);
+    if (!mail::IsVerdictField(field->name)) continue;
+    const bool is_forged =
+        mail::EqualsIgnoreCase(field->name, mail::kVerdictField) ||
+        (spam_fields != SpamFields::kHonest && !signed_names.contains(mail::LowerAscii(field->name)));
     if (is_forged) forged.push_back(*field);
   }
   std::ranges::sort(forged, {}, &mail::HeaderField::offset);

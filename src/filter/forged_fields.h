@@ -1,6 +1,7 @@
 // Header fields of a mail from a stranger that claim to be ours.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
@@ -9,7 +10,11 @@
 namespace filter {
 
 // Whether the X-Spam fields of a mail are taken for forged too.
-enum class SpamFields : bool { kHonest, kForged };
+enum class SpamFields : std::uint8_t {
+  kHonest,
+  kForged,
+  kForgedUnlessSigned,  // For mail that is forwarded: without a field that it lists, a signature fails at the next hop.
+};
 
 // Those in which mail programs look for our verdict, and the Authentication-Results that say `server`, our name, for
 // their author (RFC 8601 §5). Views into `header`, in their order.

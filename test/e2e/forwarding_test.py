@@ -84,6 +84,32 @@ class Forwarding(unittest.TestCase):
         self.assertEqual(say(node, "", forged, bounce), 550)
         self.assertEqual(len(self.remote.mails), 2)
 
+    def test_a_sender_too_long_for_the_next_hop_falls_back_to_the_original(self):
+        node = self.node("example.test", "who@far.test")
+        sender = "b" * 41 + "@outside.test"
+        self.assertEqual(say(node, sender, "info@example.test", TEXT.format("lenient")), 250)
+        self.assertRegex(self.next_mail().sender, r"^SRS0=.{66}@example\.test$")
+        self.remote.behaviour = "strict"
+        self.remote.hang_up()
+        self.assertEqual(say(node, sender, "info@example.test", TEXT.format("strict")), 250)
+        self.assertEqual(self.next_mail()[:2], (sender, ["who@far.test"]))
+        # Too long by itself: there is no third try.
+        self.assertEqual(say(node, "b" * 30 + sender, "info@example.test", TEXT.format("bounced")), 250)
+        self.assertEqual(self.next_mail()[:2], ("", ["b" * 30 + sender]))
+        await_log(node, "rewritten_sender_too_long", times=2)
+
+    def test_a_forged_sender_gets_no_bounce_and_the_mail_is_held(self):
+        node = self.node("example.test", "no-one@far.test")
+        self.dns.add("victim.test", "TXT", "v=spf1 -all")
+        harmless = TEXT.format("forged").replace(ANN, "vic@victim.test").replace("To: info", "To: info@example.test")  # Scores below suspect.
+        self.assertEqual(say(node, "vic@victim.test", "info@example.test", harmless), 250)
+        await_log(node, "mail_held.*its sender is forged")
+        self.assertRegex(node.run("trace", "vic@victim.test").stdout, r"class normal(?s:.*)now: no-one@far\.test.*: held.*forged")
+        self.assertEqual(say(node, ANN, "info@example.test", TEXT.format("honest")), 250)
+        bounce = self.next_mail()
+        self.assertEqual(bounce.recipients, [ANN])
+        self.assertIn(b"SRS0=", bounce.text)
+
     def test_other_mail_keeps_its_sender(self):
         node = self.node("example.test", "who@far.test")
         for sender, recipient in ((ANN, "who@relay.test"), ("", "info@example.test"), ("bob@example.test", "info@example.test")):

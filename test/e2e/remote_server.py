@@ -42,7 +42,8 @@ class RemoteServer:
     """One next hop on a port of a loopback address. Use as a context manager.
 
     behaviour: "ok"; "tempfail" (451 to RCPT), "refuse" (554 to RCPT), "hang" (no greeting), "busy" (421 as greeting), "cut" (closes at `step`),
-    "liar" (offers what it then refuses). One that cuts at one of TLS_STEPS offers STARTTLS. The bad ones change to "ok" after `times` connections (never when it is None).
+    "liar" (offers what it then refuses), "strict" (553 to a sender with more than 64 bytes before the @).
+    One that cuts at one of TLS_STEPS offers STARTTLS. The bad ones change to "ok" after `times` connections (never when it is None).
     Whatever it is: RCPT of an address that begins with "no-" is refused with 550.
     """
 
@@ -206,6 +207,9 @@ class _Dialogue:
         self.sender = None
         if self.behaviour == "liar" and re.search(r">\s+\S", words):
             await self.say("555 5.5.4 I know no parameters")
+            return
+        if self.behaviour == "strict" and re.search(r"<[^>]{65,}@", words):
+            await self.say("553 5.1.7 The local part is too long")
             return
         self.sender = re.search(r"<(.*?)>", words).group(1)
         self.takes_utf8 = words.endswith(" SMTPUTF8") or " SMTPUTF8 " in words

@@ -27,6 +27,7 @@ struct RecipientFate {
   // Of kTryAgain: the server has not taken the mail, so that another host may be offered it at once. Not so when the
   // connection is lost after the mail has begun (RFC 1047).
   bool may_go_elsewhere = false;
+  bool is_of_envelope = false;  // Settled before the server saw any of the message.
 };
 
 // A mail as the server will get it: converted where it has to be, not yet dot-stuffed. Read once, in order.

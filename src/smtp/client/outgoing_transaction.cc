@@ -288,6 +288,7 @@ void OutgoingTransaction::Settle(Offered& offered, RecipientFate fate) {
   }
   fate.dsn_passed_on = fate.fate == Fate::kAccepted && plan_.parameters.dsn;
   fate.may_go_elsewhere = fate.fate == Fate::kTryAgain && (!data_begun_ || fate.code / 100 == 4);
+  fate.is_of_envelope = !data_begun_;
   parts_.fates->push_back(std::move(fate));
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/random.h"
 #include "mail/header.h"
+#include "routing/testing.h"
 #include "smtp/server/testing.h"
 
 namespace smtp {
@@ -102,12 +103,13 @@ class JudgeBySubject final : public filter::Judge {
   mail::Class AtEnvelope(const filter::Arrival& arrival) override {
     senders.emplace_back(arrival.sender);
     if (!arrival.account.empty()) accounts.emplace_back(arrival.account);
-    EXPECT_EQ(arrival.accounts, arrival.recipients);
-    EXPECT_THAT(arrival.recipients, ::testing::ElementsAre(kAlice));
+    EXPECT_THAT(arrival.accounts, ::testing::ElementsAre(recipient == kAlice ? recipient : ""));
+    EXPECT_THAT(arrival.recipients, ::testing::ElementsAre(recipient));
     return mail::Class::kKnown;
   }
   std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival&) override { return std::make_unique<Look>(this); }
   void SeeUnknownRecipient(const filter::Arrival&) override { unknown_recipients += 1; }
+  std::string recipient{kAlice};  // The one that it expects.
   std::vector<std::string> prepared;
   std::vector<std::string> senders;
   std::vector<std::string> accounts;
@@ -237,6 +239,24 @@ TEST(Session, MailFromStrangersLosesTheFieldsThatClaimToBeOurs) {
     EXPECT_EQ(client.ReadReply(), "250 2.0.0 Ok") << piece;
     EXPECT_EQ(TestBed::OwnBytes(bed.Mails(kAlice).back()), "Subject: a\r\n") << piece;
   }
+}
+
+TEST(Session, OnlyForwardedMailKeepsItsSignedSpamFields) {
+  const routing::TableFolder folder;
+  TestBedOptions options;
+  options.addresses.alias_files = {folder.Write("aliases", "away: ann@far.test\nhere: alice\n")};
+  TestBed bed(std::move(options));
+  JudgeBySubject judge;
+  bed.services().judge = &judge;
+  TestClient& client = bed.Connect();
+  const std::string text = "DKIM-Signature: h=x-spam-status\r\nX-Spam-Flag: NO\r\nX-Spam-Status: No\r\n\r\nbody\r\n";
+  ASSERT_THAT(client.SendMail({"here@example.test"}, text), StartsWith("250"));
+  EXPECT_EQ(TestBed::OwnBytes(bed.Mails(kAlice).front()), "DKIM-Signature: h=x-spam-status\r\n\r\nbody\r\n");
+  judge.recipient = "ann@far.test";
+  ASSERT_THAT(client.SendMail({"away@example.test"}, text), StartsWith("250"));
+  ASSERT_THAT(bed.Queued(), SizeIs(1));
+  EXPECT_THAT(bed.node().Run(bed.queue().ReadBody(bed.Queued()[0].id, 0, 4096)).value(),
+              ::testing::EndsWith("h=x-spam-status\r\nX-Spam-Status: No\r\n\r\nbody\r\n"));
 }
 
 TEST(Session, ForgedFieldsInAHeaderThatIsTooLongAreRefused) {

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/random.h"
+#include "filter/sender/forged_sender.h"
 #include "mail/delivery_status.h"
 #include "smtp/server/session.h"
 
@@ -13,6 +14,8 @@ async::Task<base::Result<>> Session::TellExpanded(std::string header) {
   // The sender of spam is most often somebody who never sent it.
   const bool is_spam = transaction_->cls() == mail::Class::kSuspect || transaction_->cls() == mail::Class::kHeld;
   if (is_spam && account_.empty()) co_return base::Result<>();
+  if (filter::sender::IsSenderForged(transaction_->verdict_fields(), transaction_->sender()))
+    co_return base::Result<>();
   const base::WallTime now = services_->clock->WallNow();
   mail::DeliveryStatus status{.hostname = settings_->hostname,
                               .to = transaction_->sender(),

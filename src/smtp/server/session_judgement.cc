@@ -61,7 +61,11 @@ bool Session::RefusesOurFields() const {
 // A filter in front of us, which sends from this machine or its network, has written them.
 filter::SpamFields Session::SpamFieldsOfClient() const {
   const bool is_stranger = !may_relay() && filter::IsPublicAddress(connection_->peer().ip);
-  return is_stranger ? filter::SpamFields::kForged : filter::SpamFields::kHonest;
+  if (!is_stranger) return filter::SpamFields::kHonest;
+  const bool is_forwarded = std::ranges::any_of(transaction_->recipients(), [](const Accepted& accepted) {
+    return !accepted.is_local() && !accepted.alias.empty();
+  });
+  return is_forwarded ? filter::SpamFields::kForgedUnlessSigned : filter::SpamFields::kForged;
 }
 
 // Its bytes lie where the first answer has put them; the way that the mail takes follows this one.

@@ -1,0 +1,16 @@
+// Whether our own checks showed that the envelope sender of a mail did not send it. A bounce to such an address would
+// be backscatter (RFC 5321 §6.2, RFC 7208 §2.5). Pure.
+#pragma once
+
+#include <string_view>
+
+namespace filter::sender {
+
+// `fields` are the header fields that our filter put before the mail. The sender is forged if no valid DKIM signature
+// of its domain vouches for the mail, and either
+// - SPF fails for it, or
+// - SPF does not pass, and its domain is that of the From field, fails DMARC and asks for quarantine or rejection.
+// A DMARC failure alone is not enough: mailing lists fail it with an envelope sender that is their own.
+bool IsSenderForged(std::string_view fields, std::string_view sender);
+
+}  // namespace filter::sender
