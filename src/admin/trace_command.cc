@@ -56,13 +56,15 @@ Result<history::Query> QueryOf(const Arguments& arguments) {
   ASSIGN_OR_RETURN(std::string to, arguments.SoughtAddress("to", kTextBytesMax));
   query.from = AddressOrDomain(std::move(from));
   query.to = AddressOrDomain(std::move(to));
+  ASSIGN_OR_RETURN(const std::string subject, arguments.OptionalText("subject", kTextBytesMax));
+  query.subject = mail::Trim(subject);
   ASSIGN_OR_RETURN(query.since, TimeIn(arguments, "since"));
   ASSIGN_OR_RETURN(query.until, TimeIn(arguments, "until"));
   ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", kMailsDefault, kMailsMax));
   const bool says_nothing = query.id.empty() && query.address.empty() && query.from.empty() && query.to.empty() &&
-                            !query.since.has_value() && !query.until.has_value();
+                            query.subject.empty() && !query.since.has_value() && !query.until.has_value();
   if (says_nothing) {
-    return Error(Errc::kInvalid, "say which mails: an id, an address, --from, --to, --since or --until");
+    return Error(Errc::kInvalid, "say which mails: an id, an address, --from, --to, --subject, --since or --until");
   }
   return query;
 }
@@ -84,11 +86,20 @@ Result<json::object> ObjectIn(std::string_view text) {
   return std::move(value.get_object());
 }
 
-async::Task<void> AddAnswerOf(cluster::member::Member* member, raft::NodeId node, std::string question,
+// A node of an older version ignores the subject in a question, and tells none of its mails.
+bool IgnoresSubject(const json::object& question, const json::object& answer) {
+  const json::value* const mails = answer.if_contains("mails");
+  if (!question.contains("subject") || mails == nullptr || !mails->is_array()) return false;
+  return std::ranges::any_of(mails->get_array(), [](const json::value& mail) {
+    return mail.is_object() && mail.get_object().contains("sender") && !mail.get_object().contains("subject");
+  });
+}
+
+async::Task<void> AddAnswerOf(cluster::member::Member* member, raft::NodeId node, json::object question,
                               TraceUnion* all) {
-  const Result<std::string> said = co_await member->AskOfHistory(node, std::move(question));
+  const Result<std::string> said = co_await member->AskOfHistory(node, json::serialize(question));
   Result<json::object> answer = said ? ObjectIn(*said) : Error(said.error());
-  if (answer) co_return all->Add(*std::move(answer));
+  if (answer && !IgnoresSubject(question, *answer)) co_return all->Add(*std::move(answer));
   all->AddSilent(node.value());
 }
 
@@ -109,7 +120,7 @@ bool WasSilent(raft::NodeId node, const json::object& answer) {
 
 void TraceCommand::AddTo(CommandTable* table) {
   table->Add("trace.find", {.effect = Effect::kReads,
-                            .arguments = {"id", "address", "from", "to", "since", "until", "limit"},
+                            .arguments = {"id", "address", "from", "to", "subject", "since", "until", "limit"},
                             .handler = std::bind_front(&TraceCommand::Find, this)});
   if (cluster_ != nullptr) cluster_->SetTraceHost(std::bind_front(&TraceCommand::AnswerNode, this));
 }
@@ -139,8 +150,7 @@ async::Task<Result<json::object>> TraceCommand::FindMails(Arguments arguments) {
   all.Add(std::move(own));
   std::vector<async::Task<void>> questions;
   for (const auto& [node, described] : member->map().map().nodes) {
-    if (node != member->self())
-      questions.push_back(AddAnswerOf(member, node, json::serialize(arguments.members()), &all));
+    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, arguments.members(), &all));
   }
   co_await async::SideBySide(std::move(questions));
   co_return all.Take();

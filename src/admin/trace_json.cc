@@ -11,6 +11,7 @@
 #include "admin/json_values.h"
 #include "admin/queue_json.h"
 #include "admin/queue_selection.h"
+#include "mail/text.h"
 #include "queue/delivery_log.h"
 
 namespace admin {
@@ -199,6 +200,8 @@ void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   (*out)["class"] = ToString(arrival.cls);
   (*out)["bytes"] = arrival.size_bytes;
   (*out)["sender"] = JsonText(arrival.sender);
+  AddText("header_from", arrival.headline.from, out);
+  AddText("subject", mail::DecodeHeaderText(arrival.headline.subject), out);
   AddText("client_ip", arrival.client_ip, out);
   AddText("helo", arrival.helo, out);
   AddText("account", arrival.auth_account, out);

@@ -42,6 +42,14 @@ bool IsInQueue(const json::value& recipient) {
   return recipient.is_object() && recipient.get_object().contains("destination");
 }
 
+// Not every node that has a mail has seen its header.
+void ShareHeadline(json::object* one, json::object* other) {
+  for (const std::string_view name : {"header_from", "subject"}) {
+    if (const json::value* const value = one->if_contains(name)) other->emplace(name, *value);
+    if (const json::value* const value = other->if_contains(name)) one->emplace(name, *value);
+  }
+}
+
 void AddLater(json::object later, json::object* mail) {
   const std::int64_t known_until = LastTimeOf(*mail);
   const auto is_unknown = [](const json::value& recipient) {
@@ -73,6 +81,7 @@ void TraceUnion::Add(json::object answer) {
     json::object& mail = mails_[NameOfTraced(told.get_object())];
     json::object other = std::move(told.get_object());
     if (mail.empty() || (ArrivalOfTraced(mail) == 0 && ArrivalOfTraced(other) != 0)) mail.swap(other);
+    ShareHeadline(&mail, &other);
     if (other.contains("events")) AddLater(std::move(other), &mail);
   }
 }

@@ -53,5 +53,12 @@ TEST(TraceUnion, WhoKnowsAllOfAMailIsHeardThoughItAnswersLast) {
   EXPECT_EQ(boost::json::serialize(all.Take().at("mails")), whole);
 }
 
+TEST(TraceUnion, TheSubjectIsKnownIfAnyNodeKnowsIt) {
+  TraceUnion all(9);
+  all.Add(TraceAnswer(R"([{"mail_id":"a","time_us":1}])"));
+  all.Add(TraceAnswer(R"([{"mail_id":"a","time_us":1,"subject":"s"}])"));
+  EXPECT_EQ(boost::json::serialize(all.Take().at("mails")), R"([{"mail_id":"a","time_us":1,"subject":"s"}])");
+}
+
 }  // namespace
 }  // namespace admin

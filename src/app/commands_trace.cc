@@ -66,11 +66,14 @@ TraceSubcommand::TraceSubcommand(CLI::App* root, Invocation* invocation) : invoc
   trace
       ->add_option(
           "WHAT", what_,
-          "The mail's id (of its Received field, the log, or `queue list`), or an address: its sender or a recipient")
+          "The mail's id (of its Received field, the log, or `queue list`), or an address: its sender, From or a recipient")
       ->type_name("");
-  trace->add_option("--from", from_, "Its envelope sender; x.test or @x.test is a whole domain, <> the empty sender")
+  trace
+      ->add_option("--from", from_,
+                   "Its envelope sender or From address; x.test or @x.test is a whole domain, <> the empty sender")
       ->type_name("ADDRESS");
   trace->add_option("--to", to_, "A recipient; x.test or @x.test is a whole domain")->type_name("ADDRESS");
+  trace->add_option("--subject", subject_, "A part of its subject, in any case")->type_name("TEXT");
   trace->add_option("--since", since_, "Accepted since then: 2h (ago), 3d, 2026-11-20, 2026-11-20T08:30 (local time)")
       ->type_name("TIME");
   trace->add_option("--until", until_, "Accepted before then")->type_name("TIME");
@@ -92,6 +95,7 @@ base::Result<json::object> TraceSubcommand::Arguments() const {
   if (!what_.empty()) arguments[what_.contains('@') ? "address" : "id"] = what_;
   if (!from_.empty()) arguments["from"] = from_;
   if (!to_.empty()) arguments["to"] = to_;
+  if (!mail::Trim(subject_).empty()) arguments["subject"] = subject_;
   const base::WallTime now = base::SystemClock().WallNow();
   if (!since_.empty()) {
     ASSIGN_OR_RETURN(const base::WallTime since, ParseMoment(since_, now));
@@ -133,7 +137,9 @@ void TraceSubcommand::Print(const json::object& answer) const {
   const bool has_more = FlagOf(answer, "more");
   std::ostream& notes = invocation_->is_json() ? *invocation_->terminal().err : invocation_->out();
   if (count == 0 && !invocation_->is_json()) {
-    notes << "the history has no such mail: it may be older than history.keep_days, or was never accepted\n";
+    notes << "the history has no such mail: it may be older than history.keep_days, or was never accepted\n"
+             "refused mail is in the log of the node that refused it, by envelope sender and recipient:\n"
+             "  journalctl -u posthorn | grep -E ' (sender|recipient|mail)_refused '\n";
   }
   if (has_more) {
     notes << fmt::format("\nthese are the newest {}, and there are more: give --limit, --until or a closer question\n",

@@ -29,6 +29,7 @@ class TraceSubcommand {
   std::string what_;
   std::string from_;
   std::string to_;
+  std::string subject_;
   std::string since_;
   std::string until_;
   std::uint32_t limit_ = 100;

@@ -1,6 +1,7 @@
 #include "app/commands_trace_text.h"
 
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
@@ -11,6 +12,7 @@
 #include "app/commands_pages.h"
 #include "app/commands_text.h"
 #include "mail/delivery_status.h"
+#include "queue/delivery_log.h"
 
 namespace app {
 
@@ -64,15 +66,28 @@ std::string DiscardText(const json::object& recipient) {
   return answer.empty() ? "discarded" : answer.substr(answer.find(' ') + 1);
 }
 
+// "delivered to the Junk folder of ann@example.org", from the answer of a local delivery. Empty: it is another answer.
+std::string LocalDeliveryText(std::string_view answer) {
+  constexpr std::pair<mail::Class, std::string_view> kFolders[] = {{mail::Class::kSuspect, "the Junk folder"},
+                                                                   {mail::Class::kNormal, "the mailbox INBOX"}};
+  for (const auto& [cls, folder] : kFolders) {
+    const std::string_view start = queue::AnswerOfMailbox(cls);
+    if (answer.starts_with(start)) return fmt::format("delivered to {}{}", folder, answer.substr(start.size()));
+  }
+  return {};
+}
+
 std::string AttemptText(const json::object& recipient) {
   const std::string state = TextOf(recipient, "state");
   if (state == "discarded") return TextOf(recipient, "address") + ": " + DiscardText(recipient);
   const std::string relay = TextOf(recipient, "relay");
+  const std::string local = LocalDeliveryText(TextOf(recipient, "answer"));
   const std::string tls = TextOf(recipient, "tls");
-  std::string text = fmt::format("{}: {}", TextOf(recipient, "address"), state == "waiting" ? "deferred" : state);
-  if (!relay.empty()) text += (state == "delivered" ? " to " : " at ") + relay;
+  std::string text = TextOf(recipient, "address") + ": ";
+  text += !local.empty() ? local : state == "waiting" ? "deferred" : state;
+  if (!relay.empty() && relay != "local") text += (state == "delivered" ? " to " : " at ") + relay;
   if (!tls.empty()) text += fmt::format(" ({})", tls);
-  if (const std::string answer = TextOf(recipient, "answer"); !answer.empty()) text += ": " + answer;
+  if (const std::string answer = TextOf(recipient, "answer"); !answer.empty() && local.empty()) text += ": " + answer;
   if (state == "waiting") text += fmt::format("; next attempt in {}", DurationOf(recipient, "next_in_seconds"));
   if (FlagOf(recipient, "sender_told")) text += "; its sender is told";
   return text;
@@ -123,6 +138,7 @@ std::string FateText(const json::object& recipient, bool is_direct) {
   const std::string ended = LocalTimeOf(recipient, "ended", "%Y-%m-%d %H:%M:%S");
   const std::string at = ended.empty() ? "" : " at " + ended;
   if (now == "delivered" && is_direct && answer.empty()) return "delivered to the mailbox INBOX" + at;
+  if (const std::string local = LocalDeliveryText(answer); now == "delivered" && !local.empty()) return local + at;
   if (now == "delivered") return "delivered" + at + because;
   if (now == "discarded") return DiscardText(recipient) + at;
   if (now == "waiting") return WaitText(recipient);
@@ -143,6 +159,8 @@ std::string TracedMailText(const json::object& mail) {
   const bool is_known = mail.contains("sender");
   if (is_known) text += fmt::format("  from <{}>", Printable(TextOf(mail, "sender")));
   text += "\n";
+  if (mail.contains("header_from")) text += fmt::format("  From: {}\n", Printable(TextOf(mail, "header_from")));
+  if (mail.contains("subject")) text += fmt::format("  Subject: {}\n", Printable(TextOf(mail, "subject")));
   text += is_known ? Line(mail, AcceptedText(mail)) : std::string("  it was accepted before what the history has\n");
   if (const std::string verdict = VerdictText(mail); !verdict.empty()) text += Line(mail, "verdict " + verdict);
   for (const json::object& event : RowsOf(mail, "events")) text += EventLines(event);

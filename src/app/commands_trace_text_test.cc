@@ -32,7 +32,7 @@ TEST(TracedMailText, TellsInWhichMailboxAMailIsThatDidNotWaitInTheQueue) {
   };
   EXPECT_THAT(text(), HasSubstr("end: a@x.test: delivered to the mailbox INBOX at 2026-"));
   recipient["answer"] = "2.0.0 delivered to the mailbox for junk";
-  EXPECT_THAT(text(), HasSubstr(": 2.0.0 delivered to the mailbox for junk\n"));
+  EXPECT_THAT(text(), HasSubstr("end: a@x.test: delivered to the Junk folder at 2026-"));
   EXPECT_THAT(text(), ::testing::Not(HasSubstr("INBOX")));
 }
 
@@ -44,6 +44,20 @@ TEST(TracedMailText, NamesTheAliasThatDiscardedTheMail) {
                                       {"ended", "2026-12-01T10:00:00Z"}};
   const std::string text = TracedMailText({{"mail_id", "1"}, {"recipients", boost::json::array{recipient}}});
   EXPECT_THAT(text, HasSubstr("end: /dev/null (for noreply@x.test): discarded by the alias noreply@x.test at 2026-"));
+}
+
+TEST(TracedMailText, NamesTheFolderOfADeliveryFromTheQueue) {
+  const auto text = [](std::string_view state, std::string_view answer) {
+    const boost::json::object recipient{
+        {"address", "a@x.test"}, {"state", state}, {"relay", "local"}, {"answer", answer}};
+    const boost::json::object event{{"event", "attempt"}, {"recipients", boost::json::array{recipient}}};
+    return TracedMailText({{"mail_id", "1"}, {"events", boost::json::array{event}}});
+  };
+  EXPECT_THAT(text("delivered", "2.0.0 delivered to the mailbox"),
+              HasSubstr("a@x.test: delivered to the mailbox INBOX\n"));
+  EXPECT_THAT(text("delivered", "2.0.0 delivered to the mailbox for junk of b@x.test"),
+              HasSubstr("a@x.test: delivered to the Junk folder of b@x.test\n"));
+  EXPECT_THAT(text("waiting", "4.2.2 the mailbox is full"), HasSubstr("a@x.test: deferred: 4.2.2 the mailbox is full"));
 }
 
 }  // namespace

@@ -20,6 +20,7 @@ enum class EventKind : std::uint8_t {
   kJudgedQueued = 6,
   kJudgement = 7,  // As 4, with the verdict.
   kMove = 8,
+  kHeadline = 9,
 };
 
 constexpr std::uint8_t kTold = 0x80;        // As in docs/format/queue.md.
@@ -148,6 +149,24 @@ bool Read(base::Decoder& in, Move* move) {
   return in.AtEnd();
 }
 
+void EncodeStart(EventKind kind, const Event& event, base::Encoder& out) {
+  out.U8(static_cast<std::uint8_t>(kind));
+  out.U32(event.partition.value());
+  out.Varint(event.index.value());
+  out.I64(Micros(event.time));
+}
+
+// Empty unless `in` is the headline of this arrival.
+Headline ReadHeadline(std::string_view in, const Event& event) {
+  base::Decoder d(in);
+  const bool is_its_own = d.U8() == static_cast<std::uint8_t>(EventKind::kHeadline) &&
+                          d.U32() == event.partition.value() && d.Varint() == event.index.value() &&
+                          d.I64() == Micros(event.time);
+  if (!is_its_own) return {};
+  Headline headline{.from = std::string(d.Text()), .subject = std::string(d.Text())};
+  return d.AtEnd() ? headline : Headline();
+}
+
 EventKind KindOf(const Event& event) {
   if (std::holds_alternative<Move>(event.what)) return EventKind::kMove;
   if (const Arrival* const arrival = event.arrival(); arrival != nullptr) {
@@ -172,10 +191,7 @@ std::optional<queue::QueueId> Event::QueueIdOf() const {
 
 void Event::EncodeTo(std::string& out) const {
   base::Encoder e(out);
-  e.U8(static_cast<std::uint8_t>(KindOf(*this)));
-  e.U32(partition.value());
-  e.Varint(index.value());
-  e.I64(Micros(time));
+  EncodeStart(KindOf(*this), *this, e);
   std::visit([&e](const auto& fields) { Encode(fields, e); }, what);
 }
 
@@ -216,6 +232,27 @@ base::Result<Event> Event::Decode(std::string_view in) {
   return event;
 }
 
+void AppendEvent(const Event& event, std::string* scratch, std::string* events) {
+  scratch->clear();
+  event.EncodeTo(*scratch);
+  base::Encoder(*events).Text(*scratch);
+  const Arrival* const arrival = event.arrival();
+  if (arrival == nullptr || arrival->headline == Headline()) return;
+  scratch->clear();
+  base::Encoder e(*scratch);
+  EncodeStart(EventKind::kHeadline, event, e);
+  e.Text(arrival->headline.from);
+  e.Text(arrival->headline.subject);
+  base::Encoder(*events).Text(*scratch);
+}
+
+base::Result<Event> DecodeFirstEvent(std::string_view events) {
+  base::Decoder in(events);
+  ASSIGN_OR_RETURN(Event event, Event::Decode(in.Text()));
+  if (auto* const arrival = std::get_if<Arrival>(&event.what)) arrival->headline = ReadHeadline(in.Text(), event);
+  return event;
+}
+
 std::uint32_t HashOf(KeyKind kind, std::string_view text) {
   std::array<char, 320> lower;  // An address is at most 254 bytes; of more the rest does not count.
   const std::size_t size = std::min(text.size(), lower.size());
@@ -249,6 +286,10 @@ void AddHashes(const Event& event, std::vector<std::uint32_t>* hashes) {
   const std::size_t first = hashes->size();
   hashes->push_back(HashOf(KeyKind::kSender, arrival->sender));
   hashes->push_back(HashOf(KeyKind::kSenderDomain, DomainOf(arrival->sender)));
+  if (const std::string& from = arrival->headline.from; !from.empty()) {
+    hashes->push_back(HashOf(KeyKind::kSender, from));
+    hashes->push_back(HashOf(KeyKind::kSenderDomain, DomainOf(from)));
+  }
   const auto add_recipient = [hashes](std::string_view address) {
     if (address.empty()) return;
     hashes->push_back(HashOf(KeyKind::kRecipient, address));

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "history/headline.h"
 #include "mail/class.h"
 #include "queue/entry.h"
 #include "queue/mail_queue.h"
@@ -37,6 +38,7 @@ struct Arrival {
   std::vector<Recipient> recipients;
   std::vector<std::string> aliases{};  // See mail::Envelope::aliases.
   std::string verdict{};               // As mail::ReadVerdict() takes it; empty: nobody judged the mail.
+  Headline headline{};                 // Stored as an event of its own, which older programs skip.
   friend bool operator==(const Arrival&, const Arrival&) = default;
 };
 
@@ -86,11 +88,19 @@ struct Event {
   // Of the queued mail that it is about; nothing of a direct delivery or a move.
   std::optional<queue::QueueId> QueueIdOf() const;
 
+  // Without the headline of an arrival.
   void EncodeTo(std::string& out) const;
   // Errors: kCorrupt, kUnsupported (a kind of a later version).
   static base::Result<Event> Decode(std::string_view in);
   friend bool operator==(const Event&, const Event&) = default;
 };
+
+// ---- Events in a record: each with its length, an arrival with its headline behind it ----
+inline constexpr std::uint32_t kHeadlineEventBytesMax = Headline::kFromBytesMax + Headline::kSubjectBytesMax + 32;
+// `scratch` is only for its memory.
+void AppendEvent(const Event& event, std::string* scratch, std::string* events);
+// Errors: as Event::Decode; a headline by itself is kUnsupported.
+base::Result<Event> DecodeFirstEvent(std::string_view events);
 
 // ---- Hashes by which events are found ----
 enum class KeyKind : std::uint8_t {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/bytes.h"
+
 namespace history {
 namespace {
 
@@ -91,6 +93,22 @@ TEST(HistoryEvent, IsFoundByEveryAddressAndDomainInItWhateverTheirCase) {
   EXPECT_TRUE(has(HashOf(KeyKind::kRecipientDomain, "example.test")));
   EXPECT_TRUE(has(HashOf(KeyKind::kRecipientDomain, "x.test")));
   EXPECT_FALSE(has(HashOf(KeyKind::kRecipient, "news@x.test")));
+}
+
+// Older programs read a record event by event, and skip the kinds that they do not know.
+TEST(HistoryEvent, AHeadlineIsAnEventOfItsOwnBehindItsArrival) {
+  const Event plain = Samples().front();
+  Event event = plain;
+  std::get<Arrival>(event.what).headline = {.from = std::string(Headline::kFromBytesMax, 'f'),
+                                            .subject = std::string(Headline::kSubjectBytesMax, 's')};
+  std::string scratch;
+  std::string events;
+  AppendEvent(event, &scratch, &events);
+  EXPECT_EQ(DecodeFirstEvent(events).value(), event);
+  base::Decoder in(events);
+  EXPECT_EQ(Event::Decode(in.Text()).value(), plain);
+  EXPECT_LE(in.remaining(), kHeadlineEventBytesMax);
+  EXPECT_EQ(Event::Decode(in.Text()).error().code(), base::Errc::kUnsupported);
 }
 
 }  // namespace

@@ -9,11 +9,12 @@
 
 #include "base/bytes.h"
 #include "mail/ascii.h"
+#include "mail/text.h"
 
 namespace history {
 namespace {
 
-constexpr std::uint32_t kEventBytesFirst = 512;  // Most events are shorter.
+constexpr std::uint32_t kEventBytesFirst = 512 + kHeadlineEventBytesMax;  // Most events are shorter than 512.
 constexpr std::size_t kReadsAtOnce = 128;
 constexpr std::size_t kRunsAtOnce = 16;
 constexpr std::ptrdiff_t kChunkKeys = 8'192;
@@ -23,6 +24,10 @@ constexpr std::uint32_t kReadsMax = 3;  // Of a record that cleaning moves meanw
 bool Matches(std::string_view address, std::string_view sought) {
   if (sought.starts_with('@')) return mail::EqualsIgnoreCase(DomainOf(address), sought.substr(1));
   return mail::EqualsIgnoreCase(address, sought == "<>" ? std::string_view() : sought);
+}
+
+bool IsFrom(const Arrival& arrival, std::string_view sought) {
+  return Matches(arrival.sender, sought) || (!arrival.headline.from.empty() && Matches(arrival.headline.from, sought));
 }
 
 bool IsTo(const Arrival& arrival, std::string_view sought) {
@@ -121,11 +126,11 @@ bool Finder::IsSought(const Sought& sought, const Event& event) {
   const Query& query = sought.query;
   if (sought.queue_id.has_value() && event.QueueIdOf() != sought.queue_id) return false;
   if (!query.id.empty() && !sought.queue_id && !mail::EqualsIgnoreCase(arrival->mail_id, query.id)) return false;
-  if (!query.address.empty() && !Matches(arrival->sender, query.address) && !IsTo(*arrival, query.address))
-    return false;
-  if (!query.from.empty() && !Matches(arrival->sender, query.from)) return false;
+  if (!query.address.empty() && !IsFrom(*arrival, query.address) && !IsTo(*arrival, query.address)) return false;
+  if (!query.from.empty() && !IsFrom(*arrival, query.from)) return false;
   if (!query.to.empty() && !IsTo(*arrival, query.to)) return false;
-  return (!query.since || event.time >= *query.since) && (!query.until || event.time < *query.until);
+  if ((query.since && event.time < *query.since) || (query.until && event.time >= *query.until)) return false;
+  return query.subject.empty() || mail::ContainsText(mail::DecodeHeaderText(arrival->headline.subject), query.subject);
 }
 
 bool Finder::IsInTime(const Query& query, const EventRecord& record) {
@@ -229,7 +234,7 @@ async::Task<base::Result<>> Finder::WalkRun(RunNumber number, const Sought* soug
     if (!bytes.has_value()) continue;
     std::vector<Hit> in_record;
     base::Ignore(ForEachEvent(*bytes, [&](std::string_view event_bytes, std::uint32_t offset) {
-      auto event = Event::Decode(event_bytes);
+      auto event = DecodeFirstEvent(event_bytes);
       if (!event.has_value() || !IsSought(*sought, *event)) return;
       in_record.push_back({.event = *std::move(event), .run = number, .position = PositionOf(slot, offset)});
     }));
@@ -384,15 +389,13 @@ async::Task<std::optional<Event>> Finder::ReadEvent(RunNumber number, Position p
   if (!bytes.has_value()) co_return std::nullopt;
   base::Decoder in(*bytes);
   const std::uint64_t size = in.Varint();
-  const std::uint64_t needed = bytes->size() - in.remaining() + size;
-  if (!in.ok() || needed > mffs::kBodyBytesMax) co_return std::nullopt;
-  if (size > in.remaining()) {
+  if (!in.ok() || size > mffs::kBodyBytesMax) co_return std::nullopt;
+  const std::uint64_t needed = bytes->size() - in.remaining() + size + kHeadlineEventBytesMax;
+  if (needed > kEventBytesFirst) {
     bytes = co_await ReadEvents(number, SlotOf(position), OffsetOf(position), static_cast<std::uint32_t>(needed));
     if (!bytes.has_value()) co_return std::nullopt;
-    in = base::Decoder(*bytes);
-    in.Varint();
   }
-  auto event = Event::Decode(in.Raw(size));
+  auto event = DecodeFirstEvent(*bytes);
   if (!event.has_value()) co_return std::nullopt;
   co_return *std::move(event);
 }

@@ -23,10 +23,11 @@
 namespace history {
 
 struct Query {
-  std::string id{};                       // A mail's own id, or that of a queued mail.
-  std::string address{};                  // Its sender or a recipient.
-  std::string from{};                     // Its sender: an address, or "@domain"; "<>" is the empty one.
-  std::string to{};                       // A recipient: an address, or "@domain".
+  std::string id{};       // A mail's own id, or that of a queued mail.
+  std::string address{};  // Its sender or a recipient.
+  std::string from{};     // Its sender or its From address: an address, or "@domain"; "<>" is the empty one.
+  std::string to{};       // A recipient: an address, or "@domain".
+  std::string subject{};  // A part of it, in any case. No index has it.
   std::optional<base::WallTime> since{};  // When it was accepted.
   std::optional<base::WallTime> until{};
   std::uint32_t limit = 100;  // Mails.

@@ -66,15 +66,16 @@ using Marks = boost::container::flat_map<replog::PartitionId, replog::Index>;
 void EncodeMarks(const Marks& marks, std::string* out);
 base::Result<Marks> DecodeMarks(std::string_view in);
 
-// Hands each event's bytes and offset to `visit`, in their order. Errors: kCorrupt.
+// Hands the bytes from each event on, for DecodeFirstEvent(), and its offset to `visit`, in their order. Errors:
+// kCorrupt.
 template <class Visit>
 base::Result<> ForEachEvent(std::string_view events, Visit visit) {
   base::Decoder in(events);
   while (in.remaining() > 0) {
     const auto offset = static_cast<std::uint32_t>(events.size() - in.remaining());
-    const std::string_view event = in.Text();
+    in.Text();
     if (!in.ok()) return base::Error(base::Errc::kCorrupt, "a record of the history cannot be read");
-    visit(event, offset);
+    visit(events.substr(offset), offset);
   }
   return {};
 }

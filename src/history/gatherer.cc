@@ -3,21 +3,20 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
 #include "base/check.h"
 
 namespace history {
 
 bool Gatherer::Add(const Event& event, Entry entry, base::SteadyTime now) {
   encoded_.clear();
-  event.EncodeTo(encoded_);
+  AppendEvent(event, &scratch_, &encoded_);
   // Of a record with its marks; no entry of a log makes a longer event.
   constexpr std::size_t kEventBytesMax = mffs::kBodyBytesMax - (192u << 10);
   if (encoded_.size() > kEventBytesMax || waiting_bytes_ + encoded_.size() > limits_.waiting_bytes_max) return false;
   if (!open_.has_value()) Begin(now);
   Batch& batch = *open_;
   const auto offset = static_cast<std::uint32_t>(batch.text->size());
-  base::Encoder(*batch.text).Text(encoded_);
+  batch.text->append(encoded_);
   waiting_bytes_ += batch.text->size() - offset;
   batch.events += 1;
   batch.oldest = std::min(batch.oldest, event.time);

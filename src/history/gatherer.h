@@ -67,6 +67,7 @@ class Gatherer {
   std::uint64_t waiting_bytes_ = 0;
   std::vector<std::uint32_t> hashes_;  // Of the event that is added; for its memory.
   std::string encoded_;
+  std::string scratch_;
 };
 
 }  // namespace history

@@ -28,7 +28,12 @@ void TryEvents(std::string_view text) {
   base::Ignore(history::ForEachEvent(text, [&](std::string_view bytes, std::uint32_t offset) {
     CHECK(offset >= seen && bytes.size() <= text.size());
     seen = offset;
-    TryEvent(bytes);
+    const auto event = history::DecodeFirstEvent(bytes);
+    if (!event.has_value()) return;
+    std::string scratch;
+    std::string again;
+    history::AppendEvent(*event, &scratch, &again);
+    CHECK(history::DecodeFirstEvent(again).value() == *event);
   }));
 }
 

@@ -56,6 +56,8 @@ struct HistoryRigOptions {
 // are only seen.
 class HistoryRig {
  public:
+  static constexpr const char* kText = "Subject: hello\r\n\r\nhello\r\n";
+
   HistoryRig(const base::Clock* with_clock, std::optional<mffs::SimImage> image, HistoryRigOptions with = {})
       : options(std::move(with)),
         clock(with_clock),
@@ -133,16 +135,16 @@ class HistoryRig {
     co_return committed.has_value();
   }
   std::optional<queue::QueueId> Enqueue(const std::string& id, const std::string& sender,
-                                        std::vector<std::string> recipients) {
+                                        std::vector<std::string> recipients, std::string text = kText) {
     mail::Envelope envelope = queue::EnvelopeTo(std::move(recipients));
     envelope.id = id;
     envelope.sender = sender;
-    const auto queued = Run(EnqueueTask(std::move(envelope)));
+    const auto queued = Run(EnqueueTask(std::move(envelope), std::move(text)));
     return queued.has_value() ? std::optional(*queued) : std::nullopt;
   }
-  async::Task<base::Result<queue::QueueId>> EnqueueTask(mail::Envelope envelope) {
+  async::Task<base::Result<queue::QueueId>> EnqueueTask(mail::Envelope envelope, std::string text = kText) {
     replog::BodyWriter writer = queue->NewBody(envelope.cls);
-    CO_RETURN_IF_ERROR(co_await writer.Write("Subject: hello\r\n\r\nhello\r\n"));
+    CO_RETURN_IF_ERROR(co_await writer.Write(text));
     ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
     co_return co_await queue->Enqueue(std::move(envelope), std::move(body));
   }

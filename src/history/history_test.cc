@@ -391,5 +391,36 @@ TEST_F(HistoryTest, EventsAreLostAndCountedRatherThanFillTheMemory) {
   EXPECT_GT(rig_->AllIds().size(), 50u);
 }
 
+TEST_F(HistoryTest, FindsAMailOfAnySizeByItsFromAddressAndSubject) {
+  Open();
+  const std::string fields = "From: Shop, Inc. <Billing@shop.test>\r\nSubject: =?utf-8?q?Geb=C3=BChr?=\r\n 7\r\n\r\n";
+  const std::string long_field = "X-Long: " + std::string(20'000, 'x') + "\r\n";
+  const std::vector<std::string> many(100, "somebody@example.test");
+  ASSERT_TRUE(rig_->Enqueue(IdOf(1), "b1@mailer.test", {"a@example.test"}, fields));
+  ASSERT_TRUE(rig_->Enqueue(IdOf(2), "b2@mailer.test", many, long_field + fields));
+  ASSERT_TRUE(rig_->Enqueue(IdOf(3), "b3@mailer.test", {"a@example.test"}, fields + std::string(600'000, 'x')));
+  ASSERT_TRUE(rig_->Enqueue(IdOf(4), "b4@mailer.test", {"a@example.test"}, "\r\n" + fields));
+  for (const bool restart : {false, true}) {
+    if (restart) Restart();
+    for (const Query& query : {Query{.address = "billing@shop.test"}, Query{.from = "@shop.test"},
+                               Query{.subject = "GEB\xc3\x9cHR 7"}, Query{.to = "@example.test", .subject = "7"}}) {
+      const std::vector<std::string> ids = IdsOf(rig_->Find(query));
+      EXPECT_EQ(std::set(ids.begin(), ids.end()), std::set({IdOf(1), IdOf(2), IdOf(3)})) << restart;
+    }
+    EXPECT_EQ(rig_->Find({.from = "@mailer.test"}).mails.size(), 4u);
+    EXPECT_TRUE(rig_->Find({.from = "<>"}).mails.empty());
+    EXPECT_TRUE(rig_->Find({.from = "billing@shop.test", .subject = "8"}).mails.empty());
+  }
+}
+
+TEST_F(HistoryTest, KeepsTheStartOfALongSubject) {
+  Open();
+  std::string subject = "x";
+  for (int i = 0; i < 400; ++i) subject += "\xe4\xb8\xad";
+  ASSERT_TRUE(rig_->Enqueue(IdOf(1), "b@x.test", {"a@example.test"}, "Subject:" + subject + "\r\n\r\n"));
+  const FoundMails found = rig_->Find({.id = IdOf(1)});
+  EXPECT_EQ(found.mails.at(0).arrival->arrival()->headline.subject, subject.substr(0, 1 + 170 * 3));
+}
+
 }  // namespace
 }  // namespace history

@@ -213,7 +213,7 @@ async::Task<void> Keeper::LoadKeysOf(RunNumber number, Slot slot) {
   std::vector<std::uint32_t> hashes;
   base::Ignore(ForEachEvent(std::string_view(read->body).substr(0, head->event_bytes),
                             [&](std::string_view bytes, std::uint32_t offset) {
-                              const auto event = Event::Decode(bytes);
+                              const auto event = DecodeFirstEvent(bytes);
                               if (!event.has_value() || offset >= kOffsetsEnd) return;
                               hashes.clear();
                               AddHashes(*event, &hashes);

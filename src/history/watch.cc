@@ -13,25 +13,33 @@ async::Task<base::Result<replog::Index>> Watch::WriteSnapshot(replog::PartitionI
   co_return reached;
 }
 
+void Watch::AddEvent(Event event, std::string_view header, Entry entry) {
+  if (auto* const arrival = std::get_if<Arrival>(&event.what)) arrival->headline = HeadlineOf(header);
+  history_->Add(event, entry);
+}
+
 void MailboxWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
+  const std::string header = std::exchange(header_, {});
   if (history_->Wants(entry.partition, entry.index)) {
-    if (const auto event = EventOfMailboxEntry(entry); event.has_value()) history_->Add(*event);
+    if (auto event = EventOfMailboxEntry(entry); event.has_value()) AddEvent(*std::move(event), header);
   }
   machine_->Apply(entry, std::move(done));
 }
 
 void QueueWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
+  const std::string header = std::exchange(header_, {});
   if (!history_->Wants(entry.partition, entry.index)) {
     machine_->Apply(entry, std::move(done));
     return;
   }
-  const auto event = EventOfQueueEntry(entry);
-  const auto notice = NoticeIn(entry);
+  auto event = EventOfQueueEntry(entry);
+  auto notice = NoticeIn(entry);
   const auto* const control = event.has_value() ? std::get_if<Control>(&event->what) : nullptr;
   // The mail may have left the queue just before: then nothing is done to it.
   const bool is_idle = control != nullptr && !queue_->Contains({entry.partition, control->mail});
-  if (event.has_value() && !is_idle) history_->Add(*event, notice.has_value() ? Entry::kGoesOn : Entry::kEnds);
-  if (notice.has_value()) history_->Add(*notice);
+  if (event.has_value() && !is_idle)
+    AddEvent(*std::move(event), header, notice.has_value() ? Entry::kGoesOn : Entry::kEnds);
+  if (notice.has_value()) AddEvent(*std::move(notice), header);
   machine_->Apply(entry, std::move(done));
 }
 

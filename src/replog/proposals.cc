@@ -6,7 +6,9 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/log.h"
+#include "mail/header.h"
 #include "replog/body_state.h"
+#include "replog/header_observer.h"
 
 namespace replog {
 namespace {
@@ -24,6 +26,13 @@ void FillExtents(const OpenBody& open, BodyRef* body) {
     body->extents.push_back(extent.location);
     body->extent_bytes.push_back(extent.bytes);
   }
+}
+
+// Most headers end in the first buffer. Of the others the body's start is copied too.
+std::string CopyHeader(const BodyPieces& pieces) {
+  const std::string_view first = pieces.views().front().substr(0, BodyPieces::kHeadBytes);
+  const std::size_t size = mail::HeaderSize(first);
+  return size < first.size() ? std::string(first.substr(0, size)) : pieces.CopyHead();
 }
 
 bool LacksRoom(const base::Result<>& checked) {
@@ -208,11 +217,13 @@ void Proposals::Encode(Pending* pending) {
   }
   if (draft.meta.size() > EntryHead::kMetaInlineMax) head.flags |= EntryHead::kMetaInBody;
   pending->extent_table.clear();
+  pending->mail_header.clear();
   if (Body::State* body = draft.body.state_.get(); body != nullptr && body->size_bytes > 0) {
     head.flags |= EntryHead::kHasMail;
     head.mail_bytes = body->size_bytes;
     head.mail_digest = draft.body.Digest();
     const OpenBody* open = body->open.get();
+    pending->mail_header = CopyHeader(open != nullptr ? open->head : body->pieces);
     if (open != nullptr) {
       head.flags |= EntryHead::kMailInParts;
       head.parts = static_cast<std::uint32_t>(open->extents.size());
@@ -315,6 +326,7 @@ void Proposals::Apply(Pending* pending) {
                   .meta = pending->draft.meta,
                   .body = {}};
   StateMachine* machine = context_->MachineOf(partition->id);
+  ShowHeaderTo(machine, std::move(pending->mail_header));
   if (pending->until == Until::kApplied) {
     entry.body = pending->body;
     machine->Apply(entry, [this, pending](base::Result<std::string> result) { ApplyDone(pending, std::move(result)); });

@@ -8,6 +8,7 @@
 #include "replog/body_state.h"
 #include "replog/following_read.h"
 #include "replog/found_records.h"
+#include "replog/header_observer.h"
 
 namespace replog {
 namespace {
@@ -256,6 +257,7 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
   if (pending.waiter.has_value()) committed.body = pending.body;
   if (draft.type == 0) return Answer(executor, entry, std::move(committed));
   partition->last_told = pending.index;
+  ShowHeaderTo(machine, std::move(pending.mail_header));
   const EntryView view{.partition = partition->id,
                        .epoch = pending.epoch,
                        .index = pending.index,

@@ -151,7 +151,8 @@ class SpreadTest(ClusterCase):
             client, _ = open_inbox(anywhere, user)
             self.addCleanup(close, client)
             self.assertTrue(client.fetch("2", "BODY[TEXT]")[1][0][1].decode().startswith(LARGE))
-            self.assertEqual(len(anywhere.run("trace", "--to", user, "--json").stdout.splitlines()), 1)
+            (traced,) = anywhere.run("trace", "--to", user, "--json").stdout.splitlines()
+            self.assertIn('"subject":', traced)
             anywhere.run("user", "remove", user, "--yes")
             self.await_refusal(anywhere, user, 550)
 

@@ -121,6 +121,25 @@ class Trace(unittest.TestCase):
             self.assertEqual(notice["recipients"][0]["now"], "delivered")
             self.assertIn("550 5.1.1 No such user", trace(node, mail["mail_id"]))
 
+    def test_mail_is_found_by_from_and_subject_and_neither_can_reorder_a_line(self):
+        override = "\u202e"
+        text = "From: Billing <billing@supplier.test>\r\nSubject: =?utf-8?q?Invoice_=E2=80=AE7?=\r\n\r\nHello.\r\n"
+        with RemoteServer("tempfail") as remote, node_with({"far.test": hop(remote)}) as node:
+            with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as client:
+                client.sendmail(f"a{override}b@mailer.test", ["alice@example.test"], text, mail_options=["SMTPUTF8"])
+            submit(node, [f"c{override}d@far.test"], text.replace("billing@supplier", "alice@example"), options=["SMTPUTF8"])
+            await_log(node, r'mail_accepted .*from="a\\xe2\\x80\\xaeb@mailer')
+            node.stop()
+            node.start()
+            self.assertIn("from <a?b@mailer.test>\n  From: billing@supplier.test\n  Subject: Invoice ?7\n", trace(node, "billing@supplier.test"))
+            self.assertEqual([mail["path"] for mail in traced(node, "--from", "supplier.test")], ["direct"])
+            queued, _ = traced(node, "--subject", "invoice")
+            self.assertEqual(queued["subject"], f"Invoice {override}7")
+            for command in (("queue", "list"), ("queue", "show", queued["queue_id"]), ("trace", queued["queue_id"])):
+                self.assertIn("c?d@far.test", node.run(*command).stdout)
+                self.assertNotIn(override, node.run(*command).stdout + node.run(*command, "--json").stdout)
+            self.assertIn("mail)_refused", trace(node, "--subject", "reminder"))
+
     def test_options_and_errors(self):
         with Node() as node:
             with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as client:

@@ -228,10 +228,12 @@ async::Task<void> Session::Complete() {
   const auto& metrics = services_->metrics;
   if (const auto& refusal = body_->refusal()) {
     CountRefusal(refusal->code);
+    const std::vector<Accepted>& recipients = transaction_->recipients();
     base::LogInfo("mail_refused", {{"id", transaction_->id()},
                                    {"from", transaction_->sender()},
                                    {"client", connection_->peer().ip},
-                                   {"reply", fmt::format("{} {}", refusal->code, refusal->text)}});
+                                   {"reply", fmt::format("{} {}", refusal->code, refusal->text)},
+                                   {"to", recipients.empty() ? "" : recipients.front().recipient.address}});
     Reply(refusal->code, refusal->text);
   } else {
     if (metrics.bytes != nullptr) metrics.bytes->Add(body_->received_bytes());

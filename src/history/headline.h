@@ -1,0 +1,22 @@
+// Headline: what its reader knows a mail by. docs/decisions/0112-forwarding-and-headlines.md
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace history {
+
+struct Headline {
+  static constexpr std::size_t kFromBytesMax = 320;
+  static constexpr std::size_t kSubjectBytesMax = 512;
+
+  std::string from{};     // The first address of the From field.
+  std::string subject{};  // Unfolded, with its encoded words: few subjects are ever looked at.
+  friend bool operator==(const Headline&, const Headline&) = default;
+};
+
+// A pure function of hostile bytes. What the header lacks stays empty.
+Headline HeadlineOf(std::string_view header);
+
+}  // namespace history
