@@ -153,11 +153,18 @@ void Driver::Wake(Member& member) {
   member.idle_ticks = 0;
 }
 
+// A follower that is awake counts the ticks without a heartbeat, and a sleeping leader sends none. Unless the leader
+// wakes too, the follower soon votes for a member that has only lost its own link to that leader.
+void Driver::WakeWithLeader(GroupId group, Member& member) {
+  if (member.is_asleep && !member.Leads()) GiveSignOfLife(group, member);
+  Wake(member);
+}
+
 void Driver::PeerSilent(NodeId peer) {
   silent_.insert(peer);
   for (auto& [group, member] : groups_) {
     const std::vector<MemberId> all = member.members.back().second.All();
-    if (std::ranges::any_of(all, [&](MemberId id) { return id.node == peer; })) Wake(member);
+    if (std::ranges::any_of(all, [&](MemberId id) { return id.node == peer; })) WakeWithLeader(group, member);
   }
 }
 
@@ -211,6 +218,7 @@ void Driver::Receive(NodeId from, std::span<const Packet> packets) {
 
 void Driver::Receive(GroupId group, Member& member, const Message& message) {
   if (message.type == Type::kSleep) return FallAsleep(member, message);
+  if (message.type == Type::kPreVote) WakeWithLeader(group, member);
   // The answer to the last heartbeat comes when the leader sleeps already.
   if (message.type != Type::kHeartbeatAnswer) Wake(member);
   const bool is_leaders = message.type == Type::kAppend || message.type == Type::kHeartbeat;

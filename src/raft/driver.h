@@ -133,6 +133,7 @@ class Driver {
   Member* Find(GroupId group) { return groups_.Find(group); }
   void Defer(Order order);
   void Wake(Member& member);
+  void WakeWithLeader(GroupId group, Member& member);
   bool Rests(Member& member) const;
   void TickMember(GroupId group, Member& member);
   void GiveSignOfLife(GroupId group, const Member& member);

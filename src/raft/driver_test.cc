@@ -157,6 +157,36 @@ TEST_F(DriverTest, AGroupWithoutWorkSleepsAndWakesForAProposal) {
   for (auto& [id, node] : nodes_) EXPECT_EQ(node.all.commits.size(), 1U) << id;
 }
 
+TEST_F(DriverTest, AMemberThatHasLostOnlyItsLinkDoesNotDeposeASleepingLeader) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t leader = WaitForLeader();
+  const std::uint32_t far = leader % 3 + 1;
+  for (int i = 0; i < 40; ++i) Tick();
+  ASSERT_TRUE(nodes_[leader].driver->IsAsleep(kGroup));
+  Forget();
+  cut_ = {{leader, far}, {far, leader}};
+  nodes_[far].driver->PeerClosed(NodeId(leader));
+  for (int i = 0; i < 200; ++i) Tick();
+  EXPECT_GT(Sent(far, Message::Type::kPreVote), 0U);
+  EXPECT_EQ(Leader(), 0U) << "there was an election";
+  nodes_[leader].driver->Propose(kGroup, 1);
+  Settle();
+  EXPECT_EQ(nodes_[leader].all.commits.size(), 1U);
+}
+
+TEST_F(DriverTest, AFollowerThatLosesAnotherFollowerKeepsItsSleepingLeader) {
+  Found({On(1), On(2), On(3)});
+  const std::uint32_t one = WaitForLeader() % 3 + 1;
+  for (int i = 0; i < 40; ++i) Tick();
+  Forget();
+  nodes_[one].driver->PeerClosed(NodeId(one % 3 + 1));
+  for (int i = 0; i < 100; ++i) Tick();
+  for (auto& [id, node] : nodes_) {
+    EXPECT_TRUE(node.all.leads.empty()) << id;
+    EXPECT_TRUE(node.driver->IsAsleep(kGroup)) << id;
+  }
+}
+
 constexpr DriverOptions kResting{.leader_rest_ticks = 2, .follower_rest_ticks = 8};
 
 TEST_F(DriverTest, AGroupThatKeepsUpHasFewHeartbeatsUnlessANodeIsSilent) {

@@ -3,6 +3,8 @@
 
 #include <map>
 #include <memory>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -56,6 +58,7 @@ class DriverTest : public WithEngine {
     if (node.driver == nullptr) return false;
     Actions actions = *node.driver->Run();
     for (const Frame& frame : actions.frames) {
+      if (cut_.contains({id, frame.to.value()})) continue;
       const auto to = nodes_.find(frame.to.value());
       if (to != nodes_.end() && to->second.driver != nullptr) to->second.driver->Receive(NodeId(id), frame.packets);
     }
@@ -110,6 +113,7 @@ class DriverTest : public WithEngine {
   }
 
   std::map<std::uint32_t, Node> nodes_;
+  std::set<std::pair<std::uint32_t, std::uint32_t>> cut_;  // (from, to)
 };
 
 }  // namespace raft::driver_testing

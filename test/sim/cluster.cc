@@ -45,31 +45,80 @@ Cluster::Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& o
     map_->Found();
     planner_.Follow([this](GroupId group, NodeId leader) { return map_->CopiesOf(group, leader); });
   }
+}
+
+Outcome Cluster::Run(const RunLength& length) {
+  Start();
+  Pass(length.faults);
+  is_peace_ = true;
+  has_clients_ = false;
+  network_.Heal();
+  network_.SetWeather({.delay_max = Ms(5), .lost_in_1000 = 0, .doubled_in_1000 = 0});
+  planner_.SetMoves(false);
+  if (map_) map_->MakePeace();
+  AwaitInStep(length.peace_max);
+  return Finish();
+}
+
+Outcome Cluster::RunWithBrokenLinks(std::uint32_t count) {
+  constexpr Ms kInStepMax{60'000};
+  constexpr Ms kUntilAsleep{4000};
+  world_.has_real_timing = is_peace_ = true;
+  has_clients_ = false;
+  Start();
+  network_.SetWeather({.delay_max = world_.Between(1, 30), .lost_in_1000 = 0, .doubled_in_1000 = 0});
+  planner_.SetMoves(false);
+  AwaitInStep(kInStepMax);
+  has_clients_ = world_.random.OneIn(3);
+  Pass(kUntilAsleep);
+  for (std::uint32_t i = 1; i <= planner_.groups_count(); ++i) {
+    const Node* const leader = planner_.Leader(GroupId(i));
+    if (leader != nullptr && leader->IsAsleep(GroupId(i))) ++outcome_.groups_asleep;
+  }
+  const std::vector<raft::Term> before = LeadersTerms();
+  for (std::uint32_t i = 0; i < count; ++i) {
+    BreakAnyLink();
+    Pass(world_.Between(0, 20'000 / static_cast<int>(count)));
+  }
+  if (count == 1 && LeadersTerms() != before) world_.oracle.Fail("one broken link has deposed a leader" + Describe());
+  if (count == 1) ExpectProgress("with one broken link");
+  // Also deposed leaders that have slept through the election are asked.
+  has_clients_ = true;
+  Pass(world_.Between(0, 2000));
+  has_clients_ = false;
+  network_.Heal();
+  Pass(kUntilAsleep);
+  AwaitInStep(kInStepMax);
+  ExpectProgress("after the links have healed");
+  return Finish();
+}
+
+void Cluster::Start() {
   for (const auto& [id, node] : nodes_) node->Start();
   network_.SetWeather({.delay_max = world_.Between(1, 30),
                        .lost_in_1000 = world_.random.OneIn(4) ? 0 : world_.random.Below(100),
                        .doubled_in_1000 = world_.random.Below(50)});
   planner_.SetMoves(world_.random.OneIn(2));
+  world_.time.In(Ms(0), [this] { Tick(); });
 }
 
-Outcome Cluster::Run(const RunLength& length) {
-  world_.time.In(Ms(0), [this] { Tick(); });
-  const auto is_broken = [this] { return world_.IsBroken(); };
-  world_.time.RunUntil(length.faults, is_broken);
-  is_peace_ = true;
-  network_.Heal();
-  network_.SetWeather({.delay_max = Ms(5), .lost_in_1000 = 0, .doubled_in_1000 = 0});
-  planner_.SetMoves(false);
-  if (map_) map_->MakePeace();
+void Cluster::Pass(Ms duration) {
+  world_.time.RunUntil(world_.time.now() + duration, [this] { return world_.IsBroken(); });
+}
+
+void Cluster::AwaitInStep(Ms most) {
   const Ms start = world_.time.now();
-  world_.time.RunUntil(start + length.peace_max, [this] { return world_.IsBroken() || is_in_step_; });
+  world_.time.RunUntil(start + most, [this] { return world_.IsBroken() || is_in_step_; });
   if (!world_.IsBroken() && !is_in_step_) world_.oracle.Fail("not in step again after the faults" + Describe());
+  outcome_.peace = world_.time.now() - start;
+}
+
+Outcome Cluster::Finish() {
   outcome_.failure = world_.oracle.failure();
   outcome_.committed = world_.oracle.committed_count();
   outcome_.acknowledged = world_.oracle.acknowledged_count();
   outcome_.reads = world_.oracle.read_count();
   if (map_ && outcome_.failure.empty()) outcome_.groups_moved = map_->MovedCount();
-  outcome_.peace = world_.time.now() - start;
   outcome_.digest = world_.random.Next();
   return outcome_;
 }
@@ -96,7 +145,7 @@ void Cluster::Tick() {
   is_in_step_ = is_peace_ && IsInStep();
   if (world_.random.OneIn(2)) planner_.Tick();
   if (map_ && world_.random.OneIn(2)) map_->Tick();
-  for (int i = 0; i < 5 && !is_peace_; ++i) {
+  for (int i = 0; i < 5 && has_clients_; ++i) {
     world_.time.In(Ms(i * 20), [this] { AskAsClients(); });
   }
   world_.time.In(kTick, [this] { Tick(); });
@@ -177,6 +226,14 @@ void Cluster::PlayFaults() {
   }
 }
 
+void Cluster::BreakAnyLink() {
+  const NodeId from = Any();
+  NodeId to = from;
+  while (to == from) to = Any();
+  network_.Break(from, to);
+  if (world_.random.OneIn(2)) network_.Break(to, from);
+}
+
 void Cluster::Crash(NodeId id) {
   Node& node = *nodes_.at(id);
   if (!node.is_up()) return;
@@ -232,6 +289,30 @@ bool Cluster::IsInStep() const {
     }
   }
   return true;
+}
+
+std::vector<raft::Term> Cluster::LeadersTerms() const {
+  std::vector<raft::Term> terms;
+  for (std::uint32_t i = 1; i <= planner_.groups_count(); ++i) {
+    const Node* const leader = planner_.Leader(GroupId(i));
+    terms.push_back(leader == nullptr ? raft::Term() : leader->members().at(GroupId(i)).term);
+  }
+  return terms;
+}
+
+// Each group acknowledges a new entry within a second.
+void Cluster::ExpectProgress(const std::string& when) {
+  std::map<GroupId, raft::Index> floors;
+  for (std::uint32_t i = 1; i <= planner_.groups_count(); ++i) {
+    const GroupId group(i);
+    floors[group] = world_.oracle.Floor(group);
+    if (Node* const leader = planner_.Leader(group)) leader->Propose(group, {world_.random.Next()});
+  }
+  Pass(Ms(1000));
+  for (const auto& [group, floor] : floors) {
+    if (world_.IsBroken() || world_.oracle.Floor(group) > floor) continue;
+    world_.oracle.Fail("group " + std::to_string(group.value()) + " commits nothing " + when + Describe());
+  }
 }
 
 // For whoever looks into a failed run.

@@ -29,9 +29,10 @@ struct Outcome {
   std::uint64_t reads = 0;
   std::uint64_t crashes = 0;
   std::uint64_t volumes_set_back = 0;
-  std::uint64_t groups_moved = 0;  // By the user map, if there is one.
-  Ms peace{0};                     // Until all groups were led and in step.
-  std::uint64_t digest = 0;        // Of all that happened: the same seed gives the same.
+  std::uint64_t groups_moved = 0;   // By the user map, if there is one.
+  std::uint64_t groups_asleep = 0;  // When links broke.
+  Ms peace{0};                      // Until all groups were led and in step.
+  std::uint64_t digest = 0;         // Of all that happened: the same seed gives the same.
 };
 
 enum class Guide {
@@ -43,8 +44,19 @@ class Cluster {
  public:
   Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& object, Guide guide = Guide::kChance);
   Outcome Run(const RunLength& length);
+  // No other fault: so many links break, one way or both, under load or while the groups sleep. One costs no leader
+  // its majority, so each must stay and commit. With more, all groups must commit again when the links have healed.
+  Outcome RunWithBrokenLinks(std::uint32_t count);
 
  private:
+  void Start();
+  void Pass(Ms duration);
+  void AwaitInStep(Ms most);
+  Outcome Finish();
+  void BreakAnyLink();
+  // Zero terms for groups without a leader.
+  std::vector<raft::Term> LeadersTerms() const;
+  void ExpectProgress(const std::string& when);
   void Tick();
   void PlayFaults();
   void Crash(raft::NodeId id);
@@ -63,6 +75,7 @@ class Cluster {
   std::optional<MapKeeper> map_;
   std::map<raft::NodeId, VolumeImage> copies_;  // From earlier.
   bool is_peace_ = false;
+  bool has_clients_ = true;
   bool is_in_step_ = false;
   std::uint64_t requests_in_100_;
   Outcome outcome_;

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::uint64_t kSeeds = 500;
 constexpr std::uint64_t kMapSeeds = 100;
+constexpr std::uint64_t kLinkSeeds = 100;
 
 std::string last_words;  // Name the seed that is being run.
 
@@ -93,6 +94,24 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   }
   std::printf("%lu runs: %lu groups moved\n", runs, moved);
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
+}
+
+TEST_F(SimulatedCluster, OneBrokenLinkStopsNoGroupAndMoreStopThemOnlyUntilTheyHeal) {
+  Seeds seeds(kLinkSeeds);
+  std::uint64_t runs = 0;
+  std::uint64_t asleep = 0;
+  std::uint64_t failures = 0;
+  for (std::uint64_t seed = 0; seeds.Next(seed) && failures < 5; ++runs) {
+    last_words = "the last run had POSTHORN_SEED=" + std::to_string(seed) + "\n";
+    const auto links = static_cast<std::uint32_t>(seed % 2 == 0 ? 1 : 2 + seed / 2 % 4);
+    const Outcome outcome = Cluster(seed, Plant::kNone, POSTHORN_RAFT_ENGINE).RunWithBrokenLinks(links);
+    asleep += outcome.groups_asleep;
+    if (outcome.failure.empty()) continue;
+    ++failures;
+    ADD_FAILURE() << "POSTHORN_SEED=" << seed << ": " << outcome.failure;
+  }
+  std::printf("%lu runs: %lu groups slept when links broke\n", runs, asleep);
+  if (runs >= kLinkSeeds) EXPECT_GT(asleep, runs);
 }
 
 // Each with the case for which it was taken. A change of timing makes another run of a seed, which may miss that case.

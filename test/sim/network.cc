@@ -24,6 +24,24 @@ bool Network::AllHaveMet() const {
   return true;
 }
 
+void Network::Break(raft::NodeId from, raft::NodeId to) {
+  Cut(from, to);
+  if (!broken_.insert(std::minmax(from, to)).second) return;
+  for (const Link& end : {Link(from, to), Link(to, from)}) {
+    world_.time.In(world_.Between(1800, 2600), [this, end] {
+      if (!broken_.contains(std::minmax(end.first, end.second))) return;
+      Cut(end.first, end.second);
+      Cut(end.second, end.first);
+      if (Node* const node = nodes_.at(end.first); node->is_up()) node->PeerClosed(end.second);
+    });
+  }
+}
+
+void Network::Heal() {
+  cuts_.clear();
+  for (const Link& link : std::exchange(broken_, {})) met_.erase(link);
+}
+
 void Network::Send(raft::NodeId from, raft::NodeId to, Parcel parcel) {
   const auto target = nodes_.find(to);
   if (target == nodes_.end() || !IsOpen(from, to) || !HaveMet(from, to)) return;
@@ -68,6 +86,7 @@ void Network::Tick() {
 
 void Network::Listen(raft::NodeId at) {
   for (const auto& [id, node] : nodes_) {
+    if (broken_.contains(std::minmax(at, id))) continue;
     if (id != at && world_.time.now() - heard_[{at, id}] > kSilence) nodes_.at(at)->PeerSilent(id);
   }
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -26,7 +27,9 @@ class Network {
 
   // One direction.
   void Cut(raft::NodeId from, raft::NodeId to) { cuts_[{from, to}] = true; }
-  void Heal() { cuts_.clear(); }
+  // As Cut() for a TCP connection, which stalls both ways: after a timeout each end closes it, and is told so once.
+  void Break(raft::NodeId from, raft::NodeId to);
+  void Heal();
 
   void Send(raft::NodeId from, raft::NodeId to, Parcel parcel);
   // Every 100 ms: greetings where two nodes have not met in these lives, and signs of life.
@@ -51,6 +54,7 @@ class Network {
   std::map<raft::NodeId, Node*> nodes_;
   Weather weather_;
   std::map<Link, bool> cuts_;
+  std::set<Link> broken_;                                        // The lower node first.
   std::map<Link, std::pair<std::uint64_t, std::uint64_t>> met_;  // In which lives of the two.
   std::map<Link, Ms> heard_;                                     // (listener, speaker)
   std::vector<raft::NodeId> set_back_;

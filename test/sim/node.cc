@@ -14,6 +14,10 @@ namespace {
 
 constexpr std::uint64_t kSnapshotEvery = 30;  // Entries.
 constexpr std::uint64_t kKeptBehind = 10;
+// As in node/hosting.cc.
+constexpr std::uint32_t kRealElectionTicks = 30;
+constexpr raft::DriverOptions kRealDriver{
+    .disk_ticks_max = kRealElectionTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};
 
 // By the rule of replog's recovery.
 bool IsFoundAgain(const Replica& replica) {
@@ -53,13 +57,14 @@ void Node::Start() {
   CHECK(!is_up());
   ++life_;
   paused_until_ = Ms(0);
-  auto core = raft::Core::Load(object_, {});
+  auto core = world_.has_real_timing ? raft::Core::Load(object_, {.election_ticks = kRealElectionTicks})
+                                     : raft::Core::Load(object_, {});
   CHECK(core.has_value());
   core_ = *std::move(core);
   // In each second life, so that nodes of both kinds meet.
   const auto options =
       life_ % 2 == 1 ? raft::DriverOptions{.leader_rest_ticks = 1, .follower_rest_ticks = 6} : raft::DriverOptions{};
-  driver_ = std::make_unique<raft::Driver>(id_, *core_, options);
+  driver_ = std::make_unique<raft::Driver>(id_, *core_, world_.has_real_timing ? kRealDriver : options);
   VolumeImage& image = disk_.image();
   starts_.emplace(image.id, image.starts, image.noted);
   starts_->Begin(world_.random.Next(), image.written);

@@ -37,6 +37,7 @@ struct World {
   Timeline time;
   Oracle oracle;
   Texts texts{};
+  bool has_real_timing = false;  // The timeouts of a real node's partitions, instead of short ones.
 };
 
 }  // namespace sim
