@@ -80,6 +80,14 @@ json::array LoadsJson(const UserMap& map) {
   return loads;
 }
 
+json::array BrokenLinksJson(const cluster::member::Member& member) {
+  json::array links;
+  for (const cluster::member::BrokenLink link : member.broken_links()) {
+    links.push_back(json::array{link.low.value(), link.high.value()});
+  }
+  return links;
+}
+
 // A partition of a node's queue that has never had mail.
 bool IsUnused(const UserMap& map, PartitionId id) {
   return cluster::map::IsOfNodeQueue(id) && !map.IsOpen(id);
@@ -135,6 +143,7 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
   }
   json::object out{{"cluster", fmt::format("{:016x}", member.cluster())},
                    {"node", member.self().value()},
+                   {"broken_links", BrokenLinksJson(member)},
                    {"map_leader", map.leader().node.value()},
                    {"map_index", map.applied().value()},
                    {"map_changes_members", map.members().IsJoint()},

@@ -38,12 +38,20 @@ void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node,
 
 }  // namespace
 
+std::string DescribeBrokenLink(cluster::member::BrokenLink link) {
+  return fmt::format(
+      "the link between node {} and node {} is broken, though both run: check firewalls and routes between them, in "
+      "both directions",
+      link.low.value(), link.high.value());
+}
+
 std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member) {
   const cluster::map::UserMap& map = member.map().map();
   std::vector<std::string> warnings;
+  for (const cluster::member::BrokenLink link : member.broken_links()) warnings.push_back(DescribeBrokenLink(link));
   for (const auto& [id, node] : map.nodes) {
     const cluster::member::NodeFacts facts = member.FactsOf(id);
-    if (facts.is_linked || node.state == cluster::map::Node::State::kRemoved) continue;
+    if (facts.is_linked || member.HasBrokenLink(id) || node.state == cluster::map::Node::State::kRemoved) continue;
     const raft::NodeId replacement = cluster::map::ReplacementOf(map, id);
     const std::string remedy =
         replacement == raft::NodeId()
@@ -67,9 +75,11 @@ std::vector<std::string> WarningsOf(const cluster::member::Member& member, const
   }
   if (member.Home() != raft::NodeId() && counts.led < counts.all) {
     warnings.push_back(fmt::format(
-        "nobody leads {} partitions: their users cannot log in, and mail for them is put off. If that lasts, two of the "
-        "three nodes that have them are missing: start one, or see `posthorn cluster force`",
-        counts.all - counts.led));
+        "nobody leads {} partitions: their users cannot log in, and mail for them is put off. If that lasts, {}",
+        counts.all - counts.led,
+        member.broken_links().empty()
+            ? "two of the three nodes that have them are missing: start one, or see `posthorn cluster force`"
+            : "repair the broken links, and start any node that is down"));
   }
   if (member.copies() == nullptr) {
     warnings.emplace_back(

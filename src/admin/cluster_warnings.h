@@ -9,10 +9,12 @@
 
 namespace admin {
 
+std::string DescribeBrokenLink(cluster::member::BrokenLink link);
+
 // A sentence each. `counts`: of the node that serves. `needs_force`: as Member::NeedsForce().
 std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
                                     const ClusterConfig& config, bool needs_force);
-// Those of them that are about nodes which this one does not reach.
+// Those of them that are about nodes which this one does not reach, and about broken links.
 std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member);
 
 }  // namespace admin

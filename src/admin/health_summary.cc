@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -22,8 +23,9 @@ namespace {
 // What the sentence depends on.
 struct ClusterFacts {
   std::size_t nodes = 0;
-  std::vector<std::string> silent;  // Their names.
-  std::string remedy;               // For the silent nodes.
+  std::vector<std::string> silent;        // Their names.
+  std::string remedy;                     // For the silent nodes.
+  std::vector<std::string> broken_links;  // "between node 1 and node 2"
   bool has_coordinator = false;
   std::uint64_t leaderless = 0;
   std::uint64_t replicas_min = 0;
@@ -41,13 +43,22 @@ bool IsSet(const json::object& object, std::string_view name) {
 
 ClusterFacts ReadClusterFacts(const json::object& status) {
   ClusterFacts facts;
+  std::set<std::uint64_t> link_ends;  // They run, whether or not this node reaches them.
+  if (const json::value* const links = status.if_contains("broken_links")) {
+    for (const json::value& link : links->as_array()) {
+      const auto low = link.at(0).to_number<std::uint64_t>();
+      const auto high = link.at(1).to_number<std::uint64_t>();
+      facts.broken_links.push_back(fmt::format("between node {} and node {}", low, high));
+      link_ends.insert({low, high});
+    }
+  }
   for (const json::value& row : status.at("nodes").as_array()) {
     const json::object& node = row.as_object();
     const bool is_linked = IsSet(node, "is_linked");
     if (node.at("state") == "removed" && !is_linked) continue;
     facts.nodes += 1;
-    if (is_linked) continue;
     const std::uint64_t number = CountIn(node, "node");
+    if (is_linked || link_ends.contains(number)) continue;
     facts.silent.push_back(NodeName(number, node.at("hostname").as_string()));
     facts.remedy = "bring it back, or replace it";
     if (const std::uint64_t successor = CountIn(node, "replaced_by"); successor != 0) {
@@ -76,6 +87,17 @@ HealthSummary SummarizeOutage(const ClusterFacts& facts) {
           fmt::format("{} is unavailable here and new mail is deferred, because {}: restore the nodes or the network, "
                       "or see `posthorn cluster force` if their disks are lost.",
                       what, facts.SilentNodes())};
+}
+
+// All nodes run.
+HealthSummary SummarizeBrokenLinks(const ClusterFacts& facts) {
+  const std::string cause = fmt::format("there is no link {}: check firewalls and routes between those nodes.",
+                                        fmt::join(facts.broken_links, ", nor "));
+  if (!facts.has_coordinator || facts.leaderless > 0) {
+    return {Health::kCritical, "Mail is safe, but this node cannot serve it, because " + cause};
+  }
+  if (facts.replicas_min < 2) return {Health::kCritical, "Some mail is on a single node, and " + cause};
+  return {Health::kWarning, "Mail is safe, but " + cause};
 }
 
 HealthSummary SummarizeRedundancy(const ClusterFacts& facts, bool has_warnings) {
@@ -119,6 +141,7 @@ HealthSummary SummarizeMember(const json::object& status, bool has_other_warning
             "Mail is unavailable, because most nodes were restored or set back: run `posthorn cluster force` at one."};
   }
   const ClusterFacts facts = ReadClusterFacts(status);
+  if (!facts.broken_links.empty() && facts.silent.empty()) return SummarizeBrokenLinks(facts);
   if (!facts.has_coordinator || facts.leaderless > 0) return SummarizeOutage(facts);
   return SummarizeRedundancy(facts, has_other_warnings || !status.at("warnings").as_array().empty());
 }

@@ -39,6 +39,18 @@ json::object ClusterStatusOf(std::string_view nodes, const std::string& partitio
                  others);
 }
 
+TEST(HealthSummary, BlamesABrokenLinkAndNotTheNodeBehindIt) {
+  const std::string two = R"({"safe": 0, "replicas_min": 2})";
+  const HealthSummary at_coordinator = SummarizeCluster(ClusterStatusOf("lsl", two, R"({"broken_links": [[1, 2]]})"));
+  EXPECT_EQ(at_coordinator.health, Health::kWarning);
+  EXPECT_THAT(at_coordinator.sentence,
+              testing::StartsWith("Mail is safe, but there is no link between node 1 and node 2"));
+  const HealthSummary at_other_end =
+      SummarizeCluster(ClusterStatusOf("sll", two, R"({"broken_links": [[1, 2]], "serves_clients": 0})"));
+  EXPECT_EQ(at_other_end.health, Health::kCritical);
+  EXPECT_THAT(at_other_end.sentence, testing::HasSubstr("cannot serve it, because there is no link between node 1"));
+}
+
 TEST(HealthSummary, SaysOfAClusterWhetherMailIsSafeAndWhatToDo) {
   const std::string two = R"({"safe": 0, "replicas_min": 2})";
   const std::string one = R"({"safe": 0, "replicas_min": 1})";

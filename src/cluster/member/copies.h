@@ -96,6 +96,8 @@ struct Hosting {
   // Its disk hangs. Or its index has failed or lacks room, or it serves though it alone can store no mail; or one of
   // these was so a moment ago.
   std::function<bool()> is_ill = [] { return false; };
+  // Why this node, as the coordinator, refuses mail or cannot serve mailboxes. Empty: it is ready.
+  std::function<std::string()> why_not_ready = [] { return std::string(); };
   // In the mailboxes of a partition that this node has.
   std::function<async::Task<base::Result<std::uint64_t>>(replog::PartitionId partition)> count_mail_bytes{};
 };
@@ -153,6 +155,8 @@ class Copies {
   // --- What other nodes say ---
   void Hear(raft::NodeId node, Leads leads);
   void LinkClosed(raft::NodeId node);
+  // Whether a node that runs has no link to this one. docs/decisions/0107-partial-partitions.md
+  void SetHasBrokenLink(bool has_one);
   // Word::kOpenCopy, kSurvey, kGoOnAlone and kLeaveCopy. docs/format/cluster-words.md
   async::Task<base::Result<std::string>> Answer(Word word, std::string question);
 
@@ -195,6 +199,8 @@ class Copies {
   // --- Who leads the other partitions (copies_leads.cc) ---
   // Brings each to who should, as far as this node can.
   void GuideLeads();
+  bool MustShunLeads() const;
+  raft::NodeId ChooseGoBetween(replog::PartitionId partition, const std::vector<Host>& hosts) const;
   raft::NodeId WhoIsToLead(replog::PartitionId partition, const std::vector<Host>& hosts) const;
   async::Task<void> Pass(replog::PartitionId partition, raft::NodeId heir);
   // Returns when this node leads nothing that another could, or the time is over.
@@ -275,6 +281,7 @@ class Copies {
   bool is_withdrawn_ = false;  // It begins no service.
   bool is_stopping_ = false;
   bool shuns_leads_ = false;
+  bool has_broken_link_ = false;
   bool are_leads_right_ = false;  // Of all copies here, when GuideLeads() last looked.
   bool has_dropped_calls_ = false;
   bool has_new_leads_ = false;  // Whose work is not taken up.

@@ -42,8 +42,7 @@ Task<void> DropCallsSoon(CopyPeers* peers) {
 
 void Copies::GuideLeads() {
   const bool has_home = LeaderOf(kFirstPartition) != NodeId();
-  const bool shuns =
-      (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome || hosting_->is_ill();
+  const bool shuns = MustShunLeads();
   if (std::exchange(shuns_leads_, shuns) != shuns) peers_->ServiceChanged();
   are_leads_right_ = has_home && passing_.empty();
   if (!has_home && !shuns) return;
@@ -51,8 +50,9 @@ void Copies::GuideLeads() {
   for (const PartitionId partition : partitions_) {
     const NodeId leader = LeaderOf(partition);
     if (partition == kFirstPartition || (leader != self_ && leader != NodeId())) continue;
-    if (passing_.contains(partition) || (!has_home && !IsSpread(partition))) continue;
-    const NodeId wanted = WhoIsToLead(partition, hosts);
+    if (passing_.contains(partition)) continue;
+    const NodeId wanted =
+        has_home || IsSpread(partition) ? WhoIsToLead(partition, hosts) : ChooseGoBetween(partition, hosts);
     if (leader == NodeId()) {
       if (wanted == self_) replicas_->Stand(partition);
       are_leads_right_ = are_leads_right_ && replicas_->SelfOf(partition) == MemberId();
@@ -62,6 +62,27 @@ void Copies::GuideLeads() {
       tasks_.Spawn(Pass(partition, wanted));
     }
   }
+}
+
+// The coordinator keeps its leads, and the other end of its broken link gives way. Of two other nodes both do, so that
+// both reach all leaders; but up to three nodes they lead nothing anyway, and must remain possible successors.
+bool Copies::MustShunLeads() const {
+  const NodeId home = LeaderOf(kFirstPartition);
+  const bool gives_way = has_broken_link_ && home != self_ && (home == NodeId() || peers_->UserMapNow().Spreads());
+  return gives_way || (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome ||
+         hosting_->is_ill();
+}
+
+// The partition belongs with the coordinator, which this node does not reach and which cannot win an election against a
+// leader that the third voter still hears. That voter can take the lead and pass it on. Zero: nobody.
+NodeId Copies::ChooseGoBetween(PartitionId partition, const std::vector<Host>& hosts) const {
+  if (!has_broken_link_ || !replicas_->LeadOf(partition).is_ours) return {};
+  for (const MemberId voter : replicas_->MembersOf(partition).voters) {
+    const auto host = std::ranges::find(hosts, voter.node, &Host::id);
+    if (host == hosts.end() || host->shuns_leads) continue;
+    if (replicas_->HealthOf(partition, voter) == Health::kInStep) return voter.node;
+  }
+  return {};
 }
 
 NodeId Copies::WhoIsToLead(PartitionId partition, const std::vector<Host>& hosts) const {
@@ -183,6 +204,10 @@ void Copies::Hear(NodeId node, Leads leads) {
 void Copies::LinkClosed(NodeId node) {
   reports_.Forget(node);
   TellMailboxes();
+}
+
+void Copies::SetHasBrokenLink(bool has_one) {
+  if (std::exchange(has_broken_link_, has_one) != has_one) are_leads_right_ = false;
 }
 
 void Copies::TellMailboxes() {

@@ -82,6 +82,11 @@ std::optional<MapStep> NextMapStep(const map::UserMap& map, const raft::Members&
     if (learner != members.learners.end()) return ChangeMap{{{Kind::kVoter, *learner}}};
     return InviteOne(council, next_life);
   }
+  if (council.Of(leader.node).has_broken_link) {
+    const auto reaches_all = [&](MemberId id) { return council.CanVote(id) && !council.Of(id.node).has_broken_link; };
+    const auto heir = std::ranges::find_if(members.voters, reaches_all);
+    if (heir != members.voters.end()) return HandOverMap{*heir};
+  }
   const std::vector<MemberId> voters = council.Voters();
   std::vector<MemberChange> changes;
   for (const MemberId member : members.All()) {

@@ -17,10 +17,11 @@ inline constexpr std::size_t kMapVotersMax = 5;
 // What the leader knows of the other nodes.
 struct MapNode {
   bool is_linked = false;
-  bool is_lost = false;     // Silent for so long that another should vote in its place.
-  std::uint32_t life = 0;   // Of the member that it has, as it says; 0: none. Known while it is linked.
-  bool is_in_step = false;  // Has applied about as much as the leader.
-  bool has_copies = false;  // The group of some partition may count it.
+  bool is_lost = false;          // Silent for so long that another should vote in its place.
+  std::uint32_t life = 0;        // Of the member that it has, as it says; 0: none. Known while it is linked.
+  bool is_in_step = false;       // Has applied about as much as the leader.
+  bool has_copies = false;       // The group of some partition may count it.
+  bool has_broken_link = false;  // Some node that runs could not follow it as the leader.
 };
 
 // The node is to open an empty copy as `member`, in the place of the one that it has, which the group does not count.
@@ -42,8 +43,8 @@ using MapStep = std::variant<Invitation, ChangeMap, HandOverMap>;
 // All nodes follow the map. Of one or two nodes the first votes, of three or four three, else five; never two or four,
 // which would stand still when two die as three and five do. Nobody votes who is not in step, and who is lost gives way
 // to one who is there. A node that is removed follows until it has no copies: it may lead some, and must hear where
-// they go. `next_life`: greater than any that the group has given. Nothing: all is as it should be, or somebody has to
-// come first.
+// they go. A leader with a broken link hands over to a voter that has none. `next_life`: greater than any that the
+// group has given. Nothing: all is as it should be, or somebody has to come first.
 std::optional<MapStep> NextMapStep(const map::UserMap& map, const raft::Members& members, raft::MemberId leader,
                                    const std::map<raft::NodeId, MapNode>& nodes, std::uint32_t next_life);
 

@@ -147,5 +147,16 @@ TEST(MapMembers, NobodyVotesWhoIsNotInStep) {
   EXPECT_EQ(cluster.Settle(), (Voters{1, 2, 3}));
 }
 
+TEST(MapMembers, ALeaderWithABrokenLinkHandsOverToAVoterThatHasNone) {
+  TestGroup group(3);
+  group.Settle();
+  group.nodes[NodeId(1)].has_broken_link = group.nodes[NodeId(2)].has_broken_link = true;
+  EXPECT_EQ(group.Settle(), (std::vector<std::uint32_t>{1, 2, 3}));
+  EXPECT_EQ(group.leader.node, NodeId(3));
+  group.nodes[NodeId(3)].has_broken_link = true;
+  group.Settle();
+  EXPECT_EQ(group.leader.node, NodeId(3));
+}
+
 }  // namespace
 }  // namespace cluster::member

@@ -1,6 +1,7 @@
 #include "cluster/member/member.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "async/deadline.h"
@@ -218,6 +219,8 @@ Task<peer::JoinAnswer> Member::Admit(peer::JoinRequest request) {
 }
 
 void Member::LinkOpened(NodeId node) {
+  link_monitor_.LinkOpened(node, world_.clock->SteadyNow());
+  FollowLinks();
   Say(node, Word::kPulse, Encode(OwnPulse()));
   if (const Leads* const own = copies_ ? copies_->reports().Of(self()) : nullptr) Say(node, Word::kLeads, Encode(*own));
 }
@@ -226,7 +229,37 @@ void Member::LinkClosed(NodeId node) {
   map_->PeerClosed(node);
   if (copies_) copies_->LinkClosed(node);
   if (const auto heard = heard_.find(node); heard != heard_.end()) heard->second.pulse.serves = {};
+  link_monitor_.LinkClosed(node);
+  FollowLinks();
   world_.clients_go_to(Home());
+}
+
+// --- Broken links ---
+
+std::vector<NodeId> Member::UnlinkedNodes() const {
+  const auto nodes = std::views::keys(map_->map().nodes);
+  return link_monitor_.Unlinked({nodes.begin(), nodes.end()}, world_.clock->SteadyNow());
+}
+
+bool Member::HasBrokenLink(NodeId node) const {
+  return std::ranges::any_of(broken_links_, [node](BrokenLink link) { return link.EndsAt(node); });
+}
+
+void Member::FollowLinks() {
+  const std::set<BrokenLink> before = std::exchange(broken_links_, link_monitor_.Broken());
+  for (const BrokenLink link : broken_links_) {
+    if (before.contains(link) || !link.EndsAt(self())) continue;
+    base::LogWarning("cluster_link_broken",
+                     {{"node", (link.low == self() ? link.high : link.low).value()},
+                      {"note", "that node runs, and others reach it"},
+                      {"do", "check firewalls and routes between the two nodes, in both directions"}});
+  }
+  if (copies_) copies_->SetHasBrokenLink(HasBrokenLink(self()));
+  // Clients wait until the leads have moved, so a change does not wait for the next regular pulse.
+  const std::pair links(UnlinkedNodes(), link_monitor_.Witnessed());
+  if (std::exchange(told_links_, links) != links && !links_->open().empty()) {
+    SayToAll(Word::kPulse, Encode(OwnPulse()));
+  }
 }
 
 // --- What they say ---
@@ -247,6 +280,7 @@ void Member::Post(NodeId to, std::string message, peer::Leaves leaves) {
 }
 
 Pulse Member::OwnPulse() const {
+  const bool is_coordinator = copies_ && copies_->serves() != raft::Term();
   return {.map_life = map_->self().life,
           .map_applied = map_->applied(),
           .now = world_.clock->WallNow(),
@@ -258,7 +292,10 @@ Pulse Member::OwnPulse() const {
           .shuns_leads = copies_ && copies_->shuns_leads(),
           .disk = disk_judge_.pace(),
           .gives_up_copies = copies_ && copies_->GivesUpCopies(),
-          .shuns_queues = copies_ && world_.hosting.queues.shuns()};
+          .shuns_queues = copies_ && world_.hosting.queues.shuns(),
+          .unlinked = UnlinkedNodes(),
+          .witnessed = link_monitor_.Witnessed(),
+          .why_not_ready = is_coordinator ? world_.hosting.why_not_ready() : std::string()};
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -275,7 +312,9 @@ Result<> Member::TakeMessage(NodeId from, std::string_view message) {
   if (word != Word::kPulse) return {};  // Of a newer version, which does without an answer.
   ASSIGN_OR_RETURN(Pulse pulse, DecodePulse(decoder.Rest()));
   const auto ahead = std::chrono::duration_cast<std::chrono::milliseconds>(world_.clock->WallNow() - pulse.now);
+  link_monitor_.Hear(from, pulse);
   heard_[from] = {.pulse = std::move(pulse), .at = world_.clock->SteadyNow(), .clock_ahead = ahead};
+  FollowLinks();
   world_.clients_go_to(Home());
   return {};
 }
@@ -509,6 +548,7 @@ Task<void> Member::Guide() {
     const NodeFacts facts = FactsOf(id);
     MapNode& node = nodes[id];
     node.is_lost = IsSilentForGood(id);
+    node.has_broken_link = HasBrokenLink(id);
     if (!facts.pulse || !facts.is_linked) continue;
     node.is_linked = true;
     node.has_copies = counts.MayHaveCopies(id);

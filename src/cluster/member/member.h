@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@
 #include "cluster/member/errands.h"
 #include "cluster/member/founding.h"
 #include "cluster/member/journal.h"
+#include "cluster/member/link_monitor.h"
 #include "cluster/member/map_group.h"
 #include "cluster/member/map_members.h"
 #include "cluster/member/peer_links.h"
@@ -65,6 +67,9 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // As far as this node has heard of it.
   const MapGroup& map() const { return *map_; }
   NodeFacts FactsOf(raft::NodeId node) const;
+  // As LinkMonitor::Broken().
+  const std::set<BrokenLink>& broken_links() const { return broken_links_; }
+  bool HasBrokenLink(raft::NodeId node) const;
   // Null: this node's log has its partitions alone.
   const Copies* copies() const { return copies_.get(); }
   // Which node serves clients: null: this one; zero: nobody does, as far as is known.
@@ -166,6 +171,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> Beat();
   async::Task<void> Tend();
   void FollowMap();
+  void FollowLinks();
+  std::vector<raft::NodeId> UnlinkedNodes() const;
   Pulse OwnPulse() const;
   void Say(raft::NodeId to, Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
   void SayToAll(Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
@@ -193,6 +200,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::unique_ptr<MapGroup> map_;
   std::unique_ptr<Copies> copies_;
   Errands errands_;
+  LinkMonitor link_monitor_{self()};
+  std::set<BrokenLink> broken_links_;
+  // As in the last pulse that FollowLinks() has sent.
+  std::pair<std::vector<raft::NodeId>, std::vector<BrokenLink>> told_links_;
   DiskJudge disk_judge_{world_.lost_after};
   std::uint32_t busy_percent_ = 0;  // As in member::Host.
   std::map<raft::NodeId, Heard> heard_;

@@ -98,7 +98,8 @@ Task<void> Member::PublishHostName() {
 Task<bool> Member::TendNodeSettings() {
   std::set<NodeId> linked;
   for (const member::Host& host : Hosts()) {
-    if (host.is_there) linked.insert(host.id);
+    // One that others still reach needs no successor.
+    if (host.is_there || HasBrokenLink(host.id)) linked.insert(host.id);
   }
   std::vector<map::Set> settings = map::NextNodeSettings(map_->map(), linked);
   for (const map::Set& setting : settings) {

@@ -42,6 +42,25 @@ std::pair<bool, bool> GetBits(Decoder& in) {
   return {(bits & 1) != 0, (bits & 2) != 0};
 }
 
+void PutConnectivity(const Pulse& pulse, Encoder& out) {
+  out.Varint(pulse.unlinked.size());
+  for (const raft::NodeId node : pulse.unlinked) out.U32(node.value());
+  out.Varint(pulse.witnessed.size());
+  for (const BrokenLink link : pulse.witnessed) {
+    out.U32(link.low.value());
+    out.U32(link.high.value());
+  }
+  out.Text(pulse.why_not_ready);
+}
+
+void GetConnectivity(Decoder& in, Pulse* pulse) {
+  for (std::uint64_t left = in.Varint(); left > 0 && in.ok(); --left) pulse->unlinked.emplace_back(in.U32());
+  for (std::uint64_t left = in.Varint(); left > 0 && in.ok(); --left) {
+    pulse->witnessed.push_back({.low = raft::NodeId(in.U32()), .high = raft::NodeId(in.U32())});
+  }
+  pulse->why_not_ready = in.Text();
+}
+
 }  // namespace
 
 std::string Encode(const Pulse& pulse) {
@@ -65,6 +84,7 @@ std::string Encode(const Pulse& pulse) {
   out.U8(pulse.gives_up_copies ? 1 : 0);
   out.Text(load.overload);
   out.U8(pulse.shuns_queues ? 1 : 0);
+  PutConnectivity(pulse, out);
   return bytes;
 }
 
@@ -93,6 +113,7 @@ Result<Pulse> DecodePulse(std::string_view in) {
   if (decoder.ok() && decoder.remaining() > 0) pulse.gives_up_copies = decoder.U8() != 0;
   if (decoder.ok() && decoder.remaining() > 0) load.overload = decoder.Text();
   if (decoder.ok() && decoder.remaining() > 0) pulse.shuns_queues = decoder.U8() != 0;
+  if (decoder.ok() && decoder.remaining() > 0) GetConnectivity(decoder, &pulse);
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

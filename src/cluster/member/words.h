@@ -58,6 +58,14 @@ enum class DiskPace : std::uint8_t {
   kTooSlow,  // It should have no copies either.
 };
 
+// Two nodes that both run, and have no link to each other.
+struct BrokenLink {
+  raft::NodeId low;
+  raft::NodeId high;
+  bool EndsAt(raft::NodeId node) const { return low == node || high == node; }
+  friend auto operator<=>(const BrokenLink&, const BrokenLink&) = default;
+};
+
 // How a node does. Fields that a newer version adds come behind these.
 struct Pulse {
   std::uint32_t map_life = 0;  // Of its member of the map's group; 0: none.
@@ -68,10 +76,14 @@ struct Pulse {
   raft::Term serves;           // Clients, in this term of the first partition; zero: it does not.
   std::uint64_t attempts = 0;  // Recipients to whom it is sending mail of the queue.
   Load load{};
-  bool shuns_leads = false;  // It stops, is ill (Hosting::is_ill), or it does not reach the node that serves.
+  // It stops, is ill (Hosting::is_ill), does not reach the node that serves, or is an end of a broken link.
+  bool shuns_leads = false;
   DiskPace disk = DiskPace::kWell;
-  bool gives_up_copies = false;  // Its volume will have more room than `load` says.
-  bool shuns_queues = false;     // It cannot use the cluster's configuration or keys.
+  bool gives_up_copies = false;          // Its volume will have more room than `load` says.
+  bool shuns_queues = false;             // It cannot use the cluster's configuration or keys.
+  std::vector<raft::NodeId> unlinked{};  // Nodes of the map to which it has no link.
+  std::vector<BrokenLink> witnessed{};   // As LinkMonitor::Witnessed().
+  std::string why_not_ready{};           // Of the coordinator only, as Hosting::why_not_ready.
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);

@@ -13,6 +13,8 @@ TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt)
   pulse.shuns_queues = true;
   std::string bytes = Encode(pulse);
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  bytes.resize(bytes.size() - 3);  // Two empty lists of links, and an empty text.
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   bytes.pop_back();
   pulse.shuns_queues = false;
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
@@ -22,6 +24,19 @@ TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt)
   bytes.pop_back();
   pulse.gives_up_copies = false;
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+}
+
+TEST(Pulse, CarriesLinksAndReadiness) {
+  using raft::NodeId;
+  const Pulse pulse{.map_applied = {},
+                    .version = {},
+                    .serves = {},
+                    .unlinked = {NodeId(2), NodeId(700)},
+                    .witnessed = {{NodeId(3), NodeId(4)}},
+                    .why_not_ready = "the volume is full"};
+  const std::string bytes = Encode(pulse);
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  EXPECT_FALSE(DecodePulse(bytes.substr(0, bytes.size() - 1)).has_value());
 }
 
 }  // namespace
