@@ -24,6 +24,7 @@
 #include "node/mail_router.h"
 #include "node/node_parts.h"
 #include "node/queue_runner.h"
+#include "node/readiness.h"
 #include "node/sent_once.h"
 #include "queue/snapshot_bodies.h"
 #include "raft/core.h"
@@ -126,6 +127,7 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
     }
     return now < until || parts->replicas->DiskHangs();
   };
+  hosting.why_not_ready = [parts] { return WhyStorageIsNotReady(*parts).value_or(""); };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
   const replog::LogOptions options;
   for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);

@@ -31,6 +31,7 @@
 #include "node/mail_filter.h"
 #include "node/outgoing_metrics.h"
 #include "node/outgoing_resolver.h"
+#include "node/readiness.h"
 #include "node/routes.h"
 #include "node/sent_once.h"
 #include "node/serving.h"
@@ -163,23 +164,6 @@ base::Result<> OpenImap(Node::Parts* parts) {
                           .session = StartOfImap(&parts->session_threads),
                           .refusal_line = [](net::Refusal) { return std::string("* BYE Too many connections\r\n"); }},
                          parts->config.imap_listen_tls);
-}
-
-// Why mail is not accepted now; nothing when it is.
-std::optional<std::string> WhyNotReady(const Node::Parts& parts) {
-  if (parts.join_gate->WasClosed()) return std::string(kAwaitsJoin);
-  const mffs::VolumeStatus status = parts.volume->Status();
-  if (status.read_only) return "the volume is read-only: " + status.read_only_reason;
-  const auto admitted = parts.log->Admit(mffs::Stream::kTransit, 0);
-  if (!admitted) return admitted.error().message();
-  if (status.space_level == mffs::SpaceLevel::kNewRefused) {
-    return fmt::format("the volume is full: {} of {} bytes are in use, and new mail is refused; remove mail",
-                       status.space.live_bytes, status.space.capacity_bytes);
-  }
-  if (const auto failure = parts.store->index_failure(); failure.has_value()) {
-    return "mailboxes cannot be served: " + failure->message();
-  }
-  return std::nullopt;
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> SessionsByProtocol(const Node::Parts& parts) {
