@@ -26,6 +26,20 @@ async::Task<void> TakeOver(Conversation* c, const base::Result<store::Changes>* 
   }
 }
 
+// False: the store has not said in time what has changed.
+async::Task<bool> TakeOverInTime(Conversation* c, MailboxView::Expunges expunges) {
+  const auto late = co_await c->feed->TakeLate(c->selected->id, c->selected->view.modseq());
+  if (late.has_value()) co_await TakeOver(c, &*late, expunges);
+  const auto changes = co_await c->feed->Ask(c->selected->id, c->selected->view.modseq());
+  if (changes.has_value()) co_await TakeOver(c, &*changes, expunges);
+  co_return changes.has_value() && changes->has_value();
+}
+
+// Whether no other node can have changed the mailbox. What this node's own store is slow to tell comes later.
+bool IsLedHere(const Conversation* c) {
+  return c->store()->MayRead(store::PartitionOf(c->selected->id));
+}
+
 }  // namespace
 
 async::Task<bool> MayGoOn(Conversation* c) {
@@ -57,11 +71,19 @@ async::Task<void> TellChanges(Conversation* c, MailboxView::Expunges expunges) {
 }
 
 async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expunges) {
-  if (!c->selected.has_value()) co_return;
-  const auto late = co_await c->feed->TakeLate(c->selected->id, c->selected->view.modseq());
-  if (late.has_value()) co_await TakeOver(c, &*late, expunges);
-  const auto changes = co_await c->feed->Ask(c->selected->id, c->selected->view.modseq());
-  if (changes.has_value()) co_await TakeOver(c, &*changes, expunges);
+  if (c->selected.has_value()) co_await TakeOverInTime(c, expunges);
+}
+
+async::Task<base::Result<>> TellChangesOrFail(Conversation* c, MailboxView::Expunges expunges, bool in_time) {
+  if (!c->selected.has_value()) co_return base::Result<>();
+  if (in_time) {
+    const bool is_told = co_await TakeOverInTime(c, expunges);
+    if (is_told || IsLedHere(c)) co_return base::Result<>();
+  }
+  const auto changes = co_await c->store()->ChangesSince(c->selected->id, c->selected->view.modseq());
+  co_await TakeOver(c, &changes, expunges);
+  if (changes.has_value() || c->selected->gone || IsLedHere(c)) co_return base::Result<>();
+  co_return base::Error(changes.error());
 }
 
 }  // namespace imap

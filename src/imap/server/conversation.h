@@ -69,5 +69,8 @@ void EnableCondstore(Conversation* c);
 async::Task<void> TellChanges(Conversation* c, MailboxView::Expunges expunges);
 // The same for commands that must be answered whatever the store does: it is waited for a moment only.
 async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expunges);
+// One of the two, for commands whose OK tells the client that it has missed nothing. In a cluster only the mailbox's
+// leader can say that, so it is waited for. Errors: why no leader has answered.
+async::Task<base::Result<>> TellChangesOrFail(Conversation* c, MailboxView::Expunges expunges, bool in_time);
 
 }  // namespace imap

@@ -34,6 +34,12 @@ MailboxView::Expunges ExpungesAfter(const T& command) {
   return MailboxView::Expunges::kAllowed;
 }
 
+// Clients look for new mail with these, and each can be answered from the session's own view of the mailbox.
+bool PollsMailbox(const Command& command) {
+  return std::holds_alternative<Noop>(command) || std::holds_alternative<Check>(command) ||
+         std::holds_alternative<Search>(command) || std::holds_alternative<Fetch>(command);
+}
+
 }  // namespace
 
 Session::Session(std::unique_ptr<net::Connection> connection, const Settings* settings, const Services* services)
@@ -124,13 +130,17 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   if (services_->metrics.commands != nullptr) services_->metrics.commands->Add();
   const Rule rule = std::visit([]<class T>(const T&) { return T::kRule; }, command.command);
   const auto expunges = std::visit([](const auto& c) { return ExpungesAfter(c); }, command.command);
+  const bool polls = PollsMailbox(command.command);
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {
     reply = Bad(std::string(why_not));
   } else {
     reply = co_await Execute(std::move(command.command));
   }
-  if (rule.telling == Rule::kTellInTime) {
+  if (polls && reply.condition == Condition::kOk) {
+    const base::Result<> told = co_await TellChangesOrFail(&conversation_, expunges, rule.telling == Rule::kTellInTime);
+    if (!told.has_value()) reply = ReplyTo(told.error());
+  } else if (rule.telling == Rule::kTellInTime) {
     co_await TellChangesInTime(&conversation_, expunges);
   } else if (rule.telling != Rule::kTellNothing && !lost_) {
     co_await TellChanges(&conversation_, expunges);
