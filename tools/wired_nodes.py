@@ -59,6 +59,11 @@ class WiredNode(ClusterNode):
         """Neither end is told: packets just get lost."""
         ip("link", "set", f"to{self.number}", "up", *(["master", "bridge0"] if is_in else ["nomaster"]))
 
+    def cut_link_to(self, other: ClusterNode, is_cut: bool = True) -> None:
+        """Packets from here to that node get lost, and no others: they go to a hardware address that nobody has."""
+        with namespace(self.own):
+            ip("neighbour", *(["replace", other.ip, "lladdr", "02:00:00:00:00:00"] if is_cut else ["delete", other.ip]), "dev", "cable")
+
     def start(self, seconds: float = 30) -> float:
         if self.own is None:
             self._wire()
