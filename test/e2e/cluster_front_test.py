@@ -17,6 +17,7 @@ from cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from filter_learning_test import parcel
 from implicit_labels_test import minutes
 from posthorn_node import message, wait_until
+from user_sessions import OpenSessions, rest_of
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
@@ -293,6 +294,35 @@ class FrontTest(ClusterCase):
             self.assertEqual(reader.readline(), b"* 7 EXISTS\r\n")
         self.hand_in(self.without(fronts, next_home)[0], [ALICE], parcel(4))
         self.assertIn("parcel 4", self.subjects(next_home, mailbox="Junk"))
+
+    def test_an_accounts_sessions_end_at_all_nodes_also_at_one_that_was_away(self):
+        nodes = self.make_nodes(3)
+        home = form(nodes)
+        one, other = fronts = self.without(nodes, home)
+        await_fronts(fronts)
+        with contextlib.ExitStack() as stack:
+            everywhere = [stack.enter_context(OpenSessions(node, ALICE, PASSWORD, has_pop3=node is one)) for node in nodes]
+            self.assertEqual(len(one.run("user", "sessions", ALICE, "--json").stdout.splitlines()), 13)
+            first_page = other.call("user.sessions", limit=7)
+            self.assertEqual(len(other.call("user.sessions", after=first_page["next"])["sessions"]), 6)
+            one.call("user.passwd", address=ALICE, password="second", keep_sessions=True)
+            for sessions in everywhere:
+                sessions.check_open(self)
+            ended = other.call("user.passwd", address=ALICE, password=PASSWORD)
+            self.assertEqual((ended["sessions_ended"], ended["silent_nodes"]), (13, 0))
+            for sessions in everywhere:
+                sessions.check_ended(self, "the password was changed")
+        self.assertEqual(self.subjects(home, BOB), [])
+
+        # No request reaches it once the link is given up, so it has to find out by itself.
+        reader, _ = open_inbox(one, ALICE)
+        self.addCleanup(close, reader)
+        with self.frozen(one):
+            wait_until(lambda: not any(row["is_linked"] for row in home.call("cluster.status")["nodes"] if row["node"] == one.number),
+                       "that it is missed", PATIENCE)
+            self.assertIn("1 of the cluster's nodes did not answer", other.run("user", "remove", ALICE, "--yes").stderr)
+            other.call("user.add", address=ALICE, password=PASSWORD)
+        self.assertEqual(rest_of(reader.file), "* BYE the password was changed\r\n")
 
     def test_a_certificate_that_is_renewed_at_one_node_is_shown_by_the_other(self):
         certificate, key = (pathlib.Path(self.folder, name) for name in ("cert.pem", "key.pem"))
