@@ -110,13 +110,13 @@ Result<> ExportRun::ExportMails(const AccountMailbox& mailbox) {
 // The next mails that an earlier run has not written.
 Result<ExportRun::Group> ExportRun::NextGroup(const std::vector<TargetMail>& mails, std::size_t* at) {
   constexpr std::size_t kMailsMax = 256;
-  constexpr std::uint64_t kBytesMax = 240u << 10;     // What the node gives in one answer.
-  constexpr std::uint64_t kMailBytesMax = 60u << 10;  // A larger one is read alone.
+  constexpr std::uint64_t kBytesMax = 240u << 10;            // What the node gives in one answer.
+  constexpr std::uint64_t kBatchedMailBytesMax = 60u << 10;  // A larger one is read alone.
   Group group;
   std::uint64_t bytes = 0;
   while (*at < mails.size() && group.size() < kMailsMax && bytes <= kBytesMax) {
     const TargetMail& mail = mails[*at];
-    const std::uint64_t more = mail.size_bytes > kMailBytesMax ? kBytesMax + 1 : mail.size_bytes;
+    const std::uint64_t more = mail.size_bytes > kBatchedMailBytesMax ? kBytesMax + 1 : mail.size_bytes;
     if (!group.empty() && bytes + more > kBytesMax) break;
     ++*at;
     ASSIGN_OR_RETURN(const bool is_needed, target_->NeedsMail(mail));
