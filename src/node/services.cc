@@ -208,8 +208,10 @@ async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
   json::object answer;
   answer["changed"] = ToJson(changes->applied);
   answer["need_restart"] = ToJson(changes->need_restart);
+  std::vector<routing::Problem> found = co_await CertificateWarnings(parts);
+  AddFilterWarnings(*parts, &found);
   json::array warnings;
-  for (const routing::Problem& warning : co_await CertificateWarnings(parts)) {
+  for (const routing::Problem& warning : found) {
     warnings.push_back(json::object{{"key", warning.where}, {"warning", admin::JsonText(warning.text)}});
   }
   if (!warnings.empty()) answer["warnings"] = std::move(warnings);

@@ -96,11 +96,6 @@ async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts)
   co_return found ? *std::move(found) : std::vector<routing::Problem>();
 }
 
-void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
-  std::ranges::copy(parts.filter_rule_warnings, std::back_inserter(*warnings));
-  std::ranges::copy(parts.sender_file_warnings, std::back_inserter(*warnings));
-}
-
 // Once for all domains: who signs nothing may mean to.
 void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
   std::vector<std::string> unsigned_domains;
@@ -134,6 +129,11 @@ async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts) {
   auto found =
       co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return FindVolumeSpaceRisk(path); });
   co_return found ? *std::move(found) : std::nullopt;
+}
+
+void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
+  std::ranges::copy(parts.filter_rule_warnings, std::back_inserter(*warnings));
+  std::ranges::copy(parts.sender_file_warnings, std::back_inserter(*warnings));
 }
 
 async::Task<void> LogStartWarnings(Node::Parts* parts) {

@@ -15,6 +15,9 @@ namespace node {
 // Of the node's volume, as it is now. One that needs no action is a note and no warning.
 async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts);
 
+// Rules and listed senders that are in force but cannot match.
+void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings);
+
 // Logs them. When the services are open.
 async::Task<void> LogStartWarnings(Node::Parts* parts);
 
