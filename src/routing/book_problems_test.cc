@@ -69,6 +69,7 @@ TEST_F(Book, SaysWhatIsWrongWithTheConfiguration) {
            {{.domains = ours, .relay_domains = {"d.test"}, .limits = {}}, "is in mail.domains too"},
            {{.domains = ours, .trusted_networks = {"10.0.0.0/0"}, .limits = {}}, "is everybody"},
            {{.domains = ours, .alias_files = {"/nonexistent"}, .limits = {}}, "/nonexistent: it cannot be opened"},
+           {{.domains = ours, .alias_files = {"hash:/nonexistent"}, .limits = {}}, "without Postfix's table type"},
            {{.domains = ours, .alias_files = {fifo}, .limits = {}}, "is no regular file"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.file_bytes_max = 3}}, "longer than 3 bytes"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.entries_max = 0}}, "more than 0 entries"},

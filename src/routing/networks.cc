@@ -57,7 +57,10 @@ Networks Networks::Of(const std::vector<std::string>& networks) {
 
 base::Result<> Networks::Add(std::string_view network) {
   const std::size_t slash = network.find('/');
-  const auto ip = ParseIp(network.substr(0, slash));
+  std::string_view address = network.substr(0, slash);
+  // As in Postfix's mynetworks: "[::1]/128".
+  if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
+  const auto ip = ParseIp(address);
   if (!ip) return Invalid(network, "is no network; write 192.0.2.0/24, 2001:db8::/32 or one address");
   const std::size_t bits_max = ip->is_v4 ? 32 : 128;
   std::size_t bits = bits_max;

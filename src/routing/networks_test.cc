@@ -24,6 +24,8 @@ TEST(Networks, ContainTheAddressesOfTheirPrefixes) {
            Row{"2001:db8::/32", "2001:db8:ffff::1", true},
            Row{"2001:db8::/32", "2001:db9::1", false},
            Row{"::1", "::1", true},
+           Row{"[::1]/128", "::1", true},
+           Row{"[::ffff:127.0.0.0]/104", "127.0.0.1", true},
            Row{"::ffff:0:0/96", "192.0.2.1", true},
            Row{"192.0.2.0/24", "", false},
            Row{"192.0.2.0/24", "192.0.2", false},

@@ -32,6 +32,9 @@ class OpenFile {
 base::Result<std::string> ReadTableFile(const std::string& path, std::uint64_t bytes_max) {
   // Non-blocking: a pipe without a writer is opened at once, and refused below.
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (file.fd() < 0 && errno == ENOENT && path.find(':') < path.find('/')) {
+    return base::Error(base::Errc::kNotFound, "it cannot be opened: name the text file without Postfix's table type");
+  }
   if (file.fd() < 0) return base::ErrnoError("it cannot be opened", errno);
   struct stat status{};
   if (::fstat(file.fd(), &status) != 0) return base::ErrnoError("it cannot be looked at", errno);
