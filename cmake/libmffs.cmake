@@ -15,7 +15,8 @@ target_link_libraries(mffs INTERFACE Boost::boost fmt::fmt $<LINK_ONLY:spdlog::s
 foreach(header
     async/asio.h async/hop.h async/outcome.h async/run_to_end.h async/shard.h async/worker_pool.h
     base/bytes.h base/check.h base/clock.h base/id.h base/random.h base/result.h
-    mffs/finding.h mffs/mffs.h mffs/record_span.h mffs/scrub.h mffs/space_watch.h mffs/types.h mffs/volume.h)
+    mffs/finding.h mffs/mffs.h mffs/record_span.h mffs/scrub.h mffs/space_watch.h mffs/types.h
+    mffs/unidentified_records.h mffs/volume.h)
   get_filename_component(folder ${header} DIRECTORY)
   install(FILES src/${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/libmffs/${folder} COMPONENT mffs)
 endforeach()

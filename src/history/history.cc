@@ -89,6 +89,15 @@ async::Task<void> History::Stop() {
   co_await keeper_.Stop();
 }
 
+std::vector<mffs::Location> History::Places() const {
+  std::vector<mffs::Location> places;
+  for (const SavedRun& run : directory_.Save()) {
+    places.insert(places.end(), run.parts.begin(), run.parts.end());
+    for (const auto& record : run.records) places.push_back(record.place);
+  }
+  return places;
+}
+
 History::State History::TakeState(mffs::Lsn now) {
   const SavedState saved{.runs = directory_.Save(), .marks = keeper_.marks()};
   return {.bytes = saved.Encode(), .needed_after = std::min(now, keeper_.NeededAfter(now))};

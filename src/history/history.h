@@ -64,6 +64,7 @@ class History final : public replog::Guest {
 
   // ---- replog::Guest ----
   async::Task<base::Result<>> Load(std::string state, std::vector<Found> found) override;
+  std::vector<mffs::Location> Places() const override;
   State TakeState(mffs::Lsn now) override;
   void Moved(const mffs::RecordOwner::Move& move) override;
 

@@ -50,6 +50,12 @@ bool Checkpointer::IsInUse(std::uint32_t segment) const {
   return std::ranges::any_of(newest_records_, lies_there) || std::ranges::any_of(previous_records_, lies_there);
 }
 
+std::vector<Location> Checkpointer::RecordsInUse() const {
+  std::vector<Location> records = newest_records_;
+  records.insert(records.end(), previous_records_.begin(), previous_records_.end());
+  return records;
+}
+
 async::Task<base::Result<>> Checkpointer::Run(RecordOwner* owner) {
   if (writer_->read_only()) co_return base::Error(base::Errc::kReadOnly, writer_->read_only_reason());
   Image image = TakeImage(owner);

@@ -32,6 +32,7 @@ class Checkpointer {
   const std::string& owner_state() const { return owner_state_; }
   // Segments that hold records of the checkpoints in use: cleaning leaves them alone.
   bool IsInUse(std::uint32_t segment) const;
+  std::vector<Location> RecordsInUse() const;
 
  private:
   // The table and the owner's state of one moment.

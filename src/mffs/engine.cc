@@ -87,17 +87,31 @@ std::vector<std::pair<std::uint64_t, std::uint64_t>> Volume::Engine::UnusedSpace
 
 async::Task<base::Result<>> Volume::Engine::Scan(Lsn after, std::function<base::Result<>(const RecordView&)> visit) {
   CHECK(!is_started_);
-  std::vector<std::string> damage;
+  std::vector<ScanDamage> damage;
   bool is_overdue = false;
   const ScanSource source{device_, &table_, geometry_, {options_.StartPatience(), &is_overdue}, options_.progress};
   auto result = co_await ScanVolume(source, after, std::move(visit), &damage);
   // Then what seems to be damaged was not read.
   if (!result.has_value() && result.error().code() == base::Errc::kTimeout) co_return result;
-  for (std::string& place : damage) {
-    base::LogError("mffs_corrupt", {{"what", place}});
-    report_.corruptions.push_back(std::move(place));
+  for (ScanDamage& place : damage) {
+    base::LogError("mffs_corrupt", {{"what", place.sentence}});
+    report_.corruptions.push_back(std::move(place.sentence));
+    damaged_segments_.insert(place.segment);
   }
   co_return result;
+}
+
+async::Task<base::Result<UnidentifiedRecords>> Volume::Engine::FindUnidentified() {
+  CHECK(!is_started_);
+  bool is_overdue = false;
+  const ScanSource source{device_, &table_, geometry_, {options_.StartPatience(), &is_overdue}};
+  UnidentifiedRecords found;
+  for (const std::uint32_t segment : damaged_segments_) {
+    ASSIGN_OR_CO_RETURN(UnidentifiedRecords::OfSegment records, co_await FindUnidentifiedIn(source, segment));
+    found.Add(segment, std::move(records));
+  }
+  for (const Location& own : checkpointer_.RecordsInUse()) found.Claim(own);
+  co_return found;
 }
 
 void Volume::Engine::Start(RecordOwner* owner) {

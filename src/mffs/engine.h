@@ -4,6 +4,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,7 @@ class Volume::Engine {
   const std::string& owner_state() const { return checkpointer_.owner_state(); }
   std::vector<std::pair<std::uint64_t, std::uint64_t>> UnusedSpace() const;
   async::Task<base::Result<>> Scan(Lsn after, std::function<base::Result<>(const RecordView&)> visit);
+  async::Task<base::Result<UnidentifiedRecords>> FindUnidentified();
   void Start(RecordOwner* owner);
   base::Result<> Admit(Stream stream, std::uint64_t bytes, Need need) const;
   void Append(AppendRequest* request) { writer_.Append(request); }
@@ -111,6 +113,7 @@ class Volume::Engine {
   VolumeOptions options_;
   Geometry geometry_;
   RecoveryReport report_;
+  std::set<std::uint32_t> damaged_segments_;  // In which Scan() has met damage.
   SegmentTable table_;
   GatheringWriter writer_;
   RecordReader reader_;

@@ -96,6 +96,10 @@ async::Task<base::Result<>> Volume::Scan(Lsn after, std::function<base::Result<>
   return engine_->Scan(after, std::move(visit));
 }
 
+async::Task<base::Result<UnidentifiedRecords>> Volume::FindUnidentified() {
+  return engine_->FindUnidentified();
+}
+
 void Volume::Start(RecordOwner* owner) {
   engine_->Start(owner);
 }

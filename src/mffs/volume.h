@@ -18,6 +18,7 @@
 #include "mffs/scrub.h"
 #include "mffs/space_watch.h"
 #include "mffs/types.h"
+#include "mffs/unidentified_records.h"
 
 namespace mffs {
 
@@ -198,6 +199,9 @@ class Volume {
   // Hands `visit` every record with lsn > `after` in LSN order, live or not, without reading bodies where a summary has
   // them. Stops at the first error that `visit` returns. Only before Start(). Errors: also kTimeout.
   async::Task<base::Result<>> Scan(Lsn after, std::function<base::Result<>(const RecordView&)> visit);
+  // The live records that Scan() could not hand out, in the damaged segments that it has met. Only before Start().
+  // Errors: kTimeout.
+  async::Task<base::Result<UnidentifiedRecords>> FindUnidentified();
 
   // From here on the volume may write, clean and checkpoint by itself. The owner is asked for its state at each
   // checkpoint. Null: nothing is cleaned, so space comes back only with a segment of which every record was released,

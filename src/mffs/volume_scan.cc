@@ -9,6 +9,10 @@
 namespace mffs {
 namespace {
 
+base::Error ScanTimedOut(const ScanSource& source) {
+  return base::Error(base::Errc::kTimeout, source.device->name() + " did not answer a read in time");
+}
+
 // Segments with something to say, by the LSN at which they begin.
 std::vector<std::uint32_t> SegmentsAfter(const SegmentTable& table, Lsn after) {
   std::vector<std::uint32_t> segments;
@@ -98,14 +102,14 @@ auto Earliest(OpenCursors& open) {
 struct Merge {
   ScanSource source;
   std::function<base::Result<>(const RecordView&)> visit;
-  std::vector<std::string>* damage;
+  std::vector<ScanDamage>* damage;
   CursorQueue queue;
   OpenCursors open;
 };
 
 async::Task<void> End(Merge* merge, SegmentCursor* cursor) {
   co_await cursor->Stop();
-  merge->damage->insert(merge->damage->end(), cursor->damage().begin(), cursor->damage().end());
+  for (const std::string& sentence : cursor->damage()) merge->damage->push_back({cursor->segment(), sentence});
 }
 
 async::Task<base::Result<>> Run(Merge* merge) {
@@ -119,9 +123,7 @@ async::Task<base::Result<>> Run(Merge* merge) {
       if (!any) co_await End(merge, cursor.get());
       if (any) open.push_back(std::move(cursor));
     }
-    if (merge->source.deadline.WasMissed()) {
-      co_return base::Error(base::Errc::kTimeout, merge->source.device->name() + " did not answer a read in time");
-    }
+    if (merge->source.deadline.WasMissed()) co_return ScanTimedOut(merge->source);
     if (open.empty()) co_return base::Result<>();
     const auto cursor = Earliest(open);
     CO_RETURN_IF_ERROR(Visit(**cursor, *merge->source.table, merge->visit));
@@ -136,12 +138,34 @@ async::Task<base::Result<>> Run(Merge* merge) {
 
 async::Task<base::Result<>> ScanVolume(ScanSource source, Lsn after,
                                        std::function<base::Result<>(const RecordView&)> visit,
-                                       std::vector<std::string>* damage) {
+                                       std::vector<ScanDamage>* damage) {
   Merge merge{source, std::move(visit), damage, CursorQueue(source, after, SegmentsAfter(*source.table, after)), {}};
   auto result = co_await Run(&merge);
   for (const auto& cursor : merge.open) co_await cursor->Stop();
   co_await merge.queue.Stop();
   co_return result;
+}
+
+async::Task<base::Result<UnidentifiedRecords::OfSegment>> FindUnidentifiedIn(ScanSource source, std::uint32_t number) {
+  const Segment* const segment = &(*source.table)[number];
+  std::vector<Location> identified;
+  SegmentCursor cursor(source.device, source.geometry, number, *segment, Lsn(), source.deadline);
+  while (co_await cursor.Next()) {
+    for (const RecordBatch::Entry& entry : cursor.batch().entries) identified.push_back(entry.location);
+  }
+  if (source.deadline.WasMissed()) co_return ScanTimedOut(source);
+  // Only after the last wait: the owner may have released records meanwhile.
+  UnidentifiedRecords::OfSegment records{
+      .generation = segment->generation, .ordinals = {}, .live_bytes = segment->live_bytes};
+  LiveMap left = segment->live;
+  for (const Location& place : identified) {
+    if (!left.Set(place.ordinal, false)) continue;
+    records.live_bytes -= std::min(records.live_bytes, PaddedRecordBytes(place.size));
+  }
+  for (std::uint32_t ordinal = 0; ordinal < left.count(); ++ordinal) {
+    if (left.IsLive(ordinal)) records.ordinals.insert(ordinal);
+  }
+  co_return records;
 }
 
 }  // namespace mffs

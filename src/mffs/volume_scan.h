@@ -21,11 +21,19 @@ struct ScanSource {
   ProgressHook progress{};
 };
 
+struct ScanDamage {
+  std::uint32_t segment = 0;
+  std::string sentence;
+};
+
 // Thread: one shard. Nothing may be written meanwhile. At any time only the cursors of segments that overlap in LSN are
 // open: about one a stream. `damage` gets a sentence for each damaged place.
 // Errors: the first that `visit` returns; kTimeout when the deadline was missed, if it notes that.
 async::Task<base::Result<>> ScanVolume(ScanSource source, Lsn after,
                                        std::function<base::Result<>(const RecordView&)> visit,
-                                       std::vector<std::string>* damage);
+                                       std::vector<ScanDamage>* damage);
+
+// The live records of a segment that neither its summary nor its blocks show. Errors: kTimeout, as above.
+async::Task<base::Result<UnidentifiedRecords::OfSegment>> FindUnidentifiedIn(ScanSource source, std::uint32_t number);
 
 }  // namespace mffs

@@ -36,6 +36,9 @@ class Guest {
   // not append. Errors: the start fails.
   virtual async::Task<base::Result<>> Load(std::string state, std::vector<Found> found) = 0;
 
+  // Where its records lie, as far as they are durable.
+  virtual std::vector<mffs::Location> Places() const = 0;
+
   struct State {
     std::string bytes;
     mffs::Lsn needed_after;  // No record that `bytes` does not name, and that is durable now, lies at or before it.

@@ -70,6 +70,9 @@ class Replicator {
   // From another member, which has checked them: here they are damaged. Errors: kNotFound (none that answers has them).
   virtual async::Task<base::Result<std::string>> Borrow(MailPiece piece) = 0;
 
+  // Finds the mails in the pieces of snapshots. May be empty.
+  virtual const ChangeBodies& change_bodies() const = 0;
+
   // Of kNotesPartition.
   virtual StateMachine* notes() = 0;
 };

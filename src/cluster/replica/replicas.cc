@@ -205,6 +205,9 @@ void Replicas::SnapshotInForce(PartitionId partition, replog::Index index) {
 Task<Result<std::string>> Replicas::Borrow(replog::MailPiece piece) {
   return engine_->Borrow(piece);
 }
+const replog::ChangeBodies& Replicas::change_bodies() const {
+  return engine_->options().change_bodies;
+}
 replog::StateMachine* Replicas::notes() {
   return engine_->notes();
 }

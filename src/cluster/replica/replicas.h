@@ -200,6 +200,7 @@ class Replicas final : public replog::Replicator {
   async::Task<base::Result<>> BeforeSnapshot(replog::PartitionId partition, replog::Index index) override;
   void SnapshotInForce(replog::PartitionId partition, replog::Index index) override;
   async::Task<base::Result<std::string>> Borrow(replog::MailPiece piece) override;
+  const replog::ChangeBodies& change_bodies() const override;
   replog::StateMachine* notes() override;
 
  private:
