@@ -29,6 +29,7 @@ class Watch : public replog::StateMachine, public replog::HeaderObserver {
   }
   void ForgetPieces(replog::PartitionId partition) override { machine_->ForgetPieces(partition); }
   std::uint32_t RowsOf(std::uint8_t type, std::string_view meta) const override { return machine_->RowsOf(type, meta); }
+  bool IsRemoval(std::uint8_t type, std::string_view meta) const override { return machine_->IsRemoval(type, meta); }
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,
                                                          replog::SnapshotWriter* writer) override;
   std::uint64_t BytesToRepeat(replog::PartitionId partition, std::uint64_t bytes) const override {

@@ -69,6 +69,7 @@ std::int64_t Volume::Engine::SegmentsLeftAlone(Stream stream, Need need) {
     case Need::kNew:
       return GatheringWriter::kReserveForCheckpoint;
     case Need::kState:
+    case Need::kRemoval:
       return kSegmentsForStates;
     case Need::kAccepted:
       return kSegmentsForChanges;

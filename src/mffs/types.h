@@ -79,6 +79,8 @@ enum class Need : std::uint8_t {
   // could not deliver and never drain. In meta it leaves alone what cleaning needs.
   kAccepted,
   kState,  // The owner's state in meta, by which it gives up older records: may take one segment more than changes.
+  // What it takes to remove mail, in meta. It finds room where other changes and states have taken all that they may.
+  kRemoval,
 };
 
 // How far a step of a start has come. `what` says what is counted: a literal.

@@ -29,6 +29,24 @@ void MailQueue::Apply(const replog::EntryView& entry, std::function<void(base::R
   done(std::string());
 }
 
+bool MailQueue::IsRemoval(std::uint8_t type, std::string_view meta) const {
+  switch (static_cast<EntryType>(type)) {
+    case EntryType::kControl: {
+      const base::Result<ControlEntry> control = ControlEntry::Decode(meta);
+      return control.has_value() && control->operation == Operation::kRemove;
+    }
+    case EntryType::kOutcome: {
+      const auto is_final = [](const OutcomeEntry::Recipient& recipient) {
+        return recipient.state == RecipientState::kDelivered || recipient.state == RecipientState::kBounced;
+      };
+      const base::Result<OutcomeEntry> outcome = OutcomeEntry::Decode(meta);
+      return outcome.has_value() && std::ranges::any_of(outcome->recipients, is_final);
+    }
+    default:
+      return false;
+  }
+}
+
 base::Result<> MailQueue::ApplyEntry(const replog::EntryView& entry, QueuePartition* partition) {
   switch (static_cast<EntryType>(entry.type)) {
     case EntryType::kEnqueue: {

@@ -41,6 +41,10 @@ class StateMachine {
   // of a whole mailbox is a small entry, and long to replay.
   virtual std::uint32_t RowsOf(std::uint8_t /*type*/, std::string_view /*meta*/) const { return 0; }
 
+  // Whether such an entry removes mail, or has to come before one that does, and adds next to nothing to the state. On
+  // a full volume only these may use the room that is reserved for removals.
+  virtual bool IsRemoval(std::uint8_t /*type*/, std::string_view /*meta*/) const { return false; }
+
   // Records of these bodies lie elsewhere now (extent `part` of the body). Idempotent; also comes at replay.
   struct BodyMove {
     BodyId body;

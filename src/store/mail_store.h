@@ -361,6 +361,7 @@ class MailStore final : public replog::StateMachine {
   // ---- replog::StateMachine ----
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
   std::uint32_t RowsOf(std::uint8_t type, std::string_view meta) const override;
+  bool IsRemoval(std::uint8_t type, std::string_view meta) const override;
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override;
   async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override;
   void ForgetPieces(replog::PartitionId partition) override;

@@ -18,6 +18,10 @@ std::uint32_t MessagesIn(std::string_view meta) {
   return DecodeEntry(meta, entry) && entry.uids.size() > 1 ? static_cast<std::uint32_t>(entry.uids.size()) : 0;
 }
 
+bool SetsDeletedFlag(const StoreFlagsEntry& entry) {
+  return static_cast<FlagsChange>(entry.change) != FlagsChange::kRemove && (entry.flags.system & Flags::kDeleted) != 0;
+}
+
 bool IsWatched(const DeliverEntry& delivery, replog::PartitionId partition, const ChangeWaiters& waiters) {
   return std::ranges::any_of(delivery.targets, [&](const DeliverEntry::Target& target) {
     return waiters.IsWatched(MakeId<MailboxId>(partition, target.account)) ||
@@ -54,6 +58,32 @@ std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const 
       return 2 * MessagesIn<ExpungeEntry>(meta);
     default:
       return 0;
+  }
+}
+
+bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
+  switch (static_cast<EntryType>(type)) {
+    case EntryType::kRemoveAccount:
+    case EntryType::kDeleteMailbox:
+    case EntryType::kExpunge:
+    case EntryType::kPurge:
+    case EntryType::kRaiseIds:  // A restored volume does not start without it.
+      return true;
+    case EntryType::kStoreFlags: {
+      StoreFlagsEntry entry;
+      return DecodeEntry(meta, entry) && SetsDeletedFlag(entry);
+    }
+    case EntryType::kStoreFlagsIf: {
+      StoreFlagsIfEntry entry;
+      return DecodeEntry(meta, entry) && SetsDeletedFlag(entry.change);
+    }
+    case EntryType::kCopy: {
+      // Most mail clients delete by a move to Trash.
+      CopyEntry entry;
+      return DecodeEntry(meta, entry) && entry.move;
+    }
+    default:
+      return false;
   }
 }
 
