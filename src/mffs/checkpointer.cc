@@ -56,6 +56,16 @@ std::vector<Location> Checkpointer::RecordsInUse() const {
   return records;
 }
 
+bool Checkpointer::PreviousHoldsSegment() const {
+  // Checkpoints so large would each move on to a new segment, and ask for the next one without end.
+  std::uint64_t bytes = 0;
+  for (const Location& record : appended_) bytes += record.size;
+  if (bytes > superblock_.geometry.segment_bytes / 4) return false;
+  return std::ranges::any_of(previous_records_, [this](const Location& old) {
+    return std::ranges::find(newest_records_, old.segment, &Location::segment) == newest_records_.end();
+  });
+}
+
 async::Task<base::Result<>> Checkpointer::Run(RecordOwner* owner) {
   if (writer_->read_only()) co_return base::Error(base::Errc::kReadOnly, writer_->read_only_reason());
   Image image = TakeImage(owner);
@@ -90,6 +100,11 @@ Checkpointer::Image Checkpointer::TakeImage(RecordOwner* owner) {
     image.owner.state = owner_state_;
   }
   image.outdated = Without(previous_records_, newest_records_);
+  // The first checkpoint of a mount takes a segment. If that is one of the last two, it has to give one back, or two
+  // more mounts that are cut short would leave none. The next checkpoint has a previous one again.
+  image.keeps_previous =
+      !found_superblock_.has_value() || table_->free_count() > GatheringWriter::kReserveForCheckpoint;
+  if (!image.keeps_previous) image.outdated = RecordsInUse();
   image.empty_segments = table_->EmptySegments();
   image.root.number = ++number_;
   image.root.base_lsn = writer_->durable_lsn();
@@ -174,7 +189,7 @@ async::Task<base::Result<>> Checkpointer::MoveSuperblock(const Image* image, Loc
     CO_RETURN_IF_ERROR(co_await RepairSuperblock(device_, *found_superblock_, deadline_));
     found_superblock_.reset();
   }
-  superblock_.previous = superblock_.newest;
+  superblock_.previous = image->keeps_previous ? superblock_.newest : CheckpointRef();
   superblock_.newest = {
       .base_lsn = image->root.base_lsn, .durable_lsn = writer_->durable_lsn(), .root = root, .counts_emptied = true};
   if (writer_->wants_brief()) superblock_.version = kFormatVersionBrief;
@@ -184,7 +199,7 @@ async::Task<base::Result<>> Checkpointer::MoveSuperblock(const Image* image, Loc
 
 void Checkpointer::Finish(const Image& image, Location root) {
   owner_state_ = image.owner.state;
-  previous_records_ = std::move(newest_records_);
+  previous_records_ = image.keeps_previous ? std::move(newest_records_) : std::vector<Location>();
   newest_records_ = Checkpoint{.ref = superblock_.newest, .root = image.root, .table = {}, .owner_state = {}}.Records();
   CHECK(newest_records_.front() == root);
   for (const Location& location : image.outdated) table_->Release(location);

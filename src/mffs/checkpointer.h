@@ -33,6 +33,8 @@ class Checkpointer {
   // Segments that hold records of the checkpoints in use: cleaning leaves them alone.
   bool IsInUse(std::uint32_t segment) const;
   std::vector<Location> RecordsInUse() const;
+  // The previous checkpoint has records in a segment that the newest one does not use: another checkpoint ends that.
+  bool PreviousHoldsSegment() const;
 
  private:
   // The table and the owner's state of one moment.
@@ -42,6 +44,7 @@ class Checkpointer {
     std::vector<std::string> table_parts;
     RecordOwner::CheckpointState owner;
     std::vector<Location> outdated;  // Records of the checkpoint before the newest.
+    bool keeps_previous = true;      // False: those of the newest one are outdated too.
     std::vector<std::uint32_t> empty_segments;
   };
   Image TakeImage(RecordOwner* owner);

@@ -63,17 +63,18 @@ double Cleaner::ScoreOf(const Segment& segment) const {
 }
 
 // When hardly a segment is free, the little that each start leaves in its own needs none for its copies. Else starts in
-// a row would take the last ones, and cleaning could not begin. Before a start has opened the segment of notes, what is
-// more may go there too, if no copies may take one: it is opened anyway, and another start needs as much room again.
+// a row would take the last ones, and cleaning could not begin. When copies may take no segment at all, a larger rest
+// goes there too, if it fits or begins the segment of notes: that is opened anyway, and nothing else would free one.
 bool Cleaner::GoesAmongNotes(const Segment& segment) const {
   const std::uint64_t bytes = BytesOfCopies(segment);
   const bool is_little = bytes * kLittleIsOneOf <= geometry_.segment_bytes;
   const std::uint64_t room = writer_->OpenRoomBytes(Stream::kMeta);
   const std::uint32_t free = table_->free_count();
   const bool is_scarce = free <= GatheringWriter::kReserveForMeta + GatheringWriter::kReserveForCleaning;
-  const bool is_needed = is_little ? is_scarce : room == 0 && !HasSpareSegment();
+  const bool fits = room >= bytes + kNoteBytesMax;
+  const bool is_needed = is_little ? is_scarce : (room == 0 || fits) && !HasSpareSegment();
   return is_needed && writer_->OpenRoomForCopies(Stream::kCold) < bytes &&
-         (room >= bytes + kNoteBytesMax || free > GatheringWriter::kReserveForCheckpoint);
+         (fits || free > GatheringWriter::kReserveForCheckpoint);
 }
 
 Stream Cleaner::CopiesTo(std::uint32_t victim) const {

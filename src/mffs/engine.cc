@@ -249,6 +249,7 @@ bool Volume::Engine::CheckpointIsDue() const {
   const bool is_awaited = writer_.IsStalled() || table_.free_count() <= GatheringWriter::kReserveForMeta;
   const std::uint32_t worth_one = is_awaited ? 1 : std::min<std::uint32_t>(4, 1 + geometry_.segment_count / 256);
   if (table_.freeable_count() >= worth_one && (is_awaited || table_.free_count() < scarce)) return true;
+  if (AvailableSegments() < kSegmentsForNew && checkpointer_.PreviousHoldsSegment()) return true;
   return written > 0 && clock_->SteadyNow() - last_checkpoint_at_ >= options_.checkpoint_interval;
 }
 
@@ -383,6 +384,7 @@ bool Volume::Engine::IsDiskBehind() {
 // Returns how long to wait before the next step.
 async::Task<std::chrono::milliseconds> Volume::Engine::CleanOnce() {
   if (owner_ == nullptr || writer_.read_only()) co_return kLookAgain;
+  SealMetaIfMostlyDead();
   const bool pressure = IsUnderPressure();
   const bool can_wait = !pressure && AvailableSegments() * 100 >= kCleaningWaitsFromFree * geometry_.segment_count;
   if (IsDiskBehind() && can_wait) co_return kLookAgain;

@@ -11,6 +11,7 @@ namespace {
 constexpr std::int64_t kSegmentsForParked = 8;
 // What stands below another takes one segment more, so that whoever makes room finds some: notes of moves take what
 // copies left, copies what the owner's states left, those what changes left.
+constexpr std::int64_t kSegmentsForRemovals = GatheringWriter::kReserveForMeta;
 constexpr std::int64_t kSegmentsForStates = GatheringWriter::kReserveForMeta + 1;
 constexpr std::int64_t kSegmentsForChanges = GatheringWriter::kReserveForMeta + GatheringWriter::kReserveForCleaning;
 constexpr std::uint64_t kAcceptedPercentMin = 3;
@@ -68,13 +69,32 @@ std::int64_t Volume::Engine::SegmentsLeftAlone(Stream stream, Need need) {
   switch (need) {
     case Need::kNew:
       return GatheringWriter::kReserveForCheckpoint;
-    case Need::kState:
     case Need::kRemoval:
+      return kSegmentsForRemovals;
+    case Need::kState:
       return kSegmentsForStates;
     case Need::kAccepted:
       return kSegmentsForChanges;
   }
   return 0;
+}
+
+// A start begins a new segment. With so few free ones it has to copy the open one into that and free it, or the next
+// start would find no segment. So the open one must stay easy to clean.
+bool Volume::Engine::LeavesRoomForStart(Stream stream, std::uint64_t bytes) const {
+  const Segment* const open = writer_.OpenSegmentOf(stream);
+  const std::uint64_t live = writer_.OpenRoomBytes(stream) >= bytes && open != nullptr ? open->live_bytes : 0;
+  return live + writer_.pending_bytes() + bytes <= geometry_.segment_bytes / 2;
+}
+
+// Single changes and snapshots that were given up fill the open segment of meta with dead bytes, and only a sealed
+// segment is cleaned. Where the next record could not take a new segment, nothing else would seal it.
+void Volume::Engine::SealMetaIfMostlyDead() {
+  const Segment* const open = writer_.OpenSegmentOf(Stream::kMeta);
+  if (open == nullptr || AvailableSegments() > kSegmentsForStates) return;
+  if (table_.free_count() <= GatheringWriter::kReserveForCheckpoint) return;
+  const std::uint64_t written = open->end_sector * kSectorBytes;
+  if (written >= open->live_bytes + geometry_.segment_bytes / 3) writer_.SealIfIdle(Stream::kMeta);
 }
 
 base::Result<> Volume::Engine::Admit(Stream stream, std::uint64_t bytes, Need need) const {
@@ -86,7 +106,9 @@ base::Result<> Volume::Engine::Admit(Stream stream, std::uint64_t bytes, Need ne
   const std::int64_t needed = SegmentsLeftAlone(stream, need) + (room < bytes ? 1 : 0);
   const std::int64_t awaited = is_own ? 0 : static_cast<std::int64_t>(writer_.SegmentsAwaitedByMail());
   const std::int64_t available = AvailableSegments() - awaited;
-  if (KeepsShare(stream, bytes, need) && available >= needed) return {};
+  const bool is_last_segment = is_own && need == Need::kRemoval && available == needed;
+  const bool has_segment = is_last_segment ? LeavesRoomForStart(stream, bytes) : available >= needed;
+  if (KeepsShare(stream, bytes, need) && has_segment) return {};
   return base::Error(
       base::Errc::kNoSpace,
       fmt::format("{} has no room for stream {}: {} of {} bytes are live, {} segments can be taken; "

@@ -110,6 +110,11 @@ void GatheringWriter::SealOpenSegments() {
   }
 }
 
+void GatheringWriter::SealIfIdle(Stream stream) {
+  Lane& lane = LaneOf(stream);
+  if (lane.segment.has_value() && !InFlight() && lane.filled.empty() && lane.queue_bytes == 0) SealLane(lane, true);
+}
+
 // --- Filling ---
 
 BlockRoom GatheringWriter::FreshRoom() const {

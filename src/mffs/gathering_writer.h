@@ -103,6 +103,8 @@ class GatheringWriter {
   // Seals the open segments of the streams. Only when drained. The one of checkpoints takes the last one too: else each
   // close would take a segment, and on a full volume only cleaning gives one back, for which a short life has no time.
   void SealOpenSegments();
+  // Seals the stream's open segment, unless something is being written or waits for it.
+  void SealIfIdle(Stream stream);
   // From now on every append fails; what is pending fails now.
   void Latch(std::string reason);
 
@@ -121,6 +123,11 @@ class GatheringWriter {
   std::uint64_t records() const { return records_; }
   std::uint64_t bytes_written() const { return bytes_written_; }
   std::chrono::nanoseconds writing_time() const { return writing_time_; }
+  // Null: the stream has none.
+  const Segment* OpenSegmentOf(Stream stream) const {
+    const std::optional<std::uint32_t>& segment = lanes_[static_cast<std::size_t>(stream)].segment;
+    return segment.has_value() ? &(*table_)[*segment] : nullptr;
+  }
   // What the stream's open segment still takes, blocks and summary apart: an estimate from below.
   std::uint64_t OpenRoomBytes(Stream stream) const { return OpenRoomBytes(lanes_[static_cast<std::size_t>(stream)]); }
   // The same of the segment that survivors go to.
