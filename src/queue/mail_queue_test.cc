@@ -101,6 +101,23 @@ TEST_F(MailQueueTest, AMailIsClaimedReadDeliveredAndGone) {
       status.mails + status.bytes + status.recipients_waiting + status.recipients_claimed + status.recipients_held, 0u);
 }
 
+TEST_F(MailQueueTest, MailLeavesAVolumeThatHasNoRoomForOtherChanges) {
+  const QueueId delivered = Add({"a@x.test"});
+  const Claim claim = Take();
+  const QueueId removed = Add({"b@x.test"});
+  const mffs::RecordKey key{.type = 2, .index = 1};
+  const std::string body(200'000, 'x');
+  while (Run(node_->volume->AppendCopy(mffs::Stream::kMeta, key, "", body, mffs::Need::kState)).has_value()) {
+  }
+  // The open segment of their own stream takes nothing either.
+  ASSERT_FALSE(node_->volume->Admit(mffs::Stream::kTransit, 100, mffs::Need::kAccepted).has_value());
+  ASSERT_FALSE(node_->volume->Admit(mffs::Stream::kMeta, 100, mffs::Need::kAccepted).has_value());
+  Finish(claim, Outcome::kDelivered);
+  EXPECT_TRUE(Run(queue().Remove(removed)).has_value());
+  EXPECT_FALSE(queue().Show(delivered).has_value());
+  EXPECT_EQ(queue().Status().mails, 0u);
+}
+
 // What decides whether a snapshot pays off: else the entries that emptied a long queue are replayed at every start, as
 // long as they are shorter than its old snapshot was.
 TEST_F(MailQueueTest, TheNextSnapshotOfAQueueThatIsGoneCostsNothing) {

@@ -173,6 +173,7 @@ void Log::ReleaseBody(PartitionId id, const BodyRef& body) {
   if (TailEntry* entry = partition->tail.Find(Index(body.id.value()))) {
     // A restart before the next snapshot would look for the entry: it goes with that.
     partition->tail.MarkUnneeded(entry);
+    partition->removed_up_to = std::max(partition->removed_up_to, Index(body.id.value()));
     context->snapshot_wanted(partition);
     return;
   }

@@ -47,6 +47,7 @@ class KeepingMachine final : public StateMachine {
   explicit KeepingMachine(Log* log) : log_(log) {}
 
   void Apply(const EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
+  bool IsRemoval(std::uint8_t type, std::string_view) const override { return type == kRemove; }
   void BodiesMoved(PartitionId partition, std::vector<BodyMove> moves) override;
   async::Task<base::Result<Index>> WriteSnapshot(PartitionId partition, SnapshotWriter* writer) override;
   void ForgetPieces(PartitionId partition) override { partitions[partition].in_force.clear(); }

@@ -438,8 +438,35 @@ class FullVolume {
     for (std::size_t i = 0; i < mails_.size() / 2; ++i) {
       RETURN_IF_ERROR(rig_->Remove(mails_[i].first, mails_[i].second));
     }
-    RETURN_IF_ERROR(rig_->Put(kBox0, "", PatternText(1, 100'000)));
+    // Snapshots and cleaning make the room in the background.
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    base::Result<Committed> put = rig_->Put(kBox0, "", PatternText(1, 100'000));
+    while (!put.has_value() && std::chrono::steady_clock::now() < deadline) {
+      rig_->Run(rig_->volume->AwaitRoom(std::chrono::milliseconds(100)));
+      put = rig_->Put(kBox0, "", PatternText(1, 100'000));
+    }
+    RETURN_IF_ERROR(put);
     return {};
+  }
+  // Entries that count as removals but free nothing, as \Deleted flags that are set again and again. Returns how many
+  // were taken before the first one was refused.
+  int RemoveNothing(std::size_t entry_bytes, int count) {
+    for (int n = 0; n < count; ++n) {
+      Draft draft;
+      draft.type = KeepingMachine::kRemove;
+      draft.meta = "0" + std::string(entry_bytes, ' ');
+      if (!rig_->Run(rig_->log->Propose(kBox0, std::move(draft))).has_value()) return n;
+    }
+    return count;
+  }
+  // Whether the background work comes to a rest.
+  bool StopsWriting() {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    while (std::chrono::steady_clock::now() < deadline) {
+      rig_->context.restart();
+      if (rig_->context.run_one_for(std::chrono::milliseconds(150)) == 0) return true;
+    }
+    return false;
   }
 
  private:
@@ -485,8 +512,37 @@ TEST_F(LogSpace, AVolumeThatLargeChangesHaveFilledStartsAgainAndAgain) {
                                end == End::kClose ? "closed" : "cut"));
       FullVolume volume(segments, change_bytes);
       for (int life = 0; life < 8; ++life) ASSERT_EQ(MessageOf(volume.Restart(end)), "") << life;
+      ASSERT_EQ(MessageOf(volume.RemoveHalfAndPutOne()), "");
     }
   }
+}
+
+TEST_F(LogSpace, MailCanBeRemovedAtOnceFromAVolumeThatChangesHaveFilled) {
+  constexpr std::pair<std::uint64_t, std::size_t> kVolumes[] = {{16, 150'000}, {40, 20'000}};
+  for (const auto& [segments, change_bytes] : kVolumes) {
+    SCOPED_TRACE(fmt::format("{} segments, changes of {} bytes", segments, change_bytes));
+    ASSERT_EQ(MessageOf(FullVolume(segments, change_bytes).RemoveHalfAndPutOne()), "");
+  }
+}
+
+// Each takes a sector, so they fill the segment that is left for them several times.
+TEST_F(LogSpace, SingleRemovalsDoNotUseUpTheRoomForRemovals) {
+  FullVolume volume(16, 150'000);
+  EXPECT_EQ(volume.RemoveNothing(0, 1000), 1000);
+  EXPECT_EQ(MessageOf(volume.RemoveHalfAndPutOne()), "");
+}
+
+TEST_F(LogSpace, RemovalsLeaveTheRoomThatStartsNeed) {
+  FullVolume volume(16, 150'000);
+  for (int life = 0; life < 2; ++life) {
+    volume.RemoveNothing(20'000, 200);
+    ASSERT_EQ(MessageOf(volume.Restart(life == 1 ? End::kClose : End::kPowerCut)), "") << life;
+  }
+}
+
+// The tails hold more than the volume has room for a second time.
+TEST_F(LogSpace, ASnapshotThatFindsNoRoomIsNotRepeatedWithoutAPause) {
+  EXPECT_TRUE(FullVolume(40, 150'000).StopsWriting());
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ Pending* PendingList::PopFront() {
 void Partition::BeginAnew() {
   CHECK(tail.empty());
   epoch = reserved = applied_epoch = Epoch();
-  committed = applied = last_told = Index();
+  committed = applied = last_told = removed_up_to = Index();
   next = Index(1);
   commit = CommitRule();
   in_force = Snapshot();

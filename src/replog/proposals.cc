@@ -124,8 +124,8 @@ async::Task<void> Proposals::Stop() {
 }
 
 async::Task<base::Result<Committed>> Proposals::Run(Partition* partition, Draft draft, Until until) {
-  base::Result<> checked = Check(&draft);
-  if (LacksRoom(checked)) checked = co_await Admit(&draft);
+  base::Result<> checked = Check(partition->id, &draft);
+  if (LacksRoom(checked)) checked = co_await Admit(partition->id, &draft);
   CO_RETURN_IF_ERROR(checked);
   if (context_->IsReplicated(partition->id)) {
     co_return base::Error(base::Errc::kBusy, "this node has just come into a cluster: try again");
@@ -136,17 +136,17 @@ async::Task<base::Result<Committed>> Proposals::Run(Partition* partition, Draft 
   co_return result;
 }
 
-async::Task<base::Result<>> Proposals::Admit(Draft* draft) {
-  base::Result<> checked = Check(draft);
+async::Task<base::Result<>> Proposals::Admit(PartitionId partition, Draft* draft) {
+  base::Result<> checked = Check(partition, draft);
   const bool may_wait = draft->body.size_bytes() == 0;
   for (int waits = 0; may_wait && waits < kRoomWaitsMax && LacksRoom(checked); ++waits) {
     co_await context_->volume->AwaitRoom(kRoomWait);
-    checked = Check(draft);
+    checked = Check(partition, draft);
   }
   co_return checked;
 }
 
-base::Result<> Proposals::Check(Draft* draft) {
+base::Result<> Proposals::Check(PartitionId partition, Draft* draft) {
   if (context_->latched.has_value()) return base::Error(*context_->latched);
   if (context_->stopping) return base::Error(base::Errc::kClosed, "the log is being closed");
   if (pending_count_ >= context_->options.proposals_pending_max) {
@@ -159,10 +159,10 @@ base::Result<> Proposals::Check(Draft* draft) {
     return base::Error(base::Errc::kInvalid, "the change is larger than the log takes");
   }
   const std::uint64_t in_record = table != 0 ? table : draft->body.size_bytes();
-  return AdmitToVolume(draft, EntryHead::kFixedBytes + draft->meta.size() + in_record);
+  return AdmitToVolume(partition, draft, EntryHead::kFixedBytes + draft->meta.size() + in_record);
 }
 
-base::Result<> Proposals::AdmitToVolume(Draft* draft, std::uint64_t bytes) {
+base::Result<> Proposals::AdmitToVolume(PartitionId partition, Draft* draft, std::uint64_t bytes) {
   base::Result<> admitted = context_->volume->Admit(draft->stream, bytes, draft->need);
   if (!LacksRoom(admitted)) return admitted;
   // What the log itself could give up is given up soon.
@@ -173,8 +173,15 @@ base::Result<> Proposals::AdmitToVolume(Draft* draft, std::uint64_t bytes) {
   // records.
   // Noted in the draft, which may be checked again: in meta, a need for something new is that of notes of moves.
   draft->stream = mffs::Stream::kMeta;
-  draft->need = mffs::Need::kAccepted;
+  draft->need = IsRemoval(partition, *draft) ? mffs::Need::kRemoval : mffs::Need::kAccepted;
   return context_->volume->Admit(draft->stream, bytes, draft->need);
+}
+
+bool Proposals::IsRemoval(PartitionId partition, const Draft& draft) const {
+  if (draft.type == 0) return false;
+  // Without its notes a node of a cluster neither votes nor takes a snapshot, so no mail would go.
+  if (partition == kNotesPartition) return context_->options.replicator != nullptr;
+  return context_->MachineOf(partition)->IsRemoval(draft.type, draft.meta);
 }
 
 Pending* Proposals::Start(Partition* partition, Draft draft, Until until) {

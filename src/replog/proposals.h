@@ -31,10 +31,10 @@ class Proposals {
 
   // --- For ReplicaLog, whose entries come with their index ---
   // Whether there is room for an entry; its draft may be changed to find some.
-  base::Result<> Check(Draft* draft);
+  base::Result<> Check(PartitionId partition, Draft* draft);
   // New mail is refused at once, and its sender tries again. A user who removes mail from a full volume should not have
   // to.
-  async::Task<base::Result<>> Admit(Draft* draft);
+  async::Task<base::Result<>> Admit(PartitionId partition, Draft* draft);
   void Encode(Pending* pending);
   void PrepareAppend(Pending* pending);
   void Latch(const base::Error& error);
@@ -47,7 +47,8 @@ class Proposals {
   // Also where changes find no room: the partition cannot go on without.
   async::Task<base::Result<>> CommitEmpty(Partition* partition);
   async::Task<base::Result<Committed>> Run(Partition* partition, Draft draft, Until until);
-  base::Result<> AdmitToVolume(Draft* draft, std::uint64_t bytes);
+  base::Result<> AdmitToVolume(PartitionId partition, Draft* draft, std::uint64_t bytes);
+  bool IsRemoval(PartitionId partition, const Draft& draft) const;
   // Gives the entry, which was checked, its index and appends it. Nothing here can fail, so that no index stays empty.
   Pending* Start(Partition* partition, Draft draft, Until until);
   void AppendDone(Pending* pending, base::Result<mffs::Location> result);

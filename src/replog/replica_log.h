@@ -58,9 +58,9 @@ class ReplicaLog {
   std::vector<FoundReplica> TakeFound();
 
   // Whether there is room for an entry that came from another member.
-  base::Result<> Check(Draft* draft) { return proposals_->Check(draft); }
+  base::Result<> Check(PartitionId partition, Draft* draft) { return proposals_->Check(partition, draft); }
   // The same for one that is to be proposed. A change without a mail waits for room.
-  async::Task<base::Result<>> Admit(Draft* draft) { return proposals_->Admit(draft); }
+  async::Task<base::Result<>> Admit(PartitionId partition, Draft* draft) { return proposals_->Admit(partition, draft); }
 
   // Entries from `first` on, written in place of those that are there from that index on.
   struct Batch {

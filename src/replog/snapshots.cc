@@ -25,6 +25,8 @@ constexpr std::size_t kMovesMin = 16;
 constexpr std::uint64_t kMoveBytes = 128;
 // A checkpoint gives up the entries that snapshots cover in one go, during which no session is served.
 constexpr std::uint64_t kWorkACheckpoint = 50'000;
+constexpr std::chrono::milliseconds kRetryPauseMin{10};
+constexpr std::chrono::milliseconds kRetryPauseMax{10'000};
 constexpr std::size_t kPartBodiesPerPiece = (256u << 10) / 8;
 
 // What the tail takes on the disk at most: changes that come one by one have a sector each.
@@ -79,9 +81,11 @@ class Snapshots::PieceWriter final : public SnapshotWriter {
                               .epoch = partition_->epoch.value(),
                               .index = snapshot->pieces.size()};
     const std::uint64_t bytes = piece.size();
-    ASSIGN_OR_CO_RETURN(const mffs::Location place,
-                        co_await context_->volume->AppendCopy(mffs::Stream::kMeta, key, EncodePieceHead(kind),
-                                                              std::move(piece), mffs::Need::kState));
+    const bool frees_mail = partition_->removed_up_to > partition_->in_force.reached;
+    const mffs::Need need = frees_mail ? mffs::Need::kRemoval : mffs::Need::kState;
+    ASSIGN_OR_CO_RETURN(
+        const mffs::Location place,
+        co_await context_->volume->AppendCopy(mffs::Stream::kMeta, key, EncodePieceHead(kind), std::move(piece), need));
     snapshot->pieces.push_back({place, kind});
     snapshot->bytes += bytes;
     context_->counters.snapshot_bytes_written += bytes;
@@ -258,6 +262,7 @@ async::Task<void> Snapshots::Loop() {
   // ends soon, has no other time to put an end to notes of moves.
   bool due = context_->tails.work() > context_->options.replay_entries_max ||
              std::ranges::any_of(context_->partitions.All(), [this](const Partition* p) { return HasManyNotes(*p); });
+  std::chrono::milliseconds pause = kRetryPauseMin;
   while (!context_->stopping) {
     if (!std::exchange(due, false)) co_await wanted_.Wait();
     while (busy_) co_await idle_.Wait();
@@ -266,6 +271,21 @@ async::Task<void> Snapshots::Loop() {
     if (!written.has_value() && written.error().code() != base::Errc::kBusy && !context_->stopping) {
       base::LogError("snapshot_failed", {{"error", written.error().message()}});
     }
+    // Cleaning frees what the attempt has written, and its checkpoint asks for the next attempt: without a pause an
+    // idle, full volume would be written to without end.
+    due = !written.has_value() && written.error().code() == base::Errc::kNoSpace;
+    if (due) co_await AwaitChange(pause);
+    pause = due ? std::min(2 * pause, kRetryPauseMax) : kRetryPauseMin;
+  }
+}
+
+async::Task<void> Snapshots::AwaitChange(std::chrono::milliseconds pause) {
+  const std::uint64_t committed = context_->counters.entries_committed;
+  const auto end = std::chrono::steady_clock::now() + pause;
+  while (!context_->stopping && !context_->space_refused && context_->counters.entries_committed == committed) {
+    const auto left = end - std::chrono::steady_clock::now();
+    if (left.count() <= 0) break;
+    co_await wanted_.WaitFor(std::chrono::ceil<std::chrono::milliseconds>(left));
   }
 }
 

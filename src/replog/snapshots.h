@@ -1,6 +1,7 @@
 // Snapshots: writes the state of partitions whose tails have grown, so that old entries can be released.
 #pragma once
 
+#include <chrono>
 #include <vector>
 
 #include "async/notifier.h"
@@ -47,6 +48,8 @@ class Snapshots {
   // Of the tails that the next checkpoint cuts: TailTotals::work.
   std::uint64_t WorkCovered() const;
   async::Task<void> Loop();
+  // Until an entry is committed or refused, the log stops, or `pause` has passed.
+  async::Task<void> AwaitChange(std::chrono::milliseconds pause);
   async::Task<base::Result<>> WriteAllDue();
   async::Task<base::Result<>> Write(Partition* partition);
   async::Task<base::Result<>> WritePieces(Partition* partition, PieceWriter* writer);

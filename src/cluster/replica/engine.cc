@@ -75,7 +75,7 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   const bool is_new_mail = draft.need == mffs::Need::kNew && mail_bytes > 0;
   if (is_new_mail) CO_RETURN_IF_ERROR(AdmitMail());
   if (Judge(partition, draft) != Intake::Verdict::kTake) CO_RETURN_IF_ERROR(co_await AwaitIntake(partition, &draft));
-  CO_RETURN_IF_ERROR(co_await log_->replicas().Admit(&draft));
+  CO_RETURN_IF_ERROR(co_await log_->replicas().Admit(partition, &draft));
   Copy* const copy = Find(partition);
   if (copy == nullptr || !copy->lead.is_ours || is_stopping_) co_return NotLed();
   const auto entry = std::make_shared<replog::ReplicaEntry>();

@@ -150,6 +150,23 @@ TEST_F(LeaderOfThree, RemovesMailWhileTheOthersAreFullAndTakesSomeWhenOneHasRoom
   PutNow(rig(), kBox, "taken", "x");
 }
 
+TEST_F(LeaderOfThree, RemovesMailWhenChangesHaveTakenAllRoomThatTheyMay) {
+  rig().CutPower(third_);
+  for (const std::uint32_t node : {leader_, second_}) {
+    // Live records in the place of changes that stay.
+    mffs::Volume* const volume = rig().at(node).volume.get();
+    const mffs::RecordKey key{.type = static_cast<std::uint8_t>(replog::RecordType::kPart), .index = 1};
+    while (rig().Run(volume->AppendCopy(mffs::Stream::kMeta, key, "", kBrief, mffs::Need::kState)).has_value()) {
+    }
+    ASSERT_FALSE(volume->Admit(mffs::Stream::kMeta, 100, mffs::Need::kAccepted).has_value());
+  }
+  // An election has both write their votes.
+  leader().HandOver(kBox, raft::NodeId(second_));
+  ASSERT_TRUE(rig().RunUntil([&] { return rig().LeaderOf(kBox) == second_; }));
+  RemoveNow(rig(), kept_);
+  EXPECT_TRUE(rig().RunUntil([&] { return rig().at(leader_).keeper->states[kBox].kept.empty(); }));
+}
+
 TEST_F(LeaderOfThree, TakesNoLargeMailThatWouldNotFitIntoTheSegmentsThatAreLeft) {
   rig().CutPower(third_);
   Fill(second_, 10);

@@ -111,7 +111,7 @@ Task<Result<>> Receiver::ReceiveEntry(std::size_t at, Packet* packet) {
     pending.draft.body = log_->replicas().WithoutBytes(text.body, text.mail_bytes, std::move(parts));
   }
   if (!packet->is_whole) co_return Result<>();
-  const Result<> room = log_->replicas().Check(&pending.draft);
+  const Result<> room = log_->replicas().Check(replog::PartitionId(packet->packet.group.value()), &pending.draft);
   packet->is_whole = room.has_value();
   packet->entries[at] = entry;
   co_return Result<>();

@@ -61,6 +61,7 @@ class Keeper final : public replog::StateMachine {
                                                 const replog::BodyChange& change);
 
   void Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) override;
+  bool IsRemoval(std::uint8_t type, std::string_view) const override { return type == kRemove; }
   void BodiesMoved(replog::PartitionId partition, std::vector<BodyMove> moves) override;
   async::Task<std::optional<replog::BodyRef>> FindBody(replog::PartitionId partition, replog::BodyId body) override;
   async::Task<base::Result<replog::Index>> WriteSnapshot(replog::PartitionId partition,

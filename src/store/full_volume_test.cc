@@ -1,0 +1,41 @@
+// The store on a volume that mail and changes have filled.
+#include <gtest/gtest.h>
+
+#include "store/testing.h"
+
+namespace store {
+namespace {
+
+// With live records, until neither changes nor snapshots find room.
+void FillReserves(TestNode& node) {
+  const mffs::RecordKey key{.type = 2, .index = 1};
+  const std::string body(200'000, 'x');
+  while (node.Run(node.volume().AppendCopy(mffs::Stream::kMeta, key, "", body, mffs::Need::kState)).has_value()) {
+  }
+  ASSERT_FALSE(node.volume().Admit(mffs::Stream::kMeta, 100, mffs::Need::kAccepted).has_value());
+}
+
+TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
+  TestNode node({.device_bytes = 18u << 20});
+  MailStore& store = node.store();
+  const AccountId alice = node.AddAccount("alice@example.test").id;
+  for (int n = 0; n < 4; ++n) node.Deliver("alice@example.test", "Subject: one\r\n\r\nhello\r\n");
+  node.Do(store.CreateMailbox(alice, "Old"));
+  const MailboxId inbox = node.Do(store.FindMailbox(alice, "INBOX")).id;
+  const MailboxId old = node.Do(store.FindMailbox(alice, "Old")).id;
+  ASSERT_NO_FATAL_FAILURE(FillReserves(node));
+
+  const auto copied = node.Run(store.Copy(inbox, {4}, old));
+  ASSERT_FALSE(copied.has_value());
+  EXPECT_EQ(copied.error().code(), base::Errc::kNoSpace);
+  const Flags deleted{.system = Flags::kDeleted, .keywords = {}};
+  EXPECT_TRUE(node.Run(store.StoreFlags(inbox, {1}, FlagsChange::kAdd, deleted)).has_value());
+  EXPECT_TRUE(node.Run(store.StoreFlagsIf(inbox, {2}, FlagsChange::kReplace, deleted, INT64_MAX)).has_value());
+  EXPECT_EQ(node.Do(store.Expunge(inbox, {}, true)), (std::vector<std::uint32_t>{1, 2}));
+  EXPECT_TRUE(node.Run(store.Move(inbox, {3}, old)).has_value());
+  EXPECT_TRUE(node.Run(store.DeleteMailbox(alice, "Old")).has_value());
+  EXPECT_TRUE(node.Run(store.RemoveAccount("alice@example.test")).has_value());
+}
+
+}  // namespace
+}  // namespace store
