@@ -354,6 +354,20 @@ TEST_F(HistoryTest, IsFoundWithoutACheckpoint) {
 }
 
 // Rewrites live records of mostly dead segments until the history's have been moved too.
+TEST_F(HistoryTest, NamesThePlacesOfAllItsRecords) {
+  options_ = SmallRuns();
+  Open();
+  DeliverMany(400);
+  AwaitSorted(1);
+  WriteAll();
+  std::uint64_t bytes = 0;
+  for (const mffs::Location& place : rig_->history->Places()) {
+    EXPECT_TRUE(rig_->volume->IsLive(place));
+    bytes += place.size;
+  }
+  EXPECT_EQ(bytes, rig_->history->Status().bytes);
+}
+
 TEST_F(HistoryTest, FollowsItsRecordsWhenCleaningMovesThem) {
   options_ = SmallRuns();
   options_.device_bytes = 24u << 20;

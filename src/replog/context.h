@@ -31,6 +31,13 @@ struct DamagedRecord {
   Index entry{};  // 0: it is no entry's.
 };
 
+// Live records that nothing refers to, found by a start beside damaged replicas. They do not tell their partitions, so
+// they are released when the last of those replicas is erased.
+struct Orphans {
+  std::vector<mffs::Location> parts;
+  mffs::UnidentifiedRecords unidentified;
+};
+
 // Owned by the log; its parts borrow it. Thread: the log's shard.
 struct Context {
   Context(async::Executor on, mffs::Volume* on_volume, mffs::BufferPool* from_pool, Coordinator* by, LogOptions with)
@@ -73,6 +80,7 @@ struct Context {
   std::vector<PartitionId> put_back;  // See Log::PutBack.
 
   std::uint64_t damaged_places = 0;  // Of the volume, met at the start: what was there may be anybody's.
+  Orphans orphans;
 
   // Why nothing can be proposed any more.
   std::optional<base::Error> latched;
@@ -100,6 +108,12 @@ struct Context {
   bool HasLostEntries(PartitionId copy) const {
     const Replica* const replica = replicas.Find(copy);
     return replica != nullptr && replica->is_damaged;
+  }
+  // One that has lost entries or its snapshot, and is not being erased.
+  bool HasDamagedReplica() const {
+    return std::ranges::any_of(partitions.All(), [this](const Partition* partition) {
+      return !partition->is_loading && (partition->lost_state.has_value() || HasLostEntries(partition->id));
+    });
   }
   // What rotted at the end of a queue's log left no trace. Its indexes name mails, and to a mailbox that has got one of
   // them another mail of that name would be the same one, and be dropped: so these many are passed over.

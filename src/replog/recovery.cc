@@ -90,6 +90,7 @@ async::Task<base::Result<>> Recovery::Restore() {
   context_->counters.damaged_entries = damaged_.count();
   context_->damaged_places = std::max<std::uint64_t>(places, damaged_.count() > 0 ? 1 : 0);
   ReleaseOrphans();
+  CO_RETURN_IF_ERROR(co_await FindUnidentified());
   // Every copy that there is has been judged.
   context_->RefreshLsnFloor();
   context_->settled_lsn = context_->lsn_floor;
@@ -314,6 +315,7 @@ void Recovery::ReleaseOrphans() {
   // puts the mail together from them.
   const bool keeps_parts = HasDamage();
   const auto owner = damaged_.OwnerOfUnknown();
+  const bool has_damaged_replica = context_->HasDamagedReplica();
   for (const FoundRecord& part : found_.parts) {
     const BodyId body(part.key.index);
     const bool wanted = replayed_bodies_.contains(body) ? known_places_.contains(part.place)
@@ -325,6 +327,9 @@ void Recovery::ReleaseOrphans() {
       context_->volume->Release(part.place);
     } else if (!has_entry && owner.has_value() && context_->volume->IsLive(part.place)) {
       context_->part_bodies.Put(body, {owner->first, owner->second});
+    } else if (!has_entry && has_damaged_replica && lost_states_.empty()) {
+      // Beside a lost snapshot AddStrayParts() has taken it.
+      context_->orphans.parts.push_back(part.place);
     }
   }
   for (const FoundRecord& record : found_.snapshots) {

@@ -60,6 +60,13 @@ class Recovery {
   async::Task<base::Result<>> LoadListsOfParts(std::vector<FoundRecord> lists);
   void AddStrayParts(std::span<const FoundRecord> parts);
 
+  // --- recovery_orphans.cc ---
+  // Fills Context::orphans with the records whose headers are lost, if a replica is damaged.
+  async::Task<base::Result<>> FindUnidentified();
+  void ClaimRecordsOfLogs(mffs::UnidentifiedRecords* records) const;
+  // False: a piece cannot be read, so the partition may have other mails too.
+  async::Task<bool> ClaimMailsOfSnapshot(const Partition* partition, mffs::UnidentifiedRecords* records);
+
   // --- recovery_entries.cc ---
   async::Task<base::Result<>> ReplayEntries(Partition* partition);
   // The next entries, with no more reads among them than may be made at once.

@@ -54,8 +54,8 @@ async::Task<base::Result<>> Recovery::LoadListsOfParts(std::vector<FoundRecord> 
   co_return base::Result<>();
 }
 
-// A part does not tell its partition. One that no list and no entry names goes with the damaged copy, if there is only
-// one: of two, the other may have to be repaired.
+// A part does not tell its partition. One that no list and no entry names goes with the damaged copy if there is only
+// one, and else with the last of them: until then the other may have to be repaired.
 void Recovery::AddStrayParts(std::span<const FoundRecord> parts) {
   const bool is_only_one =
       lost_states_.size() == 1 && std::ranges::none_of(context_->replicas, [this](const auto& row) {
@@ -63,8 +63,11 @@ void Recovery::AddStrayParts(std::span<const FoundRecord> parts) {
       });
   for (const FoundRecord& part : parts) {
     const std::optional<PartBody> owner = context_->part_bodies.Find(BodyId(part.key.index));
-    if (!owner.has_value() && !is_only_one) continue;
-    context_->replicas[owner.has_value() ? owner->partition : *lost_states_.begin()].strays.push_back(part.place);
+    if (owner.has_value() || is_only_one) {
+      context_->replicas[owner.has_value() ? owner->partition : *lost_states_.begin()].strays.push_back(part.place);
+    } else {
+      context_->orphans.parts.push_back(part.place);
+    }
   }
 }
 

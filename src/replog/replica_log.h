@@ -127,6 +127,8 @@ class ReplicaLog {
   bool IsWriting(PartitionId partition);
   // Releases the entries that are not applied, which no snapshot would ever end. None is being written.
   void DropUnapplied(PartitionId partition);
+  // Records that nothing refers to stay live when the damaged replicas are erased: they may be a real loss.
+  void KeepOrphans() { context_->orphans = {}; }
 
   // A mail in parts of that name is here, or is being written.
   bool Knows(BodyId id) const { return context_->open_bodies->Contains(id) || context_->part_bodies.Contains(id); }

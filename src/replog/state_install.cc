@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/log.h"
 #include "replog/body_state.h"
 #include "replog/following_read.h"
 #include "replog/proposals.h"
@@ -185,6 +186,7 @@ async::Task<base::Result<>> StateInstall::FinishWithNothing() {
   snapshot.moves_until = partition_->moves_end();
   snapshot.replaces = std::move(context_->replicas[partition_->id].strays);
   ReplaceOlderState(partition_->applied);
+  ReplaceOrphans();
   CO_RETURN_IF_ERROR(co_await context_->volume->Checkpoint());
   ForgetOlderMails(Index());
   // Those behind an entry that was lost are in no state. They come again under the same names.
@@ -217,6 +219,21 @@ void StateInstall::ReplaceOlderState(Index reached) {
   partition_->applied_epoch = kEpoch;
   partition_->last_told = reached;
   is_done_ = true;
+}
+
+// In the checkpoint that erases the replica: after it no start would look for them.
+void StateInstall::ReplaceOrphans() {
+  std::vector<mffs::Location>& replaced = partition_->written->replaces;
+  for (const mffs::Location& place : replaced) context_->orphans.unidentified.Claim(place);
+  if (context_->HasDamagedReplica()) return;
+  const Orphans orphans = std::exchange(context_->orphans, {});
+  const std::vector<mffs::Location> unidentified = orphans.unidentified.Unclaimed();
+  replaced.insert(replaced.end(), orphans.parts.begin(), orphans.parts.end());
+  replaced.insert(replaced.end(), unidentified.begin(), unidentified.end());
+  if (unidentified.empty()) return;
+  base::LogInfo("damaged_records_released",
+                {{"records", unidentified.size()},
+                 {"note", "they cannot be read, and nothing refers to them now that the damaged replicas are erased"}});
 }
 
 void StateInstall::ForgetOlderMails(Index reached) {

@@ -52,6 +52,7 @@ class StateInstall {
   async::Task<base::Result<>> Put(PieceKind kind, std::string piece);
   async::Task<base::Result<>> PutLargeMails();
   void ReplaceOlderState(Index reached);
+  void ReplaceOrphans();
   void ForgetOlderMails(Index reached);
   async::Task<base::Result<>> Load();
   void TellMoves();

@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import poplib
+import shutil
 import signal
 import smtplib
 import subprocess
@@ -63,12 +64,20 @@ class CommandsTest(ClusterCase):
         for subject in ("rots", "behind"):
             self.send(first, ALICE, subject)
         form(nodes)
+        # The volume counts the entry as live. After the kill neither a summary nor the index tells where it lies.
+        first.call("volume.checkpoint")
         self.kill(first, others)
-        self.lose_sector(first, b"Subject: rots")
+        volume = self.lose_sector(first, b"Subject: rots")
+        shutil.rmtree(os.path.join(first.folder, "index"))
         first.start()
         settle(nodes)
         await_log(first, "replica_lost")
         self.assertEqual(set(self.inbox(first)), {"rots", "behind"})
+        first.stop()
+        check = first.run("mffs", "check", volume, check=False)
+        self.assertIn(check.returncode, (0, 3), check.stdout)
+        repair = first.run("mffs", "repair", volume, check=False)
+        self.assertIn(repair.returncode, (0, 3), repair.stdout)
 
     def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
         node = self.make_node(1, "128MiB", mail='relay_domains = ["remote.test"]',

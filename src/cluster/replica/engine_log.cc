@@ -124,6 +124,10 @@ Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
                                     {"note", "the other members have all, and give this node a new copy"}});
     copies_.Erase(partition);
   }
+  // The last entries of a log vanish without leaving a gap. Where this node is the only voter, their unreadable records
+  // are the only sign that mail is lost.
+  const auto is_only_here = [&](const Copy& copy) { return !has_left(copy.partition) && !others_have(copy); };
+  if (std::ranges::any_of(copies_ | std::views::values, is_only_here)) log_->replicas().KeepOrphans();
   return {};
 }
 

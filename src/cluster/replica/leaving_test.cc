@@ -195,6 +195,140 @@ TEST_F(Leaving, ACopyInTheTrashIsNoSignThatOthersHaveWhatTheOnlyVoterHasLost) {
   EXPECT_TRUE(started.error().message().contains("`posthorn mffs repair`")) << started.error().message();
 }
 
+// A record loses its header in a segment that a power cut has left without a summary. The checkpoint counts it as live,
+// and nothing tells whose it was.
+class LostHeader : public Leaving {
+ protected:
+  static constexpr PartitionId kOther{2};
+
+  // Node 1 votes, and node 2 has a replica.
+  void AddOtherPartition() {
+    rig().Found(kOther, {1});
+    rig().AwaitLeader(kOther);
+    LetJoin(rig(), kOther, kLeaver);
+  }
+  Index Put(PartitionId partition, const std::string& mail) {
+    const Index index = PutNow(rig(), partition, "kept", mail);
+    if (partition == kBox) mails_[index] = mail;
+    EXPECT_TRUE(rig().RunUntil([&] { return rig().AreEqual(partition); }));
+    return index;
+  }
+  mffs::Location EntryOf(PartitionId partition, Index index) {
+    mffs::Location place;
+    const auto find = [&](const mffs::CheckedRecord& record) {
+      const bool is_entry = record.key.type == static_cast<std::uint8_t>(replog::RecordType::kEntry);
+      if (is_entry && record.key.partition == partition.value() && record.key.index == index.value()) {
+        place = record.location;
+      }
+    };
+    mffs::Findings ignored;
+    EXPECT_TRUE(rig().Run(mffs::CheckVolume(rig().at(kLeaver).device.get(), {.visit = find}, &ignored)).has_value());
+    return place;
+  }
+  void LoseHeadersAndRestart(const std::vector<mffs::Location>& places) {
+    ASSERT_TRUE(rig().Run(rig().at(kLeaver).volume->Checkpoint()).has_value());
+    for (const mffs::Location& place : places) rig().Rot(kLeaver, place, 10);
+    Restart();
+    ASSERT_EQ(leaver().SelfOf(kBox), raft::MemberId()) << "the damage was not noticed";
+    ASSERT_EQ(CountLostRecords(), places.size()) << "a summary or a rewrite has saved them";
+  }
+  // As `posthorn mffs check` counts them.
+  std::uint64_t CountLostRecords() {
+    mffs::Findings findings;
+    const Result<mffs::VolumeCheck> check = rig().Run(mffs::CheckVolume(rig().at(kLeaver).device.get(), {}, &findings));
+    EXPECT_EQ(findings.count("live_bytes"), 0u);
+    return check.value().lost_records;
+  }
+  bool IsLive(const mffs::Location& place) { return rig().at(kLeaver).volume->IsLive(place); }
+};
+
+TEST_F(LostHeader, OfAnEntryIsReleasedWithItsReplicaAndSoAreThePartsOfItsMail) {
+  for (const std::size_t bytes : {std::size_t{60'000}, kLarge}) {
+    SCOPED_TRACE(bytes);
+    Begin();
+    const Index rotten = Put(kBox, MailText(77, bytes));
+    Put(kBox, "behind it");
+    ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart({EntryOf(kBox, rotten)}));
+    Change(Kind::kRemove, member_);
+    JoinAgainAndExpectAll();
+    EXPECT_EQ(CountLostRecords(), 0u);
+  }
+}
+
+TEST_F(LostHeader, OfAPieceIsReleasedThoughTheEndOfItsSnapshotIsLostToo) {
+  Begin();
+  ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart({LogOf().in_force.pieces.front().location, LogOf().in_force.end}));
+  Change(Kind::kRemove, member_);
+  JoinAgainAndExpectAll();
+  EXPECT_EQ(CountLostRecords(), 0u);
+}
+
+TEST_F(LostHeader, IsReleasedWhereverThePowerWasCutWhileItsReplicaWasErased) {
+  for (std::uint64_t operations = 0;; ++operations) {
+    SCOPED_TRACE(operations);
+    ASSERT_LT(operations, 50u);
+    Begin(operations + 1);
+    const Index rotten = Put(kBox, "rots");
+    Put(kBox, "behind it");
+    ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart({EntryOf(kBox, rotten)}));
+    const bool is_erased = EraseUntilThePowerIsCut(operations);
+    ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+    EXPECT_EQ(CountLostRecords(), 0u);
+    if (is_erased) break;
+  }
+}
+
+TEST_F(LostHeader, OfAnotherPartitionsMailStaysLiveAndIsMended) {
+  Begin();
+  AddOtherPartition();
+  const std::string mail = MailText(77, 20'000);
+  const Index other = Put(kOther, mail);
+  const mffs::Location others_place = EntryOf(kOther, other);
+  rig().TakeSnapshot(kLeaver, kOther);
+  ASSERT_TRUE(rig().RunUntil([&] { return rig().at(kLeaver).log->replicas().Of(kOther)->in_force.reached >= other; }));
+  const Index rotten = Put(kBox, "rots");
+  Put(kBox, "behind it");
+  ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart({others_place, EntryOf(kBox, rotten)}));
+
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  EXPECT_TRUE(IsLive(others_place));
+  EXPECT_EQ(CountLostRecords(), 1u);
+  ASSERT_TRUE(rig().RunUntil([&] { return leaver().LeadOf(kOther).leader != raft::MemberId(); }));
+  EXPECT_TRUE(rig().ReadOrMend(kLeaver, kOther, other).value_or("") == mail);
+  ASSERT_TRUE(rig().RunUntil([&] { return !IsLive(others_place); }));
+  ASSERT_TRUE(rig().Run(rig().at(kLeaver).volume->Checkpoint()).has_value());
+  EXPECT_EQ(CountLostRecords(), 0u);
+}
+
+// A repair of the second one must still see that records are lost.
+TEST_F(LostHeader, StaysLiveUntilTheLastDamagedReplicaIsErased) {
+  Begin();
+  AddOtherPartition();
+  std::vector<mffs::Location> places;
+  for (const PartitionId partition : {kBox, kOther}) {
+    places.push_back(EntryOf(partition, Put(partition, "rots")));
+    Put(partition, "behind it");
+  }
+  ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart(places));
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  EXPECT_EQ(CountLostRecords(), 2u);
+  Restart();
+  ASSERT_TRUE(Finish(leaver().Erase(kOther)).has_value());
+  EXPECT_EQ(CountLostRecords(), 0u);
+}
+
+TEST_F(LostHeader, StaysLiveOnANodeThatIsTheOnlyVoterOfAPartition) {
+  Begin();
+  rig().Found(kQueue, {kLeaver});
+  rig().AwaitLeader(kQueue);
+  const Index rotten = Put(kBox, "rots");
+  Put(kBox, "behind it");
+  const mffs::Location place = EntryOf(kBox, rotten);
+  ASSERT_NO_FATAL_FAILURE(LoseHeadersAndRestart({place}));
+  ASSERT_TRUE(Finish(leaver().Erase(kBox)).has_value());
+  EXPECT_TRUE(IsLive(place));
+}
+
 // Damage that no copy's leader can make good.
 class FailedStart : public Leaving {
  protected:
