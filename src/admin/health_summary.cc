@@ -107,7 +107,9 @@ HealthSummary SummarizeRedundancy(const ClusterFacts& facts, bool has_warnings) 
             fmt::format("Mail is at risk on a single node, because {}: {}.", facts.SilentNodes(), facts.remedy)};
   }
   if (!facts.silent.empty()) {
-    return {Health::kWarning, fmt::format("Mail is safe on {}, but {}: {}.", facts.incomplete > 0 ? "two nodes" : where,
+    // The leaders' counts of replicas arrive a moment after a link has closed.
+    const bool lacks_third = facts.incomplete > 0 || facts.nodes - facts.silent.size() < 3;
+    return {Health::kWarning, fmt::format("Mail is safe on {}, but {}: {}.", lacks_third ? "two nodes" : where,
                                           facts.SilentNodes(), facts.remedy)};
   }
   if (facts.nodes == 1) {

@@ -65,6 +65,7 @@ TEST(HealthSummary, SaysOfAClusterWhetherMailIsSafeAndWhatToDo) {
       {"lll", "{}", "{}", Health::kOk, "Mail is safe on three nodes, and there is nothing to do."},
       {"lll", "{}", R"({"warnings": ["clocks"]})", Health::kWarning, "but see the warnings"},
       {"lls", two, "{}", Health::kWarning, "safe on two nodes, but node 3 (mx3) is unreachable: bring it back"},
+      {"llt", "{}", "{}", Health::kWarning, "two nodes, but node 3 (mx3) is unreachable"},
       {"lltl", "{}", "{}", Health::kWarning, "three nodes, but node 3 (mx3) is unreachable: node 4 replaces it"},
       {"lll", R"({"safe": 215, "replicas_min": 2})", "{}", Health::kWarning, "45 partitions still wait"},
       {"l", one, "{}", Health::kWarning, "on this node only: add two nodes"},
