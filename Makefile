@@ -64,7 +64,7 @@ profile: install-bench build peers configure-count ## count anew how often each 
 plots: ## draw docs/bench/*.svg from what the benchmarks last gave (bench-results/)
 	@tools/plot.py
 
-docs: build ## write the keys of the configuration into docs/configuration.md
+docs: build ## write the keys of the configuration into docs/reference/configuration.md
 	@POSTHORN_WRITE_DOCS=1 build/release/src/node_test --gtest_filter=Config.IsDocumentedKeyByKey --gtest_brief=1
 
 format: install-lint ## format all sources in place

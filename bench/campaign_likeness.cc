@@ -15,9 +15,9 @@
 
 #include <fmt/format.h>
 
-#include "filter/learn/reading.h"
 #include "filter/learn/reports.h"
-#include "filter/learn/words.h"
+#include "filter/learn/text/reading.h"
+#include "filter/learn/text/words.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/text.h"

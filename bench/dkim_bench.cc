@@ -12,8 +12,8 @@
 
 #include "async/testing.h"
 #include "base/check.h"
-#include "filter/sender/dkim_signer.h"
-#include "filter/sender/dkim_verifier.h"
+#include "filter/sender/dkim/dkim_signer.h"
+#include "filter/sender/dkim/dkim_verifier.h"
 #include "mail/header.h"
 #include "net/dns_rdata.h"
 #include "net/resolver.h"

@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "filter/rules/rule_file.h"
-#include "filter/rules_step.h"
+#include "filter/steps/rules_step.h"
 
 namespace {
 

@@ -13,13 +13,13 @@
 
 #include "async/testing.h"
 #include "base/base64.h"
-#include "filter/attachment_step.h"
 #include "filter/filter.h"
-#include "filter/header_step.h"
 #include "filter/learn/general_model.h"
-#include "filter/learn_step.h"
 #include "filter/saved_mail.h"
-#include "filter/signals_step.h"
+#include "filter/steps/attachment_step.h"
+#include "filter/steps/header_step.h"
+#include "filter/steps/learn_step.h"
+#include "filter/steps/signals_step.h"
 #include "mail_file.h"
 
 namespace {

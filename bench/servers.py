@@ -21,7 +21,7 @@ NEVER = 100_000  # Points that no mail gets.
 
 def knows_key(key):
     """Whether this checkout's program has a key: it may be older than the benchmark."""
-    with open(os.path.join(ROOT, "docs/configuration.md")) as file:
+    with open(os.path.join(ROOT, "docs/reference/configuration.md")) as file:
         return f"| `{key}` |" in file.read()
 
 

@@ -1,5 +1,6 @@
 # posthorn_module(FOLDER DEPS targets...): src/FOLDER/*.cc is the library posthorn_FOLDER (slashes become underscores),
 # src/FOLDER/*_test.cc the test binary FOLDER_test, src/FOLDER/*_fuzz.cc one libFuzzer binary a file (POSTHORN_SANITIZE=address).
+# SUBFOLDERS only group the files of a large module: they share its library, its test binary and its namespace.
 # TEST_DEPS are linked to the tests only. COLD: no mail waits for it, so it is not optimised (cmake/precompiled_headers.cmake);
 # but its HOT_FILES are.
 # TIMED: the tests limit how long something may take, or run for minutes, so they are optimised; other tests are not. LABEL is the ctest label, "unit" unless given.
@@ -9,7 +10,7 @@ if(POSTHORN_SANITIZE STREQUAL "address")
 endif()
 
 function(posthorn_module folder)
-  cmake_parse_arguments(ARG "TIMED;COLD" "LABEL" "DEPS;TEST_DEPS;HOT_FILES" ${ARGN})
+  cmake_parse_arguments(ARG "TIMED;COLD" "LABEL" "SUBFOLDERS;DEPS;TEST_DEPS;HOT_FILES" ${ARGN})
   string(REPLACE "/" "_" name ${folder})
   if(POSTHORN_SANITIZE AND NOT folder IN_LIST POSTHORN_OPTIMISED_WITH_SANITIZER)
     set(ARG_COLD TRUE)
@@ -17,9 +18,16 @@ function(posthorn_module folder)
   endif()
   set(dir ${CMAKE_SOURCE_DIR}/src/${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${dir}/*.cc)
+  foreach(subfolder IN LISTS ARG_SUBFOLDERS)
+    file(GLOB more CONFIGURE_DEPENDS ${dir}/${subfolder}/*.cc)
+    list(APPEND sources ${more})
+  endforeach()
   if(NOT sources)
     return()  # Only folders that have code are built.
   endif()
+  # Files are grouped into pieces in this order, and the profile knows local functions by their piece (cmake/profile.cmake).
+  # Sorted by name, a file stays in its piece when it moves to another sub-folder.
+  list(SORT sources COMPARE FILE_BASENAME)
   set(tests ${sources})
   set(fuzzers ${sources})
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")

@@ -22,9 +22,10 @@ LEVELS = [
     ["mffs", "net", "mail", "raft"],
     ["replog", "rpc", "smtp/proto", "imap/proto", "pop3/proto", "cluster/map", "cluster/peer"],
     ["queue", "store", "cluster/replica"],
-    ["filter/sender", "filter/learn", "filter/rules", "filter/guests", "filter/dnsbl", "filter/known"],
+    ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
     ["filter/signals"],
-    ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/held", "cluster/member"],
+    ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
+     "cluster/member"],
     ["smtp/server", "imap/server", "pop3/server", "deliver", "campaign", "salvage", "transfer"],
     ["admin", "front"],
     ["node"],
@@ -45,7 +46,8 @@ CONTAINED = [
     (r"liburing", ["mffs/device"]),
     (r"dlfcn\.h$", ["raft"]),
     (r"crypt\.h$", ["auth"]),
-    (r"openssl/", ["net", "cluster/peer", "auth", "filter", "filter/sender", "deliver/held", "node", "app", "mail/digest.cc", "admin/queue_keys.cc"]),
+    (r"openssl/", ["net", "cluster/peer", "auth", "filter", "filter/sender", "deliver/quarantine", "node", "app", "mail/digest.cc",
+                   "admin/queue/queue_keys.cc"]),
     (r"boost/asio/ssl", ["net"]),
     (r"boost/asio", IMPURE),
     (r"boost/beast", ["net", "admin", "deliver/tls_policy"]),
@@ -68,8 +70,7 @@ class SourceFile:
         self.path = path
         self.name = path.relative_to(root).as_posix()
         self.text = path.read_text(encoding="utf-8")
-        parent = path.parent.relative_to(root).as_posix()
-        self.folder = next((folder for folder in LEVEL_OF if parent == folder or parent.startswith(folder + "/")), None)
+        self.folder = folder_of_include(self.name)
         self.includes = []  # (line number, quote character, included path)
         for number, line in enumerate(self.text.splitlines(), 1):
             match = INCLUDE.match(line)
@@ -137,6 +138,8 @@ def check_file(root, source):
             error = direction_error(source, included)
         if error is None and quote == '"' and not generated and not (root / included).exists():
             error = f'"{included}" does not exist under {root.name}/'
+        if error is None and quote == '"' and (source.path.parent / included).exists():
+            error = f'"{included}" is also the name of a file in a sub-folder here, which the compiler would take; rename that file'
         if error is not None:
             yield number, error
     yield from shape_errors(root, source)

@@ -6,7 +6,7 @@
 #include "async/deadline.h"
 #include "async/task_group.h"
 #include "bench_volume.h"
-#include "mffs/turnover.h"
+#include "mffs/space/turnover.h"
 #include "mffs_run.h"
 
 namespace bench {

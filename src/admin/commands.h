@@ -8,17 +8,17 @@
 #include <utility>
 #include <vector>
 
-#include "admin/command_table.h"
-#include "admin/dkim_commands.h"
-#include "admin/learn_command.h"
-#include "admin/mailbox_commands.h"
-#include "admin/queue_changes.h"
-#include "admin/queue_commands.h"
-#include "admin/queue_page_command.h"
-#include "admin/scrub_commands.h"
-#include "admin/status_command.h"
-#include "admin/trace_command.h"
-#include "admin/user_commands.h"
+#include "admin/commands/dkim_commands.h"
+#include "admin/commands/learn_command.h"
+#include "admin/commands/mailbox_commands.h"
+#include "admin/commands/scrub_commands.h"
+#include "admin/commands/status_command.h"
+#include "admin/commands/user_commands.h"
+#include "admin/control/command_table.h"
+#include "admin/queue/queue_changes.h"
+#include "admin/queue/queue_commands.h"
+#include "admin/queue/queue_page_command.h"
+#include "admin/trace/trace_command.h"
 
 namespace admin {
 
@@ -60,7 +60,7 @@ struct NodeParts {
   StatusCommand::FindServing serving{};
   StatusCommand::FindCluster cluster_status{};
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
-  filter::Teacher* teacher = nullptr;        // Null: the filter learns nothing.
+  filter::Trainer* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};
   DkimCommands::IsConfigured is_configured_domain{};  // Needed with `signing_keys`.
 };

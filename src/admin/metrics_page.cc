@@ -51,14 +51,14 @@ std::vector<std::string> MetricsPageFaults(std::string_view page, std::string_vi
   for (const auto& [name, type] : exposed) {
     const auto row = documented.find(name);
     if (row == documented.end()) {
-      faults.push_back(fmt::format("{} has no row in docs/metrics.md", name));
+      faults.push_back(fmt::format("{} has no row in docs/reference/metrics.md", name));
     } else if (row->second != type) {
-      faults.push_back(fmt::format("{} is a {}, docs/metrics.md calls it a {}", name, type, row->second));
+      faults.push_back(fmt::format("{} is a {}, docs/reference/metrics.md calls it a {}", name, type, row->second));
     }
   }
   for (const auto& [name, type] : documented) {
     if (is_whole && !exposed.contains(name))
-      faults.push_back(fmt::format("docs/metrics.md has {}, the code has not", name));
+      faults.push_back(fmt::format("docs/reference/metrics.md has {}, the code has not", name));
   }
   return faults;
 }

@@ -1,4 +1,4 @@
-// Compares docs/metrics.md with the metrics of a registry, for tests.
+// Compares docs/reference/metrics.md with the metrics of a registry, for tests.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@ namespace admin {
 // Family name -> type, by the "# TYPE" lines of an OpenMetrics exposition (base::MetricsRegistry::Render).
 std::map<std::string, std::string> ExposedMetrics(std::string_view exposition);
 
-// Family name -> type, by the rows "| `name` | type | ..." of docs/metrics.md.
+// Family name -> type, by the rows "| `name` | type | ..." of docs/reference/metrics.md.
 std::map<std::string, std::string> DocumentedMetrics(std::string_view page);
 
 // A sentence for each exposed metric that the page lacks or calls by another type. With `is_whole`, for each metric of

@@ -1,4 +1,5 @@
-// RegisterNodeMetrics: the metrics that are read from a node's parts when the page is asked for. docs/metrics.md
+// RegisterNodeMetrics: the metrics that are read from a node's parts when the page is asked for.
+// docs/reference/metrics.md
 #pragma once
 
 #include <chrono>

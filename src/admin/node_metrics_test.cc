@@ -14,7 +14,7 @@ namespace {
 
 // Tests run in the checkout's top folder.
 std::string MetricsPage() {
-  std::ifstream file("docs/metrics.md");
+  std::ifstream file("docs/reference/metrics.md");
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 
@@ -103,10 +103,10 @@ TEST(MetricsPage, FindsWhatDiffers) {
       "| Family | Type |\n| --- | --- |\n| `posthorn_b` | counter | x |\n| `posthorn_c` | gauge | x |\n"
       "| `posthorn_d` | gauge | x |\n";
   EXPECT_THAT(MetricsPageFaults(page, registry.Render(), false),
-              testing::ElementsAre("posthorn_a has no row in docs/metrics.md",
-                                   "posthorn_b is a gauge, docs/metrics.md calls it a counter"));
+              testing::ElementsAre("posthorn_a has no row in docs/reference/metrics.md",
+                                   "posthorn_b is a gauge, docs/reference/metrics.md calls it a counter"));
   EXPECT_THAT(MetricsPageFaults(page, registry.Render(), true),
-              testing::Contains("docs/metrics.md has posthorn_d, the code has not"));
+              testing::Contains("docs/reference/metrics.md has posthorn_d, the code has not"));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The command line of the program `posthorn`. docs/cli.md
+// The command line of the program `posthorn`. docs/reference/cli.md
 #pragma once
 
 #include <istream>

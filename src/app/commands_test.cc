@@ -13,8 +13,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "app/commands_testing.h"
-#include "app/commands_text.h"
+#include "app/cli/testing.h"
+#include "app/cli/text.h"
 #include "node/version.h"
 
 namespace app {

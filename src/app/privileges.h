@@ -10,7 +10,7 @@
 #include <sys/types.h>
 
 #include "base/result.h"
-#include "node/config.h"
+#include "node/config/config.h"
 
 namespace app {
 

@@ -11,7 +11,7 @@
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
-#include "app/commands_testing.h"
+#include "app/cli/testing.h"
 
 namespace app {
 namespace {

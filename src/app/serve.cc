@@ -9,24 +9,24 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "app/cli/node/config.h"
 #include "app/commands.h"
-#include "app/commands_config.h"
 #include "app/privileges.h"
+#include "app/sendmail/spool_folder.h"
+#include "app/sendmail/spool_pickup.h"
 #include "app/service_notifier.h"
-#include "app/spool_folder.h"
-#include "app/spool_taker.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
 #include "base/check.h"
 #include "base/journal.h"
 #include "base/log.h"
-#include "node/address_sources.h"
-#include "node/config.h"
-#include "node/config_warnings.h"
-#include "node/listeners.h"
+#include "node/addresses/address_sources.h"
+#include "node/addresses/routes.h"
+#include "node/config/config.h"
+#include "node/config/config_warnings.h"
+#include "node/config/reloader.h"
 #include "node/node.h"
-#include "node/reloader.h"
-#include "node/routes.h"
+#include "node/sessions/listeners.h"
 
 namespace app {
 namespace {
@@ -91,7 +91,7 @@ base::Result<> CheckTexts(node::NodeConfig config) {
   return {};
 }
 
-// Without it the node serves as well, and the log tells what is missing (app/spool_taker.h).
+// Without it the node serves as well, and the log tells what is missing (app/sendmail/spool_pickup.h).
 void MakeSpool(const node::NodeConfig& config) {
   base::Ignore(SpoolFolder(config.SpoolFolder()).Make());
 }
@@ -179,7 +179,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
     };
   }
   const node::NodeConfig spooled = config;
-  SpoolTaker spool(run->shard->executor(), run->clock, spooled);
+  SpoolPickup spool(run->shard->executor(), run->clock, spooled);
   world.reload = [run] { return ReloadNode(run); };
   world.read_config = [run] { return node::LoadConfig(run->config_path); };
   world.on_progress = [run](const std::string& sentence) { run->notifier.Status(sentence); };

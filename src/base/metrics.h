@@ -1,4 +1,5 @@
-// Metrics: counters, gauges and histograms, printed as OpenMetrics text. Names are documented in docs/metrics.md.
+// Metrics: counters, gauges and histograms, printed as OpenMetrics text. Names are documented in
+// docs/reference/metrics.md.
 #pragma once
 
 #include <atomic>
@@ -71,7 +72,7 @@ class MetricsRegistry {
                           std::string_view labels = "");
 
   std::string Render(MetricsFormat format = MetricsFormat::kOpenMetrics) const;
-  // Every family's name, for the test that compares docs/metrics.md with the code.
+  // Every family's name, for the test that compares docs/reference/metrics.md with the code.
   std::vector<std::string> Names() const;
 
  private:

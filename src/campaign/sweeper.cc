@@ -9,9 +9,9 @@
 #include "async/turn.h"
 #include "base/log.h"
 #include "campaign/junk_mailbox.h"
-#include "filter/campaign_points.h"
 #include "filter/learn/reports.h"
-#include "filter/learn_sample.h"
+#include "filter/reputation/campaign_points.h"
+#include "filter/training/learn_sample.h"
 #include "mail/header.h"
 
 namespace campaign {

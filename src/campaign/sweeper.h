@@ -14,9 +14,9 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/clock.h"
-#include "filter/campaign_copies.h"
-#include "filter/known_senders.h"
 #include "filter/learn/classifier.h"
+#include "filter/reputation/campaign_copies.h"
+#include "filter/reputation/known_senders.h"
 #include "gateway/client.h"
 #include "history/event.h"
 

@@ -7,9 +7,9 @@
 
 #include "base/log.h"
 #include "campaign/junk_mailbox.h"
-#include "filter/campaign_points.h"
-#include "filter/learn_sample.h"
+#include "filter/reputation/campaign_points.h"
 #include "filter/saved_mail.h"
+#include "filter/training/learn_sample.h"
 #include "mail/spam_trap.h"
 #include "mail/verdict_fields.h"
 

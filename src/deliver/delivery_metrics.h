@@ -1,4 +1,4 @@
-// What deliveries count. docs/metrics.md
+// What deliveries count. docs/reference/metrics.md
 #pragma once
 
 #include <vector>

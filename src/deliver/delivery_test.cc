@@ -9,7 +9,7 @@
 #include "async/deadline.h"
 #include "async/notifier.h"
 #include "deliver/dispatcher.h"
-#include "deliver/local_courier.h"
+#include "deliver/local/local_courier.h"
 #include "deliver/testing.h"
 #include "gateway/testing.h"
 
@@ -88,7 +88,7 @@ class DeliveryTest : public ::testing::Test {
   TestBed bed_;
   ScriptedCourier scripted_{bed_.node().executor()};
   LocalCourier local_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}};
-  std::optional<Notices> notices_;
+  std::optional<Bounces> notices_;
   std::optional<Dispatcher> dispatcher_;
 };
 

@@ -37,13 +37,13 @@ class HeldClaim {
 // mail that they have sent.
 class BusyPlace {
  public:
-  explicit BusyPlace(Workplaces* places) : places_(places) { places_->Begin(); }
+  explicit BusyPlace(ConcurrencyLimit* places) : places_(places) { places_->Begin(); }
   ~BusyPlace() { places_->End(); }
   BusyPlace(const BusyPlace&) = delete;
   BusyPlace& operator=(const BusyPlace&) = delete;
 
  private:
-  Workplaces* places_;
+  ConcurrencyLimit* places_;
 };
 
 // What becomes of a claim whose destination is paused.
@@ -60,7 +60,7 @@ std::vector<queue::RecipientOutcome> PutOff(const queue::Claim& claim) {
 
 }  // namespace
 
-Dispatcher::Dispatcher(async::Executor executor, queue::MailQueue* queue, Courier* courier, Notices* notices,
+Dispatcher::Dispatcher(async::Executor executor, queue::MailQueue* queue, Courier* courier, Bounces* notices,
                        DispatcherOptions options)
     : queue_(queue),
       courier_(courier),

@@ -9,11 +9,11 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "async/turn.h"
+#include "deliver/concurrency_limit.h"
 #include "deliver/courier.h"
 #include "deliver/delivery_metrics.h"
 #include "deliver/late_judge.h"
-#include "deliver/notices.h"
-#include "deliver/workplaces.h"
+#include "deliver/reports/bounces.h"
 #include "queue/mail_queue.h"
 
 namespace deliver {
@@ -24,7 +24,7 @@ struct DispatcherOptions {
   // many: most of a dialogue is waiting.
   std::uint32_t workers = 8;
   // So many more whose next hop keeps silent, or whose partition is held up. 0: those keep their workers (and the
-  // courier knows no Workplaces).
+  // courier knows no ConcurrencyLimit).
   std::uint32_t away_max = 0;
   // After an outcome could not be written, since the volume has no room or is busy.
   std::chrono::milliseconds record_retry{1000};
@@ -46,7 +46,7 @@ struct DispatcherOptions {
 // were, and delivery ids keep the mailboxes from getting the mail twice.
 class Dispatcher {
  public:
-  Dispatcher(async::Executor executor, queue::MailQueue* queue, Courier* courier, Notices* notices,
+  Dispatcher(async::Executor executor, queue::MailQueue* queue, Courier* courier, Bounces* notices,
              DispatcherOptions options);
 
   // Before Start(): who judges what is unjudged before a courier gets it. Borrowed; null: nobody does.
@@ -60,7 +60,7 @@ class Dispatcher {
   // As in DispatcherOptions. Of fewer, deliveries that are under way go on.
   void SetWorkers(std::uint32_t workers);
   // For the courier, which says there what it waits for.
-  Workplaces* workplaces() { return &workplaces_; }
+  ConcurrencyLimit* workplaces() { return &workplaces_; }
 
  private:
   async::Task<void> Work();
@@ -75,13 +75,13 @@ class Dispatcher {
 
   queue::MailQueue* queue_;
   Courier* courier_;
-  Notices* notices_;
+  Bounces* notices_;
   LateJudge* late_judge_ = nullptr;
   async::Turn turn_;  // Of claims for which nothing is waited for.
   DispatcherOptions options_;
   async::TaskGroup workers_;
   async::Notifier ended_;  // Of each claim, once it is draining.
-  Workplaces workplaces_;
+  ConcurrencyLimit workplaces_;
   std::uint32_t worker_count_ = 0;
   bool is_draining_ = false;  // Takes no more claims.
 };

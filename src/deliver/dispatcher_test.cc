@@ -30,7 +30,7 @@ class FakeCourier final : public Courier {
       ~Leave() { *under_way -= 1; }
     };
     const Leave leave{&under_way};
-    Workplaces::Place place(workplaces);
+    ConcurrencyLimit::Place place(workplaces);
     place.Go();
     for (const std::uint32_t recipient : claim.recipients) {
       const std::string& address = claim.envelope.recipients[recipient].address;
@@ -51,7 +51,7 @@ class FakeCourier final : public Courier {
     released_.NotifyAll();
   }
 
-  Workplaces* workplaces = nullptr;
+  ConcurrencyLimit* workplaces = nullptr;
   std::map<std::string, int> attempts;
   int under_way = 0;
   int under_way_max = 0;
@@ -101,7 +101,7 @@ class DispatcherTest : public ::testing::Test {
   base::SimClock clock_;
   queue::QueueRig rig_;
   FakeCourier courier_{rig_.context.get_executor()};
-  Notices notices_{rig_.queue.get(), &clock_, {}};
+  Bounces notices_{rig_.queue.get(), &clock_, {}};
   Dispatcher dispatcher_{rig_.context.get_executor(), rig_.queue.get(), &courier_, &notices_, {.workers = 4}};
 };
 

@@ -103,7 +103,7 @@ class LateJudgeTest : public ::testing::Test {
   queue::QueueRig rig_{&clock_, std::nullopt, {}};
   TextJudge judge_{rig_.context.get_executor()};
   NotingCourier courier_;
-  Notices notices_{rig_.queue.get(), &clock_, {}};
+  Bounces notices_{rig_.queue.get(), &clock_, {}};
   LateJudge late_judge_{rig_.context.get_executor(),
                         {.queue = rig_.queue.get(), .judge = &judge_, .account_of = [](const std::string& recipient) {
                            return recipient == "a@x.test" ? recipient : std::string();

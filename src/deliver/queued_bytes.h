@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "deliver/mail_signer.h"
+#include "deliver/signing/mail_signer.h"
 #include "mail/verdict_fields.h"
 #include "queue/mail_queue.h"
 #include "smtp/client/client_session.h"

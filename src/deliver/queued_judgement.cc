@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "filter/guests/reasons.h"
+#include "filter/external/reasons.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/verdict_fields.h"

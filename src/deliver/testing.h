@@ -12,7 +12,7 @@
 #include "gateway/client.h"
 #include "queue/testing.h"
 #include "store/inbox_testing.h"
-#include "store/queued_ids_testing.h"
+#include "store/snapshot/queued_ids_testing.h"
 
 namespace deliver {
 

@@ -11,15 +11,15 @@
 #include "async/deadline.h"
 #include "async/side_by_side.h"
 #include "base/check.h"
-#include "filter/campaign_copies.h"
-#include "filter/campaign_points.h"
 #include "filter/client_address.h"
-#include "filter/guests/reasons.h"
+#include "filter/external/reasons.h"
 #include "filter/inquiry.h"
-#include "filter/learn_step.h"
-#include "filter/reverse_dns.h"
+#include "filter/reputation/campaign_copies.h"
+#include "filter/reputation/campaign_points.h"
 #include "filter/sender/authentication_results.h"
 #include "filter/sender/received_from.h"
+#include "filter/steps/learn_step.h"
+#include "filter/steps/reverse_dns.h"
 #include "mail/spam_trap.h"
 #include "mail/verdict_fields.h"
 
@@ -75,7 +75,7 @@ class RunningInspection final : public Inspection {
  public:
   // `guests` may be null: nobody else is asked.
   RunningInspection(std::shared_ptr<Inquiry> inquiry, std::shared_ptr<const Rules> rules, const Filter::World* world,
-                    std::shared_ptr<guests::Guests> guests, const Arrival& arrival)
+                    std::shared_ptr<guests::ExternalFilters> guests, const Arrival& arrival)
       : inquiry_(std::move(inquiry)),
         rules_(std::move(rules)),
         world_(world),
@@ -293,7 +293,7 @@ class RunningInspection final : public Inspection {
   std::shared_ptr<Inquiry> inquiry_;
   std::shared_ptr<const Rules> rules_;
   const Filter::World* world_;
-  std::shared_ptr<guests::Guests> guests_;
+  std::shared_ptr<guests::ExternalFilters> guests_;
   std::string id_;
   bool is_queued_;
   bool is_judged_anew_;                 // Nothing is learned from a mail twice, and it is counted once.
@@ -341,8 +341,9 @@ void Filter::SetRules(Rules rules) {
   if (rules.guests.empty()) {
     guests_ = nullptr;
   } else if (guests_ == nullptr || guests_->rules() != rules.guests) {
-    guests_ = std::make_shared<guests::Guests>(
-        guests::Guests::World{.executor = world_.executor, .clock = world_.clock, .metrics = world_.metrics.guests},
+    guests_ = std::make_shared<guests::ExternalFilters>(
+        guests::ExternalFilters::World{
+            .executor = world_.executor, .clock = world_.clock, .metrics = world_.metrics.guests},
         rules.guests);
   }
   rules_ = std::make_shared<const Rules>(std::move(rules));
@@ -400,7 +401,8 @@ std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {
   }
   // Other filters see what comes from outside, while its client waits. Of a user's mail they would make more than the
   // rules here do.
-  const std::shared_ptr<guests::Guests> guests = arrival.account.empty() && !arrival.is_queued ? guests_ : nullptr;
+  const std::shared_ptr<guests::ExternalFilters> guests =
+      arrival.account.empty() && !arrival.is_queued ? guests_ : nullptr;
   return std::make_unique<RunningInspection>(std::move(inquiry), rules_, &world_, guests, arrival);
 }
 

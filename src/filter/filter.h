@@ -13,11 +13,11 @@
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "base/metrics.h"
-#include "filter/guests/guests.h"
+#include "filter/external/external_filters.h"
 #include "filter/judge.h"
-#include "filter/known_senders.h"
 #include "filter/load_watch.h"
-#include "filter/sender/dmarc_tally.h"
+#include "filter/reputation/known_senders.h"
+#include "filter/sender/dmarc/dmarc_tally.h"
 #include "filter/step.h"
 #include "net/resolver.h"
 
@@ -92,8 +92,8 @@ class Filter final : public Judge {
 
   World world_;
   std::shared_ptr<const Rules> rules_;
-  std::shared_ptr<guests::Guests> guests_;  // Null: there are none.
-  sender::KeyCache keys_;                   // Of signatures.
+  std::shared_ptr<guests::ExternalFilters> guests_;  // Null: there are none.
+  sender::KeyCache keys_;                            // Of signatures.
   LoadWatch load_;
   async::TaskGroup asking_;  // Steps that wait for the DNS.
 };

@@ -5,10 +5,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "filter/attachment_step.h"
 #include "filter/forged_fields.h"
-#include "filter/learn_step.h"
 #include "filter/saved_mail.h"
+#include "filter/steps/attachment_step.h"
+#include "filter/steps/learn_step.h"
 #include "filter/testing.h"
 
 namespace filter {

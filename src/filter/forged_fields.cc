@@ -5,7 +5,7 @@
 #include <string>
 
 #include "filter/sender/authentication_results.h"
-#include "filter/sender/signature_tags.h"
+#include "filter/sender/dkim/signature_tags.h"
 #include "mail/ascii.h"
 #include "mail/verdict_fields.h"
 

@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "filter/filter.h"
 #include "filter/step.h"
-#include "filter/timed_resolver.h"
+#include "filter/steps/timed_resolver.h"
 
 namespace filter {
 

@@ -8,8 +8,8 @@
 
 #include "async/asio.h"
 #include "filter/arrival.h"
-#include "filter/guests/changed_mail.h"
-#include "filter/guests/mail_bytes.h"
+#include "filter/external/changed_mail.h"
+#include "filter/external/mail_bytes.h"
 #include "mail/class.h"
 #include "mail/verdict.h"
 

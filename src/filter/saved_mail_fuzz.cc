@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "filter/file_kind.h"
+#include "filter/attachments/file_kind.h"
 #include "filter/forged_fields.h"
 #include "filter/saved_mail.h"
 

@@ -7,7 +7,7 @@
 
 #include "async/deadline.h"
 #include "base/log.h"
-#include "filter/sender/dmarc_counts.h"
+#include "filter/sender/dmarc/dmarc_counts.h"
 #include "front/front_sessions.h"
 #include "gateway/router.h"
 

@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "filter/sender/dmarc_counts.h"
+#include "filter/sender/dmarc/dmarc_counts.h"
 #include "front/testing.h"
 
 namespace front {
@@ -35,7 +35,7 @@ mail::Address AddressOf(std::string_view local) {
 TEST(Front, JudgesAsTheNodeThatServesByWhatThatLearnedBeforeAndSince) {
   TestCluster cluster;
   constexpr double kRounding = 0.02;  // Of a model that was written.
-  filter::Teacher& teacher = cluster.node(TestCluster::kHome).teacher;
+  filter::Trainer& teacher = cluster.node(TestCluster::kHome).teacher;
   for (const std::string& text : {Offer("watches"), Offer("pills")}) {
     const double before = ScoreAt(cluster, TestCluster::kHome, text);
     ASSERT_TRUE(cluster.Run(teacher.Learn(text, filter::Label::kSpam, kAnn)).is_new);

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "base/check.h"
-#include "filter/known_facts.h"
+#include "filter/reputation/known_facts.h"
 #include "front/words.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

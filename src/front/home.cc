@@ -7,7 +7,7 @@
 #include "async/deadline.h"
 #include "async/task_group.h"
 #include "base/log.h"
-#include "filter/sender/dmarc_counts.h"
+#include "filter/sender/dmarc/dmarc_counts.h"
 #include "gateway/wire.h"
 
 namespace front {

@@ -7,10 +7,10 @@
 #include "async/asio.h"
 #include "auth/authenticator.h"
 #include "base/clock.h"
-#include "filter/known_senders.h"
-#include "filter/learn_implicit.h"
-#include "filter/learn_teacher.h"
-#include "filter/sender/dmarc_tally.h"
+#include "filter/reputation/known_senders.h"
+#include "filter/sender/dmarc/dmarc_tally.h"
+#include "filter/training/learn_implicit.h"
+#include "filter/training/learn_trainer.h"
 #include "front/words.h"
 #include "gateway/client.h"
 #include "smtp/server/submission_limit.h"
@@ -23,7 +23,7 @@ struct Parts {
   gateway::Client* mail = nullptr;
   gateway::Router* router = nullptr;
   // These three are null where a test has its own judge.
-  filter::Teacher* teacher = nullptr;
+  filter::Trainer* teacher = nullptr;
   filter::ImplicitLabels* labels = nullptr;
   filter::KnownSenders* senders = nullptr;
   filter::sender::DmarcTally* tally = nullptr;

@@ -79,7 +79,7 @@ struct TestNode {
   const base::Clock* clock;
   filter::SharedClassifier classifier;
   filter::KnownSenders senders;
-  filter::Teacher teacher;
+  filter::Trainer teacher;
   base::MetricsRegistry metrics;
   filter::ImplicitLabels labels;
   filter::sender::DmarcTally tally;

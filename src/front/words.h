@@ -12,7 +12,7 @@
 #include "auth/session_registry.h"
 #include "base/clock.h"
 #include "base/result.h"
-#include "filter/learn_labels.h"
+#include "filter/training/learn_labels.h"
 #include "replog/types.h"
 #include "smtp/server/mail_mark.h"
 #include "smtp/server/submission_limit.h"
@@ -89,7 +89,7 @@ struct Implicit {
   filter::ImplicitLesson lesson;
 };
 struct Fact {
-  std::string bytes;  // filter/known_facts.h
+  std::string bytes;  // filter/reputation/known_facts.h
 };
 struct DmarcCounts {
   std::string bytes;

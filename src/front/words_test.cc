@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "filter/known_facts.h"
+#include "filter/reputation/known_facts.h"
 
 namespace front {
 namespace {

@@ -12,7 +12,7 @@
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
 #include "mail/text_sieve.h"
-#include "store/known_mailboxes.h"
+#include "store/cache/known_mailboxes.h"
 
 namespace gateway {
 

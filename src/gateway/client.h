@@ -38,7 +38,7 @@ class Router;
 //
 // What is known on every thread is answered at once, without a hop. Of accounts and room it may be old or missing; the
 // call that changes something decides. Of mailboxes in memory it is as good as the engine's answer, so that mostly the
-// first to read after a change is the only one who takes a hop (store/known_mailboxes.h).
+// first to read after a change is the only one who takes a hop (store/cache/known_mailboxes.h).
 //
 // Thread: any. Borrows the engine's parts, which outlive it.
 class Client {

@@ -4,7 +4,7 @@
 
 #include "mail/verdict_fields.h"
 #include "queue/entry.h"
-#include "store/entries.h"
+#include "store/log/entries.h"
 
 namespace history {
 namespace {

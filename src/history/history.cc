@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 
 namespace history {
 

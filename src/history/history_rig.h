@@ -16,7 +16,7 @@
 #include "history/watch.h"
 #include "mffs/device/sim_device.h"
 #include "queue/queue_rig.h"
-#include "store/entries.h"
+#include "store/log/entries.h"
 
 namespace history {
 

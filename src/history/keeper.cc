@@ -7,7 +7,7 @@
 #include "async/one_shot.h"
 #include "base/check.h"
 #include "base/log.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 
 namespace history {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 
 namespace history {
 

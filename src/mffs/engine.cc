@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/log.h"
-#include "mffs/volume_scan.h"
+#include "mffs/read/volume_scan.h"
 
 namespace mffs {
 namespace {
@@ -243,10 +243,10 @@ bool Volume::Engine::CheckpointIsDue() const {
   const std::uint64_t written = writer_.bytes_written() - bytes_at_checkpoint_;
   if (written >= options_.checkpoint_bytes) return true;
   const std::int64_t scarce =
-      SmallOrLarge(geometry_, GatheringWriter::kReserveForMeta + GatheringWriter::kReserveForCleaning, 8);
+      SmallOrLarge(geometry_, GroupCommitWriter::kReserveForMeta + GroupCommitWriter::kReserveForCleaning, 8);
   // One that frees little costs as much as another, and small segments are freed often: where nobody waits for room,
   // and cleaning has some, it may wait for more.
-  const bool is_awaited = writer_.IsStalled() || table_.free_count() <= GatheringWriter::kReserveForMeta;
+  const bool is_awaited = writer_.IsStalled() || table_.free_count() <= GroupCommitWriter::kReserveForMeta;
   const std::uint32_t worth_one = is_awaited ? 1 : std::min<std::uint32_t>(4, 1 + geometry_.segment_count / 256);
   if (table_.freeable_count() >= worth_one && (is_awaited || table_.free_count() < scarce)) return true;
   if (AvailableSegments() < kSegmentsForNew && checkpointer_.PreviousHoldsSegment()) return true;

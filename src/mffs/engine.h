@@ -10,18 +10,18 @@
 
 #include "async/one_shot.h"
 #include "async/task_group.h"
-#include "mffs/checkpointer.h"
-#include "mffs/cleaner.h"
-#include "mffs/disk_watch.h"
-#include "mffs/gathering_writer.h"
-#include "mffs/read_gate.h"
-#include "mffs/record_reader.h"
-#include "mffs/recovery.h"
-#include "mffs/scrubber.h"
-#include "mffs/segment_sealer.h"
+#include "mffs/check/scrubber.h"
+#include "mffs/read/read_gate.h"
+#include "mffs/read/record_reader.h"
+#include "mffs/recovery/recovery.h"
+#include "mffs/space/cleaner.h"
 #include "mffs/space_watch.h"
 #include "mffs/volume.h"
-#include "mffs/wake_signal.h"
+#include "mffs/write/checkpointer.h"
+#include "mffs/write/disk_watch.h"
+#include "mffs/write/group_commit_writer.h"
+#include "mffs/write/segment_sealer.h"
+#include "mffs/write/wake_signal.h"
 
 namespace mffs {
 
@@ -117,7 +117,7 @@ class Volume::Engine {
   RecoveryReport report_;
   std::set<std::uint32_t> damaged_segments_;  // In which Scan() has met damage.
   SegmentTable table_;
-  GatheringWriter writer_;
+  GroupCommitWriter writer_;
   RecordReader reader_;
   RecordReader patient_reader_;  // Before Start().
   Checkpointer checkpointer_;

@@ -11,9 +11,10 @@ namespace {
 constexpr std::int64_t kSegmentsForParked = 8;
 // What stands below another takes one segment more, so that whoever makes room finds some: notes of moves take what
 // copies left, copies what the owner's states left, those what changes left.
-constexpr std::int64_t kSegmentsForRemovals = GatheringWriter::kReserveForMeta;
-constexpr std::int64_t kSegmentsForStates = GatheringWriter::kReserveForMeta + 1;
-constexpr std::int64_t kSegmentsForChanges = GatheringWriter::kReserveForMeta + GatheringWriter::kReserveForCleaning;
+constexpr std::int64_t kSegmentsForRemovals = GroupCommitWriter::kReserveForMeta;
+constexpr std::int64_t kSegmentsForStates = GroupCommitWriter::kReserveForMeta + 1;
+constexpr std::int64_t kSegmentsForChanges =
+    GroupCommitWriter::kReserveForMeta + GroupCommitWriter::kReserveForCleaning;
 constexpr std::uint64_t kAcceptedPercentMin = 3;
 
 bool IsForOwnRecords(Stream stream) {
@@ -68,7 +69,7 @@ std::int64_t Volume::Engine::SegmentsLeftAlone(Stream stream, Need need) {
   }
   switch (need) {
     case Need::kNew:
-      return GatheringWriter::kReserveForCheckpoint;
+      return GroupCommitWriter::kReserveForCheckpoint;
     case Need::kRemoval:
       return kSegmentsForRemovals;
     case Need::kState:
@@ -92,7 +93,7 @@ bool Volume::Engine::LeavesRoomForStart(Stream stream, std::uint64_t bytes) cons
 void Volume::Engine::SealMetaIfMostlyDead() {
   const Segment* const open = writer_.OpenSegmentOf(Stream::kMeta);
   if (open == nullptr || AvailableSegments() > kSegmentsForStates) return;
-  if (table_.free_count() <= GatheringWriter::kReserveForCheckpoint) return;
+  if (table_.free_count() <= GroupCommitWriter::kReserveForCheckpoint) return;
   const std::uint64_t written = open->end_sector * kSectorBytes;
   if (written >= open->live_bytes + geometry_.segment_bytes / 3) writer_.SealIfIdle(Stream::kMeta);
 }

@@ -4,9 +4,9 @@
 
 #include "async/testing.h"
 #include "base/clock.h"
-#include "mffs/block_builder.h"
 #include "mffs/device/sim_device.h"
-#include "mffs/segment_table.h"
+#include "mffs/format/block_builder.h"
+#include "mffs/space/segment_table.h"
 #include "mffs/volume.h"
 
 #if defined(__has_feature)

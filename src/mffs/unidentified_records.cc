@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 
 namespace mffs {
 

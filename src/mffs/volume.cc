@@ -8,8 +8,8 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "mffs/engine.h"
-#include "mffs/recovery.h"
-#include "mffs/superblock.h"
+#include "mffs/format/superblock.h"
+#include "mffs/recovery/recovery.h"
 
 namespace mffs {
 namespace {

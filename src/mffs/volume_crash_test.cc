@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "async/task_group.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 #include "mffs/volume_testing.h"
 
 namespace mffs {

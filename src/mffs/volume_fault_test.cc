@@ -4,8 +4,8 @@
 
 #include "async/deadline.h"
 #include "async/task_group.h"
-#include "mffs/crash_matrix_testing.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
+#include "mffs/recovery/crash_matrix_testing.h"
 #include "mffs/volume_testing.h"
 
 namespace mffs {

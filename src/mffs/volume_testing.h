@@ -20,7 +20,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "mffs/device/sim_device.h"
-#include "mffs/record_reader.h"
+#include "mffs/read/record_reader.h"
 #include "mffs/volume.h"
 
 namespace mffs {

@@ -14,8 +14,8 @@
 #include "mffs/device/block_device.h"
 #include "mffs/volume.h"
 #include "net/resolver.h"
-#include "node/config.h"
-#include "node/reloader.h"
+#include "node/config/config.h"
+#include "node/config/reloader.h"
 
 namespace node {
 

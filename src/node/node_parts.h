@@ -8,54 +8,54 @@
 #include <thread>
 #include <vector>
 
-#include "admin/cluster_commands.h"
-#include "admin/cluster_pages.h"
+#include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
-#include "admin/control_server.h"
-#include "admin/http_pages.h"
-#include "admin/http_server.h"
-#include "admin/queue_pages.h"
-#include "admin/sender_commands.h"
+#include "admin/commands/sender_commands.h"
+#include "admin/control/control_server.h"
+#include "admin/pages/cluster_pages.h"
+#include "admin/pages/http_pages.h"
+#include "admin/pages/http_server.h"
+#include "admin/pages/queue_pages.h"
 #include "async/spare_thread.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/random.h"
 #include "cluster/replica/replicas.h"
 #include "deliver/dispatcher.h"
-#include "deliver/dmarc_reports.h"
-#include "deliver/forwarding.h"
-#include "deliver/key_ring.h"
-#include "deliver/local_courier.h"
-#include "deliver/mail_signer.h"
+#include "deliver/local/local_courier.h"
+#include "deliver/reports/dmarc_reports.h"
+#include "deliver/signing/forwarding.h"
+#include "deliver/signing/key_ring.h"
+#include "deliver/signing/mail_signer.h"
 #include "filter/filter.h"
-#include "filter/known_keeper.h"
-#include "filter/known_users.h"
 #include "filter/learn/classifier.h"
-#include "filter/learn_implicit.h"
-#include "filter/learn_teacher.h"
+#include "filter/reputation/known_keeper.h"
+#include "filter/reputation/known_users.h"
 #include "filter/rules/rule_set.h"
 #include "filter/signals/domain_lists.h"
+#include "filter/training/learn_implicit.h"
+#include "filter/training/learn_trainer.h"
 #include "gateway/client.h"
 #include "history/history.h"
 #include "history/watch.h"
 #include "imap/server/recent_tracker.h"
-#include "mffs/buffer_pool.h"
 #include "mffs/volume.h"
+#include "mffs/write/buffer_pool.h"
 #include "net/tls_context.h"
-#include "node/held_mail.h"
-#include "node/join_gate.h"
-#include "node/judges.h"
-#include "node/listeners.h"
-#include "node/load_watch.h"
-#include "node/lost_domains.h"
+#include "node/addresses/lost_domains.h"
+#include "node/cluster/join_gate.h"
+#include "node/cluster/shared_config/shared_config.h"
+#include "node/config/reloader.h"
+#include "node/filter/quarantine.h"
+#include "node/filter/thread_filters.h"
 #include "node/node.h"
-#include "node/outgoing.h"
-#include "node/reloader.h"
-#include "node/session_threads.h"
-#include "node/shared_config.h"
+#include "node/outgoing/outgoing.h"
+#include "node/sessions/listeners.h"
+#include "node/sessions/load_watch.h"
+#include "node/sessions/session_threads.h"
+#include "node/sessions/store_directory.h"
 #include "node/start_progress.h"
-#include "node/store_directory.h"
-#include "node/volume_file.h"
+#include "node/storage/volume_file.h"
 #include "pop3/server/maildrop_locks.h"
 #include "queue/mail_queue.h"
 #include "replog/local_coordinator.h"
@@ -122,9 +122,9 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<deliver::KeyRing> signing_keys;
   std::unique_ptr<deliver::Forwarding> forwarding;
   std::unique_ptr<deliver::MailSigner> mail_signer;
-  std::unique_ptr<deliver::Notices> notices;
+  std::unique_ptr<deliver::Bounces> notices;
   std::unique_ptr<deliver::LocalCourier> courier;
-  std::unique_ptr<HeldMail> held_mail;
+  std::unique_ptr<Quarantine> held_mail;
   std::unique_ptr<deliver::LateJudge> late_judge;
   std::unique_ptr<deliver::Dispatcher> dispatcher;
   std::unique_ptr<Outgoing> outgoing;
@@ -138,7 +138,7 @@ struct Node::Parts : SessionWorld {
   std::shared_ptr<const filter::rules::RuleSet> filter_rules;  // The operator's own; null: there are none.
   std::vector<routing::Problem> filter_rule_warnings;
   std::vector<routing::Problem> sender_file_warnings;
-  std::unique_ptr<filter::Teacher> teacher;                 // Of the classifier; null: a test has its own judge.
+  std::unique_ptr<filter::Trainer> teacher;                 // Of the classifier; null: a test has its own judge.
   std::unique_ptr<filter::ImplicitLabels> implicit_labels;  // Null likewise.
   filter::FilterMetrics filter_metrics;
   std::unique_ptr<filter::dnsbl::ListMonitor> dns_list_monitor;
@@ -173,7 +173,7 @@ struct Node::Parts : SessionWorld {
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
   std::unique_ptr<async::SpareThread> spare_thread;  // Of the engine's judges. Null where sessions have threads.
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.
-  std::vector<std::unique_ptr<Judges>> judges;
+  std::vector<std::unique_ptr<ThreadFilters>> judges;
   std::unique_ptr<Listeners> listeners;
   async::WorkerPool handshake_workers{
       {.name = "tls", .threads = std::max(std::thread::hardware_concurrency(), 2u) - 1, .jobs_max = 10'000}};

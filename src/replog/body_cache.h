@@ -8,8 +8,8 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "mffs/buffer_pool.h"
 #include "mffs/types.h"
+#include "mffs/write/buffer_pool.h"
 #include "replog/moved_places.h"
 
 namespace replog {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "mffs/buffer_pool.h"
+#include "mffs/write/buffer_pool.h"
 
 namespace replog {
 

@@ -10,8 +10,8 @@
 #include "async/deadline.h"
 #include "async/task_group.h"
 #include "base/log.h"
-#include "mffs/superblock.h"
-#include "mffs/volume_check.h"
+#include "mffs/check/volume_check.h"
+#include "mffs/format/superblock.h"
 #include "replog/format.h"
 #include "replog/log_rig.h"
 

@@ -11,9 +11,9 @@
 
 #include "async/testing.h"
 #include "base/clock.h"
-#include "mffs/buffer_pool.h"
 #include "mffs/device/sim_device.h"
 #include "mffs/volume.h"
+#include "mffs/write/buffer_pool.h"
 #include "replog/log.h"
 
 namespace replog {

@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "mffs/superblock.h"
-#include "mffs/volume_check.h"
+#include "mffs/check/volume_check.h"
+#include "mffs/format/superblock.h"
 #include "replog/format.h"
 #include "replog/log_rig.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/log.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 
 namespace replog {
 namespace {

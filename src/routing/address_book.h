@@ -26,7 +26,7 @@
 
 namespace routing {
 
-// What the configuration says. The formats of the files are those of docs/configuration.md, "Addresses".
+// What the configuration says. The formats of the files are those of docs/reference/configuration.md, "Addresses".
 struct Sources {
   std::vector<std::string> domains;         // Canonical. The first one is that of names without a domain.
   std::vector<std::string> domain_aliases;  // "example.net = example.org".

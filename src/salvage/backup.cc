@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "mffs/device/device_io.h"
-#include "mffs/superblock.h"
+#include "mffs/format/superblock.h"
 
 namespace salvage {
 

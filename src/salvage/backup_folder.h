@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "mffs/volume_copy.h"
+#include "mffs/check/volume_copy.h"
 #include "salvage/rescue_folder.h"
 
 namespace salvage {

@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "filter/known/sender_lists.h"
+#include "mffs/check/image_scan.h"
+#include "mffs/check/volume_check.h"
 #include "mffs/finding.h"
-#include "mffs/image_scan.h"
-#include "mffs/recovery.h"
-#include "mffs/volume_check.h"
+#include "mffs/recovery/recovery.h"
 #include "replog/slot_map.h"
 #include "salvage/mail_state.h"
 

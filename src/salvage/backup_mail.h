@@ -16,7 +16,7 @@
 #include "salvage/body_source.h"
 #include "salvage/left_replicas.h"
 #include "salvage/log_records.h"
-#include "store/salvaged_index.h"
+#include "store/index/salvaged_index.h"
 
 namespace salvage {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mffs/record_reader.h"
+#include "mffs/read/record_reader.h"
 #include "salvage/log_records.h"
 
 namespace salvage {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "mffs/device/image_device.h"
-#include "mffs/segment_survey.h"
+#include "mffs/check/segment_survey.h"
+#include "mffs/device/image/image_device.h"
 #include "salvage/body_source.h"
 #include "salvage/mail_state.h"
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "mffs/volume_check.h"
+#include "mffs/check/volume_check.h"
 
 namespace salvage {
 

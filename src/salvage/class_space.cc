@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 #include "salvage/log_records.h"
 
 namespace salvage {

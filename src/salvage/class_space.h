@@ -11,7 +11,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "mail/class.h"
-#include "mffs/record_reader.h"
+#include "mffs/read/record_reader.h"
 #include "mffs/types.h"
 #include "replog/found_records.h"
 #include "salvage/queue_replay.h"

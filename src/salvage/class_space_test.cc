@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mffs/space_map.h"
+#include "mffs/space/space_map.h"
 #include "salvage/salvage_rig.h"
 
 namespace salvage {

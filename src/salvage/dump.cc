@@ -5,11 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "mffs/block_walker.h"
-#include "mffs/device/image_device.h"
-#include "mffs/image_scan.h"
-#include "mffs/recovery.h"
-#include "mffs/segment_scan.h"
+#include "mffs/check/image_scan.h"
+#include "mffs/device/image/image_device.h"
+#include "mffs/read/block_walker.h"
+#include "mffs/recovery/recovery.h"
+#include "mffs/recovery/segment_scan.h"
 #include "salvage/record_meaning.h"
 
 namespace salvage {

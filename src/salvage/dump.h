@@ -11,10 +11,10 @@
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "mffs/check/image_geometry.h"
 #include "mffs/device/block_device.h"
 #include "mffs/finding.h"
-#include "mffs/image_geometry.h"
-#include "mffs/segment_table.h"
+#include "mffs/space/segment_table.h"
 
 namespace salvage {
 

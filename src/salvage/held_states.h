@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "replog/format.h"
 #include "salvage/log_records.h"
-#include "store/saved_index.h"
+#include "store/index/saved_index.h"
 
 namespace salvage {
 

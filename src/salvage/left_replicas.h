@@ -6,7 +6,7 @@
 #include <map>
 #include <string_view>
 
-#include "mffs/segment_survey.h"
+#include "mffs/check/segment_survey.h"
 #include "replog/types.h"
 
 namespace salvage {

@@ -4,8 +4,8 @@
 #include <map>
 #include <vector>
 
+#include "mffs/check/volume_repair.h"
 #include "mffs/finding.h"
-#include "mffs/volume_repair.h"
 #include "replog/format.h"
 #include "salvage/held_states.h"
 #include "salvage/log_records.h"

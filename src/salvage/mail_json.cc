@@ -10,7 +10,7 @@
 #include "mail/charset.h"
 #include "mail/header.h"
 #include "mail/system_flags.h"
-#include "store/entries.h"
+#include "store/log/entries.h"
 
 namespace salvage {
 

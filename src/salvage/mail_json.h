@@ -12,7 +12,7 @@
 #include "mail/envelope.h"
 #include "queue/entry.h"
 #include "salvage/log_records.h"
-#include "store/salvaged_index.h"
+#include "store/index/salvaged_index.h"
 
 namespace salvage {
 

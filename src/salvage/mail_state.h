@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mffs/record_reader.h"
+#include "mffs/read/record_reader.h"
 #include "salvage/log_records.h"
 #include "salvage/queue_replay.h"
-#include "store/salvaged_index.h"
+#include "store/index/salvaged_index.h"
 
 namespace salvage {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "mffs/append_task.h"
+#include "mffs/write/append_task.h"
 #include "replog/moved_places.h"
 #include "salvage/log_records.h"
 #include "salvage/mail_state.h"

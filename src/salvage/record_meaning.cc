@@ -12,8 +12,8 @@
 #include "replog/found_records.h"
 #include "replog/guest.h"
 #include "salvage/log_records.h"
-#include "store/entries.h"
-#include "store/keys.h"
+#include "store/index/keys.h"
+#include "store/log/entries.h"
 
 namespace salvage {
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "mffs/segment_survey.h"
+#include "mffs/check/segment_survey.h"
 #include "queue/mail_queue.h"
 #include "replog/types.h"
 

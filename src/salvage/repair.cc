@@ -10,12 +10,12 @@
 
 #include <fmt/format.h>
 
-#include "mffs/segment_survey.h"
-#include "mffs/volume_repair.h"
+#include "mffs/check/segment_survey.h"
+#include "mffs/check/volume_repair.h"
 #include "salvage/log_mending.h"
 #include "salvage/place_mending.h"
 #include "salvage/snapshot_mending.h"
-#include "store/saved_index.h"
+#include "store/index/saved_index.h"
 
 namespace salvage {
 namespace {

@@ -11,10 +11,10 @@
 #include <gmock/gmock.h>
 
 #include "base/check.h"
-#include "mffs/device/overlay_device.h"
-#include "mffs/superblock.h"
-#include "mffs/undo_file.h"
-#include "mffs/volume_check.h"
+#include "mffs/check/undo_file.h"
+#include "mffs/check/volume_check.h"
+#include "mffs/device/image/overlay_device.h"
+#include "mffs/format/superblock.h"
 #include "replog/format.h"
 #include "salvage/log_records.h"
 #include "salvage/repair.h"

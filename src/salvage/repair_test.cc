@@ -5,8 +5,8 @@
 #include <gmock/gmock.h>
 
 #include "base/check.h"
-#include "mffs/undo_file.h"
-#include "mffs/volume_check.h"
+#include "mffs/check/undo_file.h"
+#include "mffs/check/volume_check.h"
 #include "replog/format.h"
 #include "salvage/repair_rig.h"
 

@@ -11,9 +11,9 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
-#include "mffs/device/image_device.h"
-#include "mffs/image_geometry.h"
-#include "mffs/recovery.h"
+#include "mffs/check/image_geometry.h"
+#include "mffs/device/image/image_device.h"
+#include "mffs/recovery/recovery.h"
 #include "salvage/body_source.h"
 #include "salvage/mail_json.h"
 #include "salvage/mail_state.h"

@@ -9,9 +9,9 @@
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "mffs/check/image_scan.h"
 #include "mffs/device/block_device.h"
 #include "mffs/finding.h"
-#include "mffs/image_scan.h"
 
 namespace salvage {
 

@@ -16,7 +16,7 @@
 #include <gtest/gtest.h>
 
 #include "base/log.h"
-#include "mffs/format.h"
+#include "mffs/format/format.h"
 #include "queue/testing.h"
 #include "salvage/check.h"
 #include "salvage/rescue.h"

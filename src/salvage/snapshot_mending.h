@@ -11,14 +11,14 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mffs/append_task.h"
 #include "mffs/finding.h"
-#include "mffs/record_reader.h"
+#include "mffs/read/record_reader.h"
+#include "mffs/write/append_task.h"
 #include "queue/entry.h"
 #include "replog/format.h"
 #include "salvage/held_states.h"
 #include "salvage/log_records.h"
-#include "store/saved_index.h"
+#include "store/index/saved_index.h"
 
 namespace salvage {
 

@@ -1,10 +1,10 @@
 // Repair of snapshots: of queues and lists from other records, of mailboxes from the node's index.
 #include <filesystem>
 
-#include "mffs/volume_repair.h"
+#include "mffs/check/volume_repair.h"
 #include "queue/entry.h"
 #include "salvage/repair_rig.h"
-#include "store/snapshot.h"
+#include "store/snapshot/snapshot.h"
 
 namespace salvage {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "store/entries.h"
-#include "store/rows.h"
+#include "store/index/rows.h"
+#include "store/log/entries.h"
 #include "store/types.h"
 
 namespace store {

@@ -1,9 +1,9 @@
 // Mail that comes from another mail system: UIDs, UIDVALIDITYs and origins.
 #include <gtest/gtest.h>
 
-#include "store/apply_testing.h"
 #include "store/flags.h"
-#include "store/results.h"
+#include "store/log/apply_testing.h"
+#include "store/log/results.h"
 
 namespace store {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "store/engine.h"
+#include "store/engine/engine.h"
 #include "store/flags.h"
+#include "store/log/results.h"
 #include "store/names.h"
-#include "store/results.h"
 #include "store/special_use.h"
 
 namespace store {

@@ -18,9 +18,9 @@
 #include "mail/delivery_id.h"
 #include "replog/log.h"
 #include "replog/open_answer.h"
+#include "store/cache/uid_blocks.h"
 #include "store/site_value.h"
 #include "store/types.h"
-#include "store/uid_blocks.h"
 
 namespace mail {
 class TextSieve;

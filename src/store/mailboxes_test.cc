@@ -1,7 +1,7 @@
 // What CREATE, DELETE, RENAME and SUBSCRIBE do to an account's names: scripts and the tree that they leave.
 #include <gtest/gtest.h>
 
-#include "store/apply_testing.h"
+#include "store/log/apply_testing.h"
 #include "store/names.h"
 
 namespace store {

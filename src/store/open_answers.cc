@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "store/keys.h"
+#include "store/index/keys.h"
 
 namespace store {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "base/result.h"
 #include "replog/open_answer.h"
-#include "store/changeset.h"
-#include "store/entries.h"
-#include "store/queries.h"
+#include "store/index/queries.h"
+#include "store/log/changeset.h"
+#include "store/log/entries.h"
 
 namespace store {
 

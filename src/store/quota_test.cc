@@ -5,11 +5,11 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
-#include "store/apply_testing.h"
+#include "store/cache/quota_ledger.h"
+#include "store/engine/quota_warnings.h"
 #include "store/inbox_testing.h"
-#include "store/quota_ledger.h"
-#include "store/quota_rows.h"
-#include "store/quota_warnings.h"
+#include "store/index/quota_rows.h"
+#include "store/log/apply_testing.h"
 #include "store/testing.h"
 
 namespace store {

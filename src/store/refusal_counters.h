@@ -6,7 +6,7 @@
 
 namespace store {
 
-// `posthorn_store_refusals` in docs/metrics.md. Each counter may be null: nobody counts.
+// `posthorn_store_refusals` in docs/reference/metrics.md. Each counter may be null: nobody counts.
 struct RefusalCounters {
   base::Counter* no_space;
   base::Counter* read_only;

@@ -24,15 +24,15 @@
 #include "base/clock.h"
 #include "base/crc32c.h"
 #include "base/random.h"
-#include "mffs/buffer_pool.h"
 #include "mffs/device/sim_device.h"
 #include "mffs/volume.h"
+#include "mffs/write/buffer_pool.h"
 #include "replog/local_coordinator.h"
 #include "replog/log.h"
-#include "store/keys.h"
+#include "store/index/keys.h"
+#include "store/index/rows.h"
 #include "store/mail_store.h"
-#include "store/rows.h"
-#include "store/snapshot.h"
+#include "store/snapshot/snapshot.h"
 
 namespace store {
 

@@ -15,9 +15,9 @@
 
 #include "async/testing.h"
 #include "base/clock.h"
-#include "filter/sender/arc_sealer.h"
-#include "filter/sender/dkim_signer.h"
-#include "filter/sender/dkim_verifier.h"
+#include "filter/sender/arc/arc_sealer.h"
+#include "filter/sender/dkim/dkim_signer.h"
+#include "filter/sender/dkim/dkim_verifier.h"
 #include "mail/header.h"
 #include "net/resolver_testing.h"
 

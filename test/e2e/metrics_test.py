@@ -1,4 +1,4 @@
-"""/metrics of a real node, and the alert rules of docs/metrics.md, as Prometheus's promtool reads them."""
+"""/metrics of a real node, and the alert rules of docs/reference/metrics.md, as Prometheus's promtool reads them."""
 
 import json
 import os
@@ -18,7 +18,7 @@ from remote_server import make_certificate
 from run_tests import run_tests
 
 PROMTOOL = shutil.which("promtool", path=os.pathsep.join([PEERS, os.environ["PATH"]]))
-RULES = re.search(r"```yaml\n(.*?)```", pathlib.Path(ROOT, "docs/metrics.md").read_text(), re.DOTALL)[1]
+RULES = re.search(r"```yaml\n(.*?)```", pathlib.Path(ROOT, "docs/reference/metrics.md").read_text(), re.DOTALL)[1]
 EXPIRY = "posthorn_tls_certificate_expiry_time_seconds"
 BACKUP = "posthorn_backup_last_success_time_seconds"
 WAITING, HELD = (f'posthorn_queue_oldest_mail_age_seconds{{state="{state}"}}' for state in ("waiting", "held"))

@@ -38,7 +38,7 @@ HOSTILE_SECONDS = float(os.environ.get("READER_SECONDS", 2))
 HOSTILE_IMAGES_MIN = 5  # However slow the machine is: how many fit into the time says nothing of the reader.
 HOSTILE_IMAGES_MAX = 300
 
-# What mffs/golden_test.cc wrote: index, stream, bytes of head and body, released. The stream meta holds checkpoints too.
+# What mffs/format/golden_test.cc wrote: index, stream, bytes of head and body, released. The stream meta holds checkpoints too.
 GOLDEN_RECORDS = [(1, "transit", 22, False), (2, "transit", 18, True), (3, "mailbox", 9000, False), (4, "parked", 106, False),
                   (5, "history", 1024, False), (6, "meta", 21, False), (7, "transit", 24, False), (8, "mailbox", 5008, False)]
 

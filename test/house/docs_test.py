@@ -113,7 +113,7 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_citations(checkout), [])
 
     def test_the_page_of_protocols_has_every_extension_that_is_offered(self):
-        page = (CHECKOUT / "docs/protocols.md").read_text()
+        page = (CHECKOUT / "docs/reference/protocols.md").read_text()
         for source, begin in (("src/imap/proto/command.h", "kExtensions ="), ("src/smtp/server/session.cc", "lines = {settings_->hostname"),
                               ("src/pop3/server/session_login.cc", "view name : {")):
             text = (CHECKOUT / source).read_text()
@@ -121,7 +121,7 @@ class ThisCheckout(unittest.TestCase):
             names = re.findall(r"[A-Z0-9][A-Z0-9+=-]{2,}", " ".join(re.findall(r'"([^"{]*)', offered)))
             self.assertGreater(len(names), 4, source)
             for name in names:
-                self.assertIn(f"`{name}", page.replace("`EXPIRE NEVER", "`EXPIRE `NEVER"), f"docs/protocols.md lacks {name} of {source}")
+                self.assertIn(f"`{name}", page.replace("`EXPIRE NEVER", "`EXPIRE `NEVER"), f"docs/reference/protocols.md lacks {name} of {source}")
 
 
 if __name__ == "__main__":

@@ -78,6 +78,10 @@ class Layers(unittest.TestCase):
                 self.assertTrue(found[0].startswith(f"src/{name}:"), found)
                 self.assertIn(sentence, found[0])
 
+    def test_a_header_in_a_subfolder_must_not_hide_that_of_a_module(self):
+        files = {"node/x.cc": '#include "mail/address.h"\n', "node/mail/address.h": "#pragma once\n"}
+        self.assertRegex("".join(violations_in({**CLEAN, **files})), "^src/node/x.cc:1: .* rename that file$")
+
     def test_the_source_keeps_to_the_layers(self):
         violations, files = check_layers.check_tree(CHECKOUT / "src")
         self.assertEqual(violations, [])

@@ -22,7 +22,7 @@ class NodeMetrics : public testing::Test {
 };
 
 TEST_F(NodeMetrics, AreThoseOfTheirDocumentation) {
-  std::ifstream file("docs/metrics.md");
+  std::ifstream file("docs/reference/metrics.md");
   const std::string documented((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
   const std::string exposed = HttpGet(rig_.port("http"), "/metrics");
   EXPECT_THAT(admin::MetricsPageFaults(documented, exposed, true), testing::IsEmpty());

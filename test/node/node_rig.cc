@@ -10,7 +10,7 @@
 #include "base/guarded.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "node/listeners.h"
+#include "node/sessions/listeners.h"
 
 namespace node {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "node/client.h"
 #include "node/node_rig.h"
-#include "store/queued_ids_testing.h"
+#include "store/snapshot/queued_ids_testing.h"
 
 namespace node {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/config/settings.h"
 #include "node/node_rig.h"
-#include "node/settings.h"
 
 namespace node {
 namespace {
@@ -51,7 +51,7 @@ TEST(NodeReload, ReadsEachKeyThatItIsSaidToChange) {
     const bool has_check = rig.OnShard([&rig] { return rig.parts().smtp_services.recipient_check != nullptr; });
     EXPECT_TRUE(!reloaded.has_value() || had_check != has_check)
         << key.name
-        << " is marked kReload, but a reload does not look at it: it belongs into node/settings.cc. (If its "
+        << " is marked kReload, but a reload does not look at it: it belongs into node/config/settings.cc. (If its "
         << "values are fixed words, name one in this test.)";
   }
 }

@@ -12,8 +12,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "deliver/key_ring_testing.h"
-#include "filter/sender/signature_testing.h"
+#include "deliver/signing/key_ring_testing.h"
+#include "filter/sender/dkim/signature_testing.h"
 #include "net/dns_server_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"

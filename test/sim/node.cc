@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::uint64_t kSnapshotEvery = 30;  // Entries.
 constexpr std::uint64_t kKeptBehind = 10;
-// As in node/hosting.cc.
+// As in node/cluster/hosting.cc.
 constexpr std::uint32_t kRealElectionTicks = 30;
 constexpr raft::DriverOptions kRealDriver{
     .disk_ticks_max = kRealElectionTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};

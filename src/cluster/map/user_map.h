@@ -29,8 +29,8 @@ inline std::string SettingThatOpens(PartitionId id) {
   return "open." + std::to_string(id.value());
 }
 
-// Raised with each new kind of entry and each new field, of the map or of a partition (node/entry_versions.cc). A node
-// writes none that is newer than UserMap::Version().
+// Raised with each new kind of entry and each new field, of the map or of a partition (node/cluster/entry_versions.cc).
+// A node writes none that is newer than UserMap::Version().
 inline constexpr std::uint32_t kNewestVersion = 3;
 
 // From this one on nodes answer for the partitions that they lead, and know the entry Force.

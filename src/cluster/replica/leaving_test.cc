@@ -2,8 +2,8 @@
 #include <map>
 
 #include "cluster/replica/replicas_testing.h"
-#include "mffs/format.h"
-#include "mffs/volume_check.h"
+#include "mffs/check/volume_check.h"
+#include "mffs/format/format.h"
 #include "replog/format.h"
 
 namespace cluster::replica {

@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/random.h"
-#include "mffs/superblock.h"
+#include "mffs/format/superblock.h"
 
 namespace cluster::replica {
 

@@ -6,17 +6,17 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "filter/learn/features.h"
 #include "filter/learn/general_model.h"
 #include "filter/learn/hash.h"
-#include "filter/learn/mail_sketch.h"
-#include "filter/learn/mail_text.h"
 #include "filter/learn/own_learner.h"
 #include "filter/learn/packed_model.h"
 #include "filter/learn/points.h"
-#include "filter/learn/reading.h"
 #include "filter/learn/reports.h"
 #include "filter/learn/site_learner.h"
+#include "filter/learn/text/features.h"
+#include "filter/learn/text/mail_sketch.h"
+#include "filter/learn/text/mail_text.h"
+#include "filter/learn/text/reading.h"
 #include "mail/spam_trap.h"
 
 namespace filter::learn {

@@ -12,7 +12,7 @@
 #include "base/random.h"
 #include "filter/learn/good_range.h"
 #include "filter/learn/packed_model.h"
-#include "filter/learn/reading.h"
+#include "filter/learn/text/reading.h"
 
 namespace filter::learn {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "filter/learn/general_features.h"
+#include "filter/learn/text/general_features.h"
 
 namespace filter::learn {
 

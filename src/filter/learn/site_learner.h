@@ -14,8 +14,8 @@
 
 #include "base/bytes.h"
 #include "base/random.h"
-#include "filter/learn/features.h"
 #include "filter/learn/good_range.h"
+#include "filter/learn/text/features.h"
 #include "filter/learn/weights.h"
 
 namespace filter::learn {

@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "filter/sender/arc_result.h"
-#include "filter/sender/dkim_result.h"
-#include "filter/sender/dmarc_result.h"
-#include "filter/sender/spf_result.h"
+#include "filter/sender/arc/arc_result.h"
+#include "filter/sender/dkim/dkim_result.h"
+#include "filter/sender/dmarc/dmarc_result.h"
+#include "filter/sender/spf/spf_result.h"
 #include "mail/header.h"
 
 namespace filter::sender {

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "filter/learn/urls.h"
+#include "filter/learn/text/urls.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"

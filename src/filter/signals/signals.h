@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "filter/learn/mail_text.h"
+#include "filter/learn/text/mail_text.h"
 #include "filter/signals/domain_lists.h"
 #include "mail/verdict.h"
 

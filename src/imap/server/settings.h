@@ -10,7 +10,7 @@
 #include "auth/authenticator.h"
 #include "base/clock.h"
 #include "base/metrics.h"
-#include "filter/learn_labels.h"
+#include "filter/training/learn_labels.h"
 #include "gateway/client.h"
 #include "imap/proto/command.h"
 #include "imap/proto/command_reader.h"
@@ -36,8 +36,8 @@ struct Settings {
   ParseLimits parser;
 };
 
-// Counters of all sessions; null where nobody counts. Filled in by node/session_metrics.cc, which has to name each: so
-// none has a default.
+// Counters of all sessions; null where nobody counts. Filled in by node/sessions/session_metrics.cc, which has to name
+// each: so none has a default.
 struct SessionMetrics {
   base::Counter* logins;
   base::Counter* login_failures;

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "async/hop.h"
-#include "filter/learn_labels.h"
+#include "filter/training/learn_labels.h"
 #include "imap/server/conversation.h"
 
 namespace imap {

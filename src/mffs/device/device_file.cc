@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "mffs/device/block_device.h"
-#include "mffs/device/disk_cache.h"
+#include "mffs/device/file/disk_cache.h"
 
 namespace mffs {
 namespace {

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
-#include "mffs/device/io_pages.h"
+#include "mffs/device/file/io_pages.h"
 
 namespace mffs {
 

@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "base/descriptor.h"
-#include "mffs/device/copy_on_write.h"
-#include "mffs/device/extents.h"
+#include "mffs/device/file/copy_on_write.h"
+#include "mffs/device/file/extents.h"
 
 namespace mffs {
 namespace {

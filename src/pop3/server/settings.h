@@ -26,8 +26,8 @@ struct Settings {
   bool plaintext_auth_on_loopback = false;
 };
 
-// Counters of all sessions; null where nobody counts. Filled in by node/session_metrics.cc, which has to name each: so
-// none has a default.
+// Counters of all sessions; null where nobody counts. Filled in by node/sessions/session_metrics.cc, which has to name
+// each: so none has a default.
 struct SessionMetrics {
   base::Counter* logins;
   base::Counter* login_failures;

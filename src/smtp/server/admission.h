@@ -18,7 +18,7 @@
 #include "base/metrics.h"
 #include "base/random.h"
 #include "mail/class.h"
-#include "mffs/buffer_pool.h"
+#include "mffs/write/buffer_pool.h"
 #include "smtp/server/client_memory.h"
 #include "smtp/server/pressure.h"
 #include "smtp/server/refused_mails.h"

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "filter/guests/mail_bytes.h"
+#include "filter/external/mail_bytes.h"
 #include "gateway/client.h"
 #include "replog/body.h"
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "filter/guests/changed_mail.h"
+#include "filter/external/changed_mail.h"
 #include "routing/testing.h"
 #include "smtp/server/testing.h"
 

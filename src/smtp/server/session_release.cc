@@ -1,5 +1,5 @@
 // RCPT to a release address: a mail to it lets a held one through.
-#include "deliver/held/release_address.h"
+#include "deliver/quarantine/release_address.h"
 #include "smtp/server/session.h"
 
 namespace smtp {

@@ -40,8 +40,8 @@ std::optional<Refusal> Session::TakeFromAllowance() {
 }
 
 // RFC 6409 §8.2, §8.3. Programs on the machine itself send as trusted clients; why servers that relay their users' mail
-// through us are treated the same, docs/configuration.md says. Nothing: it is a stranger's mail, and stays as it is
-// (RFC 5321 §6.4).
+// through us are treated the same, docs/reference/configuration.md says. Nothing: it is a stranger's mail, and stays as
+// it is (RFC 5321 §6.4).
 std::optional<MissingFields> Session::FieldsForSubmission() const {
   // Of trusted clients the filter looks only at those that hand on mail of strangers.
   const bool is_handed_on = account_.empty() && inspection_ != nullptr;

@@ -64,8 +64,8 @@ struct Settings {
   friend bool operator==(const Settings&, const Settings&) = default;
 };
 
-// Counters of all sessions; null where nobody counts. Filled in by node/session_metrics.cc, which has to name each: so
-// none has a default.
+// Counters of all sessions; null where nobody counts. Filled in by node/sessions/session_metrics.cc, which has to name
+// each: so none has a default.
 struct SessionMetrics {
   base::Counter* mails_direct;  // Accepted straight into a mailbox partition.
   base::Counter* mails_queued;  // Accepted through the queue.

@@ -19,7 +19,7 @@
 #include "queue/snapshot_bodies.h"
 #include "queue/testing.h"
 #include "raft/engine_testing.h"
-#include "store/snapshot_bodies.h"
+#include "store/snapshot/snapshot_bodies.h"
 #include "store/testing.h"
 
 namespace cluster::replica {

@@ -1,0 +1,58 @@
+// ClusterCommands: the commands cluster.*, with which nodes come into a cluster and leave it.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "admin/control/command_table.h"
+#include "base/result.h"
+#include "cluster/map/planner.h"
+#include "cluster/member/cluster.h"
+
+namespace admin {
+
+// The keys of the configuration that the nodes share.
+struct ClusterConfig {
+  // Those of which a node's files say something else.
+  std::function<std::vector<std::string>(raft::NodeId)> differences_of;
+  // Of this node, a sentence each.
+  std::function<std::vector<std::string>()> troubles;
+  // All nodes go by this one's files. Gives the keys that change.
+  std::function<async::Task<base::Result<std::vector<std::string>>>()> share;
+};
+
+// Thread: the node's shard.
+class ClusterCommands {
+ public:
+  // Borrowed.
+  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config)
+      : cluster_(cluster), config_(std::move(config)) {}
+
+  void AddTo(CommandTable* table);
+
+  using Answer = async::Task<base::Result<boost::json::object>>;
+  // Errors: kNotFound, with what to do.
+  Answer Status(Arguments arguments);
+  // Errors: the same.
+  base::Result<cluster::member::Member*> Member() const;
+
+ private:
+  Answer Init(Arguments arguments);
+  Answer Token(Arguments arguments);
+  Answer Join(Arguments arguments);
+  Answer Share(Arguments arguments);
+  Answer SetState(cluster::map::Node::State state, Arguments arguments);
+  Answer SetWeight(Arguments arguments);
+  Answer Force(Arguments arguments);
+  Answer Map(Arguments arguments);
+  Answer Plan(Arguments arguments);
+
+  cluster::member::Cluster* cluster_;
+  ClusterConfig config_;
+};
+
+}  // namespace admin

@@ -1,0 +1,106 @@
+#include "admin/cluster/cluster_warnings.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "admin/commands/health_summary.h"
+#include "admin/readable.h"
+#include "cluster/map/node_settings.h"
+#include "cluster/member/copy_steps.h"
+
+namespace admin {
+
+namespace {
+
+void AddWarningsOfNode(const cluster::member::Member& member, raft::NodeId node, const ClusterConfig& config,
+                       std::vector<std::string>* warnings) {
+  const cluster::member::NodeFacts facts = member.FactsOf(node);
+  const std::chrono::milliseconds off = std::chrono::abs(facts.clock_ahead);
+  if (node != member.self() && facts.pulse && off >= cluster::member::kClockOff) {
+    warnings->push_back(fmt::format("the clocks of node {} and this one differ by {} s; run an NTP client",
+                                    node.value(), off.count() / 1000));
+  }
+  if (facts.is_linked && facts.pulse && facts.pulse->disk != cluster::member::DiskPace::kWell) {
+    warnings->push_back(fmt::format("the disk of node {} is much slower than the others; see its log", node.value()));
+  }
+  if (facts.is_linked && facts.pulse && !facts.pulse->load.overload.empty()) {
+    warnings->push_back(fmt::format("node {}: {}", node.value(), facts.pulse->load.overload));
+  }
+  const std::vector<std::string> keys = config.differences_of(node);
+  if (keys.empty()) return;
+  warnings->push_back(fmt::format("the files of node {} differ from the cluster's configuration in {}", node.value(),
+                                  fmt::join(keys, ", ")));
+}
+
+}  // namespace
+
+std::string DescribeBrokenLink(cluster::member::BrokenLink link) {
+  return fmt::format(
+      "the link between node {} and node {} is broken, though both run: check firewalls and routes between them, in "
+      "both directions",
+      link.low.value(), link.high.value());
+}
+
+std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& member) {
+  const cluster::map::UserMap& map = member.map().map();
+  std::vector<std::string> warnings;
+  for (const cluster::member::BrokenLink link : member.broken_links()) warnings.push_back(DescribeBrokenLink(link));
+  for (const auto& [id, node] : map.nodes) {
+    const cluster::member::NodeFacts facts = member.FactsOf(id);
+    if (facts.is_linked || member.HasBrokenLink(id) || node.state == cluster::map::Node::State::kRemoved) continue;
+    const raft::NodeId replacement = cluster::map::ReplacementOf(map, id);
+    const std::string remedy =
+        replacement == raft::NodeId()
+            ? "check its process and the network; if its disk is lost, let an empty node join"
+            : fmt::format("node {} replaces it: run `posthorn cluster remove {}`", replacement.value(), id.value());
+    warnings.push_back(fmt::format("{} has been unreachable for {}; {}",
+                                   NodeName(id.value(), cluster::map::HostNameOf(map, id)),
+                                   ReadableDuration(facts.silent_for), remedy));
+  }
+  return warnings;
+}
+
+std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
+                                    const ClusterConfig& config, bool needs_force) {
+  std::vector<std::string> warnings = WarningsOfSilentNodes(member);
+  if (!member.failure().empty()) warnings.push_back("this node is silent in the cluster: " + member.failure());
+  if (counts.lacks_second) {
+    warnings.emplace_back(
+        "only the node that serves has all mail: no other one is in step. With cluster.copies_min = 2 "
+        "new mail is refused meanwhile");
+  }
+  if (member.Home() != raft::NodeId() && counts.led < counts.all) {
+    warnings.push_back(fmt::format(
+        "nobody leads {} partitions: their users cannot log in, and mail for them is put off. If that lasts, {}",
+        counts.all - counts.led,
+        member.broken_links().empty()
+            ? "two of the three nodes that have them are missing: start one, or see `posthorn cluster force`"
+            : "repair the broken links, and start any node that is down"));
+  }
+  if (member.copies() == nullptr) {
+    warnings.emplace_back(
+        "this node keeps no copies of the others' mail, and they none of its own, until it is restarted");
+  }
+  if (member.map().map().cluster == 0) {
+    warnings.emplace_back(
+        "no other node has reached this one yet. If that lasts, see whether cluster.addresses is right, and whether "
+        "`posthorn cluster status` at another node names this one; if not, join anew with an empty data_folder");
+  } else if (needs_force) {
+    warnings.emplace_back(
+        "all nodes run and are linked, but too many were restored from backups or set back to form a quorum. "
+        "`posthorn cluster force` continues with the newest replica of each partition");
+  } else if (member.map().leader() == raft::MemberId()) {
+    warnings.emplace_back(
+        "nobody leads the user map: a majority of the nodes that vote must run and reach each other. "
+        "Until then it cannot change");
+  }
+  for (const auto& [node, ignored] : member.map().map().nodes) AddWarningsOfNode(member, node, config, &warnings);
+  for (std::string& trouble : config.troubles()) warnings.push_back(std::move(trouble));
+  return warnings;
+}
+
+}  // namespace admin

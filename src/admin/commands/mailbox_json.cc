@@ -1,0 +1,122 @@
+#include "admin/commands/mailbox_json.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+
+#include "admin/control/json_values.h"
+#include "base/hex.h"
+#include "mail/digest.h"
+#include "mail/system_flags.h"
+
+namespace admin {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+constexpr std::pair<store::SpecialUse, std::string_view> kUses[] = {{store::SpecialUse::kDrafts, "\\drafts"},
+                                                                    {store::SpecialUse::kSent, "\\sent"},
+                                                                    {store::SpecialUse::kJunk, "\\junk"},
+                                                                    {store::SpecialUse::kTrash, "\\trash"},
+                                                                    {store::SpecialUse::kArchive, "\\archive"}};
+
+}  // namespace
+
+std::string_view NameOfUse(store::SpecialUse use) {
+  const auto* const named = std::ranges::find(kUses, use, &std::pair<store::SpecialUse, std::string_view>::first);
+  return named == std::end(kUses) ? std::string_view() : named->second;
+}
+
+json::array ToJson(const store::Flags& flags) {
+  json::array names;
+  for (const mail::NamedFlag& known : mail::kSystemFlags) {
+    if ((flags.system & known.flag) != 0) names.push_back(json::string(known.name));
+  }
+  for (const std::string& keyword : flags.keywords) names.push_back(JsonText(keyword));
+  return names;
+}
+
+Result<store::Flags> ParseFlags(const json::value* value) {
+  store::Flags flags;
+  if (value == nullptr) return flags;
+  const json::array* const names = value->if_array();
+  if (names == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of texts");
+  for (const json::value& name : *names) {
+    const json::string* const text = name.if_string();
+    if (text == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of texts");
+    if (const mail::NamedFlag* const known = mail::FindSystemFlag(*text)) {
+      flags.system |= known->flag;
+    } else {
+      flags.keywords.emplace_back(text->begin(), text->end());
+    }
+  }
+  return flags;
+}
+
+json::object ToJson(const store::Mailbox& mailbox) {
+  json::object out;
+  out["name"] = JsonText(mailbox.name);
+  out["exists"] = mailbox.exists;
+  out["subscribed"] = mailbox.subscribed;
+  if (!mailbox.exists) return out;
+  out["id"] = std::to_string(mailbox.id.value());
+  if (mailbox.use != store::SpecialUse::kNone) out["use"] = JsonText(NameOfUse(mailbox.use));
+  out["uid_validity"] = mailbox.uid_validity;
+  out["uid_next"] = mailbox.uid_next;
+  out["mails"] = mailbox.messages;
+  return out;
+}
+
+json::object ToJson(const store::Message& message) {
+  json::object out;
+  out["uid"] = message.uid;
+  out["flags"] = ToJson(message.flags);
+  out["date"] = message.internal_date.time_since_epoch().count();
+  out["size"] = message.size_bytes;
+  if (!message.uidl.empty()) out["uidl"] = JsonText(message.uidl);
+  return out;
+}
+
+Result<store::Origin> ParseOrigin(std::string_view text) {
+  store::Origin origin{};
+  if (base::FromHex(text, std::as_writable_bytes(std::span(origin)))) return origin;
+  return Error(Errc::kInvalid, "an origin has 32 hexadecimal digits");
+}
+
+std::string ExportIdOf(std::string_view volume_id, store::AccountId account) {
+  if (volume_id.empty()) return {};
+  mail::Digest digest;
+  digest.Update(fmt::format("{} {}", volume_id, account.value()));
+  const auto id = digest.Finish();
+  return base::ToHex(std::as_bytes(std::span(id)));
+}
+
+Result<store::MailboxId> MailboxIdOf(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string text, arguments.Text("id", 20));
+  std::uint64_t number = 0;
+  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (failed != std::errc() || end != text.data() + text.size() || number == 0) {
+    return Error(Errc::kInvalid, "the argument \"id\" must be what mailbox.list gave");
+  }
+  return store::MailboxId(number);
+}
+
+Result<std::uint64_t> NumberIn(const json::object& members, std::string_view name, std::uint64_t max) {
+  const json::value* const value = members.if_contains(name);
+  if (value == nullptr) return std::uint64_t{0};
+  // Whole numbers that fit are parsed as int64, whatever their sign.
+  const std::int64_t* const number = value->if_int64();
+  if (number == nullptr || *number < 0 || static_cast<std::uint64_t>(*number) > max) {
+    return Error(Errc::kInvalid, fmt::format("\"{}\" must be a whole number from 0 to {}", name, max));
+  }
+  return static_cast<std::uint64_t>(*number);
+}
+
+}  // namespace admin

@@ -1,0 +1,40 @@
+// How mailboxes, flags and origins look in the requests and answers of the mailbox commands.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "admin/control/arguments.h"
+#include "base/result.h"
+#include "store/types.h"
+
+namespace admin {
+
+// "\\sent" (RFC 6154, in lower case); empty for none.
+std::string_view NameOfUse(store::SpecialUse use);
+
+// "\\Seen" and keywords. Errors: kInvalid.
+boost::json::array ToJson(const store::Flags& flags);
+base::Result<store::Flags> ParseFlags(const boost::json::value* flags);
+
+boost::json::object ToJson(const store::Mailbox& mailbox);
+boost::json::object ToJson(const store::Message& message);
+
+// 32 hexadecimal digits. Errors: kInvalid.
+base::Result<store::Origin> ParseOrigin(std::string_view text);
+
+// What an export is known by: the same for the same account on the same volume, and no other. 32 hexadecimal digits, or
+// empty where the volume's id is.
+std::string ExportIdOf(std::string_view volume_id, store::AccountId account);
+
+// The argument "id" that `mailbox.list` and `mailbox.prepare` gave. Errors: kInvalid.
+base::Result<store::MailboxId> MailboxIdOf(const Arguments& arguments);
+
+// A whole number of a mail or a request from 0 to `max`; 0 when it is absent. Errors: kInvalid.
+base::Result<std::uint64_t> NumberIn(const boost::json::object& members, std::string_view name, std::uint64_t max);
+
+}  // namespace admin

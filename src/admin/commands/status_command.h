@@ -1,0 +1,83 @@
+// StatusCommand: `status`: a node at a glance.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "admin/control/command_table.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "gateway/queues.h"
+#include "mffs/volume.h"
+#include "replog/log.h"
+
+namespace admin {
+
+// Something that is configured and cannot work.
+struct StatusWarning {
+  std::string key;  // Of the configuration.
+  std::string text;
+};
+
+// Whom a node serves.
+struct Serving {
+  std::vector<std::string> domains;
+  std::vector<std::string> relay_domains;
+  std::optional<std::uint64_t> accounts{};  // Nothing: the index cannot be read.
+  bool has_more_accounts = false;           // Than were counted.
+  bool awaits_join = false;                 // It is empty, and defers all mail until it is in a cluster.
+  std::string certificate{};                // Its file; empty: a self-signed one.
+  std::string certificate_until{};          // "2027-03-24"; empty: not known.
+};
+
+// Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves and the warnings are left out
+// if the disk keeps them waiting.
+class StatusCommand {
+ public:
+  using FindWarnings = std::function<async::Task<std::vector<StatusWarning>>()>;
+  using FindServing = std::function<async::Task<Serving>()>;
+  using FindCluster = std::function<async::Task<base::Result<boost::json::object>>()>;
+
+  // As in NodeParts.
+  struct Parts {
+    gateway::Queues queues;
+    const mffs::Volume* volume;
+    const replog::Log* log;
+    const base::Clock* clock;
+    std::string version;
+    std::string hostname;
+    std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
+    FindWarnings warnings{};       // Null: nobody looks for them.
+    FindWarnings notes{};          // What could be better though nothing is wrong; likewise.
+    FindServing serving{};         // Null: it is not told.
+    FindCluster cluster_status{};  // Null, or it fails: likewise.
+  };
+  // The uptime counts from here.
+  explicit StatusCommand(Parts parts) : parts_(std::move(parts)), started_at_(parts_.clock->SteadyNow()) {}
+
+  void AddTo(CommandTable* table);
+
+ private:
+  async::Task<base::Result<boost::json::object>> Status(Arguments arguments);
+  // What `find` finds in time, each with its text under `name`.
+  static async::Task<boost::json::array> Find(const FindWarnings* find, std::string_view name);
+  async::Task<boost::json::object> QueueJson() const;
+
+  Parts parts_;
+  base::SteadyTime started_at_;
+};
+
+boost::json::object ToJson(const mffs::VolumeStatus& status);
+boost::json::object ToJson(const mffs::RecoveryReport& report);
+boost::json::object ToJson(const replog::LogStatus& status);
+boost::json::object ToJson(const queue::QueueStatus& status);
+
+}  // namespace admin

@@ -1,0 +1,76 @@
+#include "admin/control/arguments.h"
+
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+
+#include "mail/address.h"
+#include "mail/typed_text.h"
+
+namespace admin {
+
+namespace json = boost::json;
+
+std::string NameOf(const Caller& caller) {
+  return fmt::format("{}uid {}", caller.is_queue_page ? "queue page, " : "", caller.user_id);
+}
+
+base::Result<std::string> Arguments::Text(std::string_view name, std::size_t bytes_max) const {
+  if (!members_.contains(name)) {
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" is missing; give it as a text", name));
+  }
+  return OptionalText(name, bytes_max);
+}
+
+base::Result<std::string> Arguments::OptionalText(std::string_view name, std::size_t bytes_max) const {
+  const json::value* const value = members_.if_contains(name);
+  if (value == nullptr) return std::string();
+  const json::string* const text = value->if_string();
+  if (text == nullptr) {
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" must be a text", name));
+  }
+  if (text->size() > bytes_max || text->find('\0') != json::string::npos) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("the argument \"{}\" must have at most {} bytes and no NUL", name, bytes_max));
+  }
+  return std::string(text->begin(), text->end());
+}
+
+base::Result<std::string> Arguments::SoughtAddress(std::string_view name, std::size_t bytes_max) const {
+  ASSIGN_OR_RETURN(const std::string typed, OptionalText(name, bytes_max));
+  std::string text = mail::TypedAddress(typed);
+  // Without it more would be found, and removed, than was meant.
+  if (text.empty() && !typed.empty()) {
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" has no address", name));
+  }
+  if (text.starts_with("*@")) text.erase(0, 1);
+  if (text.starts_with('@')) {
+    const auto domain = mail::CanonicalDomain(std::string_view(text).substr(1), {.utf8 = true, .underscores = true});
+    return domain ? "@" + *domain : text;
+  }
+  const auto address = mail::Address::Parse(text, mail::kStoredAddress);
+  return address ? address->ToString() : text;
+}
+
+base::Result<std::uint32_t> Arguments::Count(std::string_view name, std::uint32_t fallback, std::uint32_t max) const {
+  const json::value* const value = members_.if_contains(name);
+  if (value == nullptr) return fallback;
+  // Whole numbers that fit are parsed as int64, whatever their sign.
+  const std::int64_t* const number = value->if_int64();
+  if (number == nullptr || *number < 1 || *number > std::int64_t{max}) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("the argument \"{}\" must be a whole number from 1 to {}", name, max));
+  }
+  return static_cast<std::uint32_t>(*number);
+}
+
+base::Result<bool> Arguments::Flag(std::string_view name) const {
+  const json::value* const value = members_.if_contains(name);
+  if (value == nullptr) return false;
+  const bool* const flag = value->if_bool();
+  if (flag == nullptr) {
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" must be true or false", name));
+  }
+  return *flag;
+}
+
+}  // namespace admin

@@ -1,0 +1,13 @@
+// Commands about accounts and mail are answered by the node that serves, at whatever node of a cluster they are given.
+// docs/format/cluster-words.md, "Commands that are passed on".
+#pragma once
+
+#include "admin/control/command_table.h"
+#include "cluster/member/cluster.h"
+
+namespace admin {
+
+// Sets up both sides. Each of the two calls the other from then on. Thread: the node's shard.
+void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster);
+
+}  // namespace admin

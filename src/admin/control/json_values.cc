@@ -1,0 +1,30 @@
+#include "admin/control/json_values.h"
+
+#include <chrono>
+
+#include <fmt/chrono.h>
+
+#include "mail/charset.h"
+
+namespace admin {
+
+boost::json::string JsonText(std::string_view bytes) {
+  return boost::json::string(mail::ToUtf8(bytes, ""));
+}
+
+boost::json::array JsonTexts(const std::vector<std::string>& texts) {
+  boost::json::array array;
+  for (const std::string& text : texts) array.push_back(JsonText(text));
+  return array;
+}
+
+boost::json::string JsonTime(base::WallTime time) {
+  return boost::json::string(fmt::format("{:%FT%TZ}", std::chrono::floor<std::chrono::seconds>(time)));
+}
+
+std::uint64_t CountIn(const boost::json::object& object, std::string_view name) {
+  const boost::json::value* const value = object.if_contains(name);
+  return value == nullptr ? 0 : value->to_number<std::uint64_t>();
+}
+
+}  // namespace admin

@@ -1,0 +1,36 @@
+// ClusterPages: the cluster in a browser: /cluster, and what it asks for. docs/cluster.md, "Watching it".
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "admin/cluster/cluster_commands.h"
+#include "admin/pages/http_message.h"
+#include "admin/pages/queue_pages.h"
+#include "async/asio.h"
+#include "base/clock.h"
+
+namespace admin {
+
+// The page works without its script, which fetches it anew each second. Who may see the queue may see it.
+//
+// Thread: the node's shard. Borrows commands, queue pages and clock; outlives the tasks that called Answer().
+class ClusterPages {
+ public:
+  ClusterPages(ClusterCommands* commands, const QueuePages* queue, const base::Clock* clock, std::string hostname)
+      : commands_(commands), queue_(queue), clock_(clock), hostname_(std::move(hostname)) {}
+
+  static bool Has(std::string_view path);
+  async::Task<HttpAnswer> Answer(HttpRequest request);
+
+ private:
+  ClusterCommands* commands_;
+  const QueuePages* queue_;
+  const base::Clock* clock_;
+  const std::string hostname_;
+  std::uint32_t answers_ = 0;  // That are being made.
+};
+
+}  // namespace admin

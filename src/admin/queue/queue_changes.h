@@ -1,0 +1,72 @@
+// QueueChanges: queue.hold, queue.release, queue.requeue, queue.remove: of one mail, or of all that match.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "admin/control/command_table.h"
+#include "admin/queue/queue_selection.h"
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "gateway/queues.h"
+
+namespace admin {
+
+// A change of many mails comes in steps, a request each: so many mails are looked at or changed at most, and the answer
+// has the place to go on from. So no request is long, nothing of one is kept here, and a client that goes ends it.
+//
+// Hold, release and requeue change whole mails: all that have a recipient in the selection. Remove takes only mails all
+// of whose remaining recipients are in it, unless it is told otherwise: what others wait for is not thrown away by the
+// way. Requeue also ends the pauses of the destinations that are selected.
+//
+// Thread: the node's shard. The changes of a step wait for the disk together. Await Stop() before destruction, and
+// before the log stops.
+class QueueChanges {
+ public:
+  // Sees each mail that an operator is about to release. May be empty.
+  using BeforeRelease = std::function<async::Task<void>(queue::QueueId)>;
+
+  // Both borrowed, outlive this.
+  QueueChanges(async::Executor executor, gateway::Queues queues, const base::Clock* clock,
+               BeforeRelease before_release = {})
+      : queues_(queues),
+        clock_(clock),
+        before_release_(std::move(before_release)),
+        changes_(std::move(executor), "queue changes") {}
+
+  void AddTo(CommandTable* table);
+  async::Task<void> Stop() { return changes_.Stop(); }
+
+ private:
+  using Answer = async::Task<base::Result<boost::json::object>>;
+  using Verb = gateway::QueueChange;
+  // Each node pauses for itself: a partition stands for the one that leads it.
+  using Pauses = std::set<std::pair<std::string, replog::PartitionId>>;
+  struct Batch;
+
+  Answer Change(Verb verb, Arguments arguments);
+  Answer ChangeOne(Verb verb, Arguments arguments);
+  Answer ChangeMany(Verb verb, Arguments arguments);
+  async::Task<base::Result<>> Apply(Verb verb, queue::QueueId id, std::string by);
+  async::Task<void> ApplyInBatch(Verb verb, queue::QueueId id, std::string by, std::shared_ptr<Batch> batch);
+  async::Task<base::Result<std::uint64_t>> ApplyToAll(Verb verb, std::vector<queue::QueueId> ids, std::string by);
+  // They are tried now; gives how many destinations. A dry run only counts.
+  async::Task<std::uint64_t> EndPauses(Pauses pauses, bool dry_run);
+  static void AddPauses(const queue::QueuedMail& mail, const QueueSelection& selection, base::WallTime now,
+                        Pauses* pauses);
+  // Whether it is another mail afterwards.
+  static bool Changes(Verb verb, const queue::QueuedMail& mail, base::WallTime now);
+
+  gateway::Queues queues_;
+  const base::Clock* clock_;
+  BeforeRelease before_release_;
+  async::TaskGroup changes_;
+};
+
+}  // namespace admin

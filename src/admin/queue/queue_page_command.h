@@ -1,0 +1,31 @@
+// QueuePageCommand: queue.page: the way from the control socket to the controls of the queue page.
+#pragma once
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "admin/control/command_table.h"
+#include "admin/queue/queue_keys.h"
+#include "net/listen_socket.h"
+
+namespace admin {
+
+// Thread: the node's shard. Borrows the keys, which outlive it.
+class QueuePageCommand {
+ public:
+  using Addresses = std::function<std::vector<net::ListenAddress>()>;
+
+  // `addresses` are where the page is served.
+  QueuePageCommand(QueueKeys* keys, Addresses addresses) : keys_(keys), addresses_(std::move(addresses)) {}
+
+  void AddTo(CommandTable* table);
+
+ private:
+  async::Task<base::Result<boost::json::object>> MakeKey(Arguments arguments);
+
+  QueueKeys* keys_;
+  Addresses addresses_;
+};
+
+}  // namespace admin

@@ -1,0 +1,180 @@
+#include "admin/queue/queue_selection.h"
+
+#include <algorithm>
+#include <limits>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "admin/control/json_values.h"
+#include "mail/ascii.h"
+
+namespace admin {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+using queue::QueuedMail;
+using queue::RecipientState;
+using queue::RecipientStatus;
+
+namespace {
+
+constexpr std::size_t kPatternBytesMax = 400;  // The longest address (RFC 5321 §4.5.3.1.3) and some asterisks.
+constexpr std::size_t kNameBytesMax = 20;
+constexpr std::string_view kNullSender = "<>";
+
+Result<std::optional<std::chrono::seconds>> ParseAge(const Arguments& arguments, std::string_view name) {
+  if (!arguments.members().contains(name)) return std::nullopt;
+  ASSIGN_OR_RETURN(const std::uint32_t seconds, arguments.Count(name, 0, std::numeric_limits<std::uint32_t>::max()));
+  return std::chrono::seconds(seconds);
+}
+
+bool MatchesSender(std::string_view pattern, std::string_view sender) {
+  if (pattern.empty()) return true;
+  if (pattern == kNullSender) return sender.empty();
+  return MatchesPattern(pattern, sender);
+}
+
+// "mx:x.test" also goes by "x.test": the kind of the next hop may be left out. So does whatever next hop the domain
+// x.test has a route to, since who names a domain means its mail.
+bool MatchesDestination(std::string_view pattern, const RecipientStatus& recipient) {
+  const std::string_view destination = recipient.destination;
+  if (MatchesPattern(pattern, destination)) return true;
+  const std::size_t colon = destination.find(':');
+  if (colon != std::string_view::npos && MatchesPattern(pattern, destination.substr(colon + 1))) return true;
+  const std::string_view address = recipient.address;
+  return MatchesPattern(pattern, address.substr(address.rfind('@') + 1));
+}
+
+}  // namespace
+
+Result<QueueSelection> QueueSelection::Parse(const Arguments& arguments) {
+  QueueSelection selection;
+  ASSIGN_OR_RETURN(selection.sender, arguments.SoughtAddress("sender", kPatternBytesMax));
+  ASSIGN_OR_RETURN(selection.recipient, arguments.SoughtAddress("recipient", kPatternBytesMax));
+  ASSIGN_OR_RETURN(const std::string destination, arguments.OptionalText("destination", kPatternBytesMax));
+  selection.destination = mail::Trim(destination);
+  if (selection.destination.empty() && !destination.empty()) {
+    return Error(Errc::kInvalid, "the argument \"destination\" has no name");
+  }
+  ASSIGN_OR_RETURN(const std::string state, arguments.OptionalText("state", kNameBytesMax));
+  if (!state.empty()) {
+    selection.state = queue::ParseRecipientState(state);
+    if (!selection.state.has_value() || IsOver(*selection.state)) {
+      return Error(Errc::kInvalid, fmt::format("a recipient's state is one of {}", fmt::join(StateNames(), ", ")));
+    }
+  }
+  ASSIGN_OR_RETURN(const std::string cls, arguments.OptionalText("class", kNameBytesMax));
+  if (!cls.empty()) {
+    selection.cls = mail::ParseClass(cls);
+    if (!selection.cls.has_value()) {
+      return Error(Errc::kInvalid, fmt::format("a class is one of {}", fmt::join(ClassNames(), ", ")));
+    }
+  }
+  ASSIGN_OR_RETURN(selection.older_than, ParseAge(arguments, "older_than_seconds"));
+  ASSIGN_OR_RETURN(selection.newer_than, ParseAge(arguments, "newer_than_seconds"));
+  return selection;
+}
+
+json::object QueueSelection::ToArguments() const {
+  json::object arguments;
+  const auto add = [&arguments](std::string_view name, std::string_view value) {
+    if (!value.empty()) arguments[name] = JsonText(value);
+  };
+  add("sender", sender);
+  add("recipient", recipient);
+  add("destination", destination);
+  if (state.has_value()) add("state", ToString(*state));
+  if (cls.has_value()) add("class", ToString(*cls));
+  if (older_than.has_value()) arguments["older_than_seconds"] = older_than->count();
+  if (newer_than.has_value()) arguments["newer_than_seconds"] = newer_than->count();
+  return arguments;
+}
+
+bool QueueSelection::IsEverything() const {
+  return sender.empty() && recipient.empty() && destination.empty() && !state.has_value() && !cls.has_value() &&
+         !older_than.has_value() && !newer_than.has_value();
+}
+
+bool QueueSelection::Matches(const QueuedMail& mail, base::WallTime now) const {
+  if (cls.has_value() && mail.cls != *cls) return false;
+  if (older_than.has_value() && now - mail.queued_at <= *older_than) return false;
+  if (newer_than.has_value() && now - mail.queued_at >= *newer_than) return false;
+  if (!MatchesSender(sender, mail.envelope.sender)) return false;
+  return std::ranges::any_of(mail.recipients, [this](const RecipientStatus& r) { return MatchesRecipient(r); });
+}
+
+bool QueueSelection::MatchesRecipient(const RecipientStatus& status) const {
+  if (IsOver(status.state)) return false;
+  if (state.has_value() && status.state != *state) return false;
+  if (!recipient.empty() && !MatchesPattern(recipient, status.address)) return false;
+  return destination.empty() || MatchesDestination(destination, status);
+}
+
+bool QueueSelection::MatchesAllRecipients(const QueuedMail& mail) const {
+  return std::ranges::all_of(mail.recipients,
+                             [this](const RecipientStatus& r) { return IsOver(r.state) || MatchesRecipient(r); });
+}
+
+std::string QueueSelection::ToText() const {
+  if (IsEverything()) return "all";
+  std::string text;
+  const auto add = [&text](std::string_view name, std::string_view value) {
+    if (!value.empty()) text += fmt::format("{}{}={}", text.empty() ? "" : " ", name, value);
+  };
+  add("sender", sender);
+  add("recipient", recipient);
+  add("destination", destination);
+  if (state.has_value()) add("state", ToString(*state));
+  if (cls.has_value()) add("class", ToString(*cls));
+  if (older_than.has_value()) add("older_than", fmt::format("{}s", older_than->count()));
+  if (newer_than.has_value()) add("newer_than", fmt::format("{}s", newer_than->count()));
+  return text;
+}
+
+// Greedy, with one place to come back to: the last asterisk. Later ones make earlier choices moot, so the time is
+// bounded by the product of the two sizes.
+bool MatchesPattern(std::string_view pattern, std::string_view text) {
+  std::string of_domain;
+  if (pattern.starts_with('@')) {
+    of_domain = fmt::format("*{}", pattern);
+    pattern = of_domain;
+  }
+  std::size_t at = 0;
+  std::size_t in_text = 0;
+  std::size_t star = std::string_view::npos;
+  std::size_t after_star = 0;
+  while (in_text < text.size()) {
+    if (at < pattern.size() && pattern[at] == '*') {
+      star = at++;
+      after_star = in_text;
+    } else if (at < pattern.size() && mail::LowerAscii(pattern[at]) == mail::LowerAscii(text[in_text])) {
+      ++at;
+      ++in_text;
+    } else if (star != std::string_view::npos) {
+      at = star + 1;
+      in_text = ++after_star;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('*', at) == std::string_view::npos;
+}
+
+std::vector<std::string> StateNames() {
+  std::vector<std::string> names;
+  for (const auto& [state, name] : queue::kRecipientStates) {
+    if (!IsOver(state)) names.emplace_back(name);
+  }
+  return names;
+}
+
+std::vector<std::string> ClassNames() {
+  std::vector<std::string> names;
+  for (const mail::ClassRule& rule : mail::kClassRules) names.emplace_back(rule.name);
+  return names;
+}
+
+}  // namespace admin

@@ -1,0 +1,45 @@
+#include "admin/queue/queue_subject.h"
+
+#include <cstdint>
+#include <string>
+
+#include "admin/control/json_values.h"
+#include "base/check.h"
+#include "mail/header.h"
+#include "mail/text.h"
+
+namespace admin {
+namespace {
+
+constexpr std::uint64_t kBytesRead = 64u << 10;  // Headers are no longer in practice.
+constexpr std::size_t kSubjectBytesMax = 1000;
+
+// Empty: it has none, or is gone.
+async::Task<std::string> SubjectOf(gateway::Queues queues, queue::QueueId id) {
+  const auto text = co_await queues.ReadBody(id, 0, kBytesRead);
+  if (!text) co_return std::string();
+  const auto field = mail::FindHeader(*text, "Subject");
+  co_return field ? mail::DecodeHeaderText(*field, {.header_bytes_max = kSubjectBytesMax}) : std::string();
+}
+
+}  // namespace
+
+async::Task<void> AddSubject(gateway::Queues queues, queue::QueueId id, boost::json::object* out) {
+  const std::string subject = co_await SubjectOf(queues, id);
+  if (!subject.empty()) (*out)["subject"] = JsonText(subject);
+}
+
+async::Task<void> ListedSubjects::AddTo(boost::json::array* mails) {
+  for (boost::json::value& mail : *mails) {
+    const auto id = queue::QueueId::Parse(mail.at("id").as_string());
+    CHECK(id.has_value());
+    if (!kept_.contains(*id)) {
+      std::string subject = co_await SubjectOf(queues_, *id);
+      if (kept_.size() >= kKeptMax) kept_.clear();
+      kept_.emplace(*id, std::move(subject));
+    }
+    if (const std::string& subject = kept_.at(*id); !subject.empty()) mail.as_object()["subject"] = JsonText(subject);
+  }
+}
+
+}  // namespace admin

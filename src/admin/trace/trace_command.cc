@@ -1,0 +1,189 @@
+#include "admin/trace/trace_command.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "admin/commands/mailbox_json.h"
+#include "admin/control/json_values.h"
+#include "admin/trace/trace_json.h"
+#include "admin/trace/trace_moves.h"
+#include "admin/trace/trace_union.h"
+#include "async/side_by_side.h"
+#include "mail/ascii.h"
+
+namespace admin {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+constexpr std::size_t kTextBytesMax = 320;
+constexpr std::uint32_t kMailsDefault = 100;
+constexpr std::uint32_t kMailsMax = 1'000;
+// A mail may have a thousand recipients and as many attempts: an answer ends behind so many of both.
+constexpr std::size_t kRowsMax = 50'000;
+constexpr std::uint64_t kSecondsMax = 1ull << 40;
+
+// "x.test" is "@x.test".
+std::string AddressOrDomain(std::string text) {
+  if (!text.empty() && text != "<>" && !text.contains('@')) text.insert(0, 1, '@');
+  return text;
+}
+
+Result<std::optional<base::WallTime>> TimeIn(const Arguments& arguments, std::string_view name) {
+  if (!arguments.members().contains(name)) return std::optional<base::WallTime>();
+  ASSIGN_OR_RETURN(const std::uint64_t seconds, NumberIn(arguments.members(), name, kSecondsMax));
+  return std::optional(base::WallTime(std::chrono::seconds(seconds)));
+}
+
+Result<history::Query> QueryOf(const Arguments& arguments) {
+  history::Query query;
+  ASSIGN_OR_RETURN(const std::string id, arguments.OptionalText("id", kTextBytesMax));
+  query.id = mail::Trim(id);
+  ASSIGN_OR_RETURN(query.address, arguments.SoughtAddress("address", kTextBytesMax));
+  ASSIGN_OR_RETURN(std::string from, arguments.SoughtAddress("from", kTextBytesMax));
+  ASSIGN_OR_RETURN(std::string to, arguments.SoughtAddress("to", kTextBytesMax));
+  query.from = AddressOrDomain(std::move(from));
+  query.to = AddressOrDomain(std::move(to));
+  ASSIGN_OR_RETURN(const std::string subject, arguments.OptionalText("subject", kTextBytesMax));
+  query.subject = mail::Trim(subject);
+  ASSIGN_OR_RETURN(query.since, TimeIn(arguments, "since"));
+  ASSIGN_OR_RETURN(query.until, TimeIn(arguments, "until"));
+  ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", kMailsDefault, kMailsMax));
+  const bool says_nothing = query.id.empty() && query.address.empty() && query.from.empty() && query.to.empty() &&
+                            query.subject.empty() && !query.since.has_value() && !query.until.has_value();
+  if (says_nothing) {
+    return Error(Errc::kInvalid, "say which mails: an id, an address, --from, --to, --subject, --since or --until");
+  }
+  return query;
+}
+
+std::size_t RowsOf(const history::TracedMail& mail) {
+  std::size_t rows = 1 + mail.events.size();
+  if (mail.arrival.has_value()) rows += 2 * mail.arrival->arrival()->recipients.size();
+  for (const history::Event& event : mail.events) {
+    const auto* const outcome = std::get_if<history::Outcome>(&event.what);
+    if (outcome != nullptr) rows += outcome->recipients.size();
+  }
+  return rows;
+}
+
+Result<json::object> ObjectIn(std::string_view text) {
+  boost::system::error_code code;
+  json::value value = json::parse(text, code);
+  if (code || !value.is_object()) return Error(Errc::kCorrupt, "another node said what is no object of JSON");
+  return std::move(value.get_object());
+}
+
+// A node of an older version ignores the subject in a question, and tells none of its mails.
+bool IgnoresSubject(const json::object& question, const json::object& answer) {
+  const json::value* const mails = answer.if_contains("mails");
+  if (!question.contains("subject") || mails == nullptr || !mails->is_array()) return false;
+  return std::ranges::any_of(mails->get_array(), [](const json::value& mail) {
+    return mail.is_object() && mail.get_object().contains("sender") && !mail.get_object().contains("subject");
+  });
+}
+
+async::Task<void> AddAnswerOf(cluster::member::Member* member, raft::NodeId node, json::object question,
+                              TraceUnion* all) {
+  const Result<std::string> said = co_await member->AskOfHistory(node, json::serialize(question));
+  Result<json::object> answer = said ? ObjectIn(*said) : Error(said.error());
+  if (answer && !IgnoresSubject(question, *answer)) co_return all->Add(*std::move(answer));
+  all->AddSilent(node.value());
+}
+
+// A node that does not answer, or is of an older version, adds nothing.
+async::Task<void> AddMovesOf(cluster::member::Member* member, raft::NodeId node, std::string question,
+                             json::object* answer) {
+  const Result<std::string> said = co_await member->AskOfHistory(node, std::move(question));
+  if (!said) co_return;
+  if (const Result<json::object> moves = ObjectIn(*said)) AddMoves(*moves, answer);
+}
+
+bool WasSilent(raft::NodeId node, const json::object& answer) {
+  const json::value* const silent = answer.if_contains("silent_nodes");
+  return silent != nullptr && std::ranges::count(silent->as_array(), json::value(node.value())) > 0;
+}
+
+}  // namespace
+
+void TraceCommand::AddTo(CommandTable* table) {
+  table->Add("trace.find", {.effect = Effect::kReads,
+                            .arguments = {"id", "address", "from", "to", "subject", "since", "until", "limit"},
+                            .handler = std::bind_front(&TraceCommand::Find, this)});
+  if (cluster_ != nullptr) cluster_->SetTraceHost(std::bind_front(&TraceCommand::AnswerNode, this));
+}
+
+async::Task<Result<json::object>> TraceCommand::Find(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(json::object answer, co_await FindMails(std::move(arguments)));
+  const std::optional<json::object> question = AskForMoves(answer);
+  if (!question) co_return answer;
+  ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(history_, *question));
+  AddMoves(moves, &answer);
+  cluster::member::Member* const member = cluster_ == nullptr ? nullptr : cluster_->member();
+  if (member == nullptr) co_return answer;
+  std::vector<async::Task<void>> questions;
+  for (const auto& [node, described] : member->map().map().nodes) {
+    if (node == member->self() || WasSilent(node, answer)) continue;
+    questions.push_back(AddMovesOf(member, node, json::serialize(*question), &answer));
+  }
+  co_await async::SideBySide(std::move(questions));
+  co_return answer;
+}
+
+async::Task<Result<json::object>> TraceCommand::FindMails(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(json::object own, co_await FindHere(arguments));
+  cluster::member::Member* const member = cluster_ == nullptr ? nullptr : cluster_->member();
+  if (member == nullptr) co_return own;
+  TraceUnion all(QueryOf(arguments)->limit);
+  all.Add(std::move(own));
+  std::vector<async::Task<void>> questions;
+  for (const auto& [node, described] : member->map().map().nodes) {
+    if (node != member->self()) questions.push_back(AddAnswerOf(member, node, arguments.members(), &all));
+  }
+  co_await async::SideBySide(std::move(questions));
+  co_return all.Take();
+}
+
+async::Task<Result<std::string>> TraceCommand::AnswerNode(std::string question) {
+  ASSIGN_OR_CO_RETURN(json::object members, ObjectIn(question));
+  if (history_ != nullptr && AsksForMoves(members)) {
+    ASSIGN_OR_CO_RETURN(const json::object moves, co_await FindMoves(history_, std::move(members)));
+    co_return json::serialize(moves);
+  }
+  ASSIGN_OR_CO_RETURN(const json::object found, co_await FindHere(Arguments(std::move(members))));
+  co_return json::serialize(found);
+}
+
+async::Task<Result<json::object>> TraceCommand::FindHere(Arguments arguments) {
+  if (history_ == nullptr || !history_->is_on()) {
+    co_return Error(Errc::kUnsupported,
+                    "no history is kept: set history.keep_days to more than 0 and restart the node");
+  }
+  ASSIGN_OR_CO_RETURN(history::Query query, QueryOf(arguments));
+  ASSIGN_OR_CO_RETURN(const history::FoundMails found, co_await history_->Find(std::move(query)));
+  json::array mails;
+  std::size_t rows = 0;
+  for (const history::TracedMail& mail : found.mails) {
+    rows += RowsOf(mail);
+    if (rows > kRowsMax && !mails.empty()) break;
+    mails.push_back(ToJson(mail, queues_, clock_->WallNow()));
+  }
+  json::object answer;
+  answer["more"] = found.has_more || mails.size() < found.mails.size();
+  answer["mails"] = std::move(mails);
+  co_return answer;
+}
+
+}  // namespace admin

@@ -1,0 +1,15 @@
+// The life of a mail as trace.find answers it. docs/reference/cli.md, "Tracing a mail"
+#pragma once
+
+#include <boost/json/object.hpp>
+
+#include "base/clock.h"
+#include "gateway/queues.h"
+#include "history/finder.h"
+
+namespace admin {
+
+// Where it is now comes from this node's copy of the queue while it is there.
+boost::json::object ToJson(const history::TracedMail& mail, const gateway::Queues& queues, base::WallTime now);
+
+}  // namespace admin

@@ -1,0 +1,234 @@
+#include "app/backup/account_restore.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include <boost/json/array.hpp>
+#include <fmt/format.h>
+
+#include "admin/commands/mailbox_json.h"
+#include "admin/control/json_values.h"
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "filter/known/sender_lists.h"
+#include "store/names.h"
+#include "store/special_use.h"
+
+namespace app {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+const AccountMailbox* MailboxNamed(const AccountListing& account, std::string_view name) {
+  const auto found = std::ranges::find_if(
+      account.mailboxes, [name](const AccountMailbox& mailbox) { return mailbox.target.name == name; });
+  return found == account.mailboxes.end() ? nullptr : &*found;
+}
+
+bool HasSubfolders(const AccountListing& account, std::string_view name) {
+  return std::ranges::any_of(
+      account.mailboxes, [name](const AccountMailbox& mailbox) { return store::IsBelow(mailbox.target.name, name); });
+}
+
+std::string DefaultNameOf(store::SpecialUse use) {
+  const std::vector<store::SpecialName> names = store::ChooseSpecialNames({});
+  return std::ranges::find(names, use, &store::SpecialName::first)->second;
+}
+
+}  // namespace
+
+bool RestoreReport::HasChanges() const {
+  return account_created || quota_restored || !mailboxes_created.empty() ||
+         mail.imported + mail.flags_changed + subscriptions + senders > 0;
+}
+
+json::object ToJson(const RestoreReport& report) {
+  json::object out = ToJson(report.mail);
+  out["account_created"] = report.account_created;
+  json::array names;
+  for (const std::string& name : report.mailboxes_created) names.emplace_back(admin::JsonText(name));
+  out["mailboxes_created"] = std::move(names);
+  out["subscriptions"] = report.subscriptions;
+  out["quota_restored"] = report.quota_restored;
+  out["senders"] = report.senders;
+  return out;
+}
+
+Result<RestoreReport> AccountRestore::Run() {
+  RETURN_IF_ERROR(CreateAccount());
+  ASSIGN_OR_RETURN(const AccountListing before, ListAccount(node_, address()));
+  ASSIGN_OR_RETURN(pop3::UidlFormat uidl_format, pop3::UidlFormat::Parse(before.uidl_format));
+  source_->set_uidl_format(std::move(uidl_format));
+  const Relation relation = RelationOf(before);
+  for (const store::Mailbox& mailbox : saved().mailboxes) {
+    if (mailbox.use == store::SpecialUse::kNone || !IsSelected(mailbox.name)) continue;
+    RETURN_IF_ERROR(Tolerate("the special use of " + mailbox.name, RestoreSpecialUse(mailbox, relation)));
+  }
+  RETURN_IF_ERROR(RestoreMail(relation));
+  RETURN_IF_ERROR(Tolerate("the subscriptions", RestoreSubscriptions()));
+  if (report_.account_created || source_->selects_all()) {
+    // After the mail: a quota warning that arrived meanwhile would take the UID of a restored mail.
+    RETURN_IF_ERROR(Tolerate("the quota", RestoreQuota(relation)));
+    if (relation != Relation::kSame) RETURN_IF_ERROR(Tolerate("the listed senders", RestoreSenders()));
+  }
+  ASSIGN_OR_RETURN(const AccountListing after, ListAccount(node_, address()));
+  CountChanges(before, after);
+  return report_;
+}
+
+Result<> AccountRestore::CreateAccount() {
+  ASSIGN_OR_RETURN(const json::object answer,
+                   node_->Call("user.restore", {{"address", address()},
+                                                {"password_hash", saved().credentials.password_hash},
+                                                {"scram_keys", saved().credentials.scram_keys}}));
+  report_.account_created = FlagOf(answer, "made");
+  return {};
+}
+
+// The export id cannot tell: it names a volume, and each node of a cluster has its own. An INBOX cannot be deleted or
+// renamed, and has the id of its account.
+AccountRestore::Relation AccountRestore::RelationOf(const AccountListing& account) const {
+  const AccountMailbox* const inbox = MailboxNamed(account, store::kInbox);
+  const auto saved_inbox = std::ranges::find(saved().mailboxes, store::kInbox, &store::Mailbox::name);
+  if (report_.account_created || inbox == nullptr || saved_inbox == saved().mailboxes.end() ||
+      inbox->target.uid_validity != saved_inbox->uid_validity) {
+    return Relation::kOther;
+  }
+  return inbox->id == std::to_string(saved_inbox->id.value()) ? Relation::kSame : Relation::kRestored;
+}
+
+bool AccountRestore::IsSelected(const std::string& mailbox) const {
+  return std::ranges::binary_search(source_->selected(), mailbox, {}, &BackupSource::Selected::mailbox);
+}
+
+// The store gives a use to a mailbox that is created under the default name, and the use follows a rename. So a user's
+// "Gesendet" comes back as it came about: as a "Sent" that is renamed.
+Result<> AccountRestore::RestoreSpecialUse(const store::Mailbox& saved, Relation relation) {
+  ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, address()));
+  if (MailboxNamed(account, saved.name) != nullptr || HasSubfolders(account, saved.name)) return {};
+  const auto holder = std::ranges::find(account.mailboxes, admin::NameOfUse(saved.use), &AccountMailbox::use);
+  const bool has_holder = holder != account.mailboxes.end();
+  // Only the untouched default of a new account makes way. Any other mailbox is the user's later choice.
+  if (has_holder && (relation != Relation::kOther || holder->target.uid_next != 1)) return {};
+  const std::string from = has_holder ? holder->target.name : DefaultNameOf(saved.use);
+  if (from == saved.name) return {};
+  if (HasSubfolders(account, from) || (!has_holder && MailboxNamed(account, from) != nullptr)) {
+    return Error(Errc::kExists, fmt::format("the mailbox {} is in the way", from));
+  }
+  if (!has_holder) RETURN_IF_ERROR(node_->Call("mailbox.prepare", {{"address", address()}, {"mailbox", from}}));
+  RETURN_IF_ERROR(node_->Call("mailbox.rename", {{"address", address()}, {"mailbox", from}, {"to", saved.name}}));
+  return has_holder ? Subscribe(from, false) : Result<>();
+}
+
+Result<> AccountRestore::RestoreMail(Relation relation) {
+  ImportOptions options{.address = address(), .brings_deleted = true};
+  options.is_own_backup = relation != Relation::kOther;
+  options.skips_lost_uids = relation != Relation::kSame;
+  if (!source_->selects_all()) {
+    for (const BackupSource::Selected& selected : source_->selected()) options.mailboxes.push_back(selected.mailbox);
+  }
+  const std::uint64_t failed_before = report_.mail.failed;
+  ASSIGN_OR_RETURN(report_.mail, ImportRun(node_, source_, std::move(options), progress_, tell_).Run());
+  report_.mail.failed += failed_before;
+  return {};
+}
+
+// The import has subscribed the selected mailboxes. That leaves their parents, names that are no mailboxes, and the
+// defaults of a new account that its user had unsubscribed.
+Result<> AccountRestore::RestoreSubscriptions() {
+  ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, address()));
+  std::set<std::string_view> parents;
+  for (const BackupSource::Selected& selected : source_->selected()) {
+    for (const std::string_view parent : store::ParentNames(selected.mailbox)) parents.insert(parent);
+  }
+  for (const store::Mailbox& mailbox : saved().mailboxes) {
+    if (mailbox.subscribed == account.subscriptions.contains(mailbox.name)) continue;
+    const bool is_parent = parents.contains(mailbox.name) && MailboxNamed(account, mailbox.name) != nullptr;
+    const bool is_bare_name = !mailbox.exists && source_->selects_all();
+    if (mailbox.subscribed ? is_parent || is_bare_name : report_.account_created) {
+      RETURN_IF_ERROR(Subscribe(mailbox.name, mailbox.subscribed));
+    }
+  }
+  return {};
+}
+
+Result<> AccountRestore::Subscribe(const std::string& mailbox, bool is_subscribed) {
+  RETURN_IF_ERROR(
+      node_->Call("mailbox.subscribe", {{"address", address()}, {"mailbox", mailbox}, {"subscribed", is_subscribed}}));
+  return {};
+}
+
+Result<> AccountRestore::RestoreQuota(Relation relation) {
+  const store::OwnQuota& quota = saved().own_quota;
+  if (quota == store::OwnQuota()) return {};
+  ASSIGN_OR_RETURN(const json::object now, node_->Call("user.quota", {{"address", address()}}));
+  json::object missing;
+  std::string differing;
+  for (const auto& [unit, limit] : {std::pair("bytes", quota.bytes), std::pair("mails", quota.mails)}) {
+    const std::string name = fmt::format("{}_max", unit);
+    const bool has_own = FlagOf(now, "own_" + name);
+    if (!limit.has_value() || (has_own && NumberOf(now, name) == *limit)) continue;
+    const std::string text = *limit == 0 ? "none" : std::to_string(*limit);
+    if (has_own || relation == Relation::kSame) {
+      differing += fmt::format(" --{} {}", unit, text);
+    } else {
+      missing[name] = text;
+    }
+  }
+  if (!differing.empty()) {
+    tell_(Printable(fmt::format("the account keeps its present quota; `posthorn user quota {}{}` sets the backup's",
+                                address(), differing)));
+  }
+  if (missing.empty()) return {};
+  missing["address"] = address();
+  RETURN_IF_ERROR(node_->Call("user.quota", missing));
+  report_.quota_restored = true;
+  return {};
+}
+
+Result<> AccountRestore::RestoreSenders() {
+  using filter::known::SenderLists;
+  const std::optional<Result<std::string>>& text = source_->contents().sender_lists();
+  if (!text.has_value()) {
+    tell_("this node's backup has no listed senders, which other nodes keep; those that the cluster has stay in force");
+    return {};
+  }
+  if (!text->has_value()) return Error(text->error());
+  ASSIGN_OR_RETURN(const SenderLists lists, SenderLists::Read(**text));
+  const std::vector<SenderLists::Entry> entries = lists.List(address());
+  if (entries.empty()) return {};
+  ASSIGN_OR_RETURN(const json::object now, node_->Call("senders.list", {{"user", address()}}));
+  std::set<std::string> listed;
+  for (const json::object& row : RowsOf(now, "senders")) listed.insert(TextOf(row, "sender"));
+  for (const SenderLists::Entry& entry : entries) {
+    if (listed.contains(entry.sender)) continue;
+    RETURN_IF_ERROR(node_->Call("senders.put",
+                                {{"sender", entry.sender}, {"opinion", ToString(entry.opinion)}, {"user", address()}}));
+    report_.senders += 1;
+  }
+  return {};
+}
+
+Result<> AccountRestore::Tolerate(std::string_view what, Result<> outcome) {
+  if (outcome || transfer::IsOfConnection(outcome.error())) return outcome;
+  report_.mail.failed += 1;
+  tell_(Printable(fmt::format("{} could not be restored: {}", what, outcome.error().message())));
+  return {};
+}
+
+void AccountRestore::CountChanges(const AccountListing& before, const AccountListing& after) {
+  std::set<std::string_view> known;
+  for (const AccountMailbox& mailbox : before.mailboxes) known.insert(mailbox.target.name);
+  for (const AccountMailbox& mailbox : after.mailboxes) {
+    if (!known.contains(mailbox.target.name)) report_.mailboxes_created.push_back(mailbox.target.name);
+  }
+  for (const std::string& name : after.subscriptions)
+    report_.subscriptions += before.subscriptions.contains(name) ? 0 : 1;
+}
+
+}  // namespace app

@@ -1,0 +1,73 @@
+// AccountRestore: brings an account of a backup, or a part of it, back into a running node. docs/backup.md
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "app/backup/backup_source.h"
+#include "app/transfer/account.h"
+#include "app/transfer/import.h"
+#include "base/result.h"
+
+namespace app {
+
+struct RestoreReport {
+  ImportReport mail;  // Its `failed` also counts settings that could not be restored.
+  bool account_created = false;
+  std::vector<std::string> mailboxes_created;
+  std::uint64_t subscriptions = 0;
+  bool quota_restored = false;
+  std::uint64_t senders = 0;
+
+  bool HasChanges() const;
+};
+boost::json::object ToJson(const RestoreReport& report);
+
+// Adds what is missing, and neither deletes mail nor replaces a setting. Every step may be repeated, so a run that was
+// interrupted is simply started again.
+//
+// Thread: one; calls block. Borrows node, source and progress, which outlive it.
+class AccountRestore {
+ public:
+  AccountRestore(TransferNode* node, BackupSource* source, TransferProgress* progress, ImportRun::Listener tell)
+      : node_(node), source_(source), progress_(progress), tell_(std::move(tell)) {}
+
+  // Errors: what stops the whole restore. A single mail or setting that fails is told and counted.
+  base::Result<RestoreReport> Run();
+
+ private:
+  // How the account in the node relates to the one in the backup.
+  enum class Relation : std::uint8_t {
+    kSame,      // It was never removed, so its settings are newer than the backup's.
+    kRestored,  // An earlier restore has created it, and its mailboxes have their old UIDVALIDITY.
+    kOther,     // It only has the same address.
+  };
+
+  base::Result<> CreateAccount();
+  Relation RelationOf(const AccountListing& account) const;
+  bool IsSelected(const std::string& mailbox) const;
+  base::Result<> RestoreSpecialUse(const store::Mailbox& saved, Relation relation);
+  base::Result<> RestoreMail(Relation relation);
+  base::Result<> RestoreSubscriptions();
+  base::Result<> Subscribe(const std::string& mailbox, bool is_subscribed);
+  base::Result<> RestoreQuota(Relation relation);
+  base::Result<> RestoreSenders();
+  // Tells and counts the failure of a setting. Only a lost connection is returned.
+  base::Result<> Tolerate(std::string_view what, base::Result<> outcome);
+  void CountChanges(const AccountListing& before, const AccountListing& after);
+
+  const store::SalvagedAccount& saved() const { return source_->contents().account(); }
+  const std::string& address() const { return source_->address(); }
+
+  TransferNode* node_;
+  BackupSource* source_;
+  TransferProgress* progress_;
+  ImportRun::Listener tell_;
+  RestoreReport report_;
+};
+
+}  // namespace app

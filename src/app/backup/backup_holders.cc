@@ -1,0 +1,81 @@
+#include "app/backup/backup_holders.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cluster/map/entries.h"
+#include "cluster/member/memory_file.h"
+#include "node/cluster/cluster.h"
+#include "replog/slot_map.h"
+
+namespace app {
+
+using base::Errc;
+using base::Error;
+using base::Result;
+using cluster::map::UserMap;
+
+namespace {
+
+// A backup keeps only the memory of its newest run.
+Result<cluster::member::Memory> ReadNewestMemory(const salvage::BackupFolder& folder) {
+  ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.ReadRun(folder.runs().back()));
+  const auto path = std::ranges::find_if(run.files, IsClusterMemory);
+  if (path == run.files.end()) return Error(Errc::kNotFound, "the backup is of a single node");
+  std::ifstream file(folder.path() + "/configuration" + *path, std::ios::binary);
+  ASSIGN_OR_RETURN(auto frames, cluster::member::ReadFile(std::string(std::istreambuf_iterator<char>(file), {})));
+  return std::move(frames.memory);
+}
+
+// With all entries that the node had: the commit index on its disk may lag behind what it had applied.
+Result<UserMap> ReplayUserMap(const cluster::member::MapCopy& copy) {
+  UserMap map;
+  if (!copy.map.empty()) {
+    ASSIGN_OR_RETURN(map, cluster::map::DecodeMap(copy.map));
+  }
+  for (const cluster::member::LogEntry& logged : copy.entries) {
+    if (logged.entry.kind != raft::Entry::Kind::kPlain) continue;
+    ASSIGN_OR_RETURN(const cluster::map::Entry entry, cluster::map::DecodeEntry(logged.text));
+    base::Ignore(cluster::map::Apply(entry, &map));  // An entry that is refused was refused on every node.
+  }
+  return map;
+}
+
+std::vector<raft::NodeId> ReplicasOfAddress(const UserMap& map, const std::string& address) {
+  const auto count = std::ranges::count_if(
+      map.partitions, [](const auto& row) { return row.first.value() < cluster::map::kFirstQueuePartition; });
+  const auto id = replog::MailboxPartitionOfSlot(replog::SlotOf(address), static_cast<std::uint32_t>(count));
+  const auto partition = map.partitions.find(cluster::map::PartitionId(id.value()));
+  return partition == map.partitions.end() ? std::vector<raft::NodeId>() : partition->second.copies;
+}
+
+}  // namespace
+
+bool IsClusterMemory(const std::string& path) {
+  return std::filesystem::path(path).filename() == std::filesystem::path(node::ClusterMemoryPath({})).filename();
+}
+
+std::string NameOtherHolders(const salvage::BackupFolder& folder, const std::string& address) {
+  const auto memory = ReadNewestMemory(folder);
+  if (!memory) return {};
+  const auto map = ReplayUserMap(memory->copy);
+  if (!map) return {};
+  const std::vector<raft::NodeId> replicas = ReplicasOfAddress(*map, address);
+  if (replicas.empty() || std::ranges::find(replicas, memory->identity.node) != replicas.end()) return {};
+  std::vector<std::string> names;
+  for (const raft::NodeId id : replicas) {
+    const auto node = map->nodes.find(id);
+    const bool has_address = node != map->nodes.end() && !node->second.addresses.empty();
+    names.push_back(fmt::format("node {} ({})", id.value(), has_address ? node->second.addresses.front() : "removed"));
+  }
+  return fmt::format("this is a backup of node {}, which had no replica of {}; use a backup of {}",
+                     memory->identity.node.value(), address, fmt::join(names, " or "));
+}
+
+}  // namespace app

@@ -1,0 +1,341 @@
+#include "app/backup/commands.h"
+
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "admin/control/json_values.h"
+#include "app/backup/backup_holders.h"
+#include "app/cli/progress_bar.h"
+#include "app/cli/text.h"
+#include "app/mffs/image.h"
+#include "app/privileges.h"
+#include "async/run_to_end.h"
+#include "async/shard.h"
+#include "mffs/device/open_device.h"
+#include "mffs/device/preallocate.h"
+#include "node/cluster/cluster.h"
+#include "node/cluster/hosting.h"
+#include "node/config/config_files.h"
+#include "node/version.h"
+#include "salvage/backup.h"
+
+namespace app {
+
+namespace fs = std::filesystem;
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+// In the order of time, and the same wherever it is read.
+std::string NameOfRun(base::WallTime now) {
+  return fmt::format("{:%Y-%m-%dT%H%M%SZ}", std::chrono::floor<std::chrono::seconds>(now));
+}
+
+// What root has brought back belongs to the node's user: systemd starts the node as that one, not as root.
+Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::string>& files) {
+  const auto user = WhomToBecome(config);
+  if (!user || !user->has_value()) return {};  // Not root, or nobody to give it to yet: `serve` says what to do.
+  RETURN_IF_ERROR(HandOver(config.data_folder, **user));
+  RETURN_IF_ERROR(HandOverFile(config.VolumePath(), **user));
+  for (const std::string& path : files) {
+    std::error_code failed;
+    const fs::perms may = fs::status(path, failed).permissions();
+    if (failed || (may & fs::perms::others_read) != fs::perms::none) continue;
+    // A file that its group may read stays root's, as it mostly was.
+    const bool is_for_group = (may & fs::perms::group_read) != fs::perms::none;
+    const uid_t owner = is_for_group ? static_cast<uid_t>(-1) : (*user)->user_id;
+    if (::chown(path.c_str(), owner, (*user)->group_id) != 0) return base::ErrnoError("give away " + path, errno);
+  }
+  return {};
+}
+
+// The configuration, and the files that it names: with them an empty machine is what this one was.
+std::vector<std::string> FilesToCopy(const std::string& config_path, const node::NodeConfig& config) {
+  std::vector<std::string> files{config_path};
+  for (const node::NamedFile& named : node::FilesOf(config)) files.push_back(named.path);
+  std::error_code failed;
+  if (fs::exists(node::ClusterMemoryPath(config), failed)) files.push_back(node::ClusterMemoryPath(config));
+  for (std::string& file : files) file = fs::absolute(file).lexically_normal().string();
+  return files;
+}
+
+// A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
+Result<bool> RestorePartInCluster(const std::string& folder, const salvage::BackupRun& run,
+                                  const node::NodeConfig& config) {
+  const auto memory = std::ranges::find_if(run.files, IsClusterMemory);
+  if (memory == run.files.end()) return false;
+  std::error_code failed;
+  // One that is there is newer, and notices that the volume was set back.
+  if (fs::exists(node::ClusterMemoryPath(config), failed)) return true;
+  fs::create_directories(config.data_folder, failed);
+  RETURN_IF_ERROR(node::RestoreClusterMemory(folder + "/configuration" + *memory, config));
+  return true;
+}
+
+// Removes what describes the volume that is being replaced.
+void ForgetOldVolume(const node::NodeConfig& config) {
+  std::error_code failed;
+  // The next start makes it from the log.
+  fs::remove_all(config.IndexFolder(), failed);
+  // So that the start knows the volume for an older one, and gives new mail ids that no client has seen.
+  fs::remove(config.data_folder + "/epochs", failed);
+}
+
+json::object ToJson(const std::string& name, const salvage::BackupReport& report) {
+  json::object out{{"name", name}, {"segments", report.segments}, {"bytes", report.bytes}};
+  out["bytes_copied"] = report.bytes_copied;
+  out["sectors_unreadable"] = report.sectors_unreadable;
+  json::array missing;
+  for (const std::string& sentence : report.files_missing) missing.emplace_back(admin::JsonText(sentence));
+  out["files_missing"] = std::move(missing);
+  return out;
+}
+
+async::Task<Result<salvage::BackupReport>> CopyVolume(mffs::BlockDevice* device, salvage::BackupFolder* folder,
+                                                      salvage::BackupOptions options) {
+  return salvage::TakeBackup(device, folder, std::move(options));
+}
+
+// For the node's metrics. The backup is good whether this succeeds or not.
+void RecordBackup(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  const Result<json::object> recorded = node ? node->Call("volume.backup_done", {}) : Error(node.error());
+  if (!recorded) invocation.Warn("posthorn: the metrics may miss this backup: " + recorded.error().message() + "\n");
+}
+
+// What cannot be done while a node has the volume open.
+bool NodeRuns(const Invocation& invocation) {
+  return invocation.ConnectToNode().has_value();
+}
+
+}  // namespace
+
+BackupSubcommands::BackupSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
+  AddBackup(root);
+  AddRestore(root);
+}
+
+void BackupSubcommands::AddBackup(CLI::App* root) {
+  CLI::App* const backup = root->add_subcommand(
+      "backup", "Copy everything into a folder while the node runs: mail, accounts, queue, configuration");
+  backup->add_option("FOLDER", folder_, "Made when it is missing; later runs add only what is new")
+      ->required()
+      ->type_name("");
+  backup->add_option("--keep", keep_, "How many backups stay; what none of them needs is removed")
+      ->check(CLI::Range(std::size_t{1}, std::size_t{10'000}))
+      ->type_name("COUNT")
+      ->capture_default_str();
+  backup->add_flag("--quiet", is_quiet_, "Say nothing unless something goes wrong: for cron");
+  backup->footer(
+      "Run it as root or as the node's user.\n"
+      "Exit codes: 0 all is there, 1 it failed or something could not be read (said on standard error).\n"
+      "Example:\n  posthorn backup /mnt/backup/posthorn\n"
+      "The same in /etc/cron.d/posthorn:\n  30 3 * * * root posthorn backup /mnt/backup/posthorn --quiet");
+  invocation_->SetAction(backup, [this] { return Backup(); });
+}
+
+Result<bool> BackupSubcommands::AskNodeForCheckpoint() const {
+  auto node = invocation_->ConnectToNode();
+  // Without a node the volume is as its last one left it.
+  if (!node && node.error().code() == Errc::kNotFound) return false;
+  if (!node) return std::move(node).error();
+  RETURN_IF_ERROR(node->Call("volume.checkpoint", {}));
+  return true;
+}
+
+int BackupSubcommands::Backup() {
+  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  if (!config) return invocation_->Fail(config.error());
+  auto folder = salvage::BackupFolder::OpenToWrite(folder_);
+  if (!folder) return invocation_->Fail(folder.error());
+  const auto is_running = AskNodeForCheckpoint();
+  if (!is_running) return invocation_->Fail(is_running.error());
+
+  const QuietLog quiet;
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  salvage::BackupOptions options{.name = NameOfRun(clock_.WallNow()), .now = clock_.WallNow()};
+  options.program = node::Build().version;
+  options.files = FilesToCopy(invocation_->ConfigPath(), *config);
+  options.keep = keep_;
+  options.progress = [&bar](std::uint64_t done, std::uint64_t total) {
+    bar.Update("copying", ProgressUnit::kBytes, done, total);
+  };
+  const std::string name = options.name;
+  async::Shard shard("backup");
+  const auto device = mffs::OpenImageBesideWriter(shard.executor(), config->VolumePath());
+  if (!device) return invocation_->Fail(device.error());
+  const auto report =
+      async::RunToEnd<salvage::BackupReport>(&shard, CopyVolume(device->get(), &*folder, std::move(options)));
+  bar.Finish();
+  if (!report) return invocation_->Fail(report.error());
+
+  for (const std::string& sentence : report->files_missing) {
+    invocation_->Warn("posthorn: not in the backup: " + Printable(sentence) + "\n");
+  }
+  if (report->sectors_unreadable > 0) {
+    invocation_->Warn(fmt::format(
+        "posthorn: {} sectors of the volume could not be read; `posthorn mffs check {}` names the mail that they "
+        "harm\n",
+        report->sectors_unreadable, folder_));
+  }
+  if (invocation_->is_json()) {
+    invocation_->PrintJson(ToJson(name, *report));
+  } else if (!is_quiet_) {
+    invocation_->Print(fmt::format("backup {} in {}: {}, of which {} were new\n", name, folder_,
+                                   ReadableBytes(report->bytes), ReadableBytes(report->bytes_copied)));
+    if (std::ranges::any_of(FilesToCopy(invocation_->ConfigPath(), *config), IsClusterMemory)) {
+      invocation_->Print("in a cluster of more than three nodes each has a part of the mail: back up all of them\n");
+    }
+  }
+  if (!report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
+  RecordBackup(*invocation_);
+  return kExitOk;
+}
+
+void BackupSubcommands::AddRestore(CLI::App* root) {
+  CLI::App* const restore = root->add_subcommand("restore", "Bring back what `posthorn backup` has copied");
+  restore->add_option("FOLDER", folder_, "The backup")->required()->type_name("");
+  restore->add_option("--run", run_, "An older backup than the newest: a name that --list shows")->type_name("NAME");
+  restore->add_flag("--list", lists_, "Show which backups there are, or with --account what each has; change nothing");
+  restore->add_option("--account", address_, "Bring back this account alone, into the running node")
+      ->type_name("ADDRESS");
+  restore->add_option("--mailbox", mailboxes_, "Of that account only this mailbox and its subfolders (may be repeated)")
+      ->type_name("NAME");
+  restore->add_option("--mail", mail_, "Of that account only the mail with this Message-ID, or this id of `trace`")
+      ->type_name("ID");
+  restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
+  restore->add_flag("--quiet", is_quiet_, "Show no progress");
+  restore->footer(
+      "Without --account everything comes back, and the node must be stopped. A volume that is there already is kept "
+      "beside the new one. With --account the node runs: what was deleted or lost since comes back, and nothing "
+      "twice.\n"
+      "Exit codes: 0 all is there, 1 it failed or the backup does not have what was asked for.\n"
+      "Examples:\n  posthorn restore /mnt/backup/posthorn\n  posthorn restore /mnt/backup/posthorn --list\n"
+      "  posthorn restore /mnt/backup/posthorn --list --account alice@example.test\n"
+      "  posthorn restore /mnt/backup/posthorn --account alice@example.test --mailbox Archive");
+  invocation_->SetAction(restore, [this] { return Restore(); });
+}
+
+int BackupSubcommands::Restore() {
+  if (!address_.empty()) return RunForAccount();
+  if (mail_.empty() && mailboxes_.empty()) return lists_ ? ListRuns() : RestoreVolume();
+  invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox go with --account, which says whose they are"));
+  return kExitUsage;
+}
+
+int BackupSubcommands::ListRuns() const {
+  const auto folder = salvage::BackupFolder::OpenToRead(folder_);
+  if (!folder) return invocation_->Fail(folder.error());
+  if (invocation_->is_json()) {
+    json::array runs;
+    for (const std::string& name : folder->runs()) runs.emplace_back(name);
+    return invocation_->PrintJson({{"runs", std::move(runs)}});
+  }
+  for (const std::string& name : folder->runs()) invocation_->out() << Printable(name) << '\n';
+  return kExitOk;
+}
+
+Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
+  ASSIGN_OR_RETURN(const salvage::BackupFolder folder, salvage::BackupFolder::OpenToRead(folder_));
+  ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.FindRun(run_));
+  std::vector<std::string> restored;
+  for (const std::string& path : run.files) {
+    std::error_code failed;
+    if (fs::exists(path, failed) || IsClusterMemory(path)) continue;
+    fs::create_directories(fs::path(path).parent_path(), failed);
+    if (!fs::copy_file(folder_ + "/configuration" + path, path, failed)) {
+      return base::ErrnoError("bring back " + path, failed.value());
+    }
+    restored.push_back(path);
+  }
+  return restored;
+}
+
+Result<std::string> BackupSubcommands::ReplaceVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                                     const node::NodeConfig& config) const {
+  const std::string path = config.VolumePath();
+  std::error_code failed;
+  if (fs::is_block_file(path, failed)) {
+    if (!force_) return Error(Errc::kExists, path + " is a block device; give --force to overwrite what is on it");
+    ForgetOldVolume(config);
+    RETURN_IF_ERROR(WriteVolume(shard, backup, path));
+    return std::string();
+  }
+  // The node's files change only when the new volume is complete. After a failure the next start would otherwise find
+  // neither volume nor index, and begin without accounts.
+  const std::string unfinished = path + ".restoring";
+  fs::create_directories(fs::path(path).parent_path(), failed);
+  fs::remove(unfinished, failed);
+  RETURN_IF_ERROR(mffs::PreallocateFile(unfinished, backup->size_bytes(), {}));
+  if (auto written = WriteVolume(shard, backup, unfinished); !written) {
+    fs::remove(unfinished, failed);
+    return std::move(written).error();
+  }
+  ForgetOldVolume(config);
+  ASSIGN_OR_RETURN(std::string aside, SetVolumeAside(path));
+  RETURN_IF_ERROR(mffs::NameFile(unfinished, path));
+  return aside;
+}
+
+Result<std::string> BackupSubcommands::SetVolumeAside(const std::string& path) const {
+  std::error_code failed;
+  if (!fs::exists(path, failed)) return std::string();
+  const std::string aside = fmt::format("{}.before-{}", path, NameOfRun(clock_.WallNow()));
+  RETURN_IF_ERROR(mffs::NameFile(path, aside));
+  return aside;
+}
+
+Result<> BackupSubcommands::WriteVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                        const std::string& path) const {
+  ASSIGN_OR_RETURN(const auto device, mffs::OpenDevice(shard->executor(), path, {}));
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  return async::RunToEnd<void>(
+      shard, salvage::WriteBackup(backup, device.get(), [&bar](std::uint64_t done, std::uint64_t total) {
+        bar.Update("restoring", ProgressUnit::kBytes, done, total);
+      }));
+}
+
+int BackupSubcommands::RestoreVolume() {
+  const auto files = RestoreFiles();
+  if (!files) return invocation_->Fail(files.error());
+  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  if (!config) return invocation_->Fail(config.error());
+  if (NodeRuns(*invocation_)) {
+    return invocation_->Fail(Error(Errc::kBusy, "the node runs; stop it first, then run this again"));
+  }
+  const QuietLog quiet;
+  async::Shard shard("restore");
+  auto backup = salvage::OpenBackup(shard.executor(), folder_, run_);
+  if (!backup) return invocation_->Fail(backup.error());
+  const auto aside = ReplaceVolume(&shard, backup->get(), *config);
+  if (!aside) return invocation_->Fail(aside.error());
+  const std::string path = config->VolumePath();
+  const auto is_of_cluster = RestorePartInCluster(folder_, (*backup)->run(), *config);
+  if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
+  if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
+  const std::string& name = (*backup)->run().name;
+  if (invocation_->is_json()) {
+    return invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
+  }
+  invocation_->Print(fmt::format("restored {} to {}; start the node: it makes its index anew first\n", name, path));
+  if (*is_of_cluster) {
+    invocation_->Print(
+        "it is a node of a cluster: if the others run, they bring it up to date; else restore and start them too, and "
+        "give `posthorn cluster force`\n");
+  }
+  if (!aside->empty()) invocation_->Print(fmt::format("the volume that was there is {} now\n", *aside));
+  return kExitOk;
+}
+
+}  // namespace app

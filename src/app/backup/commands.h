@@ -1,0 +1,66 @@
+// posthorn backup|restore. docs/backup.md
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <CLI/App.hpp>
+
+#include "app/backup/backup_contents.h"
+#include "app/cli/invocation.h"
+#include "app/cli/progress_bar.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "node/config/config.h"
+
+namespace app {
+
+// Holds what the options of these commands are parsed into. Borrows root and invocation, which outlive it.
+class BackupSubcommands {
+ public:
+  BackupSubcommands(CLI::App* root, Invocation* invocation);
+  BackupSubcommands(const BackupSubcommands&) = delete;
+  BackupSubcommands& operator=(const BackupSubcommands&) = delete;
+
+ private:
+  void AddBackup(CLI::App* root);
+  void AddRestore(CLI::App* root);
+  int Backup();
+  int Restore();
+  int ListRuns() const;
+  int RestoreVolume();
+  base::Result<bool> AskNodeForCheckpoint() const;
+  // Brings back the configuration's files that are missing here, and returns them.
+  base::Result<std::vector<std::string>> RestoreFiles() const;
+  // Both return the name that the volume which was there has now; empty: there was none.
+  base::Result<std::string> ReplaceVolume(async::Shard* shard, salvage::BackupDevice* backup,
+                                          const node::NodeConfig& config) const;
+  base::Result<std::string> SetVolumeAside(const std::string& path) const;
+  base::Result<> WriteVolume(async::Shard* shard, salvage::BackupDevice* backup, const std::string& path) const;
+
+  // --- With --account: commands_restore_account.cc ---
+  int RunForAccount();
+  BackupSource::Options SelectionOf(const std::string& run, ProgressBar* bar) const;
+  std::vector<RunContents> ReadRuns(const std::vector<std::string>& runs) const;
+  int ListContents(const salvage::BackupFolder& folder) const;
+  // Into the running node.
+  int RestoreAccount(const salvage::BackupFolder& folder, const std::string& run);
+  // Says why nothing came of this run, and which other backups have what was asked for.
+  int FailWithOtherRuns(const salvage::BackupFolder& folder, const std::string& run, const base::Error& error) const;
+  void TellOtherHolders(const salvage::BackupFolder& folder) const;
+
+  Invocation* invocation_;
+  base::SystemClock clock_;
+  std::string folder_;
+  std::size_t keep_ = 7;
+  bool is_quiet_ = false;
+  std::string run_;
+  bool lists_ = false;
+  bool force_ = false;
+  std::string address_;
+  std::string mail_;
+  std::vector<std::string> mailboxes_;
+};
+
+}  // namespace app

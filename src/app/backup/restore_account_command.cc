@@ -1,0 +1,163 @@
+// `posthorn restore --account`: the restore itself, and which runs of the backup have what is asked for.
+#include <algorithm>
+#include <utility>
+
+#include <boost/json/array.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/backup/account_restore.h"
+#include "app/backup/backup_contents.h"
+#include "app/backup/backup_holders.h"
+#include "app/backup/commands.h"
+#include "app/cli/progress_bar.h"
+#include "app/cli/text.h"
+#include "app/mffs/image.h"
+#include "mail/address.h"
+#include "mail/typed_text.h"
+
+namespace app {
+
+using base::Errc;
+using base::Error;
+
+namespace {
+
+// Each is read whole, so a search that nobody has asked for must end.
+constexpr std::size_t kRunsSearchedMax = 10;
+
+std::string Summary(const RestoreReport& report, const std::string& run) {
+  const ImportReport& mail = report.mail;
+  if (!report.HasChanges() && mail.failed == 0) {
+    return fmt::format("nothing to restore: the account has all {} mails that were asked for from backup {}\n",
+                       mail.were_there, run);
+  }
+  std::string text = fmt::format("brought back {} mails ({}) of {} mailboxes; {} were there", mail.imported,
+                                 ReadableBytes(mail.bytes), mail.mailboxes, mail.were_there);
+  if (mail.failed > 0) text += fmt::format("; {} could not be brought back", mail.failed);
+  text += fmt::format("\nfrom backup {}\n", run);
+  if (report.account_created) text += "created the account with its password\n";
+  if (!report.mailboxes_created.empty()) {
+    text += Printable(fmt::format("created the mailboxes {}", fmt::join(report.mailboxes_created, ", "))) + "\n";
+  }
+  if (report.subscriptions > 0) text += fmt::format("restored {} subscriptions\n", report.subscriptions);
+  if (report.quota_restored) text += "restored the account's quota\n";
+  if (report.senders > 0) text += fmt::format("restored {} listed senders\n", report.senders);
+  return text;
+}
+
+}  // namespace
+
+int BackupSubcommands::RunForAccount() {
+  const auto address = mail::Address::Parse(mail::TypedAddress(address_), {.utf8 = true});
+  if (!address) {
+    invocation_->Warn(fmt::format("posthorn: --account \"{}\": {}; write it as alice@example.org\n",
+                                  Printable(address_), address.error().message()));
+    return kExitUsage;
+  }
+  address_ = address->CanonicalKey();
+  const auto folder = salvage::BackupFolder::OpenToRead(folder_);
+  if (!folder) return invocation_->Fail(folder.error());
+  const auto run = folder->FindRun(run_);
+  if (!run) return invocation_->Fail(run.error());
+  const QuietLog quiet;
+  return lists_ ? ListContents(*folder) : RestoreAccount(*folder, run->name);
+}
+
+BackupSource::Options BackupSubcommands::SelectionOf(const std::string& run, ProgressBar* bar) const {
+  BackupSource::Options options{
+      .folder = folder_, .run = run, .address = address_, .mailboxes = mailboxes_, .mail = mail_};
+  options.progress = [bar](std::string_view step, std::uint64_t done, std::uint64_t total) {
+    bar->Update(step, step == "segments" ? ProgressUnit::kBytes : ProgressUnit::kThings, done, total);
+  };
+  return options;
+}
+
+std::vector<RunContents> BackupSubcommands::ReadRuns(const std::vector<std::string>& runs) const {
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  return ReadRunContents(SelectionOf({}, &bar), runs);
+}
+
+int BackupSubcommands::ListContents(const salvage::BackupFolder& folder) const {
+  const std::vector<RunContents> runs = ReadRuns(run_.empty() ? folder.runs() : std::vector{run_});
+  if (invocation_->is_json()) {
+    boost::json::array names;
+    boost::json::array contents;
+    for (const RunContents& run : runs) {
+      names.emplace_back(run.run);
+      contents.push_back(ToJson(run));
+    }
+    invocation_->PrintJson({{"runs", std::move(names)}, {"contents", std::move(contents)}});
+  } else {
+    invocation_->out() << TableOfRuns(runs);
+    if (runs.size() == 1 && runs.front().mailboxes)
+      invocation_->out() << '\n' << TableOfMailboxes(*runs.front().mailboxes);
+  }
+  if (std::ranges::any_of(runs, [](const RunContents& run) { return run.mailboxes.has_value(); })) return kExitOk;
+  TellOtherHolders(folder);
+  return kExitFailed;
+}
+
+int BackupSubcommands::RestoreAccount(const salvage::BackupFolder& folder, const std::string& run) {
+  TransferNode node([this] { return invocation_->ConnectToNode(); });
+  if (auto opened = node.Open(); !opened) return invocation_->Fail(opened.error());
+  ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  auto source = BackupSource::Open(SelectionOf(run, &bar));
+  bar.Finish();
+  if (!source) return FailWithOtherRuns(folder, run, source.error());
+
+  TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
+  const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
+  const auto report = AccountRestore(&node, source->get(), &progress, tell).Run();
+  if (!report) return invocation_->Fail(report.error());
+  const bool did_nothing = !report->HasChanges() && report->mail.failed == 0;
+  if (did_nothing && report->mail.were_there == 0) {
+    const std::string where = mailboxes_.empty() ? "" : fmt::format(" in {}", fmt::join(mailboxes_, ", "));
+    return FailWithOtherRuns(folder, run, Error(Errc::kNotFound, fmt::format("{} has no mail{}", address_, where)));
+  }
+  if (invocation_->is_json()) {
+    boost::json::object answer = ToJson(*report);
+    answer["run"] = run;
+    invocation_->PrintJson(answer);
+  } else {
+    invocation_->out() << Summary(*report, run);
+  }
+  if (did_nothing && run != folder.runs().front() && !invocation_->is_json()) {
+    invocation_->Print(
+        "mail that was deleted before it may be in an older backup: --list shows them, --run takes one\n");
+  }
+  return report->mail.failed == 0 ? kExitOk : kExitFailed;
+}
+
+int BackupSubcommands::FailWithOtherRuns(const salvage::BackupFolder& folder, const std::string& run,
+                                         const Error& error) const {
+  invocation_->Warn(Printable(fmt::format("posthorn: nothing was restored from backup {}: {}", run, error.message())) +
+                    "\n");
+  if (error.code() != Errc::kNotFound && error.code() != Errc::kCorrupt) return kExitFailed;
+  TellOtherHolders(folder);
+  std::vector<std::string> others = folder.runs();
+  std::erase(others, run);
+  if (others.empty()) return kExitFailed;
+  const std::size_t skipped = others.size() - std::min(others.size(), kRunsSearchedMax);
+  others.erase(others.begin(), others.begin() + static_cast<std::ptrdiff_t>(skipped));
+  invocation_->Warn(fmt::format("searching {} other backups in {}\n", others.size(), folder_));
+  std::vector<RunContents> found = ReadRuns(others);
+  std::erase_if(found, [](const RunContents& other) { return !other.mailboxes; });
+  const auto is_empty = [](const RunContents& other) { return other.CountMails() == 0; };
+  if (!std::ranges::all_of(found, is_empty)) std::erase_if(found, is_empty);
+  if (found.empty()) {
+    invocation_->Warn("none of them has it\n");
+  } else {
+    invocation_->Warn(fmt::format("{}add `--run {}` to restore from the newest of these\n", TableOfRuns(found),
+                                  Printable(found.back().run)));
+  }
+  if (skipped > 0) invocation_->Warn(fmt::format("{} older backups were not searched; --list searches all\n", skipped));
+  return kExitFailed;
+}
+
+void BackupSubcommands::TellOtherHolders(const salvage::BackupFolder& folder) const {
+  const std::string holders = NameOtherHolders(folder, address_);
+  if (!holders.empty()) invocation_->Warn("posthorn: " + Printable(holders) + "\n");
+}
+
+}  // namespace app

@@ -1,0 +1,202 @@
+#include "app/cli/dns/dns.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/cli/dns/dns_dkim.h"
+#include "app/cli/dns/dns_lookup.h"
+#include "app/cli/dns/dns_text.h"
+#include "app/cli/dns/dns_tls.h"
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "mail/charset.h"
+#include "net/dns_rdata.h"
+#include "net/interface_addresses.h"
+#include "node/outgoing/outgoing_tls.h"
+#include "routing/networks.h"
+
+namespace app {
+
+namespace json = boost::json;
+using node::DnsFinding;
+using node::DnsRecord;
+using State = DnsFinding::State;
+
+namespace {
+
+// Any that takes mail for years to come, and does not mind a connection.
+constexpr const char* kMailServer = "gmail-smtp-in.l.google.com";
+
+std::string_view WordOf(State state) {
+  constexpr std::array<std::string_view, 4> kWords = {"ok", "missing", "other", "unknown"};
+  return kWords.at(static_cast<std::size_t>(state));
+}
+
+json::object ToJson(const DnsRecord& record) {
+  return {{"record", node::CommonName(record)},
+          {"name", record.name},
+          {"type", net::ToString(record.type)},
+          {"value", record.value}};
+}
+
+// "MX of example.org".
+std::string Title(const DnsRecord& record) {
+  constexpr std::string_view kPolicy = "_dmarc.";
+  std::string_view name = record.name;
+  if (name.starts_with(kPolicy)) name.remove_prefix(kPolicy.size());
+  return fmt::format("{} of {}", node::CommonName(record), name);
+}
+
+bool IsBad(const DnsFinding& finding) {
+  return finding.state == State::kMissing || finding.state == State::kOther;
+}
+
+// Others look for the name of each address that mail comes from: those we know, else those that the DNS has for us.
+std::vector<std::string> AddressesToName(std::vector<std::string> known, const DnsRecord& host,
+                                         const base::Result<net::DnsAnswer>& answer) {
+  if (!known.empty() || !answer) return known;
+  for (const std::string& rdata : answer->records) {
+    if (auto ip = net::ParseIp(host.type, rdata)) known.push_back(*std::move(ip));
+  }
+  return known;
+}
+
+// None if the node does not run or is in no cluster.
+std::vector<std::string> AskForClusterHosts(const Invocation& invocation) {
+  std::vector<std::string> hosts;
+  auto node = invocation.ConnectToNode();
+  if (!node) return hosts;
+  const auto status = node->Call("cluster.status", {});
+  if (!status) return hosts;
+  for (const json::object& member : RowsOf(*status, "nodes")) {
+    if (std::string host = TextOf(member, "hostname"); !host.empty()) hosts.push_back(std::move(host));
+  }
+  return hosts;
+}
+
+}  // namespace
+
+std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
+  return node::PublicAddresses(config, net::InterfaceAddresses().value_or(std::vector<std::string>()));
+}
+
+DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
+  CLI::App* const command = root->add_subcommand(
+      "dns", "Print the DNS records that the configuration's domains need; --check looks for them");
+  CLI::Option* const check =
+      command->add_flag("--check", checks_, "Evaluate the records as other servers do, and try port 25 out");
+  command->add_option("--address", addresses_, "A public address of this machine, where it does not know it itself")
+      ->type_name("IP");
+  command
+      ->add_option("--mail-server", mail_server_,
+                   std::string("Whom --check connects to, to try port 25 (default ") + kMailServer + ")")
+      ->type_name("HOST[:PORT]")
+      ->needs(check);
+  command->footer(
+      "Examples:\n  posthorn dns\n  posthorn dns --check\n  posthorn dns --address 192.0.2.1 --json\n"
+      "Exit codes of --check: 0 nothing is wrong, or it could not be found out; 1 a record is missing or another one.");
+  invocation->SetAction(command, [this] { return Run(); });
+}
+
+int DnsSubcommand::Run() {
+  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  if (!config) return invocation_->Fail(config.error());
+  if (config->domains.empty() && config->relay_domains.empty()) {
+    return invocation_->Fail(
+        base::Error(base::Errc::kInvalid, invocation_->ConfigPath() + " has no domain yet: set mail.domains"));
+  }
+  for (const std::string& ip : addresses_) {
+    if (ip.contains('/') || !routing::Networks().Add(ip)) {
+      return invocation_->Fail(
+          base::Error(base::Errc::kInvalid, "--address: \"" + ip + "\" is no IP address; write it as 192.0.2.1"));
+    }
+  }
+  const std::vector<std::string> addresses = addresses_.empty() ? KnownAddresses(*config) : addresses_;
+  return checks_ ? Check(*config, addresses) : Print(*config, addresses);
+}
+
+int DnsSubcommand::Print(const node::NodeConfig& config, const std::vector<std::string>& addresses) const {
+  if (!invocation_->is_json()) {
+    invocation_->out() << DnsInstructions(config, addresses) << DkimInstructions(AskForDkimRecords(*invocation_))
+                       << TlsPolicyInstructions(config);
+    return kExitOk;
+  }
+  for (const DnsRecord& record : node::NeededDnsRecords(config, addresses)) invocation_->PrintJson(ToJson(record));
+  for (const std::string& ip : addresses) invocation_->PrintJson(ToJson(node::ReverseRecord(config, ip)));
+  for (const DnsRecord& record : AskForDkimRecords(*invocation_).records) invocation_->PrintJson(ToJson(record));
+  return kExitOk;
+}
+
+int DnsSubcommand::Check(const node::NodeConfig& config, const std::vector<std::string>& addresses) {
+  const auto lookup = DnsLookup::Make(config);
+  if (!lookup) return invocation_->Fail(lookup.error());
+  exit_code_ = kExitOk;
+  CheckRecords(config, addresses, lookup->get());
+  const std::string smarthost = node::SmarthostOf(config);
+  if (smarthost.empty() || !mail_server_.empty()) {
+    Tell("port 25 out", nullptr, CheckWayOut(mail_server_.empty() ? kMailServer : mail_server_, config, lookup->get()));
+  } else {
+    Tell("port 25 out", nullptr, {State::kOk, "not needed, mail leaves through " + smarthost, {}});
+  }
+  const std::string no_dane = smarthost.empty() && !invocation_->is_json() ? node::WhyNoDane(config) : "";
+  if (!no_dane.empty()) invocation_->Warn("note: deliver.dane " + Printable(no_dane) + "\n");
+  return exit_code_;
+}
+
+void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vector<std::string>& addresses,
+                                 DnsLookup* lookup) {
+  std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
+  std::ranges::move(AskForDkimRecords(*invocation_).records, std::back_inserter(records));
+  records.push_back(node::DaneRecord(config));
+  const auto answers = lookup->Ask(records);
+  const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });
+  if (is_silent && !invocation_->is_json()) {
+    DnsFinding silence = node::JudgeDnsAnswer(records.front(), answers.front());
+    silence.advice = "look whether the network is up, and whom dns.servers or /etc/resolv.conf names";
+    return Tell("all records", nullptr, silence);
+  }
+  const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
+  const node::CheckedServer server{
+      .config = &config, .addresses = named, .cluster_hosts = AskForClusterHosts(*invocation_)};
+  const std::vector<DnsFinding> findings = lookup->Check(server, records, answers);
+  bool has_key_record = false;
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const bool is_optional = records[i].purpose == DnsRecord::Purpose::kDane;
+    if (is_optional && findings[i].state == State::kMissing) continue;
+    has_key_record |= records[i].purpose == DnsRecord::Purpose::kDkim && findings[i].state == State::kOk;
+    Tell(Title(records[i]), &records[i], findings[i]);
+  }
+  if (has_key_record) HaveDkimKeysChecked(*invocation_);
+  std::vector<DnsRecord> reverse;
+  for (const std::string& ip : named) reverse.push_back(node::ReverseRecord(config, ip));
+  const auto names = lookup->Ask(reverse);
+  for (std::size_t i = 0; i < reverse.size(); ++i) {
+    Tell("PTR of " + named[i], &reverse[i], node::JudgeDnsAnswer(reverse[i], names[i]));
+  }
+}
+
+void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const DnsFinding& finding) {
+  if (IsBad(finding)) exit_code_ = kExitFailed;
+  if (invocation_->is_json()) {
+    json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
+    object["state"] = WordOf(finding.state);
+    object["found"] = mail::ToUtf8(Printable(finding.found), {});
+    object["advice"] = mail::ToUtf8(Printable(finding.advice), {});
+    invocation_->PrintJson(object);
+    return;
+  }
+  constexpr std::size_t kIndent = 9;
+  std::string text = fmt::format("{:<8} {}", WordOf(finding.state), what);
+  if (!finding.found.empty()) text += ": " + finding.found;
+  invocation_->out() << WrapParagraph(text, kIndent);
+  if (!finding.advice.empty()) {
+    invocation_->out() << WrapParagraph(std::string(kIndent, ' ') + finding.advice);
+  }
+}
+
+}  // namespace app

@@ -1,0 +1,99 @@
+#include "app/cli/dns/dns_lookup.h"
+
+#include <exception>
+#include <utility>
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include "net/client_socket.h"
+#include "net/dns_rdata.h"
+#include "node/addresses/routes.h"
+#include "node/outgoing/outgoing_resolver.h"
+
+namespace app {
+
+using base::Errc;
+using base::Error;
+using base::Result;
+using node::DnsFinding;
+using State = node::DnsFinding::State;
+
+namespace {
+
+constexpr std::chrono::seconds kConnectMax{10};
+
+template <class T>
+async::Task<void> StoreResult(async::Task<T> task, T* result) {
+  *result = co_await std::move(task);
+}
+
+template <class T>
+std::vector<T> RunConcurrently(asio::io_context* context, std::vector<async::Task<T>> tasks) {
+  std::vector<T> results(tasks.size());
+  std::exception_ptr failure;
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    asio::co_spawn(context->get_executor(), StoreResult(std::move(tasks[i]), &results[i]),
+                   [&failure](const std::exception_ptr& error) {
+                     if (error) failure = error;
+                   });
+  }
+  context->restart();
+  context->run();
+  if (failure) std::rethrow_exception(failure);
+  return results;
+}
+
+bool IsAddress(const std::string& host) {
+  in6_addr address{};
+  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 || ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
+
+Result<std::string> AddressOf(const std::string& host, const node::NodeConfig& config, DnsLookup* lookup) {
+  if (IsAddress(host)) return host;
+  const net::DnsType type = config.ip_versions == "ipv6" ? net::DnsType::kAaaa : net::DnsType::kA;
+  const auto answers = lookup->Ask({{.name = host, .type = type}});
+  if (!answers.front()) return Error(answers.front().error());
+  for (const std::string& rdata : answers.front()->records) {
+    if (auto ip = net::ParseIp(type, rdata)) return *std::move(ip);
+  }
+  return Error(Errc::kNotFound, host + " has no address; name another server with --mail-server");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<DnsLookup>> DnsLookup::Make(const node::NodeConfig& config) {
+  std::unique_ptr<DnsLookup> lookup(new DnsLookup);
+  ASSIGN_OR_RETURN(lookup->resolver_,
+                   node::MakeResolver(config, {.worker = &lookup->worker_, .clock = &lookup->clock_}));
+  return lookup;
+}
+
+std::vector<Result<net::DnsAnswer>> DnsLookup::Ask(const std::vector<node::DnsRecord>& records) {
+  std::vector<async::Task<Result<net::DnsAnswer>>> tasks;
+  for (const node::DnsRecord& record : records) tasks.push_back(resolver_->LookUp(record.name, record.type));
+  return RunConcurrently(&context_, std::move(tasks));
+}
+
+std::vector<DnsFinding> DnsLookup::Check(const node::CheckedServer& server, const std::vector<node::DnsRecord>& records,
+                                         const std::vector<Result<net::DnsAnswer>>& answers) {
+  std::vector<async::Task<DnsFinding>> tasks;
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    tasks.push_back(node::CheckDnsRecord(resolver_.get(), &server, records[i], answers[i]));
+  }
+  return RunConcurrently(&context_, std::move(tasks));
+}
+
+DnsFinding CheckWayOut(const std::string& server, const node::NodeConfig& config, DnsLookup* lookup) {
+  const auto hop = node::ParseHop("smtp:" + server);
+  if (!hop) return {State::kUnknown, hop.error().message(), {}};
+  const auto ip = AddressOf(hop->host, config, lookup);
+  if (!ip) return {State::kUnknown, ip.error().message(), {}};
+  const auto connected = net::ClientSocket::Connect({.host = *ip, .port = hop->port, .wait_max = kConnectMax});
+  if (connected) return {State::kOk, hop->host + " answers", {}};
+  const std::string advice = "many providers close port 25 until you ask them; or send through a smarthost";
+  const bool is_refused = connected.error().code() == Errc::kClosed;
+  return {is_refused ? State::kOther : State::kUnknown, connected.error().message(), advice};
+}
+
+}  // namespace app

@@ -1,0 +1,58 @@
+#include "app/cli/dns/dns_tls.h"
+
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "app/cli/dns/dns_text.h"
+#include "app/cli/text.h"
+#include "base/bytes.h"
+#include "base/crc32c.h"
+#include "deliver/tls_policy/sts_policy.h"
+#include "mail/ascii.h"
+#include "node/dns/dns_records.h"
+
+namespace app {
+namespace {
+
+using deliver::tls_policy::StsPolicy;
+
+constexpr std::chrono::seconds kMaxAge = std::chrono::days(7);
+
+node::DnsRecord Txt(std::string name, std::string value) {
+  return {.name = std::move(name), .type = net::DnsType::kTxt, .value = std::move(value)};
+}
+
+// A certificate of our own making is another one on each machine.
+std::string DaneInstructions(const node::NodeConfig& config) {
+  if (config.tls_certificate.empty()) return {};
+  const node::DnsRecord record = node::DaneRecord(config);
+  if (record.value.empty()) return {};
+  return WrapParagraph(
+             "If your zone is signed with DNSSEC, this makes other servers insist on the key of your certificate "
+             "(DANE). Renewals must then keep the key, as those of `posthorn setup --certbot` do:") +
+         ZoneText({record});
+}
+
+}  // namespace
+
+std::string TlsPolicyInstructions(const node::NodeConfig& config) {
+  if (config.domains.empty()) return {};
+  const StsPolicy policy{
+      .mode = StsPolicy::Mode::kTesting, .max_age = kMaxAge, .mx = {mail::LowerAscii(config.HostName())}};
+  // Another text has another id, which is all that it has to be.
+  const std::string id = fmt::format("{:08x}", base::Crc32c(base::AsBytes(policy.ToString())));
+  std::vector<node::DnsRecord> records;
+  for (const std::string& domain : config.domains) {
+    records.push_back(Txt("_mta-sts." + domain, "v=STSv1; id=" + id));
+    records.push_back(Txt("_smtp._tls." + domain, "v=TLSRPTv1; rua=mailto:postmaster@" + domain));
+  }
+  std::string text = WrapParagraph(fmt::format(
+      "If you have a web server, others can make sure that their mail reaches yours over TLS (MTA-STS). Let "
+      "it give this text at https://mta-sts.{}/.well-known/mta-sts.txt:",
+      config.domains.front()));
+  for (const std::string& line : policy.Lines()) text += "  " + line + "\n";
+  return text + "Then add:\n" + ZoneText(records) + DaneInstructions(config);
+}
+
+}  // namespace app

@@ -1,0 +1,214 @@
+#include "app/cli/node/config.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include <boost/json/array.hpp>
+
+#include "app/cli/node/config_user.h"
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "mail/address.h"
+#include "mail/typed_text.h"
+#include "net/tls_context.h"
+#include "node/addresses/address_resolution.h"
+#include "node/addresses/address_sources.h"
+#include "node/addresses/lost_domains.h"
+#include "node/addresses/routes.h"
+#include "node/cluster/cluster.h"
+#include "node/config/config_warnings.h"
+#include "node/filter/dnsbl.h"
+#include "node/filter/domain_lists.h"
+#include "node/filter/filter_rules.h"
+#include "node/filter/known_senders.h"
+#include "node/sessions/listeners.h"
+
+namespace app {
+namespace {
+
+namespace json = boost::json;
+using routing::Problem;
+
+void CheckCertificate(const node::NodeConfig& config, std::vector<Problem>* problems) {
+  if (config.tls_certificate.empty()) return;  // One of our own is made at the start.
+  const auto loaded = net::TlsContext::Load({config.tls_certificate, config.tls_key});
+  if (!loaded) problems->push_back({"tls.certificate", 0, loaded.error().message()});
+}
+
+// `resolution`: as of node::ResolutionJson.
+void PrintResolution(const Invocation& invocation, const json::object& resolution) {
+  const std::string outcome = TextOf(resolution, "outcome");
+  if (outcome == "unknown") {
+    invocation.Print("there is no such address here\n");
+  } else if (outcome == "not_ours") {
+    invocation.Print(
+        "the domain is not ours: mail is sent on for clients that have logged in or are in mail.trusted_networks\n");
+  } else if (outcome != "resolved") {
+    invocation.Print(Printable(TextOf(resolution, "reason")) + "\n");
+  }
+  std::ostream& out = invocation.out();
+  for (const json::object& destination : RowsOf(resolution, "destinations")) {
+    out << Printable(TextOf(destination, "address")) << ": ";
+    if (FlagOf(destination, "is_discard")) {
+      out << "the mail is discarded\n";
+    } else if (FlagOf(destination, "is_spam_trap")) {
+      out << "the address is a spam trap\n";
+    } else if (destination.contains("account")) {
+      out << "the account " << Printable(TextOf(destination, "account")) << ", if there is one\n";
+    } else {
+      out << "sent on\n";
+    }
+  }
+  for (const json::object& destination : RowsOf(resolution, "catch_all")) {
+    out << Printable(TextOf(destination, "address")) << ": gets it if there is no such account\n";
+  }
+  for (const std::string& address : TextsOf(resolution, "missing")) {
+    out << Printable(address) << ": there is no such recipient\n";
+  }
+  if (resolution.contains("owner")) out << "bounces go to " << Printable(TextOf(resolution, "owner")) << '\n';
+}
+
+// A node whose files differ from its cluster's configuration does not serve by them, and has to be asked. Otherwise the
+// files answer, so that an edit can be tried before its reload.
+base::Result<json::object> FindResolution(const Invocation& invocation, const node::NodeConfig& config,
+                                          const mail::Address& address) {
+  if (auto node = invocation.ConnectToNode(); node && node::MayHavePartInCluster(config)) {
+    auto answer = node->Call("cluster.resolve", {{"address", address.ToString()}});
+    if (answer && !TextsOf(*answer, "config_differs").empty()) return answer;
+  }
+  ASSIGN_OR_RETURN(const auto book, node::LoadAddresses(config));
+  return node::ResolutionJson(*book, address);
+}
+
+// Why the text is no address. Where it lacks only a domain, what to type instead.
+base::Error WhatIsWrongWith(const std::string& text, base::Error error, const node::NodeConfig& config) {
+  const std::string name = text.ends_with('@') ? text.substr(0, text.size() - 1) : text;
+  const std::string whole = name + "@" + (config.domains.empty() ? "example.org" : config.domains.front());
+  if (mail::Address::Parse(whole, node::kResolvedAddressSyntax)) {
+    error = base::Error(base::Errc::kInvalid, "the address has no domain: type " + Printable(whole));
+  }
+  return std::move(error).In(Printable(text));
+}
+
+}  // namespace
+
+std::vector<Problem> CheckConfigFile(const std::string& path) {
+  const auto text = node::ReadConfigText(path);
+  if (!text) return {{path, 0, text.error().message()}};
+  std::vector<Problem> problems = node::CheckConfigText(*text, path);
+  // The tables depend on keys that may be the wrong ones.
+  if (!problems.empty()) return problems;
+  const auto config = node::ParseConfig(*text, path);
+  if (!config) return {{path, 0, config.error().message()}};
+  if (const auto is_ready = node::CheckFirstStart(*config); !is_ready) return {{path, 0, is_ready.error().message()}};
+  std::ranges::move(node::CheckListenAddresses(*config), std::back_inserter(problems));
+  CheckCertificate(*config, &problems);
+  if (const auto routes = node::ReadRoutes(*config); !routes) problems.push_back({path, 0, routes.error().message()});
+  if (const auto files = node::ReadSenderFiles(*config); !files) problems.push_back({path, 0, files.error().message()});
+  if (const auto lists = node::LoadDomainLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
+  for (Problem& problem : routing::AddressBook::Check(node::AddressSources(*config)))
+    problems.push_back(std::move(problem));
+  std::ranges::move(node::CheckFilterRules(*config), std::back_inserter(problems));
+  if (const auto lists = node::LoadDnsLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
+  std::ranges::move(CheckNodeUser(*config), std::back_inserter(problems));
+  return problems;
+}
+
+ConfigSubcommands::ConfigSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
+  CLI::App* const group = root->add_subcommand("config", "The configuration: check, resolve");
+  group->require_subcommand(1);
+  group->footer("Example:\n  posthorn config check --config /etc/posthorn/posthorn.toml");
+  CLI::App* const check =
+      group->add_subcommand("check", "Print all that is wrong with the configuration, its tables and its certificate");
+  check->footer(
+      "Examples:\n  posthorn config check\n  posthorn config check --config new.toml --json\n"
+      "Exit codes: 0 all is well, or there are only warnings; 1 there are problems.");
+  CLI::App* const resolve = group->add_subcommand("resolve", "Print where mail for an address goes");
+  resolve->add_option("ADDRESS", address_, "The address: name@domain")->required()->type_name("");
+  resolve->footer("Example:\n  posthorn config resolve info@example.test");
+  invocation->SetAction(check, [this] { return Check(); });
+  invocation->SetAction(resolve, [this] { return Resolve(); });
+}
+
+std::optional<std::set<std::string>> ConfigSubcommands::AskForAccounts() const {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return std::nullopt;
+  std::set<std::string> accounts;
+  const auto listed = ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
+                                 [&](const json::object& account) { accounts.insert(TextOf(account, "address")); });
+  return listed ? std::optional(std::move(accounts)) : std::nullopt;
+}
+
+void ConfigSubcommands::CheckAccounts(const node::NodeConfig& config, std::vector<Problem>* problems,
+                                      std::vector<Problem>* warnings) const {
+  const auto accounts = AskForAccounts();
+  if (!accounts) {
+    // A node that has never run has no accounts.
+    std::error_code unknown;
+    if (!invocation_->is_json() && std::filesystem::exists(config.VolumePath(), unknown)) {
+      invocation_->Warn("note: the node does not answer, so domains and aliases were not compared with its accounts\n");
+    }
+    return;
+  }
+  const auto exists = [&](const std::string& account) {
+    const std::string domain = account.substr(account.rfind('@') + 1);
+    return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0;
+  };
+  std::ranges::move(routing::AddressBook::CheckAccounts(node::AddressSources(config), exists),
+                    std::back_inserter(*problems));
+  const auto book = node::LoadAddresses(config);
+  if (book) std::ranges::move(node::PostmasterWarnings(config, **book, exists), std::back_inserter(*warnings));
+  node::LostAccounts lost(config.domains);
+  for (const std::string& account : *accounts) lost.Add(account);
+  for (const auto& [domain, some] : lost.domains()) warnings->push_back(node::WarningOf(domain, some));
+}
+
+int ConfigSubcommands::Check() {
+  std::vector<Problem> problems = CheckConfigFile(invocation_->ConfigPath());
+  std::vector<Problem> warnings;
+  if (const auto config = node::LoadConfig(invocation_->ConfigPath())) {
+    warnings = node::ConfigWarnings(*config);
+    CheckAccounts(*config, &problems, &warnings);
+  }
+  PrintProblems(problems, "problem", "");
+  PrintProblems(warnings, "warning", "warning: ");
+  if (!problems.empty()) return kExitFailed;
+  if (warnings.empty() && !invocation_->is_json()) {
+    invocation_->out() << invocation_->ConfigPath() << ": all is well\n";
+  }
+  return kExitOk;
+}
+
+void ConfigSubcommands::PrintProblems(const std::vector<Problem>& found, std::string_view kind,
+                                      std::string_view prefix) const {
+  for (const Problem& problem : found) {
+    if (invocation_->is_json()) {
+      invocation_->PrintJson({{"where", problem.where}, {"line", problem.line}, {kind, problem.text}});
+    } else {
+      invocation_->Print(std::string(prefix) + Printable(problem.ToString()) + "\n");
+    }
+  }
+}
+
+int ConfigSubcommands::Resolve() {
+  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  if (!config) return invocation_->Fail(config.error());
+  const auto address = mail::Address::Parse(mail::TypedAddress(address_), node::kResolvedAddressSyntax);
+  if (!address) return invocation_->Fail(WhatIsWrongWith(address_, address.error(), *config));
+  const auto resolution = FindResolution(*invocation_, *config, *address);
+  if (!resolution) return invocation_->Fail(resolution.error());
+  if (invocation_->is_json()) {
+    invocation_->PrintJson(*resolution);
+  } else {
+    PrintResolution(*invocation_, *resolution);
+    if (resolution->contains("config_differs")) {
+      invocation_->Warn("note: this is by the cluster's configuration, from which this node's files differ\n");
+    }
+  }
+  return RowsOf(*resolution, "destinations").empty() ? kExitFailed : kExitOk;
+}
+
+}  // namespace app

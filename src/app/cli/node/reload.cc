@@ -1,0 +1,60 @@
+#include "app/cli/node/reload.h"
+
+#include <string>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+
+namespace app {
+
+namespace json = boost::json;
+
+namespace {
+
+void PrintKeys(const Invocation& invocation, const json::object& answer, std::string_view name, std::string_view what) {
+  for (const std::string& key : TextsOf(answer, name)) {
+    invocation.Print(Printable(key) + " " + std::string(what) + "\n");
+  }
+}
+
+// Of a key that no reload changes. A restart changes nothing of a volume that is there.
+std::string_view WhenItCounts(std::string_view key) {
+  if (key == "volume.size") return "counts for a volume that is made: `posthorn mffs grow` makes this one larger";
+  if (key == "volume.segment_size") return "counts for a volume that is made: this one keeps its own";
+  return "counts from the next start on";
+}
+
+int Reload(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  if (!node) return invocation.Fail(node.error());
+  const auto reloaded = node->Call("reload", {});
+  if (!reloaded) return invocation.Fail(reloaded.error());
+  if (invocation.is_json()) return invocation.PrintJson(*reloaded);
+  invocation.Print("the configuration and the files that it names are in force\n");
+  PrintKeys(invocation, *reloaded, "changed", "has changed");
+  PrintKeys(invocation, *reloaded, "config_differs",
+            "differs from the cluster's value, which stays in force: see `posthorn cluster config`");
+  for (const std::string& key : TextsOf(*reloaded, "need_restart")) {
+    invocation.Print(fmt::format("{} has changed in the file, and {}\n", Printable(key), WhenItCounts(key)));
+  }
+  for (const json::object& warning : RowsOf(*reloaded, "warnings")) {
+    invocation.Warn("warning: " + Printable(TextOf(warning, "key") + ": " + TextOf(warning, "warning")) + "\n");
+  }
+  return kExitOk;
+}
+
+}  // namespace
+
+void AddReloadSubcommand(CLI::App* root, Invocation* invocation) {
+  CLI::App* const reload = root->add_subcommand(
+      "reload", "Let a running node read its configuration, tables and certificate again; or say what is wrong");
+  reload->footer(
+      "Examples:\n  posthorn reload\n  posthorn reload --json\nExit codes: 0 they are in force, 1 nothing has "
+      "changed.");
+  invocation->SetAction(reload, [invocation] { return Reload(*invocation); });
+}
+
+}  // namespace app

@@ -1,0 +1,168 @@
+#include "app/cli/node/status.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/cli/node/cluster.h"
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+
+namespace app {
+
+namespace json = boost::json;
+
+namespace {
+
+std::string FirstDomains(const std::vector<std::string>& domains) {
+  const std::size_t shown = std::min<std::size_t>(domains.size(), 3);
+  const std::string first = fmt::format("{}", fmt::join(std::span(domains).first(shown), ", "));
+  return shown == domains.size() ? first : fmt::format("{} and {} more", first, domains.size() - shown);
+}
+
+// Empty where the node does not tell.
+std::string ServingLine(const json::object& serving) {
+  if (serving.empty()) return {};
+  const std::vector<std::string> domains = TextsOf(serving, "domains");
+  const std::vector<std::string> relayed = TextsOf(serving, "relay_domains");
+  std::string line = domains.empty() ? "no domain of its own" : FirstDomains(domains);
+  if (!relayed.empty()) line += "; relaying " + FirstDomains(relayed);
+  if (serving.contains("accounts")) {
+    const std::uint64_t accounts = NumberOf(serving, "accounts");
+    line += fmt::format("; {}{} account{}", FlagOf(serving, "has_more_accounts") ? "over " : "", accounts,
+                        accounts == 1 ? "" : "s");
+  }
+  if (TextOf(serving, "certificate").empty()) return line + "; self-signed certificate";
+  const std::string until = TextOf(serving, "certificate_until");
+  return until.empty() ? line : line + "; certificate until " + until;
+}
+
+std::string VolumeLine(const json::object& volume) {
+  const std::uint64_t capacity = NumberOf(volume, "capacity_bytes");
+  const std::uint64_t live = NumberOf(volume, "live_bytes");
+  const double percent = capacity == 0 ? 0 : 100.0 * static_cast<double>(live) / static_cast<double>(capacity);
+  std::string line =
+      fmt::format("{} of {} used ({:.1f} %), {} of {} segments free", ReadableBytes(live), ReadableBytes(capacity),
+                  percent, NumberOf(volume, "free_segments"), NumberOf(volume, "segments"));
+  if (TextOf(volume, "space_level") == "parked_refused") line += "; SUSPECT MAIL IS REFUSED";
+  if (TextOf(volume, "space_level") == "new_refused") line += "; NEW MAIL IS REFUSED: remove mail";
+  if (FlagOf(volume, "read_only")) line += "; READ-ONLY: " + TextOf(volume, "read_only_reason");
+  return line;
+}
+
+std::string WrittenLine(const json::object& volume) {
+  return fmt::format("{} records in {} writes, {} in all, {} segments cleaned, {} damaged blocks found",
+                     NumberOf(volume, "records"), NumberOf(volume, "commits"),
+                     ReadableBytes(NumberOf(volume, "bytes_written")), NumberOf(volume, "segments_cleaned"),
+                     NumberOf(volume, "corrupt_blocks"));
+}
+
+std::string RecoveryLine(const json::object& recovery) {
+  std::string line = fmt::format("took {} ms, {} records in {} blocks", NumberOf(recovery, "took_milliseconds"),
+                                 NumberOf(recovery, "records_found"), NumberOf(recovery, "blocks_scanned"));
+  if (FlagOf(recovery, "torn_tail"))
+    line += "; the last unacknowledged write was incomplete (normal after a power cut)";
+  if (FlagOf(recovery, "ambiguous_tail")) line += "; THE LAST BLOCK IS DAMAGED";
+  return line;
+}
+
+std::string LogLine(const json::object& log) {
+  std::string line =
+      fmt::format("{} entries committed, {} pending, {} snapshots written", NumberOf(log, "entries_committed"),
+                  NumberOf(log, "proposals_pending"), NumberOf(log, "snapshots_written"));
+  const std::uint64_t damaged = NumberOf(log, "damaged_entries");
+  if (damaged > 0) line += fmt::format("; {} DAMAGED ENTRIES LEFT OUT: see the log's log_entries_damaged", damaged);
+  return line;
+}
+
+std::string SessionsLine(const json::object& sessions) {
+  std::string line;
+  for (const auto& session : sessions) {
+    line += fmt::format("{}{} {}", line.empty() ? "" : ", ", std::string_view(session.key()),
+                        NumberOf(sessions, session.key()));
+  }
+  return line.empty() ? "none" : line;
+}
+
+void PrintCorruptions(const Invocation& invocation, const json::object& recovery) {
+  const std::uint64_t count = NumberOf(recovery, "corruption_count");
+  if (count == 0) return;
+  invocation.Print(fmt::format("\n{} places of acknowledged mail are damaged:\n", count));
+  const json::value* const corruptions = recovery.if_contains("corruptions");
+  if (corruptions == nullptr || !corruptions->is_array()) return;
+  for (const json::value& sentence : corruptions->get_array()) {
+    if (sentence.is_string()) invocation.Print("  " + Printable(sentence.get_string()) + "\n");
+  }
+}
+
+void PrintStatus(const Invocation& invocation, const json::object& status) {
+  constexpr std::size_t kNameColumns = 10;
+  const json::object volume = ObjectOf(status, "volume");
+  const json::object log = ObjectOf(status, "log");
+  const json::object queue = ObjectOf(status, "queue");
+  const auto uptime = std::chrono::seconds(static_cast<std::int64_t>(NumberOf(status, "uptime_seconds")));
+  const std::pair<const char*, std::string> lines[] = {
+      {"node", fmt::format("{}, version {}, up for {}", TextOf(status, "hostname"), TextOf(status, "version"),
+                           ReadableDuration(uptime))},
+      {"cluster", status.contains("cluster") ? ClusterLine(ObjectOf(status, "cluster")) : ""},
+      {"domains", ServingLine(ObjectOf(status, "serving"))},
+      {"sessions", SessionsLine(ObjectOf(status, "sessions"))},
+      {"volume", VolumeLine(volume)},
+      {"written", WrittenLine(volume)},
+      {"recovery", RecoveryLine(ObjectOf(status, "recovery"))},
+      {"log", LogLine(log)},
+      {"queue", fmt::format("{} mails ({}); recipients: {} waiting, {} claimed, {} held", NumberOf(queue, "mails"),
+                            ReadableBytes(NumberOf(queue, "bytes")), NumberOf(queue, "recipients_waiting"),
+                            NumberOf(queue, "recipients_claimed"), NumberOf(queue, "recipients_held"))},
+  };
+  PrintSummary(invocation, status);
+  for (const auto& [name, value] : lines) {
+    if (value.empty()) continue;
+    const std::string line = fmt::format("{:<{}}{}\n", name, kNameColumns, Printable(value));
+    invocation.out() << WrapLines(line, TerminalColumns(invocation.out()), kNameColumns);
+  }
+  const std::vector<json::object> warnings = RowsOf(status, "warnings");
+  if (warnings.empty() && TextsOf(ObjectOf(status, "cluster"), "warnings").empty())
+    invocation.Print("warnings  none\n");
+  for (const json::object& warning : warnings) {
+    const std::string text = Printable(TextOf(warning, "key") + ": " + TextOf(warning, "warning"));
+    invocation.Print("warning: " + text + "\n");
+  }
+  for (const json::object& note : RowsOf(status, "notes")) {
+    const std::string text = Printable(TextOf(note, "key") + ": " + TextOf(note, "note"));
+    invocation.Print("note: " + text + "\n");
+  }
+  PrintCorruptions(invocation, ObjectOf(status, "recovery"));
+}
+
+int Status(const Invocation& invocation) {
+  auto node = invocation.ConnectToNode();
+  if (!node) return invocation.Fail(node.error());
+  const auto status = node->Call("status", {});
+  if (!status) return invocation.Fail(status.error());
+  if (invocation.is_json()) return invocation.PrintJson(*status);
+  PrintStatus(invocation, *status);
+  return kExitOk;
+}
+
+}  // namespace
+
+void AddStatusSubcommand(CLI::App* root, Invocation* invocation) {
+  CLI::App* const status = root->add_subcommand(
+      "status", "Show how a running node does: domains, space, sessions, queue, recovery, cluster");
+  status->footer(
+      "Examples:\n  posthorn status\n  posthorn status --json\n"
+      "Exit code 75: the node is not running.");
+  invocation->SetAction(status, [invocation] { return Status(*invocation); });
+}
+
+}  // namespace app

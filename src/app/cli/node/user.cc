@@ -1,0 +1,291 @@
+#include "app/cli/node/user.h"
+
+#include <string_view>
+#include <utility>
+
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <boost/json/value_to.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/cli/pages.h"
+#include "app/cli/password.h"
+#include "app/cli/text.h"
+#include "node/config/config.h"
+#include "node/config/password_file.h"
+
+namespace app {
+
+namespace json = boost::json;
+using base::Result;
+
+namespace {
+
+// "2GiB" as the node wants it; the words stay.
+Result<std::string> LimitArgument(const std::string& text) {
+  if (text == "none" || text == "default") return text;
+  ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(text));
+  return std::to_string(bytes);
+}
+
+std::string ReadableLimit(const json::object& account, std::string_view name) {
+  const std::uint64_t limit = NumberOf(account, name);
+  if (limit == 0) return "none";
+  return name == "bytes_max" ? ReadableBytes(limit) : std::to_string(limit);
+}
+
+// "2.0 GiB (its own)"
+std::string LimitText(const json::object& account, std::string_view name) {
+  const auto* const own = account.if_contains("own_" + std::string(name));
+  const bool is_own = own != nullptr && own->is_bool() && own->get_bool();
+  return ReadableLimit(account, name) + (is_own ? " (its own)" : " (as configured)");
+}
+
+// "2.0 GiB", "2.0 GiB, 1000 mails"
+std::string LimitsText(const json::object& account) {
+  std::string text;
+  if (NumberOf(account, "bytes_max") > 0) text = ReadableLimit(account, "bytes_max");
+  if (NumberOf(account, "mails_max") > 0) {
+    text += (text.empty() ? "" : ", ") + ReadableLimit(account, "mails_max") + " mails";
+  }
+  return text.empty() ? "-" : text;
+}
+
+std::string UsedText(const json::object& account) {
+  if (NumberOf(account, "bytes_max") + NumberOf(account, "mails_max") == 0) return "-";
+  return std::to_string(NumberOf(account, "percent")) + "%";
+}
+
+constexpr const char* kSilentNodesRecheck = "a node that is cut off ends these sessions when it can read the account";
+
+std::string WarningOfSilentNodes(std::uint64_t count, std::string_view consequence) {
+  if (count == 0) return {};
+  return fmt::format("warning: {} of the cluster's nodes did not answer; {}; see `posthorn cluster status`\n", count,
+                     consequence);
+}
+
+std::string WarningOfAliases(const json::object& removed) {
+  const std::vector<std::string> named = TextsOf(removed, "aliases");
+  if (named.empty()) return {};
+  const std::uint64_t count = NumberOf(removed, "alias_count");
+  const std::string more = count > named.size() ? fmt::format(" and {} more", count - named.size()) : "";
+  return Printable(fmt::format("warning: these addresses still lead to it: {}{}; change the tables or mail.postmaster, "
+                               "and reload (`posthorn config check` names the lines)",
+                               fmt::join(named, ", "), more)) +
+         '\n';
+}
+
+}  // namespace
+
+UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
+  CLI::App* const group = root->add_subcommand("user", "Accounts: add, passwd, remove, quota, list, sessions, kick");
+  group->require_subcommand(1);
+  group->footer("Example:\n  posthorn user add alice@example.test");
+  CLI::App* const add = AddCommand(group, "add", "Make an account; asks for its password",
+                                   "Examples:\n  posthorn user add alice@example.test\n"
+                                   "  posthorn user add alice@example.test --password-stdin < password-file");
+  CLI::App* const passwd = AddCommand(group, "passwd", "Set an account's password and end its sessions; asks for it",
+                                      "Examples:\n  posthorn user passwd alice@example.test\n"
+                                      "  posthorn user passwd alice@example.test --password-stdin < password-file");
+  CLI::App* const remove = AddCommand(group, "remove", "Remove an account and all its mail, for ever",
+                                      "Examples:\n  posthorn user remove alice@example.test\n"
+                                      "  posthorn user remove alice@example.test --yes");
+  for (CLI::App* const command : {add, passwd}) {
+    command->add_flag("--password-stdin", password_stdin_, "Read the password from the first line of standard input");
+  }
+  passwd->add_flag("--keep-sessions", keep_sessions_, "Let clients that are logged in stay so");
+  remove->add_flag("--yes", yes_, "Do not ask for a confirmation");
+  CLI::App* const quota = AddCommand(group, "quota", "Show what an account may store, or change it",
+                                     "Examples:\n  posthorn user quota alice@example.test\n"
+                                     "  posthorn user quota alice@example.test --bytes 2GiB --mails none\n"
+                                     "  posthorn user quota alice@example.test --bytes default");
+  quota->add_option("--bytes", bytes_max_, "How much: a size, `none`, or `default`: as configured")->type_name("SIZE");
+  quota->add_option("--mails", mails_max_, "How many mails: a number, `none`, or `default`")->type_name("NUMBER");
+  CLI::App* const list = group->add_subcommand("list", "List all accounts by address");
+  list->footer("Examples:\n  posthorn user list\n  posthorn user list --json");
+  invocation->SetAction(add, [this] { return Add(); });
+  invocation->SetAction(passwd, [this] { return SetPassword(); });
+  invocation->SetAction(remove, [this] { return Remove(); });
+  invocation->SetAction(quota, [this] { return Quota(); });
+  invocation->SetAction(list, [this] { return List(); });
+  AddSessionCommands(group);
+}
+
+void UserSubcommands::AddSessionCommands(CLI::App* group) {
+  CLI::App* const sessions = group->add_subcommand("sessions", "List the sessions that are logged in, at all nodes");
+  sessions->add_option("ADDRESS", address_, "Only those of this account")->type_name("");
+  sessions->footer("Examples:\n  posthorn user sessions\n  posthorn user sessions alice@example.test --json");
+  CLI::App* const kick = AddCommand(group, "kick", "End an account's sessions; its password stays valid",
+                                    "Example:\n  posthorn user kick alice@example.test");
+  invocation_->SetAction(sessions, [this] { return Sessions(); });
+  invocation_->SetAction(kick, [this] { return Kick(); });
+}
+
+CLI::App* UserSubcommands::AddCommand(CLI::App* group, const char* name, const char* description, const char* footer) {
+  CLI::App* const command = group->add_subcommand(name, description);
+  command->add_option("ADDRESS", address_, "The account: name@domain")->required()->type_name("");
+  command->footer(footer);
+  return command;
+}
+
+int UserSubcommands::Add() {
+  const auto account = CallWithPassword("user.add");
+  if (!account) return invocation_->Fail(account.error());
+  if (invocation_->is_json()) return invocation_->PrintJson(*account);
+  const std::string address = TextOf(*account, "address");
+  invocation_->out() << "added " << address << '\n';
+  if (FlagOf(*account, "bypassed")) {
+    invocation_->Warn(
+        "warning: it gets no mail: an alias or mail.postmaster sends that elsewhere; see `posthorn config resolve " +
+        address + "`\n");
+  }
+  return kExitOk;
+}
+
+int UserSubcommands::SetPassword() {
+  const auto account = CallWithPassword("user.passwd");
+  if (!account) return invocation_->Fail(account.error());
+  return Report(*account, "the password of " + TextOf(*account, "address") + " is set\n", kSilentNodesRecheck);
+}
+
+int UserSubcommands::Remove() {
+  if (!yes_) {
+    const auto confirmed = ConfirmRemoval();
+    if (!confirmed) return invocation_->Fail(confirmed.error());
+  }
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  const auto removed = node->Call("user.remove", {{"address", address_}});
+  if (!removed) return invocation_->Fail(removed.error());
+  const int exit_code = Report(*removed, "removed " + TextOf(*removed, "address") + '\n', kSilentNodesRecheck);
+  if (!invocation_->is_json()) invocation_->Warn(WarningOfAliases(*removed));
+  return exit_code;
+}
+
+int UserSubcommands::Kick() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  const auto kicked = node->Call("user.kick", {{"address", address_}});
+  if (!kicked) return invocation_->Fail(kicked.error());
+  const bool had_none = NumberOf(*kicked, "sessions_ended") == 0;
+  return Report(*kicked, had_none ? TextOf(*kicked, "address") + " has no session\n" : "",
+                "sessions there may still be open, so repeat this later");
+}
+
+int UserSubcommands::Report(const json::object& answer, const std::string& done, const char* of_silent_nodes) const {
+  if (invocation_->is_json()) return invocation_->PrintJson(answer);
+  invocation_->out() << done;
+  if (const std::uint64_t ended = NumberOf(answer, "sessions_ended"); ended > 0) {
+    invocation_->out() << "ended " << ended << (ended == 1 ? " session\n" : " sessions\n");
+  }
+  invocation_->Warn(WarningOfSilentNodes(NumberOf(answer, "silent_nodes"), of_silent_nodes));
+  return kExitOk;
+}
+
+int UserSubcommands::Sessions() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  TextTable table({{"ADDRESS"}, {"PROTOCOL"}, {"CLIENT"}, {"TLS"}, {"SINCE"}, {"NODE"}});
+  std::uint64_t silent_nodes = 0;
+  const auto note_silent = [&](const json::object& page) {
+    silent_nodes = std::max(silent_nodes, NumberOf(page, "silent_nodes"));
+  };
+  const auto show = [&](const json::object& session) {
+    if (invocation_->is_json()) {
+      invocation_->PrintJson(session);
+      return;
+    }
+    table.AddRow({TextOf(session, "address"), TextOf(session, "protocol"), TextOf(session, "client"),
+                  FlagOf(session, "tls") ? "yes" : "no", LocalTimeOf(session, "since", "%Y-%m-%d %H:%M:%S"),
+                  TextOf(session, "node")});
+  };
+  const auto listed = ForEachRow(&*node,
+                                 {.command = "user.sessions",
+                                  .rows = "sessions",
+                                  .page_size = 1000,
+                                  .arguments = {{"address", address_}},
+                                  .on_page = note_silent},
+                                 show);
+  if (!listed) return invocation_->Fail(listed.error());
+  if (!invocation_->is_json())
+    invocation_->out() << (table.size() == 0 ? "no session is logged in\n" : table.ToString());
+  invocation_->Warn(WarningOfSilentNodes(silent_nodes, "sessions there are not listed"));
+  return kExitOk;
+}
+
+int UserSubcommands::Quota() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  json::object arguments{{"address", address_}};
+  if (!bytes_max_.empty()) {
+    const auto bytes = LimitArgument(bytes_max_);
+    if (!bytes) return invocation_->Fail(bytes.error());
+    arguments["bytes_max"] = *bytes;
+  }
+  if (!mails_max_.empty()) arguments["mails_max"] = mails_max_;
+  const auto account = node->Call("user.quota", std::move(arguments));
+  if (!account) return invocation_->Fail(account.error());
+  if (invocation_->is_json()) return invocation_->PrintJson(*account);
+  invocation_->out() << TextOf(*account, "address") << " has " << NumberOf(*account, "mails") << " mails, "
+                     << ReadableBytes(NumberOf(*account, "bytes")) << "\n"
+                     << "size   " << LimitText(*account, "bytes_max") << "\nmails  " << LimitText(*account, "mails_max")
+                     << '\n';
+  if (NumberOf(*account, "bytes_max") + NumberOf(*account, "mails_max") > 0) {
+    invocation_->out() << "used   " << UsedText(*account) << '\n';
+  }
+  return kExitOk;
+}
+
+int UserSubcommands::List() {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return invocation_->Fail(node.error());
+  TextTable table({{"ADDRESS"},
+                   {"MAILS", TextTable::Align::kRight},
+                   {"SIZE", TextTable::Align::kRight},
+                   {"QUOTA", TextTable::Align::kRight},
+                   {"USED", TextTable::Align::kRight},
+                   {"SCRAM"}});
+  const auto listed = ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
+                                 [&](const json::object& account) {
+                                   if (invocation_->is_json()) {
+                                     invocation_->PrintJson(account);
+                                     return;
+                                   }
+                                   table.AddRow({TextOf(account, "address"), std::to_string(NumberOf(account, "mails")),
+                                                 ReadableBytes(NumberOf(account, "bytes")), LimitsText(account),
+                                                 UsedText(account), FlagOf(account, "scram") ? "yes" : "no"});
+                                 });
+  if (!listed) return invocation_->Fail(listed.error());
+  if (invocation_->is_json()) return kExitOk;
+  invocation_->out() << (table.size() == 0 ? "there is no account yet; `posthorn user add` makes one\n"
+                                           : table.ToString());
+  return kExitOk;
+}
+
+Result<std::string> UserSubcommands::Password() const {
+  ASSIGN_OR_RETURN(std::string password, password_stdin_ ? node::ReadPasswordLine(invocation_->terminal().in)
+                                                         : AskForPassword(Printable(address_)));
+  ASSIGN_OR_RETURN(password, node::CheckNewPassword(std::move(password)));
+  WarnOfBlanks(*invocation_, password);
+  return password;
+}
+
+Result<> UserSubcommands::ConfirmRemoval() const {
+  RETURN_IF_ERROR(invocation_->ConnectToNode());  // As below.
+  return AskToConfirm("Remove " + Printable(address_) + " and all its mail?");
+}
+
+// Connects first, so that nobody types a password for a node that is not there; and then anew, since the node closes a
+// connection that is silent for as long as people may think about one.
+Result<json::object> UserSubcommands::CallWithPassword(const char* command) const {
+  RETURN_IF_ERROR(invocation_->ConnectToNode());
+  ASSIGN_OR_RETURN(const std::string password, Password());
+  ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
+  json::object arguments{{"address", address_}, {"password", password}};
+  if (keep_sessions_) arguments["keep_sessions"] = true;
+  return node.Call(command, std::move(arguments));
+}
+
+}  // namespace app

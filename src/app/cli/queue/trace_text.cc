@@ -1,0 +1,179 @@
+#include "app/cli/queue/trace_text.h"
+
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "mail/delivery_status.h"
+#include "queue/delivery_log.h"
+
+namespace app {
+
+namespace json = boost::json;
+
+namespace {
+
+std::string Line(const json::object& event, const std::string& text) {
+  return fmt::format("  {}  {}\n", LocalTimeOf(event, "time", "%Y-%m-%d %H:%M:%S"), Printable(text));
+}
+
+std::string AcceptedText(const json::object& mail) {
+  std::string text = "accepted";
+  const std::string client = TextOf(mail, "client_ip");
+  if (!client.empty()) text += fmt::format(" from {} ({})", client, TextOf(mail, "helo"));
+  if (const std::string protocol = TextOf(mail, "protocol"); !protocol.empty()) text += " with " + protocol;
+  const std::string aliases = fmt::format("{}", fmt::join(TextsOf(mail, "aliases"), ", "));
+  if (!aliases.empty()) text += " for " + aliases;
+  if (const std::string account = TextOf(mail, "account"); !account.empty()) text += ", logged in as " + account;
+  if (const std::string about = TextOf(mail, "notice_about"); !about.empty()) text = "written: a notice about " + about;
+  text += fmt::format("; class {}, {}", TextOf(mail, "class"), ReadableBytes(NumberOf(mail, "bytes")));
+  return text + (TextOf(mail, "path") == "direct" ? ", delivered at once" : ", queued");
+}
+
+}  // namespace
+
+std::string VerdictText(const json::object& mail) {
+  const json::value* const value = mail.if_contains("verdict");
+  if (value == nullptr || !value->is_object()) return {};
+  const json::object& verdict = value->get_object();
+  const auto points = [](const json::object& object, std::string_view name) {
+    const json::value* const number = object.if_contains(name);
+    return number != nullptr && number->is_number() ? number->to_number<double>() : 0.0;
+  };
+  std::string text = fmt::format("{:.1f}, {}", points(verdict, "score"), TextOf(verdict, "class"));
+  std::string_view before = ": ";
+  for (const json::object& reason : RowsOf(verdict, "reasons")) {
+    const std::string detail = TextOf(reason, "detail");
+    text += fmt::format("{}{} {:.1f}{}", before, TextOf(reason, "name"), points(reason, "weight"),
+                        detail.empty() ? "" : " (" + detail + ")");
+    before = ", ";
+  }
+  return text;
+}
+
+namespace {
+
+// "discarded by the alias noreply@example.org": the answer without its status.
+std::string DiscardText(const json::object& recipient) {
+  const std::string answer = TextOf(recipient, "answer");
+  return answer.empty() ? "discarded" : answer.substr(answer.find(' ') + 1);
+}
+
+// "delivered to the Junk folder of ann@example.org", from the answer of a local delivery. Empty: it is another answer.
+std::string LocalDeliveryText(std::string_view answer) {
+  constexpr std::pair<mail::Class, std::string_view> kFolders[] = {{mail::Class::kSuspect, "the Junk folder"},
+                                                                   {mail::Class::kNormal, "the mailbox INBOX"}};
+  for (const auto& [cls, folder] : kFolders) {
+    const std::string_view start = queue::AnswerOfMailbox(cls);
+    if (answer.starts_with(start)) return fmt::format("delivered to {}{}", folder, answer.substr(start.size()));
+  }
+  return {};
+}
+
+std::string AttemptText(const json::object& recipient) {
+  const std::string state = TextOf(recipient, "state");
+  if (state == "discarded") return TextOf(recipient, "address") + ": " + DiscardText(recipient);
+  const std::string relay = TextOf(recipient, "relay");
+  const std::string local = LocalDeliveryText(TextOf(recipient, "answer"));
+  const std::string tls = TextOf(recipient, "tls");
+  std::string text = TextOf(recipient, "address") + ": ";
+  text += !local.empty() ? local : state == "waiting" ? "deferred" : state;
+  if (!relay.empty() && relay != "local") text += (state == "delivered" ? " to " : " at ") + relay;
+  if (!tls.empty()) text += fmt::format(" ({})", tls);
+  if (const std::string answer = TextOf(recipient, "answer"); !answer.empty() && local.empty()) text += ": " + answer;
+  if (state == "waiting") text += fmt::format("; next attempt in {}", DurationOf(recipient, "next_in_seconds"));
+  if (FlagOf(recipient, "sender_told")) text += "; its sender is told";
+  return text;
+}
+
+std::string EventLines(const json::object& event) {
+  const std::string what = TextOf(event, "event");
+  if (what == "release_by_user") return Line(event, "released by who it is for");
+  if (what == "expire") return Line(event, "removed: it was held for filter.held_days");
+  if (what == "moved_to_junk") {
+    return Line(event, fmt::format("{}: moved to Junk, still unread: {}", fmt::join(TextsOf(event, "accounts"), ", "),
+                                   TextOf(event, "reason")));
+  }
+  if (what == "judged") {
+    const std::string verdict = VerdictText(event);
+    return Line(event, verdict.empty() ? "not judged: the filter is off" : "verdict " + verdict);
+  }
+  if (what != "attempt") {
+    const std::string cls = TextOf(event, "class");
+    return Line(event, "operator: " + what + (cls.empty() ? "" : " to class " + cls));
+  }
+  std::string lines;
+  for (const json::object& recipient : RowsOf(event, "recipients")) lines += Line(event, AttemptText(recipient));
+  if (const std::string notice = TextOf(event, "notice"); !notice.empty()) {
+    lines += Line(event, "notice " + notice + " queued");
+  }
+  return lines;
+}
+
+std::string WaitText(const json::object& recipient) {
+  const bool is_due = NumberOf(recipient, "next_in_seconds") == 0;
+  std::string text = "waits, " + (is_due ? "due now" : "next attempt in " + DurationOf(recipient, "next_in_seconds"));
+  const std::string destination = TextOf(recipient, "destination");
+  if (!destination.empty()) text += " for " + destination;
+  if (recipient.contains("paused_seconds")) {
+    return text + fmt::format("; that is paused for {}: {}", DurationOf(recipient, "paused_seconds"),
+                              TextOf(recipient, "pause_reason"));
+  }
+  const std::string answer = TextOf(recipient, "answer");
+  return answer.empty() ? text : text + ", because: " + answer;
+}
+
+// Where it is while the queue has it, else how it ended: what its reader did with it since is not known.
+std::string FateText(const json::object& recipient, bool is_direct) {
+  const std::string now = TextOf(recipient, "now");
+  const std::string answer = TextOf(recipient, "answer");
+  const std::string because = answer.empty() ? "" : ": " + answer;
+  const std::string ended = LocalTimeOf(recipient, "ended", "%Y-%m-%d %H:%M:%S");
+  const std::string at = ended.empty() ? "" : " at " + ended;
+  if (now == "delivered" && is_direct && answer.empty()) return "delivered to the mailbox INBOX" + at;
+  if (const std::string local = LocalDeliveryText(answer); now == "delivered" && !local.empty()) return local + at;
+  if (now == "delivered") return "delivered" + at + because;
+  if (now == "discarded") return DiscardText(recipient) + at;
+  if (now == "waiting") return WaitText(recipient);
+  if (now == "claimed") return "is being delivered now";
+  if (now == "held") return "held, until an operator releases or removes it" + because;
+  if (now == "bounced") return "bounced" + at + because;
+  if (now == "removed") return "removed by an operator" + at;
+  return "not in the queue any more; how it ended is not in the history";
+}
+
+}  // namespace
+
+std::string TracedMailText(const json::object& mail) {
+  const std::string mail_id = TextOf(mail, "mail_id");
+  const std::string queue_id = TextOf(mail, "queue_id");
+  std::string text = fmt::format("{}{}{}{}", mail_id.empty() ? "mail" : mail_id, queue_id.empty() ? "" : " (queue id ",
+                                 queue_id, queue_id.empty() ? "" : ")");
+  const bool is_known = mail.contains("sender");
+  if (is_known) text += fmt::format("  from <{}>", Printable(TextOf(mail, "sender")));
+  text += "\n";
+  if (mail.contains("header_from")) text += fmt::format("  From: {}\n", Printable(TextOf(mail, "header_from")));
+  if (mail.contains("subject")) text += fmt::format("  Subject: {}\n", Printable(TextOf(mail, "subject")));
+  text += is_known ? Line(mail, AcceptedText(mail)) : std::string("  it was accepted before what the history has\n");
+  if (const std::string verdict = VerdictText(mail); !verdict.empty()) text += Line(mail, "verdict " + verdict);
+  for (const json::object& event : RowsOf(mail, "events")) text += EventLines(event);
+  if (FlagOf(mail, "more_events")) text += "  (and more)\n";
+  for (const json::object& recipient : RowsOf(mail, "recipients")) {
+    const std::string original = TextOf(recipient, "original");
+    const std::string address = TextOf(recipient, "address");
+    const std::string plain = mail::FromXtext(original.substr(original.find(';') + 1));
+    const std::string for_whom = plain.empty() ? "" : fmt::format(" (for {})", plain);
+    text += fmt::format("  {}: {}{}: {}\n", recipient.contains("ended") ? "end" : "now", Printable(address),
+                        Printable(for_whom), Printable(FateText(recipient, TextOf(mail, "path") == "direct")));
+  }
+  return text;
+}
+
+}  // namespace app

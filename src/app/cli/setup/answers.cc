@@ -1,0 +1,191 @@
+#include "app/cli/setup/answers.h"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/cli/setup/dns_lists.h"
+#include "app/cli/setup/hostname.h"
+#include "app/cli/setup/machine.h"
+#include "app/cli/text.h"
+#include "mail/address.h"
+#include "mail/typed_text.h"
+#include "node/addresses/routes.h"
+#include "node/config/config.h"
+
+namespace app {
+
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+constexpr std::uint64_t kVolumeBytesMin = 64ull << 20;
+
+bool IsFile(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(path, error) && !std::filesystem::is_directory(path, error);
+}
+
+Result<std::string> CheckHostname(const std::string& text) {
+  auto name = mail::CanonicalDomain(text, {.utf8 = true});
+  if (name && name->contains('.') && !name->starts_with('[')) return name;
+  return Error(Errc::kInvalid,
+               "\"" + Printable(text) + "\" is no name that the DNS can have: write it as mx.example.org");
+}
+
+Result<std::string> CheckFile(const std::string& path) {
+  if (path.starts_with('/') && IsFile(path)) return path;
+  return Error(Errc::kNotFound, "there is no file " + Printable(path) + ": write its whole path, from / on");
+}
+
+Result<std::string> CheckSmarthost(const std::string& text) {
+  // 587 is where servers take mail from those who log in; deliver.routes would mean 25.
+  const bool has_port = text.rfind(':') != std::string::npos && !text.ends_with(']');
+  ASSIGN_OR_RETURN(const deliver::NextHop hop, node::ParseHop("smtp:" + text + (has_port ? "" : ":587")));
+  return hop.ToString();
+}
+
+Result<std::string> AsItIs(const std::string& text) {
+  return text;
+}
+
+// A volume keeps the size that it was made with.
+std::uint64_t VolumeThere() {
+  std::error_code error;
+  const std::uint64_t bytes = std::filesystem::file_size(node::NodeConfig().VolumePath(), error);
+  return error ? 0 : bytes;
+}
+
+Result<std::string> CheckVolumeSize(const std::string& text, std::uint64_t free_bytes) {
+  ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(text));
+  const std::uint64_t there = VolumeThere();
+  if (there != 0 && bytes != there) {
+    return Error(Errc::kExists,
+                 fmt::format("the volume is there already and has {}; `posthorn mffs grow` makes it larger",
+                             node::FormatBytes(there)));
+  }
+  if (there != 0 || (bytes >= kVolumeBytesMin && bytes < free_bytes)) return node::FormatBytes(bytes);
+  return Error(Errc::kNoSpace, fmt::format("{} does not do: a volume needs 64MiB or more, and {} has {} free",
+                                           Printable(text), node::NodeConfig().data_folder, ReadableBytes(free_bytes)));
+}
+
+Result<> AskForVolume(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  const std::uint64_t free_bytes = FreeBytes(node::NodeConfig().data_folder);
+  const std::uint64_t before = answers->volume_bytes;
+  std::uint64_t proposal = VolumeThere();
+  if (proposal == 0) proposal = before != 0 ? before : ProposeVolumeBytes(free_bytes);
+  const auto check = [&](const std::string& text) {
+    return before != 0 && text == node::FormatBytes(before) ? Result<std::string>(text)
+                                                            : CheckVolumeSize(text, free_bytes);
+  };
+  ASSIGN_OR_RETURN(
+      const std::string size,
+      questions.Ask({.text = fmt::format("Disk space for all mail, {} are free", ReadableBytes(free_bytes)),
+                     .proposal = node::FormatBytes(proposal),
+                     .given = given.volume_size,
+                     .check = check}));
+  ASSIGN_OR_RETURN(answers->volume_bytes, node::ParseBytes(size));
+  return {};
+}
+
+Result<> AskForCertificate(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  const bool is_found = answers->certificate.empty() && HasHookedCertificate();
+  ASSIGN_OR_RETURN(answers->certificate,
+                   questions.Ask({.text = "Certificate, a PEM file; it can come later",
+                                  .proposal = is_found ? kHookedCertificate : answers->certificate,
+                                  .given = given.certificate,
+                                  .may_be_none = true,
+                                  .check = CheckFile}));
+  if (answers->certificate.empty()) {
+    answers->key.clear();
+    return {};
+  }
+  ASSIGN_OR_RETURN(answers->key, questions.Ask({.text = "The key of the certificate, a PEM file",
+                                                .proposal = is_found ? kHookedKey : answers->key,
+                                                .given = given.key,
+                                                .check = CheckFile}));
+  return {};
+}
+
+// What goes to the smarthost's operator, if there is one.
+Result<> AskForLogin(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  if (answers->smarthost.empty()) {
+    answers->smarthost_user.clear();
+  } else {
+    ASSIGN_OR_RETURN(answers->smarthost_user, questions.Ask({.text = "Your login there",
+                                                             .proposal = answers->smarthost_user,
+                                                             .given = given.smarthost_user,
+                                                             .may_be_none = true,
+                                                             .check = AsItIs}));
+  }
+  if (answers->smarthost_user.empty()) {
+    answers->smarthost_password_file.clear();
+    return {};
+  }
+  const std::string file = answers->smarthost_password_file;
+  ASSIGN_OR_RETURN(answers->smarthost_password_file,
+                   questions.Ask({.text = "File with your password there",
+                                  .proposal = file.empty() ? "/etc/posthorn/smarthost" : file,
+                                  .given = given.smarthost_password_file,
+                                  .check = CheckFile}));
+  return {};
+}
+
+Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  std::string before = answers->smarthost;
+  if (before.starts_with("smtp:")) before.erase(0, std::string_view("smtp:").size());
+  ASSIGN_OR_RETURN(answers->smarthost, questions.Ask({.text = "Smarthost that mail for others goes through",
+                                                      .proposal = before,
+                                                      .given = given.smarthost,
+                                                      .may_be_none = true,
+                                                      .check = CheckSmarthost}));
+  return AskForLogin(questions, given, answers);
+}
+
+Result<> AskForDnsLists(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  if (given.dns_lists.empty()) questions.Introduce(DnsListOffers());
+  ASSIGN_OR_RETURN(answers->dns_lists, questions.Ask({.text = "DNS lists whose terms you accept, with commas",
+                                                      .proposal = answers->dns_lists,
+                                                      .given = given.dns_lists,
+                                                      .may_be_none = true,
+                                                      .check = CheckDnsListChoice}));
+  return {};
+}
+
+}  // namespace
+
+bool HasHookedCertificate() {
+  return IsFile(kHookedCertificate) && IsFile(kHookedKey);
+}
+
+Result<std::string> CheckSetupAccount(const std::string& text) {
+  const auto address = mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true});
+  if (address && !address->IsLiteral()) return address->CanonicalKey();
+  // "example.org", "@example.org", "Alice Ape@example.org"
+  const std::string domain = text.substr(text.rfind('@') + 1);
+  return Error(Errc::kInvalid, "\"" + Printable(text) + "\" is no address of an account: write it as you@" +
+                                   (CheckHostname(domain) ? Printable(domain) : "your-domain"));
+}
+
+Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOptions& given, SetupAnswers before) {
+  SetupAnswers answers = std::move(before);
+  answers.has_ipv6 = HasIpv6();
+  const std::string domain = answers.account.substr(answers.account.rfind('@') + 1);
+  ASSIGN_OR_RETURN(answers.hostname,
+                   questions.Ask({.text = "Host name of this server, as the DNS has it",
+                                  .proposal = answers.hostname.empty() ? ProposeHostname(domain) : answers.hostname,
+                                  .given = given.hostname,
+                                  .check = CheckHostname}));
+  if (given.hostname.empty()) questions.Remark([&answers] { return DescribeHostname(answers.hostname); });
+  RETURN_IF_ERROR(AskForVolume(questions, given, &answers));
+  RETURN_IF_ERROR(AskForCertificate(questions, given, &answers));
+  RETURN_IF_ERROR(AskForSmarthost(questions, given, &answers));
+  RETURN_IF_ERROR(AskForDnsLists(questions, given, &answers));
+  return answers;
+}
+
+}  // namespace app

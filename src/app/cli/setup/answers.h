@@ -1,0 +1,36 @@
+// What `posthorn setup` has to know: by options, by the answers to its questions, else by what the machine tells.
+#pragma once
+
+#include <string>
+
+#include "app/cli/setup/config.h"
+#include "app/cli/setup/questions.h"
+#include "base/result.h"
+
+namespace app {
+
+// As they were typed; empty: not given.
+struct SetupOptions {
+  std::string hostname;
+  std::string volume_size;
+  std::string certificate;
+  std::string key;
+  std::string smarthost;
+  std::string smarthost_user;
+  std::string smarthost_password_file;
+  std::string dns_lists;
+};
+
+// Where the package's certbot hook puts a certificate. Whether one is there.
+inline constexpr const char* kHookedCertificate = "/etc/posthorn/tls/fullchain.pem";
+inline constexpr const char* kHookedKey = "/etc/posthorn/tls/privkey.pem";
+bool HasHookedCertificate();
+
+// The account's address in the form in which it is stored. Errors: kInvalid, with what to type.
+base::Result<std::string> CheckSetupAccount(const std::string& text);
+
+// All but the account. `before` has what was answered at an earlier run, or nothing. Errors: one sentence that says
+// what is wrong with an option.
+base::Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOptions& given, SetupAnswers before);
+
+}  // namespace app

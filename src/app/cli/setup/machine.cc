@@ -1,0 +1,95 @@
+#include "app/cli/setup/machine.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdio>
+#include <filesystem>
+#include <initializer_list>
+#include <memory>
+#include <system_error>
+#include <vector>
+
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "mail/ascii.h"
+#include "net/interface_addresses.h"
+
+namespace app {
+namespace {
+
+// What the node told systemd last: why it ended, where it could say so.
+std::string LastStatus() {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> output(
+      ::popen("systemctl show --property=StatusText --value posthorn", "re"), ::pclose);
+  if (output == nullptr) return {};
+  std::array<char, 1024> line{};
+  const char* const read = std::fgets(line.data(), line.size(), output.get());
+  return read == nullptr ? std::string() : std::string(mail::Trim(read));
+}
+
+}  // namespace
+
+std::string ProposeHostname(const std::string& domain) {
+  std::array<char, 256> name{};
+  if (::gethostname(name.data(), name.size() - 1) == 0) {
+    const std::string own = mail::LowerAscii(name.data());
+    if (own.ends_with('.' + domain)) return own;
+  }
+  return "mx." + domain;
+}
+
+std::uint64_t FreeBytes(const std::string& folder) {
+  std::filesystem::path there = folder;
+  std::error_code error;
+  while (!std::filesystem::exists(there, error) && there.has_relative_path()) there = there.parent_path();
+  const auto space = std::filesystem::space(there, error);
+  return error ? 0 : space.available;
+}
+
+std::uint64_t ProposeVolumeBytes(std::uint64_t free_bytes) {
+  constexpr std::uint64_t kMiB = 1u << 20;
+  constexpr std::uint64_t kGiB = 1u << 30;
+  const std::uint64_t bytes = free_bytes / 3 * 2;
+  const std::uint64_t unit = bytes >= kGiB ? kGiB : kMiB;
+  return bytes / unit * unit;
+}
+
+bool HasIpv6() {
+  const auto addresses = net::InterfaceAddresses();
+  return !addresses || std::ranges::any_of(*addresses, [](const std::string& ip) { return ip.contains(':'); });
+}
+
+bool HasSystemdUnit() {
+  std::error_code error;
+  return std::filesystem::exists("/run/systemd/system", error) &&
+         (std::filesystem::exists("/lib/systemd/system/posthorn.service", error) ||
+          std::filesystem::exists("/etc/systemd/system/posthorn.service", error));
+}
+
+base::Result<> RestartUnit() {
+  if (Succeeds({"systemctl", "--quiet", "enable", "posthorn"}) && Succeeds({"systemctl", "restart", "posthorn"})) {
+    return {};
+  }
+  const std::string why = LastStatus();
+  return base::Error(base::Errc::kIo,
+                     "the node does not start: " + (why.empty() ? "`journalctl -u posthorn -n 20` says why" : why) +
+                         "; mend that and run this again");
+}
+
+bool Succeeds(std::initializer_list<const char*> command) {
+  std::vector<char*> arguments;
+  for (const char* word : command) arguments.push_back(const_cast<char*>(word));
+  arguments.push_back(nullptr);
+  pid_t child = 0;
+  if (::posix_spawnp(&child, arguments.front(), nullptr, nullptr, arguments.data(), environ) != 0) return false;
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return false;
+  }
+  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
+}
+
+}  // namespace app

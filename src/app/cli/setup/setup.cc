@@ -1,0 +1,396 @@
+#include "app/cli/setup/setup.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <filesystem>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "app/cli/dns/dns.h"
+#include "app/cli/dns/dns_dkim.h"
+#include "app/cli/dns/dns_text.h"
+#include "app/cli/node/config.h"
+#include "app/cli/pages.h"
+#include "app/cli/password.h"
+#include "app/cli/setup/certbot.h"
+#include "app/cli/setup/machine.h"
+#include "app/cli/text.h"
+#include "mail/address.h"
+#include "mail/ascii.h"
+#include "node/addresses/address_sources.h"
+#include "node/config/config_warnings.h"
+#include "node/config/password_file.h"
+#include "node/dns/dns_records.h"
+#include "transfer/files.h"
+
+namespace app {
+
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+bool IsThere(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(path, error);
+}
+
+// Better known before the questions than after them.
+Result<> CheckMayWrite(const std::string& config) {
+  const std::string folder = std::filesystem::path(config).parent_path().string();
+  if (::access(folder.empty() ? "." : folder.c_str(), W_OK) == 0) return {};
+  if (errno == EACCES) return Error(Errc::kDenied, "only root may write " + config + ": run this with sudo");
+  return base::ErrnoError("write " + config, errno);
+}
+
+// By TLS from the first byte where that can be had (RFC 8314).
+struct MailProgramPort {
+  std::uint16_t number = 0;  // 0: none that others reach.
+  bool is_tls = false;
+};
+MailProgramPort PortOf(const std::vector<std::string>& listen_tls, const std::vector<std::string>& listen) {
+  if (const auto port = node::PublicPort(listen_tls)) return {.number = *port, .is_tls = true};
+  return {.number = node::PublicPort(listen).value_or(0)};
+}
+
+std::string PortText(const MailProgramPort& port) {
+  if (port.number == 0) return "no port that others reach";
+  return fmt::format("port {}, {}", port.number, port.is_tls ? "SSL/TLS" : "STARTTLS");
+}
+
+std::string PortsText(const node::NodeConfig& config) {
+  std::string text;
+  const std::pair<const char*, std::vector<const std::vector<std::string>*>> services[] = {
+      {"smtp", {&config.smtp_listen}},
+      {"submission", {&config.submission_listen_tls, &config.submission_listen}},
+      {"imap", {&config.imap_listen_tls, &config.imap_listen}}};
+  for (const auto& [name, lists] : services) {
+    text += fmt::format("{}{}", text.empty() ? "" : ", ", name);
+    for (const auto* list : lists) {
+      if (!list->empty()) text += ' ' + list->front().substr(list->front().rfind(':') + 1);
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
+  CLI::App* const command = root->add_subcommand(
+      "setup", "Set up a new node: its configuration, its start, its first account; asks what it has to know");
+  AddOptions(command);
+  command->footer(
+      "Examples:\n  posthorn setup alice@example.org\n"
+      "  posthorn setup alice@example.org --hostname mx.example.org --volume-size 40GiB --password-stdin < password\n"
+      "  posthorn setup --certbot\n"
+      "Run it again after an interruption: it goes on where it was. With an option it changes that answer.\n"
+      "Exit code 75: all is written, and the node has to be started for the account.");
+  invocation->SetAction(command, [this] { return Run(); });
+}
+
+void SetupSubcommand::AddOptions(CLI::App* command) {
+  command->add_option("ADDRESS", account_, "The first account: name@domain. It also gets mail to postmaster and root")
+      ->type_name("");
+  const auto text = [command](const char* name, std::string* value, const char* meaning, const char* type) {
+    command->add_option(name, *value, meaning)->type_name(type);
+  };
+  text("--hostname", &given_.hostname, "The name by which other servers know this machine", "NAME");
+  text("--volume-size", &given_.volume_size, "How much disk space all mail gets; it can grow later", "SIZE");
+  text("--certificate", &given_.certificate, "Its certificate with the chain, PEM", "FILE");
+  text("--key", &given_.key, "The key of the certificate, PEM", "FILE");
+  command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the DNS has the host name")
+      ->excludes("--certificate", "--key");
+  text("--smarthost", &given_.smarthost, "The server that all mail for others goes through", "HOST[:PORT]");
+  text("--smarthost-user", &given_.smarthost_user, "The login there", "NAME");
+  text("--smarthost-password-file", &given_.smarthost_password_file, "The file whose first line is the password there",
+       "FILE");
+  text("--dns-lists", &given_.dns_lists, "The DNS lists whose terms you accept, of spamhaus,spamcop,dnswl; or none",
+       "NAMES");
+  command->add_flag("--password-stdin", password_stdin_,
+                    "Read the account's password from the first line of standard input, and ask nothing");
+  command->add_flag("--no-start", starts_not_, "Write the configuration only");
+  command->add_flag("--force", forces_, "Write it anew though somebody has edited it; the old one is kept beside it");
+}
+
+int SetupSubcommand::Run() {
+  if (account_.empty() && !uses_certbot_) {
+    invocation_->Warn("posthorn: ADDRESS is required: `posthorn setup you@your-domain`\n");
+    return kExitUsage;
+  }
+  auto done = uses_certbot_ ? GetCertificate() : Result<>();
+  if (done) done = SetUp();
+  return done ? kExitOk : invocation_->Fail(done.error());
+}
+
+Result<> SetupSubcommand::SetUp() {
+  const std::string path = invocation_->ConfigPath();
+  ASSIGN_OR_RETURN(account_, CheckSetupAccount(account_));
+  RETURN_IF_ERROR(CheckMayWrite(path));
+  ASSIGN_OR_RETURN(const Before before, LookAtConfig());
+  ASSIGN_OR_RETURN(const std::string text, Compose(before));
+  const bool is_written = text == before.text;
+  const bool by_systemd = HasSystemdUnit() && path == kDefaultConfig;
+  const bool is_running = IsRunning();
+  const bool will_run = !starts_not_ && (by_systemd || is_running);
+  const bool needs_account = will_run && !HasAccount();
+  std::string password;
+  if (needs_account) {
+    ASSIGN_OR_RETURN(password, Password());
+  }
+  if (!is_written) RETURN_IF_ERROR(WriteConfig(text));
+  if (!starts_not_ && by_systemd && !(is_written && is_running)) RETURN_IF_ERROR(StartNode(is_running));
+  if (needs_account) RETURN_IF_ERROR(AddAccount(password));
+  if (will_run) AddSigningKey();
+  if (!is_written && will_run && !by_systemd) Say("The node has to be started anew for its new configuration.");
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
+  TellWhatIsLeft(config);
+  TellWarnings();  // Last, because some refer to the DNS records above.
+  if (starts_not_) Say("Run `posthorn setup " + account_ + "` again to start the node and to make the account.");
+  if (will_run || starts_not_) return {};
+  return Error(Errc::kClosed, fmt::format("the node does not run yet: start it with `posthorn serve --config {}`, then "
+                                          "run this again, which makes the account",
+                                          path));
+}
+
+Result<> SetupSubcommand::GetCertificate() {
+  const std::string path = invocation_->ConfigPath();
+  RETURN_IF_ERROR(CheckMayWrite(path));
+  const auto config = IsThere(path) ? node::LoadConfig(path) : node::NodeConfig();
+  RETURN_IF_ERROR(config);
+  if (account_.empty()) account_ = config->postmaster;
+  if (config->domains.empty() || account_.empty()) {
+    return Error(
+        Errc::kInvalid,
+        "run `posthorn setup you@your-domain` first, and make the DNS records that it prints: certbot needs them");
+  }
+  if (!given_.hostname.empty() && given_.hostname != config->HostName()) {
+    return Error(Errc::kInvalid, "change the host name first, and make its DNS records: certbot needs them");
+  }
+  ASSIGN_OR_RETURN(const std::string name, SetUpCertbot(config->HostName()));
+  Say(fmt::format("Using certbot's certificate {}. Its renewals keep the key, and are copied to {}.", name,
+                  kHookedCertificate));
+  given_.certificate = kHookedCertificate;
+  given_.key = kHookedKey;
+  return {};
+}
+
+Result<SetupSubcommand::Before> SetupSubcommand::LookAtConfig() const {
+  const std::string path = invocation_->ConfigPath();
+  if (!IsThere(path)) return Before();
+  ASSIGN_OR_RETURN(std::string text, node::ReadConfigText(path));
+  if (text == kPackagedConfig) return Before{.text = std::move(text)};
+  auto answers = ReadAnswers(text);
+  if (forces_ || (answers && answers->account == account_)) {
+    return Before{.text = std::move(text), .answers = std::move(answers)};
+  }
+  const auto config = node::ParseConfig(text, path);
+  if (!config) {
+    return Error(Errc::kInvalid, config.error().message() + "; correct that, or write the file anew with --force");
+  }
+  const std::string domain = account_.substr(account_.rfind('@') + 1);
+  if (std::ranges::count(config->domains, domain) > 0) return Before{.text = std::move(text), .is_own = true};
+  return Error(
+      Errc::kExists,
+      fmt::format("{} does not serve {}: add that to mail.domains there, reload, and run this again; or write it "
+                  "anew with --force, which keeps the old one beside it",
+                  path, domain));
+}
+
+Result<std::string> SetupSubcommand::Compose(const Before& before) const {
+  if (before.is_own) return FillIn(before.text);
+  SetupAnswers answers = before.answers.value_or(SetupAnswers());
+  answers.account = account_;
+  // What was answered once is not asked again; an option changes it.
+  const Questions questions(invocation_->terminal(), !before.answers && !password_stdin_ && !invocation_->is_json());
+  ASSIGN_OR_RETURN(answers, AskForAnswers(questions, given_, std::move(answers)));
+  return ComposeConfig(answers);
+}
+
+Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
+  const std::string path = invocation_->ConfigPath();
+  const bool has_other_options = !given_.hostname.empty() || !given_.volume_size.empty() || !given_.smarthost.empty() ||
+                                 !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty() ||
+                                 !given_.dns_lists.empty();
+  if (has_other_options) {
+    ASSIGN_OR_RETURN(const std::string lines, LinesToAdd(own));
+    return Error(Errc::kExists,
+                 fmt::format("{} was edited by hand and stays as it is. Replace it with --force, or put these lines "
+                             "into it, each under its section if the file has that already:\n\n{}",
+                             path, mail::Trim(lines)));
+  }
+  Say(path + " stays as it is, for it is not as this command would write it.");
+  const bool is_given = !given_.certificate.empty();
+  if (!is_given && !HasHookedCertificate()) return own;
+  const auto filled =
+      FillInCertificate(own, is_given ? given_.certificate : kHookedCertificate, is_given ? given_.key : kHookedKey);
+  if (filled) Say("Only its empty tls.certificate and tls.key are filled in.");
+  if (!filled && is_given) Say("It names a certificate already: change tls.certificate and tls.key there.");
+  return filled.value_or(own);
+}
+
+Result<std::string> SetupSubcommand::LinesToAdd(const std::string& own) const {
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(own, invocation_->ConfigPath()));
+  SetupAnswers answers{.account = account_, .volume_bytes = config.volume_size};
+  const bool changes_login = !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty();
+  if (changes_login) answers.smarthost = node::SmarthostOf(config);
+  ASSIGN_OR_RETURN(answers, AskForAnswers(Questions(invocation_->terminal(), false), given_, std::move(answers)));
+  if (given_.hostname.empty()) answers.hostname.clear();
+  if (given_.volume_size.empty()) answers.volume_bytes = 0;
+  return ConfigLinesOf(answers) +
+         (given_.dns_lists == "none" ? "\n[filter]\ndns_lists = []\ndns_domain_lists = []" : "");
+}
+
+bool SetupSubcommand::IsRunning() const {
+  return IsThere(invocation_->ConfigPath()) && invocation_->ConnectToNode().has_value();
+}
+
+bool SetupSubcommand::HasAccount() const {
+  if (!IsThere(invocation_->ConfigPath())) return false;
+  auto node = invocation_->ConnectToNode();
+  return node && node->Call("user.quota", {{"address", account_}}).has_value();
+}
+
+Result<std::string> SetupSubcommand::Password() const {
+  constexpr int kTries = 3;  // Of who mistypes it, and has answered all else.
+  for (int tried = 1;; ++tried) {
+    auto password =
+        password_stdin_ ? node::ReadPasswordLine(invocation_->terminal().in) : AskForPassword(Printable(account_));
+    if (password) password = node::CheckNewPassword(*std::move(password));
+    if (password) WarnOfBlanks(*invocation_, *password);
+    const bool can_retry = !password_stdin_ && ::isatty(STDIN_FILENO) == 1;
+    if (password || !can_retry || tried == kTries) return password;
+    Say(password.error().message());
+  }
+}
+
+Result<> SetupSubcommand::WriteConfig(const std::string& text) const {
+  const std::string path = invocation_->ConfigPath();
+  const std::string candidate = path + ".new";
+  RETURN_IF_ERROR(transfer::ReplaceFile(candidate, text));
+  // Programs that call sendmail read it.
+  if (::chmod(candidate.c_str(), 0644) != 0) return base::ErrnoError("open " + candidate + " to all users", errno);
+  if (auto checked = CheckCandidate(candidate); !checked) {
+    std::error_code ignored;
+    std::filesystem::remove(candidate, ignored);
+    return checked;
+  }
+  if (forces_ && IsThere(path)) {
+    const std::string old = path + ".old";
+    ASSIGN_OR_RETURN(const std::string old_text, node::ReadConfigText(path));
+    RETURN_IF_ERROR(transfer::ReplaceFile(old, old_text));
+    Say("Kept the old configuration as " + old);
+  }
+  RETURN_IF_ERROR(transfer::NameDurably(candidate, path));
+  Say("Wrote " + path);
+  return {};
+}
+
+Result<> SetupSubcommand::CheckCandidate(const std::string& path) const {
+  std::string refused;
+  std::vector<routing::Problem> warnings;
+  for (const routing::Problem& problem : CheckConfigFile(path)) {
+    // Lines of an /etc/aliases that a former mail server has left.
+    if (problem.is_left_out) {
+      warnings.push_back(problem);
+    } else {
+      refused += '\n' + Printable(problem.ToString());
+    }
+  }
+  if (!refused.empty()) return Error(Errc::kInvalid, "nothing was written, for the node could not serve it:" + refused);
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
+  std::ranges::move(node::ConfigWarnings(config), std::back_inserter(warnings));
+  for (const routing::Problem& warning : warnings) Say("warning: " + warning.ToString());
+  return {};
+}
+
+Result<> SetupSubcommand::StartNode(bool is_running) const {
+  Say(is_running ? "Starting the node anew." : "Starting the node; the first start makes the volume.");
+  RETURN_IF_ERROR(RestartUnit());
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(invocation_->ConfigPath()));
+  Say("Started: " + PortsText(config));
+  return {};
+}
+
+Result<> SetupSubcommand::AddAccount(const std::string& password) const {
+  ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
+  const auto made = node.Call("user.add", {{"address", account_}, {"password", password}});
+  // The node was stopped when we looked for the account.
+  if (!made && made.error().code() == Errc::kExists) {
+    Say("The account " + account_ + " exists already, and keeps its password.");
+    return {};
+  }
+  RETURN_IF_ERROR(made);
+  Say("Made the account " + account_ + (GetsMailToRoot() ? "; it also gets mail to postmaster and root." : "."));
+  return {};
+}
+
+// Without one mail leaves all the same, so a failure does not end the setup.
+void SetupSubcommand::AddSigningKey() const {
+  const auto added = AddMissingDkimKey(*invocation_, account_.substr(account_.rfind('@') + 1));
+  if (!added) Say("warning: there is no key yet that signs mail (DKIM): " + added.error().message());
+}
+
+// An /etc/aliases of a former mail server may say something else.
+bool SetupSubcommand::GetsMailToRoot() const {
+  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  const auto book = config ? node::LoadAddresses(*config, true) : Error(config.error());
+  if (!book) return false;
+  return std::ranges::all_of(std::array{"postmaster", "root"}, [&](const char* name) {
+    const mail::Address address{.local = name, .domain = account_.substr(account_.rfind('@') + 1)};
+    const auto leads_here = [this](const routing::Destination& d) { return d.account == account_; };
+    return std::ranges::any_of((*book)->Resolve(address).destinations, leads_here) ||
+           std::ranges::any_of((*book)->ResolveUnknown(address).destinations, leads_here);
+  });
+}
+
+void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
+  const std::string host = config.HostName();
+  const MailProgramPort imap = PortOf(config.imap_listen_tls, config.imap_listen);
+  const MailProgramPort submission = PortOf(config.submission_listen_tls, config.submission_listen);
+  if (invocation_->is_json()) {
+    invocation_->PrintJson({{"config", invocation_->ConfigPath()},
+                            {"login", account_},
+                            {"server", host},
+                            {"imap_port", imap.number},
+                            {"submission_port", submission.number},
+                            {"has_certificate", !config.tls_certificate.empty()}});
+    return;
+  }
+  invocation_->out() << '\n'
+                     << DnsInstructions(config, KnownAddresses(config))
+                     << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail program:\n  login            "
+                     << account_ << "\n  IMAP server      " << host << ", " << PortText(imap) << "\n  outgoing server  "
+                     << host << ", " << PortText(submission) << '\n';
+  TellOfCertificate(config);
+}
+
+// As it sees itself, now that it has an account.
+void SetupSubcommand::TellWarnings() const {
+  auto node = invocation_->ConnectToNode();
+  if (!node) return;
+  const auto status = node->Call("status", {});
+  if (!status) return;
+  for (const boost::json::object& warning : RowsOf(*status, "warnings")) {
+    Say("warning: " + TextOf(warning, "key") + ": " + TextOf(warning, "warning"));
+  }
+}
+
+void SetupSubcommand::TellOfCertificate(const node::NodeConfig& config) const {
+  if (!config.tls_certificate.empty()) return;
+  invocation_->out() << '\n';
+  Say("There is no certificate yet, so mail programs will warn. Once the DNS has " + config.HostName() +
+      ", `posthorn setup --certbot` gets one and installs the hook for its renewals.");
+}
+
+void SetupSubcommand::Say(const std::string& text) const {
+  if (!invocation_->is_json()) invocation_->out() << WrapParagraph(text) << std::flush;
+}
+
+}  // namespace app

@@ -1,0 +1,99 @@
+#include "app/mffs/grow.h"
+
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "async/run_to_end.h"
+#include "async/shard.h"
+#include "base/clock.h"
+#include "mffs/device/open_device.h"
+#include "mffs/device/preallocate.h"
+#include "mffs/volume.h"
+#include "node/config/config.h"
+
+namespace app {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+namespace {
+
+// What the node answers, too.
+json::object Answer(std::uint64_t bytes_before, std::uint64_t bytes) {
+  return {{"bytes_before", bytes_before}, {"bytes", bytes}};
+}
+
+// The log's state stays as it is: a start goes on from it as if nothing had happened.
+async::Task<Result<json::object>> GrowVolume(mffs::BlockDevice* device) {
+  const base::SystemClock clock;
+  ASSIGN_OR_CO_RETURN(const std::unique_ptr<mffs::Volume> volume, co_await mffs::Volume::Open(device, &clock, {}));
+  const std::uint64_t before = volume->Status().space.capacity_bytes;
+  volume->Start(nullptr);
+  const Result<> grown = co_await volume->Grow();
+  const Result<> closed = co_await volume->Close();
+  CO_RETURN_IF_ERROR(grown);
+  CO_RETURN_IF_ERROR(closed);
+  co_return Answer(before, volume->Status().space.capacity_bytes);
+}
+
+Result<json::object> GrowFile(const std::string& path, const std::string& size) {
+  async::Shard shard("mffs");
+  // First, for its lock: a file that a node has open is that node's to change.
+  ASSIGN_OR_RETURN(const auto device, mffs::OpenDevice(shard.executor(), path, {}));
+  if (!size.empty()) {
+    ASSIGN_OR_RETURN(const std::uint64_t bytes, node::ParseBytes(size));
+    RETURN_IF_ERROR(mffs::LengthenFile(path, bytes));
+  }
+  return async::RunToEnd<json::object>(&shard, GrowVolume(device.get()));
+}
+
+// Through the node, if it runs.
+Result<json::object> GrowVolumeOfNode(const Invocation& invocation, const std::string& size) {
+  auto node = invocation.ConnectToNode();
+  if (node.has_value()) return node->Call("volume.grow", {{"size", size}});
+  if (node.error().code() != Errc::kClosed) return std::move(node).error();
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(invocation.ConfigPath()));
+  return GrowFile(config.VolumePath(), size);
+}
+
+}  // namespace
+
+int MffsGrow(const Invocation& invocation, const MffsGrowOptions& options) {
+  if (!options.size.empty()) {
+    if (const auto bytes = node::ParseBytes(options.size); !bytes) {
+      invocation.Fail(bytes.error());
+      return kExitUsage;
+    }
+  }
+  const Result<json::object> grown =
+      options.path.empty() ? GrowVolumeOfNode(invocation, options.size) : GrowFile(options.path, options.size);
+  if (!grown) return invocation.Fail(grown.error());
+  if (invocation.is_json()) return invocation.PrintJson(*grown);
+  invocation.Print(fmt::format("the volume has grown from {} to {}\n", ReadableBytes(NumberOf(*grown, "bytes_before")),
+                               ReadableBytes(NumberOf(*grown, "bytes"))));
+  return kExitOk;
+}
+
+void AddMffsGrow(CLI::App* group, Invocation* invocation, MffsGrowOptions* options) {
+  CLI::App* const grow = group->add_subcommand(
+      "grow", "Make the volume larger in place, while the node runs or is stopped; all mail stays where it is");
+  grow->add_option("SIZE", options->size,
+                   "Size that the volume's file is to have; without it the volume takes all of "
+                   "its file, disk or partition, which you have made larger")
+      ->type_name("");
+  grow->add_option("--path", options->path, "A volume that no node has open (default: the node's own)")
+      ->type_name("FILE");
+  grow->footer(
+      "It cannot become smaller again. A power cut meanwhile leaves the old size or the new one.\n"
+      "Examples:\n  posthorn mffs grow 200GiB\n  lvextend -L 200G /dev/vg/mail && posthorn mffs grow");
+  invocation->SetAction(grow, [invocation, options] { return MffsGrow(*invocation, *options); });
+}
+
+}  // namespace app

@@ -1,0 +1,41 @@
+// What a running node has in an account, as imports and exports ask for it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "app/transfer/node.h"
+#include "base/result.h"
+#include "transfer/mail_target.h"
+
+namespace app {
+
+struct AccountMailbox {
+  std::string id;
+  std::string use;                 // As transfer::SourceFolder::use.
+  transfer::TargetMailbox target;  // Its mails only after ListMails.
+};
+
+struct AccountListing {
+  std::vector<AccountMailbox> mailboxes;
+  std::set<std::string> subscriptions;  // Also of names that are no mailboxes.
+  std::string uidl_format;              // Of the node's POP3 server.
+  std::string export_id;                // As in transfer::ExportScope.
+};
+
+// Those that can have mail. Errors: kNotFound (no such account), as of TransferNode::Call.
+base::Result<AccountListing> ListAccount(TransferNode* node, const std::string& address);
+// By UID.
+base::Result<std::vector<transfer::TargetMail>> ListMails(TransferNode* node, const std::string& mailbox_id);
+// Some of these mails, by UID: in few requests, which take the disk as much time as one. The others are to be read by
+// ReadMail.
+using ReadMails = std::map<std::uint32_t, std::string>;
+base::Result<ReadMails> ReadSmallMails(TransferNode* node, const std::string& mailbox_id,
+                                       const std::vector<const transfer::TargetMail*>& mails);
+// All its bytes. Errors: kNotFound (expunged since), kCorrupt.
+base::Result<std::string> ReadMail(TransferNode* node, const std::string& mailbox_id, const transfer::TargetMail& mail);
+
+}  // namespace app

@@ -1,0 +1,246 @@
+#include "app/transfer/import.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/cli/pages.h"
+#include "app/cli/text.h"
+#include "app/transfer/special.h"
+
+namespace app {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+using transfer::SourceFolder;
+using transfer::SourceMail;
+
+namespace {
+
+constexpr std::uint32_t kLostUids = 1u << 20;  // More mail than comes to a mailbox between two backups.
+
+// Topmost first.
+std::vector<std::string> MissingParents(const std::vector<SourceFolder>& folders) {
+  std::vector<std::string> parents;
+  for (const SourceFolder& folder : folders) {
+    const std::string& name = folder.mailbox;
+    for (std::size_t slash = name.find('/'); slash != std::string::npos; slash = name.find('/', slash + 1)) {
+      const std::string parent = name.substr(0, slash);
+      const bool is_folder = std::ranges::find(folders, parent, &SourceFolder::mailbox) != folders.end();
+      if (!is_folder && std::ranges::find(parents, parent) == parents.end()) parents.push_back(parent);
+    }
+  }
+  return parents;
+}
+
+std::string NamesOf(const std::vector<SourceFolder>& folders) {
+  constexpr std::size_t kNamesMax = 50;
+  std::string names;
+  for (std::size_t i = 0; i < folders.size() && i < kNamesMax; ++i) {
+    names += (i > 0 ? ", " : "") + folders[i].mailbox;
+  }
+  return names + (folders.size() > kNamesMax ? " and others" : "");
+}
+
+}  // namespace
+
+json::object ToJson(const ImportReport& report) {
+  return {{"mailboxes", report.mailboxes},
+          {"imported", report.imported},
+          {"bytes", report.bytes},
+          {"were_there", report.were_there},
+          {"deleted", report.deleted},
+          {"flags_changed", report.flags_changed},
+          {"flags_kept", report.flags_kept},
+          {"new_uids", report.new_uids},
+          {"failed", report.failed},
+          {"learned_spam", report.learned.spam},
+          {"learned_good", report.learned.good}};
+}
+
+Result<ImportReport> ImportRun::Run() {
+  ASSIGN_OR_RETURN(std::vector<SourceFolder> folders, source_->Folders());
+  TellFaults();
+  std::vector<std::pair<SourceFolder, Target>> prepared;
+  if (options_.is_dry_run) {
+    RETURN_IF_ERROR(KeepChosen(&folders));
+    for (const SourceFolder& folder : folders) prepared.emplace_back(folder, Target());
+  } else {
+    ASSIGN_OR_RETURN(const AccountListing account, ListAccount(node_, options_.address));
+    const bool is_backup =
+        options_.is_own_backup || (!account.export_id.empty() && source_->ExportId() == account.export_id);
+    restores_ = is_backup || options_.brings_deleted;
+    sorter_.emplace(node_, source_, restores_);
+    if (restores_) RETURN_IF_ERROR(sorter_->Compare(account, folders));
+    RETURN_IF_ERROR(KeepChosen(&folders));
+    if (is_backup) {
+      FollowRenames(account, &folders);
+    } else {
+      for (const std::string& note : AdoptSpecialFolders(account, options_.new_uids, &folders)) Tell(note);
+    }
+    if (options_.teaches_filter && !restores_) lessons_.emplace(account, folders);
+    std::uint32_t used = 0;
+    for (const AccountMailbox& mailbox : account.mailboxes) used = std::max(used, mailbox.target.uid_validity);
+    ASSIGN_OR_RETURN(prepared, PrepareAll(std::move(folders), used));
+  }
+  for (auto& [folder, target] : prepared) RETURN_IF_ERROR(ImportFolder(folder, &target));
+  if (lessons_) TeachFilter();
+  progress_->Finish();
+  return report_;
+}
+
+// All mail is in by now, so a failure here is not one of the import.
+void ImportRun::TeachFilter() {
+  const Result<> taught = lessons_->Teach(node_, options_.address, progress_, &report_.learned);
+  if (taught) return;
+  Tell(fmt::format("the filter could not finish learning from this import; `posthorn filter learn` teaches it: {}",
+                   taught.error().message()));
+}
+
+// A mailbox keeps its UIDVALIDITY when it is renamed.
+void ImportRun::FollowRenames(const AccountListing& account, std::vector<SourceFolder>* folders) {
+  for (SourceFolder& folder : *folders) {
+    for (const AccountMailbox& mailbox : account.mailboxes) {
+      const bool is_renamed =
+          folder.uid_validity == mailbox.target.uid_validity && folder.mailbox != mailbox.target.name;
+      if (!is_renamed) continue;
+      Tell(fmt::format("the mailbox \"{}\" is called \"{}\" now", folder.mailbox, mailbox.target.name));
+      folder.mailbox = mailbox.target.name;
+      break;
+    }
+  }
+}
+
+// Each UIDVALIDITY must be above all that the account has used, those of mailboxes just made too: so they are made in
+// ascending order, and before any mail. Those that have none take what is left. Parents that the source does not have
+// take numbers too: they are made where there is a gap.
+Result<std::vector<std::pair<SourceFolder, ImportRun::Target>>> ImportRun::PrepareAll(std::vector<SourceFolder> folders,
+                                                                                      std::uint32_t used) {
+  std::vector<std::string> parents = MissingParents(folders);
+  std::ranges::sort(folders, {}, [](const SourceFolder& folder) {
+    return std::tuple(folder.uid_validity == 0, folder.uid_validity, std::string_view(folder.mailbox));
+  });
+  std::vector<std::pair<SourceFolder, Target>> prepared;
+  for (const SourceFolder& folder : folders) {
+    while (!parents.empty() && used + 1 < folder.uid_validity) {
+      SourceFolder parent;
+      parent.mailbox = parents.front();
+      parents.erase(parents.begin());
+      ASSIGN_OR_RETURN(const Target made, Prepare(parent));
+      used = std::max(used, made.uid_validity);
+    }
+    auto target = Prepare(folder);
+    if (!target && target.error().code() == Errc::kInvalid) {  // Its name cannot be one here.
+      Failed(target.error().message() + "; its mail is left out");
+      continue;
+    }
+    RETURN_IF_ERROR(target);
+    used = std::max(used, target->uid_validity);
+    prepared.emplace_back(folder, *std::move(target));
+  }
+  return prepared;
+}
+
+Result<> ImportRun::KeepChosen(std::vector<SourceFolder>* folders) const {
+  if (options_.mailboxes.empty()) return {};
+  for (const std::string& name : options_.mailboxes) {
+    if (std::ranges::find(*folders, name, &SourceFolder::mailbox) == folders->end()) {
+      return Error(Errc::kNotFound, fmt::format("the source has no mailbox {}; it has: {}", name, NamesOf(*folders)));
+    }
+  }
+  std::erase_if(*folders, [&](const SourceFolder& folder) {
+    return std::ranges::find(options_.mailboxes, folder.mailbox) == options_.mailboxes.end();
+  });
+  return {};
+}
+
+Result<ImportRun::Target> ImportRun::Prepare(const SourceFolder& folder) {
+  json::object request{{"address", options_.address}, {"mailbox", folder.mailbox}};
+  if (folder.uid_validity != 0) request["uid_validity"] = folder.uid_validity;
+  if (folder.subscribed) request["subscribed"] = true;
+  auto answer = node_->Call("mailbox.prepare", request);
+  if (!answer) return std::move(answer).error().In(folder.mailbox);
+  Target target{.id = TextOf(*answer, "id"),
+                .uid_validity = static_cast<std::uint32_t>(NumberOf(*answer, "uid_validity")),
+                .uid_next = static_cast<std::uint32_t>(NumberOf(*answer, "uid_next")),
+                .keeps_uids = folder.uid_validity != 0 && FlagOf(*answer, "uids_kept"),
+                .message_bytes_max = NumberOf(*answer, "message_bytes_max")};
+  if (folder.uid_validity != 0 && !target.keeps_uids && !options_.new_uids && !restores_) {
+    return Error(Errc::kExists,
+                 fmt::format("{}; import into a new account, or give --new-uids: IMAP clients then fetch the mailbox "
+                             "again, POP3 clients do not",
+                             TextOf(*answer, "why")));
+  }
+  return target;
+}
+
+Result<> ImportRun::ImportFolder(const SourceFolder& folder, Target* target) {
+  auto mails = source_->Mails(folder);
+  TellFaults();
+  if (!mails) {
+    if (transfer::IsOfConnection(mails.error())) return std::move(mails).error();
+    Failed(fmt::format("{}: {}", folder.mailbox, mails.error().message()));
+    return {};
+  }
+  for (const std::string& keyword : transfer::LeaveOutForeignFlags(&*mails)) {
+    Failed(fmt::format("{}: the keyword \"{}\" cannot be one of IMAP; it is left out", folder.mailbox, keyword));
+  }
+  report_.mailboxes += 1;
+  if (options_.is_dry_run) {
+    for (const SourceMail& mail : *mails) {
+      report_.imported += 1;
+      report_.bytes += mail.size_bytes;
+    }
+    return {};
+  }
+  again_.clear();
+  if (lessons_) lessons_->BeginFolder(folder.mailbox, target->id);
+  ASSIGN_OR_RETURN(const SortedMails sorted, sorter_->Sort(folder, *target, &*mails));
+  report_.were_there += sorted.known.size() + sorted.here;
+  report_.deleted += sorted.deleted;
+  RETURN_IF_ERROR(BringFlags(*target, sorted.known));
+  TransferAmount total{.mails = sorted.missing.size()};
+  for (const SourceMail* const mail : sorted.missing) total.bytes += mail->size_bytes;
+  progress_->Begin(folder.mailbox, total);
+  RETURN_IF_ERROR(SendAll(folder, *target, sorted.missing));
+  if (!again_.empty()) {
+    const Mails late = std::exchange(again_, {});
+    std::vector<const SourceMail*> pointers;
+    for (const SourceMail& mail : late) pointers.push_back(&mail);
+    report_.new_uids += late.size();
+    RETURN_IF_ERROR(SendAll(folder, *target, pointers));
+  }
+  if (!target->keeps_uids || folder.uid_next == 0) return {};
+  // UIDs of mail that is gone there must not be given to other mail here: neither of what was deleted, nor of what came
+  // after a backup was made and was lost with the node. Once: not when a later run finds them left out.
+  const bool is_backup =
+      options_.skips_lost_uids || (!source_->ExportId().empty() && !restores_ && !options_.more_follows);
+  const std::uint32_t lost = is_backup && target->uid_next <= folder.uid_next ? kLostUids : 0;
+  auto raised = node_->Call("mailbox.prepare", {{"address", options_.address},
+                                                {"mailbox", folder.mailbox},
+                                                {"uid_validity", folder.uid_validity},
+                                                {"uid_next", std::uint64_t{folder.uid_next} + lost}});
+  if (!raised) return std::move(raised).error().In(folder.mailbox);
+  return {};
+}
+
+void ImportRun::TellFaults() {
+  for (const std::string& fault : source_->TakeFaults()) Failed(fault);
+  for (const std::string& note : source_->TakeNotes()) Tell(note);
+}
+
+void ImportRun::Tell(const std::string& sentence) {
+  progress_->Finish();
+  tell_(Printable(sentence));
+}
+
+void ImportRun::Failed(const std::string& sentence) {
+  report_.failed += 1;
+  Tell(sentence);
+}
+
+}  // namespace app

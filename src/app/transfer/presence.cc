@@ -1,0 +1,107 @@
+#include "app/transfer/presence.h"
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+
+#include "mail/line_ends.h"
+
+namespace app {
+
+using base::Result;
+using transfer::SourceFolder;
+using transfer::SourceMail;
+
+namespace {
+
+constexpr std::uint64_t kMailBytesMax = 1ull << 30;
+
+// Sources keep no more: mbox files, and file systems that a backup was on.
+std::int64_t SecondOf(std::int64_t date_us) {
+  return std::chrono::floor<std::chrono::seconds>(std::chrono::microseconds(date_us)).count();
+}
+
+// As it is stored here, without the end of its last line, which files add.
+std::string Stored(std::string bytes) {
+  std::ranges::replace(bytes, '\0', '\x80');
+  mail::LineEndNormalizer normalizer;
+  std::string out;
+  normalizer.Append(bytes, out);
+  normalizer.Finish(out);
+  if (out.ends_with("\r\n")) out.resize(out.size() - 2);
+  return out;
+}
+
+}  // namespace
+
+Result<> AccountPresence::Add(const AccountMailbox& mailbox) {
+  ASSIGN_OR_RETURN(const auto mails, ListMails(node_, mailbox.id));
+  const auto number = static_cast<std::uint32_t>(ids_.size());
+  ids_.push_back(mailbox.id);
+  by_validity_.emplace(mailbox.target.uid_validity, number);
+  for (const transfer::TargetMail& mail : mails) {
+    by_second_.emplace(SecondOf(mail.date_us), mails_.size());
+    mails_.push_back({.mailbox = number, .uid = mail.uid, .date_us = mail.date_us, .size_bytes = mail.size_bytes});
+  }
+  return {};
+}
+
+bool AccountPresence::Has(const std::string& mailbox_id) const {
+  return std::ranges::find(ids_, mailbox_id) != ids_.end();
+}
+
+const AccountPresence::Mail* AccountPresence::Find(std::uint32_t mailbox, std::uint32_t uid) const {
+  const auto place = [](const Mail& mail) { return std::tuple(mail.mailbox, mail.uid); };
+  const auto found = std::ranges::lower_bound(mails_, std::tuple(mailbox, uid), {}, place);
+  return found != mails_.end() && place(*found) == std::tuple(mailbox, uid) ? &*found : nullptr;
+}
+
+const AccountPresence::Mail* AccountPresence::FindInPlace(const SourceFolder& folder, const SourceMail& mail) const {
+  const auto mailbox = by_validity_.find(folder.uid_validity);
+  if (folder.uid_validity == 0 || mail.uid == 0 || mailbox == by_validity_.end()) return nullptr;
+  const Mail* const found = Find(mailbox->second, mail.uid);
+  return found != nullptr && SecondOf(found->date_us) == SecondOf(mail.date_us) ? found : nullptr;
+}
+
+bool AccountPresence::IsInPlace(const SourceFolder& folder, const SourceMail& mail) const {
+  return FindInPlace(folder, mail) != nullptr;
+}
+
+bool AccountPresence::HasDate(const std::string& mailbox_id, std::uint32_t uid, std::int64_t date_us) const {
+  const auto mailbox = static_cast<std::uint32_t>(std::ranges::find(ids_, mailbox_id) - ids_.begin());
+  const Mail* const found = Find(mailbox, uid);
+  return found != nullptr && SecondOf(found->date_us) == SecondOf(date_us);
+}
+
+void AccountPresence::Claim(const SourceFolder& folder, const std::vector<SourceMail>& mails) {
+  for (const SourceMail& mail : mails) {
+    const Mail* const found = FindInPlace(folder, mail);
+    if (found != nullptr) mails_[static_cast<std::size_t>(found - mails_.data())].is_taken = true;
+  }
+}
+
+Result<bool> AccountPresence::TakeElsewhere(const SourceFolder& folder, const SourceMail& mail) {
+  const auto [begin, end] = by_second_.equal_range(SecondOf(mail.date_us));
+  std::string wanted;
+  for (auto at = begin; at != end; ++at) {
+    Mail& here = mails_[at->second];
+    if (here.is_taken) continue;
+    if (wanted.empty()) {
+      auto bytes = source_->Read(folder, mail, kMailBytesMax);
+      if (!bytes.has_value()) return false;  // Told when it is imported.
+      wanted = Stored(*std::move(bytes));
+    }
+    // With a last line end or without.
+    if (here.size_bytes != wanted.size() && here.size_bytes != wanted.size() + 2) continue;
+    auto bytes =
+        ReadMail(node_, ids_[here.mailbox],
+                 {.uid = here.uid, .flags = {}, .date_us = here.date_us, .size_bytes = here.size_bytes, .uidl = {}});
+    if (!bytes.has_value() && transfer::IsOfConnection(bytes.error())) return std::move(bytes).error();
+    if (!bytes.has_value() || Stored(*std::move(bytes)) != wanted) continue;
+    here.is_taken = true;
+    return true;
+  }
+  return false;
+}
+
+}  // namespace app

@@ -1,0 +1,160 @@
+#include "app/transfer/sorting.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+
+#include "app/cli/pages.h"
+#include "mail/digest.h"
+#include "transfer/text_pieces.h"
+
+namespace app {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+using transfer::Origin;
+using transfer::SourceFolder;
+using transfer::SourceMail;
+
+namespace {
+
+constexpr std::size_t kOriginsAtOnce = 1000;
+
+// Under which a mail comes back that was imported under `origin` and deleted.
+Origin NextOrigin(const Origin& origin) {
+  mail::Digest digest;
+  digest.Update("restored ");
+  digest.Update({reinterpret_cast<const char*>(origin.data()), origin.size()});
+  return digest.Finish();
+}
+
+}  // namespace
+
+Result<> MailSorter::Compare(const AccountListing& account, const std::vector<SourceFolder>& folders) {
+  for (const AccountMailbox& mailbox : account.mailboxes) RETURN_IF_ERROR(presence_.Add(mailbox));
+  for (const SourceFolder& folder : folders) {
+    const auto mails = source_->Mails(folder);
+    if (mails.has_value()) presence_.Claim(folder, *mails);
+  }
+  // All of it is told again when the folders are imported.
+  (void)source_->TakeFaults();
+  (void)source_->TakeNotes();
+  return {};
+}
+
+Result<SortedMails> MailSorter::Sort(const SourceFolder& folder, const ImportTarget& target,
+                                     std::vector<SourceMail>* mails) {
+  ASSIGN_OR_RETURN(const std::vector<State> states, FindStates(target, mails));
+  SortedMails sorted;
+  for (std::size_t i = 0; i < mails->size(); ++i) {
+    SourceMail& mail = (*mails)[i];
+    if (states[i] == State::kKnown) {
+      sorted.known.push_back(&mail);
+      continue;
+    }
+    ASSIGN_OR_RETURN(const bool is_here, IsHere(folder, target, mail, states[i]));
+    if (is_here) {
+      sorted.here += 1;
+    } else if (states[i] == State::kDeleted && !restores_) {
+      sorted.deleted += 1;
+    } else {
+      // No UID is given twice.
+      if (restores_ && mail.uid < target.uid_next) mail.uid = 0;
+      sorted.missing.push_back(&mail);
+    }
+  }
+  return sorted;
+}
+
+Result<bool> MailSorter::IsHere(const SourceFolder& folder, const ImportTarget& target, const SourceMail& mail,
+                                State state) {
+  if (restores_) {
+    if (presence_.IsInPlace(folder, mail)) return true;
+    return presence_.TakeElsewhere(folder, mail);
+  }
+  // A file that was exported here, or the mailbox of this very node: its UIDs are given.
+  const bool may_be_here = state == State::kNew && mail.uid != 0 && target.keeps_uids && mail.uid < target.uid_next;
+  if (!may_be_here) return false;
+  RETURN_IF_ERROR(AddTarget(target));
+  return presence_.IsInPlace(folder, mail);
+}
+
+Result<> MailSorter::AddTarget(const ImportTarget& target) {
+  if (presence_.Has(target.id)) return {};
+  return presence_.Add(
+      {.id = target.id, .use = {}, .target = {.name = {}, .uid_validity = target.uid_validity, .mails = {}}});
+}
+
+Result<std::vector<MailSorter::State>> MailSorter::FindStates(const ImportTarget& target,
+                                                              std::vector<SourceMail>* mails) {
+  RETURN_IF_ERROR(TryFormerOrigins(target, mails));
+  std::vector<State> states(mails->size(), State::kNew);
+  std::vector<std::size_t> open(mails->size());
+  for (std::size_t i = 0; i < open.size(); ++i) open[i] = i;
+  while (!open.empty()) {
+    std::vector<Origin> origins;
+    for (const std::size_t i : open) origins.push_back((*mails)[i].origin);
+    ASSIGN_OR_RETURN(const std::vector<Answer> answers, Ask(target, origins));
+    std::vector<std::size_t> deleted;
+    for (std::size_t at = 0; at < open.size(); ++at) {
+      if (answers[at].is_here) states[open[at]] = State::kKnown;
+      if (answers[at].uid == 0 || answers[at].is_here) continue;
+      // It may have been restored since.
+      states[open[at]] = State::kDeleted;
+      (*mails)[open[at]].origin = NextOrigin(origins[at]);
+      deleted.push_back(open[at]);
+    }
+    open = std::move(deleted);
+  }
+  return states;
+}
+
+Result<> MailSorter::TryFormerOrigins(const ImportTarget& target, std::vector<SourceMail>* mails) {
+  Mails with_former;
+  std::vector<Origin> origins;
+  for (SourceMail& mail : *mails) {
+    if (mail.former_origin == Origin()) continue;
+    with_former.push_back(&mail);
+    origins.push_back(mail.former_origin);
+  }
+  ASSIGN_OR_RETURN(const std::vector<Answer> answers, Ask(target, origins));
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (answers[i].uid == 0) continue;
+    if (answers[i].is_here) {
+      RETURN_IF_ERROR(AddTarget(target));
+      if (!presence_.HasDate(target.id, answers[i].uid, with_former[i]->date_us)) continue;
+    }
+    with_former[i]->origin = with_former[i]->former_origin;
+  }
+  return {};
+}
+
+Result<std::vector<MailSorter::Answer>> MailSorter::Ask(const ImportTarget& target,
+                                                        const std::vector<Origin>& origins) {
+  std::vector<Answer> answers;
+  for (std::size_t at = 0; at < origins.size(); at += kOriginsAtOnce) {
+    const std::size_t count = std::min(origins.size() - at, kOriginsAtOnce);
+    json::array list;
+    for (std::size_t i = 0; i < count; ++i) list.push_back(json::string(transfer::HexOf(origins[at + i])));
+    ASSIGN_OR_RETURN(const json::object answer,
+                     node_->Call("mailbox.known", {{"id", target.id}, {"origins", std::move(list)}}));
+    const std::string known = TextOf(answer, "known");
+    const json::value* const uids = answer.if_contains("uids");
+    if (known.size() != count || uids == nullptr || !uids->is_array() || uids->get_array().size() != count) {
+      return Error(Errc::kUnsupported,
+                   "the node's answer makes no sense; node and program must be of the same version");
+    }
+    for (std::size_t i = 0; i < count; ++i) {
+      const std::int64_t* const uid = uids->get_array()[i].if_int64();
+      answers.push_back({.uid = uid != nullptr ? static_cast<std::uint32_t>(*uid) : 0, .is_here = known[i] == '1'});
+    }
+  }
+  return answers;
+}
+
+}  // namespace app

@@ -1,0 +1,71 @@
+// MailSorter: which mails of a source are here already, were deleted here since, or are to be imported.
+// docs/decisions/0010.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "app/transfer/account.h"
+#include "app/transfer/node.h"
+#include "app/transfer/presence.h"
+#include "base/result.h"
+#include "transfer/mail_source.h"
+
+namespace app {
+
+// A mailbox here that mail is imported into.
+struct ImportTarget {
+  std::string id;
+  std::uint32_t uid_validity = 0;
+  std::uint32_t uid_next = 0;
+  bool keeps_uids = false;
+  std::uint64_t message_bytes_max = 0;
+};
+
+struct SortedMails {
+  std::vector<const transfer::SourceMail*> known;  // By an import, and still here: they may have other flags there now.
+  std::vector<const transfer::SourceMail*> missing;  // To be imported.
+  std::uint64_t here = 0;                            // Not by an import, or moved since.
+  std::uint64_t deleted = 0;                         // Here, since an import brought them.
+};
+
+// A mail that was imported is known by its origin. One that is deleted here stays so, unless this run `restores`: then
+// it comes back under the next origin of a chain that begins with its own, so that it can be deleted and restored again
+// and again. A run that restores looks for each missing mail in all mailboxes, since users move their mail. Thread:
+// one; calls block. Borrows node and source.
+class MailSorter {
+ public:
+  MailSorter(TransferNode* node, transfer::MailSource* source, bool restores)
+      : node_(node), source_(source), presence_(node, source), restores_(restores) {}
+
+  // Before the first Sort() of a run that restores: all that the account and the source have.
+  base::Result<> Compare(const AccountListing& account, const std::vector<transfer::SourceFolder>& folders);
+  // Gives mails the origin, and where a restore needs new ones the UID, under which they are to be imported.
+  base::Result<SortedMails> Sort(const transfer::SourceFolder& folder, const ImportTarget& target,
+                                 std::vector<transfer::SourceMail>* mails);
+
+ private:
+  enum class State : std::uint8_t { kNew, kKnown, kDeleted };
+  // What the node knows of an origin.
+  struct Answer {
+    std::uint32_t uid = 0;  // 0: nothing.
+    bool is_here = false;
+  };
+  using Mails = std::vector<transfer::SourceMail*>;
+
+  base::Result<std::vector<State>> FindStates(const ImportTarget& target, std::vector<transfer::SourceMail>* mails);
+  base::Result<std::vector<Answer>> Ask(const ImportTarget& target, const std::vector<transfer::Origin>& origins);
+  // Mails that are known by the origin that they had in former times get it again.
+  base::Result<> TryFormerOrigins(const ImportTarget& target, std::vector<transfer::SourceMail>* mails);
+  base::Result<> AddTarget(const ImportTarget& target);
+  base::Result<bool> IsHere(const transfer::SourceFolder& folder, const ImportTarget& target,
+                            const transfer::SourceMail& mail, State state);
+
+  TransferNode* node_;
+  transfer::MailSource* source_;
+  AccountPresence presence_;
+  bool restores_;
+};
+
+}  // namespace app

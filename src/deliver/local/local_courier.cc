@@ -1,0 +1,372 @@
+#include "deliver/local/local_courier.h"
+
+#include <algorithm>
+#include <deque>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "async/side_by_side.h"
+#include "deliver/local/local_courier_lookup.h"
+#include "mail/delivery_status.h"
+#include "mail/trace.h"
+#include "mail/verdict_fields.h"
+#include "queue/delivery_log.h"
+#include "queue/scheduler.h"
+
+namespace deliver {
+namespace {
+
+constexpr std::uint64_t kPieceBytes = replog::BodyWriter::kPartBytes;
+// Of an entry's 256 KiB (replog::LogOptions::meta_bytes_max). The rest is for what mailbox partitions are told of
+// settled mail.
+constexpr std::size_t kTargetBytesMax = 192u << 10;
+constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its prefix, at most: docs/format/store.md.
+constexpr std::uint64_t kCopiesAtOnceMin = 8;
+constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
+constexpr std::uint64_t kParkedBytesAtOnce = 48u << 10;  // Of the copies of a mail that may wait.
+constexpr std::chrono::seconds kRestAfterFailure{1};
+
+// Copies that are made at the same time share the next write to the disk: one after the other each would wait for one
+// of its own, and all of them for whatever else is written. Large mails and mails to many would take too much of each
+// write.
+std::size_t CopiesAtOnce(const queue::Claim& claim) {
+  const auto recipients = static_cast<std::uint32_t>(claim.recipients.size());
+  const bool takes_much =
+      claim.body.size_bytes > kPieceBytes || queue::Scheduler::IsLarge(recipients, claim.body.size_bytes);
+  if (takes_much) return 1;
+  if (mail::IsParked(claim.cls)) {
+    return std::clamp<std::uint64_t>(kParkedBytesAtOnce / (claim.body.size_bytes + 1), 1, kCopiesAtOnceMax);
+  }
+  return std::clamp(kPieceBytes / (claim.body.size_bytes + 1), kCopiesAtOnceMin, kCopiesAtOnceMax);
+}
+
+// Whatever fails is ours and passes: promise 2.
+queue::RecipientOutcome OutcomeOfFailure(std::uint32_t recipient, const base::Error& error) {
+  return {recipient, queue::Outcome::kRetryLater, "4.3.0 " + error.message()};
+}
+
+bool IsMissing(const base::Error& error) {
+  return error.code() == base::Errc::kNotFound;
+}
+
+// What the sender, or one before him, called the recipient; empty: the recipient's address itself.
+std::string OriginalName(const mail::Recipient& recipient) {
+  return mail::FromXtext(recipient.original.substr(recipient.original.find(';') + 1));
+}
+
+// What the copy of a recipient begins with.
+std::string PrefixFor(const queue::Claim& claim, const std::string& address) {
+  return mail::DeliveryPrefix(claim.envelope.sender, address) + mail::FieldsForClass(claim.envelope.fields, claim.cls);
+}
+
+queue::RecipientOutcome OutcomeOfDiscard(const queue::Claim& claim, std::uint32_t recipient) {
+  const std::string alias = OriginalName(claim.envelope.recipients[recipient]);
+  return {recipient, queue::Outcome::kDelivered,
+          alias.empty() ? "2.0.0 discarded by an alias" : "2.0.0 discarded by the alias " + alias};
+}
+
+// Of one recipient whose mail went several ways: what is left to do counts, then what succeeded. A mailbox that has the
+// mail does not get it again by another attempt.
+queue::RecipientOutcome Merge(std::vector<queue::RecipientOutcome> outcomes) {
+  const auto rank = [](const queue::RecipientOutcome& outcome) {
+    if (outcome.outcome == queue::Outcome::kRetryLater) return 0;
+    return outcome.outcome == queue::Outcome::kDelivered ? 1 : 2;
+  };
+  return std::move(*std::ranges::min_element(outcomes, {}, rank));
+}
+
+// While it lives no other copy goes to that partition.
+class OnlyCopy {
+ public:
+  OnlyCopy(std::set<replog::PartitionId>* tried, replog::PartitionId partition) : tried_(tried), partition_(partition) {
+    tried_->insert(partition_);
+  }
+  ~OnlyCopy() { tried_->erase(partition_); }
+  OnlyCopy(const OnlyCopy&) = delete;
+  OnlyCopy& operator=(const OnlyCopy&) = delete;
+
+ private:
+  std::set<replog::PartitionId>* tried_;
+  replog::PartitionId partition_;
+};
+
+}  // namespace
+
+async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
+  std::map<replog::PartitionId, Stops> stops_of;
+  const std::size_t before = outcomes->size();
+  for (const std::uint32_t recipient : claim.recipients) {
+    const std::string& address = claim.envelope.recipients[recipient].address;
+    if (address == routing::kDiscardAddress) {
+      outcomes->push_back(OutcomeOfDiscard(claim, recipient));
+      continue;
+    }
+    Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
+    stops_of[mailboxes_->PartitionOf(stop.account)].push_back(std::move(stop));
+  }
+  std::deque<Entry> entries = LineUp(&stops_of);
+  ConcurrencyLimit::Place place(workplaces_, [this, &stops_of] {
+    return std::ranges::any_of(stops_of, [this](const auto& row) { return mailboxes_->IsHeldUp(row.first); });
+  });
+  std::vector<async::Task<void>> copies;
+  for (std::size_t i = std::min(entries.size(), CopiesAtOnce(claim)); i > 0; --i) {
+    copies.push_back(DeliverOneByOne(&claim, &entries, &place, outcomes));
+  }
+  {
+    const ConcurrencyLimit::Place::Waiting waiting(&place);
+    co_await async::SideBySide(std::move(copies));
+  }
+  for (std::size_t i = before; i < outcomes->size(); ++i) {
+    queue::RecipientOutcome& outcome = (*outcomes)[i];
+    outcome.relay = "local";
+    LogDelivery(claim, outcome, clock_->WallNow());
+  }
+  if (place.is_away()) co_await place.Return();
+}
+
+std::deque<LocalCourier::Entry> LocalCourier::LineUp(std::map<replog::PartitionId, Stops>* stops_of) const {
+  std::deque<Entry> entries;
+  std::vector<Entry> held_up;
+  for (auto& [partition, stops] : *stops_of) {
+    for (Stops& some : CutToEntries(std::move(stops))) {
+      if (mailboxes_->IsHeldUp(partition)) {
+        held_up.push_back({partition, std::move(some)});
+      } else {
+        entries.push_back({partition, std::move(some)});
+      }
+    }
+  }
+  std::ranges::move(held_up, std::back_inserter(entries));
+  return entries;
+}
+
+std::vector<LocalCourier::Stops> LocalCourier::CutToEntries(Stops stops) {
+  std::vector<Stops> entries(1);
+  std::map<std::string, std::size_t> entry_of;  // By account.
+  std::size_t bytes = 0;                        // Of the last entry's targets.
+  for (Stop& stop : stops) {
+    const auto [known, is_new] = entry_of.try_emplace(stop.account, entries.size() - 1);
+    if (is_new) {
+      const std::size_t more = stop.prefix.size() + kTargetIdBytes;
+      if (bytes > 0 && bytes + more > kTargetBytesMax) {
+        known->second = entries.size();
+        entries.emplace_back();
+        bytes = 0;
+      }
+      bytes += more;
+    }
+    entries[known->second].push_back(std::move(stop));
+  }
+  return entries;
+}
+
+// One that refuses at once would else cost each mail an attempt, and with it the delay of a retry.
+bool LocalCourier::MayTry(replog::PartitionId partition) const {
+  const auto failed = failed_at_.find(partition);
+  const bool rests = failed != failed_at_.end() && clock_->SteadyNow() < failed->second + kRestAfterFailure;
+  return !rests && !tried_.contains(partition);
+}
+
+async::Task<void> LocalCourier::DeliverOneByOne(const queue::Claim* claim, std::deque<Entry>* entries,
+                                                ConcurrencyLimit::Place* place,
+                                                std::vector<queue::RecipientOutcome>* outcomes) {
+  while (!entries->empty()) {
+    Entry entry = std::move(entries->front());
+    entries->pop_front();
+    std::optional<OnlyCopy> only;
+    if (mailboxes_->IsHeldUp(entry.partition)) {
+      if (!MayTry(entry.partition)) continue;
+      only.emplace(&tried_, entry.partition);
+      place->Go();
+    }
+    co_await DeliverToPartition(claim, std::move(entry.stops), outcomes);
+  }
+}
+
+async::Task<void> LocalCourier::DeliverToPartition(const queue::Claim* claim, Stops stops,
+                                                   std::vector<queue::RecipientOutcome>* outcomes) {
+  base::Result<std::vector<std::size_t>> delivered = co_await DeliverTogether(claim, stops);
+  // Accounts can go at any moment, so asking for each of them beforehand would not do.
+  while (!delivered && IsMissing(delivered.error())) {
+    const std::size_t stops_before = stops.size();
+    co_await ServeMissing(claim, &stops, outcomes);
+    if (stops.empty()) co_return;
+    // Made again meanwhile, or the mail is gone.
+    if (stops.size() == stops_before) break;
+    delivered = co_await DeliverTogether(claim, stops);
+  }
+  if (!delivered) failed_at_[mailboxes_->PartitionOf(stops.front().account)] = clock_->SteadyNow();
+  AddOutcomes(*claim, stops, delivered, outcomes);
+}
+
+void LocalCourier::AddOutcomes(const queue::Claim& claim, const Stops& stops,
+                               const base::Result<std::vector<std::size_t>>& full,
+                               std::vector<queue::RecipientOutcome>* outcomes) const {
+  for (std::size_t i = 0; i < stops.size(); ++i) {
+    const std::uint32_t recipient = stops[i].recipient;
+    if (!full) {
+      outcomes->push_back(OutcomeOfFailure(recipient, full.error()));
+    } else if (std::ranges::find(*full, i) != full->end()) {
+      outcomes->push_back(OutcomeOfFull(claim, stops[i]));
+    } else {
+      std::string answer(queue::AnswerOfMailbox(claim.cls));
+      if (stops[i].account != claim.envelope.recipients[recipient].address) answer += " of " + stops[i].account;
+      outcomes->push_back({recipient, queue::Outcome::kDelivered, std::move(answer)});
+    }
+  }
+}
+
+queue::RecipientOutcome LocalCourier::OutcomeOfFull(const queue::Claim& claim, const Stop& stop) const {
+  const std::uint32_t recipient = stop.recipient;
+  if (mailboxes_->IsTooLarge(stop.account, claim.body.size_bytes + stop.prefix.size())) {
+    return {recipient, queue::Outcome::kRejected, "5.2.3 the mail is larger than all that the mailbox may hold"};
+  }
+  if (options_.when_full == store::WhenFull::kReject) {
+    return {recipient, queue::Outcome::kRejected, "5.2.2 the mailbox is full"};
+  }
+  return {recipient, queue::Outcome::kRetryLater, "4.2.2 the mailbox is full"};
+}
+
+async::Task<void> LocalCourier::ServeMissing(const queue::Claim* claim, Stops* stops,
+                                             std::vector<queue::RecipientOutcome>* outcomes) {
+  for (auto stop = stops->begin(); stop != stops->end();) {
+    const auto found = co_await mailboxes_->FindAccount(stop->account);
+    if (found || !IsMissing(found.error())) {
+      ++stop;
+      continue;
+    }
+    outcomes->push_back(co_await DeliverByTables(claim, stop->recipient));
+    stop = stops->erase(stop);
+  }
+}
+
+async::Task<queue::RecipientOutcome> LocalCourier::DeliverByTables(const queue::Claim* claim, std::uint32_t recipient) {
+  if (!tables_) co_return OutcomeOfNobody(*claim, recipient);
+  auto found = co_await LookUpAgain(tables_(), mailboxes_, claim->envelope.recipients[recipient].address);
+  if (!found) co_return OutcomeOfFailure(recipient, found.error());
+  if (found->empty()) co_return OutcomeOfNobody(*claim, recipient);
+  co_return co_await DeliverToAll(claim, recipient, *std::move(found));
+}
+
+async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const queue::Claim* claim, std::uint32_t recipient,
+                                                                std::vector<routing::Destination> destinations) {
+  std::map<replog::PartitionId, Stops> stops_of;
+  std::vector<std::string> elsewhere;
+  std::vector<queue::RecipientOutcome> outcomes;
+  for (const routing::Destination& destination : destinations) {
+    std::string address = destination.address.ToString();
+    if (destination.is_discard()) {
+      outcomes.push_back({recipient, queue::Outcome::kDelivered, "2.0.0 discarded by an alias"});
+    } else if (!destination.is_local()) {
+      elsewhere.push_back(std::move(address));
+    } else {
+      stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
+          {recipient, destination.account, PrefixFor(*claim, address)});
+    }
+  }
+  for (auto& [partition, stops] : stops_of) {
+    std::vector<Stops> entries = CutToEntries(std::move(stops));
+    for (Stops& entry : entries) {
+      const auto delivered = co_await DeliverTogether(claim, entry);
+      AddOutcomes(*claim, entry, delivered, &outcomes);
+    }
+  }
+  // Last: nobody keeps mailboxes elsewhere from getting it again with another attempt.
+  const bool waits =
+      std::ranges::any_of(outcomes, [](const auto& outcome) { return outcome.outcome == queue::Outcome::kRetryLater; });
+  if (!elsewhere.empty() && !waits) {
+    const auto sent = co_await SendOn(claim, recipient, std::move(elsewhere));
+    outcomes.push_back(sent
+                           ? queue::RecipientOutcome{recipient, queue::Outcome::kDelivered, "2.0.0 sent on by an alias"}
+                           : OutcomeOfFailure(recipient, sent.error()));
+  }
+  co_return Merge(std::move(outcomes));
+}
+
+async::Task<base::Result<>> LocalCourier::SendOn(const queue::Claim* claim, std::uint32_t recipient,
+                                                 std::vector<std::string> addresses) {
+  const mail::Recipient& before = claim->envelope.recipients[recipient];
+  mail::Envelope envelope = claim->envelope;
+  envelope.recipients.clear();
+  for (std::string& address : addresses) {
+    envelope.recipients.push_back(
+        {.address = std::move(address), .notify = before.notify, .original = before.original});
+  }
+  // The history finds the mail by these too.
+  const bool is_named = std::ranges::find(envelope.aliases, before.address) != envelope.aliases.end();
+  if (!is_named) envelope.aliases.push_back(before.address);
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await CopyBody(claim, queue_->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(co_await queue_->EnqueueInto(claim->id.partition, std::move(envelope), std::move(body)));
+  co_return base::Result<>();
+}
+
+// Whoever has mail for a domain that has just moved here may not have made its accounts yet. Later mail was taken for
+// accounts that were there.
+queue::RecipientOutcome LocalCourier::OutcomeOfNobody(const queue::Claim& claim, std::uint32_t recipient) const {
+  const std::string& address = claim.envelope.recipients[recipient].address;
+  const auto since = served_since_.find(std::string_view(address).substr(address.rfind('@') + 1));
+  if (claim.queued_at < (since == served_since_.end() ? started_at_ : since->second)) {
+    return {recipient, queue::Outcome::kRetryLater, "4.1.1 there is no such account yet"};
+  }
+  return {recipient, queue::Outcome::kRejected, "5.1.1 there is no such account"};
+}
+
+void LocalCourier::SetOptions(LocalCourierOptions options) {
+  for (const std::string& domain : options.domains) {
+    const bool is_new = std::ranges::find(options_.domains, domain) == options_.domains.end();
+    if (is_new) served_since_[domain] = clock_->WallNow();
+  }
+  options_ = std::move(options);
+}
+
+std::string LocalCourier::AccountOf(const std::string& recipient) const {
+  const auto address = mail::Address::Parse(recipient, mail::kStoredAddress);
+  if (!address) return recipient;
+  if (address->IsPostmaster() && !options_.postmaster.empty()) return options_.postmaster;
+  return address->WithoutDetail(options_.recipient_delimiter).CanonicalKey();
+}
+
+async::Task<base::Result<std::vector<std::size_t>>> LocalCourier::DeliverTogether(const queue::Claim* claim,
+                                                                                  Stops stops) {
+  store::Delivery delivery;
+  delivery.cls = claim->cls;
+  delivery.need = mffs::Need::kAccepted;
+  delivery.internal_date = clock_->WallNow();
+  std::vector<std::string> accounts;
+  for (const Stop& stop : stops) {
+    accounts.push_back(stop.account);
+    delivery.targets.push_back(
+        {.address = stop.account, .delivery_id = claim->DeliveryIdOf(stop.recipient), .prefix = stop.prefix});
+  }
+  ASSIGN_OR_CO_RETURN(
+      delivery.body,
+      co_await CopyBody(claim, mailboxes_->NewBody(mffs::Need::kAccepted, mailboxes_->StreamOfDelivery(accounts))));
+  const replog::PartitionId partition = mailboxes_->PartitionOf(stops.front().account);
+  const std::optional<store::Settled> news = settled_.News(partition, claim->id.partition);
+  if (news.has_value()) delivery.settled.push_back(*news);
+  ASSIGN_OR_CO_RETURN(std::vector<std::size_t> full, co_await mailboxes_->Deliver(std::move(delivery)));
+  if (news.has_value()) settled_.Told(partition, *news);
+  co_return full;
+}
+
+// The mail's bytes move from the queue's partition to another one piece by piece.
+async::Task<base::Result<replog::Body>> LocalCourier::CopyBody(const queue::Claim* claim, replog::BodyWriter writer) {
+  writer.Expect(claim->body.size_bytes);
+  for (std::uint64_t offset = 0; offset < claim->body.size_bytes; offset += kPieceBytes) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await queue_->ReadBody(*claim, offset, kPieceBytes));
+    if (MayWait(*claim)) co_await await_spare_time_();
+    CO_RETURN_IF_ERROR(co_await writer.Write(piece));
+  }
+  co_return co_await writer.Finish();
+}
+
+// What is small goes along with any write. Half of the time is left to serve what has become old.
+bool LocalCourier::MayWait(const queue::Claim& claim) const {
+  const bool is_small = claim.body.size_bytes * claim.recipients.size() <= kParkedBytesAtOnce;
+  return await_spare_time_ && mail::IsParked(claim.cls) && !is_small &&
+         clock_->WallNow() - claim.queued_at < queue_->served_within() / 2;
+}
+
+}  // namespace deliver

@@ -1,0 +1,134 @@
+// LocalCourier: delivers into mailboxes of this node.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "deliver/concurrency_limit.h"
+#include "deliver/courier.h"
+#include "deliver/settled_marks.h"
+#include "gateway/client.h"
+#include "mail/address.h"
+#include "routing/address_book.h"
+
+namespace deliver {
+
+struct LocalCourierOptions {
+  char recipient_delimiter = '+';
+  std::string
+      postmaster;  // Canonical address that mail to any postmaster goes to; empty: the account postmaster@DOMAIN.
+  store::WhenFull when_full = store::WhenFull::kTempfail;
+  std::vector<std::string> domains{};  // Whose mailboxes are here.
+  SettledMarksOptions settled{};
+  friend bool operator==(const LocalCourierOptions&, const LocalCourierOptions&) = default;
+};
+
+// Recipients of one mailbox partition share one entry and its bytes, as many as it has room for; no partition waits for
+// another's success. Small mails go to several partitions at once, large ones and those to many to one after the other.
+// An account that has no room refuses its own copy only. An address without an account is looked up in
+// the tables again; where nobody is found, mail that is older than the domain's being served here waits for the account
+// to be made.
+//
+// A partition that is held up gets one copy at a time, and after a failure none for a second. Such a delivery leaves
+// its workplace to others. Further recipients there get no outcome (docs/decisions/0093-held-up-partitions.md).
+//
+// Thread: the shard of the queue. Borrows that and the client. Memory: one piece of a body (256 KiB) for each copy
+// under way.
+class LocalCourier final : public Courier {
+ public:
+  // The address tables in force.
+  using Tables = std::function<std::shared_ptr<const routing::AddressBook>()>;
+  // Returns when the disk has time for a write of mail that may wait.
+  using AwaitSpareTime = std::function<async::Task<void>()>;
+
+  // Deliveries that wait at such partitions without a workplace, at most.
+  static constexpr std::uint32_t kHeldUpMax = 256;
+
+  // Without tables an address is an account's or nobody's.
+  LocalCourier(queue::MailQueue* queue, gateway::Client* mailboxes, const base::Clock* clock,
+               LocalCourierOptions options, Tables tables = nullptr, AwaitSpareTime await_spare_time = nullptr)
+      : queue_(queue),
+        mailboxes_(mailboxes),
+        clock_(clock),
+        options_(std::move(options)),
+        tables_(std::move(tables)),
+        await_spare_time_(std::move(await_spare_time)),
+        started_at_(clock->WallNow()),
+        settled_(queue, options_.settled) {}
+
+  async::Task<void> Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) override;
+
+  // Of the dispatcher that it works for; they outlive its deliveries.
+  void SetWorkplaces(ConcurrencyLimit* workplaces) { workplaces_ = workplaces; }
+  // For attempts from now on; but `settled` stays as it was.
+  void SetOptions(LocalCourierOptions options);
+
+  // The account that gets a recipient's mail; whether it exists is not known here.
+  std::string AccountOf(const std::string& recipient) const;
+
+ private:
+  // One recipient, the account it stands for, and the fields that its copy begins with.
+  struct Stop {
+    std::uint32_t recipient = 0;
+    std::string account;
+    std::string prefix;
+  };
+  using Stops = std::vector<Stop>;
+  struct Entry {
+    replog::PartitionId partition;
+    Stops stops;
+  };
+
+  // Those of one account stay together, which gets one copy.
+  static std::vector<Stops> CutToEntries(Stops stops);
+  // Those of partitions that are held up come last. Takes the stops, and leaves the partitions.
+  std::deque<Entry> LineUp(std::map<replog::PartitionId, Stops>* stops_of) const;
+  // Of a partition that is held up.
+  bool MayTry(replog::PartitionId partition) const;
+  // Until none is left of `entries`, which several of these may share.
+  async::Task<void> DeliverOneByOne(const queue::Claim* claim, std::deque<Entry>* entries,
+                                    ConcurrencyLimit::Place* place, std::vector<queue::RecipientOutcome>* outcomes);
+  async::Task<void> DeliverToPartition(const queue::Claim* claim, Stops stops,
+                                       std::vector<queue::RecipientOutcome>* outcomes);
+  // What became of `stops`, of which those at the positions `full` had no room.
+  void AddOutcomes(const queue::Claim& claim, const Stops& stops, const base::Result<std::vector<std::size_t>>& full,
+                   std::vector<queue::RecipientOutcome>* outcomes) const;
+  queue::RecipientOutcome OutcomeOfFull(const queue::Claim& claim, const Stop& stop) const;
+  queue::RecipientOutcome OutcomeOfNobody(const queue::Claim& claim, std::uint32_t recipient) const;
+  // One entry for all of them. The positions of those whose mailbox has no room for it. Errors: kNotFound (nobody got
+  // it: some account does not exist), and those that pass.
+  async::Task<base::Result<std::vector<std::size_t>>> DeliverTogether(const queue::Claim* claim, Stops stops);
+  // Takes those out of `stops` whose account does not exist, and sees where their mail goes by the tables.
+  async::Task<void> ServeMissing(const queue::Claim* claim, Stops* stops,
+                                 std::vector<queue::RecipientOutcome>* outcomes);
+  async::Task<queue::RecipientOutcome> DeliverByTables(const queue::Claim* claim, std::uint32_t recipient);
+  async::Task<queue::RecipientOutcome> DeliverToAll(const queue::Claim* claim, std::uint32_t recipient,
+                                                    std::vector<routing::Destination> destinations);
+  // Queues the mail for mailboxes elsewhere.
+  async::Task<base::Result<>> SendOn(const queue::Claim* claim, std::uint32_t recipient,
+                                     std::vector<std::string> addresses);
+  async::Task<base::Result<replog::Body>> CopyBody(const queue::Claim* claim, replog::BodyWriter writer);
+  bool MayWait(const queue::Claim& claim) const;
+
+  queue::MailQueue* queue_;
+  gateway::Client* mailboxes_;
+  const base::Clock* clock_;
+  LocalCourierOptions options_;
+  Tables tables_;
+  AwaitSpareTime await_spare_time_;
+  base::WallTime started_at_;
+  std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
+  SettledMarks settled_;
+  ConcurrencyLimit* workplaces_ = nullptr;                     // Null: each delivery keeps its worker.
+  std::set<replog::PartitionId> tried_;                        // Held up, and a copy is on its way there.
+  std::map<replog::PartitionId, base::SteadyTime> failed_at_;  // The last copy that did.
+};
+
+}  // namespace deliver

@@ -1,0 +1,209 @@
+#include "deliver/quarantine/digests.h"
+
+#include <algorithm>
+#include <span>
+
+#include "async/deadline.h"
+#include "async/turn.h"
+#include "base/log.h"
+#include "base/random.h"
+#include "deliver/quarantine/reasons.h"
+#include "deliver/quarantine/release_address.h"
+#include "deliver/quarantine/time_of_day.h"
+#include "mail/ascii.h"
+#include "mail/envelope_fields.h"
+#include "mail/text.h"
+#include "mail/verdict_fields.h"
+
+namespace deliver::held {
+namespace {
+
+constexpr std::chrono::seconds kLookEvery{5};
+constexpr std::chrono::minutes kTryAgainAfter{10};
+constexpr std::uint64_t kHeaderBytesMax = 64u << 10;
+constexpr std::uint32_t kListedAtOnce = 8;  // A mail may have a thousand recipients.
+constexpr base::WallTime kNoEnd{};
+
+}  // namespace
+
+Digests::Digests(World world, DigestRules rules)
+    : world_(std::move(world)), rules_(rules), background_(world_.executor, "held mail") {}
+
+void Digests::SetRules(const DigestRules& rules) {
+  if (rules != rules_) served_ = {};
+  rules_ = rules;
+}
+
+void Digests::Start() {
+  background_.Spawn(Watch());
+}
+
+async::Task<void> Digests::Watch() {
+  for (bool was_told = false;;) {
+    const base::Result<> done = co_await Run();
+    // Once, however often it is tried again.
+    if (!done && !was_told) {
+      base::LogWarning("held_digests_late",
+                       {{"why", done.error().message()}, {"do", "they are sent once that is over"}});
+    }
+    was_told = !done.has_value();
+    co_await async::Sleep(done ? std::chrono::seconds(kLookEvery) : kTryAgainAfter);
+  }
+}
+
+async::Task<base::Result<>> Digests::Run() {
+  const base::WallTime now = world_.clock->WallNow();
+  if (!rules_.at || now < base::kEarliestNow) co_return base::Result<>();
+  if (world_.queue->IsReadOnly()) co_return base::Result<>();  // Another node of the cluster may send them.
+  const base::WallTime due = LatestTimeOfDay(now, *rules_.at);
+  if (due == served_) co_return base::Result<>();
+  queue::QueueId after;
+  for (bool is_end = false; !is_end;) {
+    Found found;
+    is_end = co_await Gather(due, &after, &found);
+    for (auto& [user, places] : found.untold) CO_RETURN_IF_ERROR(co_await Tell(user, std::move(places)));
+    for (Place& place : found.expired) CO_RETURN_IF_ERROR(co_await End(std::move(place)));
+  }
+  served_ = due;
+  co_return base::Result<>();
+}
+
+// ---- What there is to do ----
+
+async::Task<bool> Digests::Gather(base::WallTime due, queue::QueueId* after, Found* found) const {
+  async::Turn turn;
+  while (found->size < kFoundMax) {
+    if (turn.IsOver()) co_await turn.Pass();
+    const std::vector<queue::QueuedMail> mails = world_.queue->List(*after, kListedAtOnce);
+    if (mails.empty()) co_return true;
+    *after = mails.back().id;
+    for (const queue::QueuedMail& mail : mails) Add(mail, due, found);
+  }
+  co_return false;
+}
+
+void Digests::Add(const queue::QueuedMail& mail, base::WallTime due, Found* found) const {
+  if (mail.cls != mail::Class::kHeld || mail.queued_at > due) return;
+  if (std::vector<std::uint32_t> expired = ExpiredOf(mail); !expired.empty()) {
+    found->expired.push_back({mail.id, std::move(expired)});
+    found->size += 1;
+    return;
+  }
+  if (!IsForUsers(mail)) return;
+  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
+    if (!MustBeNamed(mail, mail.recipients[i])) continue;
+    std::string account = world_.account_of(mail.recipients[i].address);
+    if (account.empty()) continue;
+    std::vector<Place>& places = found->untold[{mail.id.partition, std::move(account)}];
+    const bool is_known = !places.empty() && places.back().mail == mail.id;
+    if (!is_known) places.push_back({mail.id, {}});
+    places.back().recipients.push_back(i);
+    found->size += 1;
+  }
+}
+
+// Who was told that it is kept without an end is told again once there is one.
+bool Digests::MustBeNamed(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const {
+  const bool has_new_end = rules_.keep.count() > 0 && recipient.next_attempt == kNoEnd;
+  return IsHeldFor(mail, recipient) && (!recipient.was_told || has_new_end);
+}
+
+// Only where nobody waits for the mail any more: its bytes are the same for all.
+std::vector<std::uint32_t> Digests::ExpiredOf(const queue::QueuedMail& mail) const {
+  const base::WallTime now = world_.clock->WallNow();
+  if (rules_.keep.count() == 0 || mail.queued_at + rules_.keep > now) return {};
+  std::vector<std::uint32_t> expired;
+  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
+    const queue::RecipientStatus& recipient = mail.recipients[i];
+    if (queue::IsOver(recipient.state)) continue;
+    // Of who was told, the queue keeps there what the digest said.
+    const base::WallTime kept_until = recipient.next_attempt;
+    const bool is_over = IsHeldFor(mail, recipient) && recipient.was_told && kept_until != kNoEnd && kept_until <= now;
+    if (!is_over) return {};
+    expired.push_back(i);
+  }
+  return expired;
+}
+
+// ---- Digests ----
+
+async::Task<base::Result<>> Digests::Tell(User user, std::vector<Place> places) {
+  const auto account = co_await world_.find_account(user.second);
+  if (!account && account.error().code() == base::Errc::kNotFound) co_return base::Result<>();
+  CO_RETURN_IF_ERROR(account);
+  CO_RETURN_IF_ERROR(co_await world_.key->Ensure());
+  for (std::size_t at = 0; at < places.size(); at += kItemsMax) {
+    const std::size_t count = std::min(kItemsMax, places.size() - at);
+    CO_RETURN_IF_ERROR(co_await Send(user, std::span(places).subspan(at, count)));
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> Digests::Send(User user, std::span<const Place> places) {
+  const base::WallTime now = world_.clock->WallNow();
+  Digest digest{.account = user.second, .id = base::RandomHex(8), .now = now, .zone = ZoneAt(now)};
+  std::vector<queue::NamedInDigest> named;
+  for (const Place& place : places) {
+    std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);
+    if (!mail || !IsHeldFor(*mail, mail->recipients[place.recipients.front()])) continue;
+    const base::WallTime end =
+        rules_.keep.count() == 0 ? kNoEnd : std::max(mail->queued_at + rules_.keep, now + kNamedBefore);
+    auto item = co_await Describe(*std::move(mail), place.recipients.front(), user.second);
+    if (!item) continue;
+    item->kept_until = end;
+    digest.items.push_back(*std::move(item));
+    for (const std::uint32_t recipient : place.recipients) named.push_back({place.mail.index, recipient, end});
+  }
+  if (digest.items.empty()) co_return base::Result<>();
+  replog::BodyWriter writer = world_.queue->NewNoticeBody();
+  CO_RETURN_IF_ERROR(co_await writer.Write(ComposeDigest(digest)));
+  queue::Notice notice;
+  ASSIGN_OR_CO_RETURN(notice.body, co_await writer.Finish());
+  notice.envelope.id = digest.id;
+  // Nobody is to hear of one that a full mailbox does not take.
+  notice.envelope.recipients = {{.address = user.second, .notify = mail::kNotifyNever}};
+  notice.envelope.smtputf8 = !mail::IsAscii(user.second);
+  notice.envelope.body = mail::BodyType::k8BitMime;
+  notice.envelope.received = now;
+  CO_RETURN_IF_ERROR(co_await world_.queue->TellOfHeld(user.first, std::move(named), std::move(notice)));
+  if (world_.metrics.digests != nullptr) world_.metrics.digests->Add();
+  base::LogInfo("held_digest_queued", {{"id", digest.id}, {"to", user.second}, {"mails", digest.items.size()}});
+  co_return base::Result<>();
+}
+
+async::Task<std::optional<DigestItem>> Digests::Describe(queue::QueuedMail mail, std::uint32_t recipient,
+                                                         std::string account) {
+  const auto header = co_await world_.queue->ReadBody(mail.id, 0, kHeaderBytesMax);
+  if (!header && header.error().code() == base::Errc::kNotFound) co_return std::nullopt;
+  // One whose header cannot be read is named all the same.
+  const mail::EnvelopeFields fields = mail::ParseEnvelopeFields(header ? *header : std::string());
+  DigestItem item{.address = mail.envelope.sender, .came = mail.queued_at};
+  if (!fields.from.empty()) {
+    const mail::ListedAddress& author = fields.from.front();
+    item.name = mail::DecodeHeaderText(author.name.value_or(""));
+    item.address = mail::DecodeHeaderText(author.mailbox.value_or("") + "@" + author.host.value_or(""));
+  }
+  item.subject = mail::DecodeHeaderText(fields.subject.value_or(""));
+  item.why = WhyHeld(mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields)).value_or(mail::Verdict()));
+  ReleaseName name{.mail = mail.id, .recipient = recipient, .proof = {}};
+  name.proof = ProofOf(world_.key->bytes(), name, mail.envelope.id, account);
+  item.release_address = name.ToString() + account.substr(account.rfind('@'));
+  co_return item;
+}
+
+// ---- The end ----
+
+async::Task<base::Result<>> Digests::End(Place place) {
+  const std::optional<queue::QueuedMail> mail = world_.queue->Show(place.mail);
+  const base::Result<> dropped = co_await world_.queue->Drop(place.mail, std::move(place.recipients));
+  if (!dropped && dropped.error().code() == base::Errc::kNotFound) co_return base::Result<>();
+  CO_RETURN_IF_ERROR(dropped);
+  if (world_.metrics.expired != nullptr) world_.metrics.expired->Add();
+  base::LogWarning("held_mail_expired", {{"queue_id", place.mail.ToString()},
+                                         {"id", mail ? mail->envelope.id : ""},
+                                         {"from", mail ? mail->envelope.sender : ""},
+                                         {"bytes", mail ? mail->size_bytes : 0}});
+  co_return base::Result<>();
+}
+
+}  // namespace deliver::held

@@ -1,0 +1,103 @@
+// Digests: tells users each day what is held for them, and ends what was held long enough.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "base/metrics.h"
+#include "base/result.h"
+#include "deliver/quarantine/digest_text.h"
+#include "deliver/quarantine/quarantine.h"
+#include "queue/mail_queue.h"
+#include "store/types.h"
+
+namespace deliver::held {
+
+struct DigestRules {
+  std::optional<std::chrono::minutes> at{};  // Time of day; nothing: none are sent.
+  std::chrono::days keep{0};                 // 0: for ever.
+  friend bool operator==(const DigestRules&, const DigestRules&) = default;
+};
+
+struct DigestMetrics {
+  base::Counter* digests = nullptr;
+  base::Counter* expired = nullptr;  // Mails.
+};
+
+// A digest names what came before the latest time of day at which digests go, and was not named yet. Which mail was
+// named is noted in the queue, in the log entry that queues the digest: so a node that was down sends it at its start,
+// and no crash sends it twice.
+//
+// Mail ends only after a digest has said until when it is kept, and that was a day before at least. So mail for
+// somebody without a mailbox here is held until an operator decides.
+//
+// Thread: the queue's shard. Borrows all of World. Start() once, then await Stop() before destruction. Memory: what one
+// digest names, and kFoundMax places of mails.
+class Digests {
+ public:
+  struct World {
+    async::Executor executor;
+    queue::MailQueue* queue = nullptr;
+    std::function<async::Task<base::Result<store::Account>>(std::string address)> find_account;
+    const base::Clock* clock = nullptr;
+    ReleaseKey* key = nullptr;
+    AccountOf account_of;
+    DigestMetrics metrics{};
+  };
+
+  static constexpr std::size_t kItemsMax = 50;  // Of one digest; of more a user gets several.
+  static constexpr std::chrono::days kNamedBefore{1};
+
+  Digests(World world, DigestRules rules);
+
+  // From the next look at the clock on, within seconds.
+  void SetRules(const DigestRules& rules);
+  void Start();
+  async::Task<void> Stop() { return background_.Stop(); }
+
+  // Does what is due by now, once. Errors: those of queue and store; what is left is done by the next call.
+  async::Task<base::Result<>> Run();
+
+ private:
+  static constexpr std::size_t kFoundMax = 100'000;
+  // Of a mail, the recipients that something is to be done for.
+  struct Place {
+    queue::QueueId mail;
+    std::vector<std::uint32_t> recipients;
+  };
+  // Entries of the log are of one partition, so a digest is.
+  using User = std::pair<replog::PartitionId, std::string>;
+  struct Found {
+    std::map<User, std::vector<Place>> untold;
+    std::vector<Place> expired;
+    std::size_t size = 0;
+  };
+
+  async::Task<void> Watch();
+  // Looks through the queue from `after` on. True: to its end.
+  async::Task<bool> Gather(base::WallTime due, queue::QueueId* after, Found* found) const;
+  void Add(const queue::QueuedMail& mail, base::WallTime due, Found* found) const;
+  bool MustBeNamed(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const;
+  std::vector<std::uint32_t> ExpiredOf(const queue::QueuedMail& mail) const;
+  async::Task<base::Result<>> Tell(User user, std::vector<Place> places);
+  async::Task<base::Result<>> Send(User user, std::span<const Place> places);
+  // Nothing: it has left the queue.
+  async::Task<std::optional<DigestItem>> Describe(queue::QueuedMail mail, std::uint32_t recipient, std::string account);
+  async::Task<base::Result<>> End(Place place);
+
+  World world_;
+  DigestRules rules_;
+  base::WallTime served_{};  // The time of day that nothing is left to do for.
+  async::TaskGroup background_;
+};
+
+}  // namespace deliver::held

@@ -1,0 +1,47 @@
+#include "deliver/quarantine/quarantine.h"
+
+#include <algorithm>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "base/random.h"
+#include "mail/verdict_fields.h"
+
+namespace deliver::held {
+namespace {
+
+constexpr const char* kName = "held/release-key";  // Of the site value.
+constexpr std::size_t kKeyBytes = 32;
+constexpr std::string_view kVirusReason = "virus_found";  // As in docs/filter.md, "What counts".
+
+}  // namespace
+
+bool IsForUsers(const queue::QueuedMail& mail) {
+  const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
+  return !verdict || std::ranges::find(verdict->reasons, kVirusReason, &mail::Reason::name) == verdict->reasons.end();
+}
+
+async::Task<base::Result<>> ReleaseKey::Load() {
+  auto found = co_await store_->GetSiteValue(kName);
+  if (found) {
+    bytes_ = *std::move(found);
+  } else if (found.error().code() != base::Errc::kNotFound) {
+    co_return std::move(found).error();
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> ReleaseKey::Ensure() {
+  if (!bytes_.empty()) co_return base::Result<>();
+  const base::Result<> loaded = co_await Load();
+  if (!loaded && loaded.error().code() != base::Errc::kCorrupt) co_return loaded;
+  if (!bytes_.empty()) co_return loaded;
+  std::string made(kKeyBytes, '\0');
+  base::SecureRandom(std::as_writable_bytes(std::span(made)));
+  CO_RETURN_IF_ERROR(co_await store_->PutSiteValue(kName, made));
+  bytes_ = std::move(made);
+  co_return base::Result<>();
+}
+
+}  // namespace deliver::held

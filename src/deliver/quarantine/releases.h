@@ -1,0 +1,52 @@
+// Releases: what mail to release addresses does.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/metrics.h"
+#include "base/result.h"
+#include "deliver/quarantine/quarantine.h"
+#include "deliver/quarantine/release_address.h"
+#include "mail/address.h"
+#include "queue/mail_queue.h"
+
+namespace deliver::held {
+
+// Thread: the queue's shard. Borrows queue and key.
+class Releases {
+ public:
+  struct World {
+    queue::MailQueue* queue = nullptr;
+    const ReleaseKey* key = nullptr;
+    AccountOf account_of;
+    base::Counter* released = nullptr;  // Mails, each for one user.
+    // Hears of a mail that a user wants, while it is still held: a filter can learn from it. Null: nobody does.
+    std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
+  };
+  explicit Releases(World world) : world_(std::move(world)) {}
+
+  // Whether it has the form of one. Quick.
+  static bool IsReleaseAddress(const mail::Address& address) { return ReleaseName::Parse(address.local).has_value(); }
+
+  // Whether a mail to this address would release something now; without I/O. Errors, each with a sentence for who
+  // writes to it: kDenied (we never made it), kNotFound (the mail is not held any more).
+  base::Result<> Check(const mail::Address& address) const;
+  // Lets the held mail through to its user. Durable when it returns. Errors: as Check(), and those of the queue.
+  async::Task<base::Result<>> Release(mail::Address address);
+
+ private:
+  struct Held {
+    queue::QueueId mail;
+    std::string account;
+    std::vector<std::uint32_t> recipients;  // All that are this user's.
+  };
+  base::Result<Held> Find(const mail::Address& address) const;
+
+  World world_;
+};
+
+}  // namespace deliver::held

@@ -1,0 +1,53 @@
+#include "deliver/remote/dial.h"
+
+#include <utility>
+
+#include <boost/asio/ip/address.hpp>
+
+#include "net/connector.h"
+#include "net/interface_addresses.h"
+#include "net/unix_connector.h"
+
+namespace deliver {
+namespace {
+
+using Connected = base::Result<std::unique_ptr<net::Connection>>;
+
+bool IsLoopback(const std::string& ip) {
+  boost::system::error_code not_an_address;
+  return asio::ip::make_address(ip, not_an_address).is_loopback();
+}
+
+std::string ConfiguredSourceOf(const DialOptions& options, const std::string& ip) {
+  const std::string& source = ip.contains(':') ? options.source_v6 : options.source_v4;
+  // Who listens at loopback expects this machine, and not the address that it has for others.
+  return IsLoopback(source) == IsLoopback(ip) ? source : "";
+}
+
+async::Task<Connected> DialOnce(Endpoint endpoint, net::DeadlineSweep* sweep, DialOptions options) {
+  if (endpoint.ip.empty()) {
+    const async::Executor executor = co_await asio::this_coro::executor;
+    ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> local, net::ConnectUnix(executor, endpoint.name, sweep));
+    co_return local;
+  }
+  std::string source = ConfiguredSourceOf(options, endpoint.ip);
+  net::ConnectOptions connect{
+      .ip = std::move(endpoint.ip), .port = endpoint.port, .source_ip = std::move(source), .timeout = options.timeout};
+  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await net::Connect(std::move(connect), sweep));
+  co_return connection;
+}
+
+}  // namespace
+
+Dial DialNetwork(net::DeadlineSweep* sweep, DialOptions options) {
+  return [sweep, options = std::move(options)](Endpoint endpoint) {
+    return DialOnce(std::move(endpoint), sweep, options);
+  };
+}
+
+std::string SourceAddressOf(const DialOptions& options, const std::string& ip) {
+  const std::string source = ConfiguredSourceOf(options, ip);
+  return source.empty() ? net::RoutedSourceOf(ip) : source;
+}
+
+}  // namespace deliver

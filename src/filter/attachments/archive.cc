@@ -1,0 +1,143 @@
+#include "filter/attachments/archive.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/bytes.h"
+
+namespace filter {
+namespace {
+
+using namespace std::string_view_literals;
+
+constexpr std::size_t kFilesMax = 200;
+constexpr std::string_view kZipFile = "PK\x03\x04"sv;
+constexpr std::string_view kRar4 = "Rar!\x1a\x07\0"sv;
+constexpr std::string_view kRar5 = "Rar!\x1a\x07\x01\0"sv;
+
+// APPNOTE.TXT 4.3.7, "Local file header".
+void ReadZip(std::string_view bytes, Archive* archive) {
+  constexpr std::uint16_t kIsEncrypted = 1;
+  constexpr std::uint16_t kSizeFollows = 8;
+  constexpr std::uint16_t kDeflate = 8;
+  while (bytes.starts_with(kZipFile) && archive->files.size() < kFilesMax) {
+    base::Decoder in(bytes.substr(kZipFile.size()));
+    in.U16();  // Version.
+    const std::uint16_t flags = in.U16();
+    const std::uint16_t method = in.U16();
+    in.Raw(8);  // Time and checksum.
+    const std::uint32_t packed_bytes = in.U32();
+    in.U32();
+    const std::uint16_t name_bytes = in.U16();
+    const std::uint16_t extra_bytes = in.U16();
+    ArchivedFile file{
+        .name = in.Raw(name_bytes), .is_encrypted = (flags & kIsEncrypted) != 0, .is_deflated = method == kDeflate};
+    if (!in.ok()) return;
+    in.Raw(extra_bytes);
+    const std::size_t data = bytes.size() - in.remaining();
+    // Where the size only follows the bytes, the next file tells it.
+    const bool is_sized = packed_bytes > 0 || (flags & kSizeFollows) == 0;
+    const std::size_t end = std::min(is_sized ? data + packed_bytes : bytes.find(kZipFile, data), bytes.size());
+    file.packed = bytes.substr(data, end - data);
+    archive->files.push_back(file);
+    bytes.remove_prefix(end);
+  }
+}
+
+// technote.txt of RAR 3: blocks with a header each, behind which ADD_SIZE bytes may lie.
+void ReadRar4(std::string_view bytes, Archive* archive) {
+  constexpr std::uint8_t kArchiveHeader = 0x73;
+  constexpr std::uint8_t kFileHeader = 0x74;
+  constexpr std::uint16_t kNamesAreEncrypted = 0x80;
+  constexpr std::uint16_t kIsEncrypted = 4;
+  constexpr std::uint16_t kHasLargeSizes = 0x100;
+  constexpr std::uint16_t kHasMore = 0x8000;
+  constexpr std::size_t kBlockBytesMin = 7;
+  while (archive->files.size() < kFilesMax) {
+    base::Decoder in(bytes);
+    in.U16();  // Checksum.
+    const std::uint8_t type = in.U8();
+    const std::uint16_t flags = in.U16();
+    const std::uint16_t header_bytes = in.U16();
+    const std::uint64_t more_bytes = (flags & kHasMore) != 0 || type == kFileHeader ? in.U32() : 0;
+    if (type == kArchiveHeader && (flags & kNamesAreEncrypted) != 0) archive->hides_names = true;
+    if (type == kFileHeader) {
+      in.Raw(15);  // Size, system, checksum, time, version, method.
+      const std::uint16_t name_bytes = in.U16();
+      in.Raw((flags & kHasLargeSizes) != 0 ? 12 : 4);
+      const std::string_view name = in.Raw(name_bytes);
+      // Behind a NUL it stands again, in Unicode.
+      if (in.ok()) {
+        archive->files.push_back(
+            {.name = name.substr(0, name.find('\0')), .is_encrypted = (flags & kIsEncrypted) != 0});
+      }
+    }
+    const std::uint64_t size = header_bytes + more_bytes;
+    if (!in.ok() || archive->hides_names || header_bytes < kBlockBytesMin || size >= bytes.size()) return;
+    bytes.remove_prefix(size);
+  }
+}
+
+// Whether one of a file's extra records is that of its encryption.
+bool HasEncryption(std::string_view extra) {
+  constexpr std::uint64_t kEncryption = 1;
+  while (!extra.empty()) {
+    base::Decoder in(extra);
+    const std::uint64_t size = in.Varint();
+    const std::size_t begin = extra.size() - in.remaining();
+    if (in.Varint() == kEncryption && in.ok()) return true;
+    if (!in.ok() || size >= extra.size() - begin) return false;
+    extra.remove_prefix(begin + size);
+  }
+  return false;
+}
+
+// "RAR 5.0 archive format": blocks again, with numbers of variable length.
+void ReadRar5(std::string_view bytes, Archive* archive) {
+  constexpr std::uint64_t kFileHeader = 2;
+  constexpr std::uint64_t kEncryptionHeader = 4;
+  while (archive->files.size() < kFilesMax) {
+    base::Decoder block(bytes);
+    block.U32();  // Checksum.
+    const std::string_view header = block.Text();
+    base::Decoder in(header);
+    const std::uint64_t type = in.Varint();
+    const std::uint64_t flags = in.Varint();
+    const std::uint64_t extra_bytes = (flags & 1) != 0 ? in.Varint() : 0;
+    const std::uint64_t data_bytes = (flags & 2) != 0 ? in.Varint() : 0;
+    if (type == kEncryptionHeader) archive->hides_names = true;
+    if (type == kFileHeader) {
+      const std::uint64_t file_flags = in.Varint();
+      in.Varint();                                                                // Size.
+      in.Varint();                                                                // Attributes.
+      in.Raw(((file_flags & 2) != 0 ? 4 : 0) + ((file_flags & 4) != 0 ? 4 : 0));  // Time, checksum.
+      in.Varint();                                                                // Method.
+      in.Varint();                                                                // System.
+      const std::string_view name = in.Text();
+      if (in.ok() && extra_bytes <= header.size()) {
+        archive->files.push_back(
+            {.name = name, .is_encrypted = HasEncryption(header.substr(header.size() - extra_bytes))});
+      }
+    }
+    if (!in.ok() || !block.ok() || archive->hides_names || data_bytes >= block.remaining()) return;
+    bytes.remove_prefix(bytes.size() - block.remaining() + data_bytes);
+  }
+}
+
+}  // namespace
+
+std::optional<Archive> ReadArchive(std::string_view bytes) {
+  Archive archive;
+  if (bytes.starts_with(kZipFile)) {
+    ReadZip(bytes, &archive);
+  } else if (bytes.starts_with(kRar5)) {
+    ReadRar5(bytes.substr(kRar5.size()), &archive);
+  } else if (bytes.starts_with(kRar4)) {
+    ReadRar4(bytes.substr(kRar4.size()), &archive);
+  } else {
+    return std::nullopt;
+  }
+  return archive;
+}
+
+}  // namespace filter

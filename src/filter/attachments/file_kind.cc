@@ -1,0 +1,150 @@
+#include "filter/attachments/file_kind.h"
+
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "filter/attachments/archive.h"
+#include "filter/attachments/office_macros.h"
+#include "mail/ascii.h"
+
+namespace filter {
+namespace {
+
+using namespace std::string_view_literals;
+
+// People in companies send each other macros and archives with a password, so these alone make no mail suspect.
+constexpr double kProgram = 5;
+constexpr double kDiskImage = 4;
+constexpr double kScript = 3.5;
+constexpr double kNotebook = 3;
+constexpr double kMacros = 3;
+constexpr double kPackedAgain = 1.5;
+
+struct Magic {
+  std::size_t offset;
+  std::string_view bytes;
+  std::string_view reason;
+  double points;
+  std::string_view what;
+};
+constexpr auto kMagics = std::to_array<Magic>({
+    {0, "\177ELF"sv, "program_attached", kProgram, "is a Linux program"},
+    {0, "\xfe\xed\xfa\xce"sv, "program_attached", kProgram, "is a macOS program"},
+    {0, "\xfe\xed\xfa\xcf"sv, "program_attached", kProgram, "is a macOS program"},
+    {0, "\xce\xfa\xed\xfe"sv, "program_attached", kProgram, "is a macOS program"},
+    {0, "\xcf\xfa\xed\xfe"sv, "program_attached", kProgram, "is a macOS program"},
+    {0, "\xca\xfe\xba\xbe"sv, "program_attached", kProgram, "is a Java or macOS program"},
+    {0, "L\0\0\0\x01\x14\x02\0"sv, "program_attached", kProgram, "is a Windows shortcut"},
+    {0, "#@~^"sv, "program_attached", kProgram, "is an encoded script"},
+    {0, "ITSF\x03\0\0\0"sv, "program_attached", kProgram, "is a Windows help file, which may run programs"},
+    // ECMA-119 §8.1: the first volume descriptor lies behind 16 sectors of 2 KiB. [MS-VHDX] 2.2.1.
+    {32769, "CD001"sv, "disk_image_attached", kDiskImage, "is a disk image"},
+    {0, "vhdxfile"sv, "disk_image_attached", kDiskImage, "is a disk image"},
+    {0, "conectix"sv, "disk_image_attached", kDiskImage, "is a disk image"},
+    // [MS-ONESTORE] 2.3.1, guidFileType.
+    {0, "\xe4\x52\x5c\x7b\x8c\xd8\xa7\x4d\xae\xb1\x53\x78\xd0\x29\x96\xd3"sv, "onenote_attached", kNotebook,
+     "is a OneNote notebook, which may have programs in it"},
+});
+
+// Endings of names, with a space on both sides. A double click runs these, or something that they name.
+constexpr std::string_view kRunNames =
+    " ade adp apk application appref-ms appx appxbundle bat cab chm cmd com cpl diagcab diagcfg diagpkg exe hta ins "
+    "isp jar jnlp js jse library-ms lnk mde mjs msc msi msix msixbundle msp mst pif ps1 reg scf scr sct search-ms "
+    "searchconnector-ms settingcontent-ms shb url vb vbe vbs ws wsc wsf wsh xll ";
+// What people write programs in: whole folders of them are honest.
+constexpr std::string_view kSourceNames = " bat cmd com jar js mjs ps1 reg url vb ";
+constexpr std::string_view kDiskImageNames = " dmg img iso vhd vhdx ";
+constexpr std::string_view kMacroNames = " docm dotm potm ppam ppsm pptm sldm xlam xlsm xltm ";
+constexpr std::string_view kArchiveNames = " 7z ace arj gz lzh rar tgz xz z zip ";
+
+bool IsAmong(std::string_view names, const std::string& ending) {
+  return !ending.empty() && names.contains(' ' + ending + ' ');
+}
+
+// "scr" of "photo.jpg.SCR . ": as Windows reads it.
+std::string EndingOf(std::string_view name) {
+  while (!name.empty() && (name.back() == ' ' || name.back() == '.')) name.remove_suffix(1);
+  const std::size_t dot = name.rfind('.');
+  return dot == std::string_view::npos ? std::string() : mail::LowerAscii(name.substr(dot + 1));
+}
+
+bool IsWindowsProgram(std::string_view bytes) {
+  // Text may begin with "MZ" too, but its first bytes have no NUL.
+  constexpr std::size_t kDosHeaderBytes = 64;
+  return bytes.size() >= kDosHeaderBytes && bytes.starts_with("MZ") && bytes.substr(0, kDosHeaderBytes).contains('\0');
+}
+
+// [MS-CFB] with the class of Windows Installer's packages: {000C1084-0000-0000-C000-000000000046}.
+bool IsInstaller(std::string_view bytes) {
+  constexpr std::string_view kCompoundFile = "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"sv;
+  constexpr std::string_view kClass = "\x84\x10\x0c\0\0\0\0\0\xc0\0\0\0\0\0\0\x46"sv;
+  return bytes.starts_with(kCompoundFile) && bytes.contains(kClass);
+}
+
+// A page that runs as a program, whatever it is called.
+bool IsHtmlApplication(std::string_view bytes) {
+  constexpr std::size_t kHeadBytes = 4096;
+  return mail::LowerAscii(bytes.substr(0, kHeadBytes)).contains("<hta:application");
+}
+
+FileKind KindOfEntry(const ArchivedFile& file) {
+  const std::string ending = EndingOf(file.name);
+  const bool is_in_folder = file.name.find_first_of("/\\") != std::string_view::npos;
+  const bool runs = IsAmong(kRunNames, ending) || IsAmong(kDiskImageNames, ending);
+  if (runs && !(is_in_folder && IsAmong(kSourceNames, ending))) {
+    return {"program_in_archive", kProgram, fmt::format("has \"{}\" in it", file.name)};
+  }
+  if (file.is_encrypted) return {"encrypted_archive", kPackedAgain, "has a password"};
+  if (!is_in_folder && IsAmong(kArchiveNames, ending)) {
+    return {"archive_in_archive", kPackedAgain, fmt::format("has \"{}\" in it", file.name)};
+  }
+  return {};
+}
+
+FileKind KindOfArchive(const Archive& archive) {
+  if (HasMacros(archive)) return {"macros_attached", kMacros, "has macros"};
+  FileKind worst;
+  if (archive.hides_names) worst = {"encrypted_archive", kPackedAgain, "has a password"};
+  for (const ArchivedFile& file : archive.files) {
+    FileKind kind = KindOfEntry(file);
+    if (kind.points > worst.points) worst = std::move(kind);
+  }
+  return worst;
+}
+
+FileKind KindByBytes(std::string_view bytes) {
+  for (const Magic& magic : kMagics) {
+    if (bytes.size() <= magic.offset || !bytes.substr(magic.offset).starts_with(magic.bytes)) continue;
+    return {magic.reason, magic.points, std::string(magic.what)};
+  }
+  if (IsWindowsProgram(bytes)) return {"program_attached", kProgram, "is a Windows program"};
+  if (IsInstaller(bytes)) return {"program_attached", kProgram, "installs a Windows program"};
+  if (IsHtmlApplication(bytes)) return {"script_attached", kScript, "is a page that runs as a program"};
+  if (HasOldMacros(bytes)) return {"macros_attached", kMacros, "has macros"};
+  if (const auto archive = ReadArchive(bytes)) return KindOfArchive(*archive);
+  return {};
+}
+
+FileKind KindByName(std::string_view name) {
+  const std::string ending = EndingOf(name);
+  if (IsAmong(kRunNames, ending)) return {"script_attached", kScript, "would run"};
+  if (IsAmong(kDiskImageNames, ending)) return {"disk_image_attached", kDiskImage, "is a disk image"};
+  if (IsAmong(kMacroNames, ending)) return {"macros_attached", kMacros, "has macros"};
+  return {};
+}
+
+}  // namespace
+
+FileKind KindOfFile(std::string_view name, std::string_view bytes) {
+  FileKind by_bytes = KindByBytes(bytes);
+  FileKind by_name = KindByName(name);
+  return by_name.points > by_bytes.points ? std::move(by_name) : std::move(by_bytes);
+}
+
+bool RunsByName(std::string_view name) {
+  return IsAmong(kRunNames, EndingOf(name));
+}
+
+}  // namespace filter

@@ -1,0 +1,110 @@
+#include "filter/reputation/known_identity.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "filter/saved_mail.h"
+#include "filter/sender/authentication_results.h"
+#include "filter/sender/dns_name.h"
+#include "mail/address.h"
+#include "mail/address_list.h"
+#include "mail/header.h"
+
+namespace filter {
+namespace {
+
+using sender::DkimResult;
+using sender::Dmarc;
+using sender::Spf;
+
+// Whether who speaks for `domain` speaks for the other one: itself or one below it. Not the other way round: below some
+// domains everybody can have his own.
+bool SpeaksFor(std::string_view domain, std::string_view other) {
+  if (domain == other) return true;
+  return domain.contains('.') && other.size() > domain.size() && other.ends_with(domain) &&
+         other[other.size() - domain.size() - 1] == '.';
+}
+
+// Most domains without a DMARC record have SPF or sign all the same.
+bool IsProven(std::string_view domain, const Findings& known) {
+  if (domain.empty()) return false;
+  if (known.dmarc && known.dmarc->domain == domain) {
+    if (known.dmarc->state == Dmarc::State::kPass) return true;
+    if (known.dmarc->state == Dmarc::State::kFail) return false;  // The domain may want more than what follows.
+  }
+  if (known.spf && known.spf->state == Spf::State::kPass && !known.spf->is_of_helo &&
+      SpeaksFor(known.spf->domain, domain)) {
+    return true;
+  }
+  return known.signatures && std::ranges::any_of(known.signatures->dkim, [domain](const DkimResult& signature) {
+           return signature.state == DkimResult::State::kPass &&
+                  SpeaksFor(sender::CanonicalName(signature.domain), domain);
+         });
+}
+
+// Mail programs don't agree which of several they show.
+std::string AuthorIn(std::string_view header) {
+  const auto fields = mail::FindHeaders(header, "From");
+  if (fields.size() != 1) return {};
+  const auto addresses = mail::ParseAddressList(fields.front(), 2);
+  if (addresses.size() != 1 || !addresses.front().mailbox || !addresses.front().host) return {};
+  const mail::Address typed{.local = *addresses.front().mailbox, .domain = *addresses.front().host};
+  return CanonicalAddress(typed.ToString());
+}
+
+// The domains in one property of the results by which a method has passed.
+std::vector<std::string> PassedDomains(const sender::AuthenticationResults& results, std::string_view method,
+                                       std::string_view name) {
+  std::vector<std::string> domains;
+  for (const auto& entry : results.entries) {
+    if (entry.method != method || entry.result != "pass") continue;
+    for (const auto& property : entry.properties) {
+      if (property.name != name) continue;
+      domains.push_back(sender::CanonicalName(property.value.substr(property.value.rfind('@') + 1)));
+    }
+  }
+  return domains;
+}
+
+}  // namespace
+
+std::string CanonicalAddress(std::string_view address) {
+  const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
+  return parsed ? parsed->CanonicalKey() : std::string();
+}
+
+Identity AuthorOf(const Mail& mail) {
+  Identity author{.address = AuthorIn(mail.header())};
+  author.is_proven = IsProven(author.domain(), mail.known);
+  return author;
+}
+
+Identity EnvelopeSenderOf(const Mail& mail) {
+  Identity sender{.address = CanonicalAddress(mail.sender)};
+  const std::optional<Spf>& spf = mail.known.spf;
+  // No signature covers the envelope: who has a signed mail of the domain may send it on with any sender.
+  const bool lets_send = spf && spf->state == Spf::State::kPass && !spf->is_of_helo && spf->domain == sender.domain();
+  sender.is_proven = !sender.address.empty() && lets_send;
+  return sender;
+}
+
+// Our fields may have the name of any node of a cluster, so they are known by their place: no client writes before our
+// Received.
+std::string ProvenDomainOfKept(std::string_view message) {
+  const std::string_view text = ReadSavedMail(message).text;
+  const auto body = mail::FindHeader(message.substr(0, message.size() - text.size()), "Authentication-Results");
+  const auto results = sender::ParseResults(body.value_or(""));
+  if (!results) return {};
+  if (const auto aligned = PassedDomains(*results, "dmarc", "from"); !aligned.empty()) return aligned.front();
+  const Identity author{.address = AuthorIn(text.substr(0, mail::HeaderSize(text)))};
+  const auto speaks_for_author = [&author](const std::string& domain) { return SpeaksFor(domain, author.domain()); };
+  const std::vector<std::string> by_spf = PassedDomains(*results, "spf", "mailfrom");
+  if (std::ranges::any_of(by_spf, speaks_for_author) ||
+      std::ranges::any_of(PassedDomains(*results, "dkim", "d"), speaks_for_author)) {
+    return std::string(author.domain());
+  }
+  return by_spf.empty() ? std::string() : by_spf.front();
+}
+
+}  // namespace filter

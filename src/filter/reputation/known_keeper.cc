@@ -1,0 +1,132 @@
+#include "filter/reputation/known_keeper.h"
+
+#include <utility>
+
+#include "base/log.h"
+
+namespace filter {
+namespace {
+
+using base::Errc;
+using base::Error;
+using base::Result;
+using Part = KnownSenders::Part;
+
+constexpr std::string_view kListsName = known::SenderLists::kSiteValueName;
+
+std::string NameOf(Part part) {
+  constexpr std::string_view kNames[] = {"senders/correspondents", "senders/reputation", "senders/accounts"};
+  return std::string(kNames[static_cast<std::size_t>(part)]);
+}
+
+void LogLost(std::string_view name, const Error& error) {
+  base::LogWarning("senders_forgotten",
+                   {{"name", name},
+                    {"why", error.message()},
+                    {"do", "nothing for what is learned; write lists of good and bad senders anew"}});
+}
+
+}  // namespace
+
+KnownKeeper::KnownKeeper(World world)
+    : world_(std::move(world)), never_(world_.executor), background_(world_.executor, "known senders") {}
+
+async::Task<void> KnownKeeper::Load() {
+  for (const Part part : KnownSenders::kParts) {
+    const Result<std::string> text = co_await world_.get(NameOf(part));
+    if (!text && text.error().code() == Errc::kNotFound) continue;
+    const Result<> read = text ? world_.senders->Read(part, *text) : Result<>(std::unexpected(text.error()));
+    if (!read) LogLost(NameOf(part), read.error());
+  }
+  const Result<std::string> text = co_await world_.get(std::string(kListsName));
+  if (!text && text.error().code() == Errc::kNotFound) co_return;
+  Result<known::SenderLists> lists = text ? known::SenderLists::Read(*text) : std::unexpected(text.error());
+  if (lists) {
+    world_.senders->SetLists(*std::move(lists));
+  } else {
+    LogLost(kListsName, lists.error());
+  }
+}
+
+void KnownKeeper::Start() {
+  background_.Spawn(Watch());
+}
+
+async::Task<void> KnownKeeper::Stop() {
+  co_await background_.Stop();
+  co_await KeepNew();
+}
+
+async::Task<void> KnownKeeper::Watch() {
+  for (;;) {
+    co_await never_.WaitFor(kEvery);
+    co_await KeepNew();
+  }
+}
+
+async::Task<void> KnownKeeper::KeepNew() {
+  if (world_.is_kept_elsewhere && world_.is_kept_elsewhere()) co_return;
+  for (const Part part : KnownSenders::kParts) {
+    const Result<> kept = co_await Keep(part);
+    if (kept) continue;
+    base::LogWarning("senders_not_kept", {{"name", NameOf(part)},
+                                          {"why", kept.error().message()},
+                                          {"note", "tried again by itself; a restart forgets what is new"}});
+  }
+}
+
+async::Task<Result<>> KnownKeeper::Keep(Part part) {
+  const std::uint64_t changes = world_.senders->changes(part);
+  std::uint64_t& kept = kept_[static_cast<std::size_t>(part)];
+  if (changes == kept) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await world_.put(NameOf(part), world_.senders->Write(part)));
+  kept = changes;
+  co_return Result<>();
+}
+
+// ---- Stopped accounts ----
+
+void KnownKeeper::KeepStopped(std::string account) {
+  base::LogWarning(
+      "account_stopped",
+      {{"account", account},
+       {"why", "it suddenly sends spam, against its habit; its mail is held"},
+       {"do", "change its password, then remove or release what `posthorn queue list --class held` shows"}});
+  background_.Spawn(TellStopped(std::move(account)));
+}
+
+// Kept first: after a crash between the two nobody is told twice, and the log has it.
+async::Task<void> KnownKeeper::TellStopped(std::string account) {
+  Result<> done = co_await Keep(Part::kAccounts);
+  if (done) done = co_await world_.tell(account);
+  if (!done) base::LogWarning("account_stop_not_told", {{"account", account}, {"why", done.error().message()}});
+}
+
+// ---- Lists ----
+
+async::Task<Result<>> KnownKeeper::PutListed(known::SenderLists::Entry entry) {
+  known::SenderLists before = world_.senders->lists();
+  known::SenderLists lists = before;
+  CO_RETURN_IF_ERROR(lists.Put(std::move(entry)));
+  world_.senders->SetLists(std::move(lists));
+  co_return co_await KeepLists(std::move(before));
+}
+
+async::Task<Result<>> KnownKeeper::RemoveListed(std::string user, std::string sender) {
+  known::SenderLists before = world_.senders->lists();
+  known::SenderLists lists = before;
+  if (!lists.Remove(user, sender)) {
+    co_return Error(Errc::kNotFound, sender + " is not listed there; `posthorn filter senders` shows all");
+  }
+  world_.senders->SetLists(std::move(lists));
+  co_return co_await KeepLists(std::move(before));
+}
+
+// In force already, so that two commands at once lose nothing of each other.
+async::Task<Result<>> KnownKeeper::KeepLists(known::SenderLists before) {
+  Result<> kept = co_await world_.put(std::string(kListsName), world_.senders->lists().Write());
+  if (!kept) world_.senders->SetLists(std::move(before));
+  co_return kept;
+}
+
+}  // namespace filter

@@ -1,0 +1,412 @@
+#include "filter/reputation/known_senders.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "filter/client_address.h"
+#include "filter/known/good_record.h"
+#include "filter/saved_mail.h"
+#include "filter/sender/received_from.h"
+#include "mail/spam_trap.h"
+
+namespace filter {
+namespace {
+
+using known::Opinion;
+using known::Origin;
+
+constexpr std::string_view kCorrespondent = "correspondent";
+constexpr std::string_view kGoodSender = "good_sender";
+constexpr std::string_view kBadSender = "bad_sender";
+constexpr std::string_view kUnprovenSender = "good_sender_unproven";
+constexpr std::string_view kGoodReputation = "good_reputation";
+constexpr std::string_view kBadReputation = "bad_reputation";
+constexpr std::string_view kDnsList = "dns_list";
+// What we say ourselves teaches us nothing.
+constexpr std::array kOurs{kCorrespondent, kGoodSender, kBadSender, kGoodReputation, kBadReputation};
+
+constexpr double kPointsOfFriends = -4;
+constexpr double kPointsOfGood = -20;
+// More than what may speak for a bad sender: the filter's `looks_good`, and a good reputation.
+constexpr double kPointsOfBadAboveSuspect = 6;
+constexpr double kPointsLeast = 0.5;
+constexpr double kPointsOfSuspects = 2.5;
+
+constexpr float kWeightOfVerdict = 1;
+constexpr float kWeightOfUnknownRecipient = 0.3F;
+constexpr float kWeightOfPeople = 5;
+// Whom a newsletter goes to is no correspondent of its author.
+constexpr std::size_t kRecipientsOfAFriend = 30;
+
+// Of a client in our own network all mail comes from elsewhere.
+Origin OriginOf(std::string_view client_ip, std::string_view helo, std::string_view domain) {
+  if (!IsPublicAddress(client_ip)) return {.domain = domain};
+  return {.client_ip = client_ip, .helo = helo, .domain = domain};
+}
+
+std::string_view ProvenDomainOf(const std::array<Identity, 2>& senders) {
+  const auto proven = std::ranges::find_if(senders, &Identity::is_proven);
+  return proven == senders.end() ? std::string_view() : proven->domain();
+}
+
+bool SpeaksFor(const mail::Verdict& verdict, std::string_view name) {
+  return std::ranges::any_of(verdict.reasons,
+                             [name](const mail::Reason& reason) { return reason.name == name && reason.weight < 0; });
+}
+
+}  // namespace
+
+bool IsOfKnownSenders(std::string_view reason) {
+  return std::ranges::find(kOurs, reason) != kOurs.end();
+}
+
+KnownSenders::KnownSenders(const base::Clock* clock)
+    : clock_(clock),
+      correspondents_(known::HashKey::Random()),
+      reputation_(known::HashKey::Random()),
+      habits_(known::HashKey::Random()),
+      files_(std::make_shared<SenderFiles>()) {}
+
+// ---- Mail from strangers ----
+
+void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findings) const {
+  const Identities senders = SendersOf(mail);
+  const Identity& author = senders.front();
+  const auto hold = lock_.ToRead();
+  AddOpinion(mail, senders, suspect_from, findings);
+  if (author.is_proven && 2 * CountFriends(mail, author.address) >= std::max<std::size_t>(mail.accounts.size(), 1)) {
+    findings->Add(kCorrespondent, kPointsOfFriends, fmt::format("the recipient has written to {}", author.address));
+    findings->is_sender_known = true;
+  }
+  const std::string& domain = findings->proven_domain.emplace(ProvenDomainOf(senders));
+  known::Standing standing = reputation_.Of(OriginOf(mail.client_ip, mail.helo, domain), Now());
+  findings->is_sender_trusted = IsTrusted(senders, mail.accounts);
+  if (findings->is_sender_trusted) {
+    // Anybody who sends through the same provider can spoil the reputation of its servers.
+    const known::Standing of_domain = reputation_.Of({.domain = domain}, Now());
+    if (of_domain.Points() < standing.Points()) standing = of_domain;
+    if (standing.Points() > 0) return;
+  }
+  const double points = standing.Points();
+  if (std::abs(points) < kPointsLeast) return;
+  findings->Add(points > 0 ? kBadReputation : kGoodReputation, points,
+                fmt::format("{} % of what came from there lately was spam",
+                            std::lround(100 * standing.bad / (standing.good + standing.bad))));
+}
+
+bool KnownSenders::Trusts(const Identities& senders, std::span<const std::string> accounts) const {
+  const auto hold = lock_.ToRead();
+  return IsTrusted(senders, accounts);
+}
+
+// One recipient who knows the sender is enough: a mail has one verdict, and that recipient must not lose it.
+bool KnownSenders::IsTrusted(const Identities& senders, std::span<const std::string> accounts) const {
+  const std::string_view domain = ProvenDomainOf(senders);
+  if (domain.empty()) return false;
+  const known::Minute now = Now();
+  if (known::HasGoodRecord(reputation_, domain, now)) return true;
+  if (accounts.empty()) return FindFor({}, senders) == Listed::kGood;
+  const Identity& author = senders.front();
+  return std::ranges::any_of(accounts, [&](const std::string& account) {
+    return FindFor(account, senders) == Listed::kGood ||
+           (author.is_proven && correspondents_.Knows(account, author.address, now));
+  });
+}
+
+void KnownSenders::CountReporter(std::string_view message, std::string_view account) {
+  const std::string domain = ProvenDomainOfKept(message);
+  if (domain.empty() || account == mail::kSpamTrapAccount) return;
+  const known::Report report = [&] {
+    const auto hold = lock_.ToRead();
+    return known::ReportOf(reputation_, domain, account, Now());
+  }();
+  for (const std::string& name : report.names) TakeAndEcho(fact::Outcome{{.domain = name}, true, report.weight});
+}
+
+// Of several recipients half must know him.
+std::size_t KnownSenders::CountFriends(const Mail& mail, const std::string& author) const {
+  const known::Minute now = Now();
+  return static_cast<std::size_t>(std::ranges::count_if(
+      mail.accounts, [&](const std::string& account) { return correspondents_.Knows(account, author, now); }));
+}
+
+// A mail has one class for all its recipients: half must call its sender good, or all of them bad.
+void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, double suspect_from,
+                              Findings* findings) const {
+  const std::size_t all = std::max<std::size_t>(mail.accounts.size(), 1);
+  std::array<std::size_t, 4> counts{};
+  for (std::size_t i = 0; i < all; ++i) {
+    const Listed listed = FindFor(i < mail.accounts.size() ? mail.accounts[i] : "", senders);
+    counts[static_cast<std::size_t>(listed)] += 1;
+  }
+  const auto count = [&counts](Listed listed) { return counts[static_cast<std::size_t>(listed)]; };
+  const std::string& name = senders.front().address.empty() ? senders.back().address : senders.front().address;
+  if (count(Listed::kBad) == all) {
+    findings->Add(kBadSender, suspect_from + kPointsOfBadAboveSuspect, name + " is listed as bad");
+  } else if (2 * count(Listed::kGood) >= all) {
+    findings->Add(kGoodSender, kPointsOfGood, name + " is listed as good");
+    findings->is_sender_known = true;
+  } else if (2 * count(Listed::kUnproven) >= all) {
+    findings->Add(kUnprovenSender, 0, "it is listed as good, but neither SPF nor DKIM proves that it is " + name);
+  }
+}
+
+bool KnownSenders::IsSuspect(const Arrival& arrival) const {
+  const auto hold = lock_.ToRead();
+  return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() >= kPointsOfSuspects;
+}
+
+bool KnownSenders::IsGood(const Arrival& arrival) const {
+  const auto hold = lock_.ToRead();
+  return reputation_.Of(OriginOf(arrival.client_ip, arrival.helo, {}), Now()).Points() <= -kPointsLeast;
+}
+
+double KnownSenders::PointsOf(std::string_view client_ip) const {
+  const auto hold = lock_.ToRead();
+  return reputation_.Of(OriginOf(client_ip, {}, {}), Now()).Points();
+}
+
+void KnownSenders::Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from) {
+  double score = verdict.score;
+  for (const mail::Reason& reason : verdict.reasons) {
+    if (IsOfKnownSenders(reason.name)) score -= reason.weight;
+  }
+  const bool is_spam = score >= suspect_from;
+  if (on_correspondent_ && !is_spam && verdict.cls == mail::Class::kKnown && SpeaksFor(verdict, kCorrespondent)) {
+    on_correspondent_(mail, verdict);
+  }
+  const bool is_from_known_sender = SpeaksFor(verdict, kCorrespondent) || SpeaksFor(verdict, kGoodSender);
+  if (!is_spam && !is_from_known_sender && score > suspect_from / 3) return;  // Nobody knows.
+  const std::optional<std::string>& found = mail.known.proven_domain;
+  const std::string domain = found ? *found : std::string(ProvenDomainOf(SendersOf(mail)));
+  const Origin origin = OriginOf(mail.client_ip, mail.helo, domain);
+  // SPF, DKIM and DMARC vouch for nothing: spammers pass them too.
+  if (is_spam || is_from_known_sender || SpeaksFor(verdict, kDnsList)) {
+    TakeAndEcho(fact::Outcome{origin, is_spam, kWeightOfVerdict});
+  } else if (HasGoodRecord(domain)) {
+    // The domain vouches for its client but not for itself, or its record would never fade.
+    TakeAndEcho(fact::Outcome{OriginOf(mail.client_ip, mail.helo, {}), false, kWeightOfVerdict});
+    TakeAndEcho(fact::Uncaught{{.domain = domain}});
+  } else {
+    TakeAndEcho(fact::Uncaught{origin});
+  }
+}
+
+bool KnownSenders::HasGoodRecord(std::string_view domain) const {
+  const auto hold = lock_.ToRead();
+  return known::HasGoodRecord(reputation_, domain, Now());
+}
+
+void KnownSenders::LearnUnknownRecipient(const Arrival& arrival) {
+  if (!IsPublicAddress(arrival.client_ip)) return;
+  TakeAndEcho(fact::Outcome{OriginOf(arrival.client_ip, arrival.helo, {}), true, kWeightOfUnknownRecipient});
+}
+
+void KnownSenders::LearnLabel(std::string_view message, bool is_spam,
+                              const std::function<bool(const std::string& ip)>& is_in_front) {
+  LearnDelivered(message, is_spam, kWeightOfPeople, is_in_front);
+}
+
+void KnownSenders::LearnKept(std::string_view message, const std::function<bool(const std::string& ip)>& is_in_front) {
+  LearnDelivered(message, false, kWeightOfVerdict, is_in_front);
+}
+
+void KnownSenders::LearnDelivered(std::string_view message, bool is_spam, float weight,
+                                  const std::function<bool(const std::string& ip)>& is_in_front) {
+  const SavedMail saved = ReadSavedMail(message);
+  sender::ReceivedFrom client{.client_ip = saved.client_ip, .helo = saved.helo};
+  if (is_in_front && is_in_front(client.client_ip)) client = sender::FindOutsideClient(saved.text, is_in_front);
+  const std::string domain = ProvenDomainOfKept(message);
+  TakeAndEcho(fact::Outcome{OriginOf(client.client_ip, client.helo, domain), is_spam, weight});
+}
+
+void KnownSenders::Take(const fact::Outcome& outcome) {
+  const auto hold = lock_.ToChange();
+  // Else one user could wear a good record down by reporting each mail, and anybody by replaying a signed one.
+  if (outcome.is_spam && known::HasGoodRecord(reputation_, outcome.origin.domain, Now())) return;
+  reputation_.Learn(outcome.origin, outcome.is_spam, outcome.weight, Now());
+  Changed(Part::kReputation);
+}
+
+void KnownSenders::Take(const fact::Uncaught& uncaught) {
+  const auto hold = lock_.ToChange();
+  reputation_.LearnUncaught(uncaught.origin, Now());
+  Changed(Part::kReputation);
+}
+
+// ---- Mail of our users ----
+
+bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand) {
+  return TakeAndEcho(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
+}
+
+bool KnownSenders::Take(const fact::Sent& sent) {
+  const auto hold = lock_.ToChange();
+  const known::Minute now = Now();
+  std::vector<std::string> strangers;
+  for (const std::string_view recipient : sent.recipients) {
+    std::string address = CanonicalAddress(recipient);
+    if (!correspondents_.Knows(sent.account, address, now)) strangers.push_back(std::move(address));
+  }
+  const bool was_stopped = habits_.IsStopped(sent.account);
+  const bool is_stopped = habits_.AddMail(sent.account, strangers.size(), sent.spam, now);
+  Changed(Part::kAccounts);
+  const bool makes_friends = sent.is_by_hand && sent.recipients.size() <= kRecipientsOfAFriend && sent.spam < 1;
+  if (was_stopped || is_stopped || !makes_friends) return is_stopped;
+  for (const std::string_view recipient : sent.recipients) {
+    correspondents_.AddWrittenTo(sent.account, CanonicalAddress(recipient), now);
+  }
+  Changed(Part::kCorrespondents);
+  return false;
+}
+
+bool KnownSenders::LearnUnknownRecipientOf(std::string_view account, bool is_here) {
+  return TakeAndEcho(fact::UnknownRecipient{account, is_here});
+}
+
+bool KnownSenders::Take(const fact::UnknownRecipient& unknown) {
+  const auto hold = lock_.ToChange();
+  Changed(Part::kAccounts);
+  return habits_.AddUnknownRecipient(unknown.account, unknown.is_here, Now());
+}
+
+bool KnownSenders::IsStopped(std::string_view account) const {
+  const auto hold = lock_.ToRead();
+  return habits_.IsStopped(account);
+}
+
+bool KnownSenders::Trust(std::string_view account, std::size_t recipients) {
+  return TakeAndEcho(fact::Trusted{account, recipients});
+}
+
+bool KnownSenders::Take(const fact::Trusted& trusted) {
+  const auto hold = lock_.ToChange();
+  Changed(Part::kAccounts);
+  return habits_.Trust(trusted.account, trusted.recipients, Now());
+}
+
+// ---- Lists ----
+
+// What was there goes with the parameter, outside the lock.
+void KnownSenders::SetFiles(std::shared_ptr<const SenderFiles> files) {
+  const auto hold = lock_.ToChange();
+  files_.swap(files);
+}
+
+void KnownSenders::SetLists(known::SenderLists lists) {
+  if (echo_) echo_(Encode(fact::Lists{lists.Write()}));
+  Take(std::move(lists));
+}
+
+void KnownSenders::Take(known::SenderLists lists) {
+  const auto hold = lock_.ToChange();
+  std::swap(lists_, lists);
+}
+
+// `find(address)` gives an opinion, if there is one.
+template <class Find>
+KnownSenders::Listed KnownSenders::Search(const Identities& senders, Find find) {
+  Listed listed = Listed::kNot;
+  for (const Identity& sender : senders) {
+    const std::optional<Opinion> opinion = find(sender.address);
+    if (opinion == Opinion::kBad) return Listed::kBad;
+    if (opinion == Opinion::kGood) listed = std::max(listed, sender.is_proven ? Listed::kGood : Listed::kUnproven);
+  }
+  return listed;
+}
+
+// What the user has said, else what was said for all, else what the files say.
+KnownSenders::Listed KnownSenders::FindFor(std::string_view user, const Identities& senders) const {
+  const auto said_by = [this, &senders](std::string_view name) {
+    return Search(senders, [&](const std::string& address) { return lists_.Find(name, address); });
+  };
+  Listed listed = user.empty() ? Listed::kNot : said_by(user);
+  if (listed <= Listed::kUnproven) listed = std::max(listed, said_by({}));
+  if (listed > Listed::kUnproven) return listed;
+  return std::max(listed, Search(senders, [this](const std::string& address) { return FindInFiles(address); }));
+}
+
+// The longer entry is the nearer one.
+std::optional<Opinion> KnownSenders::FindInFiles(const std::string& address) const {
+  const std::string* const good = known::FindListed(files_->good, address);
+  const std::string* const bad = known::FindListed(files_->bad, address);
+  if (bad != nullptr && (good == nullptr || bad->size() >= good->size())) return Opinion::kBad;
+  return good != nullptr ? std::optional(Opinion::kGood) : std::nullopt;
+}
+
+// ---- What is kept ----
+
+std::uint64_t KnownSenders::changes(Part part) const {
+  const auto hold = lock_.ToRead();
+  return changes_[static_cast<std::size_t>(part)];
+}
+
+std::string KnownSenders::Write(Part part) const {
+  const auto hold = lock_.ToRead();
+  switch (part) {
+    case Part::kCorrespondents:
+      return correspondents_.Write(Now());
+    case Part::kReputation:
+      return reputation_.Write(Now());
+    case Part::kAccounts:
+      break;
+  }
+  return habits_.Write(Now());
+}
+
+base::Result<> KnownSenders::Read(Part part, std::string_view text) {
+  const auto hold = lock_.ToChange();
+  switch (part) {
+    case Part::kCorrespondents: {
+      ASSIGN_OR_RETURN(correspondents_, known::Correspondents::Read(text));
+      return {};
+    }
+    case Part::kReputation: {
+      ASSIGN_OR_RETURN(reputation_, known::Reputation::Read(text));
+      return {};
+    }
+    case Part::kAccounts:
+      break;
+  }
+  ASSIGN_OR_RETURN(habits_, known::AccountHabits::Read(text));
+  return {};
+}
+
+// ---- For other nodes ----
+
+std::vector<std::string> KnownSenders::AllFacts() const {
+  std::vector<std::string> facts{Encode(fact::Lists{lists_.Write()})};
+  for (const Part part : kParts) facts.push_back(Encode(fact::Table{static_cast<std::uint8_t>(part), Write(part)}));
+  return facts;
+}
+
+base::Result<std::optional<std::string>> KnownSenders::Repeat(std::string_view bytes) {
+  const std::optional<Fact> fact = DecodeFact(bytes);
+  const auto* const table = fact ? std::get_if<fact::Table>(&*fact) : nullptr;
+  if (!fact || (table != nullptr && table->part >= kParts.size())) {
+    return base::Error(base::Errc::kUnsupported, "this is no fact about senders that this version knows");
+  }
+  std::optional<std::string> stopped;
+  if (table != nullptr) {
+    RETURN_IF_ERROR(Read(kParts[table->part], table->text));
+  } else if (const auto* const outcome = std::get_if<fact::Outcome>(&*fact)) {
+    Take(*outcome);
+  } else if (const auto* const uncaught = std::get_if<fact::Uncaught>(&*fact)) {
+    Take(*uncaught);
+  } else if (const auto* const sent = std::get_if<fact::Sent>(&*fact)) {
+    if (Take(*sent)) stopped = sent->account;
+  } else if (const auto* const unknown = std::get_if<fact::UnknownRecipient>(&*fact)) {
+    if (Take(*unknown)) stopped = unknown->account;
+  } else if (const auto* const trusted = std::get_if<fact::Trusted>(&*fact)) {
+    Take(*trusted);
+  } else {
+    ASSIGN_OR_RETURN(known::SenderLists lists, known::SenderLists::Read(std::get<fact::Lists>(*fact).text));
+    Take(std::move(lists));
+  }
+  return stopped;
+}
+
+}  // namespace filter

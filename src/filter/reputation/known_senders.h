@@ -1,0 +1,149 @@
+// KnownSenders: what is known of those who send us mail, and what follows from it for the next one.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/read_write_lock.h"
+#include "filter/arrival.h"
+#include "filter/known/account_habits.h"
+#include "filter/known/correspondents.h"
+#include "filter/known/reputation.h"
+#include "filter/known/sender_lists.h"
+#include "filter/reputation/known_facts.h"
+#include "filter/reputation/known_identity.h"
+#include "filter/step.h"
+#include "mail/verdict.h"
+
+namespace filter {
+
+// The operator's lists: addresses and domains, as known::ParseSenderFile() reads them.
+struct SenderFiles {
+  std::set<std::string, std::less<>> good{};
+  std::set<std::string, std::less<>> bad{};
+};
+
+// Whether KnownSenders gives the points of this reason.
+bool IsOfKnownSenders(std::string_view reason);
+
+// Thread: any, but lists() is for the one that sets them. Does no I/O: KnownKeeper brings what it remembers to the
+// volume. Memory: 10 MiB at most, and the lists.
+class KnownSenders {
+ public:
+  explicit KnownSenders(const base::Clock* clock);
+
+  // ---- Mail from strangers ----
+
+  // The reasons that speak for or against the sender; `suspect_from` is the score of Rules.
+  void LookAt(const Mail& mail, double suspect_from, Findings* findings) const;
+  // Findings::is_sender_trusted, for a mail of these senders to these accounts.
+  bool Trusts(const Identities& senders, std::span<const std::string> accounts) const;
+  // A user, or an operator (no account), has called a mail spam; `message` as it lies in a mailbox. Enough different
+  // users end the good record of its proven domain. Call it before LearnLabel().
+  void CountReporter(std::string_view message, std::string_view account);
+  // Whether the client is so bad that its mail waits behind other mail, whatever will be found in it.
+  bool IsSuspect(const Arrival& arrival) const;
+  // Whether good mail has come from the client lately, and little else.
+  bool IsGood(const Arrival& arrival) const;
+  // What came lately from the client, from -2 (good mail) to 4 (spam); 0: too little is known.
+  double PointsOf(std::string_view client_ip) const;
+  // Spam counts against its origin. Other mail counts for it only if something vouches for the mail.
+  void Learn(const Mail& mail, const mail::Verdict& verdict, double suspect_from);
+  void LearnUnknownRecipient(const Arrival& arrival);
+  // Somebody has said what a mail is that we have delivered: for all who learn from people. `message` is the mail as it
+  // lies in a mailbox. `is_in_front` tells the servers that hand on mail from outside; null: there are none.
+  void LearnLabel(std::string_view message, bool is_spam,
+                  const std::function<bool(const std::string& ip)>& is_in_front = nullptr);
+  // The same for a mail that its user has read and kept, which counts less.
+  void LearnKept(std::string_view message, const std::function<bool(const std::string& ip)>& is_in_front = nullptr);
+  // Hears of each mail from a proven correspondent that would have passed on its own, on the thread that has judged it.
+  // To be set before there are other threads.
+  void SetOnCorrespondent(std::function<void(const Mail&, const mail::Verdict&)> hear) {
+    on_correspondent_ = std::move(hear);
+  }
+
+  // ---- Mail of our users: `spam` says how likely it is that, from 0 to 1 ----
+
+  // True: the account is stopped by this mail; said once.
+  bool LearnSent(const Arrival& arrival, float spam, bool is_by_hand);
+  bool LearnUnknownRecipientOf(std::string_view account, bool is_here = true);
+  bool IsStopped(std::string_view account) const;
+  // An operator has released a stopped mail to so many recipients. False: the account was not stopped any more.
+  bool Trust(std::string_view account, std::size_t recipients);
+
+  // ---- Lists ----
+
+  void SetFiles(std::shared_ptr<const SenderFiles> files);
+  const known::SenderLists& lists() const { return lists_; }
+  void SetLists(known::SenderLists lists);
+
+  // ---- What is kept: by KnownKeeper ----
+
+  enum class Part : std::uint8_t { kCorrespondents, kReputation, kAccounts };
+  static constexpr std::array kParts{Part::kCorrespondents, Part::kReputation, Part::kAccounts};
+  std::string Write(Part part) const;
+  // Errors: kCorrupt, kUnsupported; then it stays as it is.
+  base::Result<> Read(Part part, std::string_view text);
+  // Counts what was learned.
+  std::uint64_t changes(Part part) const;
+
+  // ---- For the other nodes of a cluster, which are to know the same: encoded facts (known_facts.h) ----
+
+  // Hears all that is learned or listed here, on the thread where that happens. Before there are other threads.
+  void SetEcho(std::function<void(std::string fact)> echo) { echo_ = std::move(echo); }
+  // All that is known. For the thread that sets the lists.
+  std::vector<std::string> AllFacts() const;
+  // Learns it, without an echo. Gives the account that it stops, if any. Errors: kCorrupt, kUnsupported.
+  base::Result<std::optional<std::string>> Repeat(std::string_view bytes);
+
+ private:
+  // Anybody can write a good sender's address: it counts when it is proven.
+  enum class Listed : std::uint8_t { kNot, kUnproven, kGood, kBad };
+
+  known::Minute Now() const { return known::MinuteOf(clock_->WallNow()); }
+  void AddOpinion(const Mail& mail, const Identities& senders, double suspect_from, Findings* findings) const;
+  template <class Find>
+  static Listed Search(const Identities& senders, Find find);
+  Listed FindFor(std::string_view user, const Identities& senders) const;
+  std::optional<known::Opinion> FindInFiles(const std::string& address) const;
+  bool IsTrusted(const Identities& senders, std::span<const std::string> accounts) const;
+  std::size_t CountFriends(const Mail& mail, const std::string& author) const;
+  void LearnDelivered(std::string_view message, bool is_spam, float weight,
+                      const std::function<bool(const std::string& ip)>& is_in_front);
+  bool HasGoodRecord(std::string_view domain) const;
+  // Each gives what the public call does.
+  void Take(const fact::Outcome& outcome);
+  void Take(const fact::Uncaught& uncaught);
+  bool Take(const fact::Sent& sent);
+  bool Take(const fact::UnknownRecipient& unknown);
+  bool Take(const fact::Trusted& trusted);
+  void Take(known::SenderLists lists);
+  auto TakeAndEcho(const auto& fact) {
+    if (echo_) echo_(Encode(fact));
+    return Take(fact);
+  }
+  void Changed(Part part) { changes_[static_cast<std::size_t>(part)] += 1; }
+
+  const base::Clock* clock_;
+  std::function<void(std::string fact)> echo_;
+  std::function<void(const Mail&, const mail::Verdict&)> on_correspondent_;
+  base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
+  known::Correspondents correspondents_;
+  known::Reputation reputation_;
+  known::AccountHabits habits_;
+  known::SenderLists lists_;
+  std::shared_ptr<const SenderFiles> files_;  // Never null.
+  std::array<std::uint64_t, kParts.size()> changes_{};
+};
+
+}  // namespace filter

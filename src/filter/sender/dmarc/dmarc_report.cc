@@ -1,0 +1,197 @@
+#include "filter/sender/dmarc/dmarc_report.h"
+
+#include <chrono>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "mail/charset.h"
+#include "mail/date.h"
+#include "mail/gzip_part.h"
+
+namespace filter::sender {
+namespace {
+
+// Elements one in another, with line ends between them. Texts are strangers'.
+class Xml {
+ public:
+  void Open(std::string_view name) {
+    Indent();
+    text_ += fmt::format("<{}>\n", name);
+    depth_ += 1;
+  }
+  void Close(std::string_view name) {
+    depth_ -= 1;
+    Indent();
+    text_ += fmt::format("</{}>\n", name);
+  }
+  void Add(std::string_view name, std::string_view value) {
+    Indent();
+    text_ += fmt::format("<{0}>{1}</{0}>\n", name, Escape(value));
+  }
+  void Add(std::string_view name, std::uint64_t value) { Add(name, std::to_string(value)); }
+  std::string Take() { return std::move(text_); }
+
+ private:
+  void Indent() { text_.append(2 * depth_, ' '); }
+  static std::string Escape(std::string_view value);
+
+  std::string text_ = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+  std::size_t depth_ = 0;
+};
+
+void AddMetadata(const DmarcReport& report, Xml* xml);
+void AddPolicy(const DmarcReport& report, Xml* xml);
+void AddRow(const DmarcRow& row, std::uint64_t mails, Xml* xml);
+void AddEvaluation(const DmarcRow& row, Xml* xml);
+void AddAuthentication(const DmarcRow& row, Xml* xml);
+std::uint64_t SecondsOf(base::WallTime time);
+
+}  // namespace
+
+std::string WriteDmarcXml(const DmarcReport& report) {
+  Xml xml;
+  xml.Open("feedback xmlns=\"urn:ietf:params:xml:ns:dmarc-2.0\"");
+  xml.Add("version", "1.0");
+  AddMetadata(report, &xml);
+  AddPolicy(report, &xml);
+  for (const auto& [row, mails] : report.counts.rows) AddRow(row, mails, &xml);
+  xml.Close("feedback");
+  return xml.Take();
+}
+
+std::string DmarcFileName(const DmarcReport& report) {
+  return fmt::format("{}!{}!{}!{}!{}.xml.gz", report.reporter, report.domain, SecondsOf(report.begin),
+                     SecondsOf(report.end), report.id);
+}
+
+std::string WriteDmarcMail(const DmarcReport& report, const std::string& to, base::WallTime now) {
+  const std::string boundary = "=_" + report.id;
+  const std::string file = DmarcFileName(report);
+  std::string text = fmt::format(
+      "From: <{0}>\r\nTo: <{1}>\r\nDate: {2}\r\nMessage-ID: <{3}@{4}>\r\n"
+      "Subject: Report Domain: {5}\r\n Submitter: {4}\r\n Report-ID: <{3}@{4}>\r\n"
+      "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
+      "Content-Type: multipart/mixed; boundary=\"{6}\"\r\n\r\n",
+      report.contact, to, mail::FormatDate(now), report.id, report.reporter, report.domain, boundary);
+  text += fmt::format(
+      "--{0}\r\nContent-Type: text/plain; charset=us-ascii\r\n\r\n"
+      "This is a DMARC aggregate report about mail that showed\r\n{1}\r\n"
+      "or a domain below it as its author's. Its DMARC record asks for such reports.\r\n\r\n"
+      "--{0}\r\nContent-Type: application/gzip\r\nContent-Transfer-Encoding: base64\r\n"
+      "Content-Disposition: attachment;\r\n filename=\"{2}\"\r\n\r\n{3}--{0}--\r\n",
+      boundary, report.domain, file, mail::EncodeGzipPart(WriteDmarcXml(report)));
+  return text;
+}
+
+namespace {
+
+void AddMetadata(const DmarcReport& report, Xml* xml) {
+  xml->Open("report_metadata");
+  xml->Add("org_name", report.reporter);
+  xml->Add("email", report.contact);
+  xml->Add("report_id", fmt::format("{}@{}", report.id, report.reporter));
+  xml->Open("date_range");
+  xml->Add("begin", SecondsOf(report.begin));
+  xml->Add("end", SecondsOf(report.end));
+  xml->Close("date_range");
+  if (report.counts.left_out > 0) {
+    xml->Add("error", fmt::format("{} mails are not in this report: they came from too many different servers",
+                                  report.counts.left_out));
+  }
+  xml->Add("generator", "Posthorn");
+  xml->Close("report_metadata");
+}
+
+void AddPolicy(const DmarcReport& report, Xml* xml) {
+  const DmarcRecord& policy = report.policy;
+  const Dmarc::Policy below = policy.below.value_or(policy.policy);
+  xml->Open("policy_published");
+  xml->Add("domain", report.domain);
+  xml->Add("discovery_method", "treewalk");
+  xml->Add("adkim", policy.is_dkim_strict ? "s" : "r");
+  xml->Add("aspf", policy.is_spf_strict ? "s" : "r");
+  xml->Add("p", ToString(policy.policy));
+  xml->Add("sp", ToString(below));
+  xml->Add("np", ToString(policy.below_missing.value_or(below)));
+  xml->Add("testing", policy.is_test ? "y" : "n");
+  xml->Close("policy_published");
+}
+
+void AddRow(const DmarcRow& row, std::uint64_t mails, Xml* xml) {
+  xml->Open("record");
+  xml->Open("row");
+  xml->Add("source_ip", row.client_ip);
+  xml->Add("count", mails);
+  AddEvaluation(row, xml);
+  xml->Close("row");
+  xml->Open("identifiers");
+  if (!row.spf_domain.empty()) xml->Add("envelope_from", row.spf_domain);
+  xml->Add("header_from", row.author);
+  xml->Close("identifiers");
+  AddAuthentication(row, xml);
+  xml->Close("record");
+}
+
+// A policy adds to what speaks against a mail, and never decides alone: RFC 9989 §7.4 asks for that.
+void AddEvaluation(const DmarcRow& row, Xml* xml) {
+  const bool fails = row.state == Dmarc::State::kFail;
+  const bool has_policy = row.policy != Dmarc::Policy::kNone;
+  std::string_view disposition = has_policy && !fails ? "pass" : "none";
+  if (has_policy && fails && row.was_suspect) disposition = "quarantine";
+  if (has_policy && fails && row.was_refused) disposition = "reject";
+  xml->Open("policy_evaluated");
+  xml->Add("disposition", disposition);
+  xml->Add("dkim", row.is_dkim_aligned ? "pass" : "fail");
+  xml->Add("spf", row.is_spf_aligned ? "pass" : "fail");
+  if (has_policy && fails && disposition != ToString(row.policy)) {
+    xml->Open("reason");
+    xml->Add("type", "local_policy");
+    xml->Close("reason");
+  }
+  xml->Close("policy_evaluated");
+}
+
+void AddAuthentication(const DmarcRow& row, Xml* xml) {
+  xml->Open("auth_results");
+  for (const DmarcRow::Signature& signature : row.signatures) {
+    xml->Open("dkim");
+    xml->Add("domain", signature.domain);
+    xml->Add("selector", signature.selector);
+    xml->Add("result", signature.result);
+    xml->Close("dkim");
+  }
+  xml->Open("spf");
+  xml->Add("domain", row.spf_domain);
+  // The element is optional, and the schema of RFC 9990 allows no other value.
+  if (!row.is_spf_of_helo) xml->Add("scope", "mfrom");
+  xml->Add("result", row.spf_result.empty() ? "none" : row.spf_result);
+  xml->Close("spf");
+  xml->Close("auth_results");
+}
+
+// XML 1.0 §2.2 has no other control characters.
+std::string Xml::Escape(std::string_view value) {
+  std::string escaped;
+  const bool is_utf8 = mail::IsValidUtf8(value);
+  for (const char c : value) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (c == '<') {
+      escaped += "&lt;";
+    } else if (c == '>') {
+      escaped += "&gt;";
+    } else if (c == '&') {
+      escaped += "&amp;";
+    } else {
+      escaped += byte < ' ' || byte == 0x7f || (byte > 0x7f && !is_utf8) ? '?' : c;
+    }
+  }
+  return escaped;
+}
+
+std::uint64_t SecondsOf(base::WallTime time) {
+  return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count());
+}
+
+}  // namespace
+}  // namespace filter::sender

@@ -1,0 +1,60 @@
+#include "filter/steps/attachment_step.h"
+
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "filter/attachments/file_kind.h"
+#include "filter/attachments/mail_parts.h"
+#include "mail/ascii.h"
+#include "mail/header.h"
+
+namespace filter {
+namespace {
+
+constexpr double kPointsOfUnread = 1.5;  // As for an archive that nobody can look into.
+
+// Most mail from programs: it has no parts, and no name that would make its text a file.
+bool IsPlainText(std::string_view header) {
+  std::string type;
+  mail::HeaderReader reader(header);
+  while (const auto field = reader.Next()) {
+    if (mail::EqualsIgnoreCase(field->name, "Content-Disposition")) return false;
+    const bool is_type = type.empty() && mail::EqualsIgnoreCase(field->name, "Content-Type");
+    if (is_type) type = mail::LowerAscii(mail::Unfold(field->body));
+  }
+  return type.empty() || (type.starts_with("text/") && !type.contains("name"));
+}
+
+// What speaks most against the files of a part.
+struct Worst {
+  FileKind kind{};
+  std::string file{};
+};
+
+void LookAtPart(const MailParts& parts, const mail::MimePart& part, Worst* worst) {
+  for (const mail::MimePart& child : part.children) LookAtPart(parts, child, worst);
+  if (!part.children.empty()) return;
+  std::string name = FileNameOf(part);
+  FileKind kind = KindOfFile(name, parts.BeginOf(part));
+  if (kind.points > worst->kind.points) *worst = {.kind = std::move(kind), .file = std::move(name)};
+}
+
+}  // namespace
+
+async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
+  if (IsPlainText(mail->header())) co_return;
+  Worst worst;
+  const MailParts parts(*mail);
+  LookAtPart(parts, parts.root(), &worst);
+  // One is enough.
+  if (!parts.is_whole() && worst.kind.points < kPointsOfUnread) {
+    findings->Add("parts_unread", kPointsOfUnread, "the filter cannot read all its parts");
+  } else if (worst.kind.points > 0) {
+    findings->Add(worst.kind.reason, worst.kind.points, fmt::format("\"{}\" {}", worst.file, worst.kind.what));
+  }
+  co_return;
+}
+
+}  // namespace filter

@@ -1,0 +1,90 @@
+#include "filter/steps/dns_domain_list_step.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "async/side_by_side.h"
+#include "filter/sender/dmarc/authors.h"
+#include "mail/address.h"
+#include "mail/registrable_domain.h"
+
+namespace filter {
+namespace {
+
+// Where a mail has a domain.
+struct Use {
+  bool is_sender = false;
+  bool is_link = false;
+};
+using Domains = std::map<std::string, Use>;
+
+// The lookups of one mail in one list.
+struct Lookups {
+  dnsbl::DnsList* list;
+  net::Resolver* resolver;
+  Findings* findings;
+  std::set<const dnsbl::ListEntry*> counted{};
+};
+
+// Empty for an IP address, and for what is no name below a public suffix.
+std::string ListedNameOf(std::string_view host) {
+  if (host.ends_with('.')) host.remove_suffix(1);
+  const auto name = mail::CanonicalDomain(host, {.utf8 = true, .underscores = true});
+  return name && !name->starts_with('[') ? std::string(mail::RegistrableDomain(*name)) : std::string();
+}
+
+void AddSenderDomains(const Mail& mail, Domains* domains) {
+  std::vector<std::string> hosts = sender::FindAuthors(mail.header()).domains;
+  if (const std::size_t at = mail.sender.rfind('@'); at != std::string::npos)
+    hosts.push_back(mail.sender.substr(at + 1));
+  for (const std::string& host : hosts) {
+    if (const std::string domain = ListedNameOf(host); !domain.empty()) (*domains)[domain].is_sender = true;
+  }
+}
+
+// Links go before images, which cost a spammer nothing to add from any number of good domains.
+void AddLinkDomains(const Mail& mail, Domains* domains) {
+  std::set<std::string_view> hosts;
+  std::size_t count = 0;
+  for (const bool is_image : {false, true}) {
+    for (const auto& url : mail.content().urls) {
+      if (url.is_image != is_image || !hosts.insert(url.host).second) continue;
+      const std::string domain = ListedNameOf(url.host);
+      if (domain.empty() || std::exchange((*domains)[domain].is_link, true)) continue;
+      if (++count == DnsDomainListStep::kLinkDomainsMax) return;
+    }
+  }
+}
+
+// Adds its reasons at once, so that they count even if other lookups time out.
+async::Task<void> LookUpDomain(Lookups* lookups, std::string domain, Use use) {
+  const auto hits = co_await lookups->list->LookUp(lookups->resolver, domain);
+  for (const auto& [entry, code] : hits) {
+    const bool is_for_sender = use.is_sender && entry->checks_senders;
+    const bool is_for_link = use.is_link && entry->checks_links;
+    if ((!is_for_sender && !is_for_link) || !lookups->counted.insert(entry).second) continue;
+    lookups->findings->Add("dns_domain_list", entry->points,
+                           fmt::format("{} domain {} is in {} as {}", is_for_sender ? "sender" : "link", domain,
+                                       lookups->list->public_name(), dnsbl::ToString(code)));
+  }
+}
+
+}  // namespace
+
+async::Task<void> DnsDomainListStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
+  if (!co_await list_->IsUsable(resolver)) co_return;
+  Domains domains;
+  if (std::ranges::any_of(list_->entries(), &dnsbl::ListEntry::checks_senders)) AddSenderDomains(*mail, &domains);
+  if (std::ranges::any_of(list_->entries(), &dnsbl::ListEntry::checks_links)) AddLinkDomains(*mail, &domains);
+  Lookups lookups{.list = list_.get(), .resolver = resolver, .findings = findings};
+  std::vector<async::Task<void>> tasks;
+  for (const auto& [domain, use] : domains) tasks.push_back(LookUpDomain(&lookups, domain, use));
+  co_await async::SideBySide(std::move(tasks));
+}
+
+}  // namespace filter

@@ -1,0 +1,90 @@
+#include "filter/steps/dns_domain_list_step.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "filter/dnsbl/list_set.h"
+#include "filter/filter.h"
+#include "filter/testing.h"
+
+namespace filter {
+namespace {
+
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
+using ::testing::UnorderedElementsAre;
+
+class DnsDomainListStepTest : public ::testing::Test {
+ protected:
+  DnsDomainListStepTest() {
+    for (const std::string domain : {"test", "bad.org", "worse.co.uk", "xn--bcher-kva.de"})
+      dns_.AddIp(domain + ".dbl.test", "127.0.1.2");
+  }
+
+  // The details of the reasons.
+  std::vector<std::string> Judge(const std::string& entry, std::string_view sender, std::string_view author,
+                                 std::string_view html) {
+    const auto lists = dnsbl::MakeLists(std::vector{entry}, dnsbl::ListKind::kDomains, {});
+    Filter filter({.executor = context_.get_executor(), .clock = &clock_, .resolver = &resolver_},
+                  {.dns_wait = dns_wait_, .steps = {std::make_shared<DnsDomainListStep>(lists.value().at(0))}});
+    const auto inspection = filter.Inspect({.client_ip = "192.0.2.7", .sender = sender});
+    inspection->Add(fmt::format("From: {}\r\nContent-Type: text/html; charset=utf-8\r\n\r\n{}\r\n", author, html));
+    const Judgement judgement = async::RunTask(context_, inspection->End());
+    async::RunTask(context_, filter.Stop());
+    std::vector<std::string> details;
+    for (const mail::Reason& reason : judgement.verdict.reasons) details.push_back(reason.detail);
+    return details;
+  }
+  static std::string Link(std::string_view host) { return fmt::format("<a href=\"https://{}/x\">here</a>\r\n", host); }
+
+  std::chrono::milliseconds dns_wait_ = std::chrono::seconds(60);
+  asio::io_context context_{1};
+  base::SystemClock clock_;
+  net::DnsTable dns_;
+  net::ScriptedResolver resolver_{context_.get_executor(), &dns_, std::chrono::seconds(60)};
+};
+
+TEST_F(DnsDomainListStepTest, FindsTheRegistrableDomainsOfSendersAndLinks) {
+  EXPECT_THAT(Judge("dbl.test 5", "a@mail.BAD.org", "a@good.org", ""),
+              ElementsAre("sender domain bad.org is in dbl.test as 127.0.1.2"));
+  EXPECT_THAT(Judge("dbl.test 5", "", "a@x.worse.co.uk", ""),
+              ElementsAre("sender domain worse.co.uk is in dbl.test as 127.0.1.2"));
+  for (const char* const host : {"www.bad.org", "good.org@bad.org:8443", "BAD.org.", "www.bücher.de"}) {
+    EXPECT_THAT(Judge("dbl.test 5", "", "a@good.org", Link(host)), ElementsAre(::testing::StartsWith("link domain ")))
+        << host;
+  }
+  EXPECT_THAT(Judge("dbl.test 5", "a@good.org", "a@good.org", Link("bad.org.good.org")), IsEmpty());
+}
+
+TEST_F(DnsDomainListStepTest, AsksForEachDomainOnceAndCountsOnce) {
+  const std::string links =
+      Link("a.bad.org") + Link("b.bad.org") + Link("worse.co.uk") + Link("192.0.2.1") + Link("[2001:db8::1]");
+  EXPECT_THAT(Judge("dbl.test 5", "a@[192.0.2.1]", "a@bad.org", links), SizeIs(1));
+  EXPECT_THAT(resolver_.asked(), UnorderedElementsAre("A invalid.dbl.test", "A test.dbl.test", "A bad.org.dbl.test",
+                                                      "A worse.co.uk.dbl.test"));
+}
+
+TEST_F(DnsDomainListStepTest, KeepsToLinksOrToSendersIfTheEntrySaysSo) {
+  EXPECT_THAT(Judge("dbl.test 5 links", "a@bad.org", "a@bad.org", Link("good.org")), IsEmpty());
+  EXPECT_THAT(Judge("dbl.test 5 senders", "a@good.org", "a@good.org", Link("bad.org")), IsEmpty());
+  EXPECT_THAT(resolver_.asked(), ::testing::Not(Contains("A bad.org.dbl.test")));
+}
+
+TEST_F(DnsDomainListStepTest, BoundsItsLookupsAndTakesLinksBeforeImages) {
+  std::string html;
+  for (int i = 0; i < 50; ++i) html += fmt::format("<img src=\"https://padding{}.org/a.png\">\r\n", i);
+  EXPECT_THAT(Judge("dbl.test 5 links", "", "a@good.org", html + Link("bad.org")), SizeIs(1));
+  EXPECT_THAT(resolver_.asked(), SizeIs(2 + DnsDomainListStep::kLinkDomainsMax));
+}
+
+TEST_F(DnsDomainListStepTest, CountsAHitThoughAnotherLookupTimesOut) {
+  dns_wait_ = std::chrono::milliseconds(300);
+  dns_.Hang("a-slow.org.dbl.test", net::DnsType::kA);
+  EXPECT_THAT(Judge("dbl.test 5", "", "a@good.org", Link("a-slow.org") + Link("bad.org")), SizeIs(1));
+}
+
+}  // namespace
+}  // namespace filter

@@ -1,0 +1,40 @@
+#include "filter/steps/dns_steps.h"
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "filter/client_address.h"
+#include "filter/steps/reverse_dns.h"
+
+namespace filter {
+
+bool ReverseDnsStep::MayWait(const Mail& mail) const {
+  return IsPublicAddress(mail.client_ip);
+}
+
+async::Task<void> ReverseDnsStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
+  const std::string ip = mail->client_ip;
+  if (!MayWait(*mail)) co_return;
+  const ReverseDns found = co_await LookUpReverseDns(resolver, ip);
+  if (found.state == ReverseDns::State::kNone) findings->Add("no_reverse_dns", 1.5, ip + " has no name");
+  if (found.state == ReverseDns::State::kMismatch) {
+    findings->Add("reverse_dns_differs", 0.5, fmt::format("{} is called {}, which is another address", ip, found.name));
+  }
+}
+
+bool AddressListStep::MayWait(const Mail& mail) const {
+  return IsPublicAddress(mail.client_ip);
+}
+
+async::Task<void> AddressListStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
+  const std::string ip = mail->client_ip;
+  if (!MayWait(*mail) || !co_await list_->IsUsable(resolver)) co_return;
+  const auto hits = co_await list_->LookUp(resolver, *ReversedAddress(ip));
+  for (const auto& [entry, code] : hits) {
+    findings->Add("dns_list", entry->points,
+                  fmt::format("{} is in {} as {}", ip, list_->public_name(), dnsbl::ToString(code)));
+  }
+}
+
+}  // namespace filter

@@ -1,0 +1,28 @@
+// LearnStep: how likely a mail is spam, by what people have said of mails before it.
+#pragma once
+
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "filter/step.h"
+#include "filter/training/learn_shared.h"
+
+namespace filter {
+
+class LearnStep final : public Step {
+ public:
+  explicit LearnStep(std::shared_ptr<const SharedClassifier> classifier) : classifier_(std::move(classifier)) {}
+  std::string_view name() const override { return "learn"; }
+  Phase phase() const override { return Phase::kLast; }
+  void Prepare(Mail* mail, async::SpareThread* spare) const override;
+  async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
+
+ private:
+  std::shared_ptr<const SharedClassifier> classifier_;
+};
+
+// Whether a reason of this name comes from here.
+bool IsOfClassifier(std::string_view reason);
+
+}  // namespace filter

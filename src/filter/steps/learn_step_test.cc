@@ -1,0 +1,47 @@
+#include "filter/steps/learn_step.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "filter/testing.h"
+
+namespace filter {
+namespace {
+
+TEST(LearnStep, KnowsAgainWhatItWasTaught) {
+  const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1, learn::Classifier::Start::kEmpty));
+  const Mail spam = OrderlyMail("", "Cheap watches, cheap pills, buy now and win a prize\r\n");
+  const Mail good = OrderlyMail("", "The minutes of our meeting on Friday are in the folder\r\n");
+  EXPECT_EQ(Names(Look(LearnStep(classifier), spam)), "") << "nobody has taught it anything";
+  classifier->With([&](learn::Classifier& taught) {
+    for (int i = 0; i < 50; ++i) {
+      taught.Learn({.message = spam.text, .user = "alice@example.test"}, true);
+      taught.Learn({.message = good.text, .user = "alice@example.test"}, false);
+    }
+  });
+  EXPECT_EQ(Names(Look(LearnStep(classifier), spam)), "looks_like_spam");
+  EXPECT_EQ(Names(Look(LearnStep(classifier), good)), "looks_good");
+}
+
+TEST(LearnStep, TakesTheNextMailOfACampaignForSpam) {
+  const std::string words =
+      "Dear customer, the parcel with your new garden chairs waits at our depot since Monday because nobody has paid "
+      "the small customs fee yet. Please confirm address and card within two days.\r\n";
+  const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1));
+  const LearnStep step(classifier);
+  Mail mail = OrderlyMail("", words + "Your number is 1\r\n");
+  classifier->With(
+      [&](learn::Classifier& taught) { taught.Teach({.message = mail.text, .user = "boss@example.test"}, true); });
+  mail = OrderlyMail("X-Number: 2\r\n", words + "Your number is 2\r\n");
+  mail.accounts = {"boss@example.test"};
+  const Findings findings = Look(step, mail);
+  ASSERT_FALSE(findings.reasons.empty());
+  EXPECT_EQ(findings.reasons[0].name, "reported");
+  EXPECT_GT(findings.reasons[0].weight, 6);
+  EXPECT_EQ(findings.reasons[0].detail, "its recipient has called mail like it spam");
+  mail.accounts = {"bob@example.test"};
+  EXPECT_THAT(Names(Look(step, mail)), testing::Not(testing::HasSubstr("reported")));
+}
+
+}  // namespace
+}  // namespace filter

@@ -1,0 +1,133 @@
+#include "filter/training/learn_keeper.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/log.h"
+#include "filter/learn/packed_model.h"
+
+namespace filter {
+namespace {
+
+constexpr std::string_view kWholeName = "filter/learned";
+constexpr std::string_view kPartPrefix = "filter/learned/";
+constexpr std::size_t kPartsBytesMin = 1u << 20;  // A small whole is not worth the trouble either.
+
+// What was kept, up to the first part that does not fit.
+struct Restored {
+  std::optional<learn::Classifier> classifier;
+  std::size_t parts = 0;
+  std::optional<base::Error> error;
+};
+
+Restored Restore(const std::string& whole, const std::vector<std::string>& parts) {
+  Restored restored;
+  for (std::size_t left = parts.size();; left = restored.parts) {
+    auto read = learn::Classifier::Read(whole);
+    if (!read) return {.classifier = {}, .parts = 0, .error = std::move(read).error()};
+    for (restored.parts = 0; restored.parts < left; ++restored.parts) {
+      auto done = read->ReadChanges(parts[restored.parts]);
+      if (done) continue;
+      restored.error = std::move(done).error();
+      break;
+    }
+    restored.classifier = *std::move(read);
+    // A part that was refused may have left its traces: once more, without it.
+    if (restored.parts == left) return restored;
+  }
+}
+
+}  // namespace
+
+async::Task<std::optional<learn::Classifier>> ModelKeeper::Load() {
+  auto kept = co_await LoadKept();
+  if (kept) co_return *std::move(kept);
+  base::LogError("filter_learned_lost", {{"why", kept.error().message()},
+                                         {"do",
+                                          "go on, and the filter learns anew; or restore a backup, or start the newer "
+                                          "program again, before it has learned something"}});
+  co_return std::nullopt;
+}
+
+async::Task<base::Result<std::optional<learn::Classifier>>> ModelKeeper::LoadKept() {
+  auto whole = co_await store_->GetSiteValue(std::string(kWholeName));
+  if (!whole && whole.error().code() == base::Errc::kNotFound) co_return std::optional<learn::Classifier>();
+  // It may be readable the next time.
+  if (!whole && whole.error().code() != base::Errc::kCorrupt) unread_ = whole.error();
+  CO_RETURN_IF_ERROR(whole);
+  whole_number_ = learn::NumberOf(*whole);
+  whole_bytes_ = whole->size();
+  std::vector<std::string> parts;
+  for (;;) {
+    auto part = co_await store_->GetSiteValue(NameOfPart(static_cast<std::uint32_t>(parts.size())));
+    if (!part && part.error().code() == base::Errc::kNotFound) break;
+    const bool is_last = !part;
+    if (!part && part.error().code() != base::Errc::kCorrupt) unread_ = part.error();
+    // One that cannot be read is a damaged one, and what comes after it is of no use.
+    parts.push_back(std::move(part).value_or(std::string()));
+    if (is_last) break;
+  }
+  ASSIGN_OR_CO_RETURN(Restored restored, co_await worker_->Run([&whole, &parts] { return Restore(*whole, parts); }));
+  if (!restored.classifier.has_value()) co_return *std::move(restored.error);
+  if (restored.error.has_value()) {
+    base::LogWarning("filter_learned_cut", {{"why", restored.error->message()},
+                                            {"kept_parts", restored.parts},
+                                            {"lost_parts", parts.size() - restored.parts},
+                                            {"note", "the filter goes on with what it had learned before"}});
+  }
+  needs_whole_ = restored.error.has_value();
+  parts_ = static_cast<std::uint32_t>(parts.size());
+  for (const std::string& part : parts) parts_bytes_ += std::max<std::size_t>(part.size(), store::kSiteValueCharge);
+  co_return std::move(restored.classifier);
+}
+
+ModelKeeper::Value ModelKeeper::Make(const learn::Classifier& classifier) {
+  // Until the value is there: what it tells is told by no other.
+  const bool needed_whole = std::exchange(needs_whole_, true);
+  const std::size_t parts_bytes_max = std::max(whole_bytes_ / 2, kPartsBytesMin);
+  if (!needed_whole && parts_bytes_ < parts_bytes_max) {
+    std::string changes = classifier.WriteChanges();
+    if (changes.size() < parts_bytes_max) return {.name = NameOfPart(parts_), .bytes = std::move(changes)};
+  }
+  return {.name = std::string(kWholeName), .bytes = classifier.Write(), .is_whole = true};
+}
+
+async::Task<base::Result<>> ModelKeeper::Put(Value value) {
+  if (unread_.has_value()) {
+    co_return base::Error(unread_->code(),
+                          "what was learned before could not be read at the start, and is not replaced; "
+                          "restart the node: " +
+                              unread_->message());
+  }
+  const std::size_t bytes = value.bytes.size();
+  const std::uint32_t number = learn::NumberOf(value.bytes);
+  CO_RETURN_IF_ERROR(co_await store_->PutSiteValue(std::move(value.name), std::move(value.bytes)));
+  needs_whole_ = false;
+  if (!value.is_whole) {
+    parts_ += 1;
+    parts_bytes_ += std::max<std::size_t>(bytes, store::kSiteValueCharge);
+    co_return base::Result<>();
+  }
+  whole_number_ = number;
+  whole_bytes_ = bytes;
+  parts_ = 0;
+  parts_bytes_ = 0;
+  co_await RemoveOldParts();
+  co_return base::Result<>();
+}
+
+// What stays, since the node dies or the store fails, belongs to no whole, and goes the next time.
+async::Task<void> ModelKeeper::RemoveOldParts() {
+  const auto values = co_await store_->ListSiteValues(std::string(kPartPrefix));
+  if (!values) co_return;
+  for (const store::SiteValue& value : *values) base::Ignore(co_await store_->RemoveSiteValue(value.name));
+}
+
+std::string ModelKeeper::NameOfPart(std::uint32_t part) const {
+  return fmt::format("{}{:08x}/{:04x}", kPartPrefix, whole_number_, part);
+}
+
+}  // namespace filter

@@ -1,0 +1,101 @@
+#include "node/addresses/routes.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "mail/ascii.h"
+#include "mail/spam_trap.h"
+#include "net/tls_context.h"
+#include "net/tls_session_cache.h"
+#include "node/config/password_file.h"
+
+namespace node {
+namespace {
+
+constexpr std::pair<std::string_view, smtp::ClientTls> kTlsNames[] = {
+    {"never", smtp::ClientTls::kNever},        {"opportunistic", smtp::ClientTls::kOpportunistic},
+    {"encrypted", smtp::ClientTls::kRequired}, {"required", smtp::ClientTls::kRequired},
+    {"implicit", smtp::ClientTls::kImplicit},
+};
+
+base::Error BadRoute(std::string_view route, std::string_view problem) {
+  return base::Error(base::Errc::kInvalid, fmt::format("configuration key deliver.routes: \"{}\": {}", route, problem));
+}
+
+std::string InHop(const NextHopConfig& named) {
+  return "configuration key next_hop: \"" + named.hop + "\"";
+}
+
+// Only a server that is named can prove to be that one.
+bool MustProveItself(std::string_view tls) {
+  return tls == "required" || tls == "implicit";
+}
+
+base::Result<> AddRoute(std::string_view text, deliver::NextHopTable* table) {
+  const std::string_view route = mail::Trim(text);
+  const std::size_t space = std::min(route.find_first_of(" \t"), route.size());
+  const std::string_view hop_text = mail::Trim(route.substr(space));
+  if (hop_text.empty()) return BadRoute(route, "must be a domain, a space and a next hop");
+  auto hop = ParseHop(hop_text);
+  if (!hop) return BadRoute(route, hop.error().message());
+  if (hop->kind == deliver::NextHop::Kind::kLocal) {
+    return BadRoute(route,
+                    "the next hop has no kind: write smtp:HOST:PORT or lmtp:HOST:PORT for a server, mx:DOMAIN for "
+                    "those that the DNS names");
+  }
+  const auto added = table->Add(route.substr(0, space), *std::move(hop));
+  if (!added) return BadRoute(route, added.error().message());
+  return {};
+}
+
+base::Result<> AddSettings(const NextHopConfig& named, deliver::NextHopTable* table) {
+  auto hop = ParseHop(named.hop);
+  if (!hop) return std::move(hop).error().In(InHop(named));
+  const auto* tls = std::ranges::find(kTlsNames, named.tls, &std::pair<std::string_view, smtp::ClientTls>::first);
+  if (tls == std::end(kTlsNames)) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("{}: tls = \"{}\" is not one of never, opportunistic, encrypted, required, implicit",
+                                   InHop(named), named.tls));
+  }
+  deliver::NextHopSettings settings{
+      .tls = tls->second, .tls_context = {}, .username = named.username, .password = named.password};
+  if (!named.password_file.empty()) {
+    auto password = ReadPasswordFile(named.password_file);
+    if (!password) return std::move(password).error().In(InHop(named));
+    settings.password = *std::move(password);
+  }
+  if (MustProveItself(named.tls)) {
+    auto context = net::TlsContext::ForVerifyingClient(hop->host, named.ca_file);
+    if (!context) return std::move(context).error().In(InHop(named));
+    settings.tls_context = *std::move(context);
+    settings.tls_context->ResumeSessions(std::make_shared<net::TlsSessionCache>());
+  }
+  table->SetSettings(*hop, std::move(settings));
+  return {};
+}
+
+}  // namespace
+
+base::Result<deliver::NextHop> ParseHop(std::string_view text) {
+  text = mail::Trim(text);
+  const std::size_t colon = std::min(text.find(':'), text.size());
+  const std::string kind = mail::LowerAscii(text.substr(0, colon));
+  if (text.starts_with('[')) return deliver::NextHop::Parse(fmt::format("smtp:{}", text));
+  return deliver::NextHop::Parse(kind + std::string(text.substr(colon)));
+}
+
+base::Result<deliver::NextHopTable> ReadRoutes(const NodeConfig& config) {
+  deliver::NextHopTable table;
+  for (const std::string& domain : config.domains) RETURN_IF_ERROR(table.AddLocal(domain));
+  RETURN_IF_ERROR(table.AddLocal(mail::kSpamTrapDomain));
+  for (const std::string& route : config.routes) RETURN_IF_ERROR(AddRoute(route, &table));
+  for (const NextHopConfig& hop : config.next_hops) RETURN_IF_ERROR(AddSettings(hop, &table));
+  return table;
+}
+
+}  // namespace node

@@ -1,0 +1,21 @@
+// ReadRoutes: which way mail of each domain goes, and how the servers there are spoken to, as the configuration says.
+#pragma once
+
+#include <string_view>
+
+#include "base/result.h"
+#include "deliver/remote/next_hop_table.h"
+#include "node/config/config.h"
+
+namespace node {
+
+// As deliver::NextHop::Parse, also with Postfix's notation of a server, "[HOST]:PORT", and kinds in any case. Errors:
+// the same.
+base::Result<deliver::NextHop> ParseHop(std::string_view text);
+
+// Of `mail.domains`, `deliver.routes` and [[next_hop]]; reads the files that the last one names, of certificate
+// authorities and passwords. The queue needs it before it reads its log. Thread: any. Errors: kInvalid or those of such
+// a file; a sentence that names the key.
+base::Result<deliver::NextHopTable> ReadRoutes(const NodeConfig& config);
+
+}  // namespace node

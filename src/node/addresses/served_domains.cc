@@ -1,0 +1,29 @@
+#include "node/addresses/served_domains.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+
+#include "net/certificate_facts.h"
+#include "node/node_parts.h"
+
+namespace node {
+
+async::Task<admin::Serving> FindServing(Node::Parts* parts) {
+  // The status is asked for often, and must not cost more on a large site.
+  constexpr std::uint32_t kAccountsCountedMax = 1000;
+  admin::Serving serving{.domains = parts->config.domains, .relay_domains = parts->config.relay_domains};
+  if (const auto accounts = co_await parts->mail->ListAccounts("", kAccountsCountedMax + 1)) {
+    serving.accounts = std::min<std::uint64_t>(accounts->size(), kAccountsCountedMax);
+    serving.has_more_accounts = accounts->size() > kAccountsCountedMax;
+  }
+  serving.awaits_join = co_await parts->join_gate->IsClosed();
+  serving.certificate = parts->config.tls_certificate;
+  if (serving.certificate.empty()) co_return serving;
+  const auto facts = co_await parts->file_worker.Run(
+      [path = serving.certificate, host = parts->config.HostName()] { return net::ReadCertificateFacts(path, host); });
+  if (facts && *facts) serving.certificate_until = (*facts)->last_day;
+  co_return serving;
+}
+
+}  // namespace node

@@ -1,0 +1,13 @@
+// Whom a node serves, for who asks for its status.
+#pragma once
+
+#include "admin/commands/status_command.h"
+#include "async/asio.h"
+#include "node/node.h"
+
+namespace node {
+
+// By the configuration in force and the accounts there are now. Reads the index and the certificate's file.
+async::Task<admin::Serving> FindServing(Node::Parts* parts);
+
+}  // namespace node

@@ -1,0 +1,247 @@
+#include "node/cluster/cluster.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "admin/cluster/cluster_warnings.h"
+#include "async/hop.h"
+#include "net/loopback_pair.h"
+#include "node/cluster/fronts.h"
+#include "node/cluster/hosting.h"
+#include "node/config/settings.h"
+#include "node/node_parts.h"
+#include "node/outgoing/queue_runner.h"
+#include "node/version.h"
+#include "replog/log.h"
+
+namespace node {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kEngineName = "posthorn-raft.so";
+
+// Where the others reach this node. An address that stands for all of the machine's tells them nothing.
+std::vector<std::string> AddressesOf(const NodeConfig& config) {
+  if (config.cluster_listen.empty()) return {};
+  if (!config.cluster_addresses.empty()) return config.cluster_addresses;
+  std::vector<std::string> addresses;
+  for (const std::string& text : config.cluster_listen) {
+    const auto address = ParseListenAddress(text);
+    if (address && address->ip != "::" && address->ip != "0.0.0.0") addresses.push_back(text);
+  }
+  return addresses;
+}
+
+async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 1));
+  co_return !accounts.empty();
+}
+
+// A node that joins brings nothing with it: the cluster's nodes would look for its mail elsewhere.
+async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
+  ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
+  const std::uint64_t mails = parts->queue->Status().mails;
+  // A log that has begun cannot become a copy of another one.
+  const replog::LogStatus log = parts->log->Status();
+  const bool is_new = log.tail_entries == 0 && log.snapshots_written == 0;
+  if (!has_account && mails == 0 && is_new) co_return base::Result<>();
+  std::string what = "accounts";
+  if (!has_account) what = mails > 0 ? fmt::format("{} mails in its queue", mails) : "had accounts or mail before";
+  co_return base::Error(base::Errc::kExists,
+                        "this node has " + what +
+                            ", and only an empty one can join; bring them into the cluster with `posthorn export` and "
+                            "`posthorn import`, then begin here with an empty data_folder");
+}
+
+// As if the client had come to this node.
+base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts,
+                                                              const cluster::member::PassedClient& client) {
+  if (parts->is_stopping || parts->cluster->PassesOn()) {
+    return base::Error(base::Errc::kBusy, "this node serves no clients now");
+  }
+  ASSIGN_OR_RETURN(const auto ends, net::LoopbackPair());
+  // Closed without a goodbye it is reset. By that a session knows that its last 250 may not have reached the client,
+  // who will send the mail again (docs/decisions/0033-mail-that-is-sent-again.md).
+  const linger at_once{.l_onoff = 1, .l_linger = 0};
+  ::setsockopt(ends.first, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  net::TcpSocket socket(parts->executor());
+  boost::system::error_code code;
+  socket.assign(asio::ip::tcp::v4(), ends.first, code);
+  if (code || !parts->listeners->Take(client.protocol, ends.second, client.address)) {
+    if (code) ::close(ends.first);
+    ::close(ends.second);
+    return base::Error(base::Errc::kNotFound, "this node does not listen for " + client.protocol);
+  }
+  return std::make_unique<net::TcpConnection>(std::move(socket), client.address, parts->cluster->sweep());
+}
+
+// Runs on the shard of the connection.
+bool PassOn(Node::Parts* parts, const std::string& protocol, int descriptor, const net::PeerAddress& client,
+            net::ConnectionLimit::Slot* slot) {
+  if (!parts->cluster->PassesOn() || TakesAsFront(*parts, protocol)) return false;
+  async::PostTo(parts->executor(), [parts, passed = cluster::member::PassedClient{protocol, client}, descriptor,
+                                    taken = std::move(*slot)]() mutable {
+    parts->cluster->PassOn(std::move(passed), descriptor, std::move(taken));
+  });
+  return true;
+}
+
+bool LacksSecondCopy(const Node::Parts& parts) {
+  return parts.replicas != nullptr && parts.replicas->LacksSecondCopy();
+}
+
+double CountSilentNodes(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  if (member == nullptr) return 0;
+  const auto is_silent = [member](const auto& row) { return !member->FactsOf(row.first).is_linked; };
+  return static_cast<double>(std::ranges::count_if(member->map().map().nodes, is_silent));
+}
+
+// The files are read anew: a reload that was refused has left no trace of them.
+async::Task<base::Result<std::vector<std::string>>> ShareFiles(Node::Parts* parts) {
+  if (!parts->world.read_config) co_return base::Error(base::Errc::kUnsupported, "this node has no configuration file");
+  ASSIGN_OR_CO_RETURN(NodeConfig own, parts->world.read_config());
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> changed, co_await parts->shared_config->ShareAll(std::move(own)));
+  CO_RETURN_IF_ERROR(co_await parts->world.reload());
+  co_return changed;
+}
+
+void AddClusterMetrics(Node::Parts* parts) {
+  parts->metrics.AddCallback("posthorn_cluster_one_copy", "1 while mail has no second copy though it should.",
+                             [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });
+  parts->metrics.AddCounterCallback(
+      "posthorn_cluster_elections", "Times that a partition with a copy here has got a leader.",
+      [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
+  parts->metrics.AddCounterCallback(
+      "posthorn_cluster_convoys",
+      "Times that mail has gathered before it went to other nodes, since the disk was behind.",
+      [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountConvoys()); });
+  parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
+                             [parts] { return CountSilentNodes(*parts); });
+  parts->metrics.AddCallback("posthorn_cluster_config_differences",
+                             "Keys of which this node's files say something else than the cluster goes by.",
+                             [parts] { return static_cast<double>(OwnDifferences(*parts).size()); });
+}
+
+}  // namespace
+
+fs::path RaftEnginePath() {
+  std::error_code error;
+  const fs::path beside = fs::read_symlink("/proc/self/exe", error).parent_path() / kEngineName;
+  return fs::exists(beside, error) ? beside : fs::path("/usr/lib/posthorn") / kEngineName;
+}
+
+std::string ClusterMemoryPath(const NodeConfig& config) {
+  return config.data_folder + "/cluster-memory";
+}
+
+bool MayHavePartInCluster(const NodeConfig& config) {
+  std::error_code error;
+  return !config.cluster_listen.empty() || fs::exists(ClusterMemoryPath(config), error);
+}
+
+void MakeJoinGate(Node::Parts* parts) {
+  // A node that is joining has no member yet: its own, empty store still answers.
+  const auto may_join = [parts, was_alone = parts->replicas == nullptr] {
+    const bool is_member = parts->cluster != nullptr && parts->cluster->member() != nullptr;
+    return was_alone && !parts->config.cluster_listen.empty() && !is_member;
+  };
+  parts->join_gate = std::make_unique<JoinGate>(JoinGate::World{
+      .executor = parts->executor(), .may_join = may_join, .has_account = [parts] { return HasAnyAccount(parts); }});
+}
+
+void MakeCluster(Node::Parts* parts) {
+  const NodeConfig& config = parts->config;
+  const replog::LogOptions partitions;
+  cluster::member::ClusterWorld world{
+      .executor = parts->executor(),
+      .clock = parts->world.clock,
+      .engine = RaftEnginePath(),
+      .file = ClusterMemoryPath(config),
+      .self = {.addresses = AddressesOf(config), .zone = config.cluster_zone},
+      .version = std::string(Build().version),
+      .hostname = config.HostName(),
+      .partitions = {.mailboxes = partitions.mailbox_partitions, .queues = partitions.queue_partitions},
+      .serve_client = [parts](const cluster::member::PassedClient& client) { return ServeClient(parts, client); },
+      .check_that_it_is_empty = [parts] { return CheckThatItIsEmpty(parts); },
+      .take_client =
+          [parts](const cluster::member::PassedClient& client, int descriptor) {
+            return parts->listeners->Take(client.protocol, descriptor, client.address);
+          },
+      .lost_after = config.cluster_lost_after};
+  if (parts->router != nullptr) parts->queue_runner = std::make_unique<QueueRunner>(parts);
+  AddHosting(parts, &world);
+  parts->cluster = std::make_unique<cluster::member::Cluster>(std::move(world));
+  AddClusterMetrics(parts);
+  // A node alone asks nobody for each connection. One that belongs to a cluster always does.
+  if (!MayHavePartInCluster(config)) return;
+  parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
+  parts->shared_config = std::make_unique<SharedConfig>(
+      SharedConfigWorld{.executor = parts->executor(),
+                        .cluster = parts->cluster.get(),
+                        .worker = &parts->file_worker,
+                        .put_in_force = std::bind_front(PutInForce, parts),
+                        .check =
+                            [parts](const NodeConfig& next) {
+                              return parts->reloader.Check(CompareConfigs(parts->config, next).effective);
+                            }},
+      config);
+}
+
+base::Result<> OpenCluster(Node::Parts* parts) {
+  return parts->listeners->Open(
+      {.protocol = "cluster",
+       .addresses = parts->config.cluster_listen,
+       .session = [parts](std::unique_ptr<net::Connection> c) { return parts->cluster->Serve(std::move(c)); },
+       .refusal_line = [](net::Refusal) { return std::string(); },
+       .is_for_nodes = true});
+}
+
+std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  std::vector<std::string> warnings;
+  if (member != nullptr) warnings = admin::WarningsOfSilentNodes(*member);
+  if (LacksSecondCopy(parts)) {
+    warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
+                                   parts.config.cluster_copies_min > 1 ? "gets 451" : "lies on this node only"));
+  }
+  if (const std::vector<std::string> keys = OwnDifferences(parts); !keys.empty()) {
+    warnings.push_back(fmt::format(
+        "this node's files differ from the cluster's configuration in {}; copy the values that `posthorn cluster config` shows and reload, or run `posthorn cluster share` if the files are right",
+        fmt::join(keys, ", ")));
+  }
+  if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
+    warnings.emplace_back(
+        "pop3.uidl_format is not that of the node that serves, so clients of POP3 will fetch all mail again when this "
+        "one serves; make it the same on all nodes, and restart");
+  }
+  if (parts.shared_config != nullptr) {
+    for (std::string& trouble : parts.shared_config->Troubles()) warnings.push_back(std::move(trouble));
+  }
+  return warnings;
+}
+
+std::vector<std::string> OwnDifferences(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  return member == nullptr ? std::vector<std::string>() : parts.shared_config->DifferencesOf(member->self());
+}
+
+admin::ClusterConfig ClusterConfigOf(Node::Parts* parts) {
+  // They are called only for a node that is in a cluster.
+  return {.differences_of = [parts](raft::NodeId node) { return parts->shared_config->DifferencesOf(node); },
+          .troubles = [parts] { return parts->shared_config->Troubles(); },
+          .share = [parts] { return ShareFiles(parts); }};
+}
+
+}  // namespace node

@@ -1,0 +1,551 @@
+#include "node/config/config.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include <boost/asio/ip/address.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/un.h>
+#include <toml++/toml.h>
+#include <unistd.h>
+
+#include "deliver/quarantine/time_of_day.h"
+#include "filter/dnsbl/list_set.h"
+#include "filter/external/endpoint.h"
+#include "mail/address.h"
+#include "mail/ascii.h"
+#include "mail/typed_text.h"
+#include "net/resolver_settings.h"
+#include "node/cluster/shared_config/shared_keys.h"
+#include "node/config/config_hint.h"
+#include "node/config/config_text.h"
+#include "node/config/mailname.h"
+#include "routing/networks.h"
+#include "store/quota.h"
+
+namespace node {
+namespace {
+
+base::Error Bad(std::string_view key, std::string_view problem) {
+  return base::Error(base::Errc::kInvalid, fmt::format("configuration key {}: {}", key, problem));
+}
+
+// Stores the value of one key through its member pointer.
+struct Reader {
+  NodeConfig& config;
+  const ConfigKey& key;
+  const toml::node& node;
+
+  // Of a key that takes no text.
+  base::Error MustBe(const std::string& what) const {
+    return Bad(key.name, "must be " + what + (node.is_string() ? ", without quotes" : ""));
+  }
+
+  base::Result<> operator()(bool NodeConfig::* member) const {
+    const auto value = node.value_exact<bool>();
+    if (!value) return MustBe("true or false");
+    config.*member = *value;
+    return {};
+  }
+  base::Result<> operator()(std::string NodeConfig::* member) const {
+    const auto number = node.value_exact<std::int64_t>();
+    if (number && key.form == ConfigKey::Form::kNumberOrWord) {
+      config.*member = std::to_string(*number);
+      return {};
+    }
+    const auto value = node.value_exact<std::string>();
+    if (!value) return Bad(key.name, "must be a text in quotes");
+    if (!key.words.empty() && std::ranges::find(key.words, *value) == key.words.end()) {
+      return Bad(key.name, fmt::format("\"{}\" is not one of {}", *value, fmt::join(key.words, ", ")));
+    }
+    config.*member = *value;
+    return {};
+  }
+  base::Result<> operator()(std::uint64_t NodeConfig::* member) const {
+    if (const auto text = node.value_exact<std::string>(); text && key.form == ConfigKey::Form::kSize) {
+      auto bytes = ParseBytes(mail::AsSeen(*text));
+      if (!bytes) return Bad(key.name, bytes.error().message());
+      config.*member = *bytes;
+      return {};
+    }
+    const auto value = node.value_exact<std::int64_t>();
+    if (!value || *value < 0) {
+      return MustBe(key.form == ConfigKey::Form::kSize ? "a size such as \"64MiB\"" : "a whole number");
+    }
+    config.*member = static_cast<std::uint64_t>(*value);
+    return {};
+  }
+  base::Result<> operator()(std::chrono::seconds NodeConfig::* member) const {
+    const auto value = node.value_exact<std::int64_t>();
+    if (!value || *value <= 0) return MustBe("a whole number of seconds, at least 1");
+    config.*member = std::chrono::seconds(*value);
+    return {};
+  }
+  base::Result<> operator()(std::vector<std::string> NodeConfig::* member) const {
+    const toml::array* const array = node.as_array();
+    if (array == nullptr) return Bad(key.name, "must be a list of texts: [\"a\", \"b\"]");
+    std::vector<std::string> values;
+    for (const toml::node& element : *array) {
+      const auto value = element.value_exact<std::string>();
+      if (!value) return Bad(key.name, "must be a list of texts: [\"a\", \"b\"]");
+      values.push_back(*value);
+    }
+    config.*member = std::move(values);
+    return {};
+  }
+  base::Result<> operator()(std::vector<std::uint64_t> NodeConfig::* member) const {
+    const toml::array* const array = node.as_array();
+    if (array == nullptr) return Bad(key.name, "must be a list of whole numbers: [1, 2]");
+    std::vector<std::uint64_t> values;
+    for (const toml::node& element : *array) {
+      const auto value = element.value_exact<std::int64_t>();
+      if (!value || *value < 0) return Bad(key.name, "must be a list of whole numbers: [1, 2]");
+      values.push_back(static_cast<std::uint64_t>(*value));
+    }
+    config.*member = std::move(values);
+    return {};
+  }
+};
+
+// Reads [[account]] tables.
+base::Result<> ReadAccounts(const toml::node& node, NodeConfig& config) {
+  const toml::array* const array = node.as_array();
+  if (array == nullptr) return Bad("account", "must be written as [[account]] with address and password");
+  for (const toml::node& element : *array) {
+    const toml::table* const table = element.as_table();
+    const auto address = table != nullptr ? (*table)["address"].value_exact<std::string>() : std::nullopt;
+    const auto password = table != nullptr ? (*table)["password"].value_exact<std::string>() : std::nullopt;
+    if (!address || !password || table->size() != 2)
+      return Bad("account", "needs address and password, and nothing else");
+    config.dev_accounts.push_back({*address, *password});
+  }
+  return {};
+}
+
+// Reads [[next_hop]] tables.
+base::Result<> ReadNextHops(const toml::node& node, NodeConfig& config) {
+  constexpr std::pair<std::string_view, std::string NextHopConfig::*> kFields[] = {
+      {"hop", &NextHopConfig::hop},           {"tls", &NextHopConfig::tls},
+      {"ca_file", &NextHopConfig::ca_file},   {"username", &NextHopConfig::username},
+      {"password", &NextHopConfig::password}, {"password_file", &NextHopConfig::password_file},
+  };
+  const toml::array* const array = node.as_array();
+  if (array == nullptr) return Bad("next_hop", "must be written as [[next_hop]] with hop");
+  for (const toml::node& element : *array) {
+    const toml::table* const table = element.as_table();
+    if (table == nullptr) return Bad("next_hop", "must be written as [[next_hop]] with hop");
+    NextHopConfig hop;
+    for (const auto& [name, value] : *table) {
+      const auto* field =
+          std::ranges::find(kFields, name.str(), &std::pair<std::string_view, std::string NextHopConfig::*>::first);
+      const auto text = value.value_exact<std::string>();
+      if (field == std::end(kFields) || !text) {
+        return Bad("next_hop", "has hop, tls, ca_file, username, password and password_file, each a text in quotes");
+      }
+      hop.*field->second = *text;
+    }
+    if (hop.hop.empty()) return Bad("next_hop", "needs hop, such as \"smtp:relay.example.org:587\"");
+    if (!hop.password.empty() && !hop.password_file.empty()) {
+      return Bad("next_hop", "has password or password_file, not both");
+    }
+    config.next_hops.push_back(std::move(hop));
+  }
+  return {};
+}
+
+// What is wrong with one file, with the line of each key that it has.
+class Findings {
+ public:
+  Findings(std::string_view name, routing::Problems* problems) : name_(name), problems_(*problems) {}
+
+  void SawKey(const std::string& path, std::uint32_t line) { lines_[path] = line; }
+  // A problem with the key, or with one below it.
+  void Add(std::string_view path, const base::Result<>& result) {
+    if (result) return;
+    const auto line = lines_.find(path);
+    problems_.Add(name_, line == lines_.end() ? 0 : line->second, result.error().message());
+  }
+
+ private:
+  std::string name_;
+  routing::Problems& problems_;
+  std::map<std::string, std::uint32_t, std::less<>> lines_;
+};
+
+void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& config, Findings& findings) {
+  for (const auto& [name, node] : table) {
+    const std::string path = prefix + std::string(name.str());
+    const auto& keys = ConfigKeys();
+    const auto key = std::ranges::find(keys, path, &ConfigKey::name);
+    findings.SawKey(path, name.source().begin.line);
+    if (path == "account") {
+      findings.Add(path, ReadAccounts(node, config));
+    } else if (path == "next_hop") {
+      findings.Add(path, ReadNextHops(node, config));
+    } else if (key != keys.end()) {
+      findings.Add(path, std::visit(Reader{config, *key, node}, key->member));
+    } else if (node.is_table()) {
+      ReadTable(*node.as_table(), path + ".", config, findings);
+    } else {
+      findings.Add(path, Bad(path, "there is no such key; " + HintAtKey(path)));
+    }
+  }
+}
+
+base::Result<> CanonicalizeDomains(std::string_view key, std::vector<std::string>& domains) {
+  for (std::string& domain : domains) {
+    auto canonical = mail::CanonicalDomain(mail::TypedAddress(domain), {.utf8 = true});
+    if (!canonical) return Bad(key, fmt::format("\"{}\": {}", domain, canonical.error().message()));
+    domain = *std::move(canonical);
+  }
+  return {};
+}
+
+// Other servers refuse an EHLO with anything else.
+base::Result<> CanonicalizeHostname(NodeConfig& config) {
+  if (config.hostname.empty()) return {};
+  auto canonical = mail::CanonicalDomain(mail::TypedAddress(config.hostname), {.utf8 = true, .underscores = true});
+  if (!canonical) {
+    return Bad("hostname", fmt::format("\"{}\" is no name of a machine, such as \"mx.example.org\": {}",
+                                       config.hostname, canonical.error().message()));
+  }
+  config.hostname = *std::move(canonical);
+  return {};
+}
+
+base::Result<> CheckDevOnly(const NodeConfig& config) {
+  if (config.dev) return {};
+  if (!config.auto_create_accounts.empty()) return Bad("mail.auto_create_accounts", "is refused unless dev = true");
+  if (!config.dev_accounts.empty()) return Bad("account", "is refused unless dev = true; use `posthorn user add`");
+  return {};
+}
+
+base::Result<> CheckAutoCreate(const NodeConfig& config) {
+  for (const std::string& domain : config.auto_create_accounts) {
+    if (std::ranges::find(config.domains, domain) != config.domains.end()) continue;
+    return Bad("mail.auto_create_accounts", fmt::format("\"{}\" is not in mail.domains", domain));
+  }
+  return {};
+}
+
+base::Result<> CheckUidlFormat(const NodeConfig& config) {
+  const auto format = pop3::UidlFormat::Parse(config.pop3_uidl_format);
+  if (!format) return Bad("pop3.uidl_format", format.error().message());
+  if (format->has_uid_validity()) return {};
+  return Bad("pop3.uidl_format", "must have %v: without the UIDVALIDITY clients take new mail for old");
+}
+
+base::Result<> CanonicalizePostmaster(NodeConfig& config) {
+  if (config.postmaster.empty()) return {};
+  const auto address = mail::Address::Parse(mail::TypedAddress(config.postmaster), {.utf8 = true});
+  if (!address) return Bad("mail.postmaster", address.error().message());
+  config.postmaster = address->CanonicalKey();
+  return {};
+}
+
+base::Result<> CheckWarnAt(NodeConfig& config) {
+  std::vector<std::uint64_t>& percents = config.quota_warn_at;
+  std::ranges::sort(percents);
+  const auto repeated = std::ranges::unique(percents);
+  percents.erase(repeated.begin(), repeated.end());
+  const bool is_good =
+      percents.size() <= store::kWarnAtMax && (percents.empty() || (percents.front() > 0 && percents.back() <= 100));
+  if (is_good) return {};
+  return Bad("quota.warn_at", fmt::format("takes at most {} percentages from 1 to 100", store::kWarnAtMax));
+}
+
+base::Result<> CheckNetworks(std::string_view key, const std::vector<std::string>& texts) {
+  routing::Networks networks;
+  for (const std::string& network : texts) {
+    if (const auto added = networks.Add(network); !added) return Bad(key, added.error().message());
+  }
+  return {};
+}
+
+base::Result<> CheckSourceAddresses(NodeConfig& config) {
+  constexpr std::string_view kKey = "deliver.source_addresses";
+  bool has_v4 = false;
+  bool has_v6 = false;
+  for (std::string& text : config.source_addresses) {
+    boost::system::error_code unreadable;
+    const auto address = boost::asio::ip::make_address(text, unreadable);
+    if (unreadable || address.is_unspecified() || address.is_multicast()) {
+      return Bad(kKey, fmt::format("\"{}\" is no address to send from; write one of this machine, as 192.0.2.7", text));
+    }
+    if (std::exchange(address.is_v4() ? has_v4 : has_v6, true)) {
+      return Bad(kKey, "takes one IPv4 address and one IPv6 address at most");
+    }
+    const std::string_view version = address.is_v4() ? "ipv4" : "ipv6";
+    if (config.ip_versions != "any" && config.ip_versions != version) {
+      return Bad(kKey, fmt::format("has {}, and deliver.ip_versions leaves {} out", text, version));
+    }
+    text = address.to_string();
+  }
+  return {};
+}
+
+base::Result<> CheckDnsServers(const NodeConfig& config) {
+  const auto checked = net::CheckServers(config.dns_servers);
+  return checked ? checked : Bad("dns.servers", checked.error().message());
+}
+
+// The others are left out by their own keys, or are what the operator and the users have said of senders.
+base::Result<> CheckStepsOff(const NodeConfig& config) {
+  constexpr std::array<std::string_view, 8> kSteps{"header", "attachment", "signals", "reverse_dns",
+                                                   "spf",    "dkim",       "dmarc",   "learn"};
+  for (const std::string& step : config.filter_steps_off) {
+    if (std::ranges::find(kSteps, step) != kSteps.end()) continue;
+    return Bad("filter.steps_off", fmt::format("\"{}\" is none of {}", step, fmt::join(kSteps, ", ")));
+  }
+  const bool lacks_dmarc = std::ranges::any_of(config.filter_steps_off, [](const std::string& step) {
+    return step == "spf" || step == "dkim" || step == "dmarc";
+  });
+  if (lacks_dmarc && config.dmarc_enforce) return Bad("filter.steps_off", "dmarc.enforce needs spf, dkim and dmarc");
+  return {};
+}
+
+using filter::dnsbl::ListKind;
+
+base::Result<> CheckDnsLists(std::string_view key, const std::vector<std::string>& texts, ListKind kind) {
+  if (const auto entries = filter::dnsbl::ParseEntries(texts, kind); !entries)
+    return Bad(key, entries.error().message());
+  return {};
+}
+
+// Where other filters listen. An empty text stands for nobody.
+base::Result<> CheckEndpoints(std::string_view key, const std::vector<std::string>& texts) {
+  for (const std::string& text : texts) {
+    if (text.empty()) continue;
+    if (const auto endpoint = filter::guests::Endpoint::Parse(text); !endpoint)
+      return Bad(key, endpoint.error().message());
+  }
+  return {};
+}
+
+base::Result<> CheckSessionThreads(std::string_view text) {
+  std::size_t count = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  const bool is_number = error == std::errc() && end == text.data() + text.size() && count <= kSessionThreadsMax;
+  if (is_number || text == "auto") return {};
+  return Bad("session_threads", fmt::format("must be \"auto\" or 0 to {}", kSessionThreadsMax));
+}
+
+// What no single key shows.
+void Check(NodeConfig& config, Findings& findings) {
+  const auto check = [&](std::string_view key, const base::Result<>& result) { findings.Add(key, result); };
+  const auto must = [&](bool holds, std::string_view key, std::string_view what) {
+    if (!holds) findings.Add(key, Bad(key, what));
+  };
+  must(config.callout_deadline.count() > 0 && config.callout_deadline.count() <= 60, "callout.deadline",
+       "must be 1 to 60");
+  check("auth.shared_networks", CheckNetworks("auth.shared_networks", config.auth_shared_networks));
+  check("proxy.networks", CheckNetworks("proxy.networks", config.proxy_networks));
+  check("quota.warn_at", CheckWarnAt(config));
+  must(config.filter_suspect_at > 0, "filter.suspect_at",
+       "must be at least 1; filter.enabled = false lets all mail through");
+  must(config.filter_held_at >= config.filter_suspect_at, "filter.held_at", "must not be less than filter.suspect_at");
+  must(config.filter_kept_after <= std::chrono::days(30), "filter.kept_after", "must be at most 2592000 (30 days)");
+  check("filter.steps_off", CheckStepsOff(config));
+  check("filter.dns_lists", CheckDnsLists("filter.dns_lists", config.filter_dns_lists, ListKind::kAddresses));
+  check("filter.dns_domain_lists",
+        CheckDnsLists("filter.dns_domain_lists", config.filter_dns_domain_lists, ListKind::kDomains));
+  must(config.filter_digest == "off" || deliver::held::ParseTimeOfDay(config.filter_digest), "filter.digest",
+       "must be a time of day, as \"07:00\", or \"off\"");
+  must(config.filter_held_days == 0 || config.filter_digest != "off", "filter.held_days",
+       "needs filter.digest: held mail ends only after its user was told");
+  must(config.filter_held_days <= 36'500, "filter.held_days", "must be at most 36500; 0 keeps held mail for ever");
+  must(config.filter_spam_trap_days <= 36'500, "filter.spam_trap_days", "must be at most 36500; 0 keeps mail for ever");
+  check("filter.relays_in_front", CheckNetworks("filter.relays_in_front", config.filter_relays_in_front));
+  // Reports of many servers can be compared when they begin at the same hours.
+  constexpr std::chrono::seconds kDay = std::chrono::hours(24);
+  const std::chrono::seconds every = config.dmarc_report_every;
+  must(every.count() > 0 && kDay % every == kDay.zero() && (config.dev || every >= std::chrono::hours(1)),
+       "dmarc.report_every", "must be 3600 to 86400, and a day a multiple of it");
+  check("filter.rspamd", CheckEndpoints("filter.rspamd", {config.filter_rspamd}));
+  check("filter.clamd", CheckEndpoints("filter.clamd", {config.filter_clamd}));
+  check("filter.milters", CheckEndpoints("filter.milters", config.filter_milters));
+  must(config.filter_milters.size() <= 8, "filter.milters", "takes 8 at most");
+  must(config.filter_others_wait.count() > 0 && config.filter_others_wait.count() <= 240, "filter.others_wait",
+       "must be 1 to 240: clients wait ten minutes at most (RFC 5321 §4.5.3.2.6)");
+  check("hostname", CanonicalizeHostname(config));
+  check("mail.domains", CanonicalizeDomains("mail.domains", config.domains));
+  check("mail.relay_domains", CanonicalizeDomains("mail.relay_domains", config.relay_domains));
+  check("mail.auto_create_accounts", CanonicalizeDomains("mail.auto_create_accounts", config.auto_create_accounts));
+  check("mail.auto_create_accounts", CheckAutoCreate(config));
+  check("account", CheckDevOnly(config));
+  check("pop3.uidl_format", CheckUidlFormat(config));
+  check("mail.postmaster", CanonicalizePostmaster(config));
+  must(config.recipient_delimiter.size() == 1, "mail.recipient_delimiter", "must be one character");
+  must(config.recipients_max >= 100, "mail.recipients_max", "must be at least 100 (RFC 5321 §4.5.3.1.8)");
+  // queue::MailQueueOptions::recipients_max: more would not fit into the queue's log entries and snapshots.
+  must(config.recipients_max <= 1000, "mail.recipients_max", "must be at most 1000");
+  must(config.mail_size_max >= 64u << 10, "mail.size_max", "must be at least 64KiB (RFC 5321 §4.5.3.1.7)");
+  must(config.volume_segment_size % (1u << 20) == 0, "volume.segment_size", "must be a multiple of 1MiB, or 0");
+  // Of other keys 0 means "any number"; with these nobody would be served, or the node would not start.
+  must(config.hops_max > 0, "mail.hops_max", "must be at least 1");
+  constexpr std::uint64_t kConnectionsMax = 1'000'000;
+  must(config.limits_connections > 0 && config.limits_connections <= kConnectionsMax, "limits.connections",
+       "must be 1 to 1000000");
+  must(config.limits_connections_per_client > 0 && config.limits_connections_per_client <= kConnectionsMax,
+       "limits.connections_per_client", "must be 1 to 1000000");
+  check("session_threads", CheckSessionThreads(config.session_threads));
+  must(config.hashing_threads > 0 && config.hashing_threads <= 256, "auth.hashing_threads", "must be 1 to 256");
+  must(config.memory_mail_buffers >= 1u << 20, "memory.mail_buffers", "must be at least 1MiB");
+  must(config.memory_mail_buffers <= 1ull << 40, "memory.mail_buffers", "must be at most 1TiB");
+  must(config.ControlSocketPath().size() < sizeof(sockaddr_un::sun_path),
+       config.control_socket.empty() ? "data_folder" : "control_socket",
+       fmt::format("the path of the control socket, \"{}\", must have at most {} bytes", config.ControlSocketPath(),
+                   sizeof(sockaddr_un::sun_path) - 1));
+  check("deliver.source_addresses", CheckSourceAddresses(config));
+  must(config.mx_port > 0 && config.mx_port <= 65'535, "deliver.mx_port", "must be a port: 1 to 65535");
+  must(config.deliver_workers <= 20'000, "deliver.workers", "must be at most 20000");
+  must(config.remote_workers > 0 && config.remote_workers <= 20'000, "deliver.remote_workers", "must be 1 to 20000");
+  must(config.retry_min <= config.retry_max, "queue.retry_min", "must not be greater than queue.retry_max");
+  must(config.served_within <= std::chrono::days(365), "queue.served_within", "must be at most 31536000");
+  must(config.cluster_lost_after.count() > 0 && config.cluster_lost_after <= std::chrono::days(365),
+       "cluster.lost_after", "must be 1 to 31536000");
+  must(config.cluster_copies_min == 1 || config.cluster_copies_min == 2, "cluster.copies_min", "must be 1 or 2");
+  for (const std::string& key : config.cluster_own_keys) {
+    must(IsSharedItem(key), "cluster.own_keys",
+         fmt::format("\"{}\" is no key that nodes share; see docs/cluster.md", key));
+  }
+  check("dns.servers", CheckDnsServers(config));
+  must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
+       "asks no dns.servers; give one of the two");
+  must(config.history_keep_days <= 3650, "history.keep_days", "must be at most 3650");
+  must(config.volume_bytes_per_second == 0 || config.volume_bytes_per_second >= 64u << 10, "volume.bytes_per_second",
+       "must be at least 64KiB, or 0");
+  must(config.volume_scrub_days <= 3650, "volume.scrub_days", "must be at most 3650");
+  must(config.tls_certificate.empty() == config.tls_key.empty(), config.tls_key.empty() ? "tls.certificate" : "tls.key",
+       "tls.certificate and tls.key are given together or not at all");
+}
+
+NodeConfig ReadConfig(std::string_view text, std::string_view name, routing::Problems* problems) {
+  NodeConfig config;
+  const std::string toml = PlainToml(text);
+  try {
+    const toml::table table = toml::parse(std::string_view(toml), name);
+    Findings findings(name, problems);
+    ReadTable(table, "", config, findings);
+    Check(config, findings);
+  } catch (const toml::parse_error& error) {
+    const std::uint32_t line = error.source().begin.line;
+    const std::string hint = HintAtLine(toml, line);
+    problems->Add(name, line, fmt::format("{}{}{}", error.description(), hint.empty() ? "" : "; ", hint));
+  }
+  return config;
+}
+
+std::string InFolder(const NodeConfig& config, const std::string& path, std::string_view name) {
+  return path.empty() ? config.data_folder + "/" + std::string(name) : path;
+}
+
+}  // namespace
+
+std::string NodeConfig::VolumePath() const {
+  return InFolder(*this, volume_path, "volume.mffs");
+}
+std::string NodeConfig::IndexFolder() const {
+  return data_folder + "/index";
+}
+std::string NodeConfig::ControlSocketPath() const {
+  return InFolder(*this, control_socket, "control.sock");
+}
+std::string NodeConfig::HostName() const {
+  if (!hostname.empty()) return hostname;
+  char name[256] = "localhost";
+  ::gethostname(name, sizeof name - 1);
+  return name;
+}
+
+// Users of the machine cannot reach into the data folder, so the one of the package has its spool beside it.
+std::string NodeConfig::SpoolFolder() const {
+  if (!spool_folder.empty()) return spool_folder;
+  return data_folder == NodeConfig().data_folder ? "/var/spool/posthorn" : data_folder + "/spool";
+}
+
+std::string NodeConfig::DomainOfNames() const {
+  if (!domains.empty()) return domains.front();
+  const std::string mailname = ReadMailname();
+  return mailname.empty() ? HostName() : mailname;
+}
+
+std::string FormatBytes(std::uint64_t bytes) {
+  constexpr std::string_view kUnits[] = {"", "KiB", "MiB", "GiB", "TiB"};
+  std::size_t unit = 0;
+  while (bytes != 0 && bytes % 1024 == 0 && unit + 1 < std::size(kUnits)) {
+    bytes /= 1024;
+    ++unit;
+  }
+  return fmt::format("{}{}", bytes, kUnits[unit]);
+}
+
+base::Result<std::uint64_t> ParseBytes(std::string_view text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  std::string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
+  while (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
+  // "GB" and "G" mean GiB, as in Dovecot's quotas and in mail clients.
+  constexpr std::pair<std::string_view, int> kUnits[] = {{"", 0},    {"k", 10},   {"kb", 10}, {"kib", 10}, {"m", 20},
+                                                         {"mb", 20}, {"mib", 20}, {"g", 30},  {"gb", 30},  {"gib", 30},
+                                                         {"t", 40},  {"tb", 40},  {"tib", 40}};
+  for (const auto& [name, shift] : kUnits) {
+    const bool fits = number <= (~std::uint64_t{0} >> shift);
+    if (error == std::errc() && mail::EqualsIgnoreCase(unit, name) && fits) return number << shift;
+  }
+  return base::Error(base::Errc::kInvalid,
+                     fmt::format("\"{}\" is no size; write a whole number with KiB, MiB, GiB or TiB", text));
+}
+
+base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name) {
+  routing::Problems problems;
+  NodeConfig config = ReadConfig(text, name, &problems);
+  if (problems.empty()) return config;
+  return base::Error(base::Errc::kInvalid, problems.kept().front().ToString());
+}
+
+std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name) {
+  routing::Problems problems;
+  ReadConfig(text, name, &problems);
+  return std::move(problems).Take();
+}
+
+base::Result<std::string> ReadConfigText(const std::string& path) {
+  constexpr std::size_t kConfigBytesMax = 64u << 20;
+  // A shell's `<(...)` and /dev/stdin have somebody who writes. Another pipe would be waited for; devices have no end.
+  using Type = std::filesystem::file_type;
+  std::error_code unknown;
+  const Type type = std::filesystem::status(path, unknown).type();
+  const bool is_open = path.starts_with("/dev/fd/") || path.starts_with("/proc/") || path == "/dev/stdin";
+  const bool has_end = type != Type::fifo && type != Type::character && type != Type::block && type != Type::socket;
+  if (!has_end && !is_open && path != "/dev/null") {
+    return base::Error(base::Errc::kInvalid, "the configuration " + path + " is a pipe or device: name a file");
+  }
+  std::ifstream file(path, std::ios::binary);
+  std::string text;
+  char piece[16u << 10];
+  // Not by iterators of the buffer: they throw when the path is a folder's, or the disk fails.
+  while (file.read(piece, sizeof piece), file.gcount() > 0) {
+    text.append(piece, static_cast<std::size_t>(file.gcount()));
+    if (text.size() <= kConfigBytesMax) continue;
+    return base::Error(
+        base::Errc::kInvalid,
+        fmt::format("the configuration {} has more than {} MiB: is it the right file?", path, kConfigBytesMax >> 20));
+  }
+  if (!file.is_open() || file.bad()) return base::ErrnoError("read the configuration " + path, errno);
+  return text;
+}
+
+base::Result<NodeConfig> LoadConfig(const std::string& path) {
+  ASSIGN_OR_RETURN(const std::string text, ReadConfigText(path));
+  return ParseConfig(text, path);
+}
+
+}  // namespace node

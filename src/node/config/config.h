@@ -1,0 +1,231 @@
+// NodeConfig: everything an operator can set, read from one TOML file. Each key stands in
+// docs/reference/configuration.md (tested).
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "base/result.h"
+#include "pop3/proto/uidl_format.h"
+#include "routing/problem.h"
+
+namespace node {
+
+// An account made at start when it does not exist; only with dev = true.
+struct DevAccount {
+  std::string address;
+  std::string password;
+};
+
+// How a server is spoken to that mail goes to: [[next_hop]].
+struct NextHopConfig {
+  std::string hop;  // As in deliver.routes: "smtp:relay.example.org:587".
+  std::string tls = "opportunistic";
+  std::string ca_file;  // PEM; empty: the system's authorities.
+  std::string username;
+  std::string password;
+  std::string password_file;  // Its first line is the password, which is empty then.
+};
+
+inline constexpr std::size_t kSessionThreadsMax = 256;
+
+// Sizes are bytes, durations carry their type. The defaults are those of docs/reference/configuration.md.
+struct NodeConfig {
+  bool dev = false;
+  std::string hostname;  // Empty: the machine's name.
+  std::string data_folder = "/var/lib/posthorn";
+  std::string control_socket;       // Empty: control.sock in data_folder.
+  std::string spool_folder;         // Empty: by data_folder; see SpoolFolder().
+  std::string run_as = "posthorn";  // "user" or "user:group"; for a node that root starts.
+  std::string log_level = "info";
+  std::uint64_t log_steps_over_ms = 0;
+
+  std::string volume_path;  // Empty: volume.mffs in data_folder.
+  std::uint64_t volume_size = 16ull << 30;
+  std::uint64_t volume_segment_size = 0;  // By the size of the volume.
+  std::string volume_io = "auto";
+  std::uint64_t volume_scrub_days = 14;  // 0: only by `posthorn mffs scrub`.
+  std::string volume_zero_fill = "auto";
+  std::uint64_t volume_bytes_per_second = 0;  // 0: as fast as the disk is.
+
+  std::uint64_t history_keep_days = 14;  // 0: no history.
+  std::uint64_t history_space_max = 0;   // 0: a tenth of the volume.
+
+  std::uint64_t memory_mail_buffers = 128ull << 20;
+  std::uint64_t memory_index = 64ull << 20;
+  std::uint64_t memory_mailboxes = 128ull << 20;
+  std::string session_threads = "auto";  // Or a number, at most kSessionThreadsMax.
+
+  std::vector<std::string> domains;
+  std::vector<std::string> auto_create_accounts;
+  std::string postmaster;
+  std::string recipient_delimiter = "+";
+  std::uint64_t mail_size_max = 50ull << 20;
+  std::uint64_t recipients_max = 1000;
+  std::uint64_t hops_max = 100;
+
+  std::uint64_t quota_bytes = 0;  // 0: no limit; likewise quota_mails.
+  std::uint64_t quota_mails = 0;
+  std::string quota_when_full = "tempfail";
+  std::vector<std::uint64_t> quota_warn_at{80, 95, 100};
+
+  std::vector<std::string> domain_aliases;
+  std::vector<std::string> relay_domains;
+  std::vector<std::string> alias_files;
+  std::map<std::string, std::string> included_copies;  // No key: the cluster's, by the paths that those include.
+  std::vector<std::string> virtual_files;
+  std::vector<std::string> relay_recipient_files;
+  std::vector<std::string> trusted_networks;
+
+  bool callout_relay_domains = false;
+  std::string callout_without_answer = "refuse";
+  std::chrono::seconds callout_deadline{5};
+  std::chrono::seconds callout_taken_ttl{24 * 3600};
+  std::chrono::seconds callout_refused_ttl{3600};
+
+  bool submission_check_sender = true;
+  bool submission_check_from = false;
+  std::vector<std::string> sender_login_files;
+  std::uint64_t submission_mails_per_hour = 1000;
+  std::uint64_t submission_recipients_per_hour = 5000;
+
+  bool filter_enabled = true;
+  std::uint64_t filter_suspect_at = 6;  // Points.
+  std::uint64_t filter_held_at = 20;
+  std::chrono::seconds filter_dns_wait{5};
+  bool filter_learn_kept = true;
+  std::chrono::seconds filter_kept_after{86'400};
+  std::string filter_after_commit = "under_load";
+  std::vector<std::string> filter_steps_off;
+  std::vector<std::string> filter_dns_lists;
+  std::vector<std::string> filter_dns_domain_lists;
+  std::string filter_dns_list_keys;     // A file; empty: none.
+  std::string filter_rules;             // A file; empty: none.
+  std::string filter_digest = "07:00";  // Local time, or "off".
+  std::uint64_t filter_held_days = 0;   // 0: for ever.
+  std::vector<std::string> filter_relays_in_front;
+  bool dmarc_enforce = false;
+  bool dmarc_send_reports = false;
+  std::chrono::seconds dmarc_report_every{24 * 3600};
+  bool forward_rewrite_sender = true;
+  bool forward_seal = true;
+  std::string filter_rspamd;  // Addresses, or paths of sockets; empty: it is not asked.
+  std::string filter_clamd;
+  std::vector<std::string> filter_milters;
+  bool filter_milters_defer = false;
+  std::chrono::seconds filter_others_wait{20};
+  bool filter_others_refuse = false;
+  std::string filter_good_senders;  // Files; empty: none.
+  std::string filter_bad_senders;
+  std::string filter_domain_lists;
+  std::vector<std::string> filter_spam_traps;
+  std::uint64_t filter_spam_trap_days = 30;  // 0: for ever.
+  bool filter_move_campaigns = true;
+
+  std::vector<std::string> smtp_listen;
+  std::vector<std::string> submission_listen;
+  std::vector<std::string> submission_listen_tls;
+  std::vector<std::string> pop3_listen;
+  std::vector<std::string> pop3_listen_tls;
+  std::string pop3_uidl_format{pop3::UidlFormat::kDefault};
+  std::vector<std::string> imap_listen;
+  std::vector<std::string> imap_listen_tls;
+  std::vector<std::string> http_listen;
+  std::string http_queue_clients{"loopback"};
+  std::vector<std::string> proxy_networks;
+  std::vector<std::string> cluster_listen;
+  std::vector<std::string> cluster_addresses;  // Empty: those of cluster_listen.
+  std::string cluster_zone;
+  std::chrono::seconds cluster_lost_after{600};
+  std::uint64_t cluster_copies_min = 1;
+  std::vector<std::string> cluster_own_keys;
+  std::uint64_t limits_connections = 10'000;
+  std::uint64_t limits_connections_per_client = 1'000;
+  bool limits_by_load = true;
+  std::chrono::seconds smtp_command_timeout{300};
+  std::chrono::seconds smtp_data_timeout{180};
+  std::string smtp_bare_line_ends = "refuse";
+  std::vector<std::string> smtp_normalize_clients;
+  std::string smtp_path = "auto";
+  std::uint64_t deliver_workers = 8;
+
+  std::vector<std::string> routes;
+  std::vector<NextHopConfig> next_hops;
+  std::uint64_t remote_workers = 500;
+  std::chrono::seconds connect_timeout{30};
+  std::string ip_versions = "any";
+  std::vector<std::string> source_addresses;  // As inet_ntop writes them; at most one of each version.
+  std::uint64_t mx_port = 25;
+  bool deliver_dane = true;
+  bool deliver_mta_sts = true;
+  bool deliver_tls_reports = false;
+  std::chrono::seconds retry_min{60};
+  std::chrono::seconds retry_max{4 * 3600};
+  std::chrono::seconds queue_lifetime{5 * 24 * 3600};
+  std::chrono::seconds delay_notice_after{4 * 3600};
+  std::chrono::seconds served_within{4 * 3600};
+  std::vector<std::string> dns_servers;
+  bool dns_from_root = false;
+  bool dns_validate = false;
+
+  std::string tls_certificate;  // Empty: a self-signed one in data_folder, made when missing.
+  std::string tls_key;
+  bool auth_plaintext_on_loopback = false;
+  std::uint64_t hashing_threads = 1;
+  std::chrono::seconds auth_cache_ttl{600};
+  std::string auth_scram = "auto";
+  bool auth_scram_upgrade = true;
+  std::vector<std::string> auth_shared_networks;
+
+  std::vector<DevAccount> dev_accounts;
+
+  // Where things lie once the empty defaults are filled in.
+  std::string VolumePath() const;
+  std::string IndexFolder() const;
+  std::string ControlSocketPath() const;
+  std::string HostName() const;
+  std::string SpoolFolder() const;
+  // Of names without one: the first of `domains`, else that of /etc/mailname, else the host name.
+  std::string DomainOfNames() const;
+};
+
+// One key of the file. Its member has its name, with or without that of its table.
+struct ConfigKey {
+  using Member = std::variant<bool NodeConfig::*, std::string NodeConfig::*, std::uint64_t NodeConfig::*,
+                              std::chrono::seconds NodeConfig::*, std::vector<std::string> NodeConfig::*,
+                              std::vector<std::uint64_t> NodeConfig::*>;
+  // How its value is written, where the member's type does not tell: "64MiB"; 4 or "auto".
+  enum class Form : std::uint8_t { kOfItsType, kSize, kNumberOrWord };
+  enum class TakesEffect : std::uint8_t { kRestart, kReload };  // kReload: at SIGHUP too (reloader.h).
+
+  std::string_view name;  // "smtp.listen".
+  Member member;
+  std::string_view meaning;
+  TakesEffect takes_effect = TakesEffect::kRestart;
+  Form form = Form::kOfItsType;
+  std::vector<std::string_view> words{};  // Of a text: all that it may be. Empty: any.
+};
+const std::vector<ConfigKey>& ConfigKeys();
+
+// The file as it is. Errors: one sentence with the path.
+base::Result<std::string> ReadConfigText(const std::string& path);
+// Reads and checks a file. Errors: one sentence that names the line or key, and what is allowed.
+base::Result<NodeConfig> LoadConfig(const std::string& path);
+base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name);
+
+// All that ParseConfig() finds wrong, not the first thing only: with its line, where it has one.
+std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name);
+
+// "16GiB", "1000" as the configuration has it.
+std::string FormatBytes(std::uint64_t bytes);
+// A whole number with KiB, MiB, GiB or TiB, or without a unit: "4GiB", "512 MiB", "4096". "4 GB" and "4g" are the
+// same as "4GiB". Errors: kInvalid.
+base::Result<std::uint64_t> ParseBytes(std::string_view text);
+
+}  // namespace node

@@ -1,0 +1,94 @@
+#include "node/config/config_text.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "mail/ascii.h"
+#include "mail/typed_text.h"
+
+namespace node {
+namespace {
+
+// Takes TOML apart as far as its texts and remarks need it.
+class Plainer {
+ public:
+  explicit Plainer(std::string_view text) : rest_(text) {}
+
+  std::string Run() {
+    out_.reserve(rest_.size());
+    while (!rest_.empty()) {
+      if (rest_.front() == '#') {
+        rest_.remove_prefix(std::min(rest_.find('\n'), rest_.size()));
+      } else if (rest_.front() == '"' || rest_.front() == '\'') {
+        CopyText();
+      } else {
+        TakeCharacter();
+      }
+    }
+    return std::move(out_);
+  }
+
+ private:
+  // A character that is no ASCII has two to four bytes.
+  static std::size_t SizeOf(std::string_view text) {
+    std::size_t size = 1;
+    while (size < text.size() && size < 4 && mail::IsHighByte(text.front()) &&
+           (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) {
+      ++size;
+    }
+    return size;
+  }
+
+  void Copy(std::size_t bytes) {
+    out_ += rest_.substr(0, bytes);
+    rest_.remove_prefix(std::min(bytes, rest_.size()));
+  }
+
+  void TakeCharacter() {
+    const std::size_t size = SizeOf(rest_);
+    const std::string plain = size == 1 ? std::string() : mail::AsSeen(std::string(rest_.substr(0, size)));
+    if (size == 1) return Copy(1);
+    if (plain == "\"" || plain == "'") return TakeCurlyText(size, plain.front());
+    out_ += plain;
+    rest_.remove_prefix(size);
+  }
+
+  // A text in curly quotes, which end in the line in which they begin.
+  void TakeCurlyText(std::size_t quote_bytes, char quote) {
+    std::size_t end = quote_bytes;
+    while (end < rest_.size() && rest_[end] != '\n') {
+      const std::string_view character = rest_.substr(end, SizeOf(rest_.substr(end)));
+      if (mail::AsSeen(std::string(character)) == std::string_view(&quote, 1)) {
+        out_.append(1, quote).append(rest_.substr(quote_bytes, end - quote_bytes)).append(1, quote);
+        rest_.remove_prefix(end + character.size());
+        return;
+      }
+      end += character.size();
+    }
+    Copy(quote_bytes);
+  }
+
+  // A text in plain quotes, as it is.
+  void CopyText() {
+    const char quote = rest_.front();
+    const std::string several(3, quote);
+    const bool is_long = rest_.starts_with(several);
+    const std::string_view closing = is_long ? std::string_view(several) : std::string_view(several).substr(0, 1);
+    std::size_t end = closing.size();
+    while (end < rest_.size() && !rest_.substr(end).starts_with(closing) && (is_long || rest_[end] != '\n')) {
+      end += rest_[end] == '\\' && quote == '"' ? 2 : 1;
+    }
+    Copy(end + closing.size());
+  }
+
+  std::string_view rest_;
+  std::string out_;
+};
+
+}  // namespace
+
+std::string PlainToml(std::string_view bytes) {
+  return Plainer(mail::TextOfFile(std::string(bytes))).Run();
+}
+
+}  // namespace node

@@ -1,0 +1,174 @@
+#include "node/config/start_warnings.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <iterator>
+#include <set>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/log.h"
+#include "node/addresses/address_sources.h"
+#include "node/config/certificate_warnings.h"
+#include "node/config/config_warnings.h"
+#include "node/dns/dns_records.h"
+#include "node/filter/dnsbl.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+using Accounts = std::set<std::string>;
+
+// Those of them that do not exist.
+async::Task<Accounts> MissingOf(Node::Parts* parts, Accounts accounts) {
+  Accounts missing;
+  for (const std::string& account : accounts) {
+    const auto found = co_await parts->mail->FindAccount(account);
+    if (!found && found.error().code() == base::Errc::kNotFound) missing.insert(account);
+  }
+  co_return missing;
+}
+
+async::Task<std::vector<routing::Problem>> FindPostmasterWarnings(Node::Parts* parts) {
+  if (!parts->config.auto_create_accounts.empty()) co_return std::vector<routing::Problem>();
+  const auto book = parts->smtp_services.addresses;
+  Accounts asked_for;
+  (void)PostmasterWarnings(parts->config, *book, [&asked_for](const std::string& account) {
+    asked_for.insert(account);
+    return false;
+  });
+  const Accounts missing = co_await MissingOf(parts, std::move(asked_for));
+  const auto exists = [&missing](const std::string& account) { return !missing.contains(account); };
+  co_return PostmasterWarnings(parts->config, *book, exists);
+}
+
+// Reading large tables would hold up a start, and whoever asks for the status each minute.
+bool AreSmall(const routing::Sources& sources) {
+  constexpr std::uint64_t kBytesMax = 1u << 20;
+  std::uint64_t bytes = 0;
+  for (const auto* files : {&sources.alias_files, &sources.virtual_files}) {
+    for (const std::string& file : *files) {
+      std::error_code error;
+      const std::uint64_t size = std::filesystem::file_size(file, error);
+      if (!error) bytes += size;
+    }
+  }
+  return bytes <= kBytesMax;
+}
+
+// Aliases that lead to accounts that do not exist. Of large tables `posthorn config check` tells.
+async::Task<std::vector<routing::Problem>> FindAliasWarnings(Node::Parts* parts) {
+  std::vector<routing::Problem> none;
+  if (!parts->config.auto_create_accounts.empty()) co_return none;
+  routing::Sources sources = AddressSources(parts->config);
+  sources.is_start = true;
+  auto asked_for = co_await parts->file_worker.Run([sources] {
+    Accounts accounts;
+    if (!AreSmall(sources)) return accounts;
+    (void)routing::AddressBook::CheckAccounts(sources, [&accounts](const std::string& account) {
+      accounts.insert(account);
+      return false;
+    });
+    return accounts;
+  });
+  if (!asked_for) co_return none;
+  Accounts missing = co_await MissingOf(parts, *std::move(asked_for));
+  missing.erase(parts->config.postmaster);  // FindPostmasterWarnings() tells of that.
+  if (missing.empty()) co_return none;
+  auto found = co_await parts->file_worker.Run([sources, missing = std::move(missing)] {
+    return routing::AddressBook::CheckAccounts(
+        sources, [&missing](const std::string& account) { return !missing.contains(account); });
+  });
+  if (!found) co_return none;
+  for (routing::Problem& problem : *found) {
+    problem.where += ':' + std::to_string(std::exchange(problem.line, 0));
+  }
+  co_return *std::move(found);
+}
+
+async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts) {
+  auto found = co_await parts->file_worker.Run([config = parts->config] { return ReachWarnings(config); });
+  co_return found ? *std::move(found) : std::vector<routing::Problem>();
+}
+
+// Once for all domains: who signs nothing may mean to.
+void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
+  std::vector<std::string> unsigned_domains;
+  for (const std::string& domain : parts.config.domains) {
+    if (parts.signing_keys->SignersOf(domain).empty()) unsigned_domains.push_back(domain);
+  }
+  // A smarthost may sign.
+  if (!unsigned_domains.empty() && !parts.config.dev && SmarthostOf(parts.config).empty()) {
+    warnings->push_back(
+        {.where = "mail.domains",
+         .text = fmt::format("mail of {} leaves without a DKIM signature, and large providers refuse or "
+                             "hide it: `posthorn dkim {} {}`",
+                             fmt::join(unsigned_domains, ", "),
+                             parts.signing_keys->List(unsigned_domains.front()).empty() ? "add" : "check",
+                             unsigned_domains.front())});
+  }
+  for (const deliver::KeyReport& report : parts.signing_keys->List("")) {
+    const bool is_gone = report.look.state == deliver::RecordLook::State::kMissing ||
+                         report.look.state == deliver::RecordLook::State::kOther;
+    if (!is_gone || report.state != deliver::KeyState::kSigning) continue;
+    warnings->push_back({.where = "mail.domains",
+                         .text = fmt::format("the DNS lacks {}, by which others know the signatures of {}: `posthorn "
+                                             "dkim check {}` shows the record",
+                                             report.key.RecordName(), report.key.domain, report.key.domain)});
+  }
+}
+
+}  // namespace
+
+async::Task<std::optional<VolumeSpaceRisk>> FindSpaceRisk(Node::Parts* parts) {
+  auto found =
+      co_await parts->file_worker.Run([path = parts->config.VolumePath()] { return FindVolumeSpaceRisk(path); });
+  co_return found ? *std::move(found) : std::nullopt;
+}
+
+void AddFilterWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
+  std::ranges::copy(parts.filter_rule_warnings, std::back_inserter(*warnings));
+  std::ranges::copy(parts.sender_file_warnings, std::back_inserter(*warnings));
+}
+
+async::Task<void> LogStartWarnings(Node::Parts* parts) {
+  if (const auto risk = co_await FindSpaceRisk(parts)) {
+    base::LogWarning("volume_copy_on_write", {{"path", parts->config.VolumePath()}, {"why", risk->text}});
+  }
+  std::vector<routing::Problem> others = co_await FindReachWarnings(parts);
+  AddFilterWarnings(*parts, &others);
+  // A node's first account is made after its first start.
+  const auto accounts = co_await parts->mail->ListAccounts("", 1);
+  if (!accounts || !accounts->empty()) {
+    for (const routing::Problem& warning : co_await FindPostmasterWarnings(parts)) {
+      base::LogWarning("postmaster_missing", {{"key", warning.where}, {"why", warning.text}});
+    }
+    std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(others));
+  }
+  for (const routing::Problem& warning : others) {
+    base::LogWarning("configured_in_vain", {{"key", warning.where}, {"why", warning.text}});
+  }
+}
+
+async::Task<std::vector<routing::Problem>> FindWarnings(Node::Parts* parts) {
+  std::vector<routing::Problem> warnings = AddressWarnings(parts->config);
+  std::ranges::move(co_await FindReachWarnings(parts), std::back_inserter(warnings));
+  std::ranges::move(co_await CertificateWarnings(parts), std::back_inserter(warnings));
+  std::ranges::move(co_await parts->lost_domains->Warnings(), std::back_inserter(warnings));
+  std::ranges::move(co_await FindPostmasterWarnings(parts), std::back_inserter(warnings));
+  std::ranges::move(co_await FindAliasWarnings(parts), std::back_inserter(warnings));
+  if (auto risk = co_await FindSpaceRisk(parts); risk && risk->needs_action) {
+    warnings.push_back({.where = "volume.path", .text = std::move(risk->text)});
+  }
+  AddSigningWarnings(*parts, &warnings);
+  AddFilterWarnings(*parts, &warnings);
+  std::ranges::move(DnsListWarnings(*parts), std::back_inserter(warnings));
+  co_return warnings;
+}
+
+}  // namespace node

@@ -1,0 +1,246 @@
+#include "node/dns/dns_records.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "filter/sender/dns_name.h"
+#include "mail/address.h"
+#include "mail/ascii.h"
+#include "net/certificate_facts.h"
+#include "net/dns_rdata.h"
+#include "net/self_signed.h"
+#include "net/tlsa_record.h"
+#include "node/sessions/listeners.h"
+#include "routing/networks.h"
+
+namespace node {
+
+using net::DnsType;
+using Purpose = DnsRecord::Purpose;
+using State = DnsFinding::State;
+
+namespace {
+
+bool IsV6(std::string_view ip) {
+  return ip.contains(':');
+}
+
+// As the DNS answers it.
+std::string HostOf(const NodeConfig& config) {
+  return mail::LowerAscii(config.HostName());
+}
+
+// RFC 8314 §5.1: the names for TLS from the first byte, which is the better of the two ways.
+void AddMailPrograms(const NodeConfig& config, const std::string& domain, std::vector<DnsRecord>* records) {
+  const struct {
+    const char* tls_name;
+    const std::vector<std::string>* tls_listen;
+    const char* name;
+    const std::vector<std::string>* listen;
+  } services[] = {
+      {"_submissions", &config.submission_listen_tls, "_submission", &config.submission_listen},
+      {"_imaps", &config.imap_listen_tls, "_imap", &config.imap_listen},
+      {"_pop3s", &config.pop3_listen_tls, "_pop3", &config.pop3_listen},
+  };
+  for (const auto& service : services) {
+    const auto tls_port = PublicPort(*service.tls_listen);
+    const auto port = tls_port ? tls_port : PublicPort(*service.listen);
+    if (!port) continue;
+    records->push_back({.purpose = Purpose::kMailProgram,
+                        .name = fmt::format("{}._tcp.{}", tls_port ? service.tls_name : service.name, domain),
+                        .type = DnsType::kSrv,
+                        .value = fmt::format("0 1 {} {}.", *port, HostOf(config))});
+  }
+}
+
+DnsRecord MxOf(const NodeConfig& config, const std::string& domain) {
+  return {
+      .purpose = Purpose::kMx, .name = domain, .type = DnsType::kMx, .value = fmt::format("10 {}.", HostOf(config))};
+}
+
+void AddDomain(const NodeConfig& config, const std::string& domain, std::vector<DnsRecord>* records) {
+  records->push_back(MxOf(config, domain));
+  records->push_back({.purpose = Purpose::kSpf, .name = domain, .type = DnsType::kTxt, .value = "v=spf1 mx -all"});
+  records->push_back({.purpose = Purpose::kDmarc,
+                      .name = "_dmarc." + domain,
+                      .type = DnsType::kTxt,
+                      .value = "v=DMARC1; p=none; rua=mailto:postmaster@" + domain});
+  AddMailPrograms(config, domain, records);
+}
+
+// The other names of domains: the text before "=".
+std::vector<std::string> AliasDomains(const NodeConfig& config) {
+  std::vector<std::string> domains;
+  for (const std::string& alias : config.domain_aliases) {
+    const auto domain = mail::CanonicalDomain(mail::Trim(alias.substr(0, alias.find('='))), {.utf8 = true});
+    if (domain) domains.push_back(*domain);
+  }
+  return domains;
+}
+
+// RFC 1035 §3.5, RFC 3596 §2.5.
+std::string ReverseName(const std::string& ip) {
+  const std::string bytes = net::EncodeIp(ip);
+  std::string name;
+  for (std::size_t i = bytes.size(); i-- > 0;) {
+    const auto byte = static_cast<std::uint8_t>(bytes[i]);
+    name += IsV6(ip) ? fmt::format("{:x}.{:x}.", byte & 15U, byte >> 4U) : fmt::format("{}.", byte);
+  }
+  return name + (IsV6(ip) ? "ip6.arpa" : "in-addr.arpa");
+}
+
+// As the record's value is written.
+std::optional<std::string> ReadValue(DnsType type, std::string_view rdata) {
+  switch (type) {
+    case DnsType::kA:
+    case DnsType::kAaaa:
+      return net::ParseIp(type, rdata);
+    case DnsType::kTxt:
+      return net::ParseTxt(rdata);
+    case DnsType::kCname:
+    case DnsType::kPtr:
+      return net::ParsePtr(rdata).transform([](const std::string& host) { return host + "."; });
+    case DnsType::kMx:
+      return net::ParseMx(rdata).transform(
+          [](const net::MxRecord& mx) { return fmt::format("{} {}.", mx.preference, mx.exchange); });
+    case DnsType::kSrv:
+      return net::ParseSrv(rdata).transform([](const net::SrvRecord& srv) {
+        return fmt::format("{} {} {} {}.", srv.priority, srv.weight, srv.port, srv.target);
+      });
+  }
+  return std::nullopt;
+}
+
+// The words of a value from the one on that says where it leads: preferences and weights are the operator's choice.
+std::string_view Target(DnsType type, std::string_view value) {
+  const int passed_over = type == DnsType::kMx ? 1 : type == DnsType::kSrv ? 2 : 0;
+  for (int i = 0; i < passed_over; ++i) value.remove_prefix(std::min(value.size(), value.find(' ') + 1));
+  return value;
+}
+
+std::string WhatToMake(const DnsRecord& needed) {
+  if (needed.purpose == Purpose::kReverse) {
+    return "ask whoever gives you the address to name it " + needed.value + " Many servers refuse mail without that";
+  }
+  if (needed.value.empty()) return "add this machine's public address";
+  return "add " + (needed.type == DnsType::kTxt ? '"' + needed.value + '"' : needed.value);
+}
+
+DnsFinding JudgeValues(const DnsRecord& needed, const std::vector<std::string>& there) {
+  const std::string found = fmt::format("{}", fmt::join(there, "; "));
+  const bool is_there = needed.value.empty() || std::ranges::any_of(there, [&](const std::string& value) {
+                          return Target(needed.type, value) == Target(needed.type, needed.value);
+                        });
+  if (is_there) return {State::kOk, found, {}};
+  return {State::kOther, found, WhatToMake(needed)};
+}
+
+}  // namespace
+
+std::string_view CommonName(const DnsRecord& record) {
+  if (record.purpose == Purpose::kSpf) return "SPF";
+  if (record.purpose == Purpose::kDmarc) return "DMARC";
+  if (record.purpose == Purpose::kDkim) return "DKIM";
+  return net::ToString(record.type);
+}
+
+std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vector<std::string>& addresses) {
+  std::vector<DnsRecord> records;
+  for (const std::string& ip : addresses) {
+    records.push_back({.name = HostOf(config), .type = IsV6(ip) ? DnsType::kAaaa : DnsType::kA, .value = ip});
+  }
+  if (addresses.empty()) records.push_back({.name = HostOf(config)});
+  for (const std::string& domain : config.domains) AddDomain(config, domain, &records);
+  for (const std::string& domain : AliasDomains(config)) AddDomain(config, domain, &records);
+  // RFC 7208 §2.4: a bounce has no sender domain, so receivers check the HELO name. That of a smarthost is its own.
+  const auto is_spf_of_host = [&](const DnsRecord& r) {
+    return r.purpose == Purpose::kSpf && r.name == HostOf(config);
+  };
+  if (SmarthostOf(config).empty() && std::ranges::none_of(records, is_spf_of_host)) {
+    records.push_back(
+        {.purpose = Purpose::kSpf, .name = HostOf(config), .type = DnsType::kTxt, .value = "v=spf1 a -all"});
+  }
+  // Somebody else's mail goes out elsewhere, perhaps: only what brings it here.
+  for (const std::string& domain : config.relay_domains) records.push_back(MxOf(config, domain));
+  return records;
+}
+
+DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip) {
+  return {.purpose = Purpose::kReverse, .name = ReverseName(ip), .type = DnsType::kPtr, .value = HostOf(config) + "."};
+}
+
+DnsRecord DaneRecord(const NodeConfig& config) {
+  const auto facts = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
+  return {.purpose = Purpose::kDane,
+          .name = "_25._tcp." + HostOf(config),
+          .type = net::kTlsaType,
+          .value = facts && !facts->key_digest.empty() ? "3 1 1 " + facts->key_digest : ""};
+}
+
+std::string CertificatePathOf(const NodeConfig& config) {
+  if (!config.tls_certificate.empty()) return config.tls_certificate;
+  return net::SelfSignedFilesIn(config.data_folder).certificate;
+}
+
+bool HasUseForKey(const NodeConfig& config, const std::string& domain) {
+  // A key also signs for the subdomains of its domain.
+  const auto is_covered = [&domain](const std::string& own) { return filter::sender::IsWithin(own, domain); };
+  return domain == HostOf(config) || std::ranges::any_of(config.domains, is_covered) ||
+         std::ranges::any_of(config.relay_domains, is_covered) || std::ranges::any_of(AliasDomains(config), is_covered);
+}
+
+std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine) {
+  // RFC 6890.
+  constexpr const char* kPrivate[] = {"0.0.0.0/8",      "10.0.0.0/8",    "100.64.0.0/10",  "127.0.0.0/8",
+                                      "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16", "::1",
+                                      "fc00::/7",       "fe80::/10"};
+  routing::Networks networks;
+  for (const char* network : kPrivate) base::Ignore(networks.Add(network));  // All of them are networks.
+  std::vector<std::string> addresses;
+  for (const std::string& ip : config.source_addresses.empty() ? of_machine : config.source_addresses) {
+    const bool is_used = config.ip_versions == "any" || (config.ip_versions == "ipv6") == IsV6(ip);
+    if (is_used && !networks.Contains(ip)) addresses.push_back(ip);
+  }
+  return addresses;
+}
+
+std::optional<std::uint16_t> PublicPort(const std::vector<std::string>& listen) {
+  for (const std::string& text : listen) {
+    const auto address = ParseListenAddress(text);
+    if (address && !address->ip.starts_with("127.") && address->ip != "::1") return address->port;
+  }
+  return std::nullopt;
+}
+
+std::string SmarthostOf(const NodeConfig& config) {
+  for (const std::string& route : config.routes) {
+    if (route.starts_with("* ")) return std::string(mail::Trim(std::string_view(route).substr(2)));
+  }
+  return {};
+}
+
+DnsFinding JudgeDnsAnswer(const DnsRecord& needed, const base::Result<net::DnsAnswer>& answer) {
+  if (!answer) {
+    // The resolver begins with what was asked, which whoever reads the finding knows.
+    const std::string asked = fmt::format("{} of {}: ", net::ToString(needed.type), needed.name);
+    const std::string& why = answer.error().message();
+    return {State::kUnknown, why.starts_with(asked) ? why.substr(asked.size()) : why, {}};
+  }
+  std::vector<std::string> there;
+  for (const std::string& rdata : answer->records) {
+    auto value = ReadValue(needed.type, rdata);
+    if (value) there.push_back(*std::move(value));
+  }
+  if (there.empty()) return {State::kMissing, {}, WhatToMake(needed)};
+  // RFC 2181 §10.3.
+  if (needed.purpose == Purpose::kAddress && answer->is_alias()) {
+    return {State::kOther, "an alias (CNAME)", "give the name addresses of its own: an MX must not lead to an alias"};
+  }
+  return JudgeValues(needed, there);
+}
+
+}  // namespace node

@@ -1,0 +1,23 @@
+// The DNS lists of a node: those of `filter.dns_lists` and `filter.dns_domain_lists`, with the keys of their file.
+#pragma once
+
+#include <vector>
+
+#include "base/result.h"
+#include "filter/dnsbl/list_set.h"
+#include "node/config/config.h"
+#include "node/node_parts.h"
+#include "routing/problem.h"
+
+namespace node {
+
+// None while the filter is off. Blocks; on any thread. Errors: a sentence that names the configuration key.
+base::Result<filter::dnsbl::Lists> LoadDnsLists(const NodeConfig& config);
+
+// Makes the monitor, and loads the lists now and at each reload, after which they are tested anew.
+base::Result<> UseDnsLists(Node::Parts* parts);
+
+// For `posthorn status`.
+std::vector<routing::Problem> DnsListWarnings(const Node::Parts& parts);
+
+}  // namespace node

@@ -1,0 +1,129 @@
+#include "node/filter/known_senders.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "async/hop.h"
+#include "base/log.h"
+#include "base/random.h"
+#include "deliver/reports/bounce_recipients.h"
+#include "filter/known/stopped_notice.h"
+#include "node/config/settings.h"
+#include "routing/table_file.h"
+
+namespace node {
+namespace {
+
+using base::Result;
+using filter::SenderFiles;
+
+constexpr std::uint64_t kFileBytesMax = 32u << 20;
+
+Result<std::set<std::string, std::less<>>> ReadSenderFile(const std::string& path) {
+  std::set<std::string, std::less<>> senders;
+  if (path.empty()) return senders;
+  auto text = routing::ReadTableFile(path, kFileBytesMax);
+  if (!text) return std::move(text).error().In(path);
+  auto read = filter::known::ParseSenderFile(*text);
+  if (!read) return std::move(read).error().In(path);
+  return read;
+}
+
+// One mail to the owner and the postmaster. Nobody answers it.
+async::Task<Result<>> TellStopped(Node::Parts* parts, std::string account) {
+  const std::string postmaster = PostmasterOf(parts->config);
+  const filter::known::StoppedNotice notice{
+      .account = account, .postmaster = postmaster, .id = base::RandomHex(8), .now = parts->world.clock->WallNow()};
+  mail::Envelope envelope{.id = notice.id, .body = mail::BodyType::k8BitMime, .received = notice.now};
+  const std::array addresses{account, postmaster};
+  for (const std::string& address : addresses) {
+    for (mail::Recipient& recipient :
+         co_await deliver::FindNoticeRecipients(parts->smtp_services.addresses, parts->mail.get(), address)) {
+      if (std::ranges::find(envelope.recipients, recipient) == envelope.recipients.end()) {
+        envelope.recipients.push_back(std::move(recipient));
+      }
+    }
+  }
+  replog::BodyWriter writer = parts->queue->NewNoticeBody();
+  CO_RETURN_IF_ERROR(co_await writer.Write(filter::known::ComposeStoppedNotice(notice)));
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  CO_RETURN_IF_ERROR(co_await parts->queue->Enqueue(std::move(envelope), std::move(body)));
+  co_return Result<>();
+}
+
+// A node without a list is better than none.
+std::shared_ptr<const SenderFiles> FilesAtStart(const NodeConfig& config) {
+  auto files = ReadSenderFiles(config);
+  if (files) return *std::move(files);
+  base::LogError("sender_list_bad",
+                 {{"why", files.error().message()}, {"do", "mend it and reload; until then no file's senders count"}});
+  return std::make_shared<SenderFiles>();
+}
+
+void UseSenderFiles(Node::Parts* parts, std::shared_ptr<const SenderFiles> files) {
+  parts->sender_file_warnings = SenderFileWarnings(*files);
+  parts->known_senders->SetFiles(std::move(files));
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const SenderFiles>> ReadSenderFiles(const NodeConfig& config) {
+  auto files = std::make_shared<SenderFiles>();
+  ASSIGN_OR_RETURN(files->good, ReadSenderFile(config.filter_good_senders));
+  ASSIGN_OR_RETURN(files->bad, ReadSenderFile(config.filter_bad_senders));
+  return files;
+}
+
+std::vector<routing::Problem> SenderFileWarnings(const SenderFiles& files) {
+  std::vector<routing::Problem> warnings;
+  for (const auto& [key, senders] :
+       {std::pair("filter.good_senders", &files.good), {"filter.bad_senders", &files.bad}}) {
+    for (const std::string& sender : *senders) {
+      const Result<> can_match = filter::known::CheckHasNoWildcard(sender);
+      if (can_match) continue;
+      warnings.push_back({key, 0, can_match.error().message()});
+      break;
+    }
+  }
+  return warnings;
+}
+
+void MakeKnownSenders(Node::Parts* parts) {
+  parts->known_senders = std::make_unique<filter::KnownSenders>(parts->world.clock);
+  parts->known_keeper = std::make_unique<filter::KnownKeeper>(filter::KnownKeeper::World{
+      .executor = parts->executor(),
+      .senders = parts->known_senders.get(),
+      .get = [parts](std::string name) { return parts->store->GetSiteValue(std::move(name)); },
+      .put = [parts](std::string name,
+                     std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
+      .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); },
+      .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
+  parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
+                                                       "Accounts whose mail was held because they suddenly sent spam.");
+  UseSenderFiles(parts, FilesAtStart(parts->config));
+  parts->reloader.Add("senders", [parts](const NodeConfig& effective) -> Result<Reloader::Apply> {
+    ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
+    return [parts, files] { UseSenderFiles(parts, files); };
+  });
+}
+
+void NoteStopped(Node::Parts* parts, const std::string& account) {
+  parts->stopped_accounts->Add();
+  async::PostTo(parts->executor(), [parts, account] { parts->known_keeper->KeepStopped(account); });
+}
+
+void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account) {
+  if (!parts->judges.empty()) parts->judges.front()->at_the_door()->SeeUnknownRecipientElsewhere(account);
+}
+
+async::Task<void> TrustSenderOf(Node::Parts* parts, queue::QueueId id) {
+  const auto mail = parts->queue->Show(id);
+  if (!mail || mail->cls != mail::Class::kHeld || mail->envelope.auth_account.empty()) co_return;
+  const std::string& account = mail->envelope.auth_account;
+  if (!parts->known_senders->Trust(account, mail->recipients.size())) co_return;
+  base::LogInfo("account_trusted", {{"account", account}, {"why", "an operator has released mail of it"}});
+}
+
+}  // namespace node

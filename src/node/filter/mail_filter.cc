@@ -1,0 +1,213 @@
+#include "node/filter/mail_filter.h"
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "async/hop.h"
+#include "base/random.h"
+#include "filter/dnsbl/list_monitor.h"
+#include "filter/steps/attachment_step.h"
+#include "filter/steps/dns_domain_list_step.h"
+#include "filter/steps/dns_steps.h"
+#include "filter/steps/header_step.h"
+#include "filter/steps/learn_step.h"
+#include "filter/steps/rules_step.h"
+#include "filter/steps/sender_steps.h"
+#include "filter/steps/signals_step.h"
+#include "filter/training/learn_sample.h"
+#include "node/cluster/fronts.h"
+#include "node/filter/campaigns.h"
+#include "node/filter/implicit_labels.h"
+#include "node/filter/known_senders.h"
+#include "routing/networks.h"
+
+namespace node {
+namespace {
+
+// Checked when the configuration was read.
+std::optional<filter::guests::Endpoint> EndpointOf(const std::string& text) {
+  auto endpoint = filter::guests::Endpoint::Parse(text);
+  return endpoint ? std::optional(*std::move(endpoint)) : std::nullopt;
+}
+
+filter::PutsOff PutsOffOf(const NodeConfig& config) {
+  if (config.filter_after_commit == "always") return filter::PutsOff::kAll;
+  return config.filter_after_commit == "never" ? filter::PutsOff::kNone : filter::PutsOff::kUnderLoad;
+}
+
+filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
+  filter::guests::GuestRules rules{.rspamd = EndpointOf(config.filter_rspamd),
+                                   .clamd = EndpointOf(config.filter_clamd),
+                                   .wait = config.filter_others_wait,
+                                   .may_refuse = config.filter_others_refuse,
+                                   .may_defer = config.filter_milters_defer,
+                                   .thresholds = {.suspect_from = static_cast<double>(config.filter_suspect_at),
+                                                  .held_from = static_cast<double>(config.filter_held_at)}};
+  for (const std::string& milter : config.filter_milters) {
+    if (auto endpoint = EndpointOf(milter)) rules.milters.push_back(*std::move(endpoint));
+  }
+  return rules;
+}
+
+FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
+  return {.classifier = parts->classifier,
+          .own_rules = parts->filter_rules,
+          .domain_lists = parts->domain_lists,
+          .dns_lists = parts->dns_list_monitor->lists()};
+}
+
+// Where one thread runs all sessions, and there is another core.
+void MakeSpareThread(Node::Parts* parts) {
+  const unsigned cores = std::thread::hardware_concurrency();
+  if (cores < 2 || SessionThreadsOf(parts->config, cores) > 0) return;
+  base::Histogram* const seconds = parts->filter_metrics.step_seconds.at(filter::kAheadStep);
+  parts->spare_thread =
+      std::make_unique<async::SpareThread>("filter-ahead", [seconds](auto took) { seconds->Observe(took.count()); });
+}
+
+ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
+  const filter::Filter::World world{.executor = executor,
+                                    .clock = parts->world.clock,
+                                    .resolver = parts->outgoing->resolver(),
+                                    .metrics = parts->filter_metrics,
+                                    .tally = &parts->dmarc_tally,
+                                    .senders = parts->known_senders.get(),
+                                    .copies = parts->campaigns->copies(),
+                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); },
+                                    .spare = parts->spare_thread.get()};
+  const auto on_stopped = [parts](const std::string& account) {
+    // The node that serves comes to the same end by the same facts.
+    if (!IsFront(*parts)) NoteStopped(parts, account);
+  };
+  return parts->judges.emplace_back(std::make_unique<ThreadFilters>(world, on_stopped)).get();
+}
+
+}  // namespace
+
+FilterKeys FilterKeysOf(const NodeConfig& config) {
+  return {.is_on = config.filter_enabled,
+          .suspect_at = config.filter_suspect_at,
+          .held_at = config.filter_held_at,
+          .dns_wait = config.filter_dns_wait,
+          .puts_off = PutsOffOf(config),
+          .enforces_dmarc = config.dmarc_enforce,
+          .steps_off = config.filter_steps_off,
+          .guests = GuestRulesOf(config),
+          .hostname = config.HostName(),
+          .domains = config.domains,
+          .relays_in_front = config.filter_relays_in_front};
+}
+
+filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
+  filter::Rules rules{.is_on = is_on,
+                      .suspect_from = static_cast<double>(suspect_at),
+                      .held_from = static_cast<double>(held_at),
+                      .dns_wait = dns_wait,
+                      .server = hostname,
+                      .guests = guests,
+                      .puts_off = puts_off,
+                      .enforces_dmarc = enforces_dmarc};
+  if (!relays_in_front.empty()) {
+    rules.is_in_front = [relays = routing::Networks::Of(relays_in_front)](const std::string& ip) {
+      return relays.Contains(ip);
+    };
+  }
+  rules.steps.push_back(std::make_shared<filter::HeaderStep>(
+      filter::HeaderStep::Options{.hostname = hostname, .domains = {domains.begin(), domains.end()}}));
+  rules.steps.push_back(std::make_shared<filter::AttachmentStep>());
+  if (knowledge.domain_lists != nullptr) {
+    rules.steps.push_back(std::make_shared<filter::SignalsStep>(std::move(knowledge.domain_lists)));
+  }
+  if (knowledge.own_rules != nullptr) {
+    rules.steps.push_back(std::make_shared<filter::RulesStep>(std::move(knowledge.own_rules)));
+  }
+  rules.steps.push_back(std::make_shared<filter::ReverseDnsStep>());
+  rules.steps.push_back(std::make_shared<filter::SpfStep>(hostname));
+  rules.steps.push_back(std::make_shared<filter::DkimStep>());
+  rules.steps.push_back(std::make_shared<filter::DmarcStep>());
+  for (const auto& list : knowledge.dns_lists) {
+    if (list->kind() == filter::dnsbl::ListKind::kAddresses) {
+      rules.steps.push_back(std::make_shared<filter::AddressListStep>(list));
+    } else {
+      rules.steps.push_back(std::make_shared<filter::DnsDomainListStep>(list));
+    }
+  }
+  if (knowledge.classifier != nullptr) {
+    rules.steps.push_back(std::make_shared<filter::LearnStep>(std::move(knowledge.classifier)));
+  }
+  std::erase_if(rules.steps, [this](const auto& step) { return std::ranges::count(steps_off, step->name()) > 0; });
+  return rules;
+}
+
+bool IsInFront(const NodeConfig& config, const std::string& ip) {
+  return routing::Networks::Of(config.filter_relays_in_front).Contains(ip);
+}
+
+async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::string account) {
+  const auto mail = parts->queue->Show(id);
+  // Others were held by an operator, or could not be delivered.
+  if (!mail || mail->cls != mail::Class::kHeld) co_return;
+  const auto bytes = co_await parts->queue->ReadBody(id, 0, filter::kKeptBytesRead);
+  if (bytes) co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
+}
+
+void MakeJudge(Node::Parts* parts) {
+  if (parts->world.judge != nullptr) {
+    parts->judge = parts->smtp_services.judge = parts->world.judge.get();
+    return;
+  }
+  parts->classifier = std::make_shared<filter::SharedClassifier>(filter::learn::Classifier(base::SecureRandom64()));
+  MakeKnownSenders(parts);
+  parts->campaigns = std::make_unique<Campaigns>(parts);
+  parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
+  MakeSpareThread(parts);
+  ThreadFilters* const judges = AddJudges(parts, parts->executor());
+  parts->judge = judges->of_strangers();
+  parts->smtp_services.judge = judges->at_the_door();
+  const auto on_lesson = [parts](std::string_view mail, bool is_spam, const std::string& account) {
+    TellFrontsOfLesson(parts, mail, is_spam, account);
+    if (is_spam) parts->known_senders->CountReporter(mail, account);
+    if (is_spam) parts->campaigns->sweeper()->SeeSpam(mail);
+    parts->known_senders->LearnLabel(mail, is_spam, std::bind_front(IsInFront, std::cref(parts->config)));
+  };
+  const auto on_implicit = [parts](const filter::ImplicitLesson& lesson) { TellFrontsOfLesson(parts, lesson); };
+  const auto read = [parts](store::MailboxId mailbox, std::uint32_t uid, std::uint64_t size) {
+    return parts->mail->ReadMessage(mailbox, uid, 0, size);
+  };
+  parts->teacher =
+      std::make_unique<filter::Trainer>(filter::Trainer::World{.executor = parts->executor(),
+                                                               .store = parts->store.get(),
+                                                               .read = read,
+                                                               .clock = parts->world.clock,
+                                                               .worker = &parts->file_worker,
+                                                               .classifier = parts->classifier.get(),
+                                                               .on_lesson = on_lesson,
+                                                               .on_implicit = on_implicit,
+                                                               .metrics = filter::AddTeacherMetrics(&parts->metrics)});
+  MakeImplicitLabels(parts);
+}
+
+void MakeJudgesOfSessionThreads(Node::Parts* parts) {
+  if (parts->judges.empty()) return;
+  const std::vector<async::Executor> executors = parts->session_threads.executors();
+  for (std::size_t i = 0; i < executors.size(); ++i) {
+    parts->session_threads.SetJudge(i, AddJudges(parts, executors[i])->at_the_door());
+  }
+}
+
+void SetFilterRules(Node::Parts* parts, const FilterKeys& keys) {
+  const filter::Rules rules = keys.Rules(KnowledgeOf(parts));
+  for (const std::unique_ptr<ThreadFilters>& judges : parts->judges) {
+    async::PostTo(judges->executor(), [judges = judges.get(), rules] { judges->SetRules(rules); });
+  }
+}
+
+async::Task<void> StopJudgesOfSessionThreads(Node::Parts* parts) {
+  for (std::size_t i = 1; i < parts->judges.size(); ++i) {
+    ThreadFilters* const judges = parts->judges[i].get();
+    co_await async::RunOn(judges->executor(), [judges] { return judges->Stop(); });
+  }
+}
+
+}  // namespace node

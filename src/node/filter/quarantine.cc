@@ -1,0 +1,60 @@
+#include "node/filter/quarantine.h"
+
+#include <utility>
+
+#include "deliver/quarantine/time_of_day.h"
+
+namespace node {
+namespace {
+
+deliver::held::DigestMetrics AddDigestMetrics(base::MetricsRegistry* registry) {
+  return {.digests = &registry->AddCounter("posthorn_held_digests", "Mails that told users what is held for them."),
+          .expired = &registry->AddCounter("posthorn_held_expired", "Mails that ended after filter.held_days.")};
+}
+
+}  // namespace
+
+deliver::held::DigestRules DigestRulesOf(const NodeConfig& config) {
+  return {.at = deliver::held::ParseTimeOfDay(config.filter_digest),
+          .keep = std::chrono::days(config.filter_held_days)};
+}
+
+Quarantine::Quarantine(World world, const NodeConfig& config)
+    : queue_(world.queue),
+      clock_(world.clock),
+      key_(world.store),
+      releases_({.queue = world.queue,
+                 .key = &key_,
+                 .account_of = world.account_of,
+                 .released = &world.metrics->AddCounter("posthorn_held_released",
+                                                        "Held mails that users had released for themselves."),
+                 .before_release = world.before_release}),
+      digests_({.executor = world.executor,
+                .queue = world.queue,
+                .find_account = [mailboxes = world.mailboxes](
+                                    std::string address) { return mailboxes->FindAccount(std::move(address)); },
+                .clock = world.clock,
+                .key = &key_,
+                .account_of = world.account_of,
+                .metrics = AddDigestMetrics(world.metrics)},
+               DigestRulesOf(config)),
+      replay_(world.executor, {.queue = world.queue, .judge = world.judge, .account_of = world.account_of}) {}
+
+async::Task<base::Result<>> Quarantine::Load() {
+  base::Result<> loaded = co_await key_.Load();
+  // The next digest makes another one.
+  if (!loaded && loaded.error().code() == base::Errc::kCorrupt) co_return base::Result<>();
+  co_return loaded;
+}
+
+deliver::Courier* Quarantine::Wrap(deliver::Courier* mailboxes) {
+  courier_ = std::make_unique<deliver::QuarantineCourier>(queue_, &releases_, clock_, mailboxes);
+  return courier_.get();
+}
+
+async::Task<void> Quarantine::Stop() {
+  co_await replay_.Stop();
+  co_await digests_.Stop();
+}
+
+}  // namespace node

@@ -1,0 +1,58 @@
+// Quarantine: what becomes of held mail on this node: digests, release addresses, the end of what was held long enough.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "deliver/local/quarantine_courier.h"
+#include "deliver/quarantine/digests.h"
+#include "deliver/quarantine/quarantine.h"
+#include "deliver/quarantine/releases.h"
+#include "gateway/client.h"
+#include "node/config/config.h"
+#include "node/filter/quarantine_replay.h"
+
+namespace node {
+
+deliver::held::DigestRules DigestRulesOf(const NodeConfig& config);
+
+// Thread: the node's shard. Borrows the parts named in World, which outlive it.
+class Quarantine {
+ public:
+  struct World {
+    async::Executor executor;
+    queue::MailQueue* queue = nullptr;
+    store::MailStore* store = nullptr;  // Of the site's values.
+    gateway::Client* mailboxes = nullptr;
+    const base::Clock* clock = nullptr;
+    base::MetricsRegistry* metrics = nullptr;
+    filter::Judge* judge = nullptr;
+    deliver::held::AccountOf account_of;
+    // As in Releases::World.
+    std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
+  };
+  Quarantine(World world, const NodeConfig& config);
+
+  // The secret of release addresses. Errors: those of the store.
+  async::Task<base::Result<>> Load();
+  // The courier of mail for this node. `mailboxes` is borrowed.
+  deliver::Courier* Wrap(deliver::Courier* mailboxes);
+  void Start() { digests_.Start(); }
+  async::Task<void> Stop();
+
+  void SetRules(const deliver::held::DigestRules& rules) { digests_.SetRules(rules); }
+  const deliver::held::Releases* releases() const { return &releases_; }
+  deliver::held::Digests* digests() { return &digests_; }
+  QuarantineReplay* replay() { return &replay_; }
+
+ private:
+  queue::MailQueue* queue_;
+  const base::Clock* clock_;
+  deliver::held::ReleaseKey key_;
+  deliver::held::Releases releases_;
+  deliver::held::Digests digests_;
+  std::unique_ptr<deliver::QuarantineCourier> courier_;
+  QuarantineReplay replay_;
+};
+
+}  // namespace node

@@ -1,0 +1,166 @@
+#include "node/filter/quarantine_replay.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "admin/control/json_values.h"
+#include "admin/queue/queue_commands.h"
+#include "admin/queue/queue_walk.h"
+#include "async/notifier.h"
+#include "base/log.h"
+#include "deliver/quarantine/quarantine.h"
+#include "filter/external/reasons.h"
+#include "mail/verdict_fields.h"
+
+namespace node {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+using queue::QueuedMail;
+using queue::RecipientState;
+
+namespace {
+
+constexpr std::size_t kJudgedMax = 32;  // By one request: each has a piece in memory.
+
+// Those that the filter holds the mail for.
+std::vector<std::uint32_t> HeldRecipients(const QueuedMail& mail) {
+  std::vector<std::uint32_t> held;
+  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
+    if (deliver::held::IsHeldFor(mail, mail.recipients[i])) held.push_back(i);
+  }
+  return held;
+}
+
+bool HasWaiting(const QueuedMail& mail) {
+  return std::ranges::any_of(mail.recipients, [](const queue::RecipientStatus& recipient) {
+    return recipient.state == RecipientState::kWaiting && !recipient.was_released;
+  });
+}
+
+// Not what another filter holds. Mail of our own accounts has a verdict only if somebody has to
+// look into it.
+bool IsToBeJudged(const QueuedMail& mail) {
+  // What is unjudged gets its verdict anyway.
+  if (!mail.envelope.auth_account.empty() || mail.cls == mail::Class::kUnjudged) return false;
+  const auto verdict = mail::ReadVerdict(mail::FindVerdict(mail.envelope.fields));
+  if (!verdict || filter::guests::IsHeldByGuests(*verdict)) return false;
+  return mail.cls == mail::Class::kHeld ? !HeldRecipients(mail).empty() : HasWaiting(mail);
+}
+
+}  // namespace
+
+// What has become of the mails of a request. Owned together by the request and by the tasks that judge them: a request
+// that is cut short leaves them to end what they have proposed.
+struct QuarantineReplay::Step {
+  explicit Step(async::Executor executor) : ended(std::move(executor)) {}
+  std::size_t running = 0;
+  std::uint64_t judged = 0;
+  std::uint64_t to_inbox = 0;
+  std::uint64_t to_junk = 0;
+  std::uint64_t held = 0;
+  std::uint64_t reclassed = 0;
+  std::optional<Error> error;
+  async::Notifier ended;
+
+  void Count(Change change) {
+    judged += 1;
+    to_inbox += change == Change::kToInbox ? 1 : 0;
+    to_junk += change == Change::kToJunk ? 1 : 0;
+    held += change == Change::kHeld ? 1 : 0;
+    reclassed += change == Change::kReclassed ? 1 : 0;
+  }
+};
+
+void QuarantineReplay::AddTo(admin::CommandTable* table) {
+  table->Add("filter.replay", {.effect = admin::Effect::kChanges,
+                               .arguments = {"after", "dry_run"},
+                               .handler = std::bind_front(&QuarantineReplay::Replay, this),
+                               .body_handler = {},
+                               .target = [](const admin::Arguments&) { return std::string("queue"); }});
+}
+
+async::Task<Result<json::object>> QuarantineReplay::Replay(admin::Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const queue::QueueId after, admin::PlaceIn(arguments));
+  ASSIGN_OR_CO_RETURN(const bool dry_run, arguments.Flag("dry_run"));
+  const async::Executor executor = co_await asio::this_coro::executor;
+  const auto step = std::make_shared<Step>(executor);
+  admin::QueueWalk walk(gateway::Queues(queue_, nullptr), after);
+  std::size_t begun = 0;
+  bool is_end = false;
+  while (begun < kJudgedMax && walk.examined() < admin::kExaminedMax && !is_end) {
+    const auto mails = co_await walk.Next(kJudgedMax - begun);
+    is_end = mails.empty();
+    for (const QueuedMail& mail : mails) {
+      if (!IsToBeJudged(mail)) continue;
+      begun += 1;
+      step->running += 1;
+      judging_.Spawn(JudgeInStep(mail, dry_run, step));
+    }
+  }
+  while (step->running > 0) co_await step->ended.Wait();
+  if (step->error) co_return *std::move(step->error);
+  json::object answer{{"examined", walk.examined()}, {"judged", step->judged}, {"to_inbox", step->to_inbox},
+                      {"to_junk", step->to_junk},    {"held", step->held},     {"reclassed", step->reclassed}};
+  if (!is_end) answer["next"] = admin::JsonText(walk.reached().ToString());
+  co_return answer;
+}
+
+async::Task<void> QuarantineReplay::JudgeInStep(QueuedMail mail, bool dry_run, std::shared_ptr<Step> step) {
+  Result<std::optional<filter::Judgement>> judgement = co_await deliver::JudgeQueued(&by_, &mail);
+  Result<Change> change = Change::kNone;
+  if (judgement && !*judgement) {
+    change = Error(Errc::kUnsupported,
+                   "the filter is off (filter.enabled); `posthorn queue release --class held` releases what it held");
+  } else if (judgement) {
+    change = co_await Apply(&mail, (*judgement)->verdict.cls, dry_run);
+  } else {
+    change = std::move(judgement).error();
+  }
+  if (change) {
+    step->Count(*change);
+  } else if (change.error().code() != Errc::kNotFound) {
+    // One that has left the queue meanwhile is no error.
+    step->error = std::move(change).error();
+  }
+  step->running -= 1;
+  step->ended.NotifyAll();
+}
+
+async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const QueuedMail* mail, mail::Class cls,
+                                                                      bool dry_run) {
+  if (cls == mail->cls) co_return mail->cls == mail::Class::kHeld ? Change::kHeld : Change::kNone;
+  // As it is now: judging takes a while.
+  const std::optional<QueuedMail> now = queue_->Show(mail->id);
+  if (!now || !IsToBeJudged(*now)) co_return Error(Errc::kNotFound, "the mail has gone on meanwhile");
+  const bool is_junk = cls == mail::Class::kSuspect;
+  Result<> changed;
+  Change change = cls == mail::Class::kHeld ? Change::kHeld : Change::kReclassed;
+  if (now->cls == mail::Class::kHeld) {
+    change = is_junk ? Change::kToJunk : Change::kToInbox;
+    // What another one had released for himself must not go to Junk by the way.
+    const bool is_released = std::ranges::any_of(now->recipients, [](const queue::RecipientStatus& recipient) {
+      return recipient.was_released && !queue::IsOver(recipient.state);
+    });
+    if (is_released) change = Change::kToInbox;
+    if (!dry_run) changed = co_await queue_->Release(now->id, HeldRecipients(*now), is_released ? now->cls : cls);
+  } else if (!dry_run) {
+    changed = co_await queue_->Reclass(now->id, cls);
+  }
+  CO_RETURN_IF_ERROR(changed);
+  if (!dry_run) {
+    base::LogInfo("mail_rejudged", {{"queue_id", now->id.ToString()},
+                                    {"id", now->envelope.id},
+                                    {"was", ToString(now->cls)},
+                                    {"class", ToString(cls)}});
+  }
+  co_return change;
+}
+
+}  // namespace node

@@ -1,0 +1,41 @@
+// LoadMeter: how much a node has to do, as it tells the others of its cluster.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+#include "base/clock.h"
+#include "cluster/member/words.h"
+#include "mffs/write/disk_watch.h"
+#include "node/node.h"
+#include "store/mail_store.h"
+
+namespace node {
+
+// Thread: the node's shard. Borrows the parts.
+class LoadMeter {
+ public:
+  explicit LoadMeter(const Node::Parts* parts);
+
+  // Rates are of the time between two calls that lie half a second apart at least.
+  cluster::member::Load Read();
+
+ private:
+  struct Totals {
+    mffs::Writing disk;
+    std::chrono::nanoseconds processor{};
+    std::uint64_t changes = 0;
+    std::uint64_t bytes_written = 0;
+  };
+  Totals TotalsNow() const;
+  void ReadDisk(const Totals& now);
+
+  const Node::Parts* parts_;
+  Totals before_;
+  cluster::member::Load load_;
+};
+
+// In the mailboxes of a partition, as quotas count it. Errors: those of the index.
+async::Task<base::Result<std::uint64_t>> CountMailBytes(store::MailStore* store, replog::PartitionId partition);
+
+}  // namespace node

@@ -1,0 +1,15 @@
+// The counters of SMTP, IMAP and POP3 sessions. docs/reference/metrics.md
+#pragma once
+
+#include "base/metrics.h"
+#include "imap/server/settings.h"
+#include "pop3/server/settings.h"
+#include "smtp/server/settings.h"
+
+namespace node {
+
+smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry);
+imap::SessionMetrics AddImapMetrics(base::MetricsRegistry* registry);
+pop3::SessionMetrics AddPop3Metrics(base::MetricsRegistry* registry);
+
+}  // namespace node

@@ -1,0 +1,182 @@
+#include "store/cache/quota_ledger.h"
+
+namespace store {
+
+namespace {
+
+constexpr Usage kSmallestMail{.bytes = 1, .mails = 1};
+
+std::uint64_t IdOf(replog::PartitionId partition, std::uint32_t account) {
+  return std::uint64_t{partition.value()} << 32 | account;
+}
+
+}  // namespace
+
+void QuotaLedger::SetRule(const QuotaRule& rule) {
+  books_.With([&rule](Books& books) {
+    books.rule = rule;
+    for (auto& [account, known] : books.accounts) books.CountFull(&known);
+  });
+}
+
+QuotaRule QuotaLedger::rule() const {
+  return books_.With([](const Books& books) { return books.rule; });
+}
+
+void QuotaLedger::Applied(const Effects::QuotaChange& change) {
+  const std::uint64_t id = IdOf(change.partition, change.account);
+  books_.With([&change, id](Books& books) {
+    if (!change.is_gone) return books.Put(AccountId(id), change.usage, change.own, change.index);
+    // Nobody delivers to it any more, and its number does not come back.
+    if (const auto known = books.accounts.find(id); known != books.accounts.end()) books.Drop(known);
+  });
+}
+
+void QuotaLedger::Arrived(const Effects::Arrival& arrival) {
+  GiveBack(AccountId(IdOf(arrival.partition, arrival.account)), arrival.usage);
+}
+
+void QuotaLedger::Forget(replog::PartitionId partition) {
+  books_.With([partition](Books& books) {
+    books.evictions += 1;
+    for (auto known = books.accounts.begin(); known != books.accounts.end();) {
+      const auto one = known++;
+      if (PartitionOf(AccountId(one->first)) == partition) books.Drop(one);
+    }
+  });
+}
+
+std::uint64_t QuotaLedger::evictions() const {
+  return books_.With([](const Books& books) { return books.evictions; });
+}
+
+void QuotaLedger::Keep(AccountId account, const QuotaRow& row, std::uint64_t index, std::uint64_t evictions_before) {
+  books_.With([&](Books& books) {
+    if (evictions_before != books.evictions) return;
+    const Known* const known = books.Find(account);
+    if (known != nullptr && known->index >= index) return;
+    books.Put(account, row.usage, row.own, index);
+  });
+}
+
+std::optional<Recipient> QuotaLedger::Describe(AccountId account) const {
+  return books_.With([account](const Books& books) -> std::optional<Recipient> {
+    const Known* const known = books.Find(account);
+    if (known == nullptr) return std::nullopt;
+    return Recipient{.id = account, .usage = known->usage + known->set_aside, .own_quota = known->own};
+  });
+}
+
+bool QuotaLedger::Knows(AccountId account) const {
+  return books_.With([account](const Books& books) { return books.Find(account) != nullptr; });
+}
+
+std::uint64_t QuotaLedger::full_accounts() const {
+  return books_.With([](const Books& books) { return books.full_accounts; });
+}
+
+bool QuotaLedger::HasRoom(AccountId account, const Usage& more) const {
+  return books_.With([&](const Books& books) {
+    const Known* const known = books.Find(account);
+    return known == nullptr ||
+           store::HasRoom(known->usage + known->set_aside, more, LimitsOf(known->own, books.rule.limits));
+  });
+}
+
+bool QuotaLedger::IsTooMuch(AccountId account, const Usage& more) const {
+  return books_.With([&](const Books& books) {
+    const Known* const known = books.Find(account);
+    return known != nullptr && !store::HasRoom({}, more, LimitsOf(known->own, books.rule.limits));
+  });
+}
+
+bool QuotaLedger::SurelyHasRoom(AccountId account, const Usage& more) const {
+  return books_.With([&](const Books& books) {
+    const Known* const known = books.Find(account);
+    if (known == nullptr) return false;
+    const QuotaLimits limits = LimitsOf(known->own, books.rule.limits);
+    if (!limits.has_any()) return true;
+    Usage all = known->usage + known->set_aside;
+    const auto passing = books.passing.find(PartitionOf(account).value());
+    if (passing != books.passing.end()) {
+      if (passing->second.unknown > 0) return false;
+      all += passing->second.usage;
+    }
+    return store::HasRoom(all, more, limits);
+  });
+}
+
+void QuotaLedger::SetAside(AccountId account, const Usage& more) {
+  books_.With([&](Books& books) { books.accounts[account.value()].set_aside += more; });
+}
+
+void QuotaLedger::GiveBack(AccountId account, const Usage& more) {
+  books_.With([&](Books& books) {
+    const auto found = books.accounts.find(account.value());
+    if (found != books.accounts.end()) found->second.set_aside -= more;
+  });
+}
+
+const QuotaLedger::Known* QuotaLedger::Books::Find(AccountId account) const {
+  const auto found = accounts.find(account.value());
+  return found == accounts.end() ? nullptr : &found->second;
+}
+
+void QuotaLedger::Books::Put(AccountId account, const Usage& usage, const OwnQuota& own, std::uint64_t index) {
+  if (accounts_max == 0) return;
+  if (!accounts.contains(account.value())) MakeRoom();
+  Known& known = accounts[account.value()];
+  known.usage = usage;
+  known.own = own;
+  known.index = index;
+  CountFull(&known);
+}
+
+void QuotaLedger::Books::CountFull(Known* known) {
+  const bool is_full = !store::HasRoom(known->usage, kSmallestMail, LimitsOf(known->own, rule.limits));
+  if (is_full && !known->is_full) full_accounts += 1;
+  if (!is_full && known->is_full) full_accounts -= 1;
+  known->is_full = is_full;
+}
+
+// Any account will do for which nothing is set aside: what is dropped costs one look-up.
+void QuotaLedger::Books::MakeRoom() {
+  if (accounts.size() < accounts_max) return;
+  for (std::size_t looked = 0; looked < accounts.size(); ++looked) {
+    const auto known = victim.Find(accounts);
+    if (known->second.set_aside != Usage()) continue;
+    evictions += 1;
+    Drop(known);
+    return;
+  }
+}
+
+void QuotaLedger::Books::Drop(std::unordered_map<std::uint64_t, Known>::iterator known) {
+  if (known->second.is_full) full_accounts -= 1;
+  accounts.erase(known);
+}
+
+QuotaLedger::Passage::Passage(QuotaLedger* ledger, replog::PartitionId partition, std::optional<Usage> more)
+    : ledger_(ledger), partition_(partition), more_(more) {
+  ledger_->books_.With([this](Books& books) {
+    Passing& passing = books.passing[partition_.value()];
+    if (more_.has_value()) {
+      passing.usage += *more_;
+    } else {
+      passing.unknown += 1;
+    }
+  });
+}
+
+QuotaLedger::Passage::~Passage() {
+  ledger_->books_.With([this](Books& books) {
+    Passing& passing = books.passing[partition_.value()];
+    if (more_.has_value()) {
+      passing.usage -= *more_;
+    } else {
+      passing.unknown -= 1;
+    }
+  });
+}
+
+}  // namespace store

@@ -1,0 +1,26 @@
+#include "store/snapshot/piece_packer.h"
+
+#include <utility>
+
+#include "base/bytes.h"
+
+namespace store {
+
+bool PiecePacker::Add(std::string_view key, std::string_view value) {
+  constexpr std::size_t kLengthsMax = 8;  // Of key and value.
+  base::Encoder out(piece_);
+  if (piece_.empty()) {
+    out.U8(kSnapshotVersion);
+  } else if (piece_.size() + key.size() + value.size() + kLengthsMax > bytes_max_) {
+    return false;
+  }
+  out.Text(key);
+  out.Text(value);
+  return true;
+}
+
+std::string PiecePacker::Take() {
+  return std::exchange(piece_, {});
+}
+
+}  // namespace store
