@@ -1,4 +1,4 @@
-"""The mail that the general model is trained on, and how much each mail counts. docs/filter-quality.md, "Training"."""
+"""The mail that the general model is trained on, and how much each mail counts. docs/benchmarks.md, "Training"."""
 
 import collections
 import dataclasses

@@ -1,6 +1,6 @@
 """Labelled mail in the folder that DATA names: DATA/spam/SOURCE/* and DATA/good/SOURCE/*, one mail a file.
 
-It is not part of the project; docs/filter-quality.md names the public collections that the figures come from.
+It is not part of the project; docs/benchmarks.md names the public collections that the figures come from.
 """
 
 import dataclasses
@@ -23,7 +23,7 @@ def read_mails() -> list[LabelledMail]:
     folder = pathlib.Path(os.environ.get("DATA") or "")
     if not os.environ.get("DATA") or not (folder / "spam").is_dir() or not (folder / "good").is_dir():
         sys.exit("this needs labelled mail: give DATA=FOLDER, with FOLDER/spam/SOURCE/ and FOLDER/good/SOURCE/ "
-                 "(docs/filter-quality.md)")
+                 "(docs/benchmarks.md)")
     return [LabelledMail(str(path.resolve()), kind == "spam", path.parent.name)
             for kind in ("good", "spam") for path in sorted(folder.glob(f"{kind}/*/*")) if path.is_file()]
 

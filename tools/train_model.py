@@ -23,7 +23,7 @@ def main() -> None:
     lines = "\n".join(f'    "{model[at:at + COLUMNS]}",' for at in range(0, len(model), COLUMNS))
     TARGET.write_text(f"""// Written by `make model`; docs/format/model.md says what it is.
 //
-// Trained on {len(trainer.examples):,} mails. docs/filter-quality.md names their sources, with licences and credits.
+// Trained on {len(trainer.examples):,} mails. docs/benchmarks.md names their sources, with licences and credits.
 #include "filter/learn/general_model_data.h"
 
 namespace filter::learn {{

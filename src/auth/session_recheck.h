@@ -1,4 +1,4 @@
-// For a node that may have missed a change of accounts. docs/decisions/0110-ending-sessions.md
+// For a node that may have missed a change of accounts. docs/design/mail-flow.md, "Ending sessions"
 #pragma once
 
 #include "async/asio.h"

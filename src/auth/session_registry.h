@@ -1,5 +1,5 @@
 // SessionRegistry: the sessions of this node that have logged in, so that they can be listed and ended.
-// docs/decisions/0110-ending-sessions.md
+// docs/design/mail-flow.md, "Ending sessions"
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Sweeper: moves the unread copies of a campaign from inboxes to Junk, once it has hit a spam trap or two users have
-// reported it. docs/decisions/0104-spam-traps-and-campaigns.md
+// reported it. docs/design/filter.md, "Spam traps and campaigns"
 #pragma once
 
 #include <chrono>

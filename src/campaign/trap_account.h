@@ -1,5 +1,5 @@
 // TrapAccount: teaches the filter each spam that is delivered to the account of the spam traps, and limits the space
-// that the account takes. docs/decisions/0104-spam-traps-and-campaigns.md
+// that the account takes. docs/design/filter.md, "Spam traps and campaigns"
 #pragma once
 
 #include <chrono>

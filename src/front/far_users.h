@@ -1,5 +1,5 @@
 // FarUsers: what the sessions of users at a front ask of the node that serves, so that all nodes are one server to
-// them. docs/decisions/0091-mail-programs-at-fronts.md
+// them. docs/design/cluster.md, "Mail clients at fronts"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Front: a node's part in serving clients while another one serves. docs/decisions/0090-fronts.md
+// Front: a node's part in serving clients while another one serves. docs/design/cluster.md, "Fronts"
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
 // FrontSessions: how the coordinator lists and ends the sessions at its fronts, and how a front answers.
-// docs/decisions/0110-ending-sessions.md
+// docs/design/mail-flow.md, "Ending sessions"
 #pragma once
 
 #include <cstddef>

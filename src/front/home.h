@@ -1,4 +1,4 @@
-// Home: what the node that serves does for its fronts. docs/decisions/0090-fronts.md
+// Home: what the node that serves does for its fronts. docs/design/cluster.md, "Fronts"
 #pragma once
 
 #include <chrono>

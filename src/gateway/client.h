@@ -82,7 +82,7 @@ class Client {
   // Nobody leads it, or mail for it waits far longer than for the queue. Never on a node that leads all.
   bool IsHeldUp(replog::PartitionId partition) const;
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
-  // While any mail of this node is late, older news will do (docs/decisions/0093-held-up-partitions.md).
+  // While any mail of this node is late, older news will do (docs/design/cluster.md, "Stalled partitions").
   bool IsKnownRecipient(std::string_view address) const;
   bool HasRoom(std::string_view address, std::uint64_t bytes) const;
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;

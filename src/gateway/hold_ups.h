@@ -1,5 +1,5 @@
 // HoldUps: how long mail from this node waits at each partition, beside what it waits at the quicker queues.
-// docs/decisions/0093-held-up-partitions.md
+// docs/design/cluster.md, "Stalled partitions"
 #pragma once
 
 #include <atomic>

@@ -95,7 +95,7 @@ class Leaders {
   // Of a partition that there is not: nobody.
   NodeNumber Of(replog::PartitionId partition) const;
   bool IsHere(replog::PartitionId partition) const { return Of(partition) == kThisNode; }
-  // It is here, and that was confirmed a moment ago: docs/decisions/0092-confirmed-reads.md. From any thread.
+  // It is here, and that was confirmed a moment ago: docs/design/cluster.md, "Consistent reads". From any thread.
   bool MayRead(replog::PartitionId partition) const;
   // False: another node may lead by now.
   async::Task<bool> Confirm(replog::PartitionId partition);

@@ -1,4 +1,4 @@
-// QueueChoice: which partition takes a mail that is to be queued. docs/decisions/0096-a-queue-for-each-node.md
+// QueueChoice: which partition takes a mail that is to be queued. docs/design/cluster.md, "Node queues"
 #pragma once
 
 #include <cstdint>

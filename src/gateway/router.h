@@ -1,5 +1,5 @@
 // Router: brings each call to the node that leads its partition, be it this one.
-// docs/decisions/0085-mailboxes-on-many-nodes.md
+// docs/design/cluster.md, "RPCs"
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
 // Uploads: large mails on their way to the leader of their partition, piece by piece.
-// docs/decisions/0095-large-mail-travels-early.md
+// docs/design/cluster.md, "RPCs"
 #pragma once
 
 #include <chrono>

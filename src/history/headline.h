@@ -1,4 +1,4 @@
-// Headline: what its reader knows a mail by. docs/decisions/0112-forwarding-and-headlines.md
+// Headline: what its reader knows a mail by. docs/design/mail-flow.md, "Message tracing"
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// History: what became of each mail, kept in MFFS for some days. docs/decisions/0023-history.md
+// History: what became of each mail, kept in MFFS for some days. docs/design/mail-flow.md, "Message tracing"
 #pragma once
 
 #include <cstdint>

@@ -8,7 +8,7 @@
 //
 // Not touched: header fields with 8-bit bytes (an old fault that no encoding repairs), and what is signed. Whether a
 // mail is converted for its long lines alone is the caller's choice: it breaks signatures (DKIM).
-// docs/decisions/0022-seven-bit-conversion.md
+// docs/design/mail-flow.md, "Message conversion"
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The account that keeps the mail of all spam traps. docs/decisions/0104-spam-traps-and-campaigns.md
+// The account that keeps the mail of all spam traps. docs/design/filter.md, "Spam traps and campaigns"
 #pragma once
 
 #include <string_view>

@@ -25,7 +25,7 @@ base::Result<std::optional<ProxyHeader>> ParseProxyHeader(std::string_view bytes
 inline constexpr std::string_view kUnknownClientIp = "0.0.0.0";
 
 // The client of a connection that came from `proxy`. It never has the proxy's own address, and so never its rights
-// (docs/decisions/0109-proxy-protocol.md).
+// (docs/design/mail-flow.md, "PROXY protocol").
 PeerAddress ProxiedClient(const ProxyHeader& header, const PeerAddress& proxy);
 
 }  // namespace net

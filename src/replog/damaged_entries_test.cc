@@ -1,4 +1,4 @@
-// A start on a disk on which records of entries have rotted. docs/decisions/0016-damaged-log-entries.md
+// A start on a disk on which records of entries have rotted. docs/design/storage.md, "Damaged log entries"
 #include <algorithm>
 #include <map>
 #include <optional>

@@ -119,7 +119,7 @@ struct LogStatus {
   std::uint64_t snapshots_written = 0;
   std::uint64_t snapshot_bytes_written = 0;
   std::uint64_t replayed_entries = 0;
-  std::uint64_t damaged_entries = 0;      // Left out at the start (docs/decisions/0016-damaged-log-entries.md).
+  std::uint64_t damaged_entries = 0;      // Left out at the start (docs/design/storage.md, "Damaged log entries").
   std::uint64_t mail_records_mended = 0;  // With bytes from another node.
   std::uint64_t tail_entries = 0;         // Above the snapshots, all partitions.
   std::uint64_t body_cache_bytes = 0;
@@ -167,7 +167,7 @@ class Log final : private mffs::RecordOwner {
   async::Task<base::Result<Committed>> Propose(PartitionId partition, Draft draft);
 
   // The same, without waiting for the apply: returns as soon as the entry is committed. Reads that start later still
-  // see it, because applies and reads of a partition keep their order (docs/decisions/0005-acknowledge-at-commit.md).
+  // see it, because applies and reads of a partition keep their order (docs/design/storage.md, "Commit and apply").
   // For mail delivery.
   async::Task<base::Result<Committed>> ProposeCommitted(PartitionId partition, Draft draft);
 

@@ -1,4 +1,4 @@
-// Mender: puts right what the disk has damaged, while the log runs. docs/decisions/0089-mending.md
+// Mender: puts right what the disk has damaged, while the log runs. docs/design/cluster.md, "Repair from a replica"
 #pragma once
 
 #include <cstdint>

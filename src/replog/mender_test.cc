@@ -1,4 +1,4 @@
-// What rots of the log's own records, a node alone mends too. docs/decisions/0089-mending.md
+// What rots of the log's own records, a node alone mends too. docs/design/cluster.md, "Repair from a replica"
 #include <string>
 #include <vector>
 

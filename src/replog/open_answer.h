@@ -1,5 +1,5 @@
 // OpenAnswer: a mail that was accepted, and whose client may not know it.
-// docs/decisions/0033-mail-that-is-sent-again.md
+// docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// What Recovery makes of a copy in a cluster whose snapshot is damaged. docs/decisions/0089-mending.md
+// What Recovery makes of a copy in a cluster whose snapshot is damaged. docs/design/cluster.md, "Repair from a replica"
 #include <algorithm>
 #include <utility>
 

@@ -1,5 +1,5 @@
 // How Recovery finds the records of damaged replicas that nothing refers to.
-// docs/decisions/0114-full-and-damaged-volumes.md
+// docs/design/storage.md, "Orphaned records"
 #include <utility>
 
 #include "replog/read_all.h"

@@ -32,7 +32,7 @@ struct LogMending {
 // An entry that a start needs whole and that is damaged is released; each acknowledged one that is missing then gets an
 // empty one of its index and of the epoch before it. docs/format/replog.md, "Recovery". A finding for each.
 // An entry of which only the table of its mail's parts is damaged gets a whole record again.
-// docs/decisions/0031-lost-mailbox-entries.md says why a mailbox partition needs the index for it.
+// docs/design/storage.md, "Replay past a gap" says why a mailbox partition needs the index for it.
 LogMending MendLogs(const LogsToMend& logs, mffs::Findings* findings);
 
 }  // namespace salvage

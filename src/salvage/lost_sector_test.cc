@@ -1,5 +1,5 @@
 // One sector of a mailbox partition's log is lost, each in its turn. What the tools make of the rest is compared with
-// the bytes that were sent. docs/decisions/0031-lost-mailbox-entries.md
+// the bytes that were sent. docs/design/storage.md, "Replay past a gap"
 #include <algorithm>
 #include <map>
 #include <set>

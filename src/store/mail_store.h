@@ -209,7 +209,7 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<std::vector<Account>>> ListAccountsOf(std::vector<replog::PartitionId> partitions,
                                                                  std::string after, std::uint32_t limit);
 
-  // ---- Quotas. docs/decisions/0025 ----
+  // ---- Quotas. docs/design/storage.md, "Quotas" ----
   // What is configured for all accounts; for calls from now on.
   void SetQuotaRule(const QuotaRule& rule);
   QuotaRule quota_rule() const;
@@ -284,7 +284,7 @@ class MailStore final : public replog::StateMachine {
   // kNotFound: no such mailbox. kDenied (over quota). A body for APPEND comes from a replog::BodyWriter.
   async::Task<base::Result<Appended>> Append(MailboxId mailbox, Flags flags, base::WallTime internal_date,
                                              replog::Body body);
-  // ---- Import. docs/decisions/0010 ----
+  // ---- Import. docs/design/storage.md, "Import and export" ----
   // Once for each origin, however often it is called. Errors: kNotFound, kExists (the mailbox has given that UID or a
   // greater one already, or it is above kImportedUidMax), kInvalid.
   async::Task<base::Result<Imported>> Import(MailboxId mailbox, ImportedMessage message, replog::Body body);
@@ -355,7 +355,7 @@ class MailStore final : public replog::StateMachine {
   // This node has begun to lead partitions: it goes on with the purges and warnings that are due there.
   async::Task<base::Result<>> TakeUpWork();
   // Clients may have seen more of the partition than there is: nothing gets an id that they know.
-  // docs/decisions/0032-ids-that-never-repeat.md
+  // docs/design/storage.md, "UIDs after a restore"
   async::Task<base::Result<>> RaiseIds(replog::PartitionId partition);
 
   // ---- replog::StateMachine ----

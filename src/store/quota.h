@@ -1,4 +1,4 @@
-// Quotas: what an account may store. docs/decisions/0025-quota.md. Values and pure functions.
+// Quotas: what an account may store. docs/design/storage.md, "Quotas". Values and pure functions.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
 // Site values: what the system learns or makes for the whole site, kept by name: signing keys, what a filter has
-// learnt. They lie in the volume like accounts, so a backup has them. docs/decisions/0036-site-values.md
+// learnt. They lie in the volume like accounts, so a backup has them. docs/design/storage.md, "Site values"
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // QueueControls: what the queue page can do, not only show: /queue/key, /queue/hold and the others, by POST.
-// docs/decisions/0029-queue-page-key.md
+// docs/design/mail-flow.md, "The queue page"
 #pragma once
 
 #include <optional>

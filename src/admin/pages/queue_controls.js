@@ -1,5 +1,5 @@
 // Changes the queue from its page. Trades the key in the page's address for a cookie, then does what the buttons say
-// that queue_page.js makes; asks first where that cannot be taken back. docs/decisions/0029-queue-page-key.md
+// that queue_page.js makes; asks first where that cannot be taken back. docs/design/mail-flow.md, "The queue page"
 "use strict";
 
 (() => {

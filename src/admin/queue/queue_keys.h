@@ -1,4 +1,4 @@
-// QueueKeys: who may change the queue in a browser. docs/decisions/0029-queue-page-key.md
+// QueueKeys: who may change the queue in a browser. docs/design/mail-flow.md, "The queue page"
 #pragma once
 
 #include <chrono>

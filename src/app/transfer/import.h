@@ -1,5 +1,5 @@
 // ImportRun: brings the mail of a source into an account of a running node. docs/moving-mail.md;
-// docs/decisions/0010.
+// docs/design/storage.md, "Import and export".
 #pragma once
 
 #include <cstdint>

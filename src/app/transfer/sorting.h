@@ -1,5 +1,5 @@
 // MailSorter: which mails of a source are here already, were deleted here since, or are to be imported.
-// docs/decisions/0010.
+// docs/design/storage.md, "Import and export".
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Copies: this node's copies of partitions, as a member of the cluster: who has which, who leads which, and who serves
-// all clients. docs/decisions/0066-one-node-serves.md
+// all clients. docs/design/cluster.md, "The coordinator"
 #pragma once
 
 #include <chrono>
@@ -54,7 +54,7 @@ struct Mailboxes {
   std::function<void(bool)> others_lack_scram_keys;
 };
 
-// What a node does for the queues that the nodes of a large cluster have. docs/decisions/0096-a-queue-for-each-node.md
+// What a node does for the queues that the nodes of a large cluster have. docs/design/cluster.md, "Node queues"
 struct NodeQueues {
   struct Lead {
     replog::PartitionId partition;
@@ -155,7 +155,7 @@ class Copies {
   // --- What other nodes say ---
   void Hear(raft::NodeId node, Leads leads);
   void LinkClosed(raft::NodeId node);
-  // Whether a node that runs has no link to this one. docs/decisions/0107-partial-partitions.md
+  // Whether a node that runs has no link to this one. docs/design/cluster.md, "Broken links"
   void SetHasBrokenLink(bool has_one);
   // Word::kOpenCopy, kSurvey, kGoOnAlone and kLeaveCopy. docs/format/cluster-words.md
   async::Task<base::Result<std::string>> Answer(Word word, std::string question);

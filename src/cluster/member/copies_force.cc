@@ -1,4 +1,4 @@
-// How Copies lets partitions go on whose majority is lost for good. docs/decisions/0087-force.md
+// How Copies lets partitions go on whose majority is lost for good. docs/design/cluster.md, "Quorum loss"
 #include <algorithm>
 #include <chrono>
 #include <ranges>
@@ -26,7 +26,7 @@ namespace {
 constexpr std::chrono::milliseconds kBetweenTries{300};
 constexpr std::chrono::seconds kLeadComesMax{10};
 constexpr std::size_t kForcedAtOnce = 64;  // Their writes share flushes. A link takes 256 questions.
-// Indexes of a queue name mails, and a mailbox takes no name twice (docs/decisions/0007-watermark-with-exceptions.md).
+// Indexes of a queue name mails, and a mailbox takes no name twice (docs/design/mail-flow.md, "Local delivery").
 constexpr std::uint64_t kIndexesPassedOver = 1u << 20;
 
 }  // namespace

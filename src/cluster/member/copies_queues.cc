@@ -1,5 +1,5 @@
 // How the queue of a node begins, who gives it mail and runs it, and how it ends.
-// docs/decisions/0096-a-queue-for-each-node.md
+// docs/design/cluster.md, "Node queues"
 #include <algorithm>
 #include <chrono>
 #include <utility>

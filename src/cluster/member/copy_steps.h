@@ -1,5 +1,5 @@
 // What is to be done next so that the right nodes have a copy of a partition, vote, and lead it.
-// docs/decisions/0067-who-has-which-copy.md
+// docs/design/cluster.md, "Placement"
 #pragma once
 
 #include <algorithm>
@@ -110,7 +110,7 @@ std::optional<CopyStep> NextCopyStep(const CopyView& view);
 // This node leads it, each node that is there and should have it has all of it, and those vote who should.
 bool IsSettled(const CopyView& view);
 
-// The copies that this node has given up, and since when. docs/decisions/0086-giving-a-copy-up.md
+// The copies that this node has given up, and since when. docs/design/cluster.md, "Dropping a replica"
 struct Trash {
   std::map<replog::PartitionId, base::WallTime> copies;
   base::WallTime now;

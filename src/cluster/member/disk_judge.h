@@ -1,4 +1,4 @@
-// DiskJudge: whether this node's disk holds the cluster up. docs/decisions/0088-a-slow-disk.md
+// DiskJudge: whether this node's disk holds the cluster up. docs/design/cluster.md, "Slow disks"
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // LinkMonitor: tells a broken link between two running nodes from a dead node.
-// docs/decisions/0107-partial-partitions.md
+// docs/design/cluster.md, "Broken links"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Which copies go on when nodes are lost for good. docs/decisions/0087-force.md
+// Which copies go on when nodes are lost for good. docs/design/cluster.md, "Quorum loss"
 #pragma once
 
 #include <map>

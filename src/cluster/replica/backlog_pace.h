@@ -1,4 +1,4 @@
-// BacklogPace: how many entries a member that is behind gets at a time. docs/decisions/0088-a-slow-disk.md
+// BacklogPace: how many entries a member that is behind gets at a time. docs/design/cluster.md, "Slow disks"
 #pragma once
 
 #include <algorithm>

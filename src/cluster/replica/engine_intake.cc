@@ -1,5 +1,5 @@
 // What Replicas::Engine lets into a log: no entry that a member would not understand, and no mail that most voters
-// could not store, or would apply late. docs/decisions/0082-intake.md, 0083-versions-of-entries.md
+// could not store, or would apply late. docs/design/cluster.md, "Backpressure" and "Rolling upgrades"
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,4 @@
-// How Replicas::Engine gives a copy up: first its member, later its log. docs/decisions/0086-giving-a-copy-up.md
+// How Replicas::Engine gives a copy up: first its member, later its log. docs/design/cluster.md, "Dropping a replica"
 #include <memory>
 #include <utility>
 

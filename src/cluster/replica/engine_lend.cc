@@ -1,5 +1,5 @@
 // How Replicas::Engine gets the bytes of a mail that is damaged in this copy from another one.
-// docs/decisions/0089-mending.md
+// docs/design/cluster.md, "Repair from a replica"
 #include <string>
 #include <utility>
 

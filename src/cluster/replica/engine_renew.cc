@@ -1,5 +1,5 @@
 // A node whose volume was set back has forgotten what it acknowledged and whom it voted for. So Replicas::Engine never
-// speaks as the same members again. docs/decisions/0075-a-volume-set-back.md
+// speaks as the same members again. docs/design/cluster.md, "Rolled-back volumes"
 #include <utility>
 #include <vector>
 

@@ -1,5 +1,5 @@
 // Of two nodes one votes alone, so Raft commits without the other. Replicas::Engine holds the answers back until that
-// has the entries too. docs/decisions/0073-two-nodes.md
+// has the entries too. docs/design/cluster.md, "Two nodes"
 #include <algorithm>
 #include <memory>
 #include <utility>

@@ -1,4 +1,4 @@
-// What Replicas::Engine sends to a node whose disk is slow, or may be. docs/decisions/0088-a-slow-disk.md
+// What Replicas::Engine sends to a node whose disk is slow, or may be. docs/design/cluster.md, "Slow disks"
 #include <algorithm>
 
 #include "cluster/replica/engine.h"

@@ -1,5 +1,5 @@
 // How Replicas::Engine brings the state of a partition to a member whose log ends before those of the others begin.
-// docs/decisions/0074-catching-up.md
+// docs/design/cluster.md, "Catching up"
 #include <algorithm>
 #include <string>
 #include <utility>

@@ -1,4 +1,5 @@
-// Intake: how much mail a leader may take, by what the voters can store and apply. docs/decisions/0082-intake.md
+// Intake: how much mail a leader may take, by what the voters can store and apply.
+// docs/design/cluster.md, "Backpressure"
 #pragma once
 
 #include <cstdint>

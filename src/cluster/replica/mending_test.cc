@@ -1,4 +1,4 @@
-// What rots in one copy comes anew from another one. docs/decisions/0089-mending.md
+// What rots in one copy comes anew from another one. docs/design/cluster.md, "Repair from a replica"
 #include <algorithm>
 #include <string>
 

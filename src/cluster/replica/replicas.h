@@ -83,8 +83,8 @@ struct ReplicasOptions {
 //
 // Durability: an answer to Propose() means that the entry and all parts of its mail are durable on a majority of the
 // voters. A follower acknowledges nothing sooner. Where one member votes alone the answer waits for another one too,
-// unless that has been missed for 2 s (docs/decisions/0073-two-nodes.md). Mail is proposed only if a majority has room
-// for it and keeps up (0082).
+// unless that has been missed for 2 s (docs/design/cluster.md, "Two nodes"). Mail is proposed only if a majority has
+// room for it and keeps up (docs/design/cluster.md, "Backpressure").
 class Replicas final : public replog::Replicator {
  public:
   Replicas(async::Executor executor, raft::NodeId node, std::unique_ptr<raft::Core> core, ReplicasOptions options = {});
@@ -140,7 +140,7 @@ class Replicas final : public replog::Replicator {
   // That all nodes know. Entries of a later one are refused. 1 at first.
   void SetVersion(std::uint32_t version);
   // Nodes whose disks do not keep up. Entries that a majority can commit without them go there a few at a time, so that
-  // those which need them do not wait behind all the others (docs/decisions/0088-a-slow-disk.md).
+  // those which need them do not wait behind all the others (docs/design/cluster.md, "Slow disks").
   void SetSlow(std::set<raft::NodeId> nodes);
   // Whether mail is taken, or was, that no other node has though one should; or is refused for that.
   bool LacksSecondCopy() const;

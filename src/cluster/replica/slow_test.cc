@@ -1,4 +1,4 @@
-// What goes to a node whose disk is slow. docs/decisions/0088-a-slow-disk.md
+// What goes to a node whose disk is slow. docs/design/cluster.md, "Slow disks"
 #include <algorithm>
 #include <vector>
 

@@ -37,7 +37,7 @@ struct LocalCourierOptions {
 // to be made.
 //
 // A partition that is held up gets one copy at a time, and after a failure none for a second. Such a delivery leaves
-// its workplace to others. Further recipients there get no outcome (docs/decisions/0093-held-up-partitions.md).
+// its workplace to others. Further recipients there get no outcome (docs/design/cluster.md, "Stalled partitions").
 //
 // Thread: the shard of the queue. Borrows that and the client. Memory: one piece of a body (256 KiB) for each copy
 // under way.

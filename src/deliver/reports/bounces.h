@@ -29,7 +29,7 @@ struct NoticesOptions {
   NoticeMetrics metrics{};
 };
 
-// Who is told what (docs/decisions/0020-notices.md):
+// Who is told what (docs/design/mail-flow.md, "Bounces"):
 // - A failure: the sender, unless NOTIFY forbids it: then the mail goes for this recipient with a line in the log. Mail
 //   without a sender: the postmaster. A notice to the postmaster that fails is held, and so is mail of class suspect or
 //   held, whose sender is most often forged, and mail whose sender SPF or DMARC show to be.

@@ -1,5 +1,5 @@
 // KeyRing: the keys of all domains, which of them sign, and whether the DNS has their records.
-// docs/decisions/0037-signing-on-the-way-out.md
+// docs/design/mail-flow.md, "DKIM signing"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// MailSigner: signs mail that begins here, on its way to other servers. docs/decisions/0037-signing-on-the-way-out.md
+// MailSigner: signs mail that begins here, on its way to other servers. docs/design/mail-flow.md, "DKIM signing"
 #pragma once
 
 #include <cstdint>

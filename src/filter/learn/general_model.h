@@ -1,7 +1,7 @@
 // GeneralModel: what spam looks like anywhere, learned from public mail; part of the program.
 //
 // A logistic regression over GeneralFeatures. It has no constant term, so words that it does not know say nothing, in
-// whatever language. docs/decisions/0102-first-day-and-calibration.md
+// whatever language. docs/design/filter.md, "Calibration"
 #pragma once
 
 #include <cstdint>

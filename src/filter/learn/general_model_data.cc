@@ -1,6 +1,6 @@
 // Written by `make model`; docs/format/model.md says what it is.
 //
-// Trained on 14,699 mails. docs/filter-quality.md names their sources, with licences and credits.
+// Trained on 14,699 mails. docs/benchmarks.md names their sources, with licences and credits.
 #include "filter/learn/general_model_data.h"
 
 namespace filter::learn {

@@ -1,5 +1,5 @@
 // Points: what the scores of the general model and of the site's learner count for in a verdict, on the scale on which
-// 6 is Junk. docs/decisions/0102-first-day-and-calibration.md. Pure functions.
+// 6 is Junk. docs/design/filter.md, "Calibration". Pure functions.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// SiteLearner: learns what spam is at a site. docs/decisions/0071-how-the-classifier-learns.md
+// SiteLearner: learns what spam is at a site. docs/design/filter.md, "The classifier"
 //
 // Header and body each have a linear learner that must be right by itself, and by a margin. So spam that came through a
 // good mailing list teaches the body, and a newsletter that reads like spam teaches the header. Each is a support

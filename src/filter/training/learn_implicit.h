@@ -1,5 +1,5 @@
 // ImplicitLabels: finds good mail that nobody has labelled: what users read and keep, and what correspondents send.
-// docs/decisions/0103-implicit-labels.md
+// docs/design/filter.md, "Training"
 #pragma once
 
 #include <chrono>

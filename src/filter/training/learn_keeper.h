@@ -1,4 +1,4 @@
-// ModelKeeper: keeps what the classifier has learned in the volume. docs/decisions/0045-what-the-classifier-learned.md
+// ModelKeeper: keeps what the classifier has learned in the volume. docs/design/filter.md, "Saving the model"
 #pragma once
 
 #include <cstddef>

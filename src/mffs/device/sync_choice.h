@@ -17,7 +17,7 @@ enum class SyncWay : std::uint8_t {
 
 // On a disk without FUA neither is always the quicker one: the flush of a DSYNC write runs from a work queue, which is
 // sooner there than a linked request while a processor is idle, and waits for its turn while all are busy: 4 ms instead
-// of 0.2 (docs/decisions/0008-durable-writes.md). So the other way is tried once a second. Pure; thread: one.
+// of 0.2 (docs/design/storage.md, "Durable writes"). So the other way is tried once a second. Pure; thread: one.
 class SyncChoice {
  public:
   static constexpr std::chrono::seconds kTryAgain{1};

@@ -22,9 +22,9 @@ namespace mffs {
 // Thread: one shard, that of the executor; no other thread is woken. Destroyed with nothing in flight (CHECKed: the
 // kernel still writes into the buffers of what is). A durable write is one request with RWF_DSYNC where the disk has
 // FUA or no volatile cache, else a write and an fdatasync linked to it, or, for a small one that is alone, whichever of
-// the two is quicker now (docs/decisions/0008-durable-writes.md). At most `depth` requests are with the kernel; more
+// the two is quicker now (docs/design/storage.md, "Durable writes"). At most `depth` requests are with the kernel; more
 // wait here, in order (their callers' buffers are what limits them). What the kernel might make the shard wait for, it
-// is told to begin on a thread of its own (docs/decisions/0050-a-disk-that-stands-still.md).
+// is told to begin on a thread of its own (docs/design/storage.md, "A stalled disk").
 class UringDevice final : public BlockDevice {
  public:
   enum class DurableBy : std::uint8_t {

@@ -1,5 +1,5 @@
 // ReadGate: keeps a crowd of reads from standing before the writes of a disk that is behind.
-// docs/decisions/0099-reads-let-writes-pass.md
+// docs/design/storage.md, "A slow disk"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// DiskWatch: whether the disk has time for work that can wait. docs/decisions/0098-cleaning-waits.md
+// DiskWatch: whether the disk has time for work that can wait. docs/design/storage.md, "A slow disk"
 #pragma once
 
 #include <chrono>

@@ -12,7 +12,8 @@ namespace mffs {
 // While completions are handed out and the writers who are woken queue again, the device of a volume with one block in
 // flight stands still. Two blocks of half the size keep it at work, but each write has a cost of its own, and where it
 // costs the same whatever its size (a rotating disk, a slow flush) two take twice as long. So both are measured, and
-// halves are written where the processor takes at least half as long as the device (docs/decisions/0015-two-halves.md).
+// halves are written where the processor takes at least half as long as the device
+// (docs/design/storage.md, "Group commit").
 //
 // Pure; thread: one. Times are those of the volume's clock: a clock that stands never splits.
 class SplitRule {

@@ -16,7 +16,7 @@ namespace mffs {
 // All records of a write are durable together, so a small one takes as long as whatever it shares the write with, and
 // waits for the write before. Where the device writes slowly, few large records are let into each write, and the small
 // ones of mail that somebody waits for are through in no time. Where it takes as long for much as for little, nobody
-// waits here (docs/decisions/0061-each-spam-once.md).
+// waits here (docs/design/mail-flow.md, "Disk overload").
 //
 // How fast the device is follows from its writes: by how much longer the large ones take than the small ones. So what a
 // flush takes, however small the write is, does not count.

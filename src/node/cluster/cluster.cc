@@ -72,7 +72,7 @@ base::Result<std::unique_ptr<net::TcpConnection>> ServeClient(Node::Parts* parts
   }
   ASSIGN_OR_RETURN(const auto ends, net::LoopbackPair());
   // Closed without a goodbye it is reset. By that a session knows that its last 250 may not have reached the client,
-  // who will send the mail again (docs/decisions/0033-mail-that-is-sent-again.md).
+  // who will send the mail again (docs/design/mail-flow.md, "Deduplication").
   const linger at_once{.l_onoff = 1, .l_linger = 0};
   ::setsockopt(ends.first, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
   net::TcpSocket socket(parts->executor());

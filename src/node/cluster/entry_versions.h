@@ -1,4 +1,4 @@
-// Which programs know which entries of mailboxes and queues. docs/decisions/0083-versions-of-entries.md
+// Which programs know which entries of mailboxes and queues. docs/design/cluster.md, "Rolling upgrades"
 #pragma once
 
 #include <cstdint>

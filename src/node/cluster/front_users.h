@@ -1,4 +1,4 @@
-// What lets the sessions of users run on any node of a cluster. docs/decisions/0091-mail-programs-at-fronts.md
+// What lets the sessions of users run on any node of a cluster. docs/design/cluster.md, "Mail clients at fronts"
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A node's part as a front, and as the node that serves fronts. docs/decisions/0090-fronts.md
+// A node's part as a front, and as the node that serves fronts. docs/design/cluster.md, "Fronts"
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // Hosting: a node of a cluster keeps its partitions together with other nodes, and serves clients while it leads all of
-// them. docs/decisions/0066-one-node-serves.md
+// them. docs/design/cluster.md, "The coordinator"
 #pragma once
 
 #include "async/asio.h"

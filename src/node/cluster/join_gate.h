@@ -1,5 +1,5 @@
 // JoinGate: keeps an empty node that is meant for a cluster from acting as a server of its own.
-// docs/decisions/0108-empty-nodes-and-stale-files.md
+// docs/design/cluster.md, "Replacing a node"
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
 // What keeps a mail from going to another server twice when the lead of a cluster changes during its attempt.
-// docs/decisions/0068-taking-over.md
+// docs/design/cluster.md, "Failover"
 #pragma once
 
 #include <cstdint>

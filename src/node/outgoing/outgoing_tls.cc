@@ -19,7 +19,7 @@ namespace tls_policy = deliver::tls_policy;
 
 namespace {
 
-// Site values: docs/decisions/0036-site-values.md
+// Site values: docs/design/storage.md, "Site values"
 constexpr OutgoingTls::Kept kPolicies{.site_value = "mta-sts/policies", .file = "mta-sts-policies"};
 constexpr OutgoingTls::Kept kReports{.site_value = "tls/reports", .file = "tls-reports"};
 constexpr std::uint64_t kFileBytesMax = 64u << 20;

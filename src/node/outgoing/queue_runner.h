@@ -1,5 +1,5 @@
 // QueueRunner: lets this node deliver the mail of the nodes' queues that it leads.
-// docs/decisions/0096-a-queue-for-each-node.md
+// docs/design/cluster.md, "Node queues"
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SessionThreads: the shards that sessions run on, so that protocols, TLS and parsers take all cores. The engine
-// (volume, log, queue, store) keeps the node's. docs/decisions/0048-session-threads.md
+// (volume, log, queue, store) keeps the node's. docs/design/mail-flow.md, "Threads"
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Lines that are longer than SMTP allows, which many servers refuse: docs/decisions/0022-seven-bit-conversion.md
+// Lines that are longer than SMTP allows, which many servers refuse: docs/design/mail-flow.md, "Message conversion"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

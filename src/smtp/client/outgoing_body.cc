@@ -53,7 +53,7 @@ Task<Result<>> OutgoingBody::Prepare(const mail::Envelope* envelope, const Capab
   co_return Result<>();
 }
 
-// Only in mail that begins here: all other mail goes on as it came (docs/decisions/0022-seven-bit-conversion.md).
+// Only in mail that begins here: all other mail goes on as it came (docs/design/mail-flow.md, "Message conversion").
 Task<Result<>> OutgoingBody::LookForLongLines() {
   mail::LongLineWatch lines;
   lines.Add(first_piece_);

@@ -1,5 +1,5 @@
 // Answer: the 250 to one mail, from the mail's last byte until its client has it.
-// docs/decisions/0033-mail-that-is-sent-again.md
+// docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
 #include <cstdint>

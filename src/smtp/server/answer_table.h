@@ -1,5 +1,5 @@
 // AnswerTable: the mails that were accepted and whose clients may not know it, and which mail is one of them again.
-// docs/decisions/0033-mail-that-is-sent-again.md
+// docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
 #include <chrono>

@@ -15,7 +15,7 @@ namespace smtp {
 
 // The volume gathers what comes while it writes. A disk that is done in a fraction of a millisecond leaves it one or
 // two mails for a write, which takes a fifth of a mail's processor time. Only sessions know that more is about to come,
-// and that the thread has other work meanwhile. docs/decisions/0081-fewer-wake-ups.md
+// and that the thread has other work meanwhile. docs/design/mail-flow.md, "Batching"
 //
 // Nobody waits while at most 1,000 mails a second come, nor with few sessions, nor for more than 5 ms. In a cluster a
 // write wakes three nodes, so more mails wait for each other there, for 30 ms at most and while more keep coming.

@@ -1,4 +1,4 @@
-// MailMark: what a mail is known by when its client sends it again. docs/decisions/0033-mail-that-is-sent-again.md
+// MailMark: what a mail is known by when its client sends it again. docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
 // OpenAnswers: the mails that were accepted and whose clients may not know it, so that a mail that comes again because
 // its 250 was lost is not stored twice, and one that only looks the same is.
-// docs/decisions/0033-mail-that-is-sent-again.md
+// docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
 #include <chrono>

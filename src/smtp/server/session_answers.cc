@@ -1,4 +1,4 @@
-// Whether the client knows that we have its mail. docs/decisions/0033-mail-that-is-sent-again.md
+// Whether the client knows that we have its mail. docs/design/mail-flow.md, "Deduplication"
 #include <algorithm>
 
 #include "async/deadline.h"

@@ -1,5 +1,5 @@
 // A mail that its client sends again because the 250 was lost is there once; one that only looks the same is there too.
-// docs/decisions/0033-mail-that-is-sent-again.md
+// docs/design/mail-flow.md, "Deduplication"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Mail for a partition that has no leader, or keeps mail waiting. docs/decisions/0093-held-up-partitions.md
+// Mail for a partition that has no leader, or keeps mail waiting. docs/design/cluster.md, "Stalled partitions"
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

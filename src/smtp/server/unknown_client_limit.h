@@ -16,7 +16,8 @@ namespace smtp {
 //
 // It is a token bucket whose rate an integral controller sets. A first attempt gets a token only from a nearly full
 // bucket, and each retry may reach deeper: a real server keeps retrying until its mail is in, and most spam does not.
-// There is no limit while hardly any known client is around to benefit from it. docs/decisions/0106-cpu-overload.md
+// There is no limit while hardly any known client is around to benefit from it.
+// docs/design/mail-flow.md, "CPU overload"
 //
 // Thread: the owner's. Memory: 24 bytes a client, 6 MiB at most; the client seen longest ago is forgotten first.
 class UnknownClientLimit {

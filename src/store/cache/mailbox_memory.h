@@ -1,4 +1,4 @@
-// MailboxMemory: the mailboxes that the node has in memory. docs/decisions/0049-mailboxes-in-memory.md
+// MailboxMemory: the mailboxes that the node has in memory. docs/design/storage.md, "Mailbox cache"
 #pragma once
 
 #include <atomic>

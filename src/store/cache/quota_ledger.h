@@ -14,7 +14,7 @@
 namespace store {
 
 // Says for most mail that it surely has room, so that its delivery is acknowledged when it is committed
-// (docs/decisions/0005-acknowledge-at-commit.md): such room is set aside until the apply has counted the mail. For mail
+// (docs/design/storage.md, "Commit and apply"): such room is set aside until the apply has counted the mail. For mail
 // that may not fit only its apply can tell, and is waited for.
 //
 // Thread: any: sessions ask here without a hop. Changed by applies as they become visible, filled by look-ups, both on

@@ -1,4 +1,4 @@
-// Ids that no client has seen, whatever became of a volume or a clock. docs/decisions/0032-ids-that-never-repeat.md
+// Ids that no client has seen, whatever became of a volume or a clock. docs/design/storage.md, "UIDs after a restore"
 // Pure. Two things make an id new: it lies a wide step above those of this log, and at least where the clock says.
 // Either is enough: the step when the clock is wrong, the clock when the same old copy is put back twice.
 #pragma once

@@ -1,5 +1,5 @@
 // GapReplay: the entries of a mailbox partition behind others that are lost, for tools that save mail.
-// docs/decisions/0031-lost-mailbox-entries.md
+// docs/design/storage.md, "Replay past a gap"
 #pragma once
 
 #include <cstdint>

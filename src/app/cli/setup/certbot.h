@@ -1,5 +1,5 @@
 // posthorn setup --certbot: gets a certificate, and makes its renewals reach the node with the same key.
-// docs/decisions/0111-certificates-and-dns-check.md
+// docs/design/mail-flow.md, "Certificates and DNS checks"
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // SharedConfig: keeps the configuration of a cluster's node the same as that of the others, where it must be.
-// docs/decisions/0076-shared-configuration.md
+// docs/design/cluster.md, "Shared configuration"
 #pragma once
 
 #include <string>
