@@ -1,4 +1,4 @@
-// The calls that one node makes at another, and which of them may be made twice. docs/format/errands.md
+// The calls that one node makes at another, and which of them may be made twice. docs/format/rpc.md
 #pragma once
 
 #include <cstddef>

@@ -63,7 +63,7 @@ Router::Router(World world)
       leaders_(world_.executor, world_.log->mailbox_partition_count(),
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
       host_(world_.store, world_.queue, &leaders_),
-      desk_(world_.executor, &host_, &leaders_),
+      server_(world_.executor, &host_, &leaders_),
       far_accounts_(world_.clock, leaders_.count()),
       hold_ups_(world_.clock, leaders_.count()),
       uploads_(world_.executor, world_.log, world_.send, std::bind_front(&Router::WhoTakesPartsOf, this)),
@@ -72,7 +72,7 @@ Router::Router(World world)
 Task<void> Router::Stop() {
   co_await waits_.Stop();
   co_await uploads_.Stop();
-  co_await desk_.Stop();
+  co_await server_.Stop();
 }
 
 void Router::SetNodeQueues(std::span<const NodeQueue> queues) {
@@ -123,60 +123,61 @@ bool Router::RefusesAll(const Error& error) {
 
 // ---- One partition ----
 
-bool Router::IsForHere(const Errand& errand) const {
+bool Router::IsForHere(const PendingCall& pending) const {
   // Store or queue say what is wrong with a call that names no partition.
-  if (!leaders_.Knows(errand.partition)) return true;
-  if (errand.lacks_confirmation ? leaders_.MayRead(errand.partition) : leaders_.IsHere(errand.partition)) return true;
-  return errand.nature < Nature::kChanges && leaders_.ShowsOwnCopy(errand.partition);
+  if (!leaders_.Knows(pending.partition)) return true;
+  if (pending.lacks_confirmation ? leaders_.MayRead(pending.partition) : leaders_.IsHere(pending.partition))
+    return true;
+  return pending.nature < Nature::kChanges && leaders_.ShowsOwnCopy(pending.partition);
 }
 
 // A client that was sent away brings its mail to another node, which may have looked for it already.
-bool Router::IsOrphaned(const Errand& errand) const {
-  return errand.has_mail_of_client && errand.era != leaders_.era();
+bool Router::IsOrphaned(const PendingCall& pending) const {
+  return pending.has_mail_of_client && pending.era != leaders_.era();
 }
 
-Task<Result<std::optional<std::string>>> Router::AskLeader(Errand* errand) {
-  if (errand->end == steady_clock::time_point()) errand->end = steady_clock::now() + kAttemptsMax;
-  while (!IsForHere(*errand)) {
-    const NodeNumber leader = leaders_.Of(errand->partition);
-    if ((leader == kNobody && !leaders_.IsAwaited(errand->partition)) || steady_clock::now() > errand->end) {
-      co_return errand->is_repeat ? InDoubt() : Unled();
+Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending) {
+  if (pending->end == steady_clock::time_point()) pending->end = steady_clock::now() + kAttemptsMax;
+  while (!IsForHere(*pending)) {
+    const NodeNumber leader = leaders_.Of(pending->partition);
+    if ((leader == kNobody && !leaders_.IsAwaited(pending->partition)) || steady_clock::now() > pending->end) {
+      co_return pending->is_repeat ? InDoubt() : Unled();
     }
     if (leader == kThisNode) {
-      errand->lacks_confirmation = !co_await leaders_.Confirm(errand->partition);
-      if (!errand->lacks_confirmation) continue;
+      pending->lacks_confirmation = !co_await leaders_.Confirm(pending->partition);
+      if (!pending->lacks_confirmation) continue;
     } else if (leader != kNobody) {
-      Result<std::string> answer = co_await Attempt(leader, errand);
+      Result<std::string> answer = co_await Attempt(leader, pending);
       if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);
       const bool did_nothing = Says(answer, Verdict::kNotLed) || (!answer && answer.error().code() == Errc::kBusy);
-      if (!did_nothing && errand->nature >= Nature::kChanges) {
-        far_accounts_.Forget(errand->partition);
-        if (errand->nature == Nature::kChangesAgain) co_return InDoubt();
-        errand->is_repeat = true;
+      if (!did_nothing && pending->nature >= Nature::kChanges) {
+        far_accounts_.Forget(pending->partition);
+        if (pending->nature == Nature::kChangesAgain) co_return InDoubt();
+        pending->is_repeat = true;
       }
     }
-    if (leaders_.Of(errand->partition) == leader) co_await leaders_.AwaitNews(kBetweenAttempts);
-    if (IsOrphaned(*errand)) co_return errand->is_repeat ? InDoubt() : Unled();
+    if (leaders_.Of(pending->partition) == leader) co_await leaders_.AwaitNews(kBetweenAttempts);
+    if (IsOrphaned(*pending)) co_return pending->is_repeat ? InDoubt() : Unled();
   }
   co_return std::nullopt;
 }
 
-Task<Result<std::string>> Router::Attempt(NodeNumber leader, const Errand* errand) {
-  const Question question{.call = errand->call,
-                          .is_repeat = errand->is_repeat,
-                          .need = errand->mail.need,
+Task<Result<std::string>> Router::Attempt(NodeNumber leader, const PendingCall* pending) {
+  const Question question{.call = pending->call,
+                          .is_repeat = pending->is_repeat,
+                          .need = pending->mail.need,
                           .mail = {},
-                          .arguments = errand->arguments};
-  const replog::Body* const body = errand->mail.body;
+                          .arguments = pending->arguments};
+  const replog::Body* const body = pending->mail.body;
   if (body == nullptr) return world_.send(leader, Encode(question));
-  if (body->has_parts()) return SendInPieces(leader, question, errand);
+  if (body->has_parts()) return SendInPieces(leader, question, pending);
   return world_.send(leader, Encode(question, body->in_memory()));
 }
 
-Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const Errand* errand) {
-  Result<std::string> answer = co_await uploads_.Complete(leader, errand->mail.body, &question);
+Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question question, const PendingCall* pending) {
+  Result<std::string> answer = co_await uploads_.Complete(leader, pending->mail.body, &question);
   if (!Uploads::IsTaken(answer)) co_return answer;
-  if (IsOrphaned(*errand)) co_return Unled();
+  if (IsOrphaned(*pending)) co_return Unled();
   co_return co_await world_.send(leader, Encode(question));
 }
 

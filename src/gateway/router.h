@@ -22,14 +22,14 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "gateway/calls.h"
-#include "gateway/desk.h"
-#include "gateway/errand.h"
 #include "gateway/far_accounts.h"
 #include "gateway/gaps.h"
 #include "gateway/hold_ups.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
 #include "gateway/queue_choice.h"
+#include "gateway/rpc.h"
+#include "gateway/rpc_server.h"
 #include "gateway/uploads.h"
 #include "replog/log.h"
 #include "store/mail_store.h"
@@ -59,7 +59,7 @@ class Router {
   async::Task<void> Stop();
 
   Leaders& leaders() { return leaders_; }
-  Desk& desk() { return desk_; }
+  RpcServer& server() { return server_; }
   void SetNodeQueues(std::span<const NodeQueue> queues);
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
@@ -91,7 +91,7 @@ class Router {
 
  private:
   // A call, over all its attempts.
-  struct Errand {
+  struct PendingCall {
     replog::PartitionId partition;
     std::uint8_t call = 0;
     Nature nature = Nature::kReads;
@@ -119,8 +119,8 @@ class Router {
   // Whether it is of the partition, and not of one mail or account.
   static bool RefusesAll(const base::Error& error);
   // Such a refusal of one attempt says nothing of an earlier one.
-  static bool LeavesDoubt(const Errand& errand, const base::Error& error) {
-    return errand.is_repeat && RefusesAll(error);
+  static bool LeavesDoubt(const PendingCall& pending, const base::Error& error) {
+    return pending.is_repeat && RefusesAll(error);
   }
   void NoteChange(replog::PartitionId partition);
   // All, or those at these positions.
@@ -129,23 +129,23 @@ class Router {
   static base::Error Unled();
   static base::Error InDoubt();
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
-  bool IsForHere(const Errand& errand) const;
-  bool IsOrphaned(const Errand& errand) const;
+  bool IsForHere(const PendingCall& pending) const;
+  bool IsOrphaned(const PendingCall& pending) const;
   // Nothing: it is for this node by now.
-  async::Task<base::Result<std::optional<std::string>>> AskLeader(Errand* errand);
-  async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const Errand* errand);
-  async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const Errand* errand);
+  async::Task<base::Result<std::optional<std::string>>> AskLeader(PendingCall* pending);
+  async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const PendingCall* pending);
+  async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const PendingCall* pending);
   // Of the first partition that is left, and of others that its leader has. Errors: why not of the first.
   async::Task<base::Result<>> TakeOpenAnswers(Host::Partitions* left, std::vector<replog::OpenAnswer>* answers);
   async::Task<void> WaitAtLeader(store::MailboxId mailbox, std::uint64_t modseq);
   template <class Call>
-  void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
+  void Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const PendingCall& pending,
              FarAccounts::Moment before);
 
   const World world_;
   Leaders leaders_;
   Host host_;
-  Desk desk_;
+  RpcServer server_;
   FarAccounts far_accounts_;
   HoldUps hold_ups_;
   QueueChoice queue_choice_{&hold_ups_, base::SecureRandom64()};
@@ -157,43 +157,43 @@ class Router {
 
 template <class Call>
 async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments arguments) {
-  Errand errand{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
-                .call = call::NumberOf<Call>(),
-                .nature = Call::nature,
-                .mail = call::MailIn(&arguments),
-                .has_mail_of_client = call::kHasMailOfClient<Call>,
-                .era = leaders_.era(),
-                .lacks_confirmation = call::kAwaitsConfirmation<Call>};
+  PendingCall pending{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
+                      .call = call::NumberOf<Call>(),
+                      .nature = Call::nature,
+                      .mail = call::MailIn(&arguments),
+                      .has_mail_of_client = call::kHasMailOfClient<Call>,
+                      .era = leaders_.era(),
+                      .lacks_confirmation = call::kAwaitsConfirmation<Call>};
   if constexpr (call::kReadsBytes<Call>) {
-    if (!leaders_.MayRead(errand.partition) && leaders_.IsInStep(errand.partition)) {
+    if (!leaders_.MayRead(pending.partition) && leaders_.IsInStep(pending.partition)) {
       typename Call::Arguments the_same = arguments;
       typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
       if (own) co_return own;
     }
   }
-  while (!IsForHere(errand)) {
-    if (errand.arguments.empty()) wire::Writer(errand.arguments).PutAll(arguments);
-    const FarAccounts::Moment before = far_accounts_.Now(errand.partition);
-    ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&errand));
+  while (!IsForHere(pending)) {
+    if (pending.arguments.empty()) wire::Writer(pending.arguments).PutAll(arguments);
+    const FarAccounts::Moment before = far_accounts_.Now(pending.partition);
+    ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&pending));
     if (!said) continue;
     typename Call::Answer answer;
     wire::Reader in(std::string_view(*said).substr(1));
     in.Get(answer);
     if (!in.AtEnd()) co_return wire::Unreadable();
-    Learn<Call>(arguments, answer, errand, before);
-    if (!answer && LeavesDoubt(errand, answer.error())) co_return InDoubt();
+    Learn<Call>(arguments, answer, pending, before);
+    if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
     co_return answer;
   }
   std::optional<Leaders::Visit> visit;
-  if (Call::nature != Nature::kWaits && leaders_.IsHere(errand.partition)) {
-    visit.emplace(&leaders_, errand.partition, errand.has_mail_of_client);
+  if (Call::nature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
+    visit.emplace(&leaders_, pending.partition, pending.has_mail_of_client);
   }
-  typename Call::Answer answer = co_await Call::Make(&host_, errand.is_repeat, &arguments);
+  typename Call::Answer answer = co_await Call::Make(&host_, pending.is_repeat, &arguments);
   if (visit && call::IsFinalNo<Call>(answer)) {
-    if (!co_await leaders_.Confirm(errand.partition)) co_return Unled();
+    if (!co_await leaders_.Confirm(pending.partition)) co_return Unled();
   }
-  if (kChangesAccounts<Call> && answer) NoteChange(errand.partition);
-  if (!answer && LeavesDoubt(errand, answer.error())) co_return InDoubt();
+  if (kChangesAccounts<Call> && answer) NoteChange(pending.partition);
+  if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
   co_return answer;
 }
 
@@ -219,8 +219,8 @@ async::Task<Answer> Router::Watch(replog::PartitionId partition, std::uint64_t s
 }
 
 template <class Call>
-void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer, const Errand& errand,
-                   FarAccounts::Moment before) {
+void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer,
+                   const PendingCall& pending, FarAccounts::Moment before) {
   if constexpr (call::kFindsAddress<Call>) {
     if (answer) return far_accounts_.Keep(std::get<0>(arguments), *answer, before);
     if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
@@ -228,7 +228,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
     const auto& delivery = std::get<store::Delivery>(arguments);
     if (!answer) {
       if (RefusesAccount(answer.error())) DropTargets(delivery);
-      return far_accounts_.Forget(errand.partition);
+      return far_accounts_.Forget(pending.partition);
     }
     std::set<std::string_view> counted;  // An account gets one copy, under however many names.
     for (const store::DeliveryTarget& target : delivery.targets) {
@@ -242,7 +242,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
       if (answer) DropTargets(delivery, *answer);
       if (!answer && RefusesAccount(answer.error())) DropTargets(delivery);
     }
-    NoteChange(errand.partition);
+    NoteChange(pending.partition);
   }
 }
 

@@ -182,7 +182,7 @@ TEST_F(RouterTest, NoQuestionThatIsCutShortOrTooLongDoesAnything) {
   const std::string whole = questions_.at(0);
   for (std::size_t size = 0; size <= whole.size(); ++size) {
     const std::string question = size < whole.size() ? whole.substr(0, size) : whole + '\0';
-    EXPECT_EQ(far_.Run(far_router_.desk().Answer(question)), Refusal(wire::Unreadable())) << size;
+    EXPECT_EQ(far_.Run(far_router_.server().Answer(question)), Refusal(wire::Unreadable())) << size;
   }
   EXPECT_EQ(Inbox().size(), 1U);
 }

@@ -58,7 +58,7 @@ class RouterTest : public testing::Test {
     if (fate == Fate::kRefused) co_return Refusal(base::Error(base::Errc::kNoSpace, "the volume is full"));
     if (fate == Fate::kNotKnown) co_return Refusal(wire::Unreadable());
     questions_.push_back(question);
-    last_answer_ = far_.Run(far_router_.desk().Answer(std::move(question)));
+    last_answer_ = far_.Run(far_router_.server().Answer(std::move(question)));
     if (fate == Fate::kAnswerLost) co_return base::Error(base::Errc::kClosed, "the link has ended");
     co_return last_answer_;
   }

@@ -58,7 +58,7 @@ class FarPartition {
     if (refusal) co_return Refusal(*refusal);
     const Death now = std::exchange(death, Death::kNone);
     std::string answer;
-    if (now != Death::kBeforeItActs) answer = co_await far_.desk().Answer(std::move(question));
+    if (now != Death::kBeforeItActs) answer = co_await far_.server().Answer(std::move(question));
     if (now == Death::kNone) co_return answer;
     SetLeader(kNobody);
     near_.leaders().SetServes(false);  // Else the call would wait for a successor.

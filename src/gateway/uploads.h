@@ -14,14 +14,14 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/result.h"
-#include "gateway/errand.h"
 #include "gateway/leaders.h"
+#include "gateway/rpc.h"
 #include "replog/body.h"
 #include "replog/log.h"
 
 namespace gateway {
 
-// Gives what the Desk of that node answers. Errors: kBusy (it was not asked); after any other it may have been.
+// Gives what the RpcServer of that node answers. Errors: kBusy (it was not asked); after any other it may have been.
 using Send = std::function<async::Task<base::Result<std::string>>(NodeNumber node, std::string question)>;
 
 // Each piece is a question of its own, so the calls of others pass in between. Pieces go early, while the rest of their

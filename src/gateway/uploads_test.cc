@@ -14,7 +14,7 @@ TEST_F(RouterTest, ALargeMailOfWhichAPieceWasLostBeginsAnewAndLeavesNothingBehin
   fates_ = {Fate::kAnswered, Fate::kAnswered, Fate::kAnswerLost};
   ASSERT_TRUE(near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).has_value());
   EXPECT_TRUE(Inbox() == std::vector{text});
-  far_.Run(far_router_.desk().Stop());
+  far_.Run(far_router_.server().Stop());
   far_.Do(far_.volume().Checkpoint());
   EXPECT_LT(far_.volume().Status().space.live_bytes, text.size() + 100'000);
 }
@@ -90,7 +90,7 @@ TEST_F(EarlyParts, MayBeLostAtAnyPlaceAndTheMailComesWhole) {
 TEST_F(EarlyParts, ThatTheLeaderHasDroppedAreSentAgain) {
   replog::BodyWriter writer = Arrive(&client_);
   const std::uint64_t upload = DecodeQuestion(questions_.at(0)).value().upload;
-  far_.Run(far_router_.desk().Answer(Encode({.upload = upload, .offset = kNoOffset, .mail = {}, .arguments = {}})));
+  far_.Run(far_router_.server().Answer(Encode({.upload = upload, .offset = kNoOffset, .mail = {}, .arguments = {}})));
   Append(std::move(writer), &client_);
   EXPECT_TRUE(Inbox() == std::vector{text_});
 }
@@ -137,12 +137,12 @@ TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
 
 TEST_F(EarlyParts, OfANodeThatFallsSilentAreGivenUpByTheLeader) {
   Host host(&far_.store(), nullptr, &far_router_.leaders());
-  Desk desk(far_.executor(), &host, &far_router_.leaders(), std::chrono::milliseconds(20));
-  ASSERT_TRUE(Uploads::IsTaken(far_.Run(desk.Answer(Encode({.upload = 1, .mail = text_, .arguments = {}})))));
+  RpcServer server(far_.executor(), &host, &far_router_.leaders(), std::chrono::milliseconds(20));
+  ASSERT_TRUE(Uploads::IsTaken(far_.Run(server.Answer(Encode({.upload = 1, .mail = text_, .arguments = {}})))));
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
   while (PartsAtLeader() > 0 && std::chrono::steady_clock::now() < end) far_.Run(Pass());
   EXPECT_EQ(PartsAtLeader(), 0U);
-  far_.Run(desk.Stop());
+  far_.Run(server.Stop());
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The arguments and answers of calls as bytes between two nodes. docs/format/errands.md
+// The arguments and answers of calls as bytes between two nodes. docs/format/rpc.md
 //
 // Each type has one list of its fields, for both directions: what is written and what is read cannot differ.
 #pragma once

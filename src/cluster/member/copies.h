@@ -44,7 +44,7 @@ struct Mailboxes {
   // Returns when no call for the partition is under way here, or after a second.
   std::function<async::Task<void>(replog::PartitionId partition)> await_calls;
   std::function<async::Task<std::string>(std::string question)> answer;
-  // As Errands::CanWait.
+  // As RpcChannels::CanWait.
   std::function<bool(std::string_view question)> can_wait;
   // This node leads further ones.
   std::function<async::Task<base::Result<>>()> take_up_work;

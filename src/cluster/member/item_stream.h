@@ -1,4 +1,4 @@
-// ItemStream: one end of a conversation between two nodes, cut into numbered items. docs/format/errands.md
+// ItemStream: one end of a conversation between two nodes, cut into numbered items. docs/format/rpc.md
 #pragma once
 
 #include <cstddef>

@@ -51,8 +51,8 @@ Member::Member(MemberWorld world, std::unique_ptr<Journal> journal)
       started_at_(world_.clock->SteadyNow()),
       journal_(std::move(journal)),
       starts_(journal_->memory().identity.volume, journal_->memory().starts, journal_->memory().noted),
-      errands_(
-          world_.executor, [this](NodeId node) { return links_->Converse(node, peer::ChannelClass::kErrands); },
+      rpc_(
+          world_.executor, [this](NodeId node) { return links_->Converse(node, peer::ChannelClass::kRpc); },
           world_.hosting.mailboxes.answer, world_.hosting.mailboxes.can_wait),
       tasks_(world_.executor, "cluster member") {}
 
@@ -102,7 +102,7 @@ Task<void> Member::Stop() {
     NoteMailVolume();
     base::Ignore(co_await async::WithDeadline(journal_->AddAndWait({}), kLastNoteMax));  // It costs a second at most.
   }
-  co_await errands_.Stop();
+  co_await rpc_.Stop();
   if (links_) co_await links_->Stop();
   if (map_) co_await map_->Stop();
   co_await journal_->Stop();
@@ -387,7 +387,7 @@ std::optional<NodeId> Member::Home() const {
 Task<void> Member::Host(NodeId from, peer::ChannelClass kind, std::shared_ptr<PeerSession> session) {
   if (kind == peer::ChannelClass::kSession) co_return co_await HostClient(from, std::move(session));
   if (copies_ == nullptr) co_return session->Close();
-  co_await errands_.Serve(std::move(session));
+  co_await rpc_.Serve(std::move(session));
 }
 
 Task<void> Member::HostClient(NodeId from, std::shared_ptr<PeerSession> session) {

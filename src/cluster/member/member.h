@@ -17,13 +17,13 @@
 #include "base/result.h"
 #include "cluster/member/copies.h"
 #include "cluster/member/disk_judge.h"
-#include "cluster/member/errands.h"
 #include "cluster/member/founding.h"
 #include "cluster/member/journal.h"
 #include "cluster/member/link_monitor.h"
 #include "cluster/member/map_group.h"
 #include "cluster/member/map_members.h"
 #include "cluster/member/peer_links.h"
+#include "cluster/member/rpc_channels.h"
 #include "cluster/member/words.h"
 #include "cluster/peer/join_token.h"
 #include "raft/start_list.h"
@@ -111,9 +111,9 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   base::Result<std::shared_ptr<PeerSession>> Converse(raft::NodeId node) {
     return links_->Converse(node, peer::ChannelClass::kSession);
   }
-  // As Errands::Ask(), of its Mailboxes::answer.
+  // As RpcChannels::Ask(), of its Mailboxes::answer.
   async::Task<base::Result<std::string>> AskOfMailboxes(raft::NodeId node, std::string question) {
-    return errands_.Ask(node, std::move(question));
+    return rpc_.Ask(node, std::move(question));
   }
   // What MemberWorld::trace says there. Errors: kClosed, kTimeout, and its own.
   async::Task<base::Result<std::string>> AskOfHistory(raft::NodeId node, std::string question);
@@ -152,7 +152,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::vector<member::Host> Hosts() const override;
   async::Task<base::Result<>> Enter(map::Entry entry) override;
   void ServiceChanged() override;
-  void DropCalls() override { errands_.HangUp(); }
+  void DropCalls() override { rpc_.HangUp(); }
   void Tell(const Leads& leads) override;
   async::Task<base::Result<std::string>> AskCopies(raft::NodeId node, Word word, std::string question) override;
 
@@ -199,7 +199,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::unique_ptr<PeerLinks> links_;
   std::unique_ptr<MapGroup> map_;
   std::unique_ptr<Copies> copies_;
-  Errands errands_;
+  RpcChannels rpc_;
   LinkMonitor link_monitor_{self()};
   std::set<BrokenLink> broken_links_;
   // As in the last pulse that FollowLinks() has sent.

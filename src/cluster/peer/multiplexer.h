@@ -24,7 +24,7 @@ enum class ChannelClass : std::uint8_t {
   kCall,     // A question, and its answer.
   kSession,  // A client that is connected to another node than its mailbox.
   kBody,     // The bytes of a mail.
-  kErrands,  // Many questions about mailboxes, and their answers.
+  kRpc,      // Many questions about mailboxes, and their answers.
 };
 
 struct ClassRule {

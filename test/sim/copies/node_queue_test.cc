@@ -95,7 +95,7 @@ TEST_F(NodeQueue, GivesNoClaimOnceItsLeadHasGoneThoughNobodyHasSaidSo) {
 Task<Result<std::string>> SendAndLose(gateway::Router* far, bool* acts, int* attempts, std::string question) {
   const bool is_first = (*attempts)++ == 0;
   std::string answer;
-  if (!is_first || *acts) answer = co_await far->desk().Answer(std::move(question));
+  if (!is_first || *acts) answer = co_await far->server().Answer(std::move(question));
   if (is_first) co_return base::Error(base::Errc::kClosed, "the link has ended");
   co_return answer;
 }

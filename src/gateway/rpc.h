@@ -1,5 +1,5 @@
 // What stands around the arguments of a call on its way to another node, and around its answer.
-// docs/format/errands.md
+// docs/format/rpc.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "cluster/member/errands.h"
+#include "cluster/member/rpc_channels.h"
 
 #include <cstdint>
 #include <optional>
@@ -15,7 +15,7 @@ using base::Error;
 using base::Result;
 using std::chrono::steady_clock;
 
-struct Errands::Asking {
+struct RpcChannels::Asking {
   struct Open {
     steady_clock::time_point end;
     async::OneShot<Result<std::string>>* answer = nullptr;  // In the frame of who waits.
@@ -31,29 +31,29 @@ struct Errands::Asking {
   std::uint64_t last_number = 0;
 };
 
-Errands::Errands(async::Executor executor, Open open, Answer answer, CanWait can_wait)
+RpcChannels::RpcChannels(async::Executor executor, Open open, Answer answer, CanWait can_wait)
     : executor_(executor),
       open_(std::move(open)),
       answer_(std::move(answer)),
       can_wait_(std::move(can_wait)),
-      tasks_(executor, "errands") {}
+      tasks_(executor, "RPC channels") {}
 
-Errands::~Errands() = default;
+RpcChannels::~RpcChannels() = default;
 
-Task<void> Errands::Stop() {
+Task<void> RpcChannels::Stop() {
   is_stopping_ = true;
   for (const auto& [node, asking] : asking_) asking->wire.Close();
   co_await tasks_.Join();
   co_await tasks_.Stop();
 }
 
-peer::Leaves Errands::LeavingOf(std::string_view question) const {
+peer::Leaves RpcChannels::LeavingOf(std::string_view question) const {
   return can_wait_(question) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
 }
 
 // --- Who asks ---
 
-Task<Result<std::string>> Errands::Ask(raft::NodeId node, std::string question) {
+Task<Result<std::string>> RpcChannels::Ask(raft::NodeId node, std::string question) {
   if (is_stopping_) co_return Error(Errc::kBusy, "this node stops");
   auto found = asking_.find(node);
   if (found == asking_.end()) {
@@ -73,8 +73,8 @@ Task<Result<std::string>> Errands::Ask(raft::NodeId node, std::string question) 
   co_return co_await answer.Wait();
 }
 
-Task<void> Errands::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
-  async::TaskGroup beside(executor_, "errands to a node");
+Task<void> RpcChannels::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
+  async::TaskGroup beside(executor_, "RPCs to a node");
   beside.Spawn(asking->wire.KeepWriting());
   beside.Spawn(Expire(asking.get()));
   co_await TakeAnswers(asking.get());
@@ -86,13 +86,13 @@ Task<void> Errands::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
   }
 }
 
-Task<void> Errands::TakeAnswers(Asking* asking) {
+Task<void> RpcChannels::TakeAnswers(Asking* asking) {
   while (std::optional<ItemStream::Item> item = co_await asking->wire.Next()) {
     asking->Settle(item->number, std::move(item->bytes));
   }
 }
 
-Task<void> Errands::Expire(Asking* asking) {
+Task<void> RpcChannels::Expire(Asking* asking) {
   for (;;) {
     co_await async::Sleep(std::chrono::seconds(1));
     while (!asking->open.empty() && asking->open.begin()->second.end < steady_clock::now()) {
@@ -105,9 +105,9 @@ Task<void> Errands::Expire(Asking* asking) {
 
 // What has not been proposed when the conversation ends never will be: the other node counts on that when it asks
 // again.
-Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
+Task<void> RpcChannels::Serve(std::shared_ptr<PeerSession> session) {
   ItemStream wire(executor_, session);
-  async::TaskGroup answering(executor_, "errands of a node");
+  async::TaskGroup answering(executor_, "RPCs of a node");
   answering.Spawn(wire.KeepWriting());
   // It ends with the link, and has to wait for its tasks then.
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
@@ -118,18 +118,18 @@ Task<void> Errands::Serve(std::shared_ptr<PeerSession> session) {
   co_await answering.Stop();
 }
 
-void Errands::HangUp() {
+void RpcChannels::HangUp() {
   for (ItemStream* const wire : served_) wire->Close();
 }
 
-Task<void> Errands::TakeQuestions(ItemStream* wire, async::TaskGroup* answering) {
+Task<void> RpcChannels::TakeQuestions(ItemStream* wire, async::TaskGroup* answering) {
   while (std::optional<ItemStream::Item> item = co_await wire->Next()) {
     if (answering->size() > 2 * kOpenMax) co_return;  // No node that keeps the rules comes near that.
     answering->Spawn(AnswerOne(wire, item->number, std::move(item->bytes)));
   }
 }
 
-Task<void> Errands::AnswerOne(ItemStream* wire, std::uint64_t number, std::string question) {
+Task<void> RpcChannels::AnswerOne(ItemStream* wire, std::uint64_t number, std::string question) {
   const peer::Leaves leaves = LeavingOf(question);
   const std::string answer = co_await answer_(std::move(question));
   wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view(), leaves);

@@ -1,4 +1,4 @@
-// Desk: answers the calls of other nodes.
+// RpcServer: answers the calls of other nodes.
 #pragma once
 
 #include <chrono>
@@ -9,22 +9,22 @@
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "base/result.h"
-#include "gateway/errand.h"
 #include "gateway/host.h"
 #include "gateway/leaders.h"
+#include "gateway/rpc.h"
 #include "replog/body.h"
 
 namespace gateway {
 
 // Thread: the engine's. Borrows host and leaders. Holds parts of mails that are on their way, so Stop() comes before
 // the log's. Memory: kUploadsMax writers of mail.
-class Desk {
+class RpcServer {
  public:
   static constexpr std::size_t kUploadsMax = 1024;
   static constexpr std::chrono::seconds kUploadSilentMax{60};
 
-  Desk(async::Executor executor, Host* host, Leaders* leaders,
-       std::chrono::milliseconds upload_silent_max = kUploadSilentMax)
+  RpcServer(async::Executor executor, Host* host, Leaders* leaders,
+            std::chrono::milliseconds upload_silent_max = kUploadSilentMax)
       : host_(host), leaders_(leaders), upload_silent_max_(upload_silent_max), sweeping_(executor, "silent uploads") {}
   async::Task<void> Stop();
 
@@ -36,7 +36,7 @@ class Desk {
     replog::BodyWriter writer;
     std::chrono::steady_clock::time_point last;
   };
-  using Answerer = async::Task<std::string> (Desk::*)(const Question*);
+  using Answerer = async::Task<std::string> (RpcServer::*)(const Question*);
 
   static Answerer AnswererOf(std::uint8_t call);
   template <class Call>

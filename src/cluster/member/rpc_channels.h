@@ -1,4 +1,4 @@
-// Errands: many questions to another node at once, over one channel of the link to it. docs/format/errands.md
+// RpcChannels: many questions to another node at once, over one channel of the link to it. docs/format/rpc.md
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ namespace cluster::member {
 // and all that come in one turn of the loop share a write. Answers come in any order.
 //
 // Thread: one shard. Stop() before destruction.
-class Errands {
+class RpcChannels {
  public:
   static constexpr std::size_t kOpenMax = 100'000;                 // At one node.
   static constexpr std::size_t kBytesMax = ItemStream::kBytesMax;  // Of a question or an answer.
@@ -35,8 +35,8 @@ class Errands {
   // Whether a question and its answer may go in convoys.
   using CanWait = std::function<bool(std::string_view question)>;
 
-  Errands(async::Executor executor, Open open, Answer answer, CanWait can_wait);
-  ~Errands();
+  RpcChannels(async::Executor executor, Open open, Answer answer, CanWait can_wait);
+  ~RpcChannels();
   async::Task<void> Stop();
 
   // Not cancellable: a change goes on whether or not somebody waits. Errors: kBusy (it was not sent); kClosed (the link

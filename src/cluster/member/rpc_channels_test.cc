@@ -1,4 +1,4 @@
-#include "cluster/member/errands.h"
+#include "cluster/member/rpc_channels.h"
 
 #include <map>
 #include <utility>
@@ -18,10 +18,10 @@ using base::Error;
 using base::Result;
 
 // It asks itself. A question that begins with "held" is answered only when the test lets it.
-class ErrandsTest : public testing::Test {
+class RpcChannelsTest : public testing::Test {
  protected:
-  ~ErrandsTest() override {
-    async::RunTask(context_, errands_.Stop());
+  ~RpcChannelsTest() override {
+    async::RunTask(context_, rpc_.Stop());
     async::RunTask(context_, tasks_.Stop());
   }
   void Ask(const std::string& question) { tasks_.Spawn(AskAndKeep(question)); }
@@ -45,7 +45,7 @@ class ErrandsTest : public testing::Test {
   std::map<std::string, Result<std::string>> answers_;
   std::vector<std::string> answered_;
   bool has_link_ = true;
-  Errands errands_{context_.get_executor(), [this](raft::NodeId) { return Open(); },
+  RpcChannels rpc_{context_.get_executor(), [this](raft::NodeId) { return Open(); },
                    [this](std::string question) { return Answer(std::move(question)); },
                    [](std::string_view question) { return question.ends_with("mail"); }};
 
@@ -53,7 +53,7 @@ class ErrandsTest : public testing::Test {
   Result<std::shared_ptr<PeerSession>> Open() {
     if (!has_link_) return Error(Errc::kClosed, "no link");
     Pipe* const pipe = pipes_.emplace_back(std::make_unique<Pipe>(context_.get_executor())).get();
-    tasks_.Spawn(errands_.Serve(std::make_shared<PipeEnd>(pipe, 1)));
+    tasks_.Spawn(rpc_.Serve(std::make_shared<PipeEnd>(pipe, 1)));
     return std::make_shared<PipeEnd>(pipe, 0);
   }
   Task<std::string> Answer(std::string question) {
@@ -62,12 +62,12 @@ class ErrandsTest : public testing::Test {
     co_return "to " + question;
   }
   Task<void> AskAndKeep(std::string question) {
-    Result<std::string> answer = co_await errands_.Ask(raft::NodeId(2), question);
+    Result<std::string> answer = co_await rpc_.Ask(raft::NodeId(2), question);
     answers_.emplace(question, std::move(answer));
   }
 };
 
-TEST_F(ErrandsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
+TEST_F(RpcChannelsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
   for (const char* const question : {"held", "", "a longer one, which comes in pieces"}) Ask(question);
   Turn();
   EXPECT_EQ(answers_.size(), 2U);
@@ -78,7 +78,7 @@ TEST_F(ErrandsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
   EXPECT_EQ(pipes_.at(0)->writes[1], 1U);
 }
 
-TEST_F(ErrandsTest, AQuestionThatCanWaitAndItsAnswerGoInConvoysUnlessOneThatCannotGoesWithThem) {
+TEST_F(RpcChannelsTest, AQuestionThatCanWaitAndItsAnswerGoInConvoysUnlessOneThatCannotGoesWithThem) {
   const auto leaving_of = [this](std::vector<std::string> questions) {
     for (const std::string& question : questions) Ask(question);
     Turn();
@@ -91,28 +91,28 @@ TEST_F(ErrandsTest, AQuestionThatCanWaitAndItsAnswerGoInConvoysUnlessOneThatCann
   EXPECT_EQ(leaving_of({"a list"}), peer::Leaves::kAtOnce);
 }
 
-TEST_F(ErrandsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
+TEST_F(RpcChannelsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {
   Ask("held");
   Turn();
   pipes_.at(0)->Break();
   ExpectThatHeldHasEndedAndTheNextIsAnswered();
 }
 
-TEST_F(ErrandsTest, WhoHangsUpLeavesNobodyWaitingAndCanBeAskedAgain) {
+TEST_F(RpcChannelsTest, WhoHangsUpLeavesNobodyWaitingAndCanBeAskedAgain) {
   Ask("held");
   Turn();
-  errands_.HangUp();
+  rpc_.HangUp();
   ExpectThatHeldHasEndedAndTheNextIsAnswered();
 }
 
-TEST_F(ErrandsTest, WhatWasNotSentIsNotInDoubt) {
+TEST_F(RpcChannelsTest, WhatWasNotSentIsNotInDoubt) {
   has_link_ = false;
   Ask("any");
   Turn();
   EXPECT_EQ(answers_.at("any").error().code(), Errc::kBusy);
 }
 
-TEST_F(ErrandsTest, AnItemThatIsTooLargeEndsTheConversation) {
+TEST_F(RpcChannelsTest, AnItemThatIsTooLargeEndsTheConversation) {
   Ask("held");
   Turn();
   pipes_.at(0)->unread[1] += std::string(12, '\xff');

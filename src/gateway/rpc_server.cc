@@ -1,4 +1,4 @@
-#include "gateway/desk.h"
+#include "gateway/rpc_server.h"
 
 #include <array>
 #include <optional>
@@ -24,22 +24,22 @@ std::string Say(Verdict verdict) {
 
 }  // namespace
 
-Task<std::string> Desk::Answer(std::string question) {
+Task<std::string> RpcServer::Answer(std::string question) {
   const Result<Question> read = DecodeQuestion(question);
   const Answerer answerer = read ? AnswererOf(read->call) : nullptr;
   if (answerer == nullptr) co_return Refusal(wire::Unreadable());
   co_return co_await (this->*answerer)(&*read);
 }
 
-Desk::Answerer Desk::AnswererOf(std::uint8_t call) {
+RpcServer::Answerer RpcServer::AnswererOf(std::uint8_t call) {
   static constexpr auto kAnswerers = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
-    return std::array<Answerer, 1 + sizeof...(Calls)>{&Desk::AnswerPiece, &Desk::AnswerCall<Calls>...};
+    return std::array<Answerer, 1 + sizeof...(Calls)>{&RpcServer::AnswerPiece, &RpcServer::AnswerCall<Calls>...};
   }(static_cast<call::All*>(nullptr));
   return call < kAnswerers.size() ? kAnswerers[call] : nullptr;
 }
 
 template <class Call>
-Task<std::string> Desk::AnswerCall(const Question* question) {
+Task<std::string> RpcServer::AnswerCall(const Question* question) {
   typename Call::Arguments arguments;
   wire::Reader in(question->arguments);
   in.GetAll(arguments);
@@ -66,7 +66,7 @@ Task<std::string> Desk::AnswerCall(const Question* question) {
 
 // ---- Mails ----
 
-Task<std::string> Desk::AnswerPiece(const Question* question) {
+Task<std::string> RpcServer::AnswerPiece(const Question* question) {
   if (uploads_.size() >= kUploadsMax && !uploads_.contains(question->upload)) {
     co_return Refusal(Error(Errc::kBusy, "too many large mails are on their way to the node that has this mailbox"));
   }
@@ -77,7 +77,7 @@ Task<std::string> Desk::AnswerPiece(const Question* question) {
   co_return Answered(Result<>());
 }
 
-Task<Result<replog::BodyWriter>> Desk::TakePiece(const Question* question) {
+Task<Result<replog::BodyWriter>> RpcServer::TakePiece(const Question* question) {
   auto earlier = uploads_.extract(question->upload);
   replog::BodyWriter writer = earlier ? std::move(earlier.mapped().writer) : host_->store()->NewBody(question->need);
   if (writer.size_bytes() != question->offset) co_return Error(Errc::kBusy, "a piece of the mail was lost on its way");
@@ -86,12 +86,12 @@ Task<Result<replog::BodyWriter>> Desk::TakePiece(const Question* question) {
   co_return writer;
 }
 
-Task<Result<replog::Body>> Desk::TakeMail(const Question* question) {
+Task<Result<replog::Body>> RpcServer::TakeMail(const Question* question) {
   ASSIGN_OR_CO_RETURN(replog::BodyWriter writer, co_await TakePiece(question));
   co_return co_await writer.Finish();
 }
 
-Task<void> Desk::Sweep() {
+Task<void> RpcServer::Sweep() {
   while (!uploads_.empty()) {
     co_await async::Sleep(upload_silent_max_ / 4);
     const auto before = steady_clock::now() - upload_silent_max_;
@@ -100,7 +100,7 @@ Task<void> Desk::Sweep() {
   is_sweeping_ = false;
 }
 
-Task<void> Desk::Stop() {
+Task<void> RpcServer::Stop() {
   co_await sweeping_.Stop();
   uploads_.clear();
 }

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "gateway/calls.h"
-#include "gateway/errand.h"
+#include "gateway/rpc.h"
 
 namespace {
 

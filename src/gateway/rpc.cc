@@ -1,4 +1,4 @@
-#include "gateway/errand.h"
+#include "gateway/rpc.h"
 
 #include <algorithm>
 #include <array>
