@@ -106,7 +106,7 @@ soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for S
 
 upgrade-test: install-test build ## build the commit FROM=15f171fa, and upgrade clusters of it node by node while clients go on
 	@scripts/build-older.sh $(FROM) $(JOBS)
-	cd test/e2e && for test in cluster cluster_queue; do \
+	cd test/e2e/cluster && for test in cluster cluster_queue; do \
 	  OLDER_POSTHORN=$(CURDIR)/build/older/build/release/src/posthorn python3 $${test}_test.py -k upgraded || exit 1; done
 
 man: install-build configure-release ## write the manual pages to build/man

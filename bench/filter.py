@@ -29,7 +29,7 @@ from node import FILTER_OFF, BenchNode
 from peers import SESSIONS
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
-from dns_server import DnsServer  # pylint: disable=wrong-import-position
+from fixtures.dns_server import DnsServer  # pylint: disable=wrong-import-position
 
 TOOL = os.path.join(ROOT, "build/release/test/dkim_tool")
 HOST = "192.0.2.7"

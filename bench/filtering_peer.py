@@ -15,8 +15,8 @@ from bench_lib import ROOT
 from peers import Postfix
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
-from dovecot_server import DovecotServer  # pylint: disable=wrong-import-position
-from filter_servers import FilterProcess  # pylint: disable=wrong-import-position
+from fixtures.dovecot_server import DovecotServer  # pylint: disable=wrong-import-position
+from fixtures.filter_servers import FilterProcess  # pylint: disable=wrong-import-position
 
 PEERS_ROOT = os.path.join(ROOT, "build/peers/root")
 ASKING_MODULES = ("arc", "asn", "dkim_signing", "fuzzy_check", "greylist", "neural", "phishing", "ratelimit", "surbl")

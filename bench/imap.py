@@ -28,8 +28,8 @@ from bench_lib import ROOT, WORK, Results, median, spread
 from node import BenchNode, written_volume
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
-from dovecot_server import DovecotServer, why_not  # pylint: disable=wrong-import-position
-from posthorn_node import PEERS, free_port  # pylint: disable=wrong-import-position
+from fixtures.dovecot_server import DovecotServer, why_not  # pylint: disable=wrong-import-position
+from fixtures.posthorn_node import PEERS, free_port  # pylint: disable=wrong-import-position
 
 LOAD = os.path.join(ROOT, "build/release/bench/imap_load")
 CLIENTS = 20

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What everybody else notices of one who is ill: p99 of their mail beside it, against the same without.
 
-  destinations  10 of 1,000 destinations hang, are slow or put all mail off; measured until the far server has the mail (test/e2e/isolation.py)
+  destinations  10 of 1,000 destinations hang, are slow or put all mail off; measured until the far server has the mail (test/e2e/fixtures/isolation.py)
   full          one mailbox is full, and mail for it comes all the time
   popular       one recipient gets 100,000 mails
   list          mails to 10,000 recipients, as list managers send them, since a mail has 1,000 at most: ten such mails in 5 s, again and again
@@ -28,7 +28,7 @@ from load_run import BUSY_CLIENTS, command_of, half_of, load, read_ledger
 from servers import PosthornServer, oracle
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
-from isolation import Round, p99  # pylint: disable=wrong-import-position
+from fixtures.isolation import Round, p99  # pylint: disable=wrong-import-position
 
 BAR = 1.2
 ILL_MAILBOX = 1001  # Nobody else writes there.

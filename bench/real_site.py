@@ -24,7 +24,7 @@ from node import BenchNode
 from real_messages import FOLDER, SELECTOR, domains_of
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
-from dns_server import UDP_BYTES_MAX, DnsServer
+from fixtures.dns_server import UDP_BYTES_MAX, DnsServer
 
 NETWORK = ipaddress.IPv4Network("198.18.0.0/15")
 # How many servers there are, and over how many /24 networks they are spread. Each group has networks of its own.

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs the mail clients of the npm registry that tests use as peers (test/e2e/npm/package.json) into build/peers/npm.
+# Installs the mail clients of the npm registry that tests use as peers (test/e2e/clients/npm/package.json) into build/peers/npm.
 # Nothing is installed in the system. Idempotent: does nothing when build/peers/npm has what the lock file names.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-source=$PWD/test/e2e/npm
+source=$PWD/test/e2e/clients/npm
 target=$PWD/build/peers/npm
 
 fail() {

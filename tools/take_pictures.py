@@ -14,8 +14,8 @@ import threading
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(ROOT / "test" / "e2e"), str(ROOT / "tools")]
 
-from browser import Browser  # noqa: E402  pylint: disable=wrong-import-position
-from posthorn_node import Node, free_port, message  # noqa: E402  pylint: disable=wrong-import-position
+from fixtures.browser import Browser  # noqa: E402  pylint: disable=wrong-import-position
+from fixtures.posthorn_node import Node, free_port, message  # noqa: E402  pylint: disable=wrong-import-position
 
 PICTURE_HEIGHT = 820  # Down to the second mail: what follows looks the same.
 BUSY = "421 4.7.0 too many connections from your address, try again later"

@@ -1,4 +1,4 @@
-// What needs root is tested when the tests run as root; test/e2e/run_as_test.py has the whole program.
+// What needs root is tested when the tests run as root; test/e2e/operations/run_as_test.py has the whole program.
 #include "app/privileges.h"
 
 #include <filesystem>

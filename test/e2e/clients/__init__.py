@@ -1,0 +1,1 @@
+"""End-to-end tests with real mail clients: IMAP, POP3, submission, logins and quotas."""

@@ -1,0 +1,371 @@
+"""Of more than three real nodes each has a part of the mail. Clients notice neither where theirs lies nor that it moves."""
+
+import concurrent.futures
+import contextlib
+import itertools
+import json
+import os
+import shutil
+import smtplib
+import subprocess
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.posthorn_node import message, wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_ledger import close, open_inbox
+from cluster_nodes import await_fronts, form, map_voters, settle
+
+# Enough that each node leads some of them.
+USERS = [f"user{number}@example.test" for number in range(12)]
+SITE_PARTITIONS = 5
+QUEUE_PARTITIONS = 4  # Of each node.
+LARGE = "A line of a mail.\r\n" * 60_000
+
+
+class SpreadTest(ClusterCase):
+    def make_cluster(self, count, formed=None, **keys):
+        nodes = self.make_nodes(count, **keys)
+        nodes[0].add_accounts(USERS)
+        form(nodes[:formed])
+        return nodes
+
+    def start_users(self, nodes):
+        return self.start_clients(nodes, USERS, pause=0.3)
+
+    @staticmethod
+    def rows(node):
+        return {row["node"]: row for row in node.ask("status")["nodes"]}
+
+    @staticmethod
+    def answer_to(node, recipient):
+        with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+            client.ehlo()
+            client.mail("you@example.org")
+            return client.rcpt(recipient)[0]
+
+    def await_refusal(self, node, recipient, code=452):
+        """A front hears of a change a moment after the command's end, and sooner than it would ask again by itself."""
+        wait_until(lambda: self.answer_to(node, recipient) == code, f"{code} for {recipient}", 3)
+
+    @staticmethod
+    def await_trash(nodes):
+        """Until each has left what its group does without."""
+        def has_left(node):
+            status = node.ask("status")
+            own = next(row for row in status["nodes"] if row["is_this_node"])
+            return status["partitions"]["here"] == own.get("should_have")
+        wait_until(lambda: all(has_left(node) for node in nodes), "that copies are given up", PATIENCE)
+
+    def assert_even(self, node, numbers):
+        rows = self.rows(node)
+        share = (255 + QUEUE_PARTITIONS * len(numbers)) * 3 / len(numbers)
+        for number in numbers:
+            self.assertAlmostEqual(rows[number]["copies"] - SITE_PARTITIONS, share, delta=0.06 * share)
+            self.assertGreater(rows[number]["leads"], 5)
+
+    def test_nodes_that_join_take_their_share_and_no_client_is_refused(self):
+        nodes = self.make_cluster(5, formed=3)
+        ledger = self.start_users(nodes[:3])
+        with contextlib.ExitStack() as stack:
+            idlers = [open_inbox(nodes[0], user)[0] for user in USERS]
+            for client in idlers:
+                stack.callback(close, client)
+                client.send(b"wait IDLE\r\n")
+            home = form(nodes)
+            self.assertIs(home, nodes[0])
+            self.assert_even(home, range(1, 6))
+            self.await_trash(nodes)
+            ledger.await_progress()
+            ledger.stop()
+            # Their sessions have lasted through all moves, and they hear of mail at once.
+            self.send(home, USERS, "for those who wait")
+            for client, user in zip(idlers, USERS):
+                wait_until(lambda user=user: "for those who wait" in self.inbox(home, user), "the mail", PATIENCE)
+                news = f"* {len(self.inbox(home, user))} EXISTS".encode()
+                client.sock.settimeout(10)
+                self.assertIn(news, (line.strip() for line in iter(client.readline, b"")))
+        self.assertEqual(ledger.refusals, [])
+        self.assertEqual(ledger.faults(home), [])
+        self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
+        # The last ones have calls that nobody is left to commit.
+        ledger.start()
+        ledger.await_progress(1)
+        self.assertEqual([node.stop() for node in reversed(nodes)], [0] * len(nodes))
+
+    def test_nothing_is_lost_whichever_node_dies_hangs_or_stops(self):
+        nodes = self.make_cluster(5)
+        ledger = self.start_users(nodes)
+
+        def go_on_without(victim, end):
+            ledger.nodes = self.without(nodes, victim)
+            ledger.await_progress(2)
+            end()
+            ledger.await_progress(2)
+            victim.start()
+
+        other = self.without(nodes, settle(nodes))[-1]
+        go_on_without(other, other.stop)
+        self.assertEqual(ledger.refusals, [])
+        other = self.without(nodes, settle(nodes))[-2]
+        go_on_without(other, other.kill)
+        for end in ("kill", "stop"):
+            home = settle(nodes)
+            go_on_without(home, getattr(home, end))
+        other = self.without(nodes, settle(nodes))[0]
+        ledger.nodes = self.without(nodes, other)
+        ledger.await_progress(2)
+        with self.frozen(other):
+            ledger.await_progress(2)
+        ledger.nodes = [settle(nodes)]
+        ledger.await_progress(2)
+        for node in nodes:
+            node.kill()
+        for node in nodes:
+            node.start()
+        self.assert_kept(ledger, settle(nodes))
+
+    def test_commands_quotas_and_large_mail_reach_each_mailbox(self):
+        nodes = self.make_cluster(5)
+        home = settle(nodes)
+        anywhere = self.without(nodes, home)[-1]
+        await_fronts([anywhere])
+        maildir = os.path.join(self.folder, "Maildir")
+        self.send(home, ALICE, "imported")
+        self.await_queue(home, ALICE)
+        anywhere.run("export", "maildir", ALICE, maildir)
+        with smtplib.SMTP(anywhere.ip, anywhere.ports["smtp"], "client.test") as client:
+            for user in USERS:
+                anywhere.run("import", "maildir", user, maildir)
+                client.sendmail("you@example.org", user, message("large", body=LARGE))
+                self.await_queue(home, user)
+                anywhere.run("user", "quota", user, "--mails", "2")
+                self.await_refusal(anywhere, user)
+                with self.assertRaises(smtplib.SMTPRecipientsRefused):
+                    client.sendmail("you@example.org", user, message("too much"))
+        listed = [json.loads(line) for line in anywhere.run("user", "list", "--json").stdout.splitlines()]
+        self.assertEqual({row["address"]: row["mails"] for row in listed if row["address"] in USERS},
+                         dict.fromkeys(USERS, 2))
+        self.assertEqual([row["address"] for row in listed], sorted(row["address"] for row in listed))
+        for user in USERS:
+            client, _ = open_inbox(anywhere, user)
+            self.addCleanup(close, client)
+            self.assertTrue(client.fetch("2", "BODY[TEXT]")[1][0][1].decode().startswith(LARGE))
+            (traced,) = anywhere.run("trace", "--to", user, "--json").stdout.splitlines()
+            self.assertIn('"subject":', traced)
+            anywhere.run("user", "remove", user, "--yes")
+            self.await_refusal(anywhere, user, 550)
+
+    def test_nodes_are_drained_removed_and_replaced(self):
+        first, second, third, fourth = nodes = self.make_cluster(4)
+        ledger = self.start_users([second, third])
+
+        self.assertNotEqual(first.ask("drain", "1")["serves_clients"], 1)
+        self.assertEqual({key: self.rows(second)[1][key] for key in ("copies", "votes", "leads")},
+                         {"copies": SITE_PARTITIONS, "votes": 0, "leads": 0})
+        # It gets copies of partitions whose old ones lie in its trash.
+        self.assertIn("Node 1 is active", second.run("cluster", "undrain", "1").stdout)
+        self.assert_even(settle(nodes), range(1, 5))
+
+        self.refuses(first, "1000", "weight", "4", "0")
+        self.refuses(first, "no node 9", "weight", "9", "50")
+        self.assertIn("Node 4 has the weight 80", second.run("cluster", "weight", "4", "80").stdout)
+        rows = self.rows(settle(nodes))
+        self.assertAlmostEqual(rows[4]["copies"] / rows[2]["copies"], 0.8, delta=0.06)
+
+        # One that runs.
+        self.refuses(fourth, "at another one", "remove", "4", "--yes")
+        self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])
+        wait_until(lambda: "was removed" in json.dumps(fourth.ask("status")), "that it is turned away", PATIENCE)
+        fourth.stop()
+
+        # One whose disk is lost comes back empty, at its address and under a new number.
+        ledger.nodes = [second]
+        ledger.await_progress(2)
+        third.kill()
+        third = self.make_node(3)
+        third.join(first)
+        first.ask("remove", "3", "--yes")
+        settle([first, second, third])
+        wait_until(lambda: {number: row["votes"] - first.ask("status")["partitions"]["all"] for number, row in self.rows(first).items()}
+                   == {1: 0, 2: 0, 5: 0}, "that all three vote in all partitions", PATIENCE)
+
+        # One that has lost its volume alone gets it anew.
+        first.kill()
+        os.remove(os.path.join(first.folder, "volume.mffs"))
+        shutil.rmtree(os.path.join(first.folder, "index"))
+        first.start()
+        settle([first, second, third])
+
+        # Only those two are left, which have got all from others.
+        ledger.nodes = [first, third]
+        ledger.await_progress(2)
+        second.kill()
+        self.assert_kept(ledger, first)
+
+    def add_account_at(self, node, numbers):
+        """A new one of which those nodes have copies."""
+        names = (f"at{min(numbers)}.{number}@example.test" for number in itertools.count())
+        account = next(name for name in names if numbers <= set(node.copies_of(name)))
+        node.add_accounts([account])
+        return account
+
+    def test_a_large_mailbox_moves_off_a_small_node(self):
+        nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
+        home = form(nodes)
+
+        account = self.add_account_at(home, {4})
+        # More than a quarter of the small volume.
+        subjects = [f"large {number}" for number in range(36)]
+        with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+            for subject in subjects:
+                client.sendmail("you@example.org", account, message(subject, body=LARGE))
+        wait_until(lambda: home.copies_of(account) == [1, 2, 3], "that it moves", PATIENCE)
+        settle(nodes)
+        self.assertEqual(home.copies_of(account), [1, 2, 3])
+        self.assertCountEqual(self.inbox(home, account), subjects)
+
+    def test_the_copies_of_a_lost_node_are_made_elsewhere(self):
+        nodes = self.make_cluster(4, more="lost_after = 2")
+        home = settle(nodes)
+        lost = self.without(nodes, home)[0]
+        others = self.without(nodes, lost)
+        ledger = self.start_users(self.without(others, home))
+        lost.kill()
+        every = 260 + QUEUE_PARTITIONS * len(nodes)
+        wait_until(lambda: all(self.rows(home)[node.number]["votes"] == every for node in others), "its copies", PATIENCE)
+        settle(others)
+        # With two of the first three gone.
+        home.kill()
+        ledger.await_progress()
+        lost.start()
+        self.assert_kept(ledger, settle(self.without(nodes, home)))
+
+    def assert_mail_needs_no_map(self, nodes):
+        """Of five nodes two are left."""
+        left, lost = nodes[:2], nodes[2:]
+        account = self.add_account_at(left[0], {1, 2})
+        wait_until(lambda: len(map_voters(left[0].ask("status"))) == 5, "five voters", PATIENCE)
+        for node in lost:
+            self.kill(node, left)
+        wait_until(lambda: not left[0].ask("status")["map_leader"], "a map without a leader", PATIENCE)
+        self.send(left[1], account, "without the map")
+        self.assertEqual(set(self.inbox(left[1], account)), {"without the map"})
+        for node in lost:
+            node.start()
+
+    def test_of_five_two_go_on_without_the_map_and_three_when_they_are_forced(self):
+        nodes = self.make_cluster(5)
+        self.assert_mail_needs_no_map(nodes)
+        home = settle(nodes)
+        stranded = self.add_account_at(home, {4, 5})
+        for user in (*USERS, stranded):
+            self.send(home, user, "kept")
+        known = {user: self.inbox(home, user) for user in USERS}
+        settle(nodes)
+        self.refuses(home, "by itself", "force", "--yes")
+        left, lost = nodes[:3], nodes[3:]
+        for node in lost:
+            self.kill(node, left)
+        wait_until(lambda: "nobody leads" in home.run("cluster", "status").stdout, "a warning", PATIENCE)
+        # Who has lost nothing is served meanwhile. Of the other partitions nobody knows whether they have such an account.
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(len(USERS)))
+        wait_until(lambda: set(pool.map(lambda user: self.answer_to(home, "no" + user), USERS)) == {550, 451}, "both answers", PATIENCE)
+        # A node that still leads finds out by a mail. That one is in doubt, and gets 451 however often it comes.
+        with contextlib.suppress(OSError), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+            client.sendmail("you@example.org", stranded, message("in doubt"))
+        # For those that this node has heard of the queue takes the mail.
+        self.send(home, stranded, "meanwhile")
+        taken = set()
+        for user in USERS:
+            with contextlib.suppress(OSError), smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", timeout=2) as client:
+                client.sendmail("you@example.org", user, message("meanwhile"))
+                taken.add(user)
+        self.assertNotEqual(home.run("queue", "list", "--json").stdout, "")
+
+        self.assertEqual([row["node"] for row in left[2].ask("force", "--yes")["nodes"]], [1, 2, 3])
+        home = settle(left)
+
+        def is_empty():
+            home.run("queue", "flush")
+            return not home.run("queue", "list", "--json").stdout
+        wait_until(is_empty, "an empty queue", PATIENCE)
+        before, known = known, {user: self.inbox(home, user) for user in USERS}
+        self.assertEqual({user: {"kept": known[user]["kept"]} for user in USERS}, before)
+        self.assertLessEqual(taken, {user for user in USERS if "meanwhile" in known[user]})
+        self.assertEqual(set(self.inbox(home, stranded)) - {"in doubt"}, {"kept", "meanwhile"})
+
+        # Of the partitions that only the three had no copy is left.
+        sixth = self.make_node(6)
+        seventh = self.make_node(7)
+        form([*left, sixth, seventh])
+        self.await_trash([*left, sixth, seventh])
+        for node in left:
+            self.kill(node, [sixth, seventh])
+        self.refuses(sixth, "--begin-empty", "force", "--yes")
+        sixth.ask("force", "--yes", "--begin-empty")
+        listed = settle([sixth, seventh]).run("user", "list").stdout
+        still_there = [user for user in USERS if user + " " in listed]
+        self.assertGreater(len(still_there), len(USERS) // 2)
+        self.assertEqual({user: self.inbox(sixth, user) for user in still_there},
+                         {user: known[user] for user in still_there})
+
+    def restore_accounts(self, nodes, known):
+        """The first node had all accounts once, and its volume still has records of those that it gave away."""
+        def ask(node, user, *more):
+            return nodes[1].run("restore", node.folder + ".backup", "--account", user, *more, check=False)
+        lacking, user = next((node, user) for node in nodes for user in USERS if ask(node, user, "--list").returncode == 1)
+        holders = [node for node in nodes if node is not lacking]
+        refused = ask(lacking, user)
+        self.assertEqual(refused.returncode, 1)
+        for holder in holders:
+            self.assertRegex(refused.stderr, rf"backup of node {lacking.number}, .* use a backup of .*node {holder.number} \(")
+        nodes[2].run("user", "remove", user, "--yes")
+        self.assertIn("brought back 1 mails", ask(holders[0], user).stdout)
+        self.assertEqual(self.inbox(nodes[2], user), {"before all backups": known[user]})
+        self.assertIn("nothing to restore", ask(holders[1], user).stdout)
+
+    def test_nodes_come_back_from_their_backups_one_or_all(self):
+        nodes = self.make_cluster(4)
+        self.await_trash(nodes)
+
+        def restore(node):
+            for name in set(os.listdir(node.folder)) - {"posthorn.toml"}:
+                subprocess.run(["rm", "-r", os.path.join(node.folder, name)], check=True)
+            self.assertIn("cluster force", node.run("restore", node.folder + ".backup").stdout)
+            node.start()
+
+        for user in USERS:
+            self.send(nodes[0], user, "before all backups")
+        known = {user: self.inbox(nodes[0], user)["before all backups"] for user in USERS}
+        for node in nodes:
+            self.assertIn("back up all", node.run("backup", node.folder + ".backup").stdout)
+            self.send(nodes[0], ALICE, f"after backup {node.number}")
+        self.restore_accounts(nodes, known)
+        self.send(nodes[0], USERS[0], "in no backup")
+        lost_uid = self.inbox(nodes[0], USERS[0])["in no backup"]
+        nodes[2].kill()
+        restore(nodes[2])
+        self.assertIn("in no backup", self.inbox(settle(nodes), USERS[0]))
+
+        for node in nodes:
+            node.kill()
+        for node in nodes:
+            restore(node)
+        wait_until(lambda: all(row["is_linked"] for row in self.rows(nodes[1]).values()), "all links", PATIENCE)
+        self.assertEqual(nodes[1].ask("status")["serves_clients"], 0)
+        wait_until(lambda: nodes[1].ask("status")["needs_force"], "the advice to force", PATIENCE)
+        self.assertNotIn("must run and reach each other", nodes[1].run("cluster", "status").stdout)
+        nodes[1].ask("force", "--yes")
+        home = settle(nodes)
+        self.assertEqual({user: self.inbox(home, user) for user in USERS},
+                         {user: {"before all backups": uid} for user, uid in known.items()})
+        self.assertIn("after backup 2", self.inbox(home), "the newest copy of each partition counts")
+        self.send(home, USERS[0], "new")
+        self.assertGreater(self.inbox(home, USERS[0])["new"], lost_uid)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()

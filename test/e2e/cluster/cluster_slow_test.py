@@ -1,0 +1,125 @@
+"""Disks of a cluster are slow: one of them, or all under a flood."""
+
+import concurrent.futures
+import itertools
+import json
+import os
+import smtplib
+import sys
+import threading
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.posthorn_node import message, wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import await_fronts, form, settle
+
+ACCOUNTS = [f"user{number}@example.test" for number in range(36)]
+LARGE = ("x" * 998 + "\r\n") * 200
+KEYS = "[filter]\nenabled = false\n[limits]\nby_load = false"
+
+
+class SlowTest(ClusterCase):
+    @staticmethod
+    def flood(home):
+        """A large mail to each account, all at once. Raises what refuses one."""
+        def send(account):
+            with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("you@example.org", account, message("large", body=LARGE))
+        with concurrent.futures.ThreadPoolExecutor(len(ACCOUNTS)) as pool:
+            list(pool.map(send, ACCOUNTS))
+
+    def form_with(self, *speeds):
+        """Bytes a second of each disk; 0: no limit."""
+        nodes = [self.make_node(number, "256MiB", volume=f"bytes_per_second = {speed}", more=KEYS)
+                 for number, speed in enumerate(speeds, 1)]
+        form(nodes).add_accounts(ACCOUNTS)
+        return nodes
+
+    def count(self, what, nodes):
+        return [self.metric(node, f"posthorn_cluster_{what}_total") for node in nodes]
+
+    def test_one_slow_disk_holds_up_no_mail_and_gets_all_later(self):
+        speed = 256 << 10
+        home, other, slow = nodes = self.form_with(0, 0, speed)
+        ledger = self.start_clients([home, other])
+        began = time.monotonic()
+        self.flood(home)
+        ledger.await_progress()
+        self.assertLess(time.monotonic() - began, len(ACCOUNTS) * len(LARGE) / speed / 2)
+        slow.kill()
+        self.edit(slow, f"bytes_per_second = {speed}", "")
+        slow.start()
+        settle(nodes)
+        self.kill(home, [other, slow])
+        self.assert_kept(ledger, slow)
+        self.assertEqual(list(self.inbox(slow, ACCOUNTS[-1])), ["large"])
+
+    def test_one_slow_disk_does_not_slow_partitions_without_a_copy_there(self):
+        speed = 128 << 10
+        *quick, slow = nodes = self.form_with(0, 0, 0, 0)
+        home = settle(nodes)
+        slow.stop()
+        self.edit(slow, "bytes_per_second = 0", f"bytes_per_second = {speed}")
+        slow.start()
+        await_fronts(self.without(nodes, home))
+        apart = [account for account in ACCOUNTS if slow.number not in home.copies_of(account)]
+        backlog = (len(ACCOUNTS) - len(apart)) * len(LARGE) / speed
+        self.assertGreater(backlog, 20, "seconds")
+        self.flood(quick[0])
+
+        began = time.monotonic()
+        for node, account in zip(itertools.cycle(quick), apart):
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                client.sendmail("you@example.org", account, message("apart", body=LARGE))
+        self.assertLess(time.monotonic() - began, len(apart) * len(LARGE) / speed / 2, "half of what that disk would need")
+        for account in apart:
+            self.assertCountEqual(self.inbox(home, account), ["large", "apart"])
+
+    def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
+        home, *_ = nodes = self.form_with(1 << 20, 1 << 20, 1 << 20)
+        ledger = self.start_clients([home])
+        elections = self.count("elections", nodes)
+        self.flood(home)
+        self.assert_kept(ledger, home)
+        self.assertEqual(ledger.refusals, [])
+        self.assertEqual(self.count("elections", nodes), elections)
+
+    def test_many_small_mails_travel_in_convoys_while_the_disks_are_behind(self):
+        nodes = self.form_with(*[1 << 20] * 4)
+        home = settle(nodes)
+        accounts = [f"many{number}@example.test" for number in range(160)]
+        home.add_accounts(accounts)
+        at_first = sum(self.count("convoys", nodes))
+        done = threading.Event()
+
+        def send(node, account):
+            mails = 0
+            with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+                while mails == 0 or not done.is_set():
+                    client.sendmail("you@example.org", account, message(str(mails), body=LARGE[:4000]))
+                    mails += 1
+            return mails
+
+        with concurrent.futures.ThreadPoolExecutor(len(accounts)) as pool:
+            sent = pool.map(send, itertools.cycle(nodes), accounts)
+            try:
+                wait_until(lambda: sum(self.count("convoys", nodes)) >= at_first + 100, "two seconds of convoys", PATIENCE)
+            finally:
+                done.set()
+        wait_until(lambda: not home.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        rows = map(json.loads, home.run("user", "list", "--json").stdout.splitlines())
+        self.assertEqual({row["address"]: row["mails"] for row in rows if row["mails"]}, dict(zip(accounts, sent)))
+
+        def have_ended():
+            before = self.count("convoys", nodes)
+            time.sleep(0.32)  # Four would leave.
+            return self.count("convoys", nodes) == before
+        wait_until(have_ended, "the end of convoys", PATIENCE)
+        self.assertEqual([send(node, ACCOUNTS[0]) for node in nodes], [1] * 4, "nothing waits for one any more")
+
+
+if __name__ == "__main__":
+    run_cluster_tests()

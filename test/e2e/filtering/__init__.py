@@ -1,0 +1,1 @@
+"""End-to-end tests of the spam filter, the quarantine and external filters."""

@@ -1,0 +1,1 @@
+"""End-to-end tests of administration: setup, start, reload, commands, pages and metrics."""

@@ -1,0 +1,259 @@
+"""`posthorn setup` and `posthorn dns` as an operator runs them: what is asked, what is written, and a node that takes and gives mail with it.
+
+The node has the ports and folders of a real one, so it runs in a network of its own, with a /var/lib and an /etc of its own, as a user without rights. The DNS is that of
+the tests, and port 25 of others a socket on loopback.
+"""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.dns_server import DnsServer
+from fixtures.posthorn_node import POSTHORN, ROOT, free_port, wait_until
+from fixtures.run_tests import run_tests
+
+ADDRESS = "alice@example.test"
+NOBODY = 65534
+INSIDE = """set -e
+mount --make-rprivate /
+mount --bind "$1/lib" /var/lib
+mkdir "$1/etc"
+for name in passwd group nsswitch.conf hosts ld.so.cache ssl; do
+  cp -r "/etc/$name" "$1/etc/"
+done
+printf 'postmaster: root\\nlists: "|/usr/lib/lists/post"\\n' >"$1/etc/aliases"
+install -d -o 65534 "$1/etc/posthorn"
+mount --bind "$1/etc" /etc
+ip link set lo up
+echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
+exec sleep infinity"""
+MAIL = f"""import imaplib, smtplib, ssl
+context = ssl._create_unverified_context()
+smtplib.SMTP("127.0.0.1", 25).sendmail("you@example.org", "{ADDRESS}", "Subject: in\\r\\n\\r\\nText.\\r\\n")
+with smtplib.SMTP_SSL("127.0.0.1", 465, context=context) as client:
+    client.login("{ADDRESS}", "secret word")
+    client.sendmail("{ADDRESS}", "postmaster@example.test", "Subject: out\\r\\n\\r\\nText.\\r\\n")
+client = imaplib.IMAP4_SSL("127.0.0.1", 993, ssl_context=context)
+client.login("{ADDRESS}", "secret word")
+print(client.select("INBOX")[1][0].decode())
+"""
+# At port 53 of the machine, until its input ends.
+DNS = """import sys
+sys.path.insert(0, sys.argv[1])
+from fixtures import outside_world
+outside_world.WORLD = "127.0.0.1"
+with outside_world.WorldDns() as dns:
+    dns.add("mx.example.test", "A", "192.0.2.1")
+    dns.add("mx.example.test", "AAAA", "2001:db8::1")
+    dns.add("1.2.0.192.in-addr.arpa", "PTR", "mx.example.test")
+    print(flush=True)
+    sys.stdin.read()
+"""
+
+
+def run(config, *arguments, stdin="", check=True):
+    done = subprocess.run([POSTHORN, "--config", config, *arguments], input=stdin, capture_output=True, text=True, check=False, timeout=120)
+    if check and done.returncode != 0:
+        raise AssertionError(f"{arguments}: {done.returncode}\n{done.stdout}{done.stderr}")
+    return done
+
+
+class Folder(unittest.TestCase):
+    def setUp(self):
+        os.makedirs(os.path.join(ROOT, "build/e2e"), exist_ok=True)
+        self.folder = tempfile.mkdtemp(dir=os.path.join(ROOT, "build/e2e"))
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.config = os.path.join(self.folder, "posthorn.toml")
+
+    def read(self, name="posthorn.toml"):
+        with open(os.path.join(self.folder, name)) as file:
+            return file.read()
+
+    def write(self, text):
+        with open(self.config, "w") as file:
+            file.write(text)
+
+
+class DnsTest(Folder):
+    def setUp(self):
+        super().setUp()
+        self.dns = self.enterContext(DnsServer())
+        self.write(f'hostname = "mx.example.test"\ndns.servers = ["{self.dns.server}"]\n[mail]\ndomains = ["example.test"]\n'
+                   '[imap]\nlisten_tls = ["0.0.0.0:993"]\n')
+
+    def check(self, port, **options):
+        done = run(self.config, "dns", "--check", "--json", "--address", "192.0.2.1", "--mail-server", f"127.0.0.1:{port}", check=False, **options)
+        return done.returncode, {(row["record"], row.get("name")): row for row in map(json.loads, done.stdout.splitlines())}
+
+    def test_prints_without_a_network_what_a_zone_needs(self):
+        text = run(self.config, "dns", "--address", "192.0.2.1").stdout
+        self.assertRegex(text, r"(?m)^  example\.test\. +MX +10 mx\.example\.test\.$")
+        self.assertRegex(text, r"(?m)^  _imaps\._tcp\.example\.test\. +SRV +0 1 993 mx\.example\.test\.$")
+        self.assertNotIn("_submission", text)
+        self.assertEqual([line for line in text.splitlines() if len(line) > 80], [])
+        self.assertEqual(self.dns.asked, [])
+
+    def test_tells_what_is_missing_and_what_is_there(self):
+        self.dns.add("mx.example.test", "A", "192.0.2.1")
+        self.dns.add("example.test", "MX", (10, "mx.example.test"))
+        self.dns.add("example.test", "TXT", "v=spf1 include:other.test -all")
+        self.dns.add("1.2.0.192.in-addr.arpa", "PTR", "mx.example.test")
+        with socket.create_server(("127.0.0.1", 0)) as others:
+            code, rows = self.check(others.getsockname()[1])
+        self.assertEqual(rows.pop(("SPF", "mx.example.test"))["state"], "missing")
+        states = {key[0]: row["state"] for key, row in rows.items()}
+        self.assertEqual(states, {"A": "ok", "MX": "ok", "SPF": "other", "DMARC": "missing", "SRV": "missing", "PTR": "ok", "port 25 out": "ok"})
+        self.assertIn("permerror", rows[("SPF", "example.test")]["advice"])
+        self.assertEqual(code, 1)
+
+    def test_only_the_dns_check_notes_that_dane_lacks_a_validating_resolver(self):
+        checked = run(self.config, "dns", "--check", "--mail-server", f"127.0.0.1:{free_port()}", check=False)
+        self.assertIn("note: deliver.dane has no effect", checked.stderr)
+        self.assertNotIn("dane", run(self.config, "config", "check", check=False).stderr)
+
+    def test_no_answer_is_no_failure(self):
+        self.dns.fail("*")
+        with socket.create_server(("127.0.0.1", 0)) as others:
+            code, rows = self.check(others.getsockname()[1])
+        self.assertEqual({row["state"] for key, row in rows.items() if key[0] != "port 25 out"}, {"unknown"})
+        self.assertEqual(code, 0)
+
+    def test_a_closed_way_out_is_named(self):
+        _, rows = self.check(free_port())
+        self.assertEqual(rows[("port 25 out", None)]["state"], "other")
+        self.assertIn("smarthost", rows[("port 25 out", None)]["advice"])
+
+
+@unittest.skipUnless(os.geteuid() == 0 and shutil.which("setpriv"), "needs root, for a network and a /var/lib of its own")
+class SetupTest(Folder):
+    def setUp(self):
+        super().setUp()
+        os.makedirs(os.path.join(self.folder, "lib/posthorn"))
+        for path in (self.folder, os.path.join(self.folder, "lib"), os.path.join(self.folder, "lib/posthorn")):
+            os.chown(path, NOBODY, NOBODY)
+        self.machine = subprocess.Popen(["unshare", "--net", "--mount", "sh", "-c", INSIDE, "sh", self.folder])
+        self.addCleanup(self.machine.wait)
+        self.addCleanup(self.machine.kill)
+        wait_until(lambda: self.inside("sh", "-c", "ip -br link show up; cat /proc/sys/net/ipv4/ip_unprivileged_port_start").stdout.endswith("\n0\n"), "the machine")
+
+    def enter(self, *command):
+        return ["nsenter", f"--target={self.machine.pid}", "--net", "--mount", "setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", *command]
+
+    def inside(self, *command, stdin=""):
+        return subprocess.run(self.enter(*command), input=stdin, capture_output=True, text=True, check=False, timeout=120)
+
+    def set_up(self, *options, stdin="", address=ADDRESS):
+        done = self.inside(POSTHORN, "--config", self.config, "setup", address, *options, stdin=stdin)
+        done.stderr = " ".join(done.stderr.split())  # Without the line ends of 80 columns.
+        return done
+
+    def test_from_nothing_to_mail_in_and_out(self):
+        first = self.set_up(stdin="not a name\n\n256MiB\n\n\n")
+        self.assertEqual(first.returncode, 75, first.stdout + first.stderr)
+        self.assertIn("Host name of this server, as the DNS has it [mx.example.test]: ", first.stdout)
+        self.assertIn("write it as mx.example.org", first.stdout)
+        self.assertIn("its addresses were not checked: the DNS does not answer", first.stdout)
+        self.assertIn("posthorn serve --config", first.stderr)
+        self.assertIn("warning: /etc/aliases:2", first.stdout.replace("\n", " "), "what a former mail server has left is no obstacle")
+        written = self.read()
+        with subprocess.Popen(self.enter(POSTHORN, "serve", "--config", self.config), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as node:
+            try:
+                self.assertTrue(any(line.startswith("  http") for line in node.stdout), "the node did not start")
+                again = self.set_up("--password-stdin", stdin="secret word\r\n")
+                self.assertEqual(again.returncode, 0, again.stdout + again.stderr)
+                self.assertIn(f"login            {ADDRESS}", again.stdout)
+                self.assertRegex(again.stdout, r'_domainkey\.example\.test\. TXT\n +"v=DKIM1; ', "a key to sign with, and its record")
+                self.assertLess(again.stdout.index("v=DKIM1"), again.stdout.index("warning: mail.domains"), "the record, then the warning")
+                self.assertEqual(self.read(), written)
+                self.assertEqual(self.set_up().returncode, 0, "nothing is left to do, and nothing is asked")
+
+                def arrived():
+                    return self.inside(sys.executable, "-c", MAIL).stdout.strip()
+
+                wait_until(lambda: int(arrived() or 0) >= 2, "mail from outside and from alice")
+            finally:
+                node.send_signal(signal.SIGTERM)
+                node.communicate(timeout=60)
+
+    def test_says_what_the_dns_has_for_the_host_name(self):
+        command = ["nsenter", f"--target={self.machine.pid}", "--net", sys.executable, "-c", DNS, os.path.join(ROOT, "test/e2e")]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dns:
+            dns.stdout.readline()
+            for name, said in (("mx.example.test", "  its addresses: 192.0.2.1, PTR ok; 2001:db8::1, no PTR\n"),
+                               ("mx.exmaple.test", "  it has no address in the DNS yet")):
+                self.assertIn(said, self.set_up("--no-start", stdin=f"{name}\n256MiB\n\n\n").stdout)
+                os.remove(self.config)
+
+    def test_offers_dns_lists_with_their_terms(self):
+        asked = self.set_up("--no-start", stdin="\n256MiB\n\n\nyes\nspamhaus, dnswl\n")
+        self.assertEqual(asked.returncode, 0, asked.stdout + asked.stderr)
+        for said in ("Free for non-commercial use", "https://www.dnswl.org/", 'write "none", or some of'):
+            self.assertIn(said, asked.stdout)
+        self.assertRegex(self.read(), r'(?s)dns_lists = .*"zen\.spamhaus\.org=.*"list\.dnswl\.org=.*dns_domain_lists = .*"dbl\.spamhaus\.org=')
+        self.assertEqual(self.set_up("--no-start", "--dns-lists", "none").returncode, 0)
+        self.assertNotIn("dns_lists", self.read())
+
+    def test_says_why_certbot_gave_no_certificate(self):
+        def with_certbot(script):
+            path = os.path.join(self.folder, "certbot")
+            with open(path, "w") as file:
+                file.write(script)
+            os.chmod(path, 0o755)
+            done = self.inside("env", f"PATH={self.folder}:/usr/bin", POSTHORN, "--config", self.config, "setup", "--certbot", "--no-start")
+            return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+        self.assertEqual(self.inside(POSTHORN, "--config", self.config, "setup").returncode, 2)
+        self.assertRegex(with_certbot("")[1], "^posthorn: run `posthorn setup you@your-domain` first")
+        self.assertIn("`posthorn setup --certbot`", self.set_up("--no-start", "--password-stdin", "--volume-size", "256MiB").stdout)
+        before = self.read()
+        for script, said in (("#!/bin/sh\nexit 1\n", "port 80"), ("#!/bin/sh\n", "has no valid certificate for mx.example.test")):
+            code, text = with_certbot(script)
+            self.assertEqual((code, self.read()), (1, before))
+            self.assertIn(said, text)
+
+    def test_an_edited_configuration_stays_unless_forced(self):
+        with open(self.config, "w") as file:
+            file.write("# Mine.\n")
+        refused = self.set_up("--no-start", "--password-stdin")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("does not serve example.test", refused.stderr)
+        self.assertEqual(self.read(), "# Mine.\n")
+        forced = self.set_up("--no-start", "--password-stdin", "--force", "--volume-size", "256MiB")
+        self.assertEqual(forced.returncode, 0, forced.stdout + forced.stderr)
+        self.assertEqual(self.read("posthorn.toml.old"), "# Mine.\n")
+        self.assertIn('domains = ["example.test"]', self.read())
+
+    def test_ones_own_configuration_of_the_domain_is_used(self):
+        own = 'hostname = "mx.example.test"\n[mail]\ndomains = ["example.test"]\n'
+        self.write(own)
+        done = self.set_up("--no-start")
+        self.assertEqual((done.returncode, self.read()), (0, own), done.stderr)
+        self.assertIn("stays as it is", done.stdout)
+        refused = self.set_up("--no-start", "--hostname", "other.example.test", "--smarthost", "relay.test")
+        self.assertEqual((refused.returncode, self.read()), (1, own))
+        self.assertRegex(refused.stderr, r'hostname = "other.example.test" \[deliver\] .* routes = \["\* smtp:relay.test:587"\]$')
+
+    def test_addresses_are_taken_as_people_write_them(self):
+        for typed, domain in (("Ada@Example.TEST", "example.test"), ("ada@b\u00fcro.test", "xn--bro-hoa.test"), ("<ada@example.test>", "example.test")):
+            done = self.set_up("--no-start", "--password-stdin", "--force", "--volume-size", "256MiB", address=typed)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn(f'domains = ["{domain}"]', self.read())
+        refused = self.set_up("--no-start", address="example.test")
+        self.assertIn("write it as you@example.test", refused.stderr)
+
+    def test_a_wrong_option_writes_nothing(self):
+        for options in (("--volume-size", "1000TiB"), ("--hostname", "mx"), ("--certificate", "/nonexistent")):
+            done = self.set_up("--no-start", "--password-stdin", *options)
+            self.assertEqual(done.returncode, 1, options)
+            self.assertFalse(os.path.exists(self.config))
+
+
+if __name__ == "__main__":
+    run_tests()

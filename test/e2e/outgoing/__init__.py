@@ -1,0 +1,1 @@
+"""End-to-end tests of delivery to other servers: routing, TLS policies, DKIM and forwarding."""

@@ -1,0 +1,228 @@
+"""The Debian package in a Debian of its own (`make deb-test`): the first ten minutes of a newcomer, with systemd and an outside world; and made, installed,
+started, upgraded, removed and purged without systemd (systemd_test.py has more of that).
+"""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from package import booted_system
+from package.booted_system import BootedSystem
+from package.debian_system import CONFIG, SYSTEM, inside, make_package, make_system, posthorn_user, run, why_not
+from fixtures.outside_world import MACHINE, WORLD, OutsideWorld
+from fixtures.posthorn_node import wait_until
+from fixtures.run_tests import run_tests
+from fixtures.terminal import Terminal
+
+SENDMAIL = "/usr/sbin/sendmail"
+SPOOL = SYSTEM + "/var/spool/posthorn"
+# In the place of systemd, which does not run there: it writes down what the package's scripts ask of it.
+SYSTEMCTL = '#!/bin/sh\necho "$*" >>/systemctl.log\n'
+
+
+# Clients elsewhere: another mail server, alice's mail program.
+SEND_IN = f"""import smtplib
+smtplib.SMTP("{MACHINE}", 25, "mx.far.test").sendmail("you@far.test", "alice@example.test", "Subject: from far\\r\\n\\r\\nText.\\r\\n")"""
+SEND_OUT = f"""import smtplib, ssl
+with smtplib.SMTP_SSL("{MACHINE}", 465, context=ssl._create_unverified_context()) as client:
+    client.login("alice@example.test", "secret word")
+    client.sendmail("alice@example.test", "you@far.test", "Subject: to far\\r\\n\\r\\nText.\\r\\n")"""
+READ = f"""import imaplib, ssl
+client = imaplib.IMAP4_SSL("{MACHINE}", 993, ssl_context=ssl._create_unverified_context())
+client.login("alice@example.test", "secret word")
+if int(client.select("INBOX")[1][0]):
+    print(client.fetch("1:*", "(UID BODY[HEADER.FIELDS (SUBJECT)])")[1])"""
+
+
+def pretend_systemd():
+    os.makedirs(SYSTEM + "/run/systemd/system")
+    with open(SYSTEM + "/usr/bin/systemctl", "x") as file:
+        file.write(SYSTEMCTL)
+        os.fchmod(file.fileno(), 0o755)
+
+
+def asked_of_systemd():
+    """Since the last call."""
+    log = pathlib.Path(SYSTEM, "systemctl.log")
+    lines = log.read_text().splitlines() if log.exists() else []
+    log.unlink(missing_ok=True)
+    return lines
+
+
+class InstalledNode:
+    """`posthorn serve` as root starts it in the new system, in a network of its own."""
+
+    def __enter__(self):
+        self.process = subprocess.Popen(["unshare", "--net", "sh", "-c", f"ip link set lo up && exec chroot {SYSTEM} posthorn serve"],
+                                        stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        for line in self.process.stdout:
+            if line.startswith("  http"):
+                return self
+        raise AssertionError("the node did not start: " + self.process.stderr.read())
+
+    def __exit__(self, *_):
+        self.process.send_signal(signal.SIGTERM)
+        output = self.process.communicate(timeout=60)
+        assert self.process.returncode == 0, output
+
+    def user_id(self):
+        with open(f"/proc/{self.process.pid}/status") as file:
+            return int(re.search(r"^Uid:\t(\d+)", file.read(), re.MULTILINE).group(1))
+
+    def run(self, *command, **options):
+        return run("nsenter", f"--net=/proc/{self.process.pid}/ns/net", "chroot", SYSTEM, *command, **options)
+
+
+@unittest.skipIf(why_not(), why_not())
+class DebTest(unittest.TestCase):
+    def test_the_life_of_a_package(self):
+        began = time.monotonic()
+        make_system()
+        pretend_systemd()
+        first = make_package("0.1.0")
+        self.check_lintian(first)
+        inside("apt-get", "-qq", "install", "-y", "--no-install-recommends", first)
+        print(f"installed after {time.monotonic() - began:.0f} s")
+        self.check_installed()
+        options = ("--hostname", "mx.example.test", "--volume-size", "512MiB", "--password-stdin")
+        inside("posthorn", "setup", "alice@example.test", "--no-start", *options)
+        with InstalledNode() as node:
+            self.assertEqual(node.user_id(), posthorn_user().pw_uid)
+            said = node.run("posthorn", "setup", "alice@example.test", "--password-stdin", stdin="secret\n").stdout
+            self.assertIn("Made the account alice@example.test", said)
+            node.run(SENDMAIL, "-t", stdin="To: alice@example.test\nSubject: first\n\nText.\n")
+            node.run(SENDMAIL, "-i", "root", stdin="Subject: from cron\n\nText.\n")
+            self.assertEqual(self.mails(node), 2)
+            self.assertIn("Mail queue is empty", node.run("mailq").stdout)
+            self.assertIn("mx.example.test, version", node.run("posthorn", "status").stdout)
+            node.run("posthorn", "backup", "/var/lib/posthorn-backup")
+        self.upgrade()
+        self.remove()
+
+    def send_during_an_upgrade(self):
+        """It waits where every user may leave mail."""
+        folder = os.stat(SPOOL)
+        self.assertEqual((folder.st_uid, folder.st_mode & 0o7777), (posthorn_user().pw_uid, 0o3733))
+        run("unshare", "--net", "chroot", SYSTEM, SENDMAIL, "-i", "root", stdin="Subject: RAID degraded\n\nText.\n")
+        self.assertEqual(len(os.listdir(SPOOL)), 1)
+
+    def mails(self, node):
+        return int(re.search(r'"mails":(\d+)', node.run("posthorn", "user", "list", "--json").stdout).group(1))
+
+    def check_lintian(self, package):
+        if shutil.which("lintian"):
+            done = run("lintian", "--fail-on", "error", SYSTEM + package, check=False)
+            self.assertEqual(done.returncode, 0, done.stdout)
+
+    def check_installed(self):
+        self.assertNotRegex("\n".join(asked_of_systemd()), r"(start|enable) .*posthorn\.service")  # The operator starts it, once it is configured.
+        folder = os.stat(SYSTEM + "/var/lib/posthorn")
+        self.assertEqual((folder.st_uid, folder.st_mode & 0o777), (posthorn_user().pw_uid, 0o750))
+        self.assertLess(posthorn_user().pw_uid, 1000)
+        for link in ("usr/sbin/sendmail", "usr/lib/sendmail", "usr/bin/mailq", "usr/bin/newaliases"):
+            self.assertEqual(os.path.basename(os.path.realpath(os.path.join(SYSTEM, link))), "posthorn")
+        self.assertIn(f"{CONFIG[len(SYSTEM):]} ", inside("dpkg-query", "-W", "-f", "${Conffiles}", "posthorn").stdout)
+        self.assertTrue(os.access(SYSTEM + "/usr/share/posthorn/certbot-hook", os.X_OK))
+        self.assertTrue(os.path.exists(SYSTEM + "/usr/lib/posthorn/posthorn-raft.so"))
+        self.assertEqual(inside("newaliases").returncode, 0)
+        self.assertEqual(inside(SENDMAIL, "root", stdin="Subject: x\n\n", check=False).returncode, 75)
+        self.assertTrue(inside("dpkg-query", "-W", "-f", "${Provides}", "posthorn").stdout.count("mail-transport-agent"))
+
+    def upgrade(self):
+        second = make_package("0.1.1")
+        done = inside("apt-get", "-qq", "install", "-y", second)
+        self.assertEqual(inside("dpkg-query", "-W", "-f", "${Version}", "posthorn").stdout, "0.1.1", done.stdout)
+        asked = asked_of_systemd()
+        self.assertLess(asked.index("--system daemon-reload"), asked.index("try-restart posthorn.service"), "the new unit counts")
+        self.send_during_an_upgrade()
+        with InstalledNode() as node:  # With the operator's configuration, and the mail.
+            wait_until(lambda: self.mails(node) == 3, "the node has taken what waited")
+
+    def remove(self):
+        inside("apt-get", "-qq", "remove", "-y", "posthorn")
+        self.assertIn("stop posthorn.service", asked_of_systemd())
+        self.assertFalse(os.path.exists(SYSTEM + "/usr/bin/posthorn"))
+        self.assertFalse(os.path.lexists(SYSTEM + "/usr/sbin/sendmail"))
+        self.assertTrue(os.path.exists(CONFIG))
+        done = inside("dpkg", "--purge", "posthorn")
+        self.assertIn("is kept: it holds everybody's mail", done.stdout)
+        self.assertFalse(os.path.exists(CONFIG))
+        self.assertFalse(os.path.exists(SPOOL))
+        self.assertTrue(os.path.exists(SYSTEM + "/var/lib/posthorn/volume.mffs"))
+        shutil.rmtree(SYSTEM)
+
+
+@unittest.skipIf(booted_system.why_not(), booted_system.why_not())
+class FirstMinutesTest(unittest.TestCase):
+    def test_from_the_package_to_mail_in_and_out(self):
+        make_system()
+        self.addCleanup(shutil.rmtree, SYSTEM)
+        inside("apt-get", "-qq", "install", "-y", "--no-install-recommends", "systemd")
+        package = make_package("0.1.0")
+        with BootedSystem() as self.machine, OutsideWorld() as self.world:
+            self.world.connect(self.machine.process_1())
+            began = time.monotonic()
+            self.assertIn("Next: posthorn setup you@your-domain", self.machine.install(package).stdout)
+            self.machine.run("tee", "/etc/resolv.conf", stdin=f"nameserver {WORLD}\n")
+            self.answer_questions()
+            self.serve_dns_records()
+            self.exchange_mail()
+            print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
+            status = self.machine.run("posthorn", "status").stdout
+            self.assertIn("serving   example.test; 1 account; self-signed certificate", status)
+            self.assertIn("warnings  none", status)
+            self.restore_a_backup()
+
+    def answer_questions(self):
+        """At a terminal, as a newcomer does."""
+        with tempfile.TemporaryDirectory() as home, Terminal(self.machine.command("posthorn", "setup", "alice@example.test"), home) as terminal:
+            for question, answer in ((r"Host name .* \[mx\.example\.test\]: ?$", ""), (r"Disk space .* \[.*iB\]: ?$", "512MiB"), (r"Certificate.* \[none\]: ?$", ""),
+                                     (r"Smarthost.* \[none\]: ?$", ""), (r"DNS lists whose.* \[none\]: ?$", ""),
+                                     (r"^Password for alice@example\.test: ?$", "secret word"), (r"^The same again: ?$", "secret word")):
+                terminal.wait_for(question)
+                terminal.press(answer, "Enter")
+            self.assertEqual(terminal.wait_for_end(), 0, terminal.screen())
+
+    def serve_dns_records(self):
+        """All that `posthorn dns` prints is what its check wants."""
+        for line in self.machine.run("posthorn", "dns", "--json").stdout.splitlines():
+            record = json.loads(line)
+            self.world.add_record(record["name"], record["type"], record["value"])
+        checked = self.machine.run("posthorn", "dns", "--check", "--mail-server", "mx.far.test").stdout
+        self.assertEqual(set(re.findall(r"^\w+", checked, re.MULTILINE)), {"ok"}, checked)
+
+    def exchange_mail(self):
+        self.world.run(SEND_IN)
+        wait_until(lambda: "Subject: from far" in self.world.run(READ), "alice has the mail")
+        self.world.run(SEND_OUT)
+        wait_until(self.world.mails, "mail from alice arrives")
+        (sender, recipients, text), = self.world.mails()
+        self.assertEqual((sender, recipients), ("alice@example.test", ["you@far.test"]))
+        self.assertIn("Subject: to far", text)
+        self.assertIn("DKIM-Signature:", text)
+
+    def restore_a_backup(self):
+        """On an empty machine."""
+        before = self.world.run(READ)
+        self.machine.run("posthorn", "backup", "/root/backup")
+        self.machine.run("systemctl", "stop", "posthorn")
+        self.machine.run("sh", "-c", "rm -r /var/lib/posthorn/* /etc/posthorn/posthorn.toml")
+        self.machine.run("posthorn", "restore", "/root/backup")
+        started = self.machine.run("systemctl", "start", "posthorn", check=False)
+        self.assertEqual(started.returncode, 0, self.machine.run("journalctl", "--unit", "posthorn", "--lines", "20", "--no-pager").stdout)
+        self.assertEqual(self.world.run(READ), before)
+        self.world.run(SEND_IN.replace("from far", "after the restore"))
+        wait_until(lambda: re.search("Subject: from far.*Subject: after the restore", self.world.run(READ)), "alice has old and new mail")
+
+
+if __name__ == "__main__":
+    run_tests()

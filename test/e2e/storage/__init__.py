@@ -1,0 +1,1 @@
+"""End-to-end tests of stored mail: crashes, disk faults, backup, repair, import and export."""

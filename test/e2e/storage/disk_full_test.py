@@ -1,0 +1,105 @@
+"""The disk under the index is full for a while, because of something else on it: mailboxes are not served then, /readyz says so, and all comes
+back by itself. Needs root and loop devices, else it is skipped (exit code 77).
+"""
+
+import imaplib
+import os
+import shutil
+import subprocess
+import sys
+import unittest
+import urllib.error
+import urllib.request
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from storage.disk_stall_test import ALICE, Delivery, enter_namespace, mounted
+from storage.media_test import run
+from fixtures.posthorn_node import Node, wait_until
+from fixtures.run_tests import run_tests
+
+MAILS = 200
+COPIES_MAX = 200
+AGAIN_MAX_SECONDS = 10
+DISK_BYTES = 64 << 20
+
+
+class DiskFullTest(unittest.TestCase):
+    def setUp(self):
+        self.node = Node(top='[memory]\nindex = "4MiB"\n')
+        self.addCleanup(shutil.rmtree, self.node.folder, True)
+        self.node.start()
+        self.node.stop()
+        # The index is made anew, on a disk of its own.
+        index = os.path.join(self.node.folder, "index")
+        shutil.rmtree(index)
+        disk = mounted(os.path.join(self.node.folder, "index.image"), DISK_BYTES, index)
+        disk.__enter__()  # pylint: disable=unnecessary-dunder-call
+        self.addCleanup(disk.__exit__, None, None, None)
+        self.addCleanup(self.node.stop)
+        self.ballast = os.path.join(index, "ballast")
+        self.node.start()
+
+    def login(self):
+        client = imaplib.IMAP4("127.0.0.1", self.node.ports["imap"])
+        client.login(ALICE, "posthorn")
+        return client
+
+    def page(self, path):
+        try:
+            with urllib.request.urlopen(f"http://127.0.0.1:{self.node.ports['http']}{path}") as page:
+                return page.status, page.read().decode()
+        except urllib.error.HTTPError as error:
+            return error.code, error.read().decode()
+
+    def mailbox_is_served(self):
+        """A login needs no index once the password is known; a mailbox does."""
+        try:
+            client = self.login()
+            answer = client.select("INBOX")[0]
+            client.logout()
+            return answer == "OK"
+        except imaplib.IMAP4.error:
+            return False
+
+    def fill(self):
+        """Another program takes all that is free."""
+        subprocess.run(["dd", "if=/dev/zero", f"of={self.ballast}", "bs=64k"], capture_output=True, check=False)
+
+    def test_mailboxes_come_back_by_themselves(self):
+        for number in range(MAILS):
+            self.assertEqual(Delivery(self.node.ports["smtp"], f"mail {number}").result(30), 250)
+        client = self.login()
+        client.select("INBOX")
+        client.create("Copies")
+        self.fill()
+        # A copy is a few bytes in the log and rows without end in the index. The last one waits for the disk.
+        client.sock.settimeout(3)
+        copies = 0
+        try:
+            while copies < COPIES_MAX and client.copy("1:*", "Copies")[0] == "OK":
+                copies += 1
+        except OSError:
+            pass
+        wait_until(lambda: self.page("/readyz")[0] == 503, "/readyz tells it")
+        self.assertIn("full", self.page("/readyz")[1])
+        self.assertIn("\nposthorn_index_failed 1\n", self.page("/metrics")[1])
+        self.assertEqual(self.page("/healthz")[0], 200)
+        self.assertFalse(self.mailbox_is_served())
+        process = self.node.pid
+        os.unlink(self.ballast)
+        run("sync", "-f", os.path.dirname(self.ballast))
+        wait_until(self.mailbox_is_served, "mailboxes are served again", AGAIN_MAX_SECONDS)
+        self.assertEqual(self.page("/readyz")[0], 200)
+        self.assertIn("\nposthorn_index_failed 0\n", self.page("/metrics")[1])
+        self.assertIsNone(self.node.process.poll())
+        self.assertEqual(self.node.pid, process)
+        # Nothing is missing: neither what was copied before nor the copy that waited.
+        client = self.login()
+        self.assertEqual(int(client.select("INBOX")[1][0]), MAILS)
+        self.assertIn(int(client.select("Copies")[1][0]), (copies * MAILS, (copies + 1) * MAILS))
+        client.logout()
+
+
+if __name__ == "__main__":
+    enter_namespace()
+    run_tests()

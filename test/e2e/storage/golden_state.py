@@ -1,0 +1,142 @@
+"""All of a node that its users and its operator see and that time does not change, by value; and which formats a volume has (test/golden/README.md)."""
+
+import hashlib
+import imaplib
+import json
+import os
+import poplib
+import re
+import sys
+
+from fixtures.posthorn_node import ROOT
+
+sys.path.insert(0, os.path.join(ROOT, "tools"))
+from mffs_read import queue, replog, store  # pylint: disable=wrong-import-position
+from mffs_read.volume import Image, Volume  # pylint: disable=wrong-import-position
+from mffs_read.wire import Cursor  # pylint: disable=wrong-import-position
+
+NOTES_PARTITION = 2**31 - 1  # docs/format/replica.md
+HISTORY_EVENTS = 0x40
+EVER = "2000-01-01"
+REPORTS = "reports@outside.test"  # Gets reports from the node when their time has come.
+
+
+def state_of(node):
+    accounts = rows(node, "user", "list")
+    state = {"accounts": accounts,
+             "mailboxes": {account["address"]: mailboxes_of(node, account["address"]) for account in accounts},
+             "pop3": {account["address"]: pop3_ids_of(node, account["address"]) for account in accounts},
+             "queue": [queued(mail) for mail in rows(node, "queue", "list") if not is_report(mail["first_recipients"])],
+             "history": [traced(mail) for mail in rows(node, "trace", "--since", EVER, "--limit", "1000") if not still_changes(mail["recipients"])],
+             "senders": rows(node, "filter", "senders"),
+             "keys": [{name: key[name] for name in ("domain", "selector", "record")} for key in rows(node, "dkim", "list")]}
+    if os.path.exists(os.path.join(node.folder, "cluster-memory")):
+        state["cluster"] = {name: value for name, value in rows(node, "cluster", "map")[0].items() if name != "index"}
+        for row in state["cluster"]["partitions"]:
+            row.pop("is_unused", None)  # Derived for display; the programs that wrote the older volumes did not report it.
+    return state
+
+
+def rows(node, *arguments):
+    return [json.loads(line) for line in node.run(*arguments, "--json").stdout.splitlines()]
+
+
+# Mailboxes
+
+def mailboxes_of(node, account):
+    client = imaplib.IMAP4("127.0.0.1", node.ports["imap"])
+    client.login(account, "posthorn")
+    subscribed = {line.rsplit(b" ", 1)[1] for line in client.lsub()[1] if line}
+    found = {}
+    for line in client.list()[1]:
+        attributes, name = re.fullmatch(rb'\((.*?)\) "/" (.*)', line).groups()
+        status = client.status(name.decode(), "(UIDNEXT UIDVALIDITY HIGHESTMODSEQ)")[1][0].decode()
+        client.select(name.decode(), readonly=True)
+        fetched = client.uid("FETCH", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])")[1]
+        found[name.decode()] = {"uses": sorted(set(attributes.decode().split()) - {"\\HasChildren", "\\HasNoChildren"}), "subscribed": name in subscribed,
+                                **{key.lower(): int(number) for key, number in re.findall(r"([A-Z]+) (\d+)", status[status.rindex("("):])},
+                                "mails": dict(mail_of(part) for part in fetched if isinstance(part, tuple))}
+    client.logout()
+    return found
+
+
+def mail_of(part):
+    head, text = part[0].decode(), part[1]
+    subject = re.search(rb"(?im)^subject: *(.*?)\r?$", text)
+    return re.search(r"UID (\d+)", head)[1], {"flags": sorted(set(re.search(r"FLAGS \(([^)]*)\)", head)[1].split()) - {"\\Recent"}),
+                                              "date": re.search(r'INTERNALDATE "([^"]*)"', head)[1], "subject": subject[1].decode() if subject else None,
+                                              "bytes": len(text), "sha256": hashlib.sha256(text).hexdigest()}
+
+
+def pop3_ids_of(node, account):
+    client = poplib.POP3("127.0.0.1", node.ports["pop3"])
+    client.user(account)
+    client.pass_("posthorn")
+    ids = [line.decode().split()[1] for line in client.uidl()[1]]
+    client.quit()
+    return ids
+
+
+# Queue and history
+
+def queued(mail):
+    """Without what every attempt changes."""
+    recipients = [[one["address"], "held" if one["state"] == "held" else "waits"] for one in mail["first_recipients"]]
+    return {name: mail.get(name) for name in ("id", "mail_id", "class", "queued_at", "bytes", "sender", "verdict")} | {"recipients": recipients}
+
+
+def is_report(recipients):
+    return recipients[0]["address"] == REPORTS
+
+
+def still_changes(recipients):
+    return is_report(recipients) or any(one["now"] not in ("delivered", "held", "bounced") for one in recipients)
+
+
+def traced(mail):
+    names = ("queue_id", "mail_id", "time_us", "path", "class", "bytes", "sender", "client_ip", "helo", "account", "protocol", "verdict", "events")
+    return {name: mail[name] for name in names if name in mail}
+
+
+# Formats
+
+def formats_of(path):
+    """Names such as "mailbox entry 22.7" (type and version), and how often the volume has each of them."""
+    with open(path, "rb", buffering=0) as file:
+        volume = Volume(Image(file), True, True)
+        records = [record for record, live in volume.records() if live]
+        log = replog.Log(volume, records)
+        found = [name for partition in log.partitions() for record in log.entries[partition].values() for name in formats_of_entry(replog.Entry(log, record))]
+        for record in records:
+            found += formats_of_record(record, volume)
+        values = store.StoreState(0)
+        log.replay(0, values)
+    assert not volume.problems + log.problems, volume.problems + log.problems
+    return {name: found.count(name) for name in found} | {f"value {name}": 1 for name in values.site}
+
+
+def formats_of_entry(entry):
+    if entry.type == 0:
+        return
+    if entry.record.partition == NOTES_PARTITION:
+        yield f"note of a copy {entry.meta()[0]}"
+        return
+    kind = "queue" if entry.record.partition >= replog.FIRST_QUEUE_PARTITION else "mailbox"
+    yield f"{kind} entry {entry.type}.{entry.meta()[0]}"
+    if kind == "queue" and entry.type == queue.ENQUEUE:
+        cursor = Cursor(entry.meta(), "an entry")
+        version, _ = cursor.u8(), cursor.i64()
+        if version >= 2:
+            cursor.text()
+        yield f"envelope {cursor.u8()}"
+
+
+def formats_of_record(record, volume):
+    if record.type == replog.PIECE and record.head[1] == replog.KIND_STATE_MACHINE and record.partition != NOTES_PARTITION:
+        kind = "queue" if record.partition >= replog.FIRST_QUEUE_PARTITION else "mailbox"
+        yield f"{kind} snapshot {volume.payload(record)[1][0]}"
+    elif record.type == HISTORY_EVENTS:
+        head, body = volume.payload(record)
+        cursor = Cursor(body, "events of the history")
+        for _ in range(int.from_bytes(head[4:8], "little")):
+            yield f"event {cursor.text()[0]}"

@@ -1,0 +1,231 @@
+"""Data that earlier programs have written is whole and goes on (test/golden/README.md): a real node opens each golden volume, with its mailbox index and
+without it, shows all that was there, value by value, takes changes, and has them after a kill.
+
+OLDER_POSTHORN=PROGRAM also shows what a program does that is older than these volumes: it refuses them with a sentence of docs/format/versions.md, and
+harms nothing.
+"""
+
+import contextlib
+import email
+import gzip
+import os
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.cluster_case import ENGINE
+from filtering.filter_learning_test import User, parcel
+from filtering.filter_test import ALICE, GOOD, mails, send
+from storage.golden_state import REPORTS, formats_of, rows, state_of
+from storage.golden_volume import GOLDEN, expected_of, golden_node, is_backup, release_address, start, unpack
+from filtering.quarantine_test import BOB, write
+from fixtures.posthorn_node import ROOT, message, wait_until
+from fixtures.run_tests import run_tests
+
+from mffs_read import queue, store  # tools/ is on the path by golden_state
+
+VOLUMES = sorted(name for name in os.listdir(GOLDEN) if os.path.exists(ENGINE) or not name.endswith("-cluster"))
+VERSIONS = os.path.join(ROOT, "docs/format/versions.md")
+RELEASED = os.path.join(ROOT, "test/released/dd22946")
+OLDER = os.environ.get("OLDER_POSTHORN")
+FIRST_MAILBOX_ENTRIES = {store.CREATE_ACCOUNT, store.SET_PASSWORD}  # Today's programs write others. Volumes in test/released have them.
+NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/filter/external/milter_packet.h", "src/filter/sender/spf/spf_record.cc",
+              "src/filter/learn/general_model.cc", "src/transfer/decompressor.cc", "src/mffs/check/image_geometry.cc"}
+WITHOUT_GOLDEN = {"src/mail/spool_file.cc", "src/mffs/check/undo_file.cc"}  # versions.md says why.
+
+
+@contextlib.contextmanager
+def opened(name, without_index=False, **settings):
+    """A node that has started on a copy of this volume."""
+    with golden_node(**settings) as node:
+        unpack(name, node)
+        if without_index:
+            shutil.rmtree(os.path.join(node.folder, "index"))
+        start(node)
+        yield node
+
+
+def without_next_ids(state):
+    """After a restore they are raised."""
+    boxes = {account: {name: {key: value for key, value in box.items() if key not in ("uidnext", "highestmodseq")} for name, box in found.items()}
+             for account, found in state["mailboxes"].items()}
+    return {**state, "mailboxes": boxes}
+
+
+def without_notes_in_map(state):
+    """At each start a node writes into the user map what its configuration is, and as it runs what its partitions hold."""
+    return {**state, "cluster": {**state["cluster"], "digest": None, "loads": None}} if "cluster" in state else state
+
+
+class GoldenVolumes(unittest.TestCase):
+    maxDiff = 4000
+
+    def assert_same(self, found, expected):
+        for part in sorted(expected.keys() | found.keys()):
+            with self.subTest(part=part):
+                self.assertEqual(*(without_notes_in_map(state).get(part) for state in (found, expected)))
+
+    def assert_quiet(self, node):
+        """What cannot be read is told of in the log."""
+        told = re.findall(r"^\S+ (?:warning|error) (?!ids_raised|cluster_client_not_passed).*", node.log(), re.MULTILINE)
+        self.assertEqual(told, [])
+
+    def test_each_has_all_that_was_there_and_keeps_what_is_changed(self):
+        for name in VOLUMES:
+            # A backup has no index, and its ids are raised.
+            seen = without_next_ids if is_backup(name) else lambda state: state
+            for without_index in (False,) if is_backup(name) else (False, True):
+                with self.subTest(volume=name, without_index=without_index), opened(name, without_index) as node:
+                    self.assert_same(seen(state_of(node)), seen(expected_of(name)))
+                    changed = self.change(node)
+                    node.kill()
+                    start(node)
+                    self.assert_same(state_of(node), changed)
+                    self.assert_quiet(node)
+
+    def change(self, node):
+        """A mail comes, is copied and removed, and another one is flagged. All else stays as it is. The state after it."""
+        expected = state_of(node)
+        send(node, message("new"))
+        with User(node) as alice:
+            alice.client.select("INBOX")
+            first = alice.client.uid("SEARCH", "ALL")[1][0].decode().split()[0]
+            alice.client.uid("STORE", first, "+FLAGS.SILENT", r"(\Answered later)")
+            alice.do("INBOX", "new", "COPY", "Archive")
+            alice.do("INBOX", "new", "STORE", "+FLAGS", r"(\Deleted)")
+            alice.client.expunge()
+        found = state_of(node)
+        before, after = expected["mailboxes"][ALICE], found["mailboxes"][ALICE]
+        before["INBOX"]["mails"][first]["flags"] = sorted([*before["INBOX"]["mails"][first]["flags"], "\\Answered", "later"])
+        self.assertEqual(after["INBOX"]["mails"], before["INBOX"]["mails"])
+        self.assertEqual(after["INBOX"]["uidnext"], before["INBOX"]["uidnext"] + 1)
+        ((uid, copy),) = after["Archive"]["mails"].items()
+        self.assertEqual((int(uid), copy["subject"]), (before["Archive"]["uidnext"], "new"))
+        others = [{account: boxes for account, boxes in state["mailboxes"].items() if account != ALICE} for state in (found, expected)]
+        self.assertEqual(*others)
+        return found
+
+    def test_what_no_client_sees_is_read_too(self):
+        """The key of digests, what the filter knows, and counts for reports."""
+        for name in VOLUMES:
+            if "held" not in {mail["class"] for mail in expected_of(name)["queue"]}:
+                continue
+            with self.subTest(volume=name), opened(name, report_every=4) as node:
+                write(node, release_address(node, BOB))
+                wait_until(lambda node=node: "worst" in mails(node, "INBOX", BOB), "the address in a digest releases the mail")
+                for sender, text, reason in (("parcels@remote.test", parcel(2), "reported"), ("pest@remote.test", GOOD.replace("ann@", "pest@"), "bad_sender")):
+                    send(node, text, sender=sender)
+                    self.assertIn(f"{reason} ", node.run("trace", "--from", sender).stdout)
+                wait_until(lambda node=node: self.has_report(node), "the report of what outside.test has sent")
+
+    @staticmethod
+    def has_report(node):
+        for mail in rows(node, "queue", "list", "--recipient", REPORTS):
+            report = email.message_from_string(node.run("queue", "cat", mail["id"]).stdout).get_payload()[1]
+            if b"<source_ip>192.0.2.7</source_ip>" in gzip.decompress(report.get_payload(decode=True)):
+                return True
+        return False
+
+
+def table_of_versions():
+    """Rows of docs/format/versions.md: (newest version, source, golden)."""
+    with open(VERSIONS) as page:
+        return re.findall(r"^\| .* \| `([^`]+)` \| `(src/[^`]+)` \| `([^`]+)` \|$", page.read(), re.MULTILINE)
+
+
+def messages_of_older_programs():
+    """Those that the page names, each as its pieces between the numbers."""
+    with open(VERSIONS) as page:
+        told = re.findall(r"^\| [^|]* \| [^|`]*: `([^`]+)`", page.read(), re.MULTILINE)
+    return [re.split(r"\bN\b", sentence) for sentence in told]
+
+
+def versions_in(text):
+    """Of a source file: the greatest number, and texts."""
+    found = re.findall(r'constexpr [\w:]+ k(?:\w*Version\w*|\w*Magic|FirstLine) = (?:"((?:[^"\\]|\\.)*)"|(\d+));', text)
+    numbers = [int(number) for _, number in found if number]
+    return {one.removesuffix("\\n") for one, _ in found if one} | ({str(max(numbers))} if numbers else set())
+
+
+def sources():
+    for folder, _, names in os.walk(os.path.join(ROOT, "src")):
+        for name in names:
+            if name.endswith((".h", ".cc")) and not re.search(r"_(test|fuzz|testing)\.", name):
+                path = os.path.join(folder, name)
+                with open(path) as file:
+                    yield os.path.relpath(path, ROOT), file.read()
+
+
+class GoldenFormats(unittest.TestCase):
+    """What fails here for a new format version is mended by a new golden volume: test/golden/README.md."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.formats, cls.files = set(), set(os.listdir(os.path.dirname(GOLDEN)))
+        for name in os.listdir(GOLDEN):
+            with golden_node() as node:
+                before = set(os.listdir(node.folder))
+                unpack(name, node)
+                cls.formats |= formats_of(os.path.join(node.folder, "volume.mffs")).keys()
+                cls.files |= set(os.listdir(node.folder)) - before
+
+    def test_all_types_of_log_entries_are_there_in_their_newest_versions(self):
+        mailbox = {f"mailbox entry {kind}.{store.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, store.SITE_VALUE + 1) if kind not in FIRST_MAILBOX_ENTRIES}
+        queued = {f"queue entry {kind}.{queue.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, queue.DIGEST + 1)}
+        self.assertEqual((mailbox | queued) - self.formats, set())
+
+    def test_all_formats_of_the_sources_are_there_in_their_newest_versions(self):
+        table = {source: (newest, golden) for newest, source, golden in table_of_versions()}
+        for path, text in sources():
+            versions = versions_in(text)
+            if not versions or path in NOT_STORED | WITHOUT_GOLDEN:
+                continue
+            with self.subTest(source=path):
+                self.assertIn(path, table, "docs/format/versions.md lacks this format")
+                newest, golden = table[path]
+                self.assertIn(newest, versions, "a new version needs a golden volume, and its row in docs/format/versions.md")
+                self.assertTrue(golden in self.files or any(found.startswith(golden) for found in self.formats), f"no golden volume has {golden}")
+
+    def test_what_older_programs_say_is_what_the_page_says(self):
+        """Today's program is an older one for tomorrow's data."""
+        everything = re.sub(r'"\s*"', "", " ".join(text for _, text in sources()))
+        told = messages_of_older_programs()
+        self.assertGreaterEqual(len(told), 4)
+        for piece in [piece for pieces in told for piece in pieces]:
+            self.assertIn(piece, everything)
+
+
+@unittest.skipUnless(OLDER, "OLDER_POSTHORN names no older program")
+class OlderProgram(unittest.TestCase):
+    maxDiff = 4000
+
+    def test_refuses_what_it_does_not_know_and_harms_nothing(self):
+        """Also when `epochs` was moved away, as the released program proposes."""
+        patterns = ["\\d+".join(map(re.escape, pieces)) for pieces in messages_of_older_programs()]
+        for name in VOLUMES:
+            for moved_away in ((), ("epochs",)):
+                with self.subTest(volume=name, moved_away=moved_away), golden_node() as node:
+                    unpack(name, node)
+                    for file in moved_away:
+                        if os.path.exists(os.path.join(node.folder, file)):
+                            os.remove(os.path.join(node.folder, file))
+                    done = self.run_older(node)
+                    self.assertEqual(done.returncode, 1, done.stderr)
+                    self.assertRegex(done.stderr, "|".join(patterns))
+                    start(node)
+                    self.assertEqual(without_next_ids(state_of(node)), without_next_ids(expected_of(name)))
+
+    @staticmethod
+    def run_older(node):
+        """With a configuration that every released program knows, and the data of this node."""
+        config = os.path.join(node.folder, "older.toml")
+        with open(os.path.join(RELEASED, "node.toml")) as file, open(config, "w") as older:
+            older.write(file.read().replace('data_folder = "data"', f'data_folder = "{node.folder}"'))
+        return subprocess.run([OLDER, "serve", "--config", config], capture_output=True, text=True, timeout=60, check=False)
+
+
+if __name__ == "__main__":
+    run_tests()

@@ -1,0 +1,342 @@
+"""Golden volumes (test/golden/README.md): how they are opened, and how a new one is written.
+
+    python3 test/e2e/storage/golden_volume.py NAME      # Below test/golden/nodes. The program is $POSTHORN, else that of build/release.
+
+For a new format version first add here what makes a node write it: then the volume has it beside all that was there before.
+"""
+
+import contextlib
+import datetime
+import email
+import glob
+import imaplib
+import json
+import os
+import shutil
+import smtplib
+import subprocess
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.dns_server import DnsServer
+from filtering.filter_learning_test import User, learned, letter, parcel
+from filtering.filter_test import ALICE, GOOD, mails, send, spam
+from outgoing.forwarding_test import ANN, TEXT, say
+from storage.golden_state import REPORTS, state_of
+from filtering.quarantine_test import BOB, write
+from fixtures.posthorn_node import ROOT, Node, message, wait_until
+from fixtures.remote_server import RemoteServer
+from storage.transfer_test import Maildir
+
+# tools/ is on the path by posthorn_node.
+from cluster_nodes import ANY_PORTS, ClusterNode
+
+GOLDEN = os.path.join(ROOT, "test/golden/nodes")
+DORA = "dora.sauer@example.test"  # In partition 0, where the site's values are.
+PORT_OF_NOBODY = 9
+YEARS = 10  # For so long mail waits and its history is kept, however old the volume is.
+DATED = "Date: Thu, 24 Dec 2026 06:00:00 +0000\r\n"
+
+# What of a data folder is kept. The rest is of the machine, or made anew by every start.
+KEPT = ("volume.mffs", "index", "epochs", "known-clients", "scram.secret", "cluster-memory")
+TOP = f"""
+dns.servers = ["{{dns}}"]
+filter.held_at = 8
+filter.digest = "off"
+filter.relays_in_front = ["127.0.0.1"]
+dmarc.send_reports = true
+dmarc.report_every = {{report_every}}
+history.keep_days = {YEARS * 365}
+cluster.listen = ["127.0.0.1:0"]
+cluster.addresses = ["127.0.0.1:7770"]
+"""
+DELIVER = f"""
+routes = ["remote.test mx:remote.test", "* smtp:127.0.0.1:{PORT_OF_NOBODY}"]
+mx_port = {{mx_port}}
+tls_reports = true
+"""
+QUEUE = f"""
+lifetime = {YEARS * 365 * 86400}
+delay_notice_after = {YEARS * 365 * 86400}
+"""
+
+
+@contextlib.contextmanager
+def golden_node(report_every=86400):
+    """A node, not started, with the configuration of those that golden volumes come from. Its folder ends with the context."""
+    with DnsServer() as dns, RemoteServer() as remote:
+        dns.add("outside.test", "TXT", "v=spf1 ip4:192.0.2.7 -all")
+        dns.add("_dmarc.outside.test", "TXT", f"v=DMARC1; p=reject; rua=mailto:{REPORTS}")
+        dns.add("remote.test", "MX", (10, "mx.remote.test"))
+        dns.add("mx.remote.test", "A", "127.0.0.1")
+        dns.add("_smtp._tls.remote.test", "TXT", f"v=TLSRPTv1; rua=mailto:{REPORTS}")
+        node = Node(volume_size="40MiB", segment_size="1MiB", top=TOP.format(dns=dns.server, report_every=report_every), queue=QUEUE,
+                    deliver=DELIVER.format(mx_port=remote.port), mail='virtual_files = ["{}"]')
+        table = os.path.join(node.folder, "virtual")
+        with open(table, "w") as file:
+            file.write("info@example.test who@far.test\n")
+        node.change_config('virtual_files = ["{}"]', f'virtual_files = ["{table}"]')
+        try:
+            yield node
+        finally:
+            node.__exit__()
+
+
+def unpack(name, node):
+    """The data of this golden volume becomes the node's."""
+    subprocess.run(["tar", "--extract", "--no-same-owner", "--zstd", "--file", os.path.join(GOLDEN, name, "data.tar.zst"), "--directory", node.folder], check=True)
+    if is_backup(name):
+        node.run("restore", os.path.join(node.folder, "backup"))
+
+
+def is_backup(name):
+    return name.endswith("-backup")
+
+
+def pack(name, node, *files):
+    os.makedirs(os.path.join(GOLDEN, name))
+    subprocess.run(["tar", "--create", "--sparse", "--owner=0", "--group=0", "--use-compress-program=zstd -19 -T1", "--exclude=LOG*", "--exclude=LOCK",
+                    "--file", os.path.join(GOLDEN, name, "data.tar.zst"), "--directory", node.folder, *files], check=True)
+
+
+def start(node):
+    """Until it takes clients: one of a cluster first has to hear from the others, or that there are none."""
+    def is_serving():
+        try:
+            imaplib.IMAP4("127.0.0.1", node.ports["imap"]).logout()
+        except (imaplib.IMAP4.abort, OSError):
+            return False
+        return True
+    node.start()
+    wait_until(is_serving, "a greeting", seconds=60)
+
+
+def live(node):
+    """A life in which a node writes log entries of all types, in their newest versions."""
+    node.start()
+    deliver(node)
+    filter_mail(node)
+    teach(node)
+    keep_mailboxes(node)
+    bring_mail(node)
+    keep_accounts(node)
+    node.stop()  # Writes what is known of senders, and the counts for reports.
+    os.remove(os.path.join(node.folder, "epochs"))  # As after a restore: ids are raised.
+    node.start()
+    hold_mail(node)
+    queue_mail(node)
+
+
+def deliver(node):
+    """Directly, by the queue, with a notice, and to another server."""
+    send(node, message("direct"))
+    send(node, message("in parts", ("x" * 70 + "\r\n") * 4000))
+    send(node, message("by the queue"), recipients=(ALICE, BOB))
+    with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as client:
+        client.sendmail(ALICE, [ALICE, BOB], message("tell me"), (), ["NOTIFY=SUCCESS"])
+    say(node, ANN, "info@example.test", TEXT.format("forwarded"))
+    wait_until(lambda: len(mails(node, "INBOX")) == 5, "all mails and the notice")
+
+
+def filter_mail(node):
+    """Spam goes to Junk: directly, by the queue, and after it was accepted unjudged."""
+    send(node, spam("spam for one", DATED))
+    send(node, spam("spam for two", DATED), recipients=(ALICE, BOB))
+    node.change_config('filter.digest = "off"', 'filter.digest = "off"\nfilter.after_commit = "always"')
+    node.run("reload")
+    send(node, spam("spam that was judged later", DATED))
+    wait_until(lambda: len(mails(node, "Junk")) == 3, "all spam")
+    node.change_config('filter.after_commit = "always"\n', "")
+    node.run("reload")
+
+
+def teach(node):
+    """Of a campaign, by its user; of senders, by an operator."""
+    send(node, parcel(1))
+    with User(node) as alice:
+        alice.do("INBOX", "parcel 1", "MOVE", "Junk")
+    wait_until(lambda: learned(node, "spam") == 1, "the label")
+    node.run("filter", "bad", "pest@remote.test")
+    node.run("filter", "good", "--user", ALICE, "ann@remote.test")
+    node.run("dkim", "add", "example.test", "--now")
+
+
+def keep_mailboxes(node):
+    with User(node, BOB) as bob:
+        client = bob.client
+        client.create('"a/b/c"')
+        client.create("Letters")
+        client.delete("Archive")
+        client.create("Archive")  # By its name it has its use again.
+        client.append("Letters", r"(\Seen mine $Forwarded)", '"17-Jul-2026 02:44:25 -0700"', b"Subject: appended\r\n\r\nBy IMAP.\r\n")
+        client.append("Letters", None, None, b"Subject: to be expunged\r\n\r\n")
+        bob.do("Letters", "to be expunged", "STORE", "+FLAGS", r"(\Deleted)")
+        client.expunge()
+        bob.do("INBOX", "by the queue", "COPY", '"a/b/c"')
+        bob.do("INBOX", "by the queue", "STORE", "(UNCHANGEDSINCE 1000000000000)", "+FLAGS", r"(\Flagged)")
+        bob.do("INBOX", "tell me", "COPY", "Trash")
+        client.rename('"a/b"', '"x/y"')
+        client.delete("a")
+        client.create("gone")
+        client.append("gone", None, None, b"Subject: gone\r\n\r\n")
+        client.delete("gone")
+        client.unsubscribe("Drafts")
+
+
+def bring_mail(node):
+    """An import with UIDs, and another one after flags have changed at the source."""
+    maildir = Maildir(os.path.join(node.folder, "Maildir"))
+    bases = [maildir.add("", number, "S") for number in (1, 2)]
+    maildir.write("", "dovecot-uidlist", f"3 V1262234910 N90 Gc1968807dcfd026b0442000083ecc375\n7 :{bases[0]}\n9 PUIDL-of-old :{bases[1]}\n")
+    node.run("user", "add", DORA, "--password-stdin", stdin="first\n")
+    node.run("import", "maildir", DORA, maildir.path)
+    path = os.path.join(maildir.path, "cur", bases[0])
+    os.rename(path + ":2,S", path + ":2,FS")
+    node.run("import", "maildir", DORA, maildir.path)
+
+
+def keep_accounts(node):
+    node.run("user", "passwd", DORA, "--password-stdin", stdin="posthorn\n")
+    node.run("user", "quota", DORA, "--mails", "10")
+    for number in range(6):
+        send(node, message(f"letter {number}"), recipients=(DORA,))
+    wait_until(lambda: len(mails(node, "INBOX", DORA)) == 9, "the warning of a full mailbox")
+    node.run("user", "add", "dave@example.test", "--password-stdin", stdin="posthorn\n")
+    node.run("user", "remove", "--yes", "dave@example.test")
+    submit(node, "friend@far.test", "friend@remote.test")
+
+
+def hold_mail(node):
+    """Digests tell of it, one user has it released, the other one's waits."""
+    path = os.path.join(node.folder, "letter.eml")
+    with open(path, "w", newline="") as file:
+        file.write(letter("lighthouse"))
+    node.run("filter", "learn", "--ham", path)
+    send(node, spam("worst", f"From: {ALICE}\r\n"), sender=ALICE, recipients=(ALICE, BOB))
+    soon = datetime.datetime.now() + datetime.timedelta(minutes=1)
+    node.change_config('filter.digest = "off"', f'filter.digest = "{soon:%H:%M}"')
+    node.run("reload")
+    wait_until(lambda: node.log().count("held_digest_queued") == 2, "the digests", seconds=100)
+    wait_until(lambda: release_address(node, ALICE), "alice's digest")
+    write(node, release_address(node, ALICE))
+    wait_until(lambda: "worst" in mails(node, "INBOX"), "the released mail")
+
+
+def release_address(node, account):
+    """Where its digest of held mail takes answers; None: it has none."""
+    digest = mails(node, "INBOX", account).get("A mail is held back for you")
+    return digest and email.utils.parseaddr(digest["Reply-To"])[1]
+
+
+def submit(node, *recipients):
+    """From alice; nobody can reach far.test."""
+    with smtplib.SMTP("127.0.0.1", node.ports["submission"]) as client:
+        client.login(ALICE, "posthorn")
+        for recipient in recipients:
+            client.sendmail(ALICE, [recipient], message(f"to {recipient}"))
+
+
+def queue_mail(node):
+    submit(node, "waits@far.test", "held@far.test", "removed@far.test")
+    node.run("queue", "hold", "--recipient", "held@far.test")
+    node.run("queue", "remove", "--yes", "--recipient", "removed@far.test")
+    node.run("queue", "requeue", "--recipient", "waits@far.test")
+
+
+def fold(node):
+    """Large mail that comes and goes makes snapshots worth while, in the partitions of all users and of the queue."""
+    node.run("user", "quota", DORA, "--mails", "none")
+    for _ in range(3):
+        for number in range(4):
+            send(node, GOOD.replace("good", f"large {number}") + ("x" * 70 + "\r\n") * 3400, recipients=(ALICE, BOB, DORA))
+        for account in (ALICE, BOB, DORA):
+            wait_until(lambda account=account: len(uids_of(node, account, "large")) == 4, "large mail")
+            with User(node, account) as user:
+                user.client.select("INBOX")
+                user.client.uid("STORE", ",".join(uids_of(node, account, "large")), "+FLAGS.SILENT", r"(\Deleted)")
+                user.client.expunge()
+
+
+def uids_of(node, account, subject):
+    with User(node, account) as user:
+        user.client.select("INBOX", readonly=True)
+        return user.client.uid("SEARCH", "SUBJECT", f'"{subject}"')[1][0].decode().split()
+
+
+def found(node):
+    """The last node of a cluster of four, with copies that it gave up and got again, mail in a queue of its own, and a token for the next one."""
+    def is_settled(count=None):
+        status = json.loads(node.run("cluster", "status", "--json").stdout)
+        every = status["partitions"]["all"]
+        return status["partitions"]["settled"] == every == (count or every) and all(row.get("copies") for row in status["nodes"])
+
+    node.change_config('cluster.listen = ["127.0.0.1:0"]', 'cluster.listen = ["127.0.0.1:7770"]')
+    node.start()
+    node.run("cluster", "init")
+    send(node, message("at the first node"))
+    with contextlib.ExitStack() as stack:
+        for number in (2, 3, 4):
+            other = ClusterNode(number, os.path.join(node.folder, str(number)), ANY_PORTS, volume_size="256MiB")
+            other.start()
+            stack.callback(other.kill)
+            other.ask("join", "127.0.0.1:7770", "--token", json.loads(node.run("cluster", "token", "--json").stdout)["token"])
+        wait_until(is_settled, "that the copies are spread", seconds=120)
+        submit(node, "waits@far.test")
+        node.run("queue", "hold", "--all")
+        node.run("cluster", "remove", "4", "--yes")
+        wait_until(is_settled, "that all are back", seconds=120)
+    wait_until(lambda: node.run("cluster", "status", "--json").stdout.count('"is_linked":true') == 1, "that it misses the others")
+    node.run("cluster", "force", "--yes")
+    wait_until(lambda: is_settled(261), "the end of the queue partitions that have no mail", seconds=120)
+    node.run("cluster", "token")
+    send(node, message("at the last node"))
+
+
+def write_backup(name, node):
+    """Without the configuration, which names folders of this machine."""
+    folder = os.path.join(node.folder, "backup")
+    node.run("backup", folder)
+    shutil.rmtree(os.path.join(folder, "configuration"))
+    (run,) = glob.glob(os.path.join(folder, "*.backup.json"))
+    with open(run) as file:
+        written = json.load(file)
+    with open(run, "w") as file:
+        json.dump({**written, "files": []}, file)
+    pack(name, node, "backup")
+
+
+def write_volume(name, node):
+    """The data of the node, which is killed, and all that its users and its operator saw until then."""
+    state = state_of(node)
+    node.kill()
+    pack(name, node, *[one for one in KEPT if os.path.exists(os.path.join(node.folder, one))])
+    with open(os.path.join(GOLDEN, name, "expected.json"), "w") as file:
+        json.dump(state, file, indent=1, sort_keys=True, ensure_ascii=False)
+        file.write("\n")
+
+
+def expected_of(name):
+    """What write_volume has seen. A backup is of the node whose name it has."""
+    with open(os.path.join(GOLDEN, name.removesuffix("-backup"), "expected.json")) as file:
+        return json.load(file)
+
+
+def main():
+    """NAME has the whole log, NAME-snapshots what is left of it once snapshots were made, the others what their names say."""
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    name = sys.argv[1]
+    with golden_node() as node:
+        live(node)
+        write_backup(f"{name}-backup", node)
+        write_volume(name, node)
+        node.start()
+        fold(node)
+        write_volume(f"{name}-snapshots", node)
+    with golden_node() as node:
+        found(node)
+        write_volume(f"{name}-cluster", node)
+
+
+if __name__ == "__main__":
+    main()
