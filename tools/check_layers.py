@@ -5,11 +5,13 @@
   - A third-party library stays in the folders that contain it.
   - Pure folders know nothing of Asio, coroutines or the disk.
   - Each header has #pragma once; each foo.cc includes its own foo.h first; includes are written by path from src/.
+  - The large modules and test/e2e stay divided into folders of about 30 files.
 
 Usage: check_layers.py [SOURCE_ROOT]   (default: src/ of this checkout)
 Prints one line a violation; exit code 1 if there is one.
 """
 
+import collections
 import pathlib
 import re
 import sys
@@ -59,6 +61,10 @@ CONTAINED = [
     (r"CLI/", ["app"]),
     (r"(mutex|shared_mutex|condition_variable)$", ["base", "async"]),
 ]
+
+# Paths from the top of the checkout. The aim is 30 files a folder; the margin lets a change add a class without moving others.
+DIVIDED = ["src/admin", "src/app", "src/deliver", "src/filter", "src/mffs", "src/node", "src/store", "test/e2e"]
+FILES_PER_FOLDER_MAX = 36
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 
@@ -155,9 +161,22 @@ def check_tree(root):
     return violations, len(paths)
 
 
+def check_folder_sizes(checkout):
+    """One sentence for each folder of DIVIDED that has too many files. In src/, tests and their helpers do not count."""
+    counts = collections.Counter()
+    for top in DIVIDED:
+        for path in (checkout / top).rglob("*"):
+            is_unit_test = top.startswith("src/") and path.stem.endswith(("_test", "_fuzz", "_testing"))
+            if path.is_file() and not is_unit_test and "__pycache__" not in path.parts:
+                counts[path.parent.relative_to(checkout).as_posix()] += 1
+    return [f"{folder}: has {count} files, more than {FILES_PER_FOLDER_MAX}; move a group of them into a sub-folder"
+            for folder, count in sorted(counts.items()) if count > FILES_PER_FOLDER_MAX]
+
+
 def main():
     root = pathlib.Path(sys.argv[1]) if len(sys.argv) > 1 else pathlib.Path(__file__).resolve().parent.parent / "src"
     violations, files = check_tree(root)
+    violations += check_folder_sizes(root.parent)
     for violation in violations:
         print(violation)
     if files == 0:

@@ -94,5 +94,28 @@ class Layers(unittest.TestCase):
         self.assertNotIn(None, levels, modules)
 
 
+class FolderSizes(unittest.TestCase):
+    @staticmethod
+    def crowded(pattern, count):
+        with tempfile.TemporaryDirectory() as folder:
+            for number in range(count):
+                path = pathlib.Path(folder, pattern.format(number))
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.touch()
+            return [sentence.split(":")[0] for sentence in check_layers.check_folder_sizes(pathlib.Path(folder))]
+
+    def test_a_folder_with_one_file_too_many_is_named(self):
+        limit = check_layers.FILES_PER_FOLDER_MAX
+        self.assertEqual(self.crowded("src/store/index/f{}.h", limit), [])
+        self.assertEqual(self.crowded("src/store/index/f{}.h", limit + 1), ["src/store/index"])
+        self.assertEqual(self.crowded("test/e2e/cluster/f{}_test.py", limit + 1), ["test/e2e/cluster"])
+
+    def test_unit_tests_do_not_count(self):
+        self.assertEqual(self.crowded("src/store/f{}_test.cc", 100), [])
+
+    def test_no_folder_of_this_checkout_is_too_large(self):
+        self.assertEqual(check_layers.check_folder_sizes(CHECKOUT), [])
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
