@@ -32,6 +32,8 @@ std::string_view ToString(Errc code) {
       return "closed";
     case Errc::kUnsupported:
       return "unsupported";
+    case Errc::kMayBeFull:
+      return "may_be_full";
   }
   return "unknown";
 }

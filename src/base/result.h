@@ -24,6 +24,7 @@ enum class Errc {
   kDenied,       // Not permitted.
   kClosed,       // The other side, or the object itself, has been closed.
   kUnsupported,  // Known, but not available here.
+  kMayBeFull,    // A quota could not be confirmed without waiting; nothing was written.
 };
 
 // The code's name for logs and metrics: "no_space".

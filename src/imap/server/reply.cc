@@ -23,6 +23,7 @@ Reply ReplyTo(const base::Error& error) {
       // Not OVERQUOTA (RFC 5530 §3): the whole server is short of space, not this user, and that passes.
       return No(kCodeUnavailable, "the server has no room for new mail now; try again later");
     case Errc::kBusy:
+    case Errc::kMayBeFull:
       return No(kCodeUnavailable, "the server is busy; try again later");
     case Errc::kTimeout:
     case Errc::kClosed:
