@@ -41,7 +41,8 @@ posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posth
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
   posthorn_filter_sender)
-posthorn_module(smtp/server DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_queue posthorn_store posthorn_auth posthorn_routing posthorn_filter
+posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
+posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
   TEST_DEPS posthorn_smtp_client)
 posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_proto posthorn_net posthorn_store posthorn_auth posthorn_filter)

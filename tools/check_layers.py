@@ -28,6 +28,7 @@ LEVELS = [
     ["filter/signals"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
      "cluster/member"],
+    ["smtp/intake"],
     ["smtp/server", "imap/server", "pop3/server", "deliver", "campaign", "salvage", "transfer"],
     ["admin", "front"],
     ["node"],

@@ -12,7 +12,7 @@
 #include "async/asio.h"
 #include "base/guarded.h"
 #include "front/talk.h"
-#include "smtp/server/open_answers.h"
+#include "smtp/intake/open_answers.h"
 
 namespace front {
 

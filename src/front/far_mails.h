@@ -9,7 +9,7 @@
 #include "async/task_group.h"
 #include "front/talk.h"
 #include "gateway/client.h"
-#include "smtp/server/open_answers.h"
+#include "smtp/intake/open_answers.h"
 
 namespace front {
 

@@ -19,7 +19,7 @@
 #include "front/talk.h"
 #include "front/users_at_front.h"
 #include "mail/address.h"
-#include "smtp/server/open_answers.h"
+#include "smtp/intake/open_answers.h"
 
 namespace front {
 

@@ -14,7 +14,7 @@
 #include "base/result.h"
 #include "filter/training/learn_labels.h"
 #include "replog/types.h"
-#include "smtp/server/mail_mark.h"
+#include "smtp/intake/mail_mark.h"
 #include "smtp/server/submission_limit.h"
 #include "store/types.h"
 

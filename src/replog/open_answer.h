@@ -20,7 +20,7 @@ struct OpenAnswer {
   PartitionId partition;
   Index index;  // Of the entry.
   base::WallTime accepted;
-  std::string mark;  // What the mail is known by when it comes again: the sessions' own (smtp/server/mail_mark.h).
+  std::string mark;  // What the mail is known by when it comes again: the sessions' own (smtp/intake/mail_mark.h).
 };
 
 // In a cluster no two mails have one date and one mark. Null: that mail was not stored.

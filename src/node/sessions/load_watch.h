@@ -14,7 +14,7 @@
 #include "front/parts.h"
 #include "node/sessions/thread_utilization.h"
 #include "queue/mail_queue.h"
-#include "smtp/server/admission.h"
+#include "smtp/intake/admission.h"
 
 namespace node {
 

@@ -7,7 +7,7 @@
 #include "async/asio.h"
 #include "net/connection.h"
 #include "node/sessions/session_threads.h"
-#include "smtp/server/admission.h"
+#include "smtp/intake/admission.h"
 
 namespace node {
 

@@ -13,12 +13,12 @@
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
+#include "smtp/intake/answer.h"
+#include "smtp/intake/transaction.h"
 #include "smtp/proto/command.h"
-#include "smtp/server/answer.h"
 #include "smtp/server/incoming_body.h"
 #include "smtp/server/patience.h"
 #include "smtp/server/settings.h"
-#include "smtp/server/transaction.h"
 
 namespace smtp {
 

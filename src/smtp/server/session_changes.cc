@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 #include "mail/ascii.h"
-#include "smtp/server/body_bytes.h"
+#include "smtp/intake/body_bytes.h"
 #include "smtp/server/session.h"
 
 namespace smtp {

@@ -9,7 +9,7 @@
 #include "mail/header.h"
 #include "mail/trace.h"
 #include "queue/delivery_log.h"
-#include "smtp/server/body_bytes.h"
+#include "smtp/intake/body_bytes.h"
 #include "smtp/server/session.h"
 
 namespace smtp {

@@ -3,8 +3,8 @@
 
 #include "filter/client_address.h"
 #include "filter/verdict_log.h"
+#include "smtp/intake/body_bytes.h"
 #include "smtp/proto/reply_parser.h"
-#include "smtp/server/body_bytes.h"
 #include "smtp/server/session.h"
 
 namespace smtp {

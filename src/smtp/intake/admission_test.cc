@@ -1,5 +1,5 @@
 // Who is refused first, and what waits, in simulated time.
-#include "smtp/server/admission.h"
+#include "smtp/intake/admission.h"
 
 #include <optional>
 #include <set>

@@ -1,4 +1,4 @@
-#include "smtp/server/admission.h"
+#include "smtp/intake/admission.h"
 
 #include <algorithm>
 

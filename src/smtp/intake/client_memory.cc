@@ -1,4 +1,4 @@
-#include "smtp/server/client_memory.h"
+#include "smtp/intake/client_memory.h"
 
 #include <algorithm>
 #include <cmath>

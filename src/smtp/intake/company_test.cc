@@ -1,4 +1,4 @@
-#include "smtp/server/company.h"
+#include "smtp/intake/company.h"
 
 #include <gtest/gtest.h>
 

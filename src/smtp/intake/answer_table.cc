@@ -1,4 +1,4 @@
-#include "smtp/server/answer_table.h"
+#include "smtp/intake/answer_table.h"
 
 #include <algorithm>
 #include <iterator>

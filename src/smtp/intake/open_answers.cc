@@ -1,4 +1,4 @@
-#include "smtp/server/open_answers.h"
+#include "smtp/intake/open_answers.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,11 +1,11 @@
-#include "smtp/server/unknown_client_limit.h"
+#include "smtp/intake/unknown_client_limit.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "net/network.h"
-#include "smtp/server/pressure.h"
+#include "smtp/intake/pressure.h"
 
 namespace smtp {
 namespace {

@@ -19,10 +19,10 @@
 #include "base/random.h"
 #include "mail/class.h"
 #include "mffs/write/buffer_pool.h"
-#include "smtp/server/client_memory.h"
-#include "smtp/server/pressure.h"
-#include "smtp/server/refused_mails.h"
-#include "smtp/server/unknown_client_limit.h"
+#include "smtp/intake/client_memory.h"
+#include "smtp/intake/pressure.h"
+#include "smtp/intake/refused_mails.h"
+#include "smtp/intake/unknown_client_limit.h"
 
 namespace smtp {
 

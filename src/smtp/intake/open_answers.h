@@ -17,9 +17,9 @@
 #include "base/result.h"
 #include "gateway/client.h"
 #include "net/connection.h"
-#include "smtp/server/answer.h"
-#include "smtp/server/answer_table.h"
-#include "smtp/server/mail_mark.h"
+#include "smtp/intake/answer.h"
+#include "smtp/intake/answer_table.h"
+#include "smtp/intake/mail_mark.h"
 
 namespace smtp {
 

@@ -1,5 +1,5 @@
 // The limit in front of a simulated CPU that can take kCapacity mails a second.
-#include "smtp/server/unknown_client_limit.h"
+#include "smtp/intake/unknown_client_limit.h"
 
 #include <algorithm>
 #include <deque>

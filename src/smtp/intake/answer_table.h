@@ -18,8 +18,8 @@
 #include "net/connection.h"
 #include "replog/open_answer.h"
 #include "replog/types.h"
-#include "smtp/server/answer.h"
-#include "smtp/server/mail_mark.h"
+#include "smtp/intake/answer.h"
+#include "smtp/intake/mail_mark.h"
 
 namespace smtp {
 

@@ -13,7 +13,7 @@
 #include "base/result.h"
 #include "net/connection.h"
 #include "replog/types.h"
-#include "smtp/server/mail_mark.h"
+#include "smtp/intake/mail_mark.h"
 
 namespace smtp {
 

@@ -1,4 +1,4 @@
-#include "smtp/server/body_bytes.h"
+#include "smtp/intake/body_bytes.h"
 
 namespace smtp {
 

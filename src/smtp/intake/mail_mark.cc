@@ -1,4 +1,4 @@
-#include "smtp/server/mail_mark.h"
+#include "smtp/intake/mail_mark.h"
 
 #include <algorithm>
 
