@@ -74,7 +74,8 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   const std::uint64_t mail_bytes = draft.body.size_bytes();
   const bool is_new_mail = draft.need == mffs::Need::kNew && mail_bytes > 0;
   if (is_new_mail) CO_RETURN_IF_ERROR(AdmitMail());
-  if (Judge(partition, draft) != Intake::Verdict::kTake) CO_RETURN_IF_ERROR(co_await AwaitIntake(partition, &draft));
+  if (Judge(partition, draft) != Backpressure::Verdict::kTake)
+    CO_RETURN_IF_ERROR(co_await AwaitCapacity(partition, &draft));
   CO_RETURN_IF_ERROR(co_await log_->replicas().Admit(partition, &draft));
   Copy* const copy = Find(partition);
   if (copy == nullptr || !copy->lead.is_ours || is_stopping_) co_return NotLed();
@@ -86,9 +87,9 @@ Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition,
   copy->proposed_bytes += mail_bytes;
   queued_.insert(partition);
   PlanRun();
-  intake_.Proposed(mail_bytes);
+  backpressure_.Proposed(mail_bytes);
   Result<replog::Committed> committed = co_await entry->pending.waiter->Wait();
-  intake_.Answered(mail_bytes);
+  backpressure_.Answered(mail_bytes);
   const Copy* const after = Find(partition);
   if (!committed.has_value() || after == nullptr || !after->MayHaveOnlyCopy()) co_return committed;
   Result<> shared = co_await AwaitSecond(partition, Index(committed->index.value()));
@@ -417,7 +418,7 @@ void Replicas::Engine::Tick() {
   }
   WatchSecond();
   TellCapacity();
-  WatchIntake();
+  WatchBackpressure();
   ticked_.NotifyAll();
   bringing_.clear();
   BeginFetches();
@@ -436,7 +437,7 @@ void Replicas::Engine::LinkOpened(peer::Link* link) {
     for (auto& [member, other] : copy.others) other.is_heard = other.is_heard && member.node != link->peer();
   }
   driver_.PeerSilent(link->peer());
-  intake_.Hear(link->peer(), {});
+  backpressure_.Hear(link->peer(), {});
 }
 
 void Replicas::Engine::FallSilent() {
@@ -451,7 +452,7 @@ Task<void> Replicas::Engine::LinkClosed(peer::Link* link) {
   neighbours_.erase(found);
   if (NeighbourAt(link->peer()) == nullptr && log_ != nullptr) {
     driver_.PeerClosed(link->peer());
-    intake_.Forget(link->peer());
+    backpressure_.Forget(link->peer());
     PlanRun();
     news_.NotifyAll();
   }

@@ -12,9 +12,9 @@
 #include "async/notifier.h"
 #include "async/task_group.h"
 #include "base/indexed_map.h"
+#include "cluster/replica/backpressure.h"
 #include "cluster/replica/convoy_judge.h"
 #include "cluster/replica/copy.h"
-#include "cluster/replica/intake.h"
 #include "cluster/replica/neighbour.h"
 #include "cluster/replica/notes.h"
 #include "cluster/replica/replicas.h"
@@ -140,15 +140,15 @@ class Replicas::Engine final : private NeighbourUser {
   // False: the engine must not see it.
   bool Screen(Copy* copy, raft::Message* message);
 
-  // --- What is let in (engine_intake.cc) ---
+  // --- What is let in (engine_backpressure.cc) ---
   // Errors: kBusy.
   base::Result<> CheckVersion(replog::PartitionId partition, const replog::Draft& draft) const;
-  Intake::Verdict Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const;
-  Intake::Verdict Judge(replog::PartitionId partition, const replog::Draft& draft) const;
+  Backpressure::Verdict Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const;
+  Backpressure::Verdict Judge(replog::PartitionId partition, const replog::Draft& draft) const;
   // Errors: kNoSpace, kBusy.
-  async::Task<base::Result<>> AwaitIntake(replog::PartitionId partition, const replog::Draft* draft);
+  async::Task<base::Result<>> AwaitCapacity(replog::PartitionId partition, const replog::Draft* draft);
   void TellCapacity();
-  void WatchIntake();
+  void WatchBackpressure();
 
   // --- What goes to a slow node (engine_slow.cc) ---
   bool CanDoWithout(const Copy& copy, raft::NodeId node) const;
@@ -241,7 +241,7 @@ class Replicas::Engine final : private NeighbourUser {
   void FetchedBytesCome(raft::NodeId from) override { bringing_.insert(from); }
   void Take(raft::NodeId from, std::vector<raft::Packet> packets) override;
   void Take(raft::NodeId from, std::span<const AllHave> news) override;
-  void Take(raft::NodeId from, Capacity capacity) override { intake_.Hear(from, capacity); }
+  void Take(raft::NodeId from, Capacity capacity) override { backpressure_.Hear(from, capacity); }
 
   Copy* Find(replog::PartitionId partition);
   Neighbour* NeighbourAt(raft::NodeId node) const;
@@ -265,12 +265,12 @@ class Replicas::Engine final : private NeighbourUser {
   std::size_t lending_ = 0;
   std::set<raft::NodeId> slow_;
   std::map<raft::NodeId, Trickle> trickles_;
-  Intake intake_;
+  Backpressure backpressure_;
   ApplyLag lag_;
   ConvoyJudge convoy_judge_;
-  Intake::Verdict refuses_for_ = Intake::Verdict::kTake;  // Of all new mail.
-  std::uint32_t roomless_ticks_ = 0;                      // Of this volume, in a row.
-  std::uint32_t held_ticks_ = 0;                          // In a row, in which it had to wait.
+  Backpressure::Verdict refuses_for_ = Backpressure::Verdict::kTake;  // Of all new mail.
+  std::uint32_t roomless_ticks_ = 0;                                  // Of this volume, in a row.
+  std::uint32_t held_ticks_ = 0;                                      // In a row, in which it had to wait.
   std::uint32_t version_ = 1;
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;

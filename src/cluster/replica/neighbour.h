@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "async/task_group.h"
-#include "cluster/replica/intake.h"
+#include "cluster/replica/backpressure.h"
 #include "cluster/replica/receiver.h"
 #include "cluster/replica/sender.h"
 

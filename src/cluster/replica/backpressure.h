@@ -1,4 +1,4 @@
-// Intake: how much mail a leader may take, by what the voters can store and apply.
+// Backpressure: how much mail a leader may take, by what the voters can store and apply.
 // docs/design/cluster.md, "Backpressure"
 #pragma once
 
@@ -21,7 +21,7 @@ struct Capacity {
 };
 
 // Thread: one. Pure.
-class Intake {
+class Backpressure {
  public:
   enum class Verdict : std::uint8_t { kTake, kLate, kNoRoom };
   // Equal volumes fill moments apart. A node that is nearly full tells of less.

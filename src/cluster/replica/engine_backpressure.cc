@@ -12,7 +12,7 @@ using async::Task;
 using base::Errc;
 using base::Error;
 using base::Result;
-using Verdict = Intake::Verdict;
+using Verdict = Backpressure::Verdict;
 
 namespace {
 
@@ -46,7 +46,7 @@ Result<> Replicas::Engine::AdmitMail() const {
 
 Verdict Replicas::Engine::Judge(const Copy& copy, mffs::Need need, std::uint64_t bytes) const {
   // Who votes alone is stopped by no other node.
-  return copy.VotesAlone() ? Verdict::kTake : intake_.Judge(copy.members.voters, need, bytes);
+  return copy.VotesAlone() ? Verdict::kTake : backpressure_.Judge(copy.members.voters, need, bytes);
 }
 
 Verdict Replicas::Engine::Judge(replog::PartitionId partition, const replog::Draft& draft) const {
@@ -58,7 +58,7 @@ Verdict Replicas::Engine::Judge(replog::PartitionId partition, const replog::Dra
   return verdict == Verdict::kLate && is_notice ? Verdict::kTake : verdict;
 }
 
-Task<Result<>> Replicas::Engine::AwaitIntake(replog::PartitionId partition, const replog::Draft* draft) {
+Task<Result<>> Replicas::Engine::AwaitCapacity(replog::PartitionId partition, const replog::Draft* draft) {
   const std::uint32_t since = ticks_;
   while (!is_stopping_) {
     const Verdict verdict = Judge(partition, *draft);
@@ -73,12 +73,12 @@ void Replicas::Engine::TellCapacity() {
   replog::ReplicaLog& log = log_->replicas();
   const bool applies_late = lag_.Look(log.entries_given(), log.entries_applied()) >= options_.apply_ticks_max;
   // The log looks at this node's own room, for each mail.
-  intake_.Hear(node_, {.applies_late = applies_late});
+  backpressure_.Hear(node_, {.applies_late = applies_late});
   if (ticks_ % kCapacityTicks != 0 || neighbours_.empty()) return;
   const bool is_nearly_full = log.IsNearlyFull();
   const std::uint64_t room = log.MeasureRoom(mffs::Need::kNew);
   roomless_ticks_ = room == 0 || is_nearly_full ? roomless_ticks_ + kCapacityTicks : 0;
-  const Capacity capacity{.new_bytes = is_nearly_full ? std::min(room, Intake::kRoomForAWhile - 1) : room,
+  const Capacity capacity{.new_bytes = is_nearly_full ? std::min(room, Backpressure::kRoomForAWhile - 1) : room,
                           .accepted_bytes = log.MeasureRoom(mffs::Need::kAccepted),
                           .applies_late = applies_late};
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->Send(capacity);
@@ -87,11 +87,11 @@ void Replicas::Engine::TellCapacity() {
 bool Replicas::Engine::LacksRoomAlone(replog::PartitionId partition) const {
   const Copy* const copy = Find(partition);
   return roomless_ticks_ >= kRoomlessTicksMax && copy != nullptr && copy->lead.is_ours &&
-         intake_.OthersHaveRoom(copy->members.voters, node_);
+         backpressure_.OthersHaveRoom(copy->members.voters, node_);
 }
 
 // So that clients are refused before they send their mail, and the operator hears of it once.
-void Replicas::Engine::WatchIntake() {
+void Replicas::Engine::WatchBackpressure() {
   // As long as one partition takes mail, each mail is judged by its own.
   Verdict verdict = Verdict::kTake;
   for (const auto& [partition, copy] : copies_) {

@@ -1,5 +1,5 @@
 // A leader takes no more than most voters can store and apply, and nothing that a member would not understand.
-#include "cluster/replica/intake.h"
+#include "cluster/replica/backpressure.h"
 
 #include <vector>
 
@@ -9,27 +9,27 @@ namespace cluster::replica {
 namespace {
 
 using base::Errc;
-using Verdict = Intake::Verdict;
+using Verdict = Backpressure::Verdict;
 
 std::vector<raft::MemberId> ThreeVoters() {
   return {{raft::NodeId(1), 1}, {raft::NodeId(2), 1}, {raft::NodeId(3), 1}};
 }
 
-TEST(Intake, OthersHaveRoomOnlyIfBothAreThereAndFarFromFull) {
+TEST(Backpressure, OthersHaveRoomOnlyIfBothAreThereAndFarFromFull) {
   const raft::NodeId self(1);
-  Intake intake;
-  intake.Hear(raft::NodeId(2), {.new_bytes = 1u << 30});
-  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
-  intake.Hear(raft::NodeId(3), {});  // It has not spoken yet.
-  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
-  intake.Hear(raft::NodeId(3), {.new_bytes = 1u << 20});
-  EXPECT_FALSE(intake.OthersHaveRoom(ThreeVoters(), self));
-  intake.Hear(raft::NodeId(3), {.new_bytes = 1u << 30});
-  EXPECT_TRUE(intake.OthersHaveRoom(ThreeVoters(), self));
-  EXPECT_FALSE(intake.OthersHaveRoom(std::vector{ThreeVoters().front()}, self));
+  Backpressure backpressure;
+  backpressure.Hear(raft::NodeId(2), {.new_bytes = 1u << 30});
+  EXPECT_FALSE(backpressure.OthersHaveRoom(ThreeVoters(), self));
+  backpressure.Hear(raft::NodeId(3), {});  // It has not spoken yet.
+  EXPECT_FALSE(backpressure.OthersHaveRoom(ThreeVoters(), self));
+  backpressure.Hear(raft::NodeId(3), {.new_bytes = 1u << 20});
+  EXPECT_FALSE(backpressure.OthersHaveRoom(ThreeVoters(), self));
+  backpressure.Hear(raft::NodeId(3), {.new_bytes = 1u << 30});
+  EXPECT_TRUE(backpressure.OthersHaveRoom(ThreeVoters(), self));
+  EXPECT_FALSE(backpressure.OthersHaveRoom(std::vector{ThreeVoters().front()}, self));
 }
 
-TEST(Intake, TakesWhatTwoOfThreeHaveRoomForAndApplyInTime) {
+TEST(Backpressure, TakesWhatTwoOfThreeHaveRoomForAndApplyInTime) {
   const Capacity well;
   const Capacity tight{.new_bytes = 99, .accepted_bytes = 100};
   const Capacity late{.applies_late = true};
@@ -46,26 +46,26 @@ TEST(Intake, TakesWhatTwoOfThreeHaveRoomForAndApplyInTime) {
   };
   for (const auto& row : rows) {
     SCOPED_TRACE(&row - rows);
-    Intake intake;
-    intake.Hear(raft::NodeId(4), well);  // It has no vote.
+    Backpressure backpressure;
+    backpressure.Hear(raft::NodeId(4), well);  // It has no vote.
     for (std::uint32_t i = 0; i < 3; ++i) {
-      if (row.nodes[i]) intake.Hear(raft::NodeId(i + 1), *row.nodes[i]);
+      if (row.nodes[i]) backpressure.Hear(raft::NodeId(i + 1), *row.nodes[i]);
     }
-    EXPECT_EQ(intake.Judge(ThreeVoters(), mffs::Need::kNew, 100), row.of_new);
-    EXPECT_EQ(intake.Judge(ThreeVoters(), mffs::Need::kAccepted, 100), row.of_accepted);
+    EXPECT_EQ(backpressure.Judge(ThreeVoters(), mffs::Need::kNew, 100), row.of_new);
+    EXPECT_EQ(backpressure.Judge(ThreeVoters(), mffs::Need::kAccepted, 100), row.of_accepted);
   }
 }
 
-TEST(Intake, CountsMailUntilANodeHasSpokenAfterItsAnswer) {
-  Intake intake;
-  const auto has_room = [&] { return intake.Judge(ThreeVoters(), mffs::Need::kNew, 50) == Verdict::kTake; };
-  intake.Hear(raft::NodeId(1), {});
-  intake.Proposed(60);
-  intake.Hear(raft::NodeId(2), {.new_bytes = 100});
+TEST(Backpressure, CountsMailUntilANodeHasSpokenAfterItsAnswer) {
+  Backpressure backpressure;
+  const auto has_room = [&] { return backpressure.Judge(ThreeVoters(), mffs::Need::kNew, 50) == Verdict::kTake; };
+  backpressure.Hear(raft::NodeId(1), {});
+  backpressure.Proposed(60);
+  backpressure.Hear(raft::NodeId(2), {.new_bytes = 100});
   EXPECT_FALSE(has_room());
-  intake.Answered(60);
+  backpressure.Answered(60);
   EXPECT_FALSE(has_room());
-  intake.Hear(raft::NodeId(2), {.new_bytes = 100});
+  backpressure.Hear(raft::NodeId(2), {.new_bytes = 100});
   EXPECT_TRUE(has_room());
 }
 

@@ -1,4 +1,4 @@
-#include "cluster/replica/intake.h"
+#include "cluster/replica/backpressure.h"
 
 #include <algorithm>
 
@@ -9,7 +9,8 @@ constexpr std::size_t kMarksMax = 600;  // Later entries count as younger than t
 
 }  // namespace
 
-Intake::Verdict Intake::Judge(std::span<const raft::MemberId> voters, mffs::Need need, std::uint64_t bytes) const {
+Backpressure::Verdict Backpressure::Judge(std::span<const raft::MemberId> voters, mffs::Need need,
+                                          std::uint64_t bytes) const {
   std::size_t there = 0;
   std::size_t roomy = 0;
   std::size_t ready = 0;
@@ -28,7 +29,7 @@ Intake::Verdict Intake::Judge(std::span<const raft::MemberId> voters, mffs::Need
   return roomy >= majority ? Verdict::kLate : Verdict::kNoRoom;
 }
 
-bool Intake::OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const {
+bool Backpressure::OthersHaveRoom(std::span<const raft::MemberId> voters, raft::NodeId self) const {
   const auto is_well = [&](raft::MemberId voter) {
     if (voter.node == self) return true;
     const auto found = nodes_.find(voter.node);
