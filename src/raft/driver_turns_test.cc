@@ -10,7 +10,7 @@ namespace {
 class Turns : public DriverTest {
  protected:
   void SetUp() override {
-    DriverTest::SetUp();
+    ASSERT_NO_FATAL_FAILURE(DriverTest::SetUp());
     Found({On(1), On(2), On(3)});
     leader_ = WaitForLeader();
     first_ = leader_ % 3 + 1;

@@ -11,13 +11,12 @@
 
 namespace raft {
 
-// Skips where the object could not be built, and says how to get it.
+// Fails if the engine is not built: a run without it would be green and have tested no cluster.
 class WithEngine : public testing::Test {
  protected:
   void SetUp() override {
-    if (!std::filesystem::exists(POSTHORN_RAFT_ENGINE)) {
-      GTEST_SKIP() << "the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again";
-    }
+    ASSERT_TRUE(std::filesystem::exists(POSTHORN_RAFT_ENGINE))
+        << "The Raft engine is not built. Run 'scripts/install-dependencies.sh cluster', then build again.";
   }
   static std::unique_ptr<Core> MakeCore(CoreOptions options = {}) {
     auto core = Core::Load(POSTHORN_RAFT_ENGINE, options);

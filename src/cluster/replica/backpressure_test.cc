@@ -82,7 +82,7 @@ class LeaderOfThree : public ReplicasTest {
 
   void SetUp() override {
     ReplicasTest::SetUp();
-    if (IsSkipped()) return;
+    if (HasFatalFailure()) return;
     rig_.emplace(3, 1, [] { return MakeCore(); });
     rig().Found(kBox, {1, 2, 3});
     kept_ = PutNow(rig(), kBox, "kept", "x");

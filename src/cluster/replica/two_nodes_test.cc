@@ -8,7 +8,7 @@ class TwoNodes : public ReplicasTest {
  protected:
   void SetUp() override {
     ReplicasTest::SetUp();
-    if (IsSkipped()) return;
+    if (HasFatalFailure()) return;
     rig_.emplace(2, 1, [] { return MakeCore(); });
     rig().Found(kBox, {1});
     rig().Found(kQueue, {1});
@@ -110,7 +110,7 @@ class ThirdNode : public TwoNodes {
  protected:
   void SetUp() override {
     ReplicasTest::SetUp();
-    if (IsSkipped()) return;
+    if (HasFatalFailure()) return;
     rig_.emplace(3, 1, [] { return MakeCore(); });
     rig().Found(kBox, {1});
     PutNow(rig(), kBox, "first", "x");

@@ -23,7 +23,7 @@ from fixtures.posthorn_node import PEERS, ROOT, await_log, message, wait_until
 from fixtures.run_tests import run_tests, skip
 
 # tools/ is on the path by posthorn_node.
-from fixtures.cluster_case import ALICE, BOB, ENGINE, PATIENCE
+from fixtures.cluster_case import ALICE, BOB, PATIENCE, require_raft_engine
 from cluster_nodes import ClusterNode, settle
 
 PAGE = pathlib.Path(ROOT, "docs/load-balancer.md").read_text()
@@ -249,8 +249,12 @@ class OneNodeTest(BalancerCase):
             self.assertEqual(smtp.relay_code(), 250)
 
 
-@unittest.skipUnless(os.path.exists(ENGINE), "the Raft engine is not built")
 class ClusterTest(BalancerCase):
+    @classmethod
+    def setUpClass(cls):
+        require_raft_engine()
+        super().setUpClass()
+
     def send_at_once(self, count, name):
         """haproxy takes the node with the fewest connections, so each of these goes to another one."""
         with contextlib.ExitStack() as stack:

@@ -14,7 +14,7 @@ import threading
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import ENGINE
+from fixtures.cluster_case import require_raft_engine
 from fixtures.outgoing_mail import queue_is_empty, submit
 from fixtures.posthorn_node import Node, wait_until
 from fixtures import remote_server
@@ -195,8 +195,8 @@ class TlsPolicyTest(unittest.TestCase):
         self.assertEqual(forged.mails, [])
         self.assertFalse(queue_is_empty(node))
 
-    @unittest.skipUnless(os.path.exists(ENGINE), "the Raft engine is not built")
     def test_a_node_of_a_cluster_keeps_policies_and_counts_for_itself(self):
+        require_raft_engine()
         web = PolicyServer(self.authority.certify("mta-sts.right.test"))
         self.addCleanup(web.server_close)
         self.addCleanup(web.shutdown)

@@ -16,7 +16,7 @@ import sys
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from fixtures.cluster_case import ENGINE
+from fixtures.cluster_case import require_raft_engine
 from filtering.filter_learning_test import User, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send
 from storage.golden_state import REPORTS, formats_of, rows, state_of
@@ -27,7 +27,7 @@ from fixtures.run_tests import run_tests
 
 from mffs_read import queue, store  # tools/ is on the path by golden_state
 
-VOLUMES = sorted(name for name in os.listdir(GOLDEN) if os.path.exists(ENGINE) or not name.endswith("-cluster"))
+VOLUMES = sorted(os.listdir(GOLDEN))
 VERSIONS = os.path.join(ROOT, "docs/format/versions.md")
 RELEASED = os.path.join(ROOT, "test/released/dd22946")
 OLDER = os.environ.get("OLDER_POSTHORN")
@@ -228,4 +228,5 @@ class OlderProgram(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    require_raft_engine()
     run_tests()

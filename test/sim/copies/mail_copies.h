@@ -128,7 +128,7 @@ class MailCopies : public raft::WithEngine {
  protected:
   void SetUp() override {
     WithEngine::SetUp();
-    if (!IsSkipped()) BeginAnew(1);
+    if (!HasFatalFailure()) BeginAnew(1);
   }
   void BeginAnew(std::uint64_t seed) {
     rig_.reset();
