@@ -1,6 +1,7 @@
 #include "mffs/device/file/background_zeroer.h"
 
 #include <atomic>
+#include <chrono>
 #include <thread>
 
 #include <fcntl.h>
@@ -105,7 +106,9 @@ TEST_F(BackgroundZeroerTest, NeverOverwritesWhatWasWrittenAfterAClaim) {
 }
 
 TEST_F(BackgroundZeroerTest, TellsWhoWasRefusedWhenTheChunkIsDone) {
-  for (int round = 0; round < 20; ++round) {
+  // Nearly every round meets the zeroer at work. The long deadline is for a machine that starves this thread.
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  while (std::chrono::steady_clock::now() < deadline) {
     ASSERT_EQ(::ftruncate(fd_, 0), 0);
     ASSERT_TRUE(PreallocateFile(file_.path(), kBytes, {.use_write_zeroes = false}).has_value());
     auto zeroer = Open(kFast);
@@ -126,7 +129,7 @@ TEST_F(BackgroundZeroerTest, TellsWhoWasRefusedWhenTheChunkIsDone) {
     EXPECT_TRUE(zeroer->TryClaim(at, kMiB));
     return;
   }
-  GTEST_SKIP() << "no claim met the zeroer at work";
+  FAIL() << "no claim was refused while the zeroer wrote the chunk";
 }
 
 TEST_F(BackgroundZeroerTest, StopsInTheMiddle) {
