@@ -3,7 +3,7 @@
 
 The sources are copied to build/mutants, the tests built there once and run: they must pass. Then each patch is
 applied, its tests are built and run until one fails, and the patch is taken back. A patch (`git diff` below a header) is caught if a test
-fails, crashes or takes more than TEST_SECONDS_MAX. docs/testing.md says how to write one; its header:
+fails, crashes or hangs. The long tests run their sample first, and whole if the patch survives that. docs/testing.md says how to write one; its header:
 
   one or two sentences: what is wrong, and which promise it breaks
   Try: FILTER        tests to run first (a GoogleTest filter); all others follow only if these pass
@@ -34,7 +34,8 @@ BUILD = TREE / "build" / "release"
 BINARIES = TREE / "build" / "binaries"
 PATCH = ["patch", "-p1", "--force", "--fuzz=0", "--no-backup-if-mismatch", "--reject-file=-"]
 TESTS = ["mffs_test"]
-TEST_SECONDS_MAX = 600
+# By whether the long tests run whole. A test binary that takes longer counts as hanging.
+TEST_SECONDS_MAX = {False: 600, True: 3600}
 # Compares every byte that is written with an earlier version's: it fails with most changes, harmful or not.
 NOT_RUN = "*Golden.IsWhatTheSameWorkWrites/*"
 FAILED = re.compile(r"^\[  FAILED  \] ([^\s,]+)", re.MULTILINE)
@@ -177,14 +178,15 @@ class Failure:
         return self.test + self.how
 
 
-def first_failure(binary, test_filter):
+def first_failure(binary, test_filter, whole):
     """Nothing if all tests passed."""
     command = [binary, "--gtest_fail_fast", "--gtest_filter=" + test_filter]
+    environment = os.environ | {"POSTHORN_LONG_TESTS": str(int(whole))}
     with subprocess.Popen(
-        command, cwd=TREE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", start_new_session=True
+        command, cwd=TREE, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace", start_new_session=True
     ) as process:
         try:
-            output, _ = process.communicate(timeout=TEST_SECONDS_MAX)
+            output, _ = process.communicate(timeout=TEST_SECONDS_MAX[whole])
         except subprocess.TimeoutExpired:
             os.killpg(process.pid, signal.SIGKILL)
             output, _ = process.communicate()
@@ -197,14 +199,14 @@ def first_failure(binary, test_filter):
     return Failure((RUNNING.findall(output) or ["?"])[-1], " (crashes)")
 
 
-def catcher(mutant, binaries):
+def catcher(mutant, binaries, whole):
     """The first failure that comes again when its test is run alone: a busy machine may break a test once."""
     passed_over = [NOT_RUN]
     chosen = [mutant.first, "*"] if mutant.first else ["*"]
     for choice in chosen:
         for binary in binaries:
-            while failure := first_failure(binary, f"{choice}-{':'.join(passed_over)}"):
-                if failure.how or first_failure(binary, failure.test):
+            while failure := first_failure(binary, f"{choice}-{':'.join(passed_over)}", whole):
+                if failure.how or first_failure(binary, failure.test, whole):
                     return failure
                 print(f"{mutant.name}: {failure} failed only once and does not count", flush=True)
                 passed_over.append(failure.test)
@@ -214,7 +216,7 @@ def catcher(mutant, binaries):
 
 def try_mutant(mutant, binaries, began, room):
     try:
-        caught_by = catcher(mutant, binaries)
+        caught_by = catcher(mutant, binaries, whole=False) or catcher(mutant, binaries, whole=True)
         shutil.rmtree(BINARIES / mutant.name)
     finally:
         room.release()
@@ -233,7 +235,7 @@ def check_without_mutant(binaries):
     for binary in binaries:
         if binary.name == TESTS[0] and not has_test(binary, NOT_RUN):
             return Outcome("(none)", False, f"no test of {binary.name} is called {NOT_RUN}", 0)
-        failure = first_failure(binary, "*")
+        failure = first_failure(binary, "*", whole=False) or first_failure(binary, "*", whole=True)
         if failure:
             return Outcome("(none)", False, f"{failure} fails without a mutant", 0)
     print("without a mutant all tests pass", flush=True)

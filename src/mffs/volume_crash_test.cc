@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "async/task_group.h"
+#include "base/sample_testing.h"
 #include "mffs/format/format.h"
 #include "mffs/volume_testing.h"
 
@@ -293,10 +294,11 @@ class CrashTest : public testing::Test {
 
   // Every cut of `ops` from the formatted image; then, if asked, every cut of the recovery after each of those.
   void Explore(const std::vector<Op>& ops, bool cut_recovery_too) {
+    base::Sampler first_cuts(20);
     for (std::uint64_t cut = 0;; ++cut) {
       const bool was_cut = RunCut({Formatted(), {}}, ops, cut, {}, [&](auto& image, auto& model, auto& trail) {
         Check(image, model, trail);
-        if (!cut_recovery_too || HasFatalFailure()) return;
+        if (!cut_recovery_too || first_cuts.SkipsNext() || HasFatalFailure()) return;
         for (std::uint64_t again = 0;; ++again) {
           const bool cut_again =
               RunCut({image, model}, {Op::kSmall}, again, trail, [this](auto& i, auto& m, auto& t) { Check(i, m, t); });
@@ -340,7 +342,7 @@ TEST_F(CrashTest, AcknowledgedRecordsSurviveACutAtEveryOperation) {
 
 TEST_F(CrashTest, SegmentsAreReusedOnlyWhenNothingNeedsThemAnyMore) {
   samples_ = 10;
-  for (std::uint64_t crowd = 8; crowd <= 16; ++crowd) {
+  for (std::uint64_t crowd = 8; crowd <= 16; crowd += base::SampleOrWhole(8, 1)) {
     ExploreFrom(Crowded(crowd), {Op::kSeal, Op::kReleaseNewest, Op::kSealDuringCheckpoint, Op::kReleaseNewest,
                                  Op::kSealDuringCheckpoint});
   }
@@ -368,7 +370,7 @@ TEST_F(CrashTest, ManyLivesInARowLoseNothing) {
   TestMachine machine{SimImage(66 * kMiB)};
   ASSERT_TRUE(machine.Format());
   const SimImage formatted = machine.device.Snapshot();
-  for (std::uint64_t seed = 1; seed <= 600 && !HasFailure(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(40u, 600u) && !HasFailure(); ++seed) {
     base::Random random(seed);
     SimImage image = formatted;
     ModelOwner model;

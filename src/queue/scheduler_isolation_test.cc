@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "queue/scheduler.h"
 
 namespace queue {
@@ -116,7 +117,7 @@ double P99(Load load) {
 }
 
 TEST(SchedulerIsolation, TenOfAThousandDestinationsHangAndTheOthersDoNotNotice) {
-  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(1u, 3u); ++seed) {
     Load load{.seed = seed};
     const double without = P99(load);
     load.hanging = 10;
@@ -126,6 +127,7 @@ TEST(SchedulerIsolation, TenOfAThousandDestinationsHangAndTheOthersDoNotNotice) 
 }
 
 TEST(SchedulerIsolation, DozensThatAreSlowOrPutAllMailOffAreNotNoticedEither) {
+  if (!base::IsLongRun()) GTEST_SKIP() << base::kOnlyInLongRun;
   Load load;
   const double without = P99(load);
   load.slow = 36;

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 
 namespace queue {
 namespace {
@@ -160,7 +161,7 @@ class Model {
 TEST(Scheduler, AgreesWithABruteForceModel) {
   constexpr mail::Class kClasses[] = {mail::Class::kKnown, mail::Class::kNormal, mail::Class::kBulk,
                                       mail::Class::kSuspect};
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(6u, 30u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     Scheduler scheduler({.claims_max = 3});

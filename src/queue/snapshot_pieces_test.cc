@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "queue/mail_queue.h"
 #include "queue/queue_partition.h"
 #include "queue/queue_rig.h"
@@ -179,7 +180,7 @@ class Life {
 // Whatever changes before, between and during snapshots: each shows the state of its beginning.
 TEST(QueuePartition, SnapshotsThatKeepPiecesShowTheStateOfTheirBeginning) {
   std::uint64_t pieces_kept = 0;
-  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(1u, 6u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     auto life = std::make_unique<Life>(seed);
     for (int i = 0; i < 3000; ++i) life->Change();
@@ -196,7 +197,7 @@ TEST(QueuePartition, SnapshotsThatKeepPiecesShowTheStateOfTheirBeginning) {
       life = std::move(next);
     }
   }
-  EXPECT_GT(pieces_kept, 100u);
+  EXPECT_GT(pieces_kept, base::SampleOrWhole(16u, 100u));
 }
 
 // A queue that only grows is not written again and again, and yet a start replays little of it.

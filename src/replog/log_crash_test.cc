@@ -4,6 +4,7 @@
 #include "async/task_group.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "replog/log_rig.h"
 
 namespace replog {
@@ -128,7 +129,7 @@ class LogCrash : public ::testing::Test {
 
 TEST_F(LogCrash, AcknowledgedEntriesSurviveAPowerCutAtEveryOperation) {
   int cuts = 0;
-  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(1u, 2u); ++seed) {
     for (std::uint64_t cut_at = 1;; ++cut_at) {
       SCOPED_TRACE("seed " + std::to_string(seed) + " cut_at " + std::to_string(cut_at));
       MapCoordinator coordinator;
@@ -152,7 +153,7 @@ TEST_F(LogCrash, AcknowledgedEntriesSurviveAPowerCutAtEveryOperation) {
     }
   }
   // Enough operations that this test means something.
-  EXPECT_GT(cuts, 60);
+  EXPECT_GT(cuts, base::SampleOrWhole(30, 60));
 }
 
 TEST_F(LogCrash, LifeAfterLifeNothingIsLostAndNothingLeaks) {

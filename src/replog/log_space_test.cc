@@ -8,6 +8,7 @@
 #include "async/task_group.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "replog/format.h"
 #include "replog/log_rig.h"
 
@@ -487,9 +488,11 @@ std::string MessageOf(const base::Result<>& result) {
 // has no other time than the start.
 TEST_F(LogSpace, AFullVolumeStartsAgainAndAgain) {
   constexpr std::pair<std::uint64_t, std::size_t> kVolumes[] = {{16, 0}, {40, 0}, {16, 2'000}, {28, 20'000}};
+  base::Sampler runs(5);  // Each volume once, and each way to end and to live once.
   for (const auto& [segments, change_bytes] : kVolumes) {
     for (const End end : {End::kClose, End::kPowerCut}) {
       for (const bool changes : {true, false}) {
+        if (runs.SkipsNext()) continue;
         SCOPED_TRACE(fmt::format("{} segments, changes of {} bytes, {}{}", segments, change_bytes,
                                  end == End::kClose ? "closed" : "cut", changes ? "" : ", idle lives"));
         FullVolume volume(segments, change_bytes);
@@ -506,8 +509,10 @@ TEST_F(LogSpace, AFullVolumeStartsAgainAndAgain) {
 // Large changes leave less than small ones, and on few segments that is all there is.
 TEST_F(LogSpace, AVolumeThatLargeChangesHaveFilledStartsAgainAndAgain) {
   constexpr std::pair<std::uint64_t, std::size_t> kVolumes[] = {{16, 150'000}, {20, 150'000}};
+  base::Sampler runs(3);
   for (const auto& [segments, change_bytes] : kVolumes) {
     for (const End end : {End::kClose, End::kPowerCut}) {
+      if (runs.SkipsNext()) continue;
       SCOPED_TRACE(fmt::format("{} segments, changes of {} bytes, {}", segments, change_bytes,
                                end == End::kClose ? "closed" : "cut"));
       FullVolume volume(segments, change_bytes);

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "routing/book_testing.h"
 
 namespace routing {
@@ -88,6 +89,7 @@ TEST_F(Book, ThrowsAwayWhatAnAliasSaysSo) {
 }
 
 TEST_F(Book, HoldsAMillionEntries) {
+  if (!base::IsLongRun()) GTEST_SKIP() << base::kOnlyInLongRun;
   std::string text;
   for (int i = 0; i < 1'000'000; ++i) text += fmt::format("user{}@d.test mailbox{}@d.test\n", i, i);
   Sources sources{.domains = {"d.test"}, .virtual_files = {folder_.Write("virtual", text)}, .limits = {}};

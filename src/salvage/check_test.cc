@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/sample_testing.h"
 #include "salvage/salvage_rig.h"
 
 namespace salvage {
@@ -61,7 +62,7 @@ TEST(MailCheck, ASnapshotThatTellsOfSettledMailIsNoDamage) {
 }
 
 TEST(MailCheck, APowerCutAtAnyMomentIsNoDamage) {
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3u, 12u); ++seed) {
     MailRig rig;
     rig.Fill();
     mffs::SimDevice& device = rig.node.device();

@@ -9,6 +9,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/sample_testing.h"
 #include "salvage/repair_rig.h"
 
 namespace salvage {
@@ -195,7 +196,7 @@ TEST(LostSector, TakesNoOtherMailFromARescue) {
   constexpr std::uint64_t kSeed = 1;
   std::vector<std::uint64_t> sectors = UsedSectors(image, kSeed);
   EXPECT_GT(sectors.size(), 60u);
-  sectors.resize(std::min<std::size_t>(sectors.size(), 100));
+  sectors.resize(std::min<std::size_t>(sectors.size(), base::SampleOrWhole(12, 100)));
   for (const std::uint64_t sector : sectors) {
     SCOPED_TRACE("seed " + std::to_string(kSeed) + ", sector at " + std::to_string(sector));
     const std::set<std::string> lost = WordsIn(image, entries, sector);
@@ -222,7 +223,7 @@ TEST(LostSector, OfAClosedSegmentMovesNoOtherMail) {
   const mffs::SimImage image = rig.node.device().Snapshot();
   const std::vector<LogRecord> entries = LogRecordsOf(image, {replog::RecordType::kEntry});
   const Rescued sound = RescueImage(image);
-  for (std::size_t i = 2; i < entries.size(); i += entries.size() / 12) {
+  for (std::size_t i = 2; i < entries.size(); i += entries.size() / base::SampleOrWhole(3, 12)) {
     const std::uint64_t sector = entries[i].offset / mffs::kSectorBytes * mffs::kSectorBytes;
     SCOPED_TRACE("sector at " + std::to_string(sector));
     const std::set<std::string> lost = WordsIn(image, entries, sector);
@@ -263,7 +264,7 @@ TEST(LostSector, IsRepairedSoThatTheMailboxesAreRightOrNotAtAll) {
   const std::vector<LogRecord> entries = LogRecordsOf(image, {replog::RecordType::kEntry});
   constexpr std::uint64_t kSeed = 2;
   std::vector<std::uint64_t> sectors = UsedSectors(image, kSeed);
-  sectors.resize(std::min<std::size_t>(sectors.size(), 16));
+  sectors.resize(std::min<std::size_t>(sectors.size(), base::SampleOrWhole(3, 16)));
   int left_alone = 0;
   for (const std::uint64_t sector : sectors) {
     SCOPED_TRACE("seed " + std::to_string(kSeed) + ", sector at " + std::to_string(sector));
@@ -291,7 +292,7 @@ TEST(LostSector, IsRepairedSoThatTheMailboxesAreRightOrNotAtAll) {
     rig.node.Restart(store::TestIndex::kDeleted);
     EXPECT_EQ(rig.WhatIsServed().size(), served.size() + 1);
   }
-  EXPECT_GT(left_alone, 5);
+  EXPECT_GT(left_alone, base::SampleOrWhole(0, 5));
 }
 
 }  // namespace

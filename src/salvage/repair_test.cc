@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "base/check.h"
+#include "base/sample_testing.h"
 #include "mffs/check/undo_file.h"
 #include "mffs/check/volume_check.h"
 #include "replog/format.h"
@@ -187,7 +188,7 @@ TEST(Repair, CanBeCutAnywhereAndBegunAgainOrUndone) {
   const std::set<std::string> whole = RescueImage(image).WholeBytes();
   const std::uint64_t operations = RepairImage(image).operations;
   ASSERT_GT(operations, 6u);
-  for (std::uint64_t cut_at = 0; cut_at < operations; ++cut_at) {
+  for (std::uint64_t cut_at = 0; cut_at < operations; cut_at += base::SampleOrWhole(5, 1)) {
     SCOPED_TRACE("cut at " + std::to_string(cut_at));
     asio::io_context context{1};
     mffs::SimDevice device(context.get_executor(), image, {.on_power_cut = [&context] { context.stop(); }});
@@ -271,7 +272,7 @@ TEST(Repair, KeepsWhatCanBeRescuedWhateverRots) {
   rig.Deliver("bob@example.test", "tail", 3'000);
   const mffs::SimImage image = rig.Image();
   int started = 0;
-  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3u, 16u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     mffs::SimImage rotten = image;
@@ -289,7 +290,7 @@ TEST(Repair, KeepsWhatCanBeRescuedWhateverRots) {
     ++started;
     rig.node.RestartOn(repaired.image);
   }
-  EXPECT_GT(started, 12);
+  EXPECT_GT(started, base::SampleOrWhole(1, 12));
 }
 
 }  // namespace

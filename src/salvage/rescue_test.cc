@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "salvage/salvage_rig.h"
 
 namespace salvage {
@@ -149,9 +150,10 @@ TEST(Rescue, AMissingSegmentCostsOnlyTheMailInIt) {
   rig.Fill();
   const mffs::SimImage image = rig.Image();
   int erased = 0;
+  base::Sampler segments(3);
   for (std::uint64_t segment = 0; segment < 38; ++segment) {
     const std::uint64_t begin = (1 + segment) * mffs::kMiB;
-    if (image.Sector(begin / mffs::kSectorBytes) == nullptr) continue;
+    if (image.Sector(begin / mffs::kSectorBytes) == nullptr || segments.SkipsNext()) continue;
     mffs::SimImage rotten = image;
     rotten.Write(begin, base::Bytes(mffs::kMiB));
     if (segment % 2 == 0) EraseSuperblocks(rotten);
@@ -174,7 +176,7 @@ TEST(Rescue, AMissingSegmentCostsOnlyTheMailInIt) {
       }
     }
   }
-  EXPECT_GT(erased, 3);
+  EXPECT_GT(erased, base::SampleOrWhole(1, 3));
 }
 
 TEST(Rescue, AMailThatLacksBytesIsMarkedAndKeepsAllOthers) {

@@ -1,6 +1,7 @@
 // Repair of snapshots: of queues and lists from other records, of mailboxes from the node's index.
 #include <filesystem>
 
+#include "base/sample_testing.h"
 #include "mffs/check/volume_repair.h"
 #include "queue/entry.h"
 #include "salvage/repair_rig.h"
@@ -22,8 +23,10 @@ TEST(Repair, MendsADamagedSnapshot) {
   const mffs::SimImage image = rig.Image();
   const CheckedMail before = CheckImage(image);
   int mended = 0;
+  base::Sampler records(5);
   for (const LogRecord& record :
        LogRecordsOf(image, {replog::RecordType::kSnapshotPiece, replog::RecordType::kSnapshotEnd})) {
+    if (records.SkipsNext()) continue;
     SCOPED_TRACE(NameOf(record));
     const mffs::SimImage rotten = WithRot(image, record);
     const Repaired repaired = RepairImage(rotten);
@@ -43,7 +46,7 @@ TEST(Repair, MendsADamagedSnapshot) {
     rig.node.RestartOn(repaired.image);
     rig.Deliver("alice@example.test", "afterwards", 3'000);
   }
-  EXPECT_GE(mended, 6);
+  EXPECT_GE(mended, base::SampleOrWhole(2, 6));
 }
 
 async::Task<base::Result<>> AppendLive(mffs::BlockDevice* device, std::vector<mffs::OwnedRecord> records) {
@@ -148,10 +151,12 @@ TEST(Repair, MendsASnapshotThatKeepsPiecesOfAnOlderOne) {
   const CheckedMail before = CheckImage(image);
   std::set<mffs::RecordKey> keys;
   int shared_names = 0;
+  base::Sampler records(7);
   for (const LogRecord& record :
        LogRecordsOf(image, {replog::RecordType::kSnapshotPiece, replog::RecordType::kSnapshotEnd})) {
     if (!IsQueue(replog::PartitionId(record.key.partition))) continue;
     if (!keys.insert(record.key).second) ++shared_names;
+    if (records.SkipsNext()) continue;
     SCOPED_TRACE(NameOf(record));
     const mffs::SimImage rotten = WithRot(image, record);
     const Repaired repaired = RepairImage(rotten);
@@ -351,6 +356,7 @@ TEST(Repair, MendsAMovedSnapshotWhoseOriginalIsStillThere) {
   MailRig rig;
   const VolumeAndIndex before(rig, false);
   std::size_t pieces = 0;
+  base::Sampler records(3);
   std::set<std::pair<std::uint32_t, std::uint64_t>> keys;
   for (const LogRecord& record :
        LogRecordsOf(before.image, {replog::RecordType::kSnapshotPiece, replog::RecordType::kSnapshotEnd})) {
@@ -359,6 +365,7 @@ TEST(Repair, MendsAMovedSnapshotWhoseOriginalIsStillThere) {
                  " at " + std::to_string(record.offset));
     ++pieces;
     keys.emplace(record.key.partition, std::uint64_t{record.key.type} << 32 | record.key.index);
+    if (records.SkipsNext()) continue;
     const mffs::SimImage rotten = WithRot(before.image, record);
     const Repaired repaired = RepairImage(rotten);
     ASSERT_TRUE(repaired.report) << repaired.report.error().message();

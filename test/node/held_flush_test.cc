@@ -5,13 +5,14 @@
 #include <gtest/gtest.h>
 #include <poll.h>
 
+#include "base/sample_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 
 namespace node {
 namespace {
 
-constexpr std::chrono::milliseconds kHeld{1000};
+const std::chrono::milliseconds kHeld{base::SampleOrWhole(250, 1000)};
 constexpr std::string_view kMail = "Subject: held\r\n\r\nThe disk takes its time.\r\n";
 
 // One client that has asked for something durable and waits for the answer.

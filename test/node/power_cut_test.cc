@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "node/ledger.h"
 #include "node/load.h"
 
@@ -93,16 +94,18 @@ TEST(NodePowerCut, ALoadWithoutACutIsAllThere) {
 
 TEST(NodePowerCut, WhatWasAcknowledgedSurvivesACutAtEveryOperation) {
   const std::optional<std::uint64_t> only = FromEnvironment("POSTHORN_CUT_AT");
+  // An odd stride, so that the sample meets both fates of the index.
+  const std::uint64_t stride = base::SampleOrWhole(15, 1);
   for (const std::uint64_t seed : Seeds()) {
     std::uint64_t cuts = 0;
-    for (std::uint64_t cut_at = only.value_or(0);; ++cut_at) {
+    for (std::uint64_t cut_at = only.value_or(seed * 7 % stride);; cut_at += stride) {
       const CutRun run = RunWithCut({.seed = seed, .at = cut_at});
       ASSERT_EQ(Text(run.findings), "") << "replay: POSTHORN_SEED=" << seed << " POSTHORN_CUT_AT=" << cut_at;
       if (!run.wreck.was_cut || only.has_value()) break;
       cuts += 1;
     }
-    fmt::print("seed {}: the power was cut at each of {} operations\n", seed, cuts);
-    EXPECT_TRUE(only.has_value() || cuts > 40);
+    fmt::print("seed {}: the power was cut at {} operations\n", seed, cuts);
+    EXPECT_TRUE(only.has_value() || cuts > 40 / stride);
   }
 }
 

@@ -1,5 +1,5 @@
-// No shard blocks: while the disk, RocksDB, the password hashing or the DNS stands still for 5 s, or a client asks for
-// much work, other sessions' NOOP is answered.
+// No shard blocks: while the disk, RocksDB, the password hashing or the DNS stands still for seconds, or a client asks
+// for much work, other sessions' NOOP is answered.
 #include <algorithm>
 
 #include <arpa/inet.h>
@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/base64.h"
+#include "base/sample_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 #include "routing/testing.h"
@@ -21,7 +22,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds kStall{5};
+const std::chrono::seconds kStall{base::SampleOrWhole(2, 5)};
 // The machine itself may hold up an answer now and then; a thread that waits for what stands still answers seconds
 // late.
 constexpr std::size_t kHeldUpMax = 50;  // One in so many.
@@ -156,7 +157,7 @@ class NodeStall : public testing::Test {
       std::ranges::sort(probe.answers);
       const auto longest = probe.answers.back();
       const auto usual = probe.answers[probe.answers.size() - 1 - probe.answers.size() / kHeldUpMax];
-      std::printf("%-18s stalled 5 s: %-20s %7zu NOOPs, longest %6.2f ms, of the others %6.2f ms\n", what.c_str(),
+      std::printf("%-18s stalled: %-20s %7zu NOOPs, longest %6.2f ms, of the others %6.2f ms\n", what.c_str(),
                   probe.name.c_str(), probe.answers.size(), Milliseconds(longest), Milliseconds(usual));
       EXPECT_LE(usual, kAnswerMax) << probe.name << " while " << what << " is stalled";
       EXPECT_LE(longest, kHeldUpAnswerMax) << probe.name << " while " << what << " is stalled";

@@ -5,12 +5,13 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
-#include <filesystem>
 #include <string>
 
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "base/sample_testing.h"
+#include "raft/engine_testing.h"
 #include "sim/seeds.h"
 
 namespace sim {
@@ -27,7 +28,7 @@ void SayLastWords(int signal) {
   std::raise(signal);
 }
 
-class SimulatedCluster : public testing::Test {
+class SimulatedCluster : public raft::WithEngine {
  protected:
   // Before the engine is loaded: Go keeps the faults of its own code, and passes the others on.
   static void SetUpTestSuite() {
@@ -35,11 +36,6 @@ class SimulatedCluster : public testing::Test {
     action.sa_handler = SayLastWords;
     action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
     for (const int signal : {SIGABRT, SIGSEGV}) ::sigaction(signal, &action, nullptr);
-  }
-  void SetUp() override {
-    if (!std::filesystem::exists(POSTHORN_RAFT_ENGINE)) {
-      GTEST_SKIP() << "the Raft engine is not built; run scripts/install-dependencies.sh cluster, then build again";
-    }
   }
   // However a run fails, its seed is not lost.
   static Outcome Run(std::uint64_t seed, Plant plant = Plant::kNone, Guide guide = Guide::kChance) {
@@ -54,7 +50,7 @@ class SimulatedCluster : public testing::Test {
 };
 
 TEST_F(SimulatedCluster, KeepsEveryRuleUnderFaults) {
-  Seeds seeds(kSeeds);
+  Seeds seeds(base::SampleOrWhole(kSeeds / 5, kSeeds));
   Outcome sum;
   std::uint64_t runs = 0;
   std::uint64_t failures = 0;
@@ -81,7 +77,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleUnderFaults) {
 
 // What the leader of the user map plans, other nodes do, who may have heard of it late or are down meanwhile.
 TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
-  Seeds seeds(kMapSeeds);
+  Seeds seeds(base::SampleOrWhole(kMapSeeds / 5, kMapSeeds));
   std::uint64_t runs = 0;
   std::uint64_t moved = 0;
   std::uint64_t failures = 0;
@@ -97,7 +93,7 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
 }
 
 TEST_F(SimulatedCluster, OneBrokenLinkStopsNoGroupAndMoreStopThemOnlyUntilTheyHeal) {
-  Seeds seeds(kLinkSeeds);
+  Seeds seeds(base::SampleOrWhole(kLinkSeeds / 5, kLinkSeeds));
   std::uint64_t runs = 0;
   std::uint64_t asleep = 0;
   std::uint64_t failures = 0;

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "cluster/map/planner_testing.h"
 
 namespace cluster::map {
@@ -160,7 +161,7 @@ TEST(Planner, PartsTwoSlowNodesAndLeavesThemTheRest) {
 
 // Nodes join, drain, end and are lost; zones, weights and sizes are any.
 TEST(Planner, KeepsItsPromisesWhateverHappensToTheNodes) {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(40u, 200u); ++seed) {
     base::Random random(seed);
     const std::uint64_t zones = 1 + random.Below(4);
     const auto any_zone = [&] { return std::string(1, static_cast<char>('a' + random.Below(zones))); };

@@ -1,6 +1,7 @@
 // A node gives a copy up, and may get a new one later.
 #include <map>
 
+#include "base/sample_testing.h"
 #include "cluster/replica/replicas_testing.h"
 #include "mffs/check/volume_check.h"
 #include "mffs/format/format.h"
@@ -150,7 +151,7 @@ TEST_F(Leaving, ANewCopyComesInThePlaceOfTheTrash) {
 }
 
 TEST_F(Leaving, ANewCopyIsWholeWhereverThePowerWasCutWhileTheOldOneWasErased) {
-  for (std::uint64_t operations = 0;; ++operations) {
+  for (std::uint64_t operations = 0;; operations += base::SampleOrWhole(3, 1)) {
     SCOPED_TRACE(operations);
     ASSERT_LT(operations, 50u);
     Begin(operations + 1);
@@ -264,7 +265,7 @@ TEST_F(LostHeader, OfAPieceIsReleasedThoughTheEndOfItsSnapshotIsLostToo) {
 }
 
 TEST_F(LostHeader, IsReleasedWhereverThePowerWasCutWhileItsReplicaWasErased) {
-  for (std::uint64_t operations = 0;; ++operations) {
+  for (std::uint64_t operations = 0;; operations += base::SampleOrWhole(3, 1)) {
     SCOPED_TRACE(operations);
     ASSERT_LT(operations, 50u);
     Begin(operations + 1);
@@ -461,7 +462,7 @@ TEST_P(RottenSnapshot, ItsCopyStaysAsItIsUntilANewOneIsOffered) {
 }
 
 TEST_P(RottenSnapshot, TheNewCopyIsWholeWhereverThePowerWasCut) {
-  for (std::uint64_t operations = 0;; ++operations) {
+  for (std::uint64_t operations = 0;; operations += base::SampleOrWhole(3, 1)) {
     SCOPED_TRACE(operations);
     ASSERT_LT(operations, 50u);
     LoseCopy(operations + 1);

@@ -9,6 +9,7 @@
 
 #include "base/base64.h"
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "imap/server/testing.h"
 
 namespace imap {
@@ -253,6 +254,7 @@ TEST(LongWork, OfTellingWhatAnotherHasChangedIsCutToo) {
 
 // Each round changes flags anew, so that there is something to do.
 TEST(LongWork, OverAWholeMailboxIsCut) {
+  if (!base::IsLongRun()) GTEST_SKIP() << base::kOnlyInLongRun;
   TestBed bed;
   TestClient& client = bed.ConnectAndSelect();
   ASSERT_THAT(client.Do("CREATE Other"), HasSubstr("t OK"));

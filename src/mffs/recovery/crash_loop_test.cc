@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "async/task_group.h"
+#include "base/sample_testing.h"
 #include "mffs/format/format.h"
 #include "mffs/space/space_map.h"
 #include "mffs/volume_testing.h"
@@ -139,7 +140,7 @@ class CrashLoop {
 class CrashLoops : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(CrashLoops, OfAnyLengthLeaveTheVolumeUsable) {
-  for (std::uint64_t operations = 1; operations <= 40 && !HasFailure(); ++operations) {
+  for (std::uint64_t operations = 1; operations <= 40 && !HasFailure(); operations += base::SampleOrWhole(11, 1)) {
     SCOPED_TRACE("each cut after " + std::to_string(operations));
     CrashLoop loop(GetParam());
     for (int life = 1; life <= 40 && !HasFailure(); ++life) loop.CutAfter(operations);
@@ -148,7 +149,7 @@ TEST_P(CrashLoops, OfAnyLengthLeaveTheVolumeUsable) {
 }
 
 TEST_P(CrashLoops, OfChangingLengthLeaveTheVolumeUsable) {
-  for (std::uint64_t seed = 1; seed <= 20 && !HasFailure(); ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(2u, 20u) && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);
     CrashLoop loop(GetParam());

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/sample_testing.h"
 #include "mffs/recovery/crash_matrix_testing.h"
 
 namespace mffs {
@@ -16,15 +17,15 @@ namespace {
 constexpr std::uint64_t kSeed = 1;  // Of what is sampled.
 constexpr std::size_t kFailuresShown = 20;
 
-// What POSTHORN_MATRIX says: nothing, "full", or the operations of one workload.
+// What POSTHORN_MATRIX says: nothing, or the operations of the one workload to explore in full.
 struct Request {
-  bool is_full = false;
+  bool is_full = base::IsLongRun();
   std::optional<std::vector<LogOp>> only{};
 
   static Request FromEnvironment() {
     const char* const value = std::getenv("POSTHORN_MATRIX");
     const std::string text = value == nullptr ? "" : value;
-    if (text.empty() || text == "full") return {.is_full = !text.empty()};
+    if (text.empty()) return {};
     Request request{.is_full = true, .only = std::vector<LogOp>()};
     for (std::size_t at = 0; at <= text.size();) {
       const std::size_t end = std::min(text.find(',', at), text.size());
@@ -106,17 +107,17 @@ TEST_F(CrashMatrix, TheOperationsDoWhatTheirNamesSay) {
 
 TEST_F(CrashMatrix, EveryCutOfUpToThreeOperationsKeepsEveryPromise) {
   CutExplorer explorer;
+  base::Sampler longer_plans(37);
   for (const LogRun::Plan& plan : PlansUpTo(3)) {
-    const bool in_full = request_.is_full || plan.ops.size() < 3;
-    explorer.Explore(AgedDisk(), plan, FateDetail::kEvery,
-                     [&](const DiskState& disk) { explorer.Check(disk, in_full || explorer.visits() % 8 == 0); });
+    if (!request_.is_full && plan.ops.size() > 1 && longer_plans.SkipsNext()) continue;
+    explorer.Explore(AgedDisk(), plan, FateDetail::kEvery, [&](const DiskState& disk) { explorer.Check(disk, true); });
   }
-  Report(explorer, 25'000);
+  Report(explorer, request_.is_full ? 25'000 : 1'000);
 }
 
 TEST_F(CrashMatrix, RecoveryCutAgainAfterUpToTwoOperationsKeepsEveryPromise) {
   // Else a sample of the first cuts; each of them is then cut again at every write.
-  const std::size_t one_in = request_.is_full ? 1 : 4;
+  const std::size_t one_in = request_.is_full ? 1 : 40;
   base::Random random(kSeed);
   CutExplorer first;
   CutExplorer second;
@@ -131,7 +132,7 @@ TEST_F(CrashMatrix, RecoveryCutAgainAfterUpToTwoOperationsKeepsEveryPromise) {
   EXPECT_THAT(first.failures, testing::SizeIs(second.failures.size()));
   std::printf("seed %llu, after %zu distinct first cuts, one in %zu of them: ", static_cast<unsigned long long>(kSeed),
               first.images(), one_in);
-  Report(second, request_.is_full ? 50'000 : 12'000);
+  Report(second, request_.is_full ? 50'000 : 1'000);
 }
 
 // The first two cuts by seed, the third at every write. POSTHORN_SEED=N replays those of one seed.
@@ -139,7 +140,7 @@ TEST_F(CrashMatrix, ThreeCutsInARowKeepEveryPromise) {
   CutExplorer last;
   const auto only = NumberFromEnvironment("POSTHORN_SEED");
   const std::uint64_t first = only.value_or(kSeed);
-  const std::uint64_t samples = only.has_value() ? 1 : request_.is_full ? 1000 : 80;
+  const std::uint64_t samples = only.has_value() ? 1 : request_.is_full ? 1000 : 8;
   for (std::uint64_t seed = first; seed < first + samples; ++seed) {
     base::Random random(seed);
     DiskState disk = AgedDisk();

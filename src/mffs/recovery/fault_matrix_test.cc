@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "mffs/format/format.h"
 #include "mffs/recovery/crash_matrix_testing.h"
 #include "mffs/recovery/recovery.h"
@@ -108,11 +109,13 @@ std::vector<std::string> ComplaintsAbout(const SimImage& image, const LogModel& 
 // Runs each workload with the fault at each of its writes, with and without closing, until something failed. Returns
 // the number of runs.
 std::uint64_t ForEachWrite(PlantedFault fault, const std::function<void(FaultyRun&)>& expect) {
+  base::Sampler faults(5);
   std::uint64_t tried = 0;
   for (const auto& ops : Workloads()) {
     for (const bool close : {false, true}) {
       const std::uint64_t writes = CountersOf(ops, close).writes;
       for (fault.skip = 0; fault.skip < writes; ++fault.skip) {
+        if (faults.SkipsNext()) continue;
         SCOPED_TRACE(NameOf(ops) + (close ? " and close" : "") + ", write " + std::to_string(fault.skip));
         FaultyRun run(ops, fault, close);
         ++tried;
@@ -141,7 +144,7 @@ TEST_P(SyncFailures, OfAnyWriteLeadToNoFalseAcknowledgement) {
       EXPECT_THAT(ComplaintsAbout(image, run.model()), testing::IsEmpty());
     }
   });
-  EXPECT_GT(tried, 150u);
+  EXPECT_GT(tried, base::SampleOrWhole(30u, 150u));
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, SyncFailures,
@@ -166,11 +169,13 @@ TEST(RecoveryFailures, AFlushThatFailsOrHangsOpensNothingAndChangesNothing) {
 
 // Of the mount and of cleaning: like rot, so reported if it harms anything.
 TEST(RecoveryFailures, AReadThatFailsIsReportedOrHarmless) {
+  base::Sampler faults(5);
   std::uint64_t tried = 0;
   for (const auto& ops : Workloads()) {
     const std::uint64_t reads = CountersOf(ops, false).reads;
     for (const Kind kind : {Kind::kFail, Kind::kShort}) {
       for (std::uint64_t read = 0; read < reads; ++read) {
+        if (faults.SkipsNext()) continue;
         SCOPED_TRACE(NameOf(ops) + ", read " + std::to_string(read));
         FaultyRun run(ops, {.kind = kind, .on = SimOperation::kRead, .skip = read}, false);
         ++tried;
@@ -183,12 +188,13 @@ TEST(RecoveryFailures, AReadThatFailsIsReportedOrHarmless) {
       }
     }
   }
-  EXPECT_GT(tried, 100u);
+  EXPECT_GT(tried, base::SampleOrWhole(20u, 100u));
 }
 
 // Of an opening that finds mail behind the checkpoint: what the second try brings is not lost, and what does not come
 // is not taken for lost.
 TEST(RecoveryFailures, AReadThatFailsOnceOrHangsHarmsNoOpening) {
+  base::Sampler faults(5);
   std::uint64_t refused = 0;
   for (const auto& ops : Workloads()) {
     const FaultyRun run(ops, {.skip = PlantedFault::kAlways}, false);
@@ -197,6 +203,7 @@ TEST(RecoveryFailures, AReadThatFailsOnceOrHangsHarmsNoOpening) {
     ASSERT_TRUE(unharmed.Open());
     const std::uint64_t reads = unharmed.device.counters().reads;
     for (std::uint64_t read = 0; read < 2 * reads && !HasFailure(); ++read) {
+      if (faults.SkipsNext()) continue;
       const Kind kind = read < reads ? Kind::kFail : Kind::kHang;
       SCOPED_TRACE(NameOf(ops) + (kind == Kind::kFail ? ", failing" : ", hanging") + " read " +
                    std::to_string(read % reads));
@@ -214,7 +221,7 @@ TEST(RecoveryFailures, AReadThatFailsOnceOrHangsHarmsNoOpening) {
       EXPECT_EQ(opened.error().code(), base::Errc::kTimeout);
     }
   }
-  EXPECT_GT(refused, 20u);
+  EXPECT_GT(refused, base::SampleOrWhole(2u, 20u));
 }
 
 // --- Writes that the device lost or put elsewhere ---
@@ -245,8 +252,8 @@ TEST_P(LyingDevice, IsFoundOutOrHasHarmedNothing) {
     }
   });
   std::printf("%llu with corruption reported at the next opening\n", static_cast<unsigned long long>(reported));
-  EXPECT_GT(tried, 150u);
-  EXPECT_GT(reported, 20u);
+  EXPECT_GT(tried, base::SampleOrWhole(30u, 150u));
+  EXPECT_GT(reported, base::SampleOrWhole(2u, 20u));
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -326,6 +333,7 @@ std::vector<SimImage> RottenImages(const SimImage& image, std::uint64_t sector, 
 }
 
 TEST(RotMatrix, RotInAnySectorIsNeverASilentCutAndHarmsOnlyWhatItTouches) {
+  base::Sampler images(5);
   std::uint64_t tried = 0;
   for (const auto& ops : Workloads()) {
     FaultyRun run(ops, {.skip = PlantedFault::kAlways}, false);
@@ -336,6 +344,7 @@ TEST(RotMatrix, RotInAnySectorIsNeverASilentCutAndHarmsOnlyWhatItTouches) {
       const SectorContent content = contents.Of(sector);
       SCOPED_TRACE(NameOf(ops) + ", sector " + std::to_string(sector));
       for (const SimImage& rotten : RottenImages(image, sector, content.hits)) {
+        if (images.SkipsNext()) continue;
         EXPECT_THAT(ComplaintsAbout(rotten, model, &content.damage), testing::IsEmpty());
         ++tried;
       }
@@ -343,7 +352,7 @@ TEST(RotMatrix, RotInAnySectorIsNeverASilentCutAndHarmsOnlyWhatItTouches) {
     }
   }
   std::printf("%llu rotten images\n", static_cast<unsigned long long>(tried));
-  EXPECT_GT(tried, 1200u);
+  EXPECT_GT(tried, base::SampleOrWhole(240u, 1200u));
 }
 
 }  // namespace

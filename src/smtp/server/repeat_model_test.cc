@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "smtp/server/testing.h"
 
 namespace smtp {
@@ -113,7 +114,7 @@ class Model {
 };
 
 TEST(RepeatModel, NothingIsMissingAndNothingIsDoubled) {
-  for (std::uint64_t seed = 1; seed <= 25; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(8u, 25u); ++seed) {
     SCOPED_TRACE(fmt::format("seed={}", seed));
     Model model(seed);
     for (int step = 0; step < 40; ++step) model.Step();

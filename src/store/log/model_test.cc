@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "store/cache/mailbox_memory_testing.h"
 #include "store/flags.h"
 #include "store/index/quota_rows.h"
@@ -440,7 +441,7 @@ class ModelRun {
 };
 
 TEST(StoreModel, RandomOperationsAgreeWithTheModel) {
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (std::uint64_t seed = 1; seed <= base::SampleOrWhole(3u, 12u); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     ModelRun run(seed);
     for (int step = 0; step < 250 && !testing::Test::HasFailure(); ++step) {

@@ -17,6 +17,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures import mail_clients
 from fixtures.posthorn_node import PEERS, Node, message, wait_until
+from fixtures.run_tests import long_test
 
 ALICE = "alice@example.test"
 BOB = "bob@example.test"
@@ -179,6 +180,7 @@ class ClientsTest(unittest.TestCase):
         self.assertEqual(len(os.listdir(os.path.join(self.folder, "Maildir/new"))), 3)
         self.assertEqual(self.subjects(), [])
 
+    @long_test
     def test_mbsync_pulls_2000_mails(self):
         with smtplib.SMTP("127.0.0.1", self.port("smtp")) as client:
             for number in range(2000):

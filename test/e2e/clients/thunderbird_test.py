@@ -15,7 +15,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.outgoing_mail import inbox
 from fixtures.posthorn_node import Node, message, wait_until
-from fixtures.run_tests import skip
+from fixtures.run_tests import sample_or_whole, skip
 from clients.thunderbird import PROGRAM, Thunderbird, why_not
 
 ALICE, BOB, PASSWORD = "alice@example.test", "bob@example.test", "posthorn"
@@ -56,7 +56,8 @@ class ThunderbirdTest(unittest.TestCase):
         return found
 
     def test_a_normal_day(self):
-        for step in (self.sync, self.read_and_flag, self.move_and_search, self.send, self.hear_of_news, self.delete, self.come_back):
+        day = (self.sync, self.read_and_flag, self.move_and_search, self.send, self.hear_of_news, self.delete, self.come_back)
+        for step in sample_or_whole(day[:4], day):
             began = time.monotonic()
             step()
             print(f"{step.__name__}: {time.monotonic() - began:.1f} s", flush=True)

@@ -16,6 +16,7 @@ import urllib.error
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import POSTHORN, await_log, free_port, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import form, settle
@@ -60,6 +61,7 @@ class CommandsTest(ClusterCase):
         subjects = {email.message_from_bytes(file.read_bytes())["Subject"] for file in rescued.rglob("*.eml")}
         self.assertEqual(subjects, {"before", "behind", "last"})
 
+    @long_test
     def test_the_first_node_has_lost_an_entry_of_its_time_alone_and_gets_that_copy_anew(self):
         first, *others = nodes = self.make_nodes(3, volume_size="128MiB")
         form([first])
@@ -81,6 +83,7 @@ class CommandsTest(ClusterCase):
         repair = first.run("mffs", "repair", volume, check=False)
         self.assertIn(repair.returncode, (0, 3), repair.stdout)
 
+    @long_test
     def test_a_node_with_a_gap_in_its_queue_dies_during_init_and_keeps_all_mail(self):
         node = self.make_node(1, "128MiB", mail='relay_domains = ["remote.test"]',
                               more=f'[deliver]\nroutes = ["remote.test smtp:{self.network}.99:{free_port()}"]')
@@ -178,7 +181,7 @@ class CommandsTest(ClusterCase):
         self.assertEqual([row["node"] for row in second.ask("remove", "3", "--yes")["nodes"]], [1, 2, 4])
         self.assertEqual(set(self.inbox(third)), {"kept"})
 
-    def test_a_drain_says_that_it_may_be_stopped_and_goes_on_then(self):
+    def test_a_drain_goes_on_when_its_command_is_stopped_and_can_be_undone(self):
         *others, drained = nodes = self.make_nodes(4, volume_size="128MiB")
         form(nodes)
         with self.begin(others[0], "drain", "4", stderr=subprocess.PIPE) as command:
@@ -189,6 +192,8 @@ class CommandsTest(ClusterCase):
         def votes_left():
             return next(row["votes"] for row in drained.ask("status")["nodes"] if row["node"] == drained.number)
         wait_until(lambda: votes_left() == 0, "that it has given its votes away", PATIENCE)
+        self.assertIn("Node 4 is active", others[0].run("cluster", "undrain", "4").stdout)
+        self.assertIn("Node 4 has the weight 80", others[0].run("cluster", "weight", "4", "80").stdout)
 
 
 if __name__ == "__main__":

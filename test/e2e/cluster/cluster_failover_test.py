@@ -13,6 +13,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from storage.disk_stall_test import enter_namespace, freezable_disk, mounted
 from fixtures.posthorn_node import await_log, message, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, open_inbox
@@ -47,6 +48,7 @@ class TroubleTest(ClusterCase):
         ledger.nodes = nodes
         self.assert_kept(ledger, settle(nodes))
 
+    @long_test
     def test_its_disk_hangs(self):
         disk, freezer = self.enterContext(freezable_disk(self.folder, 200 << 20))
         nodes = [self.make_node(1, "128MiB", volume=f'path = "{disk}/volume.mffs"'), self.make_node(2), self.make_node(3)]
@@ -69,6 +71,7 @@ class TroubleTest(ClusterCase):
         self.await_successor(nodes, ledger)
         self.assert_kept(ledger, nodes[1])
 
+    @long_test
     def test_its_volume_alone_is_full(self):
         nodes = [self.make_node(1, "128MiB"), self.make_node(2), self.make_node(3)]
         first = form(nodes)
@@ -88,6 +91,7 @@ class TroubleTest(ClusterCase):
         wait_until(has_handed_over, "that another node serves", PATIENCE)
         self.assert_kept(ledger, nodes[1])
 
+    @long_test
     def test_its_index_has_no_room(self):
         first = self.make_node(1, more='[memory]\nindex = "4MiB"')
         first.stop()

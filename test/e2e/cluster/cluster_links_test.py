@@ -14,6 +14,7 @@ import urllib.error
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import await_log, message, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, open_inbox
@@ -127,6 +128,7 @@ class LinksTest(ClusterCase):
             wait_until(lambda: self.have_converged(nodes), "that two nodes are ready and serve", PATIENCE)
         wait_until(lambda: self.ready(nodes) == nodes, "that all are ready again", PATIENCE)
 
+    @long_test
     def test_five_nodes(self):
         nodes = home, *others = self.make_cluster(5)
         # The coordinator leads all others.

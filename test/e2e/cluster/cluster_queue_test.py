@@ -10,6 +10,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import ALICE, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import POSTHORN, message, wait_until
 from fixtures.remote_server import RemoteServer
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import PASSWORD, await_fronts, form, settle
@@ -130,6 +131,7 @@ class QueueTest(ClusterCase):
                          {recipient: int(recipient not in json.dumps(removed)) for recipient in waiting})
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
 
+    @long_test
     def test_mail_goes_out_once_whatever_becomes_of_the_node_that_took_it(self):
         nodes = self.make_cluster(4)
         killed = settle(nodes)

@@ -13,6 +13,7 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import ALICE, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import message, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
@@ -95,6 +96,7 @@ class SpreadTest(ClusterCase):
         ledger.await_progress(1)
         self.assertEqual([node.stop() for node in reversed(nodes)], [0] * len(nodes))
 
+    @long_test
     def test_nothing_is_lost_whichever_node_dies_hangs_or_stops(self):
         nodes = self.make_cluster(5)
         ledger = self.start_users(nodes)
@@ -158,6 +160,7 @@ class SpreadTest(ClusterCase):
             anywhere.run("user", "remove", user, "--yes")
             self.await_refusal(anywhere, user, 550)
 
+    @long_test
     def test_nodes_are_drained_removed_and_replaced(self):
         first, second, third, fourth = nodes = self.make_cluster(4)
         ledger = self.start_users([second, third])
@@ -212,6 +215,7 @@ class SpreadTest(ClusterCase):
         node.add_accounts([account])
         return account
 
+    @long_test
     def test_a_large_mailbox_moves_off_a_small_node(self):
         nodes = [*self.make_nodes(3), self.make_node(4, volume_size="128MiB")]
         home = form(nodes)
@@ -227,6 +231,7 @@ class SpreadTest(ClusterCase):
         self.assertEqual(home.copies_of(account), [1, 2, 3])
         self.assertCountEqual(self.inbox(home, account), subjects)
 
+    @long_test
     def test_the_copies_of_a_lost_node_are_made_elsewhere(self):
         nodes = self.make_cluster(4, more="lost_after = 2")
         home = settle(nodes)
@@ -256,6 +261,7 @@ class SpreadTest(ClusterCase):
         for node in lost:
             node.start()
 
+    @long_test
     def test_of_five_two_go_on_without_the_map_and_three_when_they_are_forced(self):
         nodes = self.make_cluster(5)
         self.assert_mail_needs_no_map(nodes)

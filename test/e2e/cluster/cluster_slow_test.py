@@ -12,6 +12,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import message, wait_until
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_nodes import await_fronts, form, settle
@@ -57,6 +58,7 @@ class SlowTest(ClusterCase):
         self.assert_kept(ledger, slow)
         self.assertEqual(list(self.inbox(slow, ACCOUNTS[-1])), ["large"])
 
+    @long_test
     def test_one_slow_disk_does_not_slow_partitions_without_a_copy_there(self):
         speed = 128 << 10
         *quick, slow = nodes = self.form_with(0, 0, 0, 0)
@@ -78,6 +80,7 @@ class SlowTest(ClusterCase):
         for account in apart:
             self.assertCountEqual(self.inbox(home, account), ["large", "apart"])
 
+    @long_test
     def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
         home, *_ = nodes = self.form_with(1 << 20, 1 << 20, 1 << 20)
         ledger = self.start_clients([home])
@@ -87,7 +90,8 @@ class SlowTest(ClusterCase):
         self.assertEqual(ledger.refusals, [])
         self.assertEqual(self.count("elections", nodes), elections)
 
-    def test_many_small_mails_travel_in_convoys_while_the_disks_are_behind(self):
+    @long_test
+    def test_many_small_mails_at_all_nodes_are_stored_once_while_the_disks_are_behind(self):
         nodes = self.form_with(*[1 << 20] * 4)
         home = settle(nodes)
         accounts = [f"many{number}@example.test" for number in range(160)]

@@ -21,6 +21,7 @@ from fixtures.browser import Browser
 from fixtures.cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
 from fixtures.remote_server import RemoteServer
+from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, fetch, open_inbox
@@ -129,6 +130,7 @@ class ClusterTest(ClusterCase):
         second.ask("force", "--yes")
         self.assertEqual(set(self.inbox(second)), {"on both", "on one", "on both again", "last"})
 
+    @long_test
     def test_a_node_that_was_away_for_long_or_set_back_catches_up_by_itself(self):
         nodes = self.make_nodes(3, volume_size="128MiB")
         home = form(nodes)
@@ -199,6 +201,7 @@ class ClusterTest(ClusterCase):
             node.start()
         assert_whole(settle(nodes))
 
+    @long_test
     def test_a_node_whose_snapshot_has_rotted_starts_and_gets_that_copy_anew(self):
         nodes = self.make_nodes(3, volume_size="128MiB")
         self.send(nodes[0], ALICE, "before")
@@ -226,6 +229,7 @@ class ClusterTest(ClusterCase):
         self.send(rotten, ALICE, "after")
         self.assertEqual(set(self.inbox(rotten)), {"before", "after"})
 
+    @long_test
     def test_mail_is_refused_for_now_while_only_the_node_that_serves_has_room(self):
         first = self.make_node(1)
         nodes = [first, self.make_node(2, volume_size="128MiB"), self.make_node(3, volume_size="128MiB")]
@@ -326,6 +330,7 @@ class ClusterTest(ClusterCase):
             # On a machine that stands still for seconds a node is taken for dead.
             self.assertIn(remote.taken("two@remote.test") - 1, range(1 + logged("cluster_service_ended") - unplanned))
 
+    @long_test
     def test_an_answer_that_comes_after_a_hand_over_is_recorded_by_the_successor(self):
         with RemoteServer() as remote:
             nodes = self.make_nodes(3, mail='relay_domains = ["remote.test"]',
@@ -375,6 +380,7 @@ class ClusterTest(ClusterCase):
         self.kill(other, [one])
         self.assertIn(f"warning: cluster: node {other.number} (node{other.number}.example.test) has been unreachable", one.run("status").stdout)
 
+    @long_test
     def test_an_idle_client_that_is_passed_on_costs_less_than_32_kib(self):
         nodes = self.make_nodes(2, more="[limits]\nconnections_per_client = 1000")
         home, drained = form(nodes), nodes[1]
@@ -537,6 +543,7 @@ class ClusterTest(ClusterCase):
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
 
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
+    @long_test
     def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
         late = self.make_node(1, program=["env", f"LD_PRELOAD={FAKETIME}", "FAKETIME=-60", "DONT_FAKE_MONOTONIC=1", POSTHORN])
         nodes = [late, self.make_node(2), self.make_node(3)]

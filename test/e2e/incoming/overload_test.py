@@ -11,7 +11,7 @@ import urllib.request
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import Node, message, wait_until
-from fixtures.run_tests import run_tests
+from fixtures.run_tests import long_test, run_tests
 
 PLACES = 40
 KNOWN = ("127.0.0.2", 0)
@@ -121,6 +121,7 @@ class PlacesTest(Clients):
         wait_until(lambda: advice not in self.warnings(), "the warning ends")
         self.connect(STRANGER).quit()
 
+    @long_test
     def test_silent_strangers_are_waited_for_less_long(self):
         self.node.change_config("[smtp]", "[smtp]\ncommand_timeout = 40")
         self.node.run("reload")

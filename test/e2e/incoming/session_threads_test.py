@@ -20,10 +20,10 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import parcel
 from fixtures.posthorn_node import Node, message, wait_until
 from fixtures.remote_server import RemoteServer
-from fixtures.run_tests import run_tests
+from fixtures.run_tests import run_tests, sample_or_whole
 
 ALICE, BOB = "alice@example.test", "bob@example.test"
-ROUNDS = 12  # Of each kind of client, at least.
+ROUNDS = sample_or_whole(4, 12)  # Of each kind of client, at least.
 TLS = ssl.create_default_context()
 TLS.check_hostname = False
 TLS.verify_mode = ssl.CERT_NONE

@@ -15,7 +15,7 @@ import urllib.request
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.browser import Browser
 from fixtures.posthorn_node import ROOT, Node, await_log, free_port, message, wait_until
-from fixtures.run_tests import run_tests
+from fixtures.run_tests import long_test, run_tests
 
 ALICE = "alice@example.test"
 BOB = "bob@example.test"
@@ -351,6 +351,7 @@ class ControlsTest(PageTest):
         self.assertEqual(len(self.states()), 3)
         self.browser.do("complaints")  # It logs the refusal.
 
+    @long_test
     def test_pictures_of_the_controls(self):
         for kind, window in WINDOWS.items():
             self.open_with_key(**window)

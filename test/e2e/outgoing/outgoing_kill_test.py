@@ -16,6 +16,7 @@ from typing import NamedTuple
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import Node, wait_until
 from fixtures.remote_server import RemoteServer
+from fixtures.run_tests import sample_or_whole
 
 DOMAINS = 10
 SENDERS = 4
@@ -121,7 +122,7 @@ def check(ledger, remote, kills):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=30)
+    parser.add_argument("--rounds", type=int, default=sample_or_whole(8, 30))
     parser.add_argument("--seed", type=int, default=int.from_bytes(os.urandom(4), "little"))
     arguments = parser.parse_args()
     print(f"seed {arguments.seed}")

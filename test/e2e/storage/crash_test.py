@@ -19,6 +19,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import Node
+from fixtures.run_tests import sample_or_whole
 
 ACCOUNTS = [f"user{n}@example.test" for n in range(40)]
 SENDERS = 8
@@ -123,7 +124,7 @@ def queue_is_empty(node):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=30)
+    parser.add_argument("--rounds", type=int, default=sample_or_whole(4, 30))
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     arguments = parser.parse_args()
     print(f"seed {arguments.seed}, {arguments.rounds} rounds", flush=True)

@@ -24,10 +24,10 @@ import urllib.request
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from storage.media_test import run
 from fixtures.posthorn_node import ROOT, Node, message, wait_until
-from fixtures.run_tests import run_tests, skip
+from fixtures.run_tests import long_test, run_tests, sample_or_whole, skip
 
 ALICE = "alice@example.test"
-STALL_SECONDS = 15
+STALL_SECONDS = sample_or_whole(5, 15)
 ANSWER_MAX = 0.05
 HICCUP_MAX = 2            # Of a single answer: other tests run beside this one. A node that waits for the disk takes longer.
 WRITE_MAX_SECONDS = 100   # Two tries of at most 45 s each, and some more.
@@ -215,6 +215,7 @@ class DiskStallTest(unittest.TestCase):
         self.assertLess(asker.slowest, HICCUP_MAX)
         self.assertEqual(self.ready()[0], 200)
 
+    @long_test
     def test_after_a_long_stand_the_node_takes_mail_again_by_itself(self):
         service = self.start_node("service.mffs", f"NOTIFY_SOCKET={self.folder}/notify")
         stopped = self.start_node("stopped.mffs")

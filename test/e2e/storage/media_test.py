@@ -24,7 +24,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from storage import crash_test
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, await_log, message
-from fixtures.run_tests import skip
+from fixtures.run_tests import sample_or_whole, skip
 
 crash_test.ACCOUNTS = crash_test.ACCOUNTS[:8]  # A volume, not an account, is what is tested.
 MFFS_TEST = os.environ.get("MFFS_TEST", os.path.join(ROOT, "build/release/src/mffs_test"))
@@ -145,7 +145,7 @@ def on_files(kind, folder, options):
     with file_system(kind, folder) as target:
         contract(f"{kind}, contract", ON_FILES, POSTHORN_TEST_FOLDER=target)
         for io in ("io_uring", "threads"):
-            for zero_fill in ("auto", "write"):
+            for zero_fill in sample_or_whole(("auto",) if io == "io_uring" else ("write",), ("auto", "write")):
                 path = os.path.join(target, "volume.mffs")
                 life(f"{kind}, {io}, zeroes by {zero_fill}", f'path = "{path}"\nio = "{io}"\nzero_fill = "{zero_fill}"', options.seed, options.rounds)
                 os.unlink(path)
@@ -257,7 +257,7 @@ def grow_on_device(image):
 def main():
     enter_namespaces()
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=2)
+    parser.add_argument("--rounds", type=int, default=sample_or_whole(1, 2))
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     options = parser.parse_args()
     print(f"seed {options.seed}", flush=True)

@@ -23,6 +23,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, message, wait_until
+from fixtures.run_tests import long_test
 
 sys.path.insert(0, os.path.join(ROOT, "tools"))
 import mffs_reader
@@ -350,6 +351,7 @@ class LiveVolumeTest(Comparison):
         self.assertIn("superblock", errors)
         self.assertEqual(len(result["mails"]), len(read_rescued(self.folder)))
 
+    @long_test
     def test_mail_that_cleaning_has_moved(self):
         node = self.node(volume_size="64MiB", segment_size="1MiB")
         node.start()

@@ -13,6 +13,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import POSTHORN, Node, message, wait_until
+from fixtures.run_tests import long_test
 from fixtures.terminal import progress_of
 
 ALICE = "alice@example.test"
@@ -138,7 +139,7 @@ class SalvageTest(unittest.TestCase):
         self.assert_all_rescued(mails)
 
     def digest(self):
-        return subprocess.run(["sha256sum", self.volume], capture_output=True, check=True).stdout
+        return subprocess.run(["cksum", self.volume], capture_output=True, check=True).stdout
 
     def assert_all_rescued(self, mails):
         found = rescued(self.target)
@@ -180,6 +181,7 @@ class SalvageTest(unittest.TestCase):
                 texts.append(file.read())
         self.assertTrue(any(b"SECRET-THAT-WAS-DELETED" in text for text in texts))
 
+    @long_test
     def test_a_full_disk_is_one_sentence_and_the_rescue_goes_on_after_it(self):
         self.node.start()
         mails = self.fill()
@@ -216,6 +218,7 @@ class SalvageTest(unittest.TestCase):
         self.assertEqual(mffs("rescue", self.volume, self.target).returncode, 0)
         self.assert_all_rescued(mails)
 
+    @long_test
     def test_mail_that_cleaning_has_moved_is_found(self):
         self.node = Node(volume_size="64MiB", segment_size="1MiB")
         self.addCleanup(shutil.rmtree, self.node.folder)

@@ -24,6 +24,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dovecot_server import DovecotServer, why_not
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, message, wait_until
+from fixtures.run_tests import long_test
 from fixtures.terminal import progress_of
 
 ALICE = "alice@example.test"
@@ -676,6 +677,7 @@ class TransferTest(unittest.TestCase):
             self.assertIn("imported 2 mails", again.stdout)
 
     @unittest.skipIf(why_not(), why_not())
+    @long_test
     def test_what_a_real_dovecot_has_compressed_is_imported(self):
         node = self.node()
         texts = [mail_text(number, size).replace(b"\n", b"\r\n") for number, size in ((1, 200), (2, 200_000))]
@@ -759,6 +761,7 @@ class TransferTest(unittest.TestCase):
         node.run("import", "maildir", ALICE, source)
         self.check_numbered(node, 600)
 
+    @long_test
     def test_an_mbox_import_that_is_killed_goes_on(self):
         with open(self.path("mbox"), "wb") as file:
             file.write(b"From x Tue Nov 14 22:13:20 2023\nX-IMAP: %d 0000004999\nSubject: DON'T DELETE THIS MESSAGE\n\nx\n\n" % VALIDITY)
@@ -771,6 +774,7 @@ class TransferTest(unittest.TestCase):
         node.run("import", "mbox", ALICE, self.path("mbox"))
         self.check_numbered(node, 600)
 
+    @long_test
     def test_an_imap_import_that_is_killed_goes_on(self):
         old, new = self.node(), self.node()
         old.run("import", "maildir", ALICE, self.numbered_maildir(600))
@@ -779,6 +783,7 @@ class TransferTest(unittest.TestCase):
         self.import_imap(new, old.ports["imap"], "--no-verify-tls")
         self.check_numbered(new, 600, BOB)
 
+    @long_test
     def test_exports_that_are_killed_go_on(self):
         node = self.node()
         node.run("import", "maildir", ALICE, self.numbered_maildir(600))

@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "async/side_by_side.h"
+#include "base/sample_testing.h"
 #include "sim/fronts/site.h"
 #include "sim/seeds.h"
 
@@ -188,7 +189,7 @@ class Story {
 };
 
 void TellStories(Kind kind) {
-  Seeds seeds(kSeeds);
+  Seeds seeds(base::SampleOrWhole(kSeeds / 4, kSeeds));
   Counts counts;
   std::uint64_t runs = 0;
   for (std::uint64_t seed = 0; !testing::Test::HasFailure() && seeds.Next(seed); ++runs) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_testing.h"
 #include "filter/sender/dkim/signature_canonical_check.h"
 #include "filter/sender/dkim/signature_testing.h"
 
@@ -120,7 +121,7 @@ TEST(DkimSigner, MakesASignatureThatOnlyTheSameMailPasses) {
   SignatureRig rig;
   const DkimSigner signer = rig.Signer(TestEd25519Key(), "example.org", "mail");
   int passed = 0;
-  for (int round = 0; round < 2000; ++round) {
+  for (int round = 0; round < base::SampleOrWhole(400, 2000); ++round) {
     SCOPED_TRACE(testing::Message() << "seed " << kSeed << ", round " << round);
     const std::string mail = RandomMail(&random);
     const std::string field = signer.Sign(mail, DigestOfBody(mail), kTestNow);
@@ -137,7 +138,7 @@ TEST(DkimSigner, MakesASignatureThatOnlyTheSameMailPasses) {
     forged[random.Below(forged.size() - 2)] ^= 1;
     if (forged != field) EXPECT_NE(Verified(&rig, forged + mail), State::kPass) << forged;
   }
-  EXPECT_GT(passed, 20);
+  EXPECT_GT(passed, base::SampleOrWhole(3, 20));
 }
 
 TEST(DkimSigner, SaysWhyItCannotSign) {
