@@ -30,60 +30,57 @@ ConfigKey OneOf(std::vector<std::string_view> words, ConfigKey key) {
 // What the node is, and what it keeps where.
 std::vector<ConfigKey> StorageKeys() {
   return {
-      {"dev", &C::dev, "Allows what only a developer wants: `auto_create_accounts` and `[[account]]`."},
-      {"hostname", &C::hostname, "The node's name in greetings and Received fields. Empty: the machine's name."},
+      {"dev", &C::dev, "Enables development-only settings: `mail.auto_create_accounts` and `[[account]]`."},
+      {"hostname", &C::hostname,
+       "The node's name in SMTP greetings and Received fields (Postfix: `myhostname`). Empty: the machine's name."},
       {"data_folder", &C::data_folder,
-       "Folder of everything the node writes: volume, index, epochs, certificate, control socket."},
+       "Directory for everything the node writes: volume, index, epochs, self-signed certificate and control socket."},
       {"control_socket", &C::control_socket,
-       "Unix socket (mode 0660) for `posthorn user`, `queue`, `status`. Empty: `control.sock` in `data_folder`."},
+       "Unix socket (mode 0660) used by commands such as `posthorn status`. Empty: `control.sock` in `data_folder`."},
       {"run_as", &C::run_as,
-       "User, or `user:group`, that a node started by root becomes once its ports and its volume are open. With `dev = "
-       "true` it stays root. Started by anybody else it stays who it is."},
+       "User or `user:group` that a node started as root switches to after opening its ports and its volume. It has no "
+       "effect with `dev = true`, or if another user starts the node."},
       OneOf({"debug", "info", "warning", "error"},
-            {"log.level", &C::log_level, "`debug`, `info`, `warning` or `error`.", kReload}),
+            {"log.level", &C::log_level, "Lowest severity that is logged: `debug`, `info`, `warning` or `error`.",
+             kReload}),
       {"log.steps_over_ms", &C::log_steps_over_ms,
-       "To find the cause of delays: logs each step of the engine's and the sessions' threads that takes so "
-       "many milliseconds of the processor's time (`long_step`). 0: nobody looks, which is quicker."},
+       "For diagnosing latency: logs `long_step` whenever a task blocks the engine thread or a session thread for this "
+       "many milliseconds of CPU time. 0 turns the measurement off, which is faster."},
       {"volume.path", &C::volume_path,
-       "File or raw block device that holds the mail. Empty: `volume.mffs` in `data_folder`. The first start makes the "
-       "file."},
-      Size({"volume.size", &C::volume_size, "Size of a volume file that is made. A block device is used whole."}),
+       "File or raw block device that holds the mail. The file is created at the first start. Empty: `volume.mffs` in "
+       "`data_folder`."},
+      Size({"volume.size", &C::volume_size, "Size of a new volume file. A block device is always used whole."}),
       Size({"volume.segment_size", &C::volume_segment_size,
-            "Segment size of a volume that is made; a multiple of 1MiB. 0: by its size, 16MiB for 16GiB."}),
-      OneOf({"auto", "io_uring", "threads"},
-            {"volume.io", &C::volume_io,
-             "`auto`, `io_uring` or `threads`: how the device is driven. `auto` takes io_uring and falls back with a "
-             "warning."}),
+            "Segment size of a new volume, a multiple of 1MiB. 0: derived from the volume size (16MiB for 16GiB)."}),
+      OneOf({"auto", "io_uring", "threads"}, {"volume.io", &C::volume_io,
+                                              "Disk I/O backend: `io_uring`, `threads`, or `auto`, which tries "
+                                              "io_uring and falls back to threads with a warning."}),
       {"volume.scrub_days", &C::volume_scrub_days,
-       "Every sector in use is read and verified once in so many days, in the background. 0: only by `posthorn mffs "
-       "scrub`."},
-      OneOf(
-          {"auto", "write"},
-          {"volume.zero_fill", &C::volume_zero_fill,
-           "How a volume file that is made gets its zeroes. `auto`: by the disk where it and the kernel can (Linux 6.17), "
-           "else as `write`: written ahead of use, in the background."}),
-      Size(
-          {"volume.bytes_per_second", &C::volume_bytes_per_second,
-           "For benchmarks: makes the disk as slow as so many bytes a second, read and written. 0: it is as fast as it "
-           "is."}),
+       "The background scrub verifies every used sector once in this many days. 0: only `posthorn mffs scrub` does."},
+      OneOf({"auto", "write"},
+            {"volume.zero_fill", &C::volume_zero_fill,
+             "How a new volume file is zeroed. `write` writes zeroes in the background, ahead of use. `auto` lets the "
+             "disk do it if the disk and the kernel (Linux 6.17) can, and otherwise acts like `write`."}),
+      Size({"volume.bytes_per_second", &C::volume_bytes_per_second,
+            "For benchmarks: throttles the disk to this many bytes per second, reads and writes together. 0: no "
+            "limit."}),
       {"history.keep_days", &C::history_keep_days,
-       "For so many days `posthorn trace` knows what became of a mail. 0: nothing is kept.", kReload},
-      Size(
-          {"history.space_max", &C::history_space_max,
-           "Space of the volume that this may take: of more the oldest goes, and all of it rather than refuse mail. 0: a "
-           "tenth of the volume.",
-           kReload}),
+       "Number of days of delivery history kept for `posthorn trace`. 0: no history.", kReload},
+      Size({"history.space_max", &C::history_space_max,
+            "Maximum volume space for the history. The oldest events are dropped first, and all of them before mail "
+            "would be refused. 0: a tenth of the volume.",
+            kReload}),
       Size({"memory.mail_buffers", &C::memory_mail_buffers,
-            "Memory for mail in flight, all sessions together. When it is used up, new mail waits, then gets 451."}),
-      Size({"memory.index", &C::memory_index, "Memory of the mailbox index (RocksDB: write buffers and cache)."}),
-      Size(
-          {"memory.mailboxes", &C::memory_mailboxes,
-           "Memory for mailboxes that clients have opened, at most: 40 bytes a message, and the header fields that clients "
-           "list. Those that were not used for longest leave it first."}),
-      NumberOrWord(
-          {"session_threads", &C::session_threads,
-           "Threads for the sessions of SMTP, IMAP and POP3, beside the one of volume, log and queue. 0: they run on that "
-           "one, which takes thousands of mails a second. `\"auto\"`: 0 on up to two cores, else one less than there are."}),
+            "Memory for messages in transit, shared by all sessions. When it is used up, new mail waits and then gets "
+            "451."}),
+      Size({"memory.index", &C::memory_index, "Memory for the mailbox index (RocksDB write buffers and cache)."}),
+      Size({"memory.mailboxes", &C::memory_mailboxes,
+            "Maximum size of the LRU cache of open mailboxes. It needs 40 bytes per message, plus the header fields "
+            "that clients list."}),
+      NumberOrWord({"session_threads", &C::session_threads,
+                    "Number of threads for SMTP, IMAP and POP3 sessions, in addition to the engine thread that runs "
+                    "storage and the queue. With 0, sessions run on the engine thread, which handles thousands of "
+                    "messages per second. `\"auto\"`: 0 on up to two CPUs, otherwise the number of CPUs minus one."}),
   };
 }
 
@@ -91,23 +88,29 @@ std::vector<ConfigKey> StorageKeys() {
 std::vector<ConfigKey> MailKeys() {
   return {
       {"mail.domains", &C::domains,
-       "The domains whose mail is delivered here. The first is that of names without one; if there is none, the domain "
-       "in `/etc/mailname`, else the host name.",
+       "Local domains, whose mail is delivered here (Postfix: `mydestination`, `virtual_mailbox_domains`). The first "
+       "one is appended to unqualified addresses (`myorigin`); if the list is empty, the domain in `/etc/mailname` is, "
+       "or else the host name.",
        kReload},
       {"mail.spool_folder", &C::spool_folder,
-       "Folder in which `sendmail` leaves mail while the node is down. Empty: `/var/spool/posthorn` with the default "
-       "`data_folder`, else `spool` in it."},
+       "Directory in which `sendmail` spools mail while the node is down. Empty: `/var/spool/posthorn` with the "
+       "default `data_folder`, otherwise `spool` in `data_folder`."},
       {"mail.auto_create_accounts", &C::auto_create_accounts,
-       "Domains whose accounts are made at their first mail. Only with `dev = true`.", kReload},
+       "Domains in which an account is created when its first mail arrives. Requires `dev = true`.", kReload},
       {"mail.postmaster", &C::postmaster,
-       "Account that gets mail to postmaster of every domain, and to root where nobody else does. Empty: the account "
-       "postmaster@DOMAIN.",
+       "Account that receives mail for postmaster in every domain, and for root if nobody else does. Empty: the "
+       "account postmaster@DOMAIN.",
        kReload},
-      {"mail.recipient_delimiter", &C::recipient_delimiter, "One character: `user+anything` goes to `user`.", kReload},
-      Size({"mail.size_max", &C::mail_size_max, "Largest mail accepted.", kReload}),
+      {"mail.recipient_delimiter", &C::recipient_delimiter,
+       "One character for plus addressing (subaddressing): `user+anything` is delivered to `user`.", kReload},
+      Size({"mail.size_max", &C::mail_size_max, "Largest message accepted (Postfix: `message_size_limit`).", kReload}),
       {"mail.recipients_max", &C::recipients_max,
-       "Recipients of one mail, aliases counted with all they lead to: 100 (RFC 5321) to 1000.", kReload},
-      {"mail.hops_max", &C::hops_max, "Received fields a mail may have before it counts as going in circles.", kReload},
+       "Maximum number of recipients per message, after alias expansion: 100 (RFC 5321) to 1000 (Postfix: "
+       "`smtpd_recipient_limit`).",
+       kReload},
+      {"mail.hops_max", &C::hops_max,
+       "Maximum number of Received fields before a message is rejected as a mail loop (Postfix: `hopcount_limit`).",
+       kReload},
   };
 }
 
@@ -115,18 +118,18 @@ std::vector<ConfigKey> MailKeys() {
 std::vector<ConfigKey> QuotaKeys() {
   return {
       Size({"quota.bytes", &C::quota_bytes,
-            "What an account may store, all its mailboxes together, Trash and Junk too. 0: any amount. `posthorn user "
-            "quota` gives an account another limit.",
+            "Default storage quota of an account, for all its mailboxes including Trash and Junk (Dovecot: "
+            "`quota_rule`). 0: no limit. `posthorn user quota` overrides it for one account.",
             kReload}),
-      {"quota.mails", &C::quota_mails, "How many mails an account may store. 0: any number.", kReload},
-      OneOf(
-          {"tempfail", "reject"},
-          {"quota.when_full", &C::quota_when_full,
-           "What becomes of mail for an account without room: `tempfail` (452 4.2.2: it waits at its sender's, or in the "
-           "queue, and is tried again) or `reject` (552 5.2.2: it goes back to its sender at once).",
-           kReload}),
+      {"quota.mails", &C::quota_mails, "Default limit on the number of messages in an account. 0: no limit.", kReload},
+      OneOf({"tempfail", "reject"}, {"quota.when_full", &C::quota_when_full,
+                                     "What happens to mail for an account that is over quota: `tempfail` defers it "
+                                     "(452 4.2.2, or a retry from the queue), and `reject` bounces it (552 5.2.2).",
+                                     kReload}),
       {"quota.warn_at", &C::quota_warn_at,
-       "At these percentages of its limit an account gets a mail that warns of it. Empty: none.", kReload},
+       "Percentages of the quota at which the user gets a warning by mail (Dovecot: `quota_warning`). Empty: no "
+       "warnings.",
+       kReload},
   };
 }
 
@@ -134,38 +137,40 @@ std::vector<ConfigKey> QuotaKeys() {
 std::vector<ConfigKey> AddressKeys() {
   return {
       {"mail.domain_aliases", &C::domain_aliases,
-       "Other names of domains: `\"example.net = example.org\"` takes mail for anybody at example.net as if it were "
-       "for the same name at example.org.",
+       "Alias domains: `\"example.net = example.org\"` treats mail for any name at example.net as mail for the same "
+       "name at example.org.",
        kReload},
       {"mail.relay_domains", &C::relay_domains,
-       "Domains whose mail is taken from anybody and sent on to another server.", kReload},
+       "Domains whose mail is accepted from anybody and relayed to another server, as on a gateway or backup MX "
+       "(Postfix: `relay_domains`).",
+       kReload},
       {"mail.alias_files", &C::alias_files,
-       "Files in the format of `/etc/aliases`: aliases of the first domain of `mail.domains`.", kReload},
+       "Files in `/etc/aliases` format, with aliases for the first domain of `mail.domains` (Postfix: `alias_maps`).",
+       kReload},
       {"mail.virtual_files", &C::virtual_files,
-       "Files of addresses, each with where its mail goes: `info@example.org  alice, bob@example.com`, and catch-alls "
-       "of domains: `@example.org  alice`.",
+       "Files of virtual aliases such as `info@example.org  alice, bob@example.com`, and of catch-alls such as "
+       "`@example.org  alice` (Postfix: `virtual_alias_maps`).",
        kReload},
       {"mail.relay_recipient_files", &C::relay_recipient_files,
-       "Files of the addresses that exist in `mail.relay_domains`, one a line, or `@domain`: others are refused. None: "
-       "all are taken.",
+       "Files that list the valid addresses in `mail.relay_domains`, one address or `@domain` per line; all others are "
+       "rejected (Postfix: `relay_recipient_maps`). Empty: every address is accepted.",
        kReload},
       {"mail.trusted_networks", &C::trusted_networks,
-       "Networks whose clients may send mail to anywhere without a login (Postfix's mynetworks): "
-       "`\"192.0.2.0/24\"`, `\"::1\"`. They need no HELO either, as some devices send none.",
+       "Networks whose clients may relay without logging in (Postfix: `mynetworks`): `\"192.0.2.0/24\"`, `\"::1\"`. "
+       "They may also omit HELO, as some devices do.",
        kReload},
       {"callout.relay_domains", &C::callout_relay_domains,
-       "At RCPT for an address of `mail.relay_domains`, asks the server that its mail goes to whether it takes it, and "
-       "refuses what that refuses. Clients that may relay are not kept waiting for it.",
+       "Verifies each recipient in `mail.relay_domains` at RCPT by asking the destination server, and rejects what "
+       "that server rejects (Postfix: `reject_unverified_recipient`). Clients that may relay skip the check.",
        kReload},
-      OneOf(
-          {"refuse", "accept"},
-          {"callout.without_answer", &C::callout_without_answer,
-           "What happens to an address whose server is down, slow or says 4xx: `refuse` it for now (451), or `accept` it.",
-           kReload}),
-      {"callout.deadline", &C::callout_deadline, "How long the server may take to answer.", kReload},
+      OneOf({"refuse", "accept"}, {"callout.without_answer", &C::callout_without_answer,
+                                   "What happens to a recipient whose server is down, slow or answers 4xx: `refuse` "
+                                   "defers it with 451, and `accept` accepts it.",
+                                   kReload}),
+      {"callout.deadline", &C::callout_deadline, "Timeout for one recipient verification.", kReload},
       {"callout.taken_ttl", &C::callout_taken_ttl,
-       "How long a yes is remembered (in memory), also while the server is down.", kReload},
-      {"callout.refused_ttl", &C::callout_refused_ttl, "How long a no is remembered.", kReload},
+       "How long a positive result is cached in memory. It is also used while the server is down.", kReload},
+      {"callout.refused_ttl", &C::callout_refused_ttl, "How long a negative result is cached.", kReload},
   };
 }
 
@@ -173,116 +178,133 @@ std::vector<ConfigKey> AddressKeys() {
 std::vector<ConfigKey> SubmissionKeys() {
   return {
       {"submission.check_sender", &C::submission_check_sender,
-       "Clients that have logged in may send as their account, its sub-addresses and aliases, and what "
-       "`submission.sender_login_files` gives them, but as nobody else.",
+       "Restricts the envelope sender of an authenticated client to its account, its subaddresses, its aliases and the "
+       "addresses granted in `submission.sender_login_files` (Postfix: `reject_sender_login_mismatch`).",
        kReload},
-      {"submission.check_from", &C::submission_check_from, "The same for the addresses in the From field.", kReload},
+      {"submission.check_from", &C::submission_check_from,
+       "Applies the same restriction to the addresses in the From field.", kReload},
       {"submission.sender_login_files", &C::sender_login_files,
-       "Files of addresses, or `@domain`, each with the accounts that may send as them too: "
-       "`news@example.org  alice, bob`.",
+       "Files that map an address or `@domain` to further accounts that may send as it: `news@example.org  alice, bob` "
+       "(Postfix: `smtpd_sender_login_maps`).",
        kReload},
       {"submission.mails_per_hour", &C::submission_mails_per_hour,
-       "Mails that an account may send in an hour. 0: any number.", kReload},
+       "Rate limit: messages per account and hour. 0: no limit.", kReload},
       {"submission.recipients_per_hour", &C::submission_recipients_per_hour,
-       "Recipients, of all its mails together, that an account may send to in an hour. 0: any number.", kReload},
+       "Rate limit: recipients per account and hour, over all its messages. 0: no limit.", kReload},
   };
 }
 
-// What becomes of mail from strangers. docs/filter.md
+// Thresholds and steps of the spam filter. docs/filter.md
 std::vector<ConfigKey> FilterTableKeys() {
   return {
       {"filter.enabled", &C::filter_enabled,
-       "Looks at mail from clients that have not logged in and are not in `mail.trusted_networks`.", kReload},
-      {"filter.suspect_at", &C::filter_suspect_at, "From so many points on a mail is taken for spam and goes to Junk.",
+       "Runs the spam filter on mail from clients that have not logged in and are not in `mail.trusted_networks`.",
        kReload},
+      {"filter.suspect_at", &C::filter_suspect_at,
+       "Spam threshold: a message with at least this score is delivered to Junk.", kReload},
       {"filter.held_at", &C::filter_held_at,
-       "From so many points on a mail is held in the queue until an operator releases or removes it.", kReload},
+       "Quarantine threshold: a message with at least this score is held in the queue. An administrator can release or "
+       "remove it, and its recipient can release it from the digest.",
+       kReload},
       {"filter.learn_kept", &C::filter_learn_kept,
-       "Learns mail that users read and keep, and mail from correspondents, as good "
-       "([filter.md](filter.md#mail-that-users-keep)).",
+       "Trains the classifier on mail that users read and keep, and on mail from their correspondents, as ham.",
        kReload},
       {"filter.kept_after", &C::filter_kept_after,
-       "How long a mail must stay after it was read or archived to count as kept. At most 30 days.", kReload},
+       "How long a message must stay after it was read or archived to count as kept. At most 30 days.", kReload},
       {"filter.dns_wait", &C::filter_dns_wait,
-       "How long a mail waits for the DNS before it is judged without what is missing. DMARC may take half as long again.",
+       "Timeout for the filter's DNS lookups; the message is then scored without the missing results. DMARC may take "
+       "1.5 times as long.",
        kReload},
-      OneOf(
-          {"never", "under_load", "always"},
-          {"filter.after_commit", &C::filter_after_commit,
-           "When mail is accepted first and judged from the queue: `never`, `under_load` (the processor has more to do "
-           "than it can) or `always`.",
-           kReload}),
+      OneOf({"never", "under_load", "always"}, {"filter.after_commit", &C::filter_after_commit,
+                                                "When mail is accepted first and scanned later, from the queue: "
+                                                "`never`, `under_load` (while the CPU is overloaded) or `always`.",
+                                                kReload}),
       {"filter.steps_off", &C::filter_steps_off,
-       "Steps of the filter that are left out, of `header`, `attachment`, `signals`, `reverse_dns`, `spf`, `dkim`, "
-       "`dmarc` and `learn` ([filter.md](filter.md#leaving-steps-out)).",
+       "Filter steps to disable: any of `header`, `attachment`, `signals`, `reverse_dns`, `spf`, `dkim`, `dmarc` and "
+       "`learn`.",
        kReload},
+  };
+}
+
+// The lists and rules that the filter uses, and its quarantine.
+std::vector<ConfigKey> FilterListKeys() {
+  return {
       {"filter.dns_lists", &C::filter_dns_lists,
-       "DNS lists that clients are looked up in, each with its points: `\"bl.example.org=127.0.0.[2..11] 3\"`, or "
-       "below 0 for an allowlist: `\"good.example.org -2\"` ([dns-lists.md](dns-lists.md)).",
+       "DNSBLs (RBLs) for client addresses, each with its score: `\"bl.example.org=127.0.0.[2..11] 3\"`. A negative "
+       "score makes it an allowlist (DNSWL): `\"good.example.org -2\"` (Postfix: `postscreen_dnsbl_sites`).",
        kReload},
       {"filter.dns_domain_lists", &C::filter_dns_domain_lists,
-       "DNS lists that the domains of senders and links are looked up in: `\"dbl.example.org 5\"`, or with `links` or "
-       "`senders` after the points for these alone.",
+       "Domain blocklists (RHSBL, URIBL) for the domains of senders and links: `\"dbl.example.org 5\"`. Add `links` or "
+       "`senders` after the score to check only those.",
        kReload},
       {"filter.dns_list_keys", &C::filter_dns_list_keys,
-       "File with the secret keys of DNS lists, `NAME KEY` on each line. A list names its key as "
+       "File with the secret access keys of DNSBLs, one `NAME KEY` per line. A list refers to its key as "
        "`\"{NAME}.bl.example.org 3\"`.",
        kReload},
-      {"filter.rules", &C::filter_rules,
-       "File of your own rules ([filter.md](filter.md#rules-of-your-own)), read again at each reload.", kReload},
+      {"filter.rules", &C::filter_rules, "File with your own filter rules (Postfix: `header_checks`, `body_checks`).",
+       kReload},
       {"filter.domain_lists", &C::filter_domain_lists,
-       "File that adds to the built-in lists of URL shorteners, hosting domains, cheap top-level domains, free mail "
-       "providers and brands ([filter-signals.md](filter-signals.md#domain-lists)), read again at each reload.",
+       "File that extends the built-in lists of URL shorteners, hosting domains, cheap top-level domains, free mail "
+       "providers and brands.",
        kReload},
       {"filter.digest", &C::filter_digest,
-       "When users are told each day what new mail is held for them, in the server's local time; `off`: never.",
-       kReload},
+       "Local time of day at which users get a digest of their newly quarantined mail, or `off`.", kReload},
       {"filter.held_days", &C::filter_held_days,
-       "How many days mail that the filter holds is kept. It ends only after a digest has named that day. 0: for ever.",
+       "Number of days that quarantined mail is kept. It expires only after a digest has announced the date. 0: "
+       "forever.",
        kReload},
       {"filter.relays_in_front", &C::filter_relays_in_front,
-       "Servers of yours that take mail from outside and hand it on to this one: `\"192.0.2.25\"`, `\"10.1.0.0/24\"`. "
-       "Their mail is looked at too, by who brought it to them.",
+       "Your inbound gateways, which receive mail from outside and relay it to this server: `\"192.0.2.25\"`, "
+       "`\"10.1.0.0/24\"`. Their mail is filtered too, by the address of the client that connected to them.",
        kReload},
+  };
+}
+
+// External filters, lists of senders, spam traps and DMARC.
+std::vector<ConfigKey> FilterPolicyKeys() {
+  return {
       {"filter.rspamd", &C::filter_rspamd,
-       "Rspamd, which is asked about each mail too: where its worker `normal` listens, as `127.0.0.1:11333`, or the "
-       "path of its socket. Empty: it is not asked.",
+       "Address of Rspamd's `normal` worker, such as `127.0.0.1:11333`, or the path of its socket. Empty: Rspamd is "
+       "not used.",
        kReload},
       {"filter.clamd", &C::filter_clamd,
-       "ClamAV's daemon, which looks for viruses: the path of its socket, as `/run/clamav/clamd.ctl`, or an address "
-       "with a port.",
+       "ClamAV daemon for virus scanning: a socket path such as `/run/clamav/clamd.ctl`, or an address and port. "
+       "Empty: no virus scan.",
        kReload},
       {"filter.milters", &C::filter_milters,
-       "Milters, as opendkim, in their order: paths of sockets, or addresses with ports.", kReload},
+       "Milters such as OpenDKIM, in order: socket paths, or addresses with ports (Postfix: `smtpd_milters`).",
+       kReload},
       {"filter.milters_defer", &C::filter_milters_defer,
-       "Defers a mail with `451` when a milter asks for that, as one that greylists does. Else the mail is judged "
-       "without that milter.",
+       "Defers a message with `451` when a milter asks for that, as a greylisting milter does. Otherwise the message "
+       "is scored without that milter.",
        kReload},
       {"filter.others_wait", &C::filter_others_wait,
-       "How long a mail waits for these other filters, at most, before it is judged without them.", kReload},
-      {"filter.others_refuse", &C::filter_others_refuse, "Refuses a mail that another filter rejects. Else it is held.",
-       kReload},
+       "Timeout for the external filters (Rspamd, ClamAV, milters); the message is then scored without them.", kReload},
+      {"filter.others_refuse", &C::filter_others_refuse,
+       "Rejects a message that an external filter rejects. Otherwise it is quarantined.", kReload},
       {"filter.good_senders", &C::filter_good_senders,
-       "A file with addresses and domains whose mail never goes to Junk, one a line, if SPF or DKIM proves the sender.",
+       "Allowlist (whitelist) file, with one address or domain per line. Their mail never goes to Junk, provided that "
+       "SPF or DKIM authenticates the sender.",
        kReload},
-      {"filter.bad_senders", &C::filter_bad_senders, "The same for those whose mail always goes there.", kReload},
+      {"filter.bad_senders", &C::filter_bad_senders,
+       "Blocklist (blacklist) file in the same format. Mail from these senders always goes to Junk.", kReload},
       {"filter.spam_traps", &C::filter_spam_traps,
-       "Addresses that only spammers write to ([filter.md](filter.md#spam-traps)). They need no account. The filter "
-       "learns their mail as spam at once.",
+       "Spam trap addresses, which only spammers write to. They need no account. The filter learns their mail as spam "
+       "immediately.",
        kReload},
-      {"filter.spam_trap_days", &C::filter_spam_trap_days, "How many days mail to spam traps is kept. 0: for ever.",
+      {"filter.spam_trap_days", &C::filter_spam_trap_days, "Number of days that spam trap mail is kept. 0: forever.",
        kReload},
       {"filter.move_campaigns", &C::filter_move_campaigns,
-       "Moves unread copies of a campaign from inboxes to Junk, once it has hit a spam trap or two users have reported "
-       "it.",
+       "Moves unread messages of a spam campaign from inboxes to Junk once the campaign has hit a spam trap or two "
+       "users have reported it.",
        kReload},
       {"dmarc.enforce", &C::dmarc_enforce,
-       "Refuses mail if its author's domain asks for that (`p=reject`) and neither SPF nor DKIM proves the domain. "
-       "Else it gets points.",
+       "Rejects mail that fails DMARC if the From domain publishes `p=reject`. Otherwise the failure only raises the "
+       "score.",
        kReload},
-      {"dmarc.send_reports", &C::dmarc_send_reports,
-       "Tells domains that ask for it in their DMARC records what mail came in their names.", kReload},
-      {"dmarc.report_every", &C::dmarc_report_every, "How long a time such a report is about, from midnight on (UTC).",
+      {"dmarc.send_reports", &C::dmarc_send_reports, "Sends DMARC aggregate reports to domains that request them.",
+       kReload},
+      {"dmarc.report_every", &C::dmarc_report_every, "Length of the reporting interval, counted from midnight UTC.",
        kReload},
   };
 }
@@ -291,40 +313,41 @@ std::vector<ConfigKey> FilterTableKeys() {
 std::vector<ConfigKey> ForwardKeys() {
   return {
       {"forward.rewrite_sender", &C::forward_rewrite_sender,
-       "Mail from outside that an alias leads to another server gets a sender of yours there (SRS): that of its own "
-       "domain would be refused.",
+       "Rewrites the envelope sender (SRS) of outside mail that an alias forwards to another server, so that it passes "
+       "SPF there.",
        kReload},
       {"forward.seal", &C::forward_seal,
-       "Such mail says what this server found in it (ARC), if the alias's domain has a key for DKIM.", kReload},
+       "Adds an ARC seal with this server's authentication results to such mail, if the alias's domain has a DKIM key.",
+       kReload},
   };
 }
 
 // Where it listens.
 std::vector<ConfigKey> ListenKeys() {
   return {
-      {"smtp.listen", &C::smtp_listen, "Addresses for mail from other servers: `\"192.0.2.1:25\"`, `\"[::]:25\"`."},
+      {"smtp.listen", &C::smtp_listen,
+       "Listen addresses for SMTP from other servers: `\"192.0.2.1:25\"`, `\"[::]:25\"`."},
       {"submission.listen", &C::submission_listen,
-       "Addresses for mail from our users, who log in (RFC 6409), plain with STARTTLS."},
+       "Listen addresses for authenticated submission (RFC 6409) with STARTTLS, usually port 587."},
       {"submission.listen_tls", &C::submission_listen_tls,
-       "Addresses of submission over TLS (RFC 8314), which many clients try first."},
-      {"pop3.listen", &C::pop3_listen, "Addresses of POP3, plain with STLS."},
-      {"pop3.listen_tls", &C::pop3_listen_tls, "Addresses of POP3 over TLS."},
+       "Listen addresses for submission with implicit TLS (RFC 8314), usually port 465. Many clients try this first."},
+      {"pop3.listen", &C::pop3_listen, "Listen addresses for POP3 with STLS."},
+      {"pop3.listen_tls", &C::pop3_listen_tls, "Listen addresses for POP3 with implicit TLS."},
       {"pop3.uidl_format", &C::pop3_uidl_format,
-       "How POP3's unique ids are made of UID (`%u`) and UIDVALIDITY (`%v`), in Dovecot's notation: `X` is "
-       "hexadecimal, `08` a width. Clients fetch all mail again when it changes."},
-      {"imap.listen", &C::imap_listen, "Addresses of IMAP, plain with STARTTLS."},
-      {"imap.listen_tls", &C::imap_listen_tls, "Addresses of IMAP over TLS."},
+       "Format of POP3 UIDLs (Dovecot: `pop3_uidl_format`): `%u` is the UID, `%v` the UIDVALIDITY, `X` means "
+       "hexadecimal and `08` is a width. If it changes, clients download all mail again."},
+      {"imap.listen", &C::imap_listen, "Listen addresses for IMAP with STARTTLS."},
+      {"imap.listen_tls", &C::imap_listen_tls, "Listen addresses for IMAP with implicit TLS."},
       {"http.listen", &C::http_listen,
-       "Addresses of `/metrics`, `/healthz`, `/readyz` and `/queue`. No login: keep it private."},
-      OneOf(
-          {"loopback", "all"},
-          {"http.queue_clients", &C::http_queue_clients,
-           "Who may look at `/queue`, which shows addresses of correspondents: `loopback` (the node's own machine) or "
-           "`all`. To change the queue there takes a key: `posthorn queue page`.",
-           kReload}),
+       "Listen addresses for `/metrics` (Prometheus), `/healthz`, `/readyz`, `/queue` and `/cluster`. There is no "
+       "authentication, so keep them private."},
+      OneOf({"loopback", "all"}, {"http.queue_clients", &C::http_queue_clients,
+                                  "Who may view `/queue`, which shows mail addresses: `loopback` (the node's own "
+                                  "machine) or `all`. Changing the queue there needs a key from `posthorn queue page`.",
+                                  kReload}),
       {"proxy.networks", &C::proxy_networks,
-       "Addresses or networks of load balancers. Their connections must begin with a PROXY header (version 1 or 2), at "
-       "every port but `cluster.listen`. They can claim any client address ([load-balancer.md](load-balancer.md)).",
+       "Addresses or networks of load balancers. Their connections must start with a PROXY protocol header (version 1 "
+       "or 2), on every port except `cluster.listen`. They are trusted to report any client address.",
        kReload},
   };
 }
@@ -332,49 +355,53 @@ std::vector<ConfigKey> ListenKeys() {
 // How clients are served.
 std::vector<ConfigKey> ServiceKeys() {
   return {
-      {"limits.connections", &C::limits_connections, "Connections at once, all protocols together.", kReload},
-      {"limits.connections_per_client", &C::limits_connections_per_client, "Connections at once from one IP address.",
+      {"limits.connections", &C::limits_connections, "Maximum number of concurrent connections, over all protocols.",
+       kReload},
+      {"limits.connections_per_client", &C::limits_connections_per_client,
+       "Maximum number of concurrent connections from one IP address (Postfix: `smtpd_client_connection_count_limit`).",
        kReload},
       {"limits.by_load", &C::limits_by_load,
-       "While there is more to do than the node can, clients and mail are refused for now: strangers and what looks "
-       "like spam first.",
+       "Load shedding: while the node is overloaded it defers connections and mail, starting with unknown clients and "
+       "suspected spam.",
        kReload},
-      {"smtp.command_timeout", &C::smtp_command_timeout, "How long a client may be silent between commands.", kReload},
-      {"smtp.data_timeout", &C::smtp_data_timeout, "How long a client may be silent within a mail.", kReload},
-      OneOf(
-          {"refuse", "normalize"},
-          {"smtp.bare_line_ends", &C::smtp_bare_line_ends,
-           "What happens to DATA with a bare CR or LF, which enables SMTP smuggling: `refuse` it, or `normalize` it to "
-           "CRLF. It is always normalized for clients that have logged in or are in `mail.trusted_networks`, and in BDAT.",
-           kReload}),
+      {"smtp.command_timeout", &C::smtp_command_timeout,
+       "Idle timeout between SMTP commands (Postfix: `smtpd_timeout`).", kReload},
+      {"smtp.data_timeout", &C::smtp_data_timeout, "Idle timeout while a client is sending a message.", kReload},
+      OneOf({"refuse", "normalize"},
+            {"smtp.bare_line_ends", &C::smtp_bare_line_ends,
+             "What happens to DATA with a bare CR or LF, which enables SMTP smuggling: `refuse` it, or `normalize` it "
+             "to CRLF (Postfix: `smtpd_forbid_bare_newline`). It is always normalized in BDAT, and for clients that "
+             "have logged in or are in `mail.trusted_networks`.",
+             kReload}),
       {"smtp.normalize_clients", &C::smtp_normalize_clients,
-       "IP addresses whose bare CR and LF are normalized although others' are refused.", kReload},
-      OneOf(
-          {"auto", "queue"},
-          {"smtp.path", &C::smtp_path,
-           "`auto`: mail whose recipients lie in one partition is delivered directly. `queue`: all mail goes through the "
-           "queue.",
-           kReload}),
-      {"deliver.workers", &C::deliver_workers, "Deliveries from the queue to mailboxes at once.", kReload},
+       "IP addresses whose bare CR and LF are normalized even with `smtp.bare_line_ends = \"refuse\"`.", kReload},
+      OneOf({"auto", "queue"}, {"smtp.path", &C::smtp_path,
+                                "`auto` delivers a message directly, without queuing it, if all its recipients are in "
+                                "one partition. `queue` sends all mail through the queue.",
+                                kReload}),
+      {"deliver.workers", &C::deliver_workers,
+       "Maximum number of concurrent deliveries from the queue to local mailboxes.", kReload},
       {"tls.certificate", &C::tls_certificate,
-       "PEM file with the chain. Empty: a self-signed one in `data_folder`, made at the first start.", kReload},
+       "PEM file with the certificate and its chain. Empty: a self-signed certificate is created in `data_folder` at "
+       "the first start.",
+       kReload},
       {"tls.key", &C::tls_key, "PEM file with the private key.", kReload},
       {"auth.plaintext_on_loopback", &C::auth_plaintext_on_loopback,
-       "Lets clients on a loopback address log in without TLS.", kReload},
-      {"auth.hashing_threads", &C::hashing_threads, "Threads that verify passwords."},
-      {"auth.cache_ttl", &C::auth_cache_ttl, "How long a verified password is remembered (as a keyed hash).", kReload},
-      OneOf(
-          {"auto", "on", "off"},
-          {"auth.scram", &C::auth_scram,
-           "SCRAM-SHA-256. `auto`: offered while all accounts have keys for it. `on`: offered always; accounts without "
-           "keys cannot log in with clients that prefer it. `off`: not offered, and new passwords get no keys.",
-           kReload}),
+       "Allows clients on a loopback address to log in without TLS.", kReload},
+      {"auth.hashing_threads", &C::hashing_threads, "Number of threads that verify password hashes."},
+      {"auth.cache_ttl", &C::auth_cache_ttl,
+       "How long a verified password is cached, as a keyed hash (Dovecot: `auth_cache_ttl`).", kReload},
+      OneOf({"auto", "on", "off"},
+            {"auth.scram", &C::auth_scram,
+             "Whether SCRAM-SHA-256 is offered. `auto`: while all accounts have SCRAM keys. `on`: always, so accounts "
+             "without keys cannot log in with clients that prefer it. `off`: never, and new passwords get no keys.",
+             kReload}),
       {"auth.scram_upgrade", &C::auth_scram_upgrade,
-       "An account without keys for SCRAM gets them when it logs in with its password.", kReload},
+       "Adds SCRAM keys to an account that has none when it logs in with its password.", kReload},
       {"auth.shared_networks", &C::auth_shared_networks,
-       "Networks that many people share, such as an office behind NAT or a web mail: `\"192.0.2.7\"`, "
-       "`\"10.1.0.0/16\"`. "
-       "Failed logins from there slow down logins to the same account only.",
+       "Networks that many users share, such as an office behind NAT or a webmail server: `\"192.0.2.7\"`, "
+       "`\"10.1.0.0/16\"`. For these, the brute-force protection slows down only logins to the account that had "
+       "failures.",
        kReload},
   };
 }
@@ -383,65 +410,68 @@ std::vector<ConfigKey> ServiceKeys() {
 std::vector<ConfigKey> OutgoingKeys() {
   return {
       {"deliver.routes", &C::routes,
-       "Where mail for others goes that shall not go where the DNS says: a domain, a space and a next hop, as "
-       "`\"example.com smtp:192.0.2.7:25\"`. The domain: `example.com` that one alone, `.example.com` all below it, "
-       "`*` all others (a smarthost). The next hop: `smtp:HOST:PORT`, `lmtp:HOST:PORT`, `lmtp:/path/of/socket`, "
-       "`mx:DOMAIN`. HOST is a name, an IPv4 address or an IPv6 address in brackets.",
+       "Routes that override the MX lookup (Postfix: `relayhost`, `transport_maps`). Each is a domain, a space and a "
+       "next hop: `\"example.com smtp:192.0.2.7:25\"`. `example.com` matches that domain, `.example.com` its "
+       "subdomains, and `*` all others (a relay host or smarthost). The next hop is `smtp:HOST:PORT`, "
+       "`lmtp:HOST:PORT`, `lmtp:/path/of/socket` or `mx:DOMAIN`. HOST is a name, an IPv4 address, or an IPv6 address "
+       "in brackets.",
        kReload},
       {"deliver.remote_workers", &C::remote_workers,
-       "Deliveries to other servers that are worked at at once: at most 20 to each of them, 5 to one that is slow "
-       "(over 5 s a mail), fewer to one that fails. Those whose server keeps silent do not count, up to 10,000 of them.",
+       "Maximum number of concurrent outgoing deliveries. One destination gets at most 20, a slow one (over 5 s per "
+       "message) 5, and a failing one fewer. Up to 10,000 deliveries that wait for an unresponsive server do not "
+       "count.",
        kReload},
       {"deliver.connect_timeout", &C::connect_timeout,
-       "How long a connection to another server may take before the next of its addresses is tried.", kReload},
-      OneOf(
-          {"any", "ipv4", "ipv6"},
-          {"deliver.ip_versions", &C::ip_versions,
-           "Over what mail goes to other servers: `any`, `ipv4` or `ipv6`. Large providers refuse mail over IPv6 from an "
-           "address without a name (PTR): then `ipv4`. Next hops that `deliver.routes` names by address are reached all "
-           "the same.",
-           kReload}),
+       "Timeout for connecting to another server before its next address is tried (Postfix: `smtp_connect_timeout`).",
+       kReload},
+      OneOf({"any", "ipv4", "ipv6"},
+            {"deliver.ip_versions", &C::ip_versions,
+             "IP versions for outgoing mail: `any`, `ipv4` or `ipv6` (Postfix: `inet_protocols`). Choose `ipv4` if "
+             "your IPv6 address has no PTR record, because large providers reject such mail. It does not apply to next "
+             "hops given by address in `deliver.routes`.",
+             kReload}),
       {"deliver.source_addresses", &C::source_addresses,
-       "Addresses of this machine that mail to other servers comes from: one IPv4 address, one IPv6 address or both. "
-       "Empty: the system chooses.",
+       "Source addresses for outgoing mail: one IPv4 address, one IPv6 address, or both (Postfix: "
+       "`smtp_bind_address`). Empty: the system chooses.",
        kReload},
       {"deliver.dane", &C::deliver_dane,
-       "Where the DNS vouches for the certificate of a mail host (TLSA records), mail goes to nobody else. Needs a "
-       "DNS server on this machine that checks signatures, or `dns.validate` or `dns.from_root`.",
+       "Enforces DANE: if an MX host has signed TLSA records, its certificate must match them. Needs a validating "
+       "resolver on this machine, `dns.validate` or `dns.from_root`.",
        kReload},
-      {"deliver.mta_sts", &C::deliver_mta_sts,
-       "Where a domain has a policy for its mail hosts (MTA-STS), mail goes to nobody else.", kReload},
+      {"deliver.mta_sts", &C::deliver_mta_sts, "Enforces the MTA-STS policies of recipient domains.", kReload},
       {"deliver.tls_reports", &C::deliver_tls_reports,
-       "Sends domains that want it (`_smtp._tls`) a report a day of how TLS with their servers went.", kReload},
+       "Sends a daily TLS report (TLSRPT) to domains that request one in `_smtp._tls`.", kReload},
       {"deliver.mx_port", &C::mx_port,
-       "Port of the servers that the DNS names. Other than 25 only for tests; with `dev = true` they may be at "
-       "loopback addresses too."},
+       "Port on which MX hosts are contacted. Change it only for tests; with `dev = true`, MX hosts may also have "
+       "loopback addresses."},
       {"queue.retry_min", &C::retry_min,
-       "How long mail waits after its first attempt that failed; after each one twice as long, and a fifth more or "
-       "less.",
+       "Delay before the first retry (Postfix: `minimal_backoff_time`). It doubles with each attempt, with 20 % "
+       "jitter.",
        kReload},
-      {"queue.retry_max", &C::retry_max, "How long mail waits between two attempts at most.", kReload},
+      {"queue.retry_max", &C::retry_max, "Maximum delay between two attempts (Postfix: `maximal_backoff_time`).",
+       kReload},
       {"queue.lifetime", &C::queue_lifetime,
-       "How long mail is tried before it goes back to its sender; RFC 5321 asks for four or five days. Older mail that "
-       "is released has eight attempts more.",
+       "How long delivery is retried before a message bounces (Postfix: `maximal_queue_lifetime`); RFC 5321 recommends "
+       "four to five days. An older message that is released gets eight more attempts.",
        kReload},
       {"queue.served_within", &C::served_within,
-       "How long mail that is due waits for other mail to go first, at most: also newsletters and what looks like "
-       "spam.",
+       "Longest time that a message which is due can be delayed by higher-priority mail. This also covers bulk mail "
+       "and suspected spam.",
        kReload},
       {"queue.delay_notice_after", &C::delay_notice_after,
-       "When senders are told that their mail still waits: once, if they asked for it (NOTIFY=DELAY), or are ours "
-       "and asked for nothing.",
+       "Age at which a message causes a single delay warning (Postfix: `delay_warning_time`). It goes to senders who "
+       "asked for it (NOTIFY=DELAY), and to our own users if they gave no NOTIFY.",
        kReload},
       {"dns.servers", &C::dns_servers,
-       "DNS servers to ask, in this order, the next one only while those before it fail: `\"192.0.2.53\"`, "
-       "`\"127.0.0.1@5353\"`. Empty: those of /etc/resolv.conf, also after it has changed.",
+       "DNS resolvers, in order of preference: `\"192.0.2.53\"`, `\"127.0.0.1@5353\"`. A later one is used only while "
+       "the earlier ones fail. Empty: those in /etc/resolv.conf, which is watched for changes.",
        kReload},
       {"dns.from_root", &C::dns_from_root,
-       "Asks no such server, but the root's and those they name, and checks DNSSEC signatures.", kReload},
+       "Resolves names recursively from the root servers and validates DNSSEC, instead of using `dns.servers`.",
+       kReload},
       {"dns.validate", &C::dns_validate,
-       "Checks DNSSEC signatures also of what those servers say. They must pass signatures on, as unbound, BIND and "
-       "Knot do; a name whose signatures are missing or wrong is not found.",
+       "Validates DNSSEC on the answers of `dns.servers`. They must pass signatures through, as Unbound, BIND and Knot "
+       "do. A lookup with missing or wrong signatures fails.",
        kReload},
   };
 }
@@ -450,23 +480,23 @@ std::vector<ConfigKey> OutgoingKeys() {
 std::vector<ConfigKey> ClusterKeys() {
   return {
       {"cluster.listen", &C::cluster_listen,
-       "Addresses at which other nodes of the cluster reach this one, such as `\"192.0.2.1:7770\"`. Nobody else gets "
-       "in there. Empty: the node is alone."},
+       "Listen addresses for replication and other traffic between nodes, such as `\"192.0.2.1:7770\"`. Only members "
+       "of the cluster can use them. Empty: a standalone node."},
       {"cluster.addresses", &C::cluster_addresses,
-       "The same addresses as the other nodes see them, the best first, where they see others than those of "
-       "`cluster.listen`. Empty: they see the same."},
+       "Addresses at which other nodes reach this one, best first, if they differ from `cluster.listen` (for example "
+       "behind NAT)."},
       {"cluster.zone", &C::cluster_zone,
-       "What fails together with this node, such as its rack or room. Copies of mail are to lie in different zones."},
+       "This node's failure domain, such as its rack or data center. Replicas are placed in different zones where "
+       "possible."},
       {"cluster.lost_after", &C::cluster_lost_after,
-       "How long another node may be silent, or this one's disk slow, before others take its copies."},
+       "How long another node may be unreachable, or this node's disk slow, before its replicas are rebuilt on other "
+       "nodes."},
       {"cluster.copies_min", &C::cluster_copies_min,
-       "What a cluster of two nodes does while the second is missing. 1: it takes mail with one copy, and warns. 2: "
-       "new mail gets 451.",
+       "Minimum number of replicas in a two-node cluster while one node is down. 1: mail is accepted with a single "
+       "replica, and a warning. 2: new mail is deferred with 451.",
        kReload},
       {"cluster.own_keys", &C::cluster_own_keys,
-       "Keys that the nodes of a cluster share, and for which this one goes by its own file all the same: "
-       "`\"tls.certificate\"`.",
-       kReload},
+       "Shared keys for which this node uses its own value instead of the cluster's: `\"tls.certificate\"`.", kReload},
   };
 }
 
@@ -475,8 +505,9 @@ std::vector<ConfigKey> ClusterKeys() {
 const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
-    for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), ListenKeys(),
-                      SubmissionKeys(), ServiceKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
+    for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
+                      FilterPolicyKeys(), ListenKeys(), SubmissionKeys(), ServiceKeys(), OutgoingKeys(), ForwardKeys(),
+                      ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;
