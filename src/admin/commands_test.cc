@@ -227,7 +227,7 @@ TEST_F(CommandsTest, SaysWhatIsWrongWithAnAccountAndWhatToDo) {
       {{{"command", "user.remove"}, {"address", "bob@elsewhere.test"}},
        "not_found: there is no account bob@elsewhere.test; `posthorn user list` shows all"},
       {{{"command", "queue.show"}, {"id", "abc"}},
-       "invalid: \"abc\" is no queue id; `posthorn queue list` shows the ids in its first column"},
+       "invalid: \"abc\" is not a queue id; `posthorn queue list` shows the ids in its first column"},
       {{{"command", "queue.hold"}, {"id", "80000000-9"}},
        "not_found: there is no mail 80000000-9 in the queue; it may have been delivered meanwhile"},
   };
@@ -459,14 +459,14 @@ TEST_F(CommandsTest, RemovingARecipientsMailLeavesWhatOthersWaitFor) {
 
 TEST_F(CommandsTest, AChangeOfManySaysWhichMails) {
   Enqueue({"a@x.test"});
-  const std::string which = "invalid: say which mails: an id, criteria, or \"all\"";
+  const std::string which = "invalid: select mail by an id, by criteria, or with \"all\"";
   EXPECT_EQ(Fail({{"command", "queue.remove"}}), which);
   EXPECT_EQ(Fail({{"command", "queue.hold"}, {"dry_run", true}}), which);
   EXPECT_EQ(Fail({{"command", "queue.hold"}, {"all", false}}), which);
   EXPECT_EQ(Fail({{"command", "queue.hold"}, {"all", true}, {"sender", "@x.test"}}),
             "invalid: \"all\" means every mail; give it or criteria, not both");
   EXPECT_EQ(Fail({{"command", "queue.hold"}, {"id", "80000000-1"}, {"sender", "@x.test"}}),
-            "invalid: a mail named by its id needs no other criterion; give the one or the other");
+            "invalid: give either a queue id or criteria, not both");
   EXPECT_EQ(Fail({{"command", "queue.hold"}, {"all", true}, {"whole_mail", true}}),
             "invalid: this command has no argument \"whole_mail\"");
   EXPECT_EQ(Do({{"command", "status"}}).at("queue").at("recipients_held").to_number<int>(), 0);

@@ -37,8 +37,9 @@ void AddServe(CLI::App* root, Invocation* invocation) {
   CLI::App* const serve =
       root->add_subcommand("serve", "Run a node in the foreground until SIGINT or SIGTERM; SIGHUP reloads");
   serve->footer(
-      "Example:\n  posthorn serve --config /etc/posthorn/posthorn.toml\n"
-      "Exit codes: 0 stopped by a signal, 78 the configuration is bad, 1 it could not start for another reason.");
+      "Example:\n"
+      "  posthorn serve --config /etc/posthorn/posthorn.toml\n"
+      "Exit codes: 0 stopped by a signal, 78 invalid configuration, 1 any other failure to start.");
   invocation->SetAction(serve, [invocation] { return Serve(invocation->ConfigPath()); });
 }
 
@@ -65,7 +66,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   if (argc > 0) {
     if (const auto exit_code = RunByName(argv[0], {argv + 1, argv + argc}, terminal)) return *exit_code;
   }
-  CLI::App root("Posthorn: a mail system on a file system of its own", "posthorn");
+  CLI::App root("Posthorn: a mail server with its own file system", "posthorn");
   root.fallthrough();  // Inherited: the common options may stand after the command.
   root.require_subcommand(1);
   root.footer(
@@ -74,7 +75,8 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
       "  posthorn user add alice@example.test\n"
       "  posthorn queue list\n"
       "  posthorn trace alice@example.test --since 2h\n"
-      "`posthorn COMMAND --help` tells more. Exit codes: 0 done, 1 failed, 2 wrong usage, 75 the node is not running.");
+      "`posthorn COMMAND --help` shows the details. Exit codes: 0 done, 1 failed, 2 usage error, 75 the node is not "
+      "running.");
   Invocation invocation(terminal);
   invocation.AddOptions(&root);
   AddServe(&root, &invocation);
@@ -116,7 +118,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   const int exit_code = invocation.Run();
   // Somebody may delete what he takes for saved: `posthorn queue cat ID > mail.eml`.
   if (exit_code != kExitOk || terminal.out->flush()) return exit_code;
-  invocation.Warn("posthorn: the output could not be written to its end; look whether its disk is full\n");
+  invocation.Warn("posthorn: the output could not be written completely; check whether its disk is full\n");
   return kExitFailed;
 }
 

@@ -92,7 +92,8 @@ class Handover {
 
  private:
   base::Result<> GiveEntries(int fd, const std::string& path) {
-    if (depth_ >= kFoldersDeepMax) return base::Error(base::Errc::kInvalid, path + " lies too deep: move it away");
+    if (depth_ >= kFoldersDeepMax)
+      return base::Error(base::Errc::kInvalid, path + " is nested too deeply: move it away");
     const int readable = ::openat(fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (readable < 0) return base::ErrnoError("read the folder " + path, errno);
     const std::unique_ptr<DIR, int (*)(DIR*)> entries(::fdopendir(readable), ::closedir);
@@ -151,8 +152,8 @@ base::Result<std::optional<RunAs>> WhomToBecome(const node::NodeConfig& config) 
   if (!user) {
     return base::Error(
         user.error().code(),
-        fmt::format("configuration key run_as: {}; a node does not go on as root. Make a user for it (`adduser "
-                    "--system --group posthorn`) or name one; `dev = true` lets it stay root",
+        fmt::format("configuration key run_as: {}; a node does not keep running as root. Create a user for it "
+                    "(`adduser --system --group posthorn`) or name one; `dev = true` lets it stay root",
                     user.error().message()));
   }
   return std::optional<RunAs>(*std::move(user));

@@ -138,7 +138,7 @@ async::Task<base::Result<node::ConfigChanges>> ReloadNode(ServeRun* run) {
   if (!reloaded) {
     base::LogError("reload_failed",
                    {{"why", reloaded.error().message()},
-                    {"do", "mend the file and reload again; the configuration in force has not changed"}});
+                    {"do", "fix the file and reload again; the configuration in force has not changed"}});
   }
   run->notifier.Ready(reloaded ? "Serving" : "Serving with the old configuration: " + reloaded.error().message());
   co_return reloaded;
@@ -214,7 +214,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   if (run->starts_anew) {
     base::LogInfo("starting_anew", {{"why", "the disk did not answer for a while and answers again"}});
   } else if (run->disk_is_back) {
-    Fail(run, "the disk did not answer for a while and answers again: the node ends to be started anew");
+    Fail(run, "the disk did not answer for a while and answers again: the node exits in order to be restarted");
   } else if (!stopped) {
     Fail(run, "stopped, but " + stopped.error().message());
   }

@@ -66,7 +66,7 @@ class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
     spdlog::memory_buf_t text;
     if (dropped_ > 0) {
       const std::string notice = FormatLogLine(
-          "log_lines_dropped", {{"lines", dropped_}, {"do", "see why the reader of standard error is slow"}});
+          "log_lines_dropped", {{"lines", dropped_}, {"do", "check why the reader of standard error is slow"}});
       formatter_->format({line.time, {}, {}, spdlog::level::warn, notice}, text);
     }
     formatter_->format(line, text);

@@ -215,7 +215,7 @@ class RunningInspection final : public Inspection {
   std::string FieldsIfLeft(mail::Verdict verdict) const {
     const mail::Reason reason{.name = std::string(guests::kMilterReason),
                               .weight = rules_->held_from,
-                              .detail = "it has taken recipients away, and nobody is in their place"};
+                              .detail = "it removed recipients and added none"};
     verdict = AddUp(std::move(verdict.reasons), {reason});
     verdict.cls = mail::Class::kHeld;
     return SenderFields(inquiry_->mail(), rules_->server) + mail::MakeVerdictFields(verdict, rules_->suspect_from);
@@ -245,8 +245,9 @@ class RunningInspection final : public Inspection {
     const bool is_unwanted = known.dmarc && known.dmarc->state == sender::Dmarc::State::kFail &&
                              known.dmarc->policy == sender::Dmarc::Policy::kReject;
     if (!rules_->enforces_dmarc || !is_unwanted) return {};
-    return fmt::format("5.7.1 Neither SPF nor DKIM proves that this is from {}, which wants such mail refused (DMARC)",
-                       known.dmarc->domain);
+    return fmt::format(
+        "5.7.1 Neither SPF nor DKIM proves that this is from {}, whose policy is to reject such mail (DMARC)",
+        known.dmarc->domain);
   }
   void CountForAuthor(const Mail& mail, const Judgement& judgement) const {
     const Findings& known = mail.known;
@@ -314,17 +315,17 @@ FilterMetrics AddFilterMetrics(base::MetricsRegistry* registry) {
   FilterMetrics metrics;
   for (const std::string_view step : kStepNames) {
     metrics.step_seconds[step] =
-        &registry->AddHistogram("posthorn_filter_step_seconds", "Processor time that a step of the filter took a mail.",
+        &registry->AddHistogram("posthorn_filter_step_seconds", "CPU time per message in each filter step.",
                                 {0.00001, 0.0001, 0.001, 0.01, 0.1}, fmt::format("step=\"{}\"", step));
   }
   for (const mail::Class cls :
        {mail::Class::kKnown, mail::Class::kNormal, mail::Class::kBulk, mail::Class::kSuspect, mail::Class::kHeld}) {
-    metrics.mails[cls] = &registry->AddCounter("posthorn_filter_mails", "Mails that the filter has judged.",
+    metrics.mails[cls] = &registry->AddCounter("posthorn_filter_mails", "Messages scored by the filter, by class.",
                                                fmt::format("class=\"{}\"", ToString(cls)));
   }
-  metrics.unanswered =
-      &registry->AddCounter("posthorn_filter_unanswered", "Steps of the filter that the DNS did not answer in time.");
-  metrics.put_off = &registry->AddCounter("posthorn_filter_put_off", "Mails that the filter judged from the queue.");
+  metrics.unanswered = &registry->AddCounter("posthorn_filter_unanswered", "Filter steps whose DNS lookups timed out.");
+  metrics.put_off = &registry->AddCounter("posthorn_filter_put_off",
+                                          "Messages that were accepted first and scanned later, from the queue.");
   metrics.guests = guests::AddGuestMetrics(registry);
   return metrics;
 }

@@ -85,7 +85,7 @@ async::Task<std::optional<Reply>> AskIn(std::shared_ptr<Talk> talk, Word questio
 
 // For who has got no reply.
 inline base::Error HomeHasGone() {
-  return {base::Errc::kBusy, "the node that serves has gone"};
+  return {base::Errc::kBusy, "the connection to the coordinator was lost"};
 }
 
 }  // namespace front

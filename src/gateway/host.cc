@@ -27,7 +27,7 @@ Task<Result<store::Delivered>> Host::DeliverDirectly(store::Delivery delivery, s
 
 // Its answer is still open: only who asks closes it.
 Task<Result<store::Delivered>> Host::DeliverUnlessDone(store::Delivery delivery, store::DeliveryOrigin origin) {
-  if (origin.mark.empty()) co_return base::Error(base::Errc::kTimeout, "nobody knows whether the mail was stored");
+  if (origin.mark.empty()) co_return base::Error(base::Errc::kTimeout, "it is not known whether the mail was stored");
   const PartitionId partition = store_->PartitionOf(delivery.targets.front().address);
   // An entry that changes nothing: once it is committed, so is that of the first attempt, or it never will be.
   CO_RETURN_IF_ERROR(co_await store_->CloseAnswers(partition, {}));

@@ -30,14 +30,14 @@ Task<Result<QueueId>> QueueHost::Enqueue(mail::Envelope envelope, replog::Body b
 
 Task<Result<QueueId>> QueueHost::EnqueueInto(PartitionId partition, mail::Envelope envelope, replog::Body body,
                                              std::string mark, std::optional<base::WallTime> date) {
-  if (!leaders_->TakesMail(partition)) co_return Error(Errc::kBusy, "the queue of that node takes no more mail");
+  if (!leaders_->TakesMail(partition)) co_return Error(Errc::kBusy, "the queue of that node accepts no more mail");
   co_return co_await queue_->EnqueueInto(partition, std::move(envelope), std::move(body), std::move(mark), date);
 }
 
 // Its answer is still open: only who asks closes it.
 Task<Result<QueueId>> QueueHost::EnqueueUnlessDone(PartitionId partition, mail::Envelope envelope, replog::Body body,
                                                    std::string mark, std::optional<base::WallTime> date) {
-  if (mark.empty() || !date) co_return Error(Errc::kTimeout, "nobody knows whether the mail was queued");
+  if (mark.empty() || !date) co_return Error(Errc::kTimeout, "it is not known whether the mail was queued");
   // An entry that changes nothing: once it is committed, so is that of the first attempt, or it never will be.
   CO_RETURN_IF_ERROR(co_await CloseAnswers(partition, {}));
   const std::vector<replog::OpenAnswer> open = queue_->OpenAnswers(partition);
@@ -49,7 +49,8 @@ Task<Result<std::vector<replog::OpenAnswer>>> QueueHost::OpenAnswers(PartitionId
   // Mail of a node that has died may still be on its way.
   const std::vector only{partition};
   if (co_await leaders_->AwaitCalls(Leaders::Calls::kWithMailOfClients, only) != only) co_return StillStoring();
-  if (leaders_->Knows(partition) && !leaders_->IsHere(partition)) co_return Error(Errc::kBusy, "the lead has moved");
+  if (leaders_->Knows(partition) && !leaders_->IsHere(partition))
+    co_return Error(Errc::kBusy, "the leader has changed");
   co_return queue_->OpenAnswers(partition);
 }
 

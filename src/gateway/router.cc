@@ -42,13 +42,12 @@ bool IsOfFailedIndex(const Error& error) {
 }  // namespace
 
 Error Router::Unled() {
-  return {Errc::kBusy,
-          "no node of the cluster has this mailbox or queue in its care now; see `posthorn cluster status`"};
+  return {Errc::kBusy, "this mailbox or queue has no leader in the cluster now; see `posthorn cluster status`"};
 }
 
 Error Router::InDoubt() {
   return {Errc::kTimeout,
-          "the node that had this mailbox or queue in its care went away; look whether this took effect"};
+          "the connection to the leader of this mailbox or queue was lost; check whether the operation took effect"};
 }
 
 // Shared by all who wait and by the question, which may outlive it.

@@ -49,7 +49,7 @@ base::Error Reader::GetError() {
 }
 
 base::Error Unreadable() {
-  return {base::Errc::kUnsupported, "another node of the cluster said something that this one cannot read"};
+  return {base::Errc::kUnsupported, "another node of the cluster sent a message that this node cannot read"};
 }
 
 }  // namespace gateway::wire

@@ -65,7 +65,7 @@ void Keeper::Rebuild(RunNumber number) {
   Run* const run = directory_->Find(number);
   if (run == nullptr || !run->has_index()) return;
   base::LogWarning("history_index_rebuilt",
-                   {{"run", number.value()}, {"note", "its blocks are damaged; it is made again from the events"}});
+                   {{"run", number.value()}, {"note", "its blocks are damaged; it is rebuilt from the events"}});
   for (const mffs::Location& part : run->parts) volume_->Release(part);
   run->parts.clear();
   run->fences.reset();
@@ -154,7 +154,7 @@ void Keeper::Lose(const Batch& batch, const base::Error& error) {
   base::LogWarning("history_lost", {{"events", batch.events},
                                     {"reason", error.message()},
                                     {"note",
-                                     "mail goes on; `posthorn trace` does not know these events, nor others "
+                                     "mail is not affected; `posthorn trace` does not know these events, nor others "
                                      "that cannot be written; posthorn_history_events_lost counts them"}});
 }
 

@@ -136,13 +136,13 @@ std::optional<std::string> MessageIdIn(std::string_view header) {
 }
 
 std::string_view SubjectOf(const DeliveryStatus& status) {
-  if (status.to_postmaster) return "Mail that nobody can be told of could not be delivered";
+  if (status.to_postmaster) return "Undeliverable mail with no sender to notify";
   const auto has = [&status](DsnAction action) {
     return std::ranges::any_of(status.recipients, [action](const auto& one) { return one.action == action; });
   };
   if (has(DsnAction::kFailed)) return "Your mail could not be delivered";
   if (has(DsnAction::kDelayed)) return "Your mail is delayed";
-  return has(DsnAction::kDelivered) ? "Your mail was delivered" : "Your mail was handed on";
+  return has(DsnAction::kDelivered) ? "Your mail was delivered" : "Your mail was relayed";
 }
 
 std::string Header(const DeliveryStatus& status, std::string_view boundary) {

@@ -93,7 +93,7 @@ TEST(DeliveryStatus, AFailureIsAReportForPeopleAndPrograms) {
             "\r\n"
             "Subject of the message: Grüße\r\n"
             "Received from its sender: Tue, 14 Nov 2023 22:13:20 +0000\r\n"
-            "Its number, for questions to your postmaster: 8899aabbccddeeff\r\n");
+            "Its id, for questions to your postmaster: 8899aabbccddeeff\r\n");
 
   EXPECT_EQ(root.children[1].subtype, "delivery-status");
   EXPECT_EQ(BytesOf(notice.text, root.children[1].body),
@@ -178,7 +178,7 @@ TEST(DeliveryStatus, ThePostmasterIsToldWhyHe) {
   status.to = "postmaster@example.test";
   status.to_postmaster = true;
   const std::string text = ComposeNotice(status).text;
-  EXPECT_THAT(text, HasSubstr("You get this as its postmaster"));
+  EXPECT_THAT(text, HasSubstr("You receive this as its postmaster"));
   EXPECT_THAT(text, HasSubstr("It could not be delivered to this address:"));
 }
 
@@ -238,10 +238,10 @@ TEST(DeliveryStatus, StatusCodesFitTheAction) {
 
 TEST(DeliveryStatus, PeopleAreToldWhatToDo) {
   const std::pair<std::string, std::string_view> rows[] = {
-      {"5.1.10", "takes no mail"},  {"5.1.1", "no such mailbox"}, {"5.1.2", "no such mail domain"},
-      {"5.2.2", "mailbox is full"}, {"4.2.2", "mailbox is full"}, {"5.3.4", "too large for the other server"},
-      {"4.4.7", "for too long"},    {"5.4.6", "in a circle"},     {"5.6.7", "letters like these"},
-      {"5.7.26", "refuses"},        {"5.0.0", "postmaster, who"}, {"5.3.2", "postmaster, who"},
+      {"5.1.10", "accepts no mail"}, {"5.1.1", "no such mailbox"}, {"5.1.2", "no such mail domain"},
+      {"5.2.2", "mailbox is full"},  {"4.2.2", "mailbox is full"}, {"5.3.4", "too large for the other server"},
+      {"4.4.7", "for too long"},     {"5.4.6", "in a loop"},       {"5.6.7", "letters like these"},
+      {"5.7.26", "rejected"},        {"5.0.0", "postmaster, who"}, {"5.3.2", "postmaster, who"},
   };
   for (const auto& [code, words] : rows) {
     DeliveryStatus status = Failure();

@@ -23,10 +23,10 @@ struct Advice {
 };
 constexpr std::string_view kSenderAdvice =
     "The other server does not accept the sender address: your own or, if the message was forwarded, the one that the "
-    "forwarding server gave it. Show this notice to your postmaster.";
+    "forwarding server gave it. Show this report to your postmaster.";
 constexpr std::array kAdvice{
-    Advice{".1.10", "The domain of this address takes no mail. Check the part behind the @ for typing mistakes."},
-    Advice{".1.2", "There is no such mail domain. Check the part behind the @ for typing mistakes."},
+    Advice{".1.10", "The domain of this address accepts no mail. Check the part after the @ for typing mistakes."},
+    Advice{".1.2", "There is no such mail domain. Check the part after the @ for typing mistakes."},
     Advice{".1.8", kSenderAdvice},
     Advice{".1.7", kSenderAdvice},
     Advice{".1.",
@@ -34,21 +34,21 @@ constexpr std::array kAdvice{
            "another one by now."},
     Advice{".2.2", "The mailbox is full. Try again later, or reach the person in another way."},
     Advice{".2.3", "Your message is too large for this mailbox. Send less at a time, or a link."},
-    Advice{".2.", "The mailbox does not take mail now. Try again later, or reach the person in another way."},
+    Advice{".2.", "The mailbox does not accept mail now. Try again later, or reach the person in another way."},
     Advice{".3.4", "Your message is too large for the other server. Send less at a time, or a link."},
     Advice{".4.7",
-           "The other server could not be reached, or did not take the message, for too long. Check the part of "
-           "the address behind the @; if it is right, try again later, or reach the person in another way."},
-    Advice{".4.6", "The message went round in a circle between servers. Tell this to your postmaster."},
+           "The other server could not be reached, or did not accept the message, for too long. Check the part of the "
+           "address after the @; if it is right, try again later, or reach the person in another way."},
+    Advice{".4.6", "The message was caught in a loop between servers. Please tell your postmaster."},
     Advice{".6.7", "The other server does not take addresses with letters like these. Ask the person for another one."},
     Advice{".6.",
            "The other server does not take messages of this form. Send it as plain text, or without attachments."},
     Advice{".7.",
-           "The other server refuses your message, perhaps because it takes it for spam. Reach the person in "
-           "another way, or show this notice to your postmaster."},
+           "The other server rejected your message, perhaps as spam. Reach the person in another way, or show this "
+           "report to your postmaster."},
 };
 constexpr std::string_view kOtherAdvice =
-    "Reach the person in another way, or show this notice to your postmaster, who can tell more from it.";
+    "Reach the person in another way, or show this report to your postmaster, who can tell more from it.";
 
 std::string_view AdviceFor(std::string_view code) {
   const std::string_view rest = code.substr(1);
@@ -103,7 +103,7 @@ std::string LeadOf(DsnAction action, const DeliveryStatus& status) {
           whom);
     case DsnAction::kExpanded:
       return fmt::format(
-          "You asked to be told: your message to {} was passed on to all who stand behind it. You will hear only of "
+          "You asked to be told: your message to {} was forwarded to the members of that alias. You will hear only of "
           "those it cannot be delivered to.",
           whom);
   }
@@ -131,8 +131,8 @@ std::string TextForPeople(const DeliveryStatus& status, std::string_view subject
   if (status.to_postmaster) {
     text += "\r\n";
     AddParagraph("",
-                 "You get this as its postmaster: a message without a sender's address, which most often is such a "
-                 "notice itself, failed, and so nobody else can be told of it.",
+                 "You receive this as its postmaster: a message without a sender address, usually a bounce itself, "
+                 "could not be delivered, and there is nobody else to notify.",
                  &text);
   }
   for (const DsnAction action :
@@ -151,7 +151,7 @@ std::string TextForPeople(const DeliveryStatus& status, std::string_view subject
   text += "\r\n";
   if (!subject.empty()) AddParagraph("", "Subject of the message: " + Quoted(subject), &text);
   AddParagraph("", "Received from its sender: " + FormatDate(status.arrival), &text);
-  AddParagraph("", "Its number, for questions to your postmaster: " + Quoted(status.mail_id), &text);
+  AddParagraph("", "Its id, for questions to your postmaster: " + Quoted(status.mail_id), &text);
   return text;
 }
 

@@ -48,8 +48,10 @@ std::string ComposeQuotaWarning(const QuotaWarning& warning) {
   text += is_full ? "New mail can no longer be delivered to you, and its senders are told so.\r\n"
                   : "When it is full, new mail can no longer be delivered to you, and its\r\nsenders are told so.\r\n";
   text +=
-      "\r\nTo make room, delete mail that you no longer need, large mail first, and then\r\n"
-      "empty your trash folder: mail in it counts until it is gone from there too.\r\n\r\n"
+      "\r\n"
+      "To free up space, delete mail that you no longer need, large mail first, and\r\n"
+      "then empty your trash folder: mail in it counts until it is deleted there too.\r\n"
+      "\r\n"
       "This mail was written by the mail system. Please ask your administrator if\r\n"
       "you need a larger mailbox.\r\n";
   return text;

@@ -20,7 +20,7 @@ void Volume::Engine::TellIfItAnswersAgain() {
   if (!answers_again_ || writer_.HasOverdue()) return;
   answers_again_ = false;
   base::LogWarning("mffs_answers_again",
-                   {{"device", device_->name()}, {"note", "the volume can write again once it is opened anew"}});
+                   {{"device", device_->name()}, {"note", "the volume can write again once it is reopened"}});
   options_.answers_again();
 }
 

@@ -38,11 +38,11 @@ Notice NoticeOf(SpaceLevel level) {
     case SpaceLevel::kAllWelcome:
       return {"all mail is accepted again", "nothing"};
     case SpaceLevel::kParkedRefused:
-      return {
-          "little space is left: suspect and bulk mail is refused for now",
-          "let users remove mail, remove held mail (posthorn queue), or make the volume larger (posthorn mffs grow)"};
+      return {"little space is left: suspected spam and bulk mail are deferred",
+              "let users remove mail, remove held and quarantined mail (posthorn queue), or make the volume larger "
+              "(posthorn mffs grow)"};
     case SpaceLevel::kNewRefused:
-      return {"almost no space is left: all new mail is refused for now",
+      return {"almost no space is left: all new mail is deferred",
               "remove mail at once, or make the volume larger (posthorn mffs grow); mail can still be read, flagged "
               "and removed"};
   }
@@ -112,8 +112,8 @@ base::Result<> Volume::Engine::Admit(Stream stream, std::uint64_t bytes, Need ne
   if (KeepsShare(stream, bytes, need) && has_segment) return {};
   return base::Error(
       base::Errc::kNoSpace,
-      fmt::format("{} has no room for stream {}: {} of {} bytes are live, {} segments can be taken; "
-                  "remove mail, or make the volume larger with `posthorn mffs grow`",
+      fmt::format("{} has no space for stream {}: {} of {} bytes are live, {} segments can be taken; remove mail, or "
+                  "make the volume larger with `posthorn mffs grow`",
                   device_->name(), ToString(stream), table_.live_bytes(), geometry_.CapacityBytes(), available));
 }
 

@@ -35,8 +35,8 @@ base::Result<Geometry> PlanGeometry(const BlockDevice& device, FormatOptions opt
   if (geometry.segment_count < kSegmentsMin) {
     return base::Error(
         base::Errc::kNoSpace,
-        fmt::format("{} has {} bytes, room for {} segments of {} bytes, but a volume needs at least {}: "
-                    "take smaller segments or a larger device",
+        fmt::format("{} has {} bytes, space for {} segments of {} bytes, but a volume needs at least {}: take smaller "
+                    "segments or a larger device",
                     device.name(), device.size_bytes(), geometry.segment_count, options.segment_bytes, kSegmentsMin));
   }
   if (options.uuid.has_value()) {

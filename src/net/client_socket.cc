@@ -125,10 +125,9 @@ Result<> ClientSocket::StartTls() {
   if (done == 1) return {};
   const long verified = ::SSL_get_verify_result(tls_.get());
   if (options_.verifies_tls && verified != X509_V_OK) {
-    return Error(Errc::kDenied,
-                 fmt::format("{} cannot prove who it is ({}); give --ca-file with its certificate authority, or "
-                             "--no-verify-tls if nobody can be in between",
-                             options_.host, ::X509_verify_cert_error_string(verified)));
+    return Error(Errc::kDenied, fmt::format("{} has a certificate that cannot be verified ({}); give --ca-file with "
+                                            "its certificate authority, or --no-verify-tls if the network is trusted",
+                                            options_.host, ::X509_verify_cert_error_string(verified)));
   }
   return TlsFailure("start TLS with", done);
 }

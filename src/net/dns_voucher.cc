@@ -140,7 +140,8 @@ async::Task<base::Result<bool>> DnsVoucher::Vouches(std::string name, DnsType ty
 async::Task<std::string> DnsVoucher::WhyNot() {
   if (!whose_.may_vouch) co_return std::string();
   std::vector<udp::endpoint> servers = co_await FindServers();
-  if (servers.empty()) co_return "some of the DNS servers are not on this machine, so nobody vouches for what they say";
+  if (servers.empty())
+    co_return "some of the DNS servers are not on this machine, so their DNSSEC results cannot be trusted";
   const Word word = co_await Ask(std::move(servers), "", kSoaType);
   if (word == Word::kSigned) co_return std::string();
   co_return "the DNS server on this machine does not check signatures (DNSSEC)";

@@ -35,10 +35,9 @@ async::Task<std::optional<Result<DnsAnswer>>> ResolverInOrder::AskThose(Whom who
       continue;
     }
     if ((*answer)->kind == DnsAnswer::Kind::kNoName && !failed.empty()) {
-      answer.emplace(
-          std::unexpected(Error(Errc::kIo, fmt::format("the DNS server {} knows no {}, and {}, which is asked before "
-                                                       "it, fails",
-                                                       place.server.name, name, failed))));
+      answer.emplace(std::unexpected(
+          Error(Errc::kIo, fmt::format("the DNS server {} has no record of {}, and {}, which is asked before it, fails",
+                                       place.server.name, name, failed))));
     }
     break;
   }

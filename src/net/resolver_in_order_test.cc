@@ -80,7 +80,7 @@ TEST_F(ResolverInOrderTest, WhileABetterServerFailsNoLesserOneCanSayThatANameDoe
     ASSERT_FALSE(answer.has_value()) << i;
     EXPECT_EQ(answer.error().code(), Errc::kIo);
     EXPECT_EQ(answer.error().message(),
-              "the DNS server second knows no inner.test, and first, which is asked before "
+              "the DNS server second has no record of inner.test, and first, which is asked before "
               "it, fails");
   }
   // A domain without an MX is one all the same.

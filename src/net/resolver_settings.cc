@@ -72,8 +72,9 @@ Result<> SetLimits(ub_ctx* context, const UnboundOptions& options) {
 
 Result<> SetServer(ub_ctx* context, const std::string& server) {
   if (ub_ctx_set_fwd(context, server.c_str()) == 0) return {};
-  return Error(Errc::kInvalid,
-               fmt::format("'{}' is no DNS server; write its address, as 192.0.2.53 or 127.0.0.1@5353", server));
+  return Error(
+      Errc::kInvalid,
+      fmt::format("'{}' is not a DNS server address; write its address, as 192.0.2.53 or 127.0.0.1@5353", server));
 }
 
 Result<> SetForServer(ub_ctx* context) {

@@ -89,7 +89,7 @@ void UnboundResolver::Ask(std::shared_ptr<Question> question) {
   const auto now = steady_clock::now();
   while (!waiting_.empty() && waiting_.front()->end <= now) waiting_.pop_front();
   if (asked_.size() >= options_.outstanding_max && waiting_.size() >= options_.waiting_max) {
-    return Answer(std::move(question), Error(Errc::kBusy, fmt::format("{} DNS questions are unanswered already",
+    return Answer(std::move(question), Error(Errc::kBusy, fmt::format("{} DNS queries are already pending",
                                                                       asked_.size() + waiting_.size())));
   }
   waiting_.push_back(std::move(question));

@@ -192,8 +192,8 @@ Finding InOddLines(TlsFileKind kind, std::string_view bytes, const std::string& 
   const bool is_mended = kind == TlsFileKind::kCertificate ? !CertificatesOf(plain).empty() : KeyOf(plain) != nullptr;
   if (!is_mended) return std::nullopt;
   return fmt::format(
-      "has lines that are indented, quoted, empty or ended by CR alone: "
-      "`tr '\\r' '\\n' < {} | sed 's/^[ \\t>]*//; /^$/d' > new.pem` mends them",
+      "has lines that are indented, quoted, empty or ended by CR alone: `tr '\\r' '\\n' < {} | sed 's/^[ \\t>]*//; "
+      "/^$/d' > new.pem` fixes them",
       file);
 }
 
@@ -245,7 +245,7 @@ Error TlsPairError(const std::string& certificate, const std::string& key) {
   const std::string file = Argument(certificate);
   return Error(Errc::kInvalid,
                fmt::format("{} has its certificates in the wrong order; the server's own, now number {}, comes first: "
-                           "`(awk '/-BEGIN/{{n++}} n=={}' {}; awk '/-BEGIN/{{n++}} n!={}' {}) > new.pem` mends it",
+                           "`(awk '/-BEGIN/{{n++}} n=={}' {}; awk '/-BEGIN/{{n++}} n!={}' {}) > new.pem` fixes it",
                            certificate, place, place, file, place, file));
 }
 

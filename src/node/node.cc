@@ -101,7 +101,7 @@ async::Task<base::Result<ConfigChanges>> Node::Reload(NodeConfig next) {
                       co_await (shared ? shared->Reload(std::move(next)) : PutInForce(parts_.get(), std::move(next))));
   for (const std::string_view key : changes.need_restart) {
     base::LogWarning("reload_needs_restart",
-                     {{"key", key}, {"do", "restart the node; until then the old value holds"}});
+                     {{"key", key}, {"do", "restart the node; until then the old value applies"}});
   }
   co_return changes;
 }
@@ -251,7 +251,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   times->index = watch.Lap();
   base::Result<> recovered = co_await parts->log->Recover(parts->mailbox_watch.get(), parts->queue_watch.get());
   if (!recovered && !hosts) {
-    recovered = std::move(recovered).error().In("this node cannot take up its copies of the cluster's mail (" +
+    recovered = std::move(recovered).error().In("this node cannot open its replicas of the cluster's mail (" +
                                                 hosts.error().message() + ")");
   }
   CO_RETURN_IF_ERROR(recovered);

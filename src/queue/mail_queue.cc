@@ -186,7 +186,7 @@ async::Task<base::Result<>> MailQueue::Record(Claim claim, std::vector<Recipient
 async::Task<base::Result<>> MailQueue::Record(Claim claim, std::vector<Decision> decisions,
                                               std::optional<Notice> notice) {
   const bool tells = std::ranges::any_of(decisions, &Decision::told);
-  base::Result<> written = base::Error(base::Errc::kBusy, "the notice could not be made");
+  base::Result<> written = base::Error(base::Errc::kBusy, "the bounce could not be generated");
   if (!tells || notice.has_value()) written = co_await Write(&claim, &decisions, std::move(notice));
   const bool lacks_room = !written.has_value() && (written.error().code() == base::Errc::kNoSpace ||
                                                    written.error().code() == base::Errc::kBusy);

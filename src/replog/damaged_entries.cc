@@ -19,9 +19,8 @@ base::Result<> DamagedEntries::LeaveOut(PartitionId partition, Index index, bool
     if (partition == kNotesPartition) return LossOfNotes(cause);
     return base::Error(base::Errc::kCorrupt,
                        cause +
-                           ", and its index does not have it either: going on could give UIDs "
-                           "twice; run `posthorn mffs repair` (it says what is lost and can be undone), or restore the "
-                           "volume from a copy");
+                           ", and its index does not have it either: continuing could reuse UIDs; run `posthorn mffs "
+                           "repair` (it says what is lost and can be undone), or restore the volume from a copy");
   }
   ++count_;
   const bool goes_on = !runs_.empty() && runs_.back().partition == partition && runs_.back().last.Next() == index &&
@@ -72,11 +71,10 @@ std::string DamagedEntries::NameOfRun(const Run& run) {
 }
 
 base::Error LossInCluster(std::string_view cause, std::string_view otherwise) {
-  return base::Error(
-      base::Errc::kCorrupt,
-      fmt::format("{}: if other nodes have its mail (`posthorn cluster status` at one of them), remove its volume "
-                  "and `index` and start it, and it gets all anew; else {}",
-                  cause, otherwise));
+  return base::Error(base::Errc::kCorrupt,
+                     fmt::format("{}: if other nodes have its mail (`posthorn cluster status` at one of them), remove "
+                                 "its volume and `index` and start it, and it resyncs from them; else {}",
+                                 cause, otherwise));
 }
 
 base::Error LossOfNotes(std::string_view cause) {

@@ -19,8 +19,8 @@ base::Error Missing(PartitionId partition, Index first, Index committed) {
   if (partition == kNotesPartition) return LossOfNotes(cause);
   return base::Error(base::Errc::kCorrupt,
                      cause +
-                         ": that is more than a damaged place holds; run `posthorn mffs repair` (it "
-                         "says what is lost and can be undone), or restore the volume from a copy");
+                         ": the gap is too large to be explained by the damaged sectors; run `posthorn mffs repair` "
+                         "(it says what is lost and can be undone), or restore the volume from a copy");
 }
 
 // The one of `group` that counts. A copy that no move names is an orphan: of records with the same key the first is the

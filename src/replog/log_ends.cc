@@ -42,7 +42,7 @@ async::Task<void> LogEnds::NoteInBackground() {
   if (noted.has_value()) co_return;
   base::LogWarning("log_ends_not_noted",
                    {{"error", noted.error().message()},
-                    {"note", "if the volume is put back from a copy now, this node may not know it"}});
+                    {"note", "if the volume is restored from a copy now, this node may not notice"}});
 }
 
 }  // namespace replog

@@ -101,7 +101,7 @@ Task<std::optional<MailRecord>> Mender::FindMail(PartitionId partition, mffs::Re
 
 Task<Result<std::string>> Mender::MendMail(MailRecord record) {
   while (!mendings_.contains(record.place) && mendings_.size() >= kMendingsMax) co_await changed_.Wait();
-  if (!CanBorrow(record.piece.partition)) co_return Error(Errc::kNotFound, "there is no other copy of it");
+  if (!CanBorrow(record.piece.partition)) co_return Error(Errc::kNotFound, "there is no other replica of it");
   const auto [found, is_first] = mendings_.try_emplace(record.place, std::make_shared<Mending>());
   const std::shared_ptr<Mending> mending = found->second;
   if (is_first) tasks_.Spawn(BorrowAndWrite(record, mending));
@@ -118,12 +118,13 @@ Task<void> Mender::BorrowAndWrite(MailRecord record, std::shared_ptr<Mending> me
   if (written.has_value()) {
     context_->counters.mail_records_mended += 1;
     base::LogWarning("mail_mended", {{"mail", mail},
-                                     {"note", "it was damaged here, and has come from another node"},
+                                     {"note", "it was damaged here, and was repaired from another node"},
                                      {"do", "look at the disk's own error log, and run `posthorn mffs scrub`"}});
   } else {
-    base::LogError("mail_not_mended", {{"mail", mail},
-                                       {"error", written.error().message()},
-                                       {"do", "when all nodes run and have room, run `posthorn mffs scrub`"}});
+    base::LogError("mail_not_mended",
+                   {{"mail", mail},
+                    {"error", written.error().message()},
+                    {"do", "when all nodes are running and have free space, run `posthorn mffs scrub`"}});
   }
   mendings_.erase(record.place);
   changed_.NotifyAll();

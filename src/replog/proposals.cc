@@ -128,7 +128,7 @@ async::Task<base::Result<Committed>> Proposals::Run(Partition* partition, Draft 
   if (LacksRoom(checked)) checked = co_await Admit(partition->id, &draft);
   CO_RETURN_IF_ERROR(checked);
   if (context_->IsReplicated(partition->id)) {
-    co_return base::Error(base::Errc::kBusy, "this node has just come into a cluster: try again");
+    co_return base::Error(base::Errc::kBusy, "this node has just joined a cluster: try again");
   }
   Pending* const pending = Start(partition, std::move(draft), until);
   base::Result<Committed> result = co_await pending->waiter->Wait();

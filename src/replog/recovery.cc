@@ -21,9 +21,9 @@ base::Error Recovery::CannotRead(PartitionId partition, const std::string& what,
   if (partition == kNotesPartition) return LossOfNotes(damage);
   const std::string repair = "run `posthorn mffs repair` (it says what it changes and can be undone)";
   if (!context_->IsReplicated(partition)) {
-    return base::Error(base::Errc::kCorrupt, damage + "; without it nobody knows which mail there is: " + repair);
+    return base::Error(base::Errc::kCorrupt, damage + "; without it the stored mail cannot be listed: " + repair);
   }
-  return LossInCluster(damage + "; without it this node does not know where its mail lies", repair);
+  return LossInCluster(damage + "; without it this node cannot locate its mail", repair);
 }
 
 Recovery::Recovery(Context* context) : context_(context), replayed_(context->executor) {}

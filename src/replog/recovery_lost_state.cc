@@ -10,11 +10,11 @@ base::Result<> Recovery::LoseState(Partition* partition, const base::Error& erro
   if (!IsDamage(error) || !context_->IsReplicated(partition->id))
     return CannotRead(partition->id, "the snapshot", error);
   // Whether there are other voters only the replicator knows. It ends the start with this if there are none.
-  partition->lost_state = base::Error(
-      base::Errc::kCorrupt,
-      "the snapshot of " + NameOf(partition->id) + " is damaged: " + error.message() +
-          "; no other node votes about that partition, so none is sure to have all its mail: keep the volume, and run "
-          "`posthorn mffs repair` (it says what it changes and can be undone)");
+  partition->lost_state =
+      base::Error(base::Errc::kCorrupt,
+                  "the snapshot of " + NameOf(partition->id) + " is damaged: " + error.message() +
+                      "; that partition has no other voter, so no other node is certain to have all its mail: keep the "
+                      "volume, and run `posthorn mffs repair` (it says what it changes and can be undone)");
   lost_states_.insert(partition->id);
   return {};
 }

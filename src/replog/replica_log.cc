@@ -196,7 +196,8 @@ void ReplicaLog::AppendDone(ReplicaEntry* entry, const std::shared_ptr<Writing>&
   // Only now: until the new entries are there the old ones are this node's log.
   for (const ReplicaEntryPtr& old : std::exchange(writing->replaced, {})) {
     Release(*old);
-    Answer(context_->executor, old, base::Error(base::Errc::kBusy, "another node leads now, and did not know of it"));
+    Answer(context_->executor, old,
+           base::Error(base::Errc::kBusy, "another node is the leader now, and does not have this change"));
   }
   std::exchange(writing->done, nullptr)(base::Result<>());
 }

@@ -324,7 +324,7 @@ async::Task<base::Result<>> Snapshots::Write(Partition* partition) {
   if (partition->writing != nullptr || partition->is_loading)
     co_return base::Error(base::Errc::kBusy, "its state is coming from another node");
   if (partition->lost_state.has_value() || context_->HasLostEntries(partition->id)) {
-    co_return base::Error(base::Errc::kBusy, "this copy waits to be made anew");
+    co_return base::Error(base::Errc::kBusy, "this replica is waiting to be rebuilt");
   }
   struct Busy {
     Snapshots* snapshots;

@@ -116,7 +116,7 @@ void AddressBook::AuditAccounts(const std::vector<std::string>& files, const Acc
   const auto what_to_do = [](const Destination& destination) {
     const bool is_role =
         destination.address.IsPostmaster() || mail::EqualsIgnoreCase(destination.address.local, "root");
-    return is_role ? "; name in mail.postmaster who reads it" : "; make it, or take it out of the table";
+    return is_role ? "; name in mail.postmaster who reads it" : "; create it, or remove it from the table";
   };
   const auto add = [&](const FlatTable::Entry& entry, const Destination& destination) {
     problems->Add(files[entry.origin.file], entry.origin.line,

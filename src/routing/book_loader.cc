@@ -58,7 +58,7 @@ std::unique_ptr<AddressBook> BookLoader::Finish() {
   if (!book_->relay_.empty() && book_->knows_relay_recipients_ && book_->relay_recipients_.size() == 0) {
     left_out_.Add(
         "mail.relay_recipient_files", 0,
-        "they name nobody, so all mail for mail.relay_domains is refused; without files every address counts");
+        "they name nobody, so all mail for mail.relay_domains is refused; without files every address is accepted");
   }
   book_->left_out_ = left_out_.kept();
   return std::move(book_);
@@ -74,7 +74,8 @@ void BookLoader::LoadConfiguration() {
   book_->knows_relay_recipients_ = !sources_.relay_recipient_files.empty();
   for (const std::string& domain : sources_.relay_domains) {
     if (!book_->local_.contains(domain)) continue;
-    problems_.Add("mail.relay_domains", 0, Quoted(domain) + " is in mail.domains too; mail is kept here or sent on");
+    problems_.Add("mail.relay_domains", 0,
+                  Quoted(domain) + " is in mail.domains too; a domain is either local or relayed");
   }
   for (const std::string& text : sources_.domain_aliases) AddDomainAlias(text);
   if (sources_.trusted_networks.size() > sources_.limits.networks_max) {
@@ -168,7 +169,7 @@ void BookLoader::ReadLines(std::string_view text, Place place, TakeLine take) {
 Result<> BookLoader::TakeAlias(std::string_view text, Place place) {
   ASSIGN_OR_RETURN(const AliasLine alias, SplitAlias(text));
   if (alias.name == "*") {
-    return Invalid(fmt::format("\"*\" is no name; who gets all other mail stands in a file of mail.virtual_files: @{}",
+    return Invalid(fmt::format("\"*\" is not an alias name; a catch-all belongs in a file of mail.virtual_files: @{}",
                                book_->default_domain_));
   }
   if (alias.name.find('@') != std::string::npos) {
@@ -246,7 +247,7 @@ Result<> BookLoader::TakeVirtual(std::string_view text, Place place) {
     if (columns.value.contains('@')) {
       left_out_.Add(
           files_[place.file], place.line,
-          fmt::format("{} alone gives nobody mail; its catch-all is written @{}", Quoted(columns.key), columns.key));
+          fmt::format("{} alone routes no mail; its catch-all is written @{}", Quoted(columns.key), columns.key));
     }
     return {};
   }
@@ -303,11 +304,11 @@ Result<> BookLoader::TakeSender(std::string_view text, Place place) {
   const TargetRules rules{.default_domain = book_->default_domain_, .targets_max = sources_.limits.targets_max};
   ASSIGN_OR_RETURN(std::vector<Target> logins, ParseTargets(columns.value, rules));
   for (Target& login : logins) {
-    if (login.kind == TargetKind::kDiscard) return Invalid(Quoted(columns.value) + " is no login; name an account");
+    if (login.kind == TargetKind::kDiscard) return Invalid(Quoted(columns.value) + " is not a login; name an account");
     const auto address = mail::Address::Parse(login.text, {.utf8 = true, .mailbox_bytes_max = 2000});
     CHECK(address.has_value());
     if (!book_->IsLocalDomain(address->domain)) {
-      return Invalid(Quoted(login.text) + " is no login: its domain is not in mail.domains");
+      return Invalid(Quoted(login.text) + " is not a login: its domain is not in mail.domains");
     }
     login.text = address->CanonicalKey();
   }

@@ -69,7 +69,7 @@ TEST_F(Book, GivesSendersOfAWholeDomainHoweverItIsWritten) {
   EXPECT_TRUE(book->MaySendAs("carl@d.test", Parse("news@far.test")));
   EXPECT_FALSE(book->MaySendAs("carl@d.test", Parse("anybody@far.test")));
   sources.sender_login_files = {folder_.Write("senders", "news@d.test /dev/null\n")};
-  EXPECT_THAT(AddressBook::Load(sources).error().message(), HasSubstr("is no login"));
+  EXPECT_THAT(AddressBook::Load(sources).error().message(), HasSubstr("is not a login"));
 }
 
 TEST_F(Book, ThrowsAwayWhatAnAliasSaysSo) {

@@ -32,7 +32,7 @@ TEST_F(Book, NamesFileAndLineOfEachProblem) {
            Row{"", "* b\n", "virtual:1: \"*\": the address has no domain"},
            Row{"", "other.test anything\n", "virtual:1: \"other.test\": the address has no domain"},
            Row{"", "a@d.test b@x.test\n  c@d.test d@x.test\n", "virtual:1: line 2 begins with white space"},
-           Row{"*: b\n", "", "aliases:1: \"*\" is no name"},
+           Row{"*: b\n", "", "aliases:1: \"*\" is not an alias name"},
            Row{"", "a@d.test :include:/x\n", "may stand in an alias only"},
            Row{"", "@relay.test b@d.test\n", "mail.relay_recipient_files, and there are none"},
            Row{"", "@alias.test b@d.test\n", "\"alias.test\" is another name of \"d.test\""},
@@ -67,14 +67,14 @@ TEST_F(Book, SaysWhatIsWrongWithTheConfiguration) {
            {{.domains = ours, .domain_aliases = {"d.test = d.test"}, .limits = {}}, "itself"},
            {{.domains = ours, .domain_aliases = {"x.test=d.test", "X.test=d.test"}, .limits = {}}, "has been renamed"},
            {{.domains = ours, .relay_domains = {"d.test"}, .limits = {}}, "is in mail.domains too"},
-           {{.domains = ours, .trusted_networks = {"10.0.0.0/0"}, .limits = {}}, "is everybody"},
+           {{.domains = ours, .trusted_networks = {"10.0.0.0/0"}, .limits = {}}, "matches every address"},
            {{.domains = ours, .alias_files = {"/nonexistent"}, .limits = {}}, "/nonexistent: it cannot be opened"},
            {{.domains = ours, .alias_files = {"hash:/nonexistent"}, .limits = {}}, "without Postfix's table type"},
            {{.domains = ours, .alias_files = {fifo}, .limits = {}}, "is no regular file"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.file_bytes_max = 3}}, "longer than 3 bytes"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.entries_max = 0}}, "more than 0 entries"},
            {{.domains = ours, .alias_files = {aliases}, .limits = {.table_bytes_max = 9}}, "more than 9 bytes"},
-           {{.domains = ours, .sender_login_files = {senders}, .limits = {}}, "is no login"},
+           {{.domains = ours, .sender_login_files = {senders}, .limits = {}}, "is not a login"},
            {{.domains = ours, .relay_recipient_files = {recipients}, .limits = {}}, "not in mail.relay_domains"},
            {{.alias_files = {aliases}, .limits = {}}, "set mail.domains"},
        }) {
@@ -118,7 +118,7 @@ TEST_F(Book, LeavesOutWhatOnlyOtherMailServersCanDo) {
   ASSERT_THAT(book->left_out(), SizeIs(5));
   constexpr std::string_view kParts[] = {
       "aliases:1: \"/var/mail/nobody\" is a file", "aliases:2: \"\"|/usr/bin/vacation bob\"\" is",
-      "aliases:3: \":fail: gone\" is an order to Exim", "aliases:4: :include: of \"/no?file\": it cannot be opened",
+      "aliases:3: \":fail: gone\" is an Exim directive", "aliases:4: :include: of \"/no?file\": it cannot be opened",
       "aliases:5: \"bob@d.test\" is in"};
   for (std::size_t i = 0; i < problems.size(); ++i) {
     EXPECT_THAT(problems[i].ToString(), HasSubstr(std::string(kParts[i])));
@@ -169,7 +169,7 @@ TEST_F(Book, TellsOfADomainThatWasMeantAsACatchAll) {
   const auto book = Load(sources);
   ASSERT_NE(book, nullptr);
   ASSERT_THAT(book->left_out(), SizeIs(1));
-  EXPECT_THAT(book->left_out()[0].ToString(), HasSubstr("virtual:2: \"d.test\" alone gives nobody mail"));
+  EXPECT_THAT(book->left_out()[0].ToString(), HasSubstr("virtual:2: \"d.test\" alone routes no mail"));
   EXPECT_THAT(book->left_out()[0].ToString(), HasSubstr("written @d.test"));
 }
 
@@ -195,8 +195,8 @@ TEST_F(Book, TellsEntriesThatLeadToNoAccountToWhoKnowsThem) {
   const auto exists = [](const std::string& account) { return account == "ann@d.test"; };
   const auto problems = AddressBook::CheckAccounts(sources, exists);
   ASSERT_THAT(problems, SizeIs(2));
-  EXPECT_THAT(problems[0].ToString(), HasSubstr("aliases:2: sales@d.test: there is no account ben@d.test; make it"));
-  EXPECT_THAT(problems[1].ToString(), HasSubstr("virtual:1: caught.test: there is no account carl@d.test; make it"));
+  EXPECT_THAT(problems[0].ToString(), HasSubstr("aliases:2: sales@d.test: there is no account ben@d.test; create it"));
+  EXPECT_THAT(problems[1].ToString(), HasSubstr("virtual:1: caught.test: there is no account carl@d.test; create it"));
   EXPECT_THAT(AddressBook::CheckAccounts(sources, [](const std::string&) { return true; }), IsEmpty());
 }
 
@@ -207,7 +207,7 @@ TEST_F(Book, NamesTheAccountThatRootsMailWantsIfThereIsNone) {
   sources.alias_files = {folder_.Write("aliases", "postmaster: root\n")};
   auto problems = AddressBook::CheckAccounts(sources, none);
   ASSERT_THAT(problems, SizeIs(1));
-  EXPECT_THAT(problems[0].text, HasSubstr("there is no account ann@d.test; make it"));
+  EXPECT_THAT(problems[0].text, HasSubstr("there is no account ann@d.test; create it"));
   sources.postmaster.clear();
   problems = AddressBook::CheckAccounts(sources, none);
   ASSERT_THAT(problems, SizeIs(1));

@@ -61,21 +61,21 @@ base::Result<> Networks::Add(std::string_view network) {
   // As in Postfix's mynetworks: "[::1]/128".
   if (address.starts_with('[') && address.ends_with(']')) address = address.substr(1, address.size() - 2);
   const auto ip = ParseIp(address);
-  if (!ip) return Invalid(network, "is no network; write 192.0.2.0/24, 2001:db8::/32 or one address");
+  if (!ip) return Invalid(network, "is not a network; write 192.0.2.0/24, 2001:db8::/32 or one address");
   const std::size_t bits_max = ip->is_v4 ? 32 : 128;
   std::size_t bits = bits_max;
   if (slash != std::string_view::npos) {
     const std::string_view text = network.substr(slash + 1);
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), bits);
     if (error != std::errc() || end != text.data() + text.size() || bits > bits_max) {
-      return Invalid(network, fmt::format("needs a number from 1 to {} behind the slash", bits_max));
+      return Invalid(network, fmt::format("needs a number from 1 to {} after the slash", bits_max));
     }
   }
-  if (bits == 0) return Invalid(network, "is everybody; name the networks");
+  if (bits == 0) return Invalid(network, "matches every address; name the networks");
   const std::size_t prefix_bits = bits + (ip->is_v4 ? kMappedBits : 0);
   if (WithPrefixOnly(ip->bytes, prefix_bits) != ip->bytes) {
     return Invalid(network,
-                   fmt::format("has bits set behind its first {}: is one address meant, or another prefix?", bits));
+                   fmt::format("has bits set after its first {}: is one address meant, or another prefix?", bits));
   }
   networks_.push_back({ip->bytes, static_cast<std::uint8_t>(prefix_bits)});
   return {};

@@ -102,7 +102,7 @@ Result<std::string> CanonicalTarget(std::string_view text, std::string_view defa
   if (default_domain.empty()) return InvalidText(fmt::format("{} has no domain; write name@domain", Quoted(text)));
   address = mail::Address::Parse(fmt::format("{}@{}", text, default_domain), syntax);
   if (!address) {
-    return InvalidText(fmt::format("{}: {}; targets are separated by commas, and a remark has a line of its own",
+    return InvalidText(fmt::format("{}: {}; targets are separated by commas, and a comment needs a line of its own",
                                    Quoted(text), address.error().message()));
   }
   return address->ToString();
@@ -130,7 +130,7 @@ Result<Target> ParseTarget(std::string_view text, const TargetRules& rules) {
   if (mail::StartsWithIgnoreCase(inner, kInclude))
     return ParseInclude(mail::Trim(inner.substr(kInclude.size())), rules);
   if (inner.starts_with(':')) {  // ":fail: text", ":defer: text".
-    return Unsupported(fmt::format("{} is an order to Exim; name an address", Quoted(text)));
+    return Unsupported(fmt::format("{} is an Exim directive; name an address", Quoted(text)));
   }
   if (text.starts_with('\\')) {
     ASSIGN_OR_RETURN(std::string address, CanonicalTarget(text.substr(1), rules.default_domain));

@@ -101,7 +101,7 @@ void Walk::Follow(const mail::Address& address, const Found& found) {
     return;
   }
   if (path_.size() >= book_.limits_.depth_max) {
-    return Fail(Outcome::kTableError, fmt::format("{} lies behind more than {} other entries", key, path_.size()));
+    return Fail(Outcome::kTableError, fmt::format("{} is nested in more than {} other entries", key, path_.size()));
   }
   const bool is_virtual = found.entry.value.front() == AddressBook::kVirtual;
   if (path_.empty() && !is_virtual) TakeOwner(key);
@@ -176,7 +176,7 @@ void Walk::AddDestination(Destination destination) {
   if (out_.destinations.size() >= book_.limits_.recipients_max) {
     return Fail(Outcome::kTableError,
                 fmt::format("it expands to more than {} recipients, the most that one mail may have "
-                            "(mail.recipients_max): part the list into several aliases, and write to each",
+                            "(mail.recipients_max): split the list into several aliases, and write to each",
                             out_.destinations.size()));
   }
   address_bytes_ += bytes;

@@ -56,7 +56,7 @@ class BackupJob {
       if (round == kRoundsMax) {
         co_return Error(Errc::kBusy,
                         "the volume is so full and so busy that its space is reused before it can be copied; what was "
-                        "copied stays: run it again when there is less to do");
+                        "copied stays: run it again when the load is lower");
       }
     }
     BackupRun run{.name = options_.name, .taken = options_.now, .program = options_.program, .volume = plan_};

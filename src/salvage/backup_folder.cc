@@ -39,7 +39,7 @@ constexpr std::uint64_t kBackupVersion = 1;
 
 Error Failed(const std::string& doing, int errno_value) {
   if (errno_value == ENOSPC || errno_value == EDQUOT) {
-    return Error(Errc::kNoSpace, doing + ": the disk of the backup is full; make room there, then run it again");
+    return Error(Errc::kNoSpace, doing + ": the disk of the backup is full; free up space there, then run it again");
   }
   return base::ErrnoError(doing, errno_value);
 }
@@ -140,7 +140,7 @@ Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
   if (opened.runs_.empty() && !fs::exists(path + "/volumes", failed) && !base::IsEmptyFolder(path)) {
-    return Error(Errc::kInvalid, path + " holds something that is no backup: name an empty folder, or a new one");
+    return Error(Errc::kInvalid, path + " holds something that is not a backup: name an empty folder, or a new one");
   }
   RETURN_IF_ERROR(opened.NoteSegments());
   return opened;

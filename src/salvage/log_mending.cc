@@ -126,7 +126,7 @@ class Mender {
     mffs::Finding finding{.severity = mffs::Severity::kWarning,
                           .kind = "entry",
                           .sentence = fmt::format("entry {} of {}: the table of its mail's parts is damaged; it is "
-                                                  "written anew from the parts, and nothing is lost",
+                                                  "rebuilt from the parts, and nothing is lost",
                                                   entry.index.value(), NameOf(partition_)),
                           .segment = entry.place.segment,
                           .lsn = entry.lsn.value()};
@@ -170,7 +170,7 @@ class Mender {
             is_loss ? fmt::format("{} has lost its entries {} to {}, which were acknowledged: empty ones take their "
                                   "places; what they changed (mail that came, the outcome of deliveries) is not known",
                                   NameOf(partition_), first, last.value())
-                    : fmt::format("{} has lost its entry {}, which was empty: it is written anew, and nothing is lost",
+                    : fmt::format("{} has lost its entry {}, which was empty: it is rewritten, and nothing is lost",
                                   NameOf(partition_), first)};
     finding.partition = partition_.value();
     finding.index = first;

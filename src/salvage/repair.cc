@@ -28,8 +28,7 @@ mffs::Finding MovesMended(replog::PartitionId partition, std::size_t damaged_not
       .severity = mffs::Severity::kWarning,
       .kind = "move",
       .sentence =
-          fmt::format("{}: cleaning has moved records, and {}: their places are noted anew, as "
-                      "their names tell",
+          fmt::format("{}: cleaning has moved records, and {}: their places are recorded again, as their names tell",
                       NameOf(partition), damaged_notes > 0 ? "a note of that is damaged" : "a note of that is lost")};
   finding.partition = partition.value();
   return finding;
@@ -46,11 +45,12 @@ mffs::Finding NotRenewed(replog::PartitionId partition) {
 }
 
 mffs::Finding OfACluster() {
-  return {.severity = mffs::Severity::kWarning,
-          .kind = "cluster",
-          .sentence =
-              "this volume is of a cluster's node, and repaired it may differ from the other copies; if other "
-              "nodes vote and have its mail, remove it and the index instead, and start the node: it gets all anew"};
+  return {
+      .severity = mffs::Severity::kWarning,
+      .kind = "cluster",
+      .sentence =
+          "this volume belongs to a cluster node, and after a repair it may differ from the other replicas; if other "
+          "voters have its mail, remove the volume and the index instead, and start the node: it resyncs from them"};
 }
 
 // One repair; in the frame of Repair.

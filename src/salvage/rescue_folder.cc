@@ -78,10 +78,10 @@ base::Result<> RescueFolder::TakeUp(const std::string& volume, bool go_on) {
   if (failed) return base::ErrnoError("look into " + path_, failed.value());
   if (!is_empty) {
     if (!go_on) {
-      return base::Error(base::Errc::kExists,
-                         fmt::format("{} is not empty: name an empty folder, or give --continue to "
-                                     "go on with a rescue that was cut short",
-                                     path_));
+      return base::Error(
+          base::Errc::kExists,
+          fmt::format("{} is not empty: name an empty folder, or give --continue to resume an interrupted rescue",
+                      path_));
     }
     const std::string of = VolumeOfReport((std::filesystem::path(path_) / kReport).string());
     if (of != volume) {
@@ -208,10 +208,10 @@ base::Result<> RescueFolder::Sync() {
 }
 
 base::Error RescueFolder::NoRoom() const {
-  return base::Error(base::Errc::kNoSpace,
-                     fmt::format("there is no room left for {}: make room there, then run the same command again with "
-                                 "--continue",
-                                 path_));
+  return base::Error(
+      base::Errc::kNoSpace,
+      fmt::format("there is no space left for {}: free up space there, then run the same command again with --continue",
+                  path_));
 }
 
 base::Error RescueFolder::Failed(std::string_view doing, int errno_value) const {

@@ -276,15 +276,13 @@ void SnapshotMender::Report(const Snapshot& snapshot) {
       .severity = snapshot.repeats_deliveries ? mffs::Severity::kDamage : mffs::Severity::kWarning,
       .kind = "snapshot",
       .sentence =
-          snapshot.is_from_index
-              ? fmt::format("the snapshot of {} is {}made anew from the index; nothing of it is lost", name,
-                            snapshot.is_renewed ? "" : "damaged: it is ")
+          snapshot.is_from_index ? fmt::format("the snapshot of {} is {}rebuilt from the index; nothing of it is lost",
+                                               name, snapshot.is_renewed ? "" : "damaged: it is ")
           : snapshot.repeats_deliveries
-              ? fmt::format("the snapshot of {} is damaged: it is made anew from the entries of its mails; those "
-                            "in the damaged piece count as not yet delivered to anybody, and not held",
+              ? fmt::format("the snapshot of {} is damaged: it is rebuilt from the entries of its mails; those in the "
+                            "damaged piece count as not yet delivered to anybody, and not held",
                             name)
-              : fmt::format("the snapshot of {} is damaged: it is made anew from what is left; nothing of it is "
-                            "lost",
+              : fmt::format("the snapshot of {} is damaged: it is rebuilt from what is left; nothing of it is lost",
                             name)};
   finding.partition = snapshot.saved.partition.value();
   findings_->Add(std::move(finding));

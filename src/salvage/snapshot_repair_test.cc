@@ -237,7 +237,7 @@ TEST(Repair, TakesASnapshotThatIsGoneForNoEmptyOne) {
     ASSERT_GT(of_queue, 0);
     const Repaired repaired = RepairImage(rotten);
     ASSERT_TRUE(repaired.report) << repaired.report.error().message();
-    EXPECT_THAT(repaired.Sentences(), HasSubstr("is made anew"));
+    EXPECT_THAT(repaired.Sentences(), HasSubstr("is rebuilt"));
     EXPECT_FALSE(repaired.report->will_start) << repaired.Sentences();
   }
 }

@@ -70,8 +70,9 @@ Result<std::string> ReadPart(int fd, std::uint64_t offset, std::uint64_t bytes) 
 
 base::Error WriteError(std::string_view doing, const std::string& path, int errno_value) {
   if (errno_value == ENOSPC || errno_value == EDQUOT) {
-    return Error(Errc::kNoSpace,
-                 fmt::format("there is no room left for {}: make room there, then run the same command again", path));
+    return Error(
+        Errc::kNoSpace,
+        fmt::format("there is no space left for {}: free up space there, then run the same command again", path));
   }
   return base::ErrnoError(fmt::format("{} {}", doing, path), errno_value);
 }
@@ -104,7 +105,7 @@ Result<std::string> ClaimFolder(const std::string& path, const ExportMarker& mar
   // deleted.
   if (!before.id.empty() && before.id != marker.id) {
     return Error(Errc::kExists,
-                 fmt::format("{} holds the mail of this address from before the account was made anew, or of another "
+                 fmt::format("{} holds the mail of this address from before the account was recreated, or of another "
                              "node: import it if it is missing here, and export to an empty folder",
                              path));
   }

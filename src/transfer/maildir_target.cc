@@ -60,8 +60,8 @@ Result<> MaildirTarget::Begin(const TargetMailbox& mailbox) {
   if (::stat(folder_.c_str(), &status) != 0) return WriteError("look at", folder_, errno);
   if (!inodes_.insert({status.st_dev, status.st_ino}).second) {
     return Error(Errc::kInvalid,
-                 "another mailbox has the same folder on this disk, which takes A and a for one letter; "
-                 "its mail is not exported. Rename it, or export to another disk");
+                 "another mailbox has the same folder on this disk, which ignores case in file names; its mail is not "
+                 "exported. Rename it, or export to another disk");
   }
   folders_.insert(name);
   RETURN_IF_ERROR(KeepName(name));

@@ -94,8 +94,8 @@ Result<> MboxTarget::Begin(const TargetMailbox& mailbox) {
   const bool is_there = ::lstat(path_.c_str(), &status) == 0;
   if (is_there && inodes_.contains({status.st_dev, status.st_ino})) {
     return Error(Errc::kInvalid,
-                 "another mailbox has the same file on this disk, which takes A and a for one letter; its "
-                 "mail is not exported. Rename it, or export to another disk");
+                 "another mailbox has the same file on this disk, which ignores case in file names; its mail is not "
+                 "exported. Rename it, or export to another disk");
   }
   paths_.insert(path_);
   if (is_there && !NeedsFile(mailbox)) {

@@ -70,10 +70,10 @@ void ClusterCommands::AddTo(CommandTable* table) {
 Result<cluster::member::Member*> ClusterCommands::Member() const {
   if (cluster_->member() != nullptr) return cluster_->member();
   if (!cluster_->trouble().empty()) {
-    return Error(Errc::kNotFound, "this node has no part in its cluster: " + cluster_->trouble());
+    return Error(Errc::kNotFound, "this node is not taking part in its cluster: " + cluster_->trouble());
   }
   return Error(Errc::kNotFound,
-               "this node is in no cluster; `posthorn cluster init` founds one, `posthorn cluster join` joins one");
+               "this node is not in a cluster; `posthorn cluster init` creates one, `posthorn cluster join` joins one");
 }
 
 ClusterCommands::Answer ClusterCommands::Init(Arguments) {
@@ -129,8 +129,9 @@ ClusterCommands::Answer ClusterCommands::SetState(State state, Arguments argumen
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   ASSIGN_OR_CO_RETURN(const raft::NodeId node, NodeOf(arguments));
   if (state == State::kRemoved && node == member->self()) {
-    co_return Error(Errc::kInvalid,
-                    "this is that node, and it would not hear the end; give the command at another one");
+    co_return Error(
+        Errc::kInvalid,
+        "you are connected to that node, and it could not report the result; run the command on another node");
   }
   CO_RETURN_IF_ERROR(co_await member->SetState(node, state));
   co_return co_await Status(Arguments({}));

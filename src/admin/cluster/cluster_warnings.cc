@@ -67,36 +67,35 @@ std::vector<std::string> WarningsOfSilentNodes(const cluster::member::Member& me
 std::vector<std::string> WarningsOf(const cluster::member::Member& member, const cluster::member::CopyCounts& counts,
                                     const ClusterConfig& config, bool needs_force) {
   std::vector<std::string> warnings = WarningsOfSilentNodes(member);
-  if (!member.failure().empty()) warnings.push_back("this node is silent in the cluster: " + member.failure());
+  if (!member.failure().empty()) warnings.push_back("this node is not taking part in the cluster: " + member.failure());
   if (counts.lacks_second) {
     warnings.emplace_back(
-        "only the node that serves has all mail: no other one is in step. With cluster.copies_min = 2 "
-        "new mail is refused meanwhile");
+        "only the coordinator has all mail: no other replica is in sync. With cluster.copies_min = 2, new mail is "
+        "deferred until one is");
   }
   if (member.Home() != raft::NodeId() && counts.led < counts.all) {
     warnings.push_back(fmt::format(
-        "nobody leads {} partitions: their users cannot log in, and mail for them is put off. If that lasts, {}",
+        "{} partitions have no leader: their users cannot log in, and mail for them is deferred. If that lasts, {}",
         counts.all - counts.led,
         member.broken_links().empty()
-            ? "two of the three nodes that have them are missing: start one, or see `posthorn cluster force`"
+            ? "two of their three replicas are down: start one of those nodes, or see `posthorn cluster force`"
             : "repair the broken links, and start any node that is down"));
   }
   if (member.copies() == nullptr) {
-    warnings.emplace_back(
-        "this node keeps no copies of the others' mail, and they none of its own, until it is restarted");
+    warnings.emplace_back("this node does not replicate mail to or from the other nodes until it is restarted");
   }
   if (member.map().map().cluster == 0) {
     warnings.emplace_back(
-        "no other node has reached this one yet. If that lasts, see whether cluster.addresses is right, and whether "
-        "`posthorn cluster status` at another node names this one; if not, join anew with an empty data_folder");
+        "no other node has reached this one yet. If that lasts, check cluster.addresses, and check that `posthorn "
+        "cluster status` on another node lists this one; if it does not, join again with an empty data_folder");
   } else if (needs_force) {
     warnings.emplace_back(
-        "all nodes run and are linked, but too many were restored from backups or set back to form a quorum. "
+        "all nodes run and are linked, but too many were restored from backups or rolled back to form a quorum. "
         "`posthorn cluster force` continues with the newest replica of each partition");
   } else if (member.map().leader() == raft::MemberId()) {
     warnings.emplace_back(
-        "nobody leads the user map: a majority of the nodes that vote must run and reach each other. "
-        "Until then it cannot change");
+        "the cluster map has no leader and cannot change: a quorum of the voting nodes must be running and able to "
+        "reach each other");
   }
   for (const auto& [node, ignored] : member.map().map().nodes) AddWarningsOfNode(member, node, config, &warnings);
   for (std::string& trouble : config.troubles()) warnings.push_back(std::move(trouble));

@@ -64,7 +64,7 @@ Result<std::string> DomainOf(const Arguments& arguments, bool is_needed) {
   if (text.empty() && !is_needed) return text;
   auto domain = mail::CanonicalDomain(text, {.utf8 = true, .underscores = true});
   if (!domain || domain->starts_with('[')) {
-    return Error(Errc::kInvalid, fmt::format("\"{}\" is no domain; write it as example.org", text));
+    return Error(Errc::kInvalid, fmt::format("\"{}\" is not a domain; write it as example.org", text));
   }
   return domain;
 }
@@ -147,8 +147,8 @@ DkimCommands::Answer DkimCommands::Add(Arguments arguments) {
     }
   }
   if (wanted.empty()) {
-    co_return Error(Errc::kExists, fmt::format("{} has a key already: {}; `posthorn dkim roll {}` makes the next one",
-                                               domain, there.front().key.selector, domain));
+    co_return Error(Errc::kExists, fmt::format("{} has a key already: {}; `posthorn dkim roll {}` rotates it", domain,
+                                               there.front().key.selector, domain));
   }
   json::array made;
   for (deliver::NewKey& one : wanted) {
@@ -164,7 +164,7 @@ DkimCommands::Answer DkimCommands::Roll(Arguments arguments) {
   const std::vector<KeyReport> there = keys_->List(domain);
   if (there.empty()) {
     co_return Error(Errc::kNotFound,
-                    fmt::format("{} has no key yet; `posthorn dkim add {}` makes one", domain, domain));
+                    fmt::format("{} has no key yet; `posthorn dkim add {}` creates one", domain, domain));
   }
   json::array next;
   for (const KeyType type : {KeyType::kRsa, KeyType::kEd25519}) {
@@ -185,7 +185,7 @@ DkimCommands::Answer DkimCommands::Check(Arguments arguments) {
   const std::vector<KeyReport> before = keys_->List(domain);
   if (before.empty() && !domain.empty()) {
     co_return Error(Errc::kNotFound,
-                    fmt::format("{} has no key yet; `posthorn dkim add {}` makes one", domain, domain));
+                    fmt::format("{} has no key yet; `posthorn dkim add {}` creates one", domain, domain));
   }
   ASSIGN_OR_CO_RETURN(const std::vector<KeyReport> reports, co_await keys_->Check(domain));
   json::array keys;

@@ -140,7 +140,8 @@ HealthSummary SummarizeMember(const json::object& status, bool has_other_warning
   }
   if (IsSet(status, "needs_force")) {
     return {Health::kCritical,
-            "Mail is unavailable, because most nodes were restored or set back: run `posthorn cluster force` at one."};
+            "Mail is unavailable, because most nodes were restored or rolled back: run `posthorn cluster force` on one "
+            "of them."};
   }
   const ClusterFacts facts = ReadClusterFacts(status);
   if (!facts.broken_links.empty() && facts.silent.empty()) return SummarizeBrokenLinks(facts);

@@ -75,7 +75,7 @@ TEST(HealthSummary, SaysOfAClusterWhetherMailIsSafeAndWhatToDo) {
       {"lss", one, no_coordinator, Health::kCritical, "because node 2 (mx2) and node 3 (mx3) are unreachable"},
       {"lllss", R"({"leaderless": 77})", "{}", Health::kCritical, "The mail of 77 partitions is unavailable"},
       {"lll", "{}", no_coordinator, Health::kCritical, "safe but unavailable until"},
-      {"lll", "{}", R"({"serves_clients": 0, "needs_force": true})", Health::kCritical, "restored or set back"},
+      {"lll", "{}", R"({"serves_clients": 0, "needs_force": true})", Health::kCritical, "restored or rolled back"},
       {"lll", "{}", R"({"failure": "disk"})", Health::kCritical, "cannot tell whether mail is safe"},
   };
   for (const auto& row : rows) {

@@ -35,8 +35,9 @@ Result<std::vector<std::size_t>> SizesIn(const Arguments& arguments) {
   for (const json::value& value : list->get_array()) {
     const std::int64_t* const size = value.if_int64();
     if (size == nullptr || *size < 1 || *size > static_cast<std::int64_t>(filter::kKeptBytesRead)) {
-      return Error(Errc::kInvalid, fmt::format("each of \"sizes\" must be from 1 to {}: no more of a mail is looked at",
-                                               filter::kKeptBytesRead));
+      return Error(Errc::kInvalid,
+                   fmt::format("each of \"sizes\" must be from 1 to {}: the filter reads no more of a mail than that",
+                               filter::kKeptBytesRead));
     }
     sizes.push_back(static_cast<std::size_t>(*size));
     sum += sizes.back();

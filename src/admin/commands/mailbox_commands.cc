@@ -75,7 +75,7 @@ async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(std::string a
   const auto account = co_await parts_.mail->FindAccount(key);
   if (!account && account.error().code() == Errc::kNotFound) {
     co_return Error(Errc::kNotFound,
-                    fmt::format("there is no account {}; `posthorn user add {}` makes it", address, address));
+                    fmt::format("there is no account {}; `posthorn user add {}` creates it", address, address));
   }
   CO_RETURN_IF_ERROR(account);
   co_return account->id;
@@ -213,7 +213,7 @@ MailboxCommands::Answer MailboxCommands::Known(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::MailboxId mailbox, MailboxIdOf(arguments));
   const json::value* const list = arguments.members().if_contains("origins");
   if (list == nullptr || !list->is_array() || list->get_array().size() > kOriginsMax) {
-    co_return Error(Errc::kInvalid, fmt::format("\"origins\" must be a list of at most {} texts", kOriginsMax));
+    co_return Error(Errc::kInvalid, fmt::format("\"origins\" must be a list of at most {} strings", kOriginsMax));
   }
   std::vector<store::Origin> origins;
   for (const json::value& value : list->get_array()) {

@@ -47,10 +47,10 @@ Result<store::Flags> ParseFlags(const json::value* value) {
   store::Flags flags;
   if (value == nullptr) return flags;
   const json::array* const names = value->if_array();
-  if (names == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of texts");
+  if (names == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of strings");
   for (const json::value& name : *names) {
     const json::string* const text = name.if_string();
-    if (text == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of texts");
+    if (text == nullptr) return Error(Errc::kInvalid, "the flags of a mail must be a list of strings");
     if (const mail::NamedFlag* const known = mail::FindSystemFlag(*text)) {
       flags.system |= known->flag;
     } else {

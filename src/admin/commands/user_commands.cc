@@ -267,7 +267,7 @@ Result<std::string> AccountAddress(std::string_view text, const std::vector<std:
   auto parsed = mail::Address::Parse(mail::TypedAddress(std::string(text)), {.utf8 = true});
   if (!parsed) {
     return Error(Errc::kInvalid,
-                 fmt::format("\"{}\" is no address ({}); write it as name@domain", text, parsed.error().message()));
+                 fmt::format("\"{}\" is not an address ({}); write it as name@domain", text, parsed.error().message()));
   }
   if (std::ranges::find(domains, parsed->domain) == domains.end()) {
     const std::string ours = domains.empty() ? "it has none yet" : fmt::format("it has {}", fmt::join(domains, ", "));

@@ -16,7 +16,7 @@ std::string NameOf(const Caller& caller) {
 
 base::Result<std::string> Arguments::Text(std::string_view name, std::size_t bytes_max) const {
   if (!members_.contains(name)) {
-    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" is missing; give it as a text", name));
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" is missing; give it as a string", name));
   }
   return OptionalText(name, bytes_max);
 }
@@ -26,7 +26,7 @@ base::Result<std::string> Arguments::OptionalText(std::string_view name, std::si
   if (value == nullptr) return std::string();
   const json::string* const text = value->if_string();
   if (text == nullptr) {
-    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" must be a text", name));
+    return base::Error(base::Errc::kInvalid, fmt::format("the argument \"{}\" must be a string", name));
   }
   if (text->size() > bytes_max || text->find('\0') != json::string::npos) {
     return base::Error(base::Errc::kInvalid,

@@ -40,7 +40,7 @@ Result<Request> ParseRequest(std::string_view line) {
   if (members == nullptr) return Error(Errc::kInvalid, "send one JSON object a line, such as {\"command\":\"status\"}");
   const auto name = members->find("command");
   if (name == members->end() || !name->value().is_string()) {
-    return Error(Errc::kInvalid, "the member \"command\" is missing; give it as a text, such as \"status\"");
+    return Error(Errc::kInvalid, "the member \"command\" is missing; give it as a string, such as \"status\"");
   }
   Request request{.command = std::string(name->value().get_string()), .arguments = {}};
   members->erase(name);
@@ -137,7 +137,7 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   if (body_bytes > 0) body->Expect(body_bytes);
   const auto found = commands_.find(request.command);
   if (found == commands_.end()) {
-    co_return Error(Errc::kInvalid, "there is no such command; this node may be of another version than the program");
+    co_return Error(Errc::kInvalid, "there is no such command; the node may run a different version than this program");
   }
   const Command& command = found->second;
   CO_RETURN_IF_ERROR(CheckNames(command, request.arguments));

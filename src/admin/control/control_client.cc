@@ -65,14 +65,14 @@ Result<std::string> RequestLine(std::string_view command, json::object arguments
   arguments["command"] = command;
   std::string line = json::serialize(arguments) + "\n";
   if (mail::IsValidUtf8(line)) return line;
-  return Error(
-      Errc::kInvalid,
-      "what was typed has characters that are not UTF-8; use a terminal in UTF-8 (LANG=C.UTF-8), or convert the "
-      "text (iconv -f latin1 -t utf-8)");
+  return Error(Errc::kInvalid,
+               "the input is not valid UTF-8; use a terminal in UTF-8 (LANG=C.UTF-8), or convert the text (iconv -f "
+               "latin1 -t utf-8)");
 }
 
 Error NoAnswer() {
-  return Error(Errc::kUnsupported, "the node's answer makes no sense; node and program must be of the same version");
+  return Error(Errc::kUnsupported,
+               "the node's response is invalid; the node and this program must be the same version");
 }
 
 Result<json::object> ParseAnswer(std::string_view line) {

@@ -62,7 +62,7 @@ Result<> RemoveStale(const std::string& path, const sockaddr_un& address) {
         Errc::kBusy,
         fmt::format("a node listens on {} already; stop it or set another control_socket and data_folder", path));
   }
-  if (code != ECONNREFUSED) return base::ErrnoError("look whether a node listens on " + path, code);
+  if (code != ECONNREFUSED) return base::ErrnoError("check whether a node listens on " + path, code);
   if (::unlink(path.c_str()) != 0) return base::ErrnoError("remove the old control socket " + path, errno);
   base::LogInfo("stale_control_socket_removed", {LogField("path", path)});
   return {};

@@ -113,7 +113,8 @@ Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, P
   reached->session->Close();
   if (answer) co_return *answer;
   co_return CommandTable::Refusal(
-      Error(Errc::kBusy, "the node that serves went away before it answered; look whether the command took effect"));
+      Error(Errc::kBusy,
+            "the connection to the coordinator was lost before it answered; check whether the command took effect"));
 }
 
 }  // namespace

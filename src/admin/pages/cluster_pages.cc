@@ -29,7 +29,7 @@ async::Task<HttpAnswer> ClusterPages::Answer(HttpRequest request) {
     co_return BrowserPage("text/javascript; charset=utf-8", std::string(kClusterPageScript));
   if (path == kClusterStylePath) co_return BrowserPage("text/css; charset=utf-8", std::string(kClusterPageStyle));
   if (answers_ >= kClusterAnswersMax) {
-    co_return PlainTextAnswer(503, "Others are looking at the cluster; try again in a moment.\n");
+    co_return PlainTextAnswer(503, "Too many requests for this page are in progress; try again in a moment.\n");
   }
   const base::ScopedCount counted(&answers_);
   const base::Result<boost::json::object> status = co_await commands_->Status(Arguments({}));

@@ -17,7 +17,7 @@ constexpr std::string_view kIndex =
     "/readyz   200 while mail is accepted and mailboxes are served, else 503 and why\n";
 constexpr std::string_view kIndexOfQueue =
     "/queue    the mail that is not yet delivered, and why, for a browser (docs/reference/cli.md, \"The queue\")\n";
-constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their copies and their load, for a browser\n";
+constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their replicas and their load, for a browser\n";
 
 HttpAnswer MetricsAnswer(const base::MetricsRegistry& metrics, std::string_view accept) {
   const bool wants_text = AcceptWeight(accept, "text/plain") > AcceptWeight(accept, "application/openmetrics-text");
@@ -36,7 +36,7 @@ async::Task<HttpAnswer> HttpPages::Answer(HttpRequest request) const {
   const bool is_read = request.method == "GET" || request.method == "HEAD";
   const bool is_allowed = methods == "POST" ? request.method == "POST" : is_read;
   if (!is_allowed) {
-    HttpAnswer answer = PlainTextAnswer(405, "This is not done with this method.\n");
+    HttpAnswer answer = PlainTextAnswer(405, "Method not allowed.\n");
     answer.fields = fmt::format("Allow: {}\r\n", methods);
     co_return answer;
   }

@@ -36,10 +36,10 @@ bool IsFromOurPage(const HttpRequest& request) {
 std::optional<HttpAnswer> RefusalOf(const HttpRequest& request) {
   if (!request.is_from_loopback) {
     return PlainTextAnswer(403,
-                           "The queue is changed from the node's own machine only; `posthorn queue page --help` says "
-                           "how to do it from another.\n");
+                           "The queue can only be changed from the node's own machine; `posthorn queue page --help` "
+                           "shows how to connect from another.\n");
   }
-  if (!IsFromOurPage(request)) return PlainTextAnswer(403, "Only the queue page itself may ask for this.\n");
+  if (!IsFromOurPage(request)) return PlainTextAnswer(403, "Only the queue page itself may send this request.\n");
   return std::nullopt;
 }
 
@@ -61,7 +61,7 @@ async::Task<HttpAnswer> QueueControls::Answer(HttpRequest request) {
   if (name == kKey) co_return TradeKey(request);
   const auto access = keys_->Find(CookieIn(request.cookie, cookie_name_), request.queue_key);
   if (!access.has_value()) {
-    co_return PlainTextAnswer(403, "This needs a key that still holds; `posthorn queue page` gives a new one.\n");
+    co_return PlainTextAnswer(403, "This needs a valid key; `posthorn queue page` prints a new one.\n");
   }
   json::error_code code;
   json::value body = json::parse(request.body, code);
@@ -79,10 +79,10 @@ HttpAnswer QueueControls::TradeKey(const HttpRequest& request) {
   const auto cookie = keys_->Trade(request.queue_key);
   if (!cookie.has_value()) {
     return PlainTextAnswer(403,
-                           "This key has ended, or was used: each opens the page in one browser. `posthorn queue page` "
-                           "gives a new one.\n");
+                           "This key has expired or was already used: each key works in one browser only. `posthorn "
+                           "queue page` prints a new one.\n");
   }
-  HttpAnswer answer = PlainTextAnswer(200, "The key holds.\n");
+  HttpAnswer answer = PlainTextAnswer(200, "The key is valid.\n");
   answer.fields = fmt::format("Set-Cookie: {}={}; Path=/queue; Max-Age={}; HttpOnly; SameSite=Strict\r\n", cookie_name_,
                               *cookie, std::chrono::seconds(keys_->lifetime()).count());
   return answer;

@@ -59,7 +59,7 @@
     const show = () => {
       const count = would.changed + (box.checked ? would.left : 0);
       const action = `${capital(verb)} ${things(count, "mail")}`;
-      question.textContent = verb === "remove" ? `${action}, undelivered, for ever?` : `${action}?`;
+      question.textContent = verb === "remove" ? `${action} permanently, without delivery?` : `${action}?`;
       yes.textContent = action;
       yes.disabled = count === 0;
     };

@@ -328,7 +328,7 @@ std::string Detail(const json::object& data) {
   if (const std::string verdict = Verdict(mail); !verdict.empty()) facts += Fact("verdict", verdict);
   facts += Fact("mail id", Text(mail, "mail_id"));
   const std::pair<const char*, const char*> origin[] = {
-      {"came from", "client_ip"}, {"which called itself", "helo"}, {"protocol", "protocol"}, {"account", "account"}};
+      {"came from", "client_ip"}, {"HELO name", "helo"}, {"protocol", "protocol"}, {"account", "account"}};
   for (const auto& [name, member] : origin) {
     const std::string value = Foreign(Text(mail, member));
     if (!value.empty()) facts += Fact(name, value);

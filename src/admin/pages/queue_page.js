@@ -170,7 +170,7 @@
   const VERBS = [["hold", "Hold", "Stop the delivery until the mail is released"],
     ["release", "Release", "Deliver to the held recipients now"],
     ["requeue", "Try now", "Try the waiting recipients now"],
-    ["remove", "Remove", "Remove, undelivered, for ever"]];
+    ["remove", "Remove", "Remove permanently, without delivery"]];
   const controlsOf = (criteria, about) => ({ "data-criteria": JSON.stringify(criteria), "data-about": clean(about) });
   const button = ([verb, name, title]) => make("button", { type: "button", "data-verb": verb, title }, name);
 
@@ -271,7 +271,7 @@
       ...(mail.subject ? [fact("subject", foreign(mail.subject))] : []),
       fact("queued", `${duration(mail.age_seconds)} ago, ${mail.queued_at}`), fact("size", size(mail.bytes)),
       fact("class", mail.class), ...(mail.verdict ? [fact("verdict", verdict(mail))] : []), fact("mail id", mail.mail_id)];
-    const origin = [["came from", mail.client_ip], ["which called itself", mail.helo], ["protocol", mail.protocol],
+    const origin = [["came from", mail.client_ip], ["HELO name", mail.helo], ["protocol", mail.protocol],
       ["account", mail.account]];
     for (const [name, value] of origin) {
       if (value) facts.push(fact(name, foreign(value)));

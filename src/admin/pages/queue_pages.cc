@@ -98,7 +98,7 @@ std::optional<HttpAnswer> QueuePages::Refusal(const HttpRequest& request) const 
                            "configuration is \"all\".\n");
   }
   if (IsOurName(request.host)) return std::nullopt;
-  return PlainTextAnswer(421, "Ask for this page under the node's own name or address.\n");
+  return PlainTextAnswer(421, "Request this page by the node's own host name or address.\n");
 }
 
 Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
@@ -111,7 +111,7 @@ Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
   auto view = QueueView::Parse(request.target);
   if (!view) co_return PlainTextAnswer(400, view.error().message() + "\n");
   if (answers_ >= options_.answers_max) {
-    co_return PlainTextAnswer(503, "Others are looking at the queue; try again in a moment.\n");
+    co_return PlainTextAnswer(503, "Too many requests for this page are in progress; try again in a moment.\n");
   }
   const base::ScopedCount counted(&answers_);
   co_return co_await AnswerWithData(std::move(request), *std::move(view));
@@ -136,7 +136,7 @@ Task<json::object> QueuePages::DataOf(QueueView view) {
   data["status"] = ToJson(co_await queues_.Status(&missing));
   if (const auto load = options_.load ? options_.load() : std::nullopt) data["load"] = JsonText(*load);
   if (!missing.empty())
-    data["load"] = "No node answers now for a part of the queue, whose mail is not shown; see the cluster's page.";
+    data["load"] = "Part of the queue is unavailable, and its mail is not shown; see the cluster page.";
   if (view.mail.has_value()) {
     const auto mail = (co_await queues_.Show(*view.mail)).value_or(std::nullopt);
     data["id"] = JsonText(view.mail->ToString());

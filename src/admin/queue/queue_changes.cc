@@ -83,7 +83,7 @@ QueueChanges::Answer QueueChanges::Change(Verb verb, Arguments arguments) {
 
 QueueChanges::Answer QueueChanges::ChangeOne(Verb verb, Arguments arguments) {
   if (arguments.members().size() > 1) {
-    co_return Error(Errc::kInvalid, "a mail named by its id needs no other criterion; give the one or the other");
+    co_return Error(Errc::kInvalid, "give either a queue id or criteria, not both");
   }
   ASSIGN_OR_CO_RETURN(const QueueId id, QueueIdOf(arguments));
   if (verb == Verb::kRequeue) {
@@ -108,7 +108,7 @@ QueueChanges::Answer QueueChanges::ChangeMany(Verb verb, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const bool whole_mail, arguments.Flag("whole_mail"));
   if (all != selection.IsEverything()) {
     co_return Error(Errc::kInvalid, all ? "\"all\" means every mail; give it or criteria, not both"
-                                        : "say which mails: an id, criteria, or \"all\"");
+                                        : "select mail by an id, by criteria, or with \"all\"");
   }
   const base::WallTime now = clock_->WallNow();
   QueueWalk walk(queues_, after);

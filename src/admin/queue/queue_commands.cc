@@ -38,8 +38,9 @@ constexpr std::size_t kReadBytesMax = 256u << 10;
 Result<QueueId> ParseId(const std::string& text) {
   const std::optional<QueueId> id = QueueId::Parse(text);
   if (!id) {
-    return Error(Errc::kInvalid,
-                 fmt::format("\"{}\" is no queue id; `posthorn queue list` shows the ids in its first column", text));
+    return Error(
+        Errc::kInvalid,
+        fmt::format("\"{}\" is not a queue id; `posthorn queue list` shows the ids in its first column", text));
   }
   return *id;
 }

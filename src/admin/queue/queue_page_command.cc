@@ -40,10 +40,9 @@ async::Task<base::Result<boost::json::object>> QueuePageCommand::MakeKey(Argumen
     co_return boost::json::object{{"url", fmt::format("{}#key={}", *page, keys_->Make(arguments.caller()))},
                                   {"seconds", std::chrono::seconds(keys_->lifetime()).count()}};
   }
-  co_return Error(
-      Errc::kInvalid,
-      "no browser on the node's own machine gets to the queue page; add \"127.0.0.1:2080\" to http.listen in "
-      "the configuration and restart the node");
+  co_return Error(Errc::kInvalid,
+                  "no browser on the node's own machine can reach the queue page; add \"127.0.0.1:2080\" to "
+                  "http.listen in the configuration and restart the node");
 }
 
 }  // namespace admin

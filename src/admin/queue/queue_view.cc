@@ -24,7 +24,7 @@ constexpr std::string_view kAgeParameters[] = {"older_than_seconds", "newer_than
 
 Result<queue::QueueId> ParseShownId(std::string_view text) {
   const auto id = queue::QueueId::Parse(text);
-  if (!id.has_value()) return Error(Errc::kInvalid, "this is no queue id");
+  if (!id.has_value()) return Error(Errc::kInvalid, "this is not a queue id");
   return *id;
 }
 
@@ -64,7 +64,7 @@ Result<QueueView> QueueView::Parse(std::string_view target) {
       view.by = *by;
     } else if (name == "after") {
       const auto after = ListCursor::Parse(value);
-      if (!after.has_value()) return Error(Errc::kInvalid, "this is no position in the list");
+      if (!after.has_value()) return Error(Errc::kInvalid, "this is not a valid position in the list");
       view.after = *after;
     } else if (name == "id") {
       ASSIGN_OR_RETURN(view.mail, ParseShownId(value));

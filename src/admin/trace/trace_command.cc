@@ -64,7 +64,7 @@ Result<history::Query> QueryOf(const Arguments& arguments) {
   const bool says_nothing = query.id.empty() && query.address.empty() && query.from.empty() && query.to.empty() &&
                             query.subject.empty() && !query.since.has_value() && !query.until.has_value();
   if (says_nothing) {
-    return Error(Errc::kInvalid, "say which mails: an id, an address, --from, --to, --subject, --since or --until");
+    return Error(Errc::kInvalid, "select mail by an id, an address, --from, --to, --subject, --since or --until");
   }
   return query;
 }
@@ -82,7 +82,8 @@ std::size_t RowsOf(const history::TracedMail& mail) {
 Result<json::object> ObjectIn(std::string_view text) {
   boost::system::error_code code;
   json::value value = json::parse(text, code);
-  if (code || !value.is_object()) return Error(Errc::kCorrupt, "another node said what is no object of JSON");
+  if (code || !value.is_object())
+    return Error(Errc::kCorrupt, "another node sent a response that is not a JSON object");
   return std::move(value.get_object());
 }
 

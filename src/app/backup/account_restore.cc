@@ -74,7 +74,7 @@ Result<RestoreReport> AccountRestore::Run() {
   if (report_.account_created || source_->selects_all()) {
     // After the mail: a quota warning that arrived meanwhile would take the UID of a restored mail.
     RETURN_IF_ERROR(Tolerate("the quota", RestoreQuota(relation)));
-    if (relation != Relation::kSame) RETURN_IF_ERROR(Tolerate("the listed senders", RestoreSenders()));
+    if (relation != Relation::kSame) RETURN_IF_ERROR(Tolerate("the sender allowlist and blocklist", RestoreSenders()));
   }
   ASSIGN_OR_RETURN(const AccountListing after, ListAccount(node_, address()));
   CountChanges(before, after);
@@ -195,7 +195,9 @@ Result<> AccountRestore::RestoreSenders() {
   using filter::known::SenderLists;
   const std::optional<Result<std::string>>& text = source_->contents().sender_lists();
   if (!text.has_value()) {
-    tell_("this node's backup has no listed senders, which other nodes keep; those that the cluster has stay in force");
+    tell_(
+        "this node's backup has no sender allowlist or blocklist, because other nodes store them; the cluster's "
+        "current lists stay in force");
     return {};
   }
   if (!text->has_value()) return Error(text->error());

@@ -153,7 +153,8 @@ Result<std::vector<SourceMail>> BackupSource::Mails(const SourceFolder& folder) 
 
 Result<std::string> BackupSource::Read(const SourceFolder&, const SourceMail& mail, std::uint64_t bytes_max) {
   if (mail.size_bytes > bytes_max) {
-    return Error(Errc::kInvalid, fmt::format("{} has {} bytes, more than the node takes", mail.place, mail.size_bytes));
+    return Error(Errc::kInvalid,
+                 fmt::format("{} has {} bytes, more than the node accepts", mail.place, mail.size_bytes));
   }
   return Wait(mail_->Read(&mail_->messages()[mail.offset]));
 }

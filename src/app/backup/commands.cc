@@ -55,7 +55,8 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
     // A file that its group may read stays root's, as it mostly was.
     const bool is_for_group = (may & fs::perms::group_read) != fs::perms::none;
     const uid_t owner = is_for_group ? static_cast<uid_t>(-1) : (*user)->user_id;
-    if (::chown(path.c_str(), owner, (*user)->group_id) != 0) return base::ErrnoError("give away " + path, errno);
+    if (::chown(path.c_str(), owner, (*user)->group_id) != 0)
+      return base::ErrnoError("change the owner of " + path, errno);
   }
   return {};
 }
@@ -128,20 +129,22 @@ BackupSubcommands::BackupSubcommands(CLI::App* root, Invocation* invocation) : i
 
 void BackupSubcommands::AddBackup(CLI::App* root) {
   CLI::App* const backup = root->add_subcommand(
-      "backup", "Copy everything into a folder while the node runs: mail, accounts, queue, configuration");
-  backup->add_option("FOLDER", folder_, "Made when it is missing; later runs add only what is new")
+      "backup", "Back up mail, accounts, queue and configuration into a folder while the node runs");
+  backup->add_option("FOLDER", folder_, "Created if it is missing; later backups are incremental")
       ->required()
       ->type_name("");
-  backup->add_option("--keep", keep_, "How many backups stay; what none of them needs is removed")
+  backup->add_option("--keep", keep_, "Number of backups to keep; older data is removed")
       ->check(CLI::Range(std::size_t{1}, std::size_t{10'000}))
       ->type_name("COUNT")
       ->capture_default_str();
-  backup->add_flag("--quiet", is_quiet_, "Say nothing unless something goes wrong: for cron");
+  backup->add_flag("--quiet", is_quiet_, "Print errors only (for cron)");
   backup->footer(
       "Run it as root or as the node's user.\n"
-      "Exit codes: 0 all is there, 1 it failed or something could not be read (said on standard error).\n"
-      "Example:\n  posthorn backup /mnt/backup/posthorn\n"
-      "The same in /etc/cron.d/posthorn:\n  30 3 * * * root posthorn backup /mnt/backup/posthorn --quiet");
+      "Exit codes: 0 complete, 1 failed or incomplete (details on standard error).\n"
+      "Example:\n"
+      "  posthorn backup /mnt/backup/posthorn\n"
+      "The same in /etc/cron.d/posthorn:\n"
+      "  30 3 * * * root posthorn backup /mnt/backup/posthorn --quiet");
   invocation_->SetAction(backup, [this] { return Backup(); });
 }
 
@@ -185,8 +188,7 @@ int BackupSubcommands::Backup() {
   }
   if (report->sectors_unreadable > 0) {
     invocation_->Warn(fmt::format(
-        "posthorn: {} sectors of the volume could not be read; `posthorn mffs check {}` names the mail that they "
-        "harm\n",
+        "posthorn: {} sectors of the volume could not be read; `posthorn mffs check {}` lists the affected mail\n",
         report->sectors_unreadable, folder_));
   }
   if (invocation_->is_json()) {
@@ -195,7 +197,8 @@ int BackupSubcommands::Backup() {
     invocation_->Print(fmt::format("backup {} in {}: {}, of which {} were new\n", name, folder_,
                                    ReadableBytes(report->bytes), ReadableBytes(report->bytes_copied)));
     if (std::ranges::any_of(FilesToCopy(invocation_->ConfigPath(), *config), IsClusterMemory)) {
-      invocation_->Print("in a cluster of more than three nodes each has a part of the mail: back up all of them\n");
+      invocation_->Print(
+          "in a cluster of more than three nodes each node has only part of the mail: back up all of them\n");
     }
   }
   if (!report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
@@ -204,24 +207,27 @@ int BackupSubcommands::Backup() {
 }
 
 void BackupSubcommands::AddRestore(CLI::App* root) {
-  CLI::App* const restore = root->add_subcommand("restore", "Bring back what `posthorn backup` has copied");
-  restore->add_option("FOLDER", folder_, "The backup")->required()->type_name("");
-  restore->add_option("--run", run_, "An older backup than the newest: a name that --list shows")->type_name("NAME");
-  restore->add_flag("--list", lists_, "Show which backups there are, or with --account what each has; change nothing");
-  restore->add_option("--account", address_, "Bring back this account alone, into the running node")
-      ->type_name("ADDRESS");
-  restore->add_option("--mailbox", mailboxes_, "Of that account only this mailbox and its subfolders (may be repeated)")
+  CLI::App* const restore = root->add_subcommand("restore", "Restore from a backup made by `posthorn backup`");
+  restore->add_option("FOLDER", folder_, "The backup folder")->required()->type_name("");
+  restore->add_option("--run", run_, "Use an older backup instead of the newest; --list shows the names")
       ->type_name("NAME");
-  restore->add_option("--mail", mail_, "Of that account only the mail with this Message-ID, or this id of `trace`")
+  restore->add_flag("--list", lists_, "List the backups, or with --account what each one contains; change nothing");
+  restore->add_option("--account", address_, "Restore only this account, into the running node")->type_name("ADDRESS");
+  restore
+      ->add_option("--mailbox", mailboxes_,
+                   "Restore only this mailbox of the account, with its subfolders (may be repeated)")
+      ->type_name("NAME");
+  restore->add_option("--mail", mail_, "Restore only the message with this Message-ID, or with this id from `trace`")
       ->type_name("ID");
   restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
   restore->add_flag("--quiet", is_quiet_, "Show no progress");
   restore->footer(
-      "Without --account everything comes back, and the node must be stopped. A volume that is there already is kept "
-      "beside the new one. With --account the node runs: what was deleted or lost since comes back, and nothing "
-      "twice.\n"
-      "Exit codes: 0 all is there, 1 it failed or the backup does not have what was asked for.\n"
-      "Examples:\n  posthorn restore /mnt/backup/posthorn\n  posthorn restore /mnt/backup/posthorn --list\n"
+      "Without --account everything is restored, and the node must be stopped. An existing volume is kept beside the "
+      "new one. With --account the node must be running: deleted or lost mail is restored, without duplicates.\n"
+      "Exit codes: 0 complete, 1 failed or not found in the backup.\n"
+      "Examples:\n"
+      "  posthorn restore /mnt/backup/posthorn\n"
+      "  posthorn restore /mnt/backup/posthorn --list\n"
       "  posthorn restore /mnt/backup/posthorn --list --account alice@example.test\n"
       "  posthorn restore /mnt/backup/posthorn --account alice@example.test --mailbox Archive");
   invocation_->SetAction(restore, [this] { return Restore(); });
@@ -230,7 +236,7 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
 int BackupSubcommands::Restore() {
   if (!address_.empty()) return RunForAccount();
   if (mail_.empty() && mailboxes_.empty()) return lists_ ? ListRuns() : RestoreVolume();
-  invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox go with --account, which says whose they are"));
+  invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox require --account"));
   return kExitUsage;
 }
 
@@ -255,7 +261,7 @@ Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
     if (fs::exists(path, failed) || IsClusterMemory(path)) continue;
     fs::create_directories(fs::path(path).parent_path(), failed);
     if (!fs::copy_file(folder_ + "/configuration" + path, path, failed)) {
-      return base::ErrnoError("bring back " + path, failed.value());
+      return base::ErrnoError("restore " + path, failed.value());
     }
     restored.push_back(path);
   }
@@ -312,7 +318,7 @@ int BackupSubcommands::RestoreVolume() {
   const auto config = node::LoadConfig(invocation_->ConfigPath());
   if (!config) return invocation_->Fail(config.error());
   if (NodeRuns(*invocation_)) {
-    return invocation_->Fail(Error(Errc::kBusy, "the node runs; stop it first, then run this again"));
+    return invocation_->Fail(Error(Errc::kBusy, "the node is running; stop it first, then run this again"));
   }
   const QuietLog quiet;
   async::Shard shard("restore");
@@ -328,13 +334,13 @@ int BackupSubcommands::RestoreVolume() {
   if (invocation_->is_json()) {
     return invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
   }
-  invocation_->Print(fmt::format("restored {} to {}; start the node: it makes its index anew first\n", name, path));
+  invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
   if (*is_of_cluster) {
     invocation_->Print(
-        "it is a node of a cluster: if the others run, they bring it up to date; else restore and start them too, and "
-        "give `posthorn cluster force`\n");
+        "this node belongs to a cluster: if the other nodes are running, they bring it up to date; otherwise restore "
+        "and start them too, then run `posthorn cluster force`\n");
   }
-  if (!aside->empty()) invocation_->Print(fmt::format("the volume that was there is {} now\n", *aside));
+  if (!aside->empty()) invocation_->Print(fmt::format("the previous volume was renamed to {}\n", *aside));
   return kExitOk;
 }
 

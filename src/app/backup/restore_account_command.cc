@@ -32,9 +32,9 @@ std::string Summary(const RestoreReport& report, const std::string& run) {
     return fmt::format("nothing to restore: the account has all {} mails that were asked for from backup {}\n",
                        mail.were_there, run);
   }
-  std::string text = fmt::format("brought back {} mails ({}) of {} mailboxes; {} were there", mail.imported,
+  std::string text = fmt::format("restored {} mails ({}) of {} mailboxes; {} were there", mail.imported,
                                  ReadableBytes(mail.bytes), mail.mailboxes, mail.were_there);
-  if (mail.failed > 0) text += fmt::format("; {} could not be brought back", mail.failed);
+  if (mail.failed > 0) text += fmt::format("; {} could not be restored", mail.failed);
   text += fmt::format("\nfrom backup {}\n", run);
   if (report.account_created) text += "created the account with its password\n";
   if (!report.mailboxes_created.empty()) {
@@ -124,7 +124,7 @@ int BackupSubcommands::RestoreAccount(const salvage::BackupFolder& folder, const
   }
   if (did_nothing && run != folder.runs().front() && !invocation_->is_json()) {
     invocation_->Print(
-        "mail that was deleted before it may be in an older backup: --list shows them, --run takes one\n");
+        "mail that was deleted before it may be in an older backup: --list shows them, --run selects one\n");
   }
   return report->mail.failed == 0 ? kExitOk : kExitFailed;
 }

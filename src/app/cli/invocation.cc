@@ -27,7 +27,7 @@ void Invocation::AddOptions(CLI::App* root) {
           "Control socket of the node (default: the one in --config, else $POSTHORN_SOCKET, else the one in the "
           "default configuration)")
       ->type_name("PATH");
-  root->add_flag("--json", is_json_, "Print JSON: one object, or one object a line for lists");
+  root->add_flag("--json", is_json_, "Print JSON: one object, or one object per line for lists");
 }
 
 void Invocation::SetAction(CLI::App* command, std::function<int()> action) {

@@ -166,8 +166,7 @@ std::string CommandPage(const CLI::App& root, const CLI::App& command) {
 
 std::string ProgramPage(const CLI::App& root) {
   std::string out = Title("posthorn", 1);
-  out +=
-      ".SH NAME\nposthorn \\- a mail system on a file system of its own\n.SH SYNOPSIS\n" + Synopsis(root, "posthorn");
+  out += ".SH NAME\nposthorn \\- a mail server with its own file system\n.SH SYNOPSIS\n" + Synopsis(root, "posthorn");
   out += ".SH DESCRIPTION\n" + Paragraph(root.get_description() + ".") + Footer(root.get_footer());
   out += ".SH COMMANDS\n";
   for (const CLI::App* const command : CommandsOf(root)) {
@@ -179,10 +178,13 @@ std::string ProgramPage(const CLI::App& root) {
 std::string ConfigPage(const CLI::App& root) {
   std::string out = Title("posthorn.toml", 5);
   out +=
-      ".SH NAME\nposthorn.toml \\- configuration of a Posthorn node\n.SH DESCRIPTION\n"
-      "A TOML file. A key \\fBa.b\\fR stands in the table \\fB[a]\\fR. An unknown key or a bad value stops the start "
-      "with a sentence that names it. Sizes are texts such as \"64MiB\" (KiB, MiB, GiB, TiB, or no unit for bytes). "
-      "Keys marked \\fIreload\\fR take effect at SIGHUP too.\n.SH KEYS\n";
+      ".SH NAME\n"
+      "posthorn.toml \\- configuration of a Posthorn node\n"
+      ".SH DESCRIPTION\n"
+      "A TOML file. The key \\fBa.b\\fR belongs in the table \\fB[a]\\fR. The node does not start with an unknown key "
+      "or an invalid value, and names it in the error. Sizes are strings such as \"64MiB\" (KiB, MiB, GiB, TiB, or no "
+      "unit for bytes). Keys marked \\fIreload\\fR take effect without a restart, on SIGHUP.\n"
+      ".SH KEYS\n";
   for (const node::ConfigKey& key : node::ConfigKeys()) {
     const bool reloads = key.takes_effect == node::ConfigKey::TakesEffect::kReload;
     out += fmt::format(".TP\n\\fB{}\\fR ({}, default {}{})\n", EscapedRoff(key.name), node::KindOf(key),
@@ -220,7 +222,7 @@ void AddManPages(CLI::App* root, Invocation* invocation) {
   command->group("");
   // Shared by the option and the action.
   auto folder = std::make_shared<std::string>();
-  command->add_option("FOLDER", *folder, "Where to write them; made when it is missing")->required();
+  command->add_option("FOLDER", *folder, "Output folder; created if it is missing")->required();
   invocation->SetAction(command, [root, folder, invocation] { return WritePages(*root, *folder, *invocation); });
 }
 

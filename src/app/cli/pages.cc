@@ -70,7 +70,7 @@ std::vector<std::string> TextsOf(const json::object& object, std::string_view na
 
 std::string WarningOfMissing(const json::object& answer) {
   if (NumberOf(answer, "missing") == 0) return {};
-  return "posthorn: no node answers now for a part of the queue, whose mail was left out; see `posthorn cluster status`\n";
+  return "posthorn: part of the queue is unavailable, and its mail was left out; see `posthorn cluster status`\n";
 }
 
 base::Result<> ForEachRow(admin::ControlClient* node, const PagedCommand& command,

@@ -74,7 +74,7 @@ Result<std::string> AskForPassword(const std::string& address) {
     return Error(Errc::kInvalid, "the terminal would show the password; give it with --password-stdin");
   }
   const std::string first = AskLine(terminal.get(), "Password for " + address + ": ");
-  const std::string second = AskLine(terminal.get(), "\nThe same again: ");
+  const std::string second = AskLine(terminal.get(), "\nRepeat the password: ");
   std::fputs("\n", terminal.get());
   if (first != second) return Error(Errc::kInvalid, "the two passwords differ; nothing was changed, try again");
   return node::CheckPassword(first);

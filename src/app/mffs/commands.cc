@@ -51,18 +51,20 @@ Result<bool> PrepareFormat(const MffsFormatOptions& options) {
 }  // namespace
 
 MffsSubcommands::MffsSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand(
-      "mffs", "Volumes: format, info, check, dump, repair, rescue, grow; of a running node: scrub");
+  CLI::App* const group =
+      root->add_subcommand("mffs", "Manage MFFS volumes: format, info, check, dump, repair, rescue, grow, scrub");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn mffs info /var/lib/posthorn/volume.mffs");
-  CLI::App* const format = group->add_subcommand("format", "Make an empty volume in a file or on a block device");
-  format->add_option("PATH", format_.path, "File, made when it is missing, or block device")->required()->type_name("");
-  format->add_option("--size", size_text_, "Size of a file that is made (default 16GiB)")->type_name("SIZE");
+  CLI::App* const format = group->add_subcommand("format", "Create an empty volume in a file or on a block device");
+  format->add_option("PATH", format_.path, "File (created if it is missing) or block device")
+      ->required()
+      ->type_name("");
+  format->add_option("--size", size_text_, "Size of a new file (default 16GiB)")->type_name("SIZE");
   format
       ->add_option("--segment-size", segment_text_,
-                   "Segment size, a multiple of 1MiB (default by the volume's: 16MiB for 16GiB)")
+                   "Segment size, a multiple of 1MiB (the default depends on the volume size: 16MiB for 16GiB)")
       ->type_name("SIZE");
-  format->add_flag("--force", format_.force, "Format what exists, and destroy what is on it");
+  format->add_flag("--force", format_.force, "Overwrite an existing file or device, destroying its contents");
   format->footer(
       "Examples:\n  posthorn mffs format /var/lib/posthorn/volume.mffs --size 64GiB\n"
       "  posthorn mffs format /dev/sdb --force");
@@ -76,13 +78,14 @@ MffsSubcommands::MffsSubcommands(CLI::App* root, Invocation* invocation) : invoc
 }
 
 void MffsSubcommands::AddInfo(CLI::App* group) {
-  CLI::App* const info = group->add_subcommand(
-      "info", "Show how the space of a volume is used, a map of its segments, what recovery finds; writes nothing");
+  CLI::App* const info =
+      group->add_subcommand("info", "Show a volume's space usage, segment map and recovery results; read-only");
   info->add_option("PATH", info_.path, "File or block device")->required()->type_name("");
-  info->add_option("--svg", info_.svg, "Also write the map as a picture")->type_name("FILE");
+  info->add_option("--svg", info_.svg, "Also write the segment map as an SVG picture")->type_name("FILE");
   info->footer(
-      "Exit codes: 0 nothing is damaged, 1 acknowledged data is, or it could not be read.\n"
-      "Examples:\n  posthorn mffs info /var/lib/posthorn/volume.mffs\n"
+      "Exit codes: 0 no damage, 1 acknowledged data is damaged or the volume is unreadable.\n"
+      "Examples:\n"
+      "  posthorn mffs info /var/lib/posthorn/volume.mffs\n"
       "  posthorn mffs info /var/lib/posthorn/volume.mffs --svg map.svg --json");
   invocation_->SetAction(info, [this] { return MffsInfo(*invocation_, info_); });
 }

@@ -108,8 +108,8 @@ TEST(CommandLine, CountsTheSuperblockCopiesThatAreDamaged) {
   const std::string path = folder + "/volume.mffs";
   EXPECT_EQ(RunPosthorn({"mffs", "format", path.c_str(), "--size", "64MiB", "--segment-size", "1MiB"}).exit_code, 0);
   EXPECT_EQ(RunPosthorn({"mffs", "dump", path.c_str()}).exit_code, 0);
-  const std::pair<int, std::string> rows[] = {{1, "volume  1 superblock copy anew, 0 records"},
-                                              {3, "volume  3 superblock copies anew, 0 records"}};
+  const std::pair<int, std::string> rows[] = {{1, "volume  1 superblock copy rewritten, 0 records"},
+                                              {3, "volume  3 superblock copies rewritten, 0 records"}};
   for (const auto& [copies, line] : rows) {
     SpoilSuperblocks(path, copies);
     EXPECT_THAT(RunPosthorn({"mffs", "repair", path.c_str()}).out, HasSubstr(line));

@@ -296,22 +296,25 @@ int MffsDump(const Invocation& invocation, const MffsDumpOptions& options) {
 
 void AddMffsDump(CLI::App* group, Invocation* invocation, MffsDumpOptions* options) {
   CLI::App* const dump =
-      group->add_subcommand("dump", "Show what lies at one place of a volume, or the life of one mail; writes nothing");
+      group->add_subcommand("dump", "Dump a block or segment of a volume, or all records of one message; read-only");
   dump->add_option("PATH", options->path, "File or block device, or a copy of one")->required()->type_name("");
   CLI::Option* const lsn =
       dump->add_option("--lsn", options->lsn, "The block with this LSN and its records")->type_name("N");
   CLI::Option* const segment =
       dump->add_option("--segment", options->segment, "One segment: its blocks and records")->type_name("N");
   CLI::Option* const mail = dump->add_option("--mail", options->mail,
-                                             "Everything that names a mail: its id in the queue (80000000-7), or 16 "
-                                             "hexadecimal digits from its Received field, or of its body")
+                                             "All records of one message, by its queue id (80000000-7), the 16 "
+                                             "hexadecimal digits in its Received field, or its body id")
                                 ->type_name("ID");
   lsn->excludes(segment)->excludes(mail);
   segment->excludes(mail);
-  dump->add_option("--limit", options->limit, "Blocks and records to show")->type_name("COUNT")->capture_default_str();
+  dump->add_option("--limit", options->limit, "Maximum number of blocks and records to show")
+      ->type_name("COUNT")
+      ->capture_default_str();
   dump->footer(
-      "Exit codes: 0 shown, 1 what is shown is damaged or is not there, 2 could not be read.\n"
-      "Examples:\n  posthorn mffs dump /var/lib/posthorn/volume.mffs\n"
+      "Exit codes: 0 shown, 1 damaged or not found, 2 the volume is unreadable.\n"
+      "Examples:\n"
+      "  posthorn mffs dump /var/lib/posthorn/volume.mffs\n"
       "  posthorn mffs dump /var/lib/posthorn/volume.mffs --mail 80000000-7\n"
       "  posthorn mffs dump /dev/sdb --segment 12 --json");
   invocation->SetAction(dump, [invocation, options] { return MffsDump(*invocation, *options); });

@@ -82,17 +82,19 @@ int MffsGrow(const Invocation& invocation, const MffsGrowOptions& options) {
 }
 
 void AddMffsGrow(CLI::App* group, Invocation* invocation, MffsGrowOptions* options) {
-  CLI::App* const grow = group->add_subcommand(
-      "grow", "Make the volume larger in place, while the node runs or is stopped; all mail stays where it is");
+  CLI::App* const grow =
+      group->add_subcommand("grow", "Enlarge the volume in place, whether the node is running or stopped");
   grow->add_option("SIZE", options->size,
-                   "Size that the volume's file is to have; without it the volume takes all of "
-                   "its file, disk or partition, which you have made larger")
+                   "New size of the volume file; without it, the volume fills a file, disk or partition that you have "
+                   "already enlarged")
       ->type_name("");
   grow->add_option("--path", options->path, "A volume that no node has open (default: the node's own)")
       ->type_name("FILE");
   grow->footer(
-      "It cannot become smaller again. A power cut meanwhile leaves the old size or the new one.\n"
-      "Examples:\n  posthorn mffs grow 200GiB\n  lvextend -L 200G /dev/vg/mail && posthorn mffs grow");
+      "A volume cannot shrink again. A power cut during the operation leaves either the old or the new size.\n"
+      "Examples:\n"
+      "  posthorn mffs grow 200GiB\n"
+      "  lvextend -L 200G /dev/vg/mail && posthorn mffs grow");
   invocation->SetAction(grow, [invocation, options] { return MffsGrow(*invocation, *options); });
 }
 

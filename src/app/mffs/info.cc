@@ -120,7 +120,7 @@ json::object ToJson(const salvage::ClassSpace& space) {
 
 void PrintClasses(const Invocation& invocation, const VolumeFacts& facts) {
   if (!facts.classes.has_value()) {
-    invocation.out() << "space by class of mail cannot be told: " << Printable(facts.classes_problem) << "\n\n";
+    invocation.out() << "space by class of mail is unknown: " << Printable(facts.classes_problem) << "\n\n";
     return;
   }
   const salvage::ClassSpace& space = *facts.classes;

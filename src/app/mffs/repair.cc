@@ -68,10 +68,9 @@ Result<std::string> UndoFileOf(const MffsRepairOptions& options) {
   std::string folder = std::filesystem::path(options.path).parent_path().string();
   if (folder.empty()) folder = ".";
   if (options.write && mffs::LiesInMemory(folder)) {
-    return Error(Errc::kInvalid,
-                 fmt::format("{} lies in memory: an undo file beside the volume would be gone when the machine "
-                             "restarts; name one on a disk, with --keep FILE",
-                             folder));
+    return Error(Errc::kInvalid, fmt::format("{} is on a RAM file system: an undo file beside the volume would be gone "
+                                             "when the machine restarts; name one on a disk, with --keep FILE",
+                                             folder));
   }
   return fmt::format("{}.undo-{}", options.path, std::time(nullptr));
 }
@@ -149,7 +148,7 @@ std::string Verdict(const Job& job, const Outcome& outcome, int exit_code) {
   }
   if (!outcome.report.has_changed) {
     return exit_code == kExitOk ? "there is nothing to repair"
-                                : "a node starts on it as it is, but MAIL IS HARMED: see above";
+                                : "a node can start on it as it is, but MAIL IS DAMAGED: see above";
   }
   std::string text = outcome.is_written
                          ? fmt::format("repaired: {} written; `posthorn mffs repair {} --undo {}` undoes it",
@@ -166,9 +165,9 @@ void Print(const Invocation& invocation, const Job& job, const Outcome& outcome,
   PrintFindings(invocation, job.left, false);
   const salvage::RepairReport& report = outcome.report;
   invocation.Print(
-      fmt::format("volume  {} anew, {} without a trace no longer counted\n"
-                  "log     {} taken out, {} replaced\n"
-                  "mails   {} in mailboxes, {} in the queue, {} of them harmed\n"
+      fmt::format("volume  {} rewritten, {} without a trace no longer counted\n"
+                  "log     {} removed, {} replaced\n"
+                  "mails   {} in mailboxes, {} in the queue, {} of them damaged\n"
                   "result  {}\n",
                   Count(report.superblocks, "superblock copy", "superblock copies"),
                   Count(report.dropped_records, "record", "records"),
@@ -196,7 +195,7 @@ int Undo(const Invocation& invocation, const MffsRepairOptions& options) {
       WithVolume<std::size_t>(options.path, [&](mffs::BlockDevice* device) { return PutBack(device, &*undo); });
   if (!put_back.has_value()) return invocation.Fail(put_back.error());
   if (invocation.is_json()) return invocation.PrintJson({{"sectors", *put_back}});
-  invocation.Print(fmt::format("put back {}: the volume is as it was before the repair\n", Sectors(*put_back)));
+  invocation.Print(fmt::format("restored {}: the volume is as it was before the repair\n", Sectors(*put_back)));
   return kExitOk;
 }
 
@@ -241,33 +240,33 @@ int MffsRepair(const Invocation& invocation, const MffsRepairOptions& options) {
 
 void AddMffsRepair(CLI::App* group, Invocation* invocation, MffsRepairOptions* options) {
   CLI::App* const repair = group->add_subcommand(
-      "repair", "Make a node start on a damaged volume; says what it would do, and does it with --write");
+      "repair", "Repair a damaged volume so that a node can start; a dry run unless --write is given");
   repair->add_option("PATH", options->path, "File or block device; work on a copy if you can")
       ->required()
       ->type_name("");
-  CLI::Option* const write = repair->add_flag("--write", options->write, "Do it");
-  CLI::Option* const keep =
-      repair
-          ->add_option("--keep", options->keep,
-                       "Where to keep what is changed (default PATH.undo-TIME; for a block device it must be given)")
-          ->type_name("FILE");
-  repair->add_option("--undo", options->undo, "Put back what a repair has kept")
+  CLI::Option* const write = repair->add_flag("--write", options->write, "Write the repairs");
+  CLI::Option* const keep = repair
+                                ->add_option("--keep", options->keep,
+                                             "Undo file to write (default PATH.undo-TIME; required for a block device)")
+                                ->type_name("FILE");
+  repair->add_option("--undo", options->undo, "Revert a repair from its undo file")
       ->type_name("FILE")
       ->excludes(write)
       ->excludes(keep);
   repair
       ->add_option("--index", options->index_folder,
-                   "The node's index folder: what the volume has lost of mailboxes is taken from it (only read)")
+                   "The node's index folder, from which lost mailbox state is recovered (read-only)")
       ->type_name("FOLDER");
   repair->add_option("--scratch", options->scratch, "Folder for a temporary index (default $TMPDIR or /tmp)")
       ->type_name("FOLDER");
-  repair->add_option("--records-max", options->records_max, "Log records to hold in memory, 88 bytes each")
+  repair->add_option("--records-max", options->records_max, "Maximum number of log records in memory, 88 bytes each")
       ->type_name("COUNT")
       ->capture_default_str();
   repair->footer(
-      "Exit codes: 0 nothing to do, or done, 1 the same, but mail is lost (listed), 2 could not begin or go on, "
-      "3 without --write: something is to be done, no mail is lost, 4 a node would not start even then.\n"
-      "Examples:\n  posthorn mffs repair /var/lib/posthorn/volume.mffs\n"
+      "Exit codes: 0 repaired or nothing to repair, 1 the same but mail is lost (listed), 2 could not start or "
+      "continue, 3 repairs are needed and no mail is lost (without --write), 4 not repairable.\n"
+      "Examples:\n"
+      "  posthorn mffs repair /var/lib/posthorn/volume.mffs\n"
       "  posthorn mffs repair /var/lib/posthorn/volume.mffs --write --keep /mnt/usb/undo\n"
       "  posthorn mffs repair /var/lib/posthorn/volume.mffs --index /var/lib/posthorn/index\n"
       "  posthorn mffs repair /var/lib/posthorn/volume.mffs --undo /mnt/usb/undo");

@@ -35,7 +35,7 @@ Result<std::uint32_t> ParseRate(const std::string& text) {
   if (bytes.has_value() && *bytes > 0 && *bytes <= std::numeric_limits<std::uint32_t>::max()) {
     return static_cast<std::uint32_t>(*bytes);
   }
-  return Error(Errc::kInvalid, fmt::format("--rate \"{}\" must be bytes a second up to 4GiB, such as 32MiB", text));
+  return Error(Errc::kInvalid, fmt::format("--rate \"{}\" must be bytes per second up to 4GiB, such as 32MiB", text));
 }
 
 int ExitCodeOf(const json::object& status) {
@@ -44,7 +44,7 @@ int ExitCodeOf(const json::object& status) {
 }
 
 std::string StateLine(const json::object& status) {
-  if (!FlagOf(status, "on")) return "not under way; begin one with `posthorn mffs scrub`";
+  if (!FlagOf(status, "on")) return "not running; start one with `posthorn mffs scrub`";
   const std::uint64_t done = NumberOf(status, "pass_bytes_done");
   const std::uint64_t total = NumberOf(status, "pass_bytes_total");
   return fmt::format("{}, {} of {} read since {}, at most {}/s",
@@ -147,22 +147,26 @@ int MffsScrub(const Invocation& invocation, const MffsScrubOptions& options) {
 
 void AddMffsScrub(CLI::App* group, Invocation* invocation, MffsScrubOptions* options) {
   CLI::App* const scrub = group->add_subcommand(
-      "scrub", "Let the running node read and verify every sector in use now, throttled; waits and shows progress");
-  scrub->add_option("--rate", options->rate, "Bytes a second to read at most")
+      "scrub", "Verify every used sector of the running node's volume, with a rate limit; shows progress");
+  scrub->add_option("--rate", options->rate, "Maximum read rate in bytes per second")
       ->type_name("SIZE")
       ->capture_default_str();
-  CLI::Option* const status = scrub->add_flag("--status", options->only_status, "Only say how far it is");
+  CLI::Option* const status =
+      scrub->add_flag("--status", options->only_status, "Only show the progress and the findings");
   CLI::Option* const stop =
-      scrub->add_flag("--stop", options->only_stop, "Stop a scrub by request; the background one goes on");
-  CLI::Option* const watch = scrub->add_flag("--watch", options->only_watch, "Watch one that was begun before");
-  CLI::Option* const detach = scrub->add_flag("--detach", options->detach, "Begin, and do not wait for the end");
+      scrub->add_flag("--stop", options->only_stop, "Stop a manual scrub; the background scrub continues");
+  CLI::Option* const watch = scrub->add_flag("--watch", options->only_watch, "Follow a scrub that is already running");
+  CLI::Option* const detach = scrub->add_flag("--detach", options->detach, "Start the scrub and return immediately");
   for (CLI::Option* const option : {stop, watch, detach}) status->excludes(option);
   stop->excludes(watch)->excludes(detach);
   watch->excludes(detach);
   scrub->footer(
-      "Ctrl-C ends the watching, not the scrub.\n"
-      "Exit codes: 0 no bad sector is known, 1 mail is lost, or it failed, 3 bad sectors without a mail, 75 no node.\n"
-      "Examples:\n  posthorn mffs scrub --rate 100MiB\n  posthorn mffs scrub --status --json");
+      "Ctrl-C stops the progress display, not the scrub.\n"
+      "Exit codes: 0 no bad sector is known, 1 mail is lost or the scrub failed, 3 bad sectors that hold no mail, 75 "
+      "the node is not running.\n"
+      "Examples:\n"
+      "  posthorn mffs scrub --rate 100MiB\n"
+      "  posthorn mffs scrub --status --json");
   invocation->SetAction(scrub, [invocation, options] { return MffsScrub(*invocation, *options); });
 }
 

@@ -67,7 +67,7 @@ std::string Verdict(const salvage::MailCheck& check, const mffs::Findings& findi
     case kExitWarnings:
       return "every mail is whole, but something needs attention: see the warnings";
     default:
-      return fmt::format("DAMAGED: {} of the {} mails that are still known are harmed; see the sentences above",
+      return fmt::format("DAMAGED: {} of the {} mails that are still known are affected; see the lines above",
                          check.mails_damaged, check.mails_in_mailboxes + check.mails_in_queue);
   }
 }
@@ -193,13 +193,13 @@ MffsToolSubcommands::MffsToolSubcommands(CLI::App* group, Invocation* invocation
 }
 
 void MffsToolSubcommands::AddCheck(CLI::App* group, Invocation* invocation) {
-  CLI::App* const check = group->add_subcommand(
-      "check", "Read and verify every sector in use, log entry and mail of a volume; writes nothing");
+  CLI::App* const check =
+      group->add_subcommand("check", "Verify every used sector, log entry and message of a volume; read-only");
   check->add_option("PATH", check_.path, "File, block device or backup folder")->required()->type_name("");
-  check->add_flag("--quiet", check_.is_quiet, "No progress and no summary: only damage and warnings");
+  check->add_flag("--quiet", check_.is_quiet, "Print only damage and warnings, without progress or summary");
   check->add_option("--scratch", check_.scratch, "Folder for a temporary index (default $TMPDIR or /tmp)")
       ->type_name("FOLDER");
-  check->add_option("--records-max", check_.records_max, "Log records to hold in memory, 88 bytes each")
+  check->add_option("--records-max", check_.records_max, "Maximum number of log records in memory, 88 bytes each")
       ->type_name("COUNT")
       ->capture_default_str();
   check->footer(
@@ -211,20 +211,21 @@ void MffsToolSubcommands::AddCheck(CLI::App* group, Invocation* invocation) {
 
 void MffsToolSubcommands::AddRescue(CLI::App* group, Invocation* invocation) {
   CLI::App* const rescue = group->add_subcommand(
-      "rescue", "Write every mail that can be read as a file, from any image however damaged; never writes to it");
+      "rescue", "Extract every readable message into files, from any image however damaged; read-only");
   rescue->add_option("PATH", rescue_.path, "File or block device, or a copy of one")->required()->type_name("");
-  rescue->add_option("DIRECTORY", rescue_.directory, "Folder for the mails, made when it is missing; must be empty")
+  rescue->add_option("DIRECTORY", rescue_.directory, "Output folder, created if it is missing; must be empty")
       ->required()
       ->type_name("");
-  rescue->add_flag("--continue", rescue_.go_on, "Go on with a rescue into DIRECTORY that was cut short");
+  rescue->add_flag("--continue", rescue_.go_on, "Resume an interrupted rescue into DIRECTORY");
   rescue->add_flag("--deleted", rescue_.with_deleted,
                    "Also write deleted and delivered mail that is still on the disk");
-  rescue->add_option("--records-max", rescue_.records_max, "Log records to hold in memory, 88 bytes each")
+  rescue->add_option("--records-max", rescue_.records_max, "Maximum number of log records in memory, 88 bytes each")
       ->type_name("COUNT")
       ->capture_default_str();
   rescue->footer(
-      "Exit codes: 0 every mail is whole, 1 some mail is damaged or not all was written, 2 could not begin.\n"
-      "Examples:\n  posthorn mffs rescue /var/lib/posthorn/volume.mffs /mnt/rescued\n"
+      "Exit codes: 0 all mail is intact, 1 some mail is damaged or was not written, 2 could not start.\n"
+      "Examples:\n"
+      "  posthorn mffs rescue /var/lib/posthorn/volume.mffs /mnt/rescued\n"
       "  posthorn mffs rescue /dev/sdb /mnt/rescued --continue");
   invocation->SetAction(rescue, [this, invocation] { return MffsRescue(*invocation, rescue_); });
 }

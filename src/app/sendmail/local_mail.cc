@@ -130,7 +130,7 @@ Result<std::string> SenderOf(const SendmailOptions& options, const LocalWriter& 
   auto added = AddAddresses(options.sender.value_or(writer.login), writer, &senders);
   if (!added || senders.size() != 1) {
     return Error(Errc::kInvalid,
-                 fmt::format("\"{}\" is no address to send from", options.sender.value_or(writer.login)));
+                 fmt::format("\"{}\" is not a valid sender address", options.sender.value_or(writer.login)));
   }
   return std::move(senders.front());
 }
@@ -180,7 +180,7 @@ std::string MissingFields(const ReadHeader& header, const SendmailOptions& optio
 
 std::string WhyNobody(std::string_view text, const SendmailOptions& options) {
   if (!options.recipients_in_header) {
-    return "nobody is to get the mail: name recipients, or give -t to take those of the mail";
+    return "the mail has no recipient: name recipients, or give -t to read them from the header";
   }
   if (text.starts_with("\r\n")) {
     return "the mail begins with an empty line, and so has no header that names a recipient: take that line out";

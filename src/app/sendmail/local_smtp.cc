@@ -29,7 +29,7 @@ constexpr std::size_t kPieceBytes = 64u << 10;
 constexpr std::string_view kConnection = "the connection";
 
 NotTaken NoNode(std::string_view why) {
-  return {kExTempFail, fmt::format("the node takes no mail now ({}); try again later", why)};
+  return {kExTempFail, fmt::format("the node is not accepting mail ({}); try again later", why)};
 }
 
 // RFC 5321 §4.5.3.1.10: those who have no place in this mail come in another transaction.
@@ -66,7 +66,7 @@ std::optional<NotTaken> LocalSmtp::Connect(const net::ListenAddress& address) {
   auto& v6 = reinterpret_cast<sockaddr_in6&>(raw);
   const bool is_v4 = ::inet_pton(AF_INET, address.ip.c_str(), &v4.sin_addr) == 1;
   if (!is_v4 && ::inet_pton(AF_INET6, address.ip.c_str(), &v6.sin6_addr) != 1) {
-    return NotTaken{kExConfig, "smtp.listen: \"" + address.ip + "\" is no numeric address"};
+    return NotTaken{kExConfig, "smtp.listen: \"" + address.ip + "\" is not a numeric address"};
   }
   raw.ss_family = is_v4 ? AF_INET : AF_INET6;
   (is_v4 ? v4.sin_port : v6.sin6_port) = htons(address.port);
@@ -185,7 +185,7 @@ std::optional<NotTaken> LocalSmtp::Relay(int in, int out) {
   for (;;) {
     pollfd ends[] = {{.fd = descriptor_, .events = POLLIN, .revents = 0},
                      {.fd = in_is_open ? in : -1, .events = POLLIN, .revents = 0}};
-    if (::poll(ends, 2, kWaitSeconds * 1000) <= 0) return NoNode("it is silent");
+    if (::poll(ends, 2, kWaitSeconds * 1000) <= 0) return NoNode("it does not respond");
     if (ends[0].revents != 0 && !Pass(descriptor_, out)) return std::nullopt;
     if (ends[1].revents != 0 && !Pass(in, descriptor_)) {
       in_is_open = false;

@@ -55,8 +55,9 @@ base::Result<node::NodeConfig> ConfigForSending(const Invocation& invocation) {
 // The mail is right: whoever can keeps it until the operator has mended the file's mode.
 int FailWithoutConfig(const Invocation& invocation, const base::Error& error) {
   if (error.code() != base::Errc::kDenied) return Fail(invocation, kExConfig, error.message());
-  return Fail(invocation, kExTempFail,
-              error.message() + "; who sends mail must be able to read it (mode 0644; passwords: password_file)");
+  return Fail(
+      invocation, kExTempFail,
+      error.message() + "; every user who sends mail must be able to read it (mode 0644; passwords: password_file)");
 }
 
 LocalWriter WriterOf(const node::NodeConfig& config) {
@@ -228,8 +229,8 @@ void PrintSpool(const Invocation& invocation) {
     if (count > 0)
       invocation.Print(fmt::format("{} mail{} in {} {}\n", count, count == 1 ? "" : "s", spool.path(), what));
   };
-  print(counts->waiting, "will go to the node when it takes mail");
-  print(counts->aside, "cannot be taken: see its log (spool_mail_kept_aside)");
+  print(counts->waiting, "will be handed to the node when it accepts mail");
+  print(counts->aside, "cannot be accepted: see the node's log (spool_mail_kept_aside)");
 }
 
 int PrintQueue(const Invocation& invocation) {
@@ -271,7 +272,7 @@ int RenewAliases(const Invocation& invocation) {
   const std::vector<routing::Problem> problems = routing::AddressBook::Check(node::AddressSources(*config));
   for (const routing::Problem& problem : problems) Fail(invocation, kExConfig, problem.ToString());
   if (!std::ranges::all_of(problems, &routing::Problem::is_left_out)) {
-    return Fail(invocation, kExConfig, "nothing has changed: mend these lines, then run newaliases again");
+    return Fail(invocation, kExConfig, "nothing has changed: fix these lines, then run newaliases again");
   }
   auto node = invocation.ConnectToNode();
   if (!node && node.error().code() == base::Errc::kClosed) return kExitOk;  // The next start reads them.
@@ -298,29 +299,30 @@ int Run(Invocation* invocation, const std::vector<std::string>& arguments) {
 
 void AddSendmail(CLI::App* root, Invocation* invocation) {
   CLI::App* const command =
-      root->add_subcommand("sendmail", "Take a mail from standard input, as every Unix program writes it to sendmail");
+      root->add_subcommand("sendmail", "Send a message from standard input, compatible with sendmail(1)");
   command->prefix_command();
   command->fallthrough(false);
   command->set_help_flag("--help", "Print this help message and exit");
   command->footer(
       "Arguments are recipients and the options of sendmail:\n"
-      "  -t            recipients are also those of To, Cc and Bcc\n"
-      "  -i, -oi       a line with a dot alone does not end the mail\n"
-      "  -f, -r ADDR   sender of the envelope; <> for none\n"
+      "  -t            also read recipients from To, Cc and Bcc\n"
+      "  -i, -oi       a line with only a dot does not end the message\n"
+      "  -f, -r ADDR   envelope sender; <> for the null sender\n"
       "  -F NAME       full name for a From field that is added\n"
-      "  -N LIST       report never, or on success,failure,delay\n"
-      "  -R full|hdrs  what a report brings back\n"
-      "  -V ID         id that a report names\n"
-      "  -oem, -oep    tell of refused recipients by mail, or by exit code and message (default)\n"
+      "  -N LIST       DSN conditions: never, or success,failure,delay\n"
+      "  -R full|hdrs  return the full message or the header in a DSN\n"
+      "  -V ID         envelope id for DSNs\n"
+      "  -oem, -oep    report rejected recipients by mail, or by exit code (default)\n"
       "  -C FILE       configuration file\n"
-      "  -bm -bs -bp   take a mail (default); speak SMTP; print the queue (mailq)\n"
-      "  -bi, -I       check the alias files and put them in force (newaliases)\n"
-      "Other options of sendmail are taken and ignored. Linked as sendmail, mailq or newaliases, posthorn is that "
-      "program. While the node is down, the mail waits in mail.spool_folder. If only some recipients are refused, the "
-      "others get the mail, and its sender a notice.\n"
-      "Exit codes (sysexits.h): 0 taken, 64 wrong usage, 65 bad mail, 67 unknown recipient, 69 refused, 74 cannot "
-      "read, 75 try again later, 77 not permitted, 78 bad configuration.\n"
-      "Example:\n  printf 'Subject: hello\\n\\nFirst mail.\\n' | posthorn sendmail -i alice@example.test");
+      "  -bm -bs -bp   send a message (default); speak SMTP; print the queue (mailq)\n"
+      "  -bi, -I       check and reload the alias files (newaliases)\n"
+      "Other options of sendmail are accepted and ignored. Invoked as sendmail, mailq or newaliases, posthorn acts as "
+      "that program. While the node is down, the mail waits in mail.spool_folder. If only some recipients are "
+      "rejected, the others get the mail and the sender gets a bounce.\n"
+      "Exit codes (sysexits.h): 0 accepted, 64 usage error, 65 invalid message, 67 unknown recipient, 69 rejected, 74 "
+      "cannot read, 75 try again later, 77 not permitted, 78 bad configuration.\n"
+      "Example:\n"
+      "  printf 'Subject: hello\\n\\nFirst mail.\\n' | posthorn sendmail -i alice@example.test");
   invocation->SetAction(command, [command, invocation] { return Run(invocation, command->remaining()); });
 }
 

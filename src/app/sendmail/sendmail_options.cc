@@ -134,7 +134,7 @@ class Parser {
   }
 
   static base::Result<> RefuseQueueRun() {
-    return Usage("the node delivers its queue by itself; `posthorn queue requeue` tries a mail at once");
+    return Usage("the node delivers its queue by itself; `posthorn queue requeue` retries a mail immediately");
   }
 
   const std::vector<std::string>& arguments_;

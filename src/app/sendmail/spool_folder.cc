@@ -51,7 +51,7 @@ Result<> CheckFile(int fd, const std::string& folder, std::uint64_t bytes_max) {
   if (::fstat(fd, &file) != 0 || ::stat(folder.c_str(), &around) != 0) return ErrnoError("look at it", errno);
   if (!S_ISREG(file.st_mode)) return Error(Errc::kInvalid, "it is no regular file");
   // A further name may have been given to a file of its owner's by anybody. A file that was made here has our group.
-  if (file.st_nlink != 1) return Error(Errc::kInvalid, "it has further names");
+  if (file.st_nlink != 1) return Error(Errc::kInvalid, "it has other hard links");
   if (file.st_gid != around.st_gid) return Error(Errc::kInvalid, "it was not made in this folder");
   if (static_cast<std::uint64_t>(file.st_size) > bytes_max) return Error(Errc::kInvalid, "it is too large");
   return {};

@@ -97,7 +97,7 @@ TEST_F(SpoolFolderTest, TakesNothingButFilesThatWereMadeThere) {
   ASSERT_TRUE(folder_.Leave(Mail("linked")));
   const std::string original = Names().front();
   ASSERT_EQ(::link(PathOf(original).c_str(), PathOf("other").c_str()), 0);
-  EXPECT_THAT(WhyNot(original), HasSubstr("further names"));
+  EXPECT_THAT(WhyNot(original), HasSubstr("other hard links"));
   ASSERT_EQ(::unlink(PathOf("other").c_str()), 0);
   EXPECT_EQ(WhyNot(original), "it can");
 

@@ -50,11 +50,10 @@ void SpoolPickup::TakeAll() {
     return !is_stopping_;
   });
   if (!looked && !is_unreadable_) {
-    base::LogWarning("spool_unreadable",
-                     {{"why", looked.error().message()},
-                      {"do",
-                       "make the folder for the node's user with mode 3733: until then sendmail keeps no mail while "
-                       "the node is down"}});
+    base::LogWarning("spool_unreadable", {{"why", looked.error().message()},
+                                          {"do",
+                                           "create the folder for the node's user with mode 3733: until then sendmail "
+                                           "cannot spool mail while the node is down"}});
   }
   is_unreadable_ = !looked;
 }
@@ -121,8 +120,8 @@ Result<> SpoolPickup::KeepAside(const std::string& name, std::string_view why) {
   ASSIGN_OR_RETURN(const std::string aside, folder_.SetAside(name));
   base::LogError("spool_mail_kept_aside", {{"file", folder_.path() + "/" + aside},
                                            {"why", why},
-                                           {"do", "it is never tried again: read it and remove it, or name it " + name +
-                                                      " once that is mended"}});
+                                           {"do", "it is never retried: read it and remove it, or rename it to " +
+                                                      name + " once the cause is fixed"}});
   return {};
 }
 

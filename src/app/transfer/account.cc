@@ -20,7 +20,7 @@ namespace {
 
 Result<const json::array*> ArrayIn(const json::object& answer, std::string_view name) {
   const json::value* const rows = answer.if_contains(name);
-  if (rows == nullptr || !rows->is_array()) return Error(Errc::kUnsupported, "the node's answer makes no sense");
+  if (rows == nullptr || !rows->is_array()) return Error(Errc::kUnsupported, "the node's response is invalid");
   return &rows->get_array();
 }
 

@@ -22,13 +22,13 @@ using base::Result;
 using transfer::MaildirLayout;
 
 TransferSubcommands::TransferSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const import = root->add_subcommand("import", "Bring mail from another mail system into an account");
+  CLI::App* const import = root->add_subcommand("import", "Migrate mail from another system into an account");
   import->require_subcommand(1);
   import->footer("Example:\n  posthorn import maildir alice@example.test /home/alice/Maildir");
   AddImportMaildir(import);
   AddImportMbox(import);
   AddImportImap(import);
-  CLI::App* const group = root->add_subcommand("export", "Write the mail of an account to files");
+  CLI::App* const group = root->add_subcommand("export", "Export an account's mail to files");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn export maildir alice@example.test /mnt/backup/alice");
   AddExportMaildir(group);
@@ -37,15 +37,16 @@ TransferSubcommands::TransferSubcommands(CLI::App* root, Invocation* invocation)
 
 CLI::App* TransferSubcommands::AddImport(CLI::App* group, const char* name, const char* description) {
   CLI::App* const command = group->add_subcommand(name, description);
-  command->add_option("ADDRESS", import_.address, "The account, which exists")->required()->type_name("");
+  command->add_option("ADDRESS", import_.address, "An existing account")->required()->type_name("");
   command->add_option("--mailbox", import_.mailboxes, "Only this mailbox (may be repeated)")->type_name("NAME");
-  command->add_flag("--new-uids", import_.new_uids, "Give mail new UIDs where a mailbox cannot keep the old ones");
+  command->add_flag("--new-uids", import_.new_uids, "Assign new UIDs where a mailbox cannot keep the old ones");
   command->add_flag("--deleted", import_.brings_deleted,
-                    "Also bring mail that an earlier import has brought and that was deleted here since");
-  command->add_flag("--more-follows", import_.more_follows,
-                    "Of an export by Posthorn: that node goes on, and what it gets is imported later, with its UIDs");
-  command->add_flag("--no-learn", no_learn_, "Do not teach the spam filter from the junk folder and from read mail");
-  command->add_flag("--dry-run", import_.is_dry_run, "Read the source and say what there is; import nothing");
+                    "Also import mail that was imported before and has since been deleted here");
+  command->add_flag(
+      "--more-follows", import_.more_follows,
+      "For an export from a Posthorn node that keeps running: its later mail can be imported with the same UIDs");
+  command->add_flag("--no-learn", no_learn_, "Do not train the spam filter on the junk folder and on read mail");
+  command->add_flag("--dry-run", import_.is_dry_run, "Read the source and report its contents; import nothing");
   command->add_flag("--quiet", is_quiet_, "Show no progress");
   return command;
 }
@@ -56,16 +57,16 @@ void TransferSubcommands::AddImportMaildir(CLI::App* group) {
   command->add_option("PATH", path_, "The Maildir (the folder that has cur, new and tmp)")->required()->type_name("");
   command
       ->add_option("--layout", layout_,
-                   "Only folders that lie so: maildir++ (.Work.2026) or fs (Work/2026); without it all")
+                   "Only folders in this layout: maildir++ (.Work.2026) or fs (Work/2026); default: both")
       ->check(CLI::IsMember({"maildir++", "fs"}))
       ->type_name("LAYOUT");
-  command
-      ->add_option("--uidl-format", uidl_format_, "pop3_uidl_format of the Dovecot that used it (default %08Xu%08Xv)")
+  command->add_option("--uidl-format", uidl_format_, "pop3_uidl_format of the source Dovecot (default %08Xu%08Xv)")
       ->type_name("FORMAT");
   command->footer(
       "Run it again after an interruption, or to fetch what is new: each mail is imported once.\n"
-      "Exit codes: 0 all was imported, 1 something could not be (said on standard error), 75 no node.\n"
-      "Example:\n  posthorn import maildir alice@example.test /home/alice/Maildir");
+      "Exit codes: 0 all was imported, 1 something failed (details on standard error), 75 the node is not running.\n"
+      "Example:\n"
+      "  posthorn import maildir alice@example.test /home/alice/Maildir");
   invocation_->SetAction(command, [this] { return ImportMaildir(); });
 }
 
@@ -97,19 +98,22 @@ void TransferSubcommands::AddImportMbox(CLI::App* group) {
                 "Import an mbox file, or a folder of them, with flags, dates, and the UIDs of Dovecot or c-client");
   command->get_option("--mailbox")
       ->description(
-          "The mailbox that the file goes into (default INBOX); of a folder: only this one (may be repeated)");
-  command->add_option("PATH", path_, "The file or folder; nobody may write to it meanwhile")->required()->type_name("");
-  command->add_option("--quoting", quoting_, "How lines \"From \" are quoted: mboxrd, mboxo or none")
+          "Target mailbox for a file (default INBOX); for a folder, import only this mailbox (may be repeated)");
+  command->add_option("PATH", path_, "The file or folder; nothing may write to it during the import")
+      ->required()
+      ->type_name("");
+  command->add_option("--quoting", quoting_, "How \"From \" lines are quoted: mboxrd, mboxo or none")
       ->check(CLI::IsMember({"mboxrd", "mboxo", "none"}))
       ->type_name("KIND");
   command
       ->add_option("--uidl-format", uidl_format_,
-                   "How the POP3 server there made ids of UIDs (default %08Xu%08Xv, Dovecot's; c-client's: %08Xv%08Xu)")
+                   "UIDL format of the source POP3 server (default %08Xu%08Xv as in Dovecot; c-client uses %08Xv%08Xu)")
       ->type_name("FORMAT");
   command->footer(
       "Run it again after an interruption: each mail is imported once.\n"
-      "Exit codes: 0 all was imported, 1 something could not be (said on standard error), 75 no node.\n"
-      "Example:\n  posthorn import mbox alice@example.test /var/mail/alice\n"
+      "Exit codes: 0 all was imported, 1 something failed (details on standard error), 75 the node is not running.\n"
+      "Example:\n"
+      "  posthorn import mbox alice@example.test /var/mail/alice\n"
       "  posthorn import mbox alice@example.test mail/work --mailbox Work\n"
       "  posthorn import mbox alice@example.test \"Mail/Local Folders\"");
   invocation_->SetAction(command, [this] { return ImportMbox(); });
@@ -142,24 +146,25 @@ int TransferSubcommands::ImportMbox() {
 }
 
 void TransferSubcommands::AddImportImap(CLI::App* group) {
-  CLI::App* const command =
-      AddImport(group, "imap", "Import from a running IMAP server, with flags, dates and UIDs; changes nothing there");
+  CLI::App* const command = AddImport(
+      group, "imap", "Import from a running IMAP server, with flags, dates and UIDs; the source is not changed");
   command->add_option("URL", path_, "imap://user@host[:port] (with STARTTLS) or imaps://user@host[:port]")
       ->required()
       ->type_name("");
-  command->add_option("--password-file", password_file_, "File whose first line is the password there")
+  command->add_option("--password-file", password_file_, "File whose first line is the password at the source server")
       ->type_name("FILE");
-  command->add_flag("--password-stdin", password_stdin_, "Read the password there from standard input");
+  command->add_flag("--password-stdin", password_stdin_, "Read that password from standard input");
   command->add_option("--ca-file", ca_file_, "PEM file of the certificate authorities to trust (default: the system's)")
       ->type_name("FILE");
-  command->add_flag("--no-verify-tls", no_verify_tls_, "Take any certificate: whoever is in between can read all");
-  command->add_flag("--allow-plaintext", allow_plaintext_, "Log in without TLS where the server offers none");
-  command->add_option("--uidl-format", uidl_format_, "pop3_uidl_format of the Dovecot there (default %08Xu%08Xv)")
+  command->add_flag("--no-verify-tls", no_verify_tls_, "Accept any certificate; this allows man-in-the-middle attacks");
+  command->add_flag("--allow-plaintext", allow_plaintext_, "Log in without TLS if the server does not offer it");
+  command->add_option("--uidl-format", uidl_format_, "pop3_uidl_format of the source Dovecot (default %08Xu%08Xv)")
       ->type_name("FORMAT");
   command->footer(
       "Run it again after an interruption, or to fetch what is new: each mail is imported once.\n"
-      "Exit codes: 0 all was imported, 1 something could not be (said on standard error), 75 no node.\n"
-      "Example:\n  posthorn import imap alice@example.test imaps://alice@old.example.test");
+      "Exit codes: 0 all was imported, 1 something failed (details on standard error), 75 the node is not running.\n"
+      "Example:\n"
+      "  posthorn import imap alice@example.test imaps://alice@old.example.test");
   invocation_->SetAction(command, [this] { return ImportImap(); });
 }
 
@@ -185,7 +190,7 @@ int TransferSubcommands::ImportImap() {
   options.password = *std::move(password);
   if (no_verify_tls_) {
     invocation_->Warn(
-        "posthorn: the server's certificate is not verified: whoever is in between can read the password and all "
+        "posthorn: the server's certificate is not verified: a man in the middle could read the password and all "
         "mail\n");
   }
   auto source = transfer::ImapSource::Open(std::move(options));
@@ -226,7 +231,7 @@ int TransferSubcommands::PrintReport(const ImportReport& report) const {
     text += fmt::format("; {} have other flags there, but were changed here", report.flags_kept);
   }
   if (report.new_uids > 0) text += fmt::format("; {} got new UIDs, since mail arrived meanwhile", report.new_uids);
-  if (report.failed > 0) text += fmt::format("; {} could not be taken", report.failed);
+  if (report.failed > 0) text += fmt::format("; {} could not be imported", report.failed);
   if (report.learned.spam + report.learned.good > 0) {
     text +=
         fmt::format("\nthe filter learned {} mails as spam and {} as good", report.learned.spam, report.learned.good);
@@ -246,16 +251,17 @@ CLI::App* TransferSubcommands::AddExport(CLI::App* group, const char* name, cons
 void TransferSubcommands::AddExportMaildir(CLI::App* group) {
   CLI::App* const command =
       AddExport(group, "maildir", "Write a Maildir with folders, flags, dates and UIDs, as Dovecot reads it");
-  command->add_option("PATH", path_, "A folder: missing, empty, or of an earlier export of this account")
+  command->add_option("PATH", path_, "Output folder: new, empty, or an earlier export of this account")
       ->required()
       ->type_name("");
-  command->add_option("--layout", layout_, "How folders lie: maildir++ (.Work.2026) or fs (Work/2026)")
+  command->add_option("--layout", layout_, "Folder layout: maildir++ (.Work.2026) or fs (Work/2026)")
       ->check(CLI::IsMember({"maildir++", "fs"}))
       ->type_name("LAYOUT");
   command->footer(
-      "Run it again after an interruption, or every night: it brings the folder to what the account is now.\n"
-      "Exit codes: 0 all was written, 1 something could not be (said on standard error), 75 no node.\n"
-      "Example:\n  posthorn export maildir alice@example.test /mnt/backup/alice");
+      "Run it again after an interruption, or every night: it synchronizes the folder with the account.\n"
+      "Exit codes: 0 all was written, 1 something failed (details on standard error), 75 the node is not running.\n"
+      "Example:\n"
+      "  posthorn export maildir alice@example.test /mnt/backup/alice");
   invocation_->SetAction(command, [this] { return ExportMaildir(); });
 }
 
@@ -270,13 +276,14 @@ void TransferSubcommands::AddExportMbox(CLI::App* group) {
   CLI::App* const command = AddExport(group, "mbox", "Write mbox files (mboxrd) with flags, dates and UIDs");
   command
       ->add_option("PATH", path_,
-                   "A folder: missing, empty, or of an earlier export of this account. With one --mailbox: a file")
+                   "Output folder: new, empty, or an earlier export of this account. With a single --mailbox: a file")
       ->required()
       ->type_name("");
   command->footer(
       "Run it again after an interruption, or every night: it writes the mailboxes that have changed.\n"
-      "Exit codes: 0 all was written, 1 something could not be (said on standard error), 75 no node.\n"
-      "Example:\n  posthorn export mbox alice@example.test /mnt/backup/alice\n"
+      "Exit codes: 0 all was written, 1 something failed (details on standard error), 75 the node is not running.\n"
+      "Example:\n"
+      "  posthorn export mbox alice@example.test /mnt/backup/alice\n"
       "  posthorn export mbox alice@example.test work.mbox --mailbox Work");
   invocation_->SetAction(command, [this] { return ExportMbox(); });
 }

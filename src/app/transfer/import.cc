@@ -97,7 +97,7 @@ Result<ImportReport> ImportRun::Run() {
 void ImportRun::TeachFilter() {
   const Result<> taught = lessons_->Teach(node_, options_.address, progress_, &report_.learned);
   if (taught) return;
-  Tell(fmt::format("the filter could not finish learning from this import; `posthorn filter learn` teaches it: {}",
+  Tell(fmt::format("the filter could not finish learning from this import; `posthorn filter learn` trains it: {}",
                    taught.error().message()));
 }
 
@@ -187,7 +187,7 @@ Result<> ImportRun::ImportFolder(const SourceFolder& folder, Target* target) {
     return {};
   }
   for (const std::string& keyword : transfer::LeaveOutForeignFlags(&*mails)) {
-    Failed(fmt::format("{}: the keyword \"{}\" cannot be one of IMAP; it is left out", folder.mailbox, keyword));
+    Failed(fmt::format("{}: the keyword \"{}\" is not valid in IMAP; it is left out", folder.mailbox, keyword));
   }
   report_.mailboxes += 1;
   if (options_.is_dry_run) {

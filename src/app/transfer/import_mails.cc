@@ -138,7 +138,7 @@ Result<> ImportRun::Send(const Target& target, Batch* batch) {
     const json::value* const outcomes = answer.if_contains("mails");
     if (outcomes == nullptr || !outcomes->is_array() || outcomes->get_array().size() != left.mails.size()) {
       return Error(Errc::kUnsupported,
-                   "the node's answer makes no sense; node and program must be of the same version");
+                   "the node's response is invalid; the node and this program must be the same version");
     }
     Batch busy;
     for (std::size_t i = 0; i < left.mails.size(); ++i) {
@@ -187,7 +187,7 @@ Result<> ImportRun::Note(const SourceMail& mail, std::string* bytes, const json:
   }
   // What the next mail would meet as well.
   for (const Errc fatal : {Errc::kNoSpace, Errc::kReadOnly, Errc::kIo, Errc::kCorrupt, Errc::kNotFound}) {
-    if (code == ToString(fatal)) return Error(fatal, fmt::format("{}; run the same command again to go on", sentence));
+    if (code == ToString(fatal)) return Error(fatal, fmt::format("{}; run the same command again to resume", sentence));
   }
   Failed(fmt::format("{}: {}", mail.place, sentence));
   return {};

@@ -147,7 +147,7 @@ Result<std::vector<MailSorter::Answer>> MailSorter::Ask(const ImportTarget& targ
     const json::value* const uids = answer.if_contains("uids");
     if (known.size() != count || uids == nullptr || !uids->is_array() || uids->get_array().size() != count) {
       return Error(Errc::kUnsupported,
-                   "the node's answer makes no sense; node and program must be of the same version");
+                   "the node's response is invalid; the node and this program must be the same version");
     }
     for (std::size_t i = 0; i < count; ++i) {
       const std::int64_t* const uid = uids->get_array()[i].if_int64();

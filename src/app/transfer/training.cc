@@ -101,7 +101,7 @@ base::Result<> ImportLessons::Teach(TransferNode* node, const std::string& addre
     for (const Lesson& lesson : lessons) amount.bytes += lesson.size_bytes;
     return amount;
   };
-  progress->Begin("teaching the filter", amount_of(chosen));
+  progress->Begin("training the filter", amount_of(chosen));
   for (std::span<const Lesson> left = chosen; !left.empty();) {
     const auto some = left.first(std::min(left.size(), kLessonsAtOnce));
     left = left.subspan(some.size());

@@ -30,7 +30,7 @@ class Step {
   explicit Step(UserMap& map) : map_(map) {}
 
   Result<> operator()(const Found& entry) {
-    if (map_.cluster != 0) return Error(Errc::kExists, "this cluster was founded already");
+    if (map_.cluster != 0) return Error(Errc::kExists, "this cluster already exists");
     if (entry.cluster == 0 || entry.mailbox_partitions == 0 ||
         entry.mailbox_partitions > Limits::kMailboxPartitionsMax || entry.queue_partitions > kFirstQueuesMax) {
       return Error(Errc::kInvalid, "a cluster needs a number, and partitions within their limits");
@@ -46,13 +46,13 @@ class Step {
   Result<> operator()(const AddToken& entry) {
     RETURN_IF_ERROR(CheckFounded());
     if (entry.token.size() != Limits::kTokenBytes || entry.until <= entry.now) {
-      return Error(Errc::kInvalid, "a token needs a checksum of 32 bytes, and an end that lies ahead");
+      return Error(Errc::kInvalid, "a token needs a checksum of 32 bytes, and an expiry in the future");
     }
     if (map_.tokens.contains(entry.token)) return Error(Errc::kExists, "this token exists already");
     const auto has_ended = [&](const auto& row) { return row.second <= entry.now; };
     const auto ended = std::ranges::count_if(map_.tokens, has_ended);
     if (map_.tokens.size() - static_cast<std::size_t>(ended) >= Limits::kTokensMax) {
-      return Error(Errc::kLimit, "there are 100 tokens that nobody has used; wait until some have ended");
+      return Error(Errc::kLimit, "there are 100 unused tokens; wait until some have expired");
     }
     std::erase_if(map_.tokens, has_ended);
     map_.tokens[entry.token] = entry.until;
@@ -62,11 +62,12 @@ class Step {
   Result<> operator()(const Join& entry) {
     const auto token = map_.tokens.find(entry.token);
     if (token == map_.tokens.end() || token->second <= entry.now) {
-      return Error(Errc::kDenied, "this token was used, has ended, or never was one; make a new one");
+      return Error(Errc::kDenied, "this token is unknown, has expired or was already used; create a new one");
     }
     RETURN_IF_ERROR(CheckNew(entry.node));
     if (entry.node.version < map_.Version()) {
-      return Error(Errc::kUnsupported, "the new node's program is older than all of the cluster; upgrade it first");
+      return Error(Errc::kUnsupported,
+                   "the new node runs an older version than every node of the cluster; upgrade it first");
     }
     map_.tokens.erase(token);
     AddQueuePartitions(Add(entry.node), kQueuePartitionsOfNode);
@@ -107,7 +108,7 @@ class Step {
       return row.first != entry.node && row.second.state != Node::State::kRemoved;
     };
     if (std::ranges::none_of(map_.nodes, stays)) {
-      return Error(Errc::kDenied, Number(entry.node) + " is the last one; there is nobody to take its mail");
+      return Error(Errc::kDenied, Number(entry.node) + " is the last node; no other node could take over its mail");
     }
     node->state = Node::State::kRemoved;
     CloseQueuesOf(entry.node);
@@ -121,7 +122,8 @@ class Step {
       return std::ranges::find(row.second.copies, entry.node) != row.second.copies.end();
     });
     if (node->second.state != Node::State::kRemoved || has_copies) {
-      return Error(Errc::kBusy, Number(entry.node) + " still has copies; remove it, and wait until others have them");
+      return Error(Errc::kBusy, Number(entry.node) +
+                                    " still has replicas; remove it, and wait until they have moved to other nodes");
     }
     map_.nodes.erase(node);
     return {};
@@ -131,16 +133,17 @@ class Step {
     const auto found = map_.partitions.find(entry.partition);
     if (found == map_.partitions.end()) return Error(Errc::kNotFound, "there is no such partition");
     Partition& partition = found->second;
-    if (partition.copies != entry.before) return Error(Errc::kBusy, "the partition was placed otherwise meanwhile");
+    if (partition.copies != entry.before)
+      return Error(Errc::kBusy, "the partition's placement has changed in the meantime");
     const std::vector<NodeId>& copies = entry.copies;
     const bool is_list = !copies.empty() && copies.size() <= Limits::kCopiesMax &&
                          std::ranges::adjacent_find(copies, std::ranges::greater_equal()) == copies.end();
-    if (!is_list) return Error(Errc::kInvalid, "a partition has one to three copies, each on another node");
+    if (!is_list) return Error(Errc::kInvalid, "a partition has one to three replicas, each on a different node");
     for (const NodeId node : copies) {
       if (!map_.nodes.contains(node)) return Error(Errc::kNotFound, "there is no " + Number(node));
     }
     if (CountLasting(copies) < CountLasting(partition.copies)) {
-      return Error(Errc::kDenied, "the partition would have fewer copies than before");
+      return Error(Errc::kDenied, "the partition would have fewer replicas than before");
     }
     partition.copies = copies;
     return {};
@@ -179,7 +182,7 @@ class Step {
   Result<> operator()(const Force& entry) {
     ASSIGN_OR_RETURN(Node* const by, Find(entry.by));
     if (std::ranges::find(entry.lost, entry.by) != entry.lost.end()) {
-      return Error(Errc::kInvalid, Number(entry.by) + " cannot go on without itself");
+      return Error(Errc::kInvalid, Number(entry.by) + " cannot be one of the lost nodes");
     }
     RETURN_IF_ERROR((*this)(Set{.name = kForcedSetting, .value = std::to_string(entry.by.value())}));
     by->state = Node::State::kActive;
@@ -202,7 +205,7 @@ class Step {
     RETURN_IF_ERROR(Find(entry.node));
     if (map_.HasOwnQueue(entry.node)) return Error(Errc::kExists, Number(entry.node) + " has a queue");
     if (map_.queue_partitions + kQueuePartitionsOfNode > kQueuePartitionsMax) {
-      return Error(Errc::kLimit, "this cluster has given all its numbers for queues");
+      return Error(Errc::kLimit, "this cluster has used up its queue numbers");
     }
     for (auto& [id, partition] : map_.partitions) {
       if (IsOfNodeQueue(id) && partition.home == entry.node)
@@ -254,7 +257,7 @@ class Step {
     if (node.state != Node::State::kActive) return Error(Errc::kInvalid, "a new node is active");
     if (map_.nodes.size() >= Limits::kNodesMax) return Error(Errc::kLimit, "a cluster has at most 64 nodes");
     if (map_.last_node.value() > kNumbersMax || map_.queue_partitions > kNumbersMax) {
-      return Error(Errc::kLimit, "this cluster has given all its numbers; found a new one");
+      return Error(Errc::kLimit, "this cluster has used up its node numbers; create a new cluster");
     }
     return {};
   }
@@ -264,7 +267,7 @@ class Step {
     const auto found = map_.nodes.find(id);
     if (found == map_.nodes.end()) return Error(Errc::kNotFound, "there is no " + Number(id));
     if (found->second.state == Node::State::kRemoved) {
-      return Error(Errc::kDenied, Number(id) + " was removed; let it join anew, with an empty volume");
+      return Error(Errc::kDenied, Number(id) + " was removed; let it join again, with an empty volume");
     }
     return &found->second;
   }

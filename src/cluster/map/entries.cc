@@ -132,7 +132,7 @@ void Fields(auto& coder, Is<UserMap> auto& map) {
 // --- Entries ---
 
 Error NewerProgram() {
-  return {Errc::kUnsupported, "the user map was written by a newer version of Posthorn; upgrade this node"};
+  return {Errc::kUnsupported, "the cluster map was written by a newer version of Posthorn; upgrade this node"};
 }
 
 template <class One>
@@ -161,12 +161,12 @@ std::string Encode(const Entry& entry) {
 }
 
 Result<Entry> DecodeEntry(std::string_view in) {
-  if (in.size() < 2 || in[0] == 0 || in[1] == 0) return Error(Errc::kCorrupt, "this is no entry of a user map");
+  if (in.size() < 2 || in[0] == 0 || in[1] == 0) return Error(Errc::kCorrupt, "this is not an entry of a cluster map");
   const auto type = static_cast<std::uint8_t>(in[0]);
   if (type > kReaders.size() || static_cast<std::uint8_t>(in[1]) > kEntryVersion) return NewerProgram();
   Reader reader(in.substr(2));
   Entry entry = kReaders[type - 1u](reader);
-  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "an entry of the user map cannot be read");
+  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "an entry of the cluster map cannot be read");
   return entry;
 }
 
@@ -180,12 +180,12 @@ std::string Encode(const UserMap& map) {
 }
 
 Result<UserMap> DecodeMap(std::string_view in) {
-  if (in.empty() || in[0] == 0) return Error(Errc::kCorrupt, "this is no user map");
+  if (in.empty() || in[0] == 0) return Error(Errc::kCorrupt, "this is not a cluster map");
   if (static_cast<std::uint8_t>(in[0]) > kMapVersion) return NewerProgram();
   Reader reader(in.substr(1));
   UserMap map;
   Fields(reader, map);
-  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "the user map cannot be read");
+  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "the cluster map cannot be read");
   RETURN_IF_ERROR(map.Check());
   return map;
 }

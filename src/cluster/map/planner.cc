@@ -85,7 +85,7 @@ class Round {
     for (std::uint32_t left = options_.hand_overs_max; left > 0; --left) {
       const auto shift = BestShift(leads_, &Round::MayMoveLead, &Round::IsWell);
       if (!shift) break;
-      Lead(*shift->partition, shift->to, "a node leads more than others");
+      Lead(*shift->partition, shift->to, "a node leads more partitions than the others");
     }
     ForgetRemoved();
     return std::move(moves_);
@@ -261,7 +261,7 @@ class Round {
       const Copies others = Without(that.wanted.copies, node);
       // It is worth waiting for: what others took in its place, it would have to get from them afterwards.
       if (const NodeId successor = SuccessorOf(map_, node); CanSucceed(that, others, successor)) {
-        if (HasRoom(successor)) return Put(that, With(others, successor), "a new node replaces a silent one");
+        if (HasRoom(successor)) return Put(that, With(others, successor), "a new node replaces an unreachable one");
       } else if (const auto taker = TakerBeside(that, others)) {
         return Put(that, With(others, *taker), "a node is lost");
       }
@@ -276,7 +276,7 @@ class Round {
   void AddMissing(const Standing& that) {
     const Copies& copies = that.wanted.copies;
     if (copies.size() >= std::min(Limits::kCopiesMax, lasting_.size()) || !IsAtRest(that)) return;
-    if (const auto taker = TakerBeside(that, copies)) Put(that, With(copies, *taker), "it lacks a copy");
+    if (const auto taker = TakerBeside(that, copies)) Put(that, With(copies, *taker), "it lacks a replica");
   }
 
   // Beside one slow member the other two go on as quickly as ever.
@@ -326,7 +326,7 @@ class Round {
       const auto taker = TakerBeside(that, others);
       if (!taker || !MayMoveCopy(that, node, *taker)) continue;
       const Copies after = With(others, *taker);
-      if (ZonesOf(after) > ZonesOf(copies)) return Put(that, after, "two copies are in one zone");
+      if (ZonesOf(after) > ZonesOf(copies)) return Put(that, after, "two replicas are in one zone");
     }
   }
 
@@ -469,7 +469,7 @@ class Round {
                (report != reports_.partitions.end() && Contains(report->second.copies, id));
       };
       if (node.state != Node::State::kRemoved || std::ranges::any_of(map_.partitions, has_copy)) continue;
-      moves_.push_back({Forget{id}, "it was removed, and others have its copies"});
+      moves_.push_back({Forget{id}, "it was removed, and other nodes have its replicas"});
     }
   }
 

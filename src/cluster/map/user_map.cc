@@ -74,7 +74,7 @@ Result<> UserMap::Check() const {
   for (const auto& [id, partition] : partitions) is_sound = is_sound && IsSoundPartition(*this, id, partition);
   for (const auto& [token, until] : tokens) is_sound = is_sound && token.size() == Limits::kTokenBytes;
   for (const auto& [name, value] : settings) is_sound = is_sound && IsSoundSetting(name, value);
-  if (!is_sound) return Error(Errc::kCorrupt, "this user map contradicts itself");
+  if (!is_sound) return Error(Errc::kCorrupt, "this cluster map is inconsistent");
   return {};
 }
 

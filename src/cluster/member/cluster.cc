@@ -71,8 +71,8 @@ Task<void> Cluster::Start() {
   passes_on_ = world_.hosting.replicas != nullptr || (co_await world_.check_that_it_is_empty()).has_value();
   base::LogError("cluster_not_joined",
                  {{"why", trouble_},
-                  {"do", passes_on_ ? "mend that and restart; until then the node serves nobody"
-                                    : "the node serves alone until a restart finds that mended"}});
+                  {"do", passes_on_ ? "fix that and restart; until then the node serves no clients"
+                                    : "the node runs standalone until that is fixed and it is restarted"}});
 }
 
 Task<Result<>> Cluster::Begin() {
@@ -127,7 +127,7 @@ Task<void> Cluster::Stop() {
 }
 
 Result<> Cluster::CheckThatItIsAlone() const {
-  if (is_changing_ || is_stopping_) return Error(Errc::kBusy, "another command changes this; try again");
+  if (is_changing_ || is_stopping_) return Error(Errc::kBusy, "another command is changing this; try again");
   return CheckThatItIsInNoCluster(world_.file);
 }
 
@@ -204,7 +204,7 @@ Task<Result<Reached>> Cluster::Reach(PassedClient client, std::chrono::milliseco
 
 Task<Result<Reached>> Cluster::Offer(raft::NodeId to, PassedClient client) {
   if (member_ == nullptr || to == raft::NodeId() || is_stopping_) {
-    co_return Error(Errc::kBusy, "no node of the cluster serves now; see `posthorn cluster status`");
+    co_return Error(Errc::kBusy, "the cluster has no coordinator now; see `posthorn cluster status`");
   }
   ASSIGN_OR_CO_RETURN(std::shared_ptr<PeerSession> session, member_->Converse(to));
   Result<std::string> said = co_await Introduce(session.get(), std::move(client));

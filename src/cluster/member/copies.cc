@@ -208,7 +208,7 @@ bool Copies::LacksSitePartition() const {
 Task<void> Copies::BeginService(raft::Term term) {
   const Result<> begun = co_await hosting_->begin_service();
   if (!begun) {
-    base::LogError("cluster_service_not_begun", {{"why", begun.error().message()}, {"note", "it is tried again"}});
+    base::LogError("cluster_service_not_begun", {{"why", begun.error().message()}, {"note", "it will be retried"}});
     co_await async::Sleep(kBeforeAnotherTry);
   }
   is_beginning_ = false;
@@ -227,7 +227,7 @@ void Copies::EndService() {
   begun_in_ = {};
   hosting_->end_service();
   if (std::exchange(serves_, raft::Term()) == raft::Term()) return;
-  base::LogWarning("cluster_service_ended", {{"note", "another node serves clients, or will in a moment"}});
+  base::LogWarning("cluster_service_ended", {{"note", "another node is the coordinator, or will be in a moment"}});
   peers_->ServiceChanged();
   tasks_.Spawn(hosting_->end_sessions({}));
 }

@@ -47,7 +47,7 @@ Task<void> Copies::Force() {
   while (IsForcedHere() && !is_stopping_) {
     const Result<> done = co_await ForceAll();
     if (!done && done.error().code() != Errc::kBusy && std::exchange(told_, done.error().message()) != told_) {
-      base::LogError("cluster_force_failed", {{"why", told_}, {"note", "it is tried again"}});
+      base::LogError("cluster_force_failed", {{"why", told_}, {"note", "it will be retried"}});
     }
     co_await async::Sleep(kBetweenTries);
   }
@@ -95,7 +95,7 @@ Task<void> Copies::ForceOne(Survivors survivors, Result<>* all) {
   base::Encoder(question).U32(survivors.partition.value());
   if (survivors.best == NodeId()) {
     base::LogError("cluster_partition_lost", {{"partition", survivors.partition.value()},
-                                              {"note", "no node that is left has a copy: it begins empty"}});
+                                              {"note", "no surviving node has a replica: it starts empty"}});
   }
   const NodeId best = survivors.best == NodeId() ? self_ : survivors.best;
   Result<std::string> done = co_await peers_->AskCopies(best, Word::kGoOnAlone, question);

@@ -121,7 +121,7 @@ void Copies::TellTrouble(PartitionId partition, const Error& error) {
   if (error.code() == Errc::kBusy || std::exchange(told_, error.message()) == told_) return;
   base::LogWarning(
       "cluster_copy_not_made",
-      {{"partition", partition.value()}, {"why", error.message()}, {"note", "it is tried again until it comes about"}});
+      {{"partition", partition.value()}, {"why", error.message()}, {"note", "it is retried until it succeeds"}});
 }
 
 Task<Result<>> Copies::Do(PartitionId partition, CopyStep step) {

@@ -26,7 +26,7 @@ namespace {
 Result<> CheckThatItCan(const MemberWorld& world) {
   if (world.self.addresses.empty()) {
     return Error(Errc::kInvalid,
-                 "other nodes have no way to this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart");
+                 "other nodes cannot reach this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart");
   }
   for (const std::string& address : world.self.addresses) RETURN_IF_ERROR(ParsePeerAddress(address));
   RETURN_IF_ERROR(map::CheckNode(world.self));

@@ -128,11 +128,11 @@ async::Task<bool> Journal::Write(const Job* job) {
       failure_ = error.message();
       base::LogError(
           "cluster_memory_failed",
-          {{"why", failure_}, {"do", "replace the disk; this node is silent in the cluster until a restart"}});
+          {{"why", failure_}, {"do", "replace the disk; this node takes no part in the cluster until a restart"}});
       co_return false;
     }
     if (!std::exchange(is_told, true)) {
-      base::LogError("cluster_memory_full", {{"why", error.message()}, {"do", "make room under data_folder"}});
+      base::LogError("cluster_memory_full", {{"why", error.message()}, {"do", "free up disk space under data_folder"}});
     }
     co_await async::Sleep(kWaitForSpace);
   }

@@ -33,7 +33,7 @@ std::string VersionOfLargeSetting(const map::UserMap& map, const std::string& na
 
 base::Result<std::string> ReadLargeSetting(const map::UserMap& map, const std::string& name) {
   const std::string version = VersionOfLargeSetting(map, name);
-  if (version.empty()) return Error(Errc::kNotFound, "the user map has no such value");
+  if (version.empty()) return Error(Errc::kNotFound, "the cluster map has no such value");
   const std::string pieces = PiecesOf(name, version);
   std::string value;
   for (auto piece = map.settings.lower_bound(pieces); piece != map.settings.end() && piece->first.starts_with(pieces);
@@ -41,7 +41,7 @@ base::Result<std::string> ReadLargeSetting(const map::UserMap& map, const std::s
     value += piece->second;
   }
   if (version.ends_with(fmt::format("-{}", value.size()))) return value;
-  return Error(Errc::kCorrupt, "the user map lacks pieces of it");
+  return Error(Errc::kCorrupt, "the cluster map lacks pieces of it");
 }
 
 std::vector<map::Set> WriteLargeSetting(const map::UserMap& map, const std::string& name, std::string_view value,

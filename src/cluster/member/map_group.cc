@@ -24,7 +24,7 @@ constexpr std::size_t kMessageTextsMax = 256 * 1024;      // Of what one message
 constexpr std::size_t kSnapshotAfterBytes = 1024 * 1024;  // Then the file is made anew.
 
 Error NotLeading() {
-  return {Errc::kBusy, "this node does not lead the user map"};
+  return {Errc::kBusy, "this node does not lead the cluster map"};
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ void MapGroup::Run() {
   // Program and engine no longer understand each other: to go on would be to guess.
   CHECK(run.has_value());
   for (const raft::GroupClosed& closed : run->closed) {
-    base::LogError("cluster_map_lost", {{"why", closed.reason}, {"do", "nothing: the other nodes give a new copy"}});
+    base::LogError("cluster_map_lost", {{"why", closed.reason}, {"do", "nothing: the other nodes send a new replica"}});
     GiveUp({});
   }
   for (const raft::Proposed& proposed : run->proposed) HandOut(proposed);
@@ -171,8 +171,7 @@ Task<Result<Outcome>> MapGroup::Propose(map::Entry entry) {
     const auto left = end - std::chrono::steady_clock::now();
     if (left <= left.zero()) {
       co_return Error(Errc::kTimeout,
-                      "no majority of the nodes that keep the user map answers; see `posthorn cluster status`. The "
-                      "change may still come to pass");
+                      "the cluster map has no quorum; see `posthorn cluster status`. The change may still take effect");
     }
     co_await changed_.WaitFor(left);
   }
@@ -261,7 +260,7 @@ void MapGroup::TakeSnapshot() {
 Result<std::string> MapGroup::MapAt(raft::Index index) const {
   const MapCopy& copy = journal_->memory().copy;
   if (!is_open_ || copy.snapshot.index != index || copy.map.empty()) {
-    return Error(Errc::kNotFound, "this node has a newer state of the user map, or none");
+    return Error(Errc::kNotFound, "this node has a newer state of the cluster map, or none");
   }
   return copy.map;
 }

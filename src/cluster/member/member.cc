@@ -119,12 +119,11 @@ std::string Member::WhyNotWelcome(NodeId node) const {
   const std::string name = "node " + std::to_string(node.value());
   const map::UserMap& map = map_->map();
   const auto found = map.nodes.find(node);
-  if (!journal_->failure().empty()) return "this node's memory of the cluster has failed";
+  if (!journal_->failure().empty()) return "this node's cluster state file (cluster-memory) has failed";
   if (map.cluster == 0) return "";
   // One that is being removed has to hand over what it has, and is refused once it is forgotten.
   if (found != map.nodes.end()) return "";
-  return name + (node <= map.last_node ? " was removed from the cluster"
-                                       : " is not in the user map, as far as this node has heard");
+  return name + (node <= map.last_node ? " was removed from the cluster" : " is not in this node's cluster map");
 }
 
 Task<peer::Verdict> Member::Meet(NodeId node, peer::Hello hello) {
@@ -132,10 +131,10 @@ Task<peer::Verdict> Member::Meet(NodeId node, peer::Hello hello) {
   if (!verdict.refusal.empty()) co_return verdict;
   switch (starts_.Meet(hello.greeting)) {
     case raft::StartList::Meeting::kTheyWereSetBack:
-      co_return peer::Verdict{.refusal = "your data folder was set back to an older state", .was_set_back = true};
+      co_return peer::Verdict{.refusal = "your data folder was rolled back to an older state", .was_set_back = true};
     case raft::StartList::Meeting::kWeWereSetBack:
       co_await BeginAnew();
-      co_return peer::Verdict{.refusal = "this node's data folder was set back; it begins anew"};
+      co_return peer::Verdict{.refusal = "this node's data folder was rolled back; it starts over"};
     case raft::StartList::Meeting::kWelcome:
       break;
   }
@@ -176,14 +175,16 @@ void Member::NoteMailVolume() {
 // What it acknowledged and whom it voted for is forgotten: its copy of the map is given up, and another one will be
 // given to it under a new life.
 Task<void> Member::BeginAnew() {
-  base::LogError("cluster_memory_set_back",
-                 {{"do", "nothing, if you put back a copy of data_folder: this node takes the map from the others"}});
+  base::LogError(
+      "cluster_memory_set_back",
+      {{"do",
+        "nothing, if you restored data_folder from a copy: this node gets the cluster map from the other nodes"}});
   if (world_.hosting.replicas != nullptr) {
     world_.hosting.replicas->FallSilent();
     base::LogError("cluster_copies_set_back",
                    {{"do",
-                     "begin here with an empty data_folder, and let the node join anew: its copies of mail lack what "
-                     "it had acknowledged, and the other nodes have it"}});
+                     "start this node with an empty data_folder and join it again: its replicas lack mail that it had "
+                     "acknowledged, and the other nodes have that mail"}});
   }
   Identity identity = journal_->memory().identity;
   identity.volume = raft::VolumeId(base::SecureRandom64());
@@ -198,7 +199,8 @@ Task<peer::JoinAnswer> Member::Admit(peer::JoinRequest request) {
   const map::UserMap& map = map_->map();
   const auto key = map.settings.find(kAuthorityKeySetting);
   if (key == map.settings.end()) {
-    co_return peer::JoinAnswer{.refusal = "this node has not got the user map yet; try again, or ask another node"};
+    co_return peer::JoinAnswer{.refusal =
+                                   "this node has not received the cluster map yet; try again, or use another node"};
   }
   const std::string& certificate = journal_->memory().identity.keys.authority;
   const auto authority = peer::Authority::Load(certificate, key->second);
@@ -347,10 +349,10 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
     case Word::kGoOnAlone:
     case Word::kLeaveCopy:
     case Word::kTrace:
-      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node keeps no copies");
+      if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node has no replicas");
       co_return co_await AnswerOfCopies(static_cast<Word>(question.front()), question.substr(1));
     default:
-      co_return Error(Errc::kUnsupported, "this node's version of Posthorn does not know that question");
+      co_return Error(Errc::kUnsupported, "this node's version of Posthorn does not know that request");
   }
 }
 
@@ -425,7 +427,7 @@ Task<Result<Outcome>> Member::Change(map::Entry entry) {
     co_await map_->WaitFor(kLeaderSoon);
   }
   co_return Error(Errc::kBusy,
-                  "nobody leads the user map now: a majority of the nodes that keep it must run and reach each other; "
+                  "the cluster map has no leader: a quorum of its nodes must be running and able to reach each other; "
                   "see `posthorn cluster status`. Nothing was changed");
 }
 
@@ -437,7 +439,7 @@ Task<Result<>> Member::Set(map::Set setting) {
   };
   const base::SteadyTime end = world_.clock->SteadyNow() + kMapComesMax;
   while (!is_so() && world_.clock->SteadyNow() < end) co_await map_->WaitFor(kLeaderSoon);
-  co_return is_so() ? Result<>() : Error(Errc::kTimeout, "this node's user map does not show the change; try again");
+  co_return is_so() ? Result<>() : Error(Errc::kTimeout, "this node's cluster map does not show the change; try again");
 }
 
 Task<void> Member::AwaitNewestMap() {
@@ -580,13 +582,13 @@ Task<void> Member::Invite(Invitation invitation) {
 
 Task<Result<std::string>> Member::TakeInvitation(Invitation invitation) {
   if (invitation.member.node != self() || invitation.life_now != map_->self().life) {
-    co_return Error(Errc::kExists, "this node has another copy of the user map by now");
+    co_return Error(Errc::kExists, "this node has a different replica of the cluster map by now");
   }
   // The leader of the group that this node has left by force leads on for a moment, and takes the new member for a lost
   // one. The forced map is nowhere else.
   const raft::Snapshot& begun = journal_->memory().copy.snapshot;
   if ((map_->applied() < begun.index ? begun.members : map_->members()).voters == std::vector{map_->self()}) {
-    co_return Error(Errc::kExists, "this node votes alone about the user map");
+    co_return Error(Errc::kExists, "this node is the only voter of the cluster map");
   }
   CO_RETURN_IF_ERROR(co_await map_->Join(invitation.member));
   co_return std::string();

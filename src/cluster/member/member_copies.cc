@@ -116,9 +116,9 @@ void Member::JudgeDisk() {
   if (pace <= before) return;
   base::LogWarning("cluster_disk_slow",
                    {{"bytes_per_second", own.disk_bytes_per_second},
-                    {"note", pace == DiskPace::kSlow ? "others lead in its place, where they can"
-                                                     : "its copies go to other nodes, where there are enough"},
-                    {"do", "look for another user of the disk, and at the disk's own error log"}});
+                    {"note", pace == DiskPace::kSlow ? "other nodes take over as leaders where they can"
+                                                     : "its replicas move to other nodes, if there are enough"},
+                    {"do", "check what else uses the disk, and the disk's own error log"}});
 }
 
 CopyCounts Member::CountCopiesHere() const {
@@ -196,7 +196,7 @@ Task<Result<replog::Index>> Member::GiveToSuccessor(replica::LateEntry entry) {
   const std::optional<NodeId> home =
       replog::IsOfNodeQueue(entry.partition) ? copies_->reports().Of(entry.partition).node : Home();
   if (!home || home == self()) co_return co_await world_.hosting.replicas->ProposeLate(std::move(entry));
-  if (*home == NodeId()) co_return Error(Errc::kBusy, "no node of the cluster has that queue in its care now");
+  if (*home == NodeId()) co_return Error(Errc::kBusy, "no node of the cluster is running that queue now");
   ASSIGN_OR_CO_RETURN(const std::string answer,
                       co_await links_->Ask(*home, Begin(Word::kLateEntry) + Encode(entry), kLateEntryMax));
   co_return replog::Index(base::Decoder(answer).Varint());

@@ -29,7 +29,7 @@ Task<Result<>> Member::SetState(NodeId node, State state) {
   const auto& nodes = map_->map().nodes;
   const auto stays = [node](const auto& row) { return row.first != node && row.second.state == State::kActive; };
   if (state != State::kActive && nodes.contains(node) && std::ranges::none_of(nodes, stays)) {
-    co_return Error(Errc::kDenied, "no other node would be left to serve; let one join, or undrain one");
+    co_return Error(Errc::kDenied, "no other node would be left to serve clients; add a node, or undrain one");
   }
   const auto is_so = [this, node, state] {
     const auto found = map_->map().nodes.find(node);
@@ -144,7 +144,7 @@ bool Member::ReachesMajorityOfMap() const {
 
 Task<Result<>> Member::Force(bool may_begin_empty) {
   if (copies_ == nullptr || map_->map().cluster == 0) {
-    co_return Error(Errc::kInvalid, "this node has no copies of the cluster's mail; give the command at another one");
+    co_return Error(Errc::kInvalid, "this node has no replicas of the cluster's mail; run the command on another node");
   }
   // Older programs can take no part. But then each node has all mail.
   const bool is_understood = map_->map().Version() >= map::kVersionThatSpreads;
@@ -158,13 +158,12 @@ Task<Result<>> Member::Force(bool may_begin_empty) {
       std::ranges::any_of(survivors, &Survivors::lacks_majority) || map_->map().settings.contains(map::kForcedSetting);
   if (!is_stuck || (!is_understood && Home() != NodeId())) {
     co_return Error(Errc::kDenied,
-                    "enough nodes run for the cluster to go on by itself; `posthorn cluster remove` takes out one "
-                    "that is lost");
+                    "the cluster still has a quorum; `posthorn cluster remove` removes a node that is lost");
   }
   if (const auto gone = std::ranges::count(survivors, NodeId(), &Survivors::best); gone > 0 && !may_begin_empty) {
-    co_return Error(Errc::kInvalid, "the nodes that run have no copy of " + std::to_string(gone) +
-                                        " partitions; start another node, or give --begin-empty to do without their "
-                                        "accounts and mail");
+    co_return Error(Errc::kInvalid,
+                    "the surviving nodes have no replica of " + std::to_string(gone) +
+                        " partitions; start another node, or give --begin-empty to give up their accounts and mail");
   }
   // Before the copies change: the lost nodes must not speak of them any more, whenever this one crashes.
   if (is_understood && ReachesMajorityOfMap()) {
@@ -176,8 +175,9 @@ Task<Result<>> Member::Force(bool may_begin_empty) {
     CO_RETURN_IF_ERROR(co_await map_->BeginAlone(std::move(next)));
   }
   FollowMap();
-  base::LogWarning("cluster_forced", {{"lost_nodes", force.lost.size()},
-                                      {"note", "the nodes that run go on; the others have to join anew, empty"}});
+  base::LogWarning("cluster_forced",
+                   {{"lost_nodes", force.lost.size()},
+                    {"note", "the surviving nodes form a new quorum; the others must join again, empty"}});
   co_return Result<>();
 }
 

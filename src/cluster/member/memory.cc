@@ -63,7 +63,7 @@ struct AddTo {
   Result<> operator()(AddedEntries added) {
     MapCopy& copy = memory.copy;
     if (added.first <= copy.snapshot.index || added.first > copy.last().Next()) {
-      return Error(Errc::kCorrupt, "entries of the user map are missing");
+      return Error(Errc::kCorrupt, "entries of the cluster map are missing");
     }
     copy.entries.resize(added.first.value() - copy.snapshot.index.value() - 1);
     std::ranges::move(added.entries, std::back_inserter(copy.entries));
@@ -208,11 +208,12 @@ class Reader {
     copy.member = raft::MemberId::FromValue(in_.Varint());
     ASSIGN_OR_RETURN(copy.state, GetState());
     ASSIGN_OR_RETURN(const raft::Message carrier, raft::DecodeMessage(in_));
-    if (!carrier.snapshot) return Error(Errc::kCorrupt, "a snapshot of the user map is missing");
+    if (!carrier.snapshot) return Error(Errc::kCorrupt, "a snapshot of the cluster map is missing");
     copy.snapshot = *carrier.snapshot;
     copy.map = Text();
     ASSIGN_OR_RETURN(AddedEntries added, GetEntries());
-    if (added.first != copy.snapshot.index.Next()) return Error(Errc::kCorrupt, "entries of the user map are missing");
+    if (added.first != copy.snapshot.index.Next())
+      return Error(Errc::kCorrupt, "entries of the cluster map are missing");
     std::ranges::move(added.entries, std::back_inserter(copy.entries));
     return copy;
   }

@@ -77,7 +77,8 @@ Task<Result<std::string>> Introduce(PeerSession* session, PassedClient client) {
   base::Encoder(bytes).Text(fields);
   CO_RETURN_IF_ERROR(co_await session->Write(bytes));
   const Result<std::string> answer = co_await session->Read();
-  if (!answer || !answer->starts_with(kTaken)) co_return Error(Errc::kClosed, "the other node did not take the client");
+  if (!answer || !answer->starts_with(kTaken))
+    co_return Error(Errc::kClosed, "the other node did not accept the proxied client");
   co_return answer->substr(kTaken.size());
 }
 
@@ -96,10 +97,11 @@ Task<Result<PassedClient>> HearOfClient(PeerSession* session) {
       client.address.ip = fields.Text();
       client.address.port = static_cast<std::uint16_t>(fields.Varint());
       client.address.is_loopback = fields.U8() == 1;
-      if (!fields.ok()) co_return Error(Errc::kCorrupt, "the other node passed on a client without saying whom");
+      if (!fields.ok()) co_return Error(Errc::kCorrupt, "the other node proxied a client without its address");
       co_return client;
     }
-    if (bytes.size() > kIntroductionMax) co_return Error(Errc::kCorrupt, "the other node said too much of a client");
+    if (bytes.size() > kIntroductionMax)
+      co_return Error(Errc::kCorrupt, "the other node sent too much data about a proxied client");
     ASSIGN_OR_CO_RETURN(const std::string more, co_await session->Read());
     bytes += more;
   }

@@ -46,7 +46,7 @@ Task<Result<>> PeerLinks::Line::Run() {
   // Before any wait: their clients may be sending their mail again by another way, and it must be known as that.
   for (const auto& [channel, session] : std::exchange(sessions_, {})) session->LinkEnded();
   if (links_->replicas_ != nullptr) co_await links_->replicas_->LinkClosed(&link_);
-  while (!asked_.empty()) Settle(asked_.begin()->first, Error(Errc::kClosed, "the link to that node has ended"));
+  while (!asked_.empty()) Settle(asked_.begin()->first, Error(Errc::kClosed, "the link to that node was closed"));
   co_await tasks_.Stop();
   while (writers_ > 0) co_await unused_.Wait();
   co_return end;
@@ -162,7 +162,7 @@ void PeerLinks::Line::TakeEnd(peer::ChannelId channel) {
 void PeerLinks::Line::TakeReset(peer::ChannelId channel) {
   if (const auto session = sessions_.extract(channel)) session.mapped()->LinkEnded();
   asked_of_us_.erase(channel);
-  Settle(channel, Error(Errc::kClosed, "the other node broke the question off"));
+  Settle(channel, Error(Errc::kClosed, "the other node cancelled the request"));
 }
 
 }  // namespace cluster::member

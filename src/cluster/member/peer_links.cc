@@ -38,7 +38,7 @@ Result<net::ConnectOptions> ParsePeerAddress(const std::string& text) {
     const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, to.port);
     if (error == std::errc() && stop == end && to.port != 0 && !to.ip.empty()) return to;
   }
-  return Error(Errc::kInvalid, "\"" + text + "\" is no address of a node; write it as 192.0.2.1:7770");
+  return Error(Errc::kInvalid, "\"" + text + "\" is not a node address; write it as 192.0.2.1:7770");
 }
 
 PeerLinks::PeerLinks(async::Executor executor, net::DeadlineSweep* sweep, NodeId self,
@@ -115,7 +115,7 @@ Task<void> PeerLinks::Serve(std::unique_ptr<net::Connection> connection) {
 }
 
 Task<Result<>> PeerLinks::Run(std::unique_ptr<net::Connection> connection, peer::Side side, NodeId expected) {
-  if (is_stopping_) co_return Error(Errc::kClosed, "this node stops");
+  if (is_stopping_) co_return Error(Errc::kClosed, "this node is shutting down");
   const auto end = std::make_shared<std::optional<Result<>>>();
   running_.Spawn(RunLine(std::make_unique<Line>(this, std::move(connection), side, expected), end));
   while (!*end) co_await changed_.Wait();

@@ -18,15 +18,15 @@ class PeerLinks::Line::Session final : public PeerSession {
 
   async::Task<base::Result<std::string>> Read() override {
     while (came_.empty() && !has_ended_ && line_ != nullptr) co_await changed_.Wait();
-    if (came_.empty() && has_ended_) co_return base::Error(base::Errc::kClosed, "the other node has ended this");
-    if (came_.empty()) co_return base::Error(base::Errc::kIo, "this was broken off, or the link has ended");
+    if (came_.empty() && has_ended_) co_return base::Error(base::Errc::kClosed, "the other node closed the channel");
+    if (came_.empty()) co_return base::Error(base::Errc::kIo, "the request was cancelled, or the link was closed");
     std::string bytes = std::exchange(came_, {});
     if (line_ != nullptr) line_->link_.Consumed(channel_, bytes.size());
     co_return bytes;
   }
 
   async::Task<base::Result<>> Send(std::string_view bytes, peer::Leaves leaves) override {
-    if (line_ == nullptr) co_return base::Error(base::Errc::kClosed, "the link to that node has ended");
+    if (line_ == nullptr) co_return base::Error(base::Errc::kClosed, "the link to that node was closed");
     const Writing writing(line_);
     co_return co_await line_->link_.Write(channel_, bytes, leaves);
   }

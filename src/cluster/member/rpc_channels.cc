@@ -54,7 +54,7 @@ peer::Leaves RpcChannels::LeavingOf(std::string_view question) const {
 // --- Who asks ---
 
 Task<Result<std::string>> RpcChannels::Ask(raft::NodeId node, std::string question) {
-  if (is_stopping_) co_return Error(Errc::kBusy, "this node stops");
+  if (is_stopping_) co_return Error(Errc::kBusy, "this node is shutting down");
   auto found = asking_.find(node);
   if (found == asking_.end()) {
     Result<std::shared_ptr<PeerSession>> session = open_(node);
@@ -64,7 +64,7 @@ Task<Result<std::string>> RpcChannels::Ask(raft::NodeId node, std::string questi
   }
   Asking& asking = *found->second;
   if (asking.open.size() >= kOpenMax || question.size() > kBytesMax) {
-    co_return Error(Errc::kBusy, "too much is being asked of node " + std::to_string(node.value()));
+    co_return Error(Errc::kBusy, "too many requests are pending for node " + std::to_string(node.value()));
   }
   async::OneShot<Result<std::string>> answer;
   asking.open[++asking.last_number] = {.end = steady_clock::now() + kAnswerMax, .answer = &answer};
@@ -82,7 +82,7 @@ Task<void> RpcChannels::Run(raft::NodeId node, std::shared_ptr<Asking> asking) {
   asking_.erase(node);
   co_await beside.Stop();
   while (!asking->open.empty()) {
-    asking->Settle(asking->open.begin()->first, Error(Errc::kClosed, "the link to that node has ended"));
+    asking->Settle(asking->open.begin()->first, Error(Errc::kClosed, "the link to that node was closed"));
   }
 }
 

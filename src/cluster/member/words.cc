@@ -17,7 +17,7 @@ using base::Result;
 namespace {
 
 Error Unreadable() {
-  return {Errc::kCorrupt, "the other node said something that this version does not understand"};
+  return {Errc::kCorrupt, "the other node sent a message that this version does not understand"};
 }
 
 void Put(const std::vector<raft::MemberId>& members, Encoder& out) {

@@ -161,7 +161,7 @@ std::string Encode(const Introduction& introduction) {
 Result<Introduction> DecodeIntroduction(std::string_view in) {
   Reader reader(in);
   Introduction introduction = reader.Any();
-  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "the other node began with words that this version does not know");
+  if (!reader.AtEnd()) return Error(Errc::kCorrupt, "the other node sent a handshake that this version does not know");
   return introduction;
 }
 

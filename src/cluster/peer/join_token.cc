@@ -44,7 +44,7 @@ Result<JoinToken> JoinToken::Parse(std::string_view text) {
   const std::string_view content = std::string_view(bytes).substr(0, kSecretBytes + kDigestBytes);
   if (!base::FromHex(text, std::as_writable_bytes(std::span(bytes))) ||
       base::LoadLe<std::uint32_t>(bytes.data() + content.size()) != base::Crc32c(base::AsBytes(content))) {
-    return Error(Errc::kInvalid, "this token was not copied whole; it has 104 digits and letters from a to f");
+    return Error(Errc::kInvalid, "this token is incomplete; a token has 104 hexadecimal digits");
   }
   return JoinToken{.secret = std::string(content.substr(0, kSecretBytes)),
                    .authority = std::string(content.substr(kSecretBytes))};

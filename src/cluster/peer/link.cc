@@ -63,7 +63,7 @@ Task<Result<>> Link::Introduce() {
   if (!verdict.refusal.empty()) co_return Error(Errc::kDenied, std::move(verdict.refusal));
   ASSIGN_OR_CO_RETURN(Introduction second, co_await stream_.Hear());
   const auto* const answer = std::get_if<Verdict>(&second);
-  if (answer == nullptr) co_return Error(Errc::kCorrupt, "the other node did not say what it makes of this one");
+  if (answer == nullptr) co_return Error(Errc::kCorrupt, "the other node did not complete the handshake");
   if (!answer->refusal.empty()) co_return Error(Errc::kDenied, "the other node says: " + answer->refusal);
   co_return Result<>();
 }
@@ -72,7 +72,8 @@ Task<Result<>> Link::Introduce() {
 Task<Result<>> Link::LetJoin() {
   ASSIGN_OR_CO_RETURN(Introduction first, co_await stream_.Hear());
   auto* const request = std::get_if<JoinRequest>(&first);
-  if (request == nullptr) co_return Error(Errc::kDenied, "a stranger wanted something else than to join");
+  if (request == nullptr)
+    co_return Error(Errc::kDenied, "an unauthenticated peer sent something other than a join request");
   JoinAnswer answer = co_await user_.Admit(std::move(*request));
   CO_RETURN_IF_ERROR(co_await stream_.Say(answer));
   if (!answer.refusal.empty()) co_return Error(Errc::kDenied, std::move(answer.refusal));
@@ -160,7 +161,7 @@ void Link::Consumed(ChannelId channel, std::size_t bytes) {
 Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes, Leaves leaves) {
   for (bool is_first = true; !bytes.empty(); is_first = false) {
     if (!is_open_ || !stream_.multiplexer().IsOpen(channel)) {
-      co_return Error(Errc::kClosed, "the other node has ended this");
+      co_return Error(Errc::kClosed, "the other node closed the channel");
     }
     const std::size_t taken = stream_.multiplexer().Write(channel, bytes);
     bytes.remove_prefix(taken);

@@ -35,7 +35,7 @@ Error BrokenRule(const char* what) {
 
 Result<ChannelId> Multiplexer::Open(ChannelClass kind) {
   if (open_[1][PlaceOf(kind)] >= kClassRules[PlaceOf(kind)].channels_max) {
-    return Error(Errc::kBusy, "too much is going on with that node already; try again later");
+    return Error(Errc::kBusy, "too many requests to that node are in progress; try again later");
   }
   const ChannelId id(std::exchange(next_own_, next_own_ + 2));
   Add(id, kind, true);

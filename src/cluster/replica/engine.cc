@@ -32,7 +32,7 @@ constexpr std::size_t kFetchedMax = 4;              // Packets that wait for the
 constexpr std::uint64_t kUnknownBytes = 16u << 10;  // Of an entry that is not in memory.
 
 Error NotLed() {
-  return Error(Errc::kBusy, "another node leads this part of the cluster, or none does now: try again");
+  return Error(Errc::kBusy, "this partition has another leader, or none right now: try again");
 }
 
 }  // namespace
@@ -68,7 +68,7 @@ std::uint64_t Replicas::Engine::TakeProposedBytes(PartitionId partition) {
 Task<Result<replog::Committed>> Replicas::Engine::Propose(PartitionId partition, replog::Draft draft,
                                                           replog::Until until) {
   CHECK(draft.type != 0);
-  if (log_ == nullptr || is_stopping_) co_return Error(Errc::kClosed, "this node takes no changes now");
+  if (log_ == nullptr || is_stopping_) co_return Error(Errc::kClosed, "this node is not accepting writes now");
   if (const Copy* const copy = Find(partition); copy == nullptr || !copy->lead.is_ours) co_return NotLed();
   CO_RETURN_IF_ERROR(CheckVersion(partition, draft));
   const std::uint64_t mail_bytes = draft.body.size_bytes();
@@ -210,9 +210,10 @@ void Replicas::Engine::HandOut(const raft::Proposed& proposed) {
     if (proposed.count > 0) {
       copy->changes.push_back({.index = proposed.last, .term = proposed.term, .waiter = std::move(asked.change)});
     } else {
-      Tell(std::move(asked.change), Error(Errc::kBusy,
-                                          "the members cannot be changed so now: another change is under "
-                                          "way, or this node does not lead"));
+      Tell(
+          std::move(asked.change),
+          Error(Errc::kBusy,
+                "the membership cannot be changed now: another change is in progress, or this node is not the leader"));
     }
     return;
   }
@@ -368,7 +369,7 @@ void Replicas::Engine::GiveUp(PartitionId partition, const std::string& why) {
   if (copy == nullptr) return;
   base::LogError("replica_lost", {{"partition", partition.value()},
                                   {"error", why},
-                                  {"note", "the other members have all, and give this node a new copy"}});
+                                  {"note", "the other replicas are complete, and this node gets a new one from them"}});
   driver_.Close(GroupId(partition.value()));
   RefuseAll(copy, NotLed());
   copies_.Erase(partition);
@@ -398,7 +399,7 @@ void Replicas::Engine::Tick() {
   const bool did_hang = driver_.disk_hangs();
   driver_.Tick();
   if (driver_.disk_hangs() && !did_hang) {
-    base::LogWarning("cluster_disk_hangs", {{"note", "others lead in its place, where they can"},
+    base::LogWarning("cluster_disk_hangs", {{"note", "other nodes take over as leaders where they can"},
                                             {"do", "look at the disk's own error log"}});
   }
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) {
@@ -409,7 +410,8 @@ void Replicas::Engine::Tick() {
   for (auto& [partition, copy] : copies_) {
     const bool waits = !copy.waiting.empty() || !copy.changes.empty();
     if (waits && !copy.lead.is_ours && ++copy.ticks_without_lead > kWaitTicks) {
-      RefuseAll(&copy, Error(Errc::kTimeout, "the lead changed meanwhile, and nobody knows yet what became of it"));
+      RefuseAll(&copy,
+                Error(Errc::kTimeout, "the leader changed during the operation, and its outcome is not known yet"));
     }
     if (copy.fetch) GoOnFetching(&copy);
     if (ticks_ % kInStepTicks != 0) continue;

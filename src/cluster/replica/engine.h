@@ -94,7 +94,8 @@ class Replicas::Engine final : private NeighbourUser {
     Changing& operator=(const Changing&) = delete;
     // Errors: kBusy (one does).
     base::Result<> Check() const {
-      return is_first_ ? base::Result<>() : base::Error(base::Errc::kBusy, "a copy of that partition comes or goes");
+      return is_first_ ? base::Result<>()
+                       : base::Error(base::Errc::kBusy, "a replica of that partition is being added or removed");
     }
 
    private:

@@ -26,7 +26,7 @@ std::uint32_t TicksMax(Verdict verdict) {
 
 Error RefusalFor(Verdict verdict) {
   if (verdict == Verdict::kNoRoom) {
-    return {Errc::kNoSpace, "too many nodes of the cluster have no room on their volumes; see their `posthorn status`"};
+    return {Errc::kNoSpace, "too many nodes of the cluster have full volumes; see their `posthorn status`"};
   }
   return {Errc::kBusy, "the indexes of too many nodes of the cluster do not keep up; see their `posthorn status`"};
 }
@@ -35,7 +35,7 @@ Error RefusalFor(Verdict verdict) {
 
 Result<> Replicas::Engine::CheckVersion(replog::PartitionId partition, const replog::Draft& draft) const {
   if (!options_.version_of || options_.version_of(partition, draft.type, draft.meta) <= version_) return {};
-  return Error(Errc::kBusy, "not all nodes of the cluster know such a change yet; upgrade the others");
+  return Error(Errc::kBusy, "not all nodes of the cluster support this operation yet; upgrade the others");
 }
 
 Result<> Replicas::Engine::AdmitMail() const {

@@ -19,7 +19,7 @@ Task<Result<>> Replicas::Engine::Leave(PartitionId partition, base::WallTime now
   Copy* const copy = Find(partition);
   if (copy == nullptr) co_return Result<>();
   if (copy->writes > 0 || copy->fetch || copy->is_renamed || log_->replicas().IsWriting(partition)) {
-    co_return Error(Errc::kBusy, "this node's copy of that partition is at work");
+    co_return Error(Errc::kBusy, "this node's replica of that partition is in use");
   }
   driver_.Close(raft::GroupId(partition.value()));
   RefuseAll(copy, Error(Errc::kTimeout, "this node has left the partition, and cannot tell what became of it"));
@@ -70,15 +70,15 @@ std::map<PartitionId, base::WallTime> Replicas::Engine::Trash() const {
 Task<Result<>> Replicas::Engine::Erase(PartitionId partition) {
   const Changing changing(this, partition);
   CO_RETURN_IF_ERROR(changing.Check());
-  if (Find(partition) != nullptr) co_return Error(Errc::kExists, "this node has a copy of that partition");
+  if (Find(partition) != nullptr) co_return Error(Errc::kExists, "this node has a replica of that partition");
   if (notes_.Find(partition) == nullptr) co_return Result<>();
   co_return co_await EraseLog(partition);
 }
 
 // Also of one that seems to be erased: a crash may have come before the state machine had forgotten it for good.
 Task<Result<>> Replicas::Engine::EraseLog(PartitionId partition) {
-  if (!options_.change_bodies) co_return Error(Errc::kUnsupported, "this node cannot find the mails of an old copy");
-  if (log_->replicas().IsWriting(partition)) co_return Error(Errc::kBusy, "the old copy is still being written");
+  if (!options_.change_bodies) co_return Error(Errc::kUnsupported, "this node cannot find the mails of an old replica");
+  if (log_->replicas().IsWriting(partition)) co_return Error(Errc::kBusy, "the old replica is still being written");
   // One that was lost has no such note, and nobody waits for its time in the trash.
   constexpr base::WallTime kLongAgo{std::chrono::seconds(1)};
   if (!notes_.Find(partition)->HasLeft()) CO_RETURN_IF_ERROR(co_await NoteThatItLeft(partition, kLongAgo));

@@ -28,7 +28,7 @@ Task<Result<std::string>> Replicas::Engine::Borrow(replog::MailPiece piece) {
     std::string bytes = co_await BorrowFrom(member.node, piece);
     if (bytes.size() == piece.size_bytes) co_return bytes;
   }
-  co_return base::Error(base::Errc::kNotFound, "no other node that runs has a good copy of it");
+  co_return base::Error(base::Errc::kNotFound, "no other running node has an intact replica of it");
 }
 
 Task<std::string> Replicas::Engine::BorrowFrom(NodeId node, replog::MailPiece piece) {

@@ -49,11 +49,10 @@ bool OthersHaveAll(const Note* note, const Copy& copy, const replog::Partition& 
 }
 
 Error LossOfOnlyCopy(PartitionId partition) {
-  return {
-      Errc::kCorrupt,
-      "the disk has lost entries of partition " + std::to_string(partition.value()) +
-          "; no other node votes about it, so none is sure to have all its mail: keep the volume and `index`, and run "
-          "`posthorn mffs repair` with `--index` (it says what it changes and can be undone)"};
+  return {Errc::kCorrupt,
+          "the disk has lost entries of partition " + std::to_string(partition.value()) +
+              "; it has no other voter, so no other node is certain to have all its mail: keep the volume and `index`, "
+              "and run `posthorn mffs repair` with `--index` (it says what it changes and can be undone)"};
 }
 
 }  // namespace
@@ -83,7 +82,7 @@ Task<Result<>> Replicas::Engine::Start(replog::Log* log) {
   for (const auto& [partition, note] : std::map(notes_.all())) {
     const replog::Partition* const in_log = log->replicas().Of(partition);
     if (in_log == nullptr) {
-      co_return Error(Errc::kInvalid, "this node has a copy of partition " + std::to_string(partition.value()) +
+      co_return Error(Errc::kInvalid, "this node has a replica of partition " + std::to_string(partition.value()) +
                                           ", for which the configuration has too few partitions");
     }
     if (note.HasLeft()) {
@@ -117,11 +116,12 @@ Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
     const std::optional<Error>& lost_state = LogOf(*copy).lost_state;
     if (lost_state.has_value() && !others_have(*copy)) return Error(*lost_state);
     if (is_only_voter) return LossOfOnlyCopy(partition);
-    const char* const why =
-        lost_state.has_value() ? "the snapshot of this copy is damaged" : "the disk has lost entries of this copy";
-    base::LogError("replica_lost", {{"partition", partition.value()},
-                                    {"error", why},
-                                    {"note", "the other members have all, and give this node a new copy"}});
+    const char* const why = lost_state.has_value() ? "the snapshot of this replica is damaged"
+                                                   : "the disk has lost entries of this replica";
+    base::LogError("replica_lost",
+                   {{"partition", partition.value()},
+                    {"error", why},
+                    {"note", "the other replicas are complete, and this node gets a new one from them"}});
     copies_.Erase(partition);
   }
   // The last entries of a log vanish without leaving a gap. Where this node is the only voter, their unreadable records
@@ -133,7 +133,7 @@ Result<> Replicas::Engine::GiveUpDamaged(const std::set<PartitionId>& damaged) {
 
 void Replicas::Engine::BeginStop() {
   is_stopping_ = true;
-  const Error why(Errc::kClosed, "the node stops, and what becomes of this nobody has said yet");
+  const Error why(Errc::kClosed, "the node is shutting down, and the outcome of this operation is not known yet");
   for (auto& [partition, copy] : copies_) RefuseAll(&copy, why);
   for (const auto& [token, waiter] : std::exchange(confirming_, {})) Tell(waiter, Error(why));
   for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->link()->SendConvoy(false);
@@ -177,16 +177,16 @@ void Replicas::Engine::OpenAnew(Copy* copy) {
 Task<Result<>> Replicas::Engine::Found(PartitionId partition, raft::Members members) {
   const replog::Partition* const log = log_ == nullptr ? nullptr : log_->replicas().Of(partition);
   if (log == nullptr) co_return Error(Errc::kInvalid, "there is no partition " + std::to_string(partition.value()));
-  if (Find(partition) != nullptr) co_return Error(Errc::kExists, "this node has a copy of that partition already");
+  if (Find(partition) != nullptr) co_return Error(Errc::kExists, "this node has a replica of that partition already");
   const auto self = std::ranges::find(members.voters, node_, &raft::MemberId::node);
   if (self == members.voters.end()) co_return Error(Errc::kInvalid, "this node is not among the first members");
   const bool is_new = log->never_used();
   if (!is_new && notes_.Find(partition) != nullptr) {
-    co_return Error(Errc::kExists, "this node has what is left of a copy of that partition");
+    co_return Error(Errc::kExists, "this node has the remains of a replica of that partition");
   }
   if (!is_new && members.All().size() > 1) {
     co_return Error(Errc::kInvalid,
-                    "this partition has mail: found its group on this node alone, then let others join");
+                    "this partition has mail: create its group on this node alone, then let others join");
   }
   Copy& copy = copies_[partition];
   copy.partition = partition;
@@ -207,7 +207,7 @@ Task<Result<>> Replicas::Engine::Join(PartitionId partition, raft::MemberId self
   if (log == nullptr) co_return Error(Errc::kInvalid, "there is no partition " + std::to_string(partition.value()));
   const bool had_copy = notes_.Find(partition) != nullptr;
   if (Find(partition) != nullptr || (!had_copy && !log->never_used())) {
-    co_return Error(Errc::kExists, "this node has a copy of that partition already");
+    co_return Error(Errc::kExists, "this node has a replica of that partition already");
   }
   if (self.node != node_ || self.life == 0) co_return Error(Errc::kInvalid, "that is the name of another member");
   const Changing changing(this, partition);
@@ -228,7 +228,8 @@ Task<Result<>> Replicas::Engine::GoOnAlone(PartitionId partition, std::uint64_t 
   while (is_at_work(Find(partition))) co_await changed_.Wait();
   Copy* const copy = Find(partition);
   if (copy == nullptr || copy->PointIn(LogOf(*copy)) == nullptr) {
-    co_return Error(Errc::kNotFound, "this node has no whole copy of partition " + std::to_string(partition.value()));
+    co_return Error(Errc::kNotFound,
+                    "this node has no complete replica of partition " + std::to_string(partition.value()));
   }
   driver_.Close(GroupId(partition.value()));
   copy->life = ++last_life_;
@@ -357,7 +358,7 @@ void Replicas::Engine::Written(PartitionId partition, std::uint64_t life, const 
 
 Task<Result<>> Replicas::Engine::TakePoint(PartitionId partition) {
   Copy* const copy = Find(partition);
-  if (copy == nullptr) co_return Error(Errc::kNotFound, "this node has no copy of that partition any more");
+  if (copy == nullptr) co_return Error(Errc::kNotFound, "this node has no replica of that partition any more");
   const Index applied(log_->replicas().Of(partition)->applied.value());
   std::vector<raft::Snapshot>& points = copy->note.points;
   if (!points.empty() && points.back().index >= applied) co_return Result<>();
@@ -426,7 +427,7 @@ Task<Result<>> Replicas::Engine::BeforeSnapshot(PartitionId partition, replog::I
   const Copy* const copy = Find(partition);
   if (copy == nullptr) co_return Result<>();
   if (copy->is_catching_up || copy->PointIn(LogOf(*copy)) == nullptr) {
-    co_return Error(Errc::kBusy, "this copy is catching up");
+    co_return Error(Errc::kBusy, "this replica is catching up");
   }
   if (copy->note.points.back().index.value() >= index.value()) co_return Result<>();
   co_return co_await TakePoint(partition);

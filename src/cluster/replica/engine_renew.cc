@@ -34,8 +34,8 @@ Task<void> Replicas::Engine::Renew() {
 std::vector<PartitionId> Replicas::Engine::RenameAll() {
   base::LogError("cluster_volume_set_back",
                  {{"why", "the volume lacks what this node had acknowledged: it is an older copy, or lost writes"},
-                  {"note", "the node gets that from the others, and votes again when it has all"},
-                  {"do", "if no node comes to serve, see docs/cluster.md, \"A volume that was set back\""}});
+                  {"note", "the node resyncs from the other nodes, and votes again once it is in sync"},
+                  {"do", "if no coordinator is elected, see `posthorn cluster status`"}});
   std::vector<PartitionId> renamed;
   for (auto& [partition, copy] : copies_) {
     if (copy.note.member == raft::MemberId()) continue;

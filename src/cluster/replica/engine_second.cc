@@ -20,7 +20,7 @@ namespace {
 constexpr std::uint32_t kSecondTicks = 20;
 
 Error OneCopy(Errc code) {
-  return {code, "no other node of the cluster takes copies now, and cluster.copies_min is 2"};
+  return {code, "no other node of the cluster is replicating now, and cluster.copies_min is 2"};
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ Task<Result<>> Replicas::Engine::AwaitSecond(replog::PartitionId partition, Inde
     copy->answered_alone = std::max(copy->answered_alone, index);
     co_return OneCopy(Errc::kTimeout);
   }
-  if (is_stopping_) co_return Error(Errc::kClosed, "the node stops, and the other one has not got this yet");
+  if (is_stopping_) co_return Error(Errc::kClosed, "the node is shutting down, and this has not been replicated yet");
   const auto waiter = std::make_shared<async::OneShot<Result<>>>();
   copy->unshared.push_back({.index = index, .since_tick = ticks_, .waiter = waiter});
   co_return co_await waiter->Wait();
@@ -90,8 +90,8 @@ void Replicas::Engine::TellOfSecond(bool is_lacking) {
   if (std::exchange(lacks_second_, is_lacking) == is_lacking) return;
   if (!is_lacking) return base::LogInfo("cluster_one_copy_over", {});
   base::LogWarning("cluster_one_copy",
-                   {{"why", "no other node has taken this one's mail for 2 s, or it is still catching up"},
-                    {"note", copies_min_ > 1 ? "new mail gets 451" : "new mail lies on this node only"},
+                   {{"why", "no other node has replicated this node's mail for 2 s, or it is still catching up"},
+                    {"note", copies_min_ > 1 ? "new mail gets 451" : "new mail is stored on this node only"},
                     {"do", "see `posthorn cluster status`"}});
 }
 

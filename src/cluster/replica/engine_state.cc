@@ -166,7 +166,8 @@ Task<Result<>> Replicas::Engine::BeginInstall(Copy* copy, Index reached, raft::T
     AskForEntries(*copy);
     co_return Result<>();
   }
-  if (!options_.change_bodies) co_return Error(Errc::kUnsupported, "this copy is older than the logs of the others");
+  if (!options_.change_bodies)
+    co_return Error(Errc::kUnsupported, "this replica is too far behind the other nodes' logs");
   DropUnwritten(copy);  // Their mails may be among those of the state.
   CO_RETURN_IF_ERROR(co_await AwaitSnapshot(copy->partition));
   std::unique_ptr<replog::StateInstall> install = log_->replicas().Install(copy->partition, options_.change_bodies);
@@ -184,7 +185,8 @@ Task<Result<>> Replicas::Engine::FinishInstall(Copy* copy, replog::Index reached
   if (!copy->note.points.empty()) CO_RETURN_IF_ERROR(co_await NoteGoal(copy));
   while (is_loading_) co_await changed_.Wait();
   is_loading_ = true;
-  RefuseAll(copy, Error(Errc::kTimeout, "the lead changed meanwhile, and this node cannot tell what became of it"));
+  RefuseAll(copy,
+            Error(Errc::kTimeout, "the leader changed during the operation, and this node does not know its outcome"));
   Result<> finished = co_await copy->install->Finish(reached);
   if (LogOf(*copy).applied == reached) {
     copy->terms.clear();

@@ -94,7 +94,7 @@ base::Result<PieceWanted> DecodePieceWanted(std::string_view in) {
                                      .offset = d.U64(),
                                      .size_bytes = d.U32()}};
   if (d.AtEnd() && wanted.piece.size_bytes <= replog::BodyWriter::kPartBytes) return wanted;
-  return base::Error(base::Errc::kCorrupt, "a wish for a piece of a mail cannot be read");
+  return base::Error(base::Errc::kCorrupt, "a request for a piece of a mail cannot be read");
 }
 
 base::Result<PieceLent> DecodePieceLent(std::string_view in) {

@@ -482,7 +482,7 @@ TEST_P(RottenSnapshot, TheOnlyVoterStopsAndAsksForARepair) {
   ASSERT_FALSE(started.has_value());
   EXPECT_EQ(started.error().code(), Errc::kCorrupt);
   EXPECT_TRUE(started.error().message().contains("the snapshot of mailbox partition 1 is damaged"));
-  EXPECT_TRUE(started.error().message().contains("no other node votes"));
+  EXPECT_TRUE(started.error().message().contains("no other voter"));
   EXPECT_TRUE(started.error().message().contains("keep the volume, and run `posthorn mffs repair`"));
 }
 

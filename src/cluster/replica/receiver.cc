@@ -144,7 +144,7 @@ Task<Result<replog::Body>> Receiver::ReceiveMail(const EntryText* text, Packet* 
   if (!body.has_value()) co_return std::move(body).error();
   // The places in a state tell no digests.
   if (!IsState(packet->packet.message) && body->Digest() != text->mail_digest)
-    co_return Error(Errc::kCorrupt, "a mail came with other bytes than it has");
+    co_return Error(Errc::kCorrupt, "a replicated mail does not match its checksum");
   co_return body;
 }
 
@@ -176,7 +176,7 @@ Task<Result<std::string>> Receiver::ReadBlock() {
 
 Task<Result<>> Receiver::AwaitBytes() {
   while (!HasBytes()) {
-    if (is_closed_) co_return Error(Errc::kClosed, "the other node has ended this");
+    if (is_closed_) co_return Error(Errc::kClosed, "the other node closed the channel");
     co_await changed_.Wait();
   }
   co_return Result<>();

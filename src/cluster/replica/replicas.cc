@@ -191,7 +191,7 @@ Task<Result<replog::Index>> Replicas::ProposeLate(LateEntry entry) {
 Result<> Replicas::Admit() const {
   if (serves_) return engine_->AdmitMail();
   return base::Error(base::Errc::kReadOnly,
-                     "another node of the cluster serves clients and takes mail now; see `posthorn cluster status`");
+                     "another node of the cluster is the coordinator now; see `posthorn cluster status`");
 }
 bool Replicas::MayCut(PartitionId partition, replog::Index applied) {
   return engine_->MayCut(partition, applied);

@@ -221,7 +221,7 @@ void LocalCourier::AddOutcomes(const queue::Claim& claim, const Stops& stops,
 queue::RecipientOutcome LocalCourier::OutcomeOfFull(const queue::Claim& claim, const Stop& stop) const {
   const std::uint32_t recipient = stop.recipient;
   if (mailboxes_->IsTooLarge(stop.account, claim.body.size_bytes + stop.prefix.size())) {
-    return {recipient, queue::Outcome::kRejected, "5.2.3 the mail is larger than all that the mailbox may hold"};
+    return {recipient, queue::Outcome::kRejected, "5.2.3 the mail is larger than the mailbox's whole quota"};
   }
   if (options_.when_full == store::WhenFull::kReject) {
     return {recipient, queue::Outcome::kRejected, "5.2.2 the mailbox is full"};
@@ -278,9 +278,9 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const queue::Cla
       std::ranges::any_of(outcomes, [](const auto& outcome) { return outcome.outcome == queue::Outcome::kRetryLater; });
   if (!elsewhere.empty() && !waits) {
     const auto sent = co_await SendOn(claim, recipient, std::move(elsewhere));
-    outcomes.push_back(sent
-                           ? queue::RecipientOutcome{recipient, queue::Outcome::kDelivered, "2.0.0 sent on by an alias"}
-                           : OutcomeOfFailure(recipient, sent.error()));
+    outcomes.push_back(
+        sent ? queue::RecipientOutcome{recipient, queue::Outcome::kDelivered, "2.0.0 forwarded by an alias"}
+             : OutcomeOfFailure(recipient, sent.error()));
   }
   co_return Merge(std::move(outcomes));
 }

@@ -47,7 +47,8 @@ async::Task<queue::RecipientOutcome> QuarantineCourier::Release(const queue::Cla
   if (!*is_automatic) released = co_await releases_->Release(*ReleaseAddressOf(*claim, recipient));
   if (released) {
     outcome.outcome = queue::Outcome::kDelivered;
-    outcome.answer = *is_automatic ? "2.0.0 an automatic answer releases nothing" : "2.0.0 the held mail is released";
+    outcome.answer =
+        *is_automatic ? "2.0.0 an automatic reply releases nothing" : "2.0.0 the quarantined mail is released";
     co_return outcome;
   }
   const base::Errc code = released.error().code();

@@ -65,7 +65,7 @@ TEST_F(HeldCourierTest, ReleasesOnceAndNotForPrograms) {
 
   const auto repeated = Write(address, "\r\n");
   EXPECT_EQ(repeated.outcome, Outcome::kRejected);
-  EXPECT_THAT(repeated.answer, HasSubstr("5.7.1 That mail is not held any more"));
+  EXPECT_THAT(repeated.answer, HasSubstr("5.7.1 That mail is not in quarantine any more"));
 }
 
 TEST_F(HeldCourierTest, BringsOtherMailToItsMailbox) {

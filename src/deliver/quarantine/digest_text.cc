@@ -102,13 +102,12 @@ struct Words {
 Words WordsOf(const Digest& digest) {
   const bool is_one = digest.items.size() == 1;
   Words words;
-  words.title =
-      is_one ? "A mail is held back for you" : fmt::format("{} mails are held back for you", digest.items.size());
-  words.lead = is_one
-                   ? "This mail looks like spam, and is not in your mailbox. If you want it, answer this message, "
-                     "or write to the address below. An empty mail is enough."
-                   : "These mails look like spam, and are not in your mailbox. If you want one of them, write to the "
-                     "address below it. An empty mail is enough.";
+  words.title = is_one ? "A mail for you is in quarantine"
+                       : fmt::format("{} mails for you are in quarantine", digest.items.size());
+  words.lead = is_one ? "This mail looks like spam, and was not delivered to your mailbox. To release it, reply to "
+                        "this message, or write to the address below. An empty mail is enough."
+                      : "These mails look like spam, and were not delivered to your mailbox. To release one of them, "
+                        "write to the address below it. An empty mail is enough.";
   words.rest =
       is_one ? "If you do not want it, you need not do anything." : "You need not do anything about the others.";
   return words;
@@ -120,12 +119,12 @@ std::string TextPart(const Digest& digest, const Words& words) {
   for (const DigestItem& item : digest.items) {
     text += "\r\n" + Paragraph(fmt::format("{}. ", ++number), SubjectOf(item));
     text += Paragraph("   From:  ", AuthorOf(item));
-    text += Paragraph("   Came:  ", mail::FormatDate(item.came, digest.zone));
+    text += Paragraph("   Date:  ", mail::FormatDate(item.came, digest.zone));
     text += Paragraph("   Why:   ", item.why);
     if (item.kept_until != base::WallTime()) {
       text += Paragraph("   Kept:  ", "until " + mail::FormatDate(item.kept_until, digest.zone));
     }
-    text += "   To get it, write to\r\n   " + item.release_address + "\r\n";
+    text += "   To release it, write to\r\n   " + item.release_address + "\r\n";
   }
   return text;
 }
@@ -142,14 +141,16 @@ std::string HtmlPart(const Digest& digest, const Words& words) {
     html += "<div style=\"border-top:1px solid #888;padding:12px 0\">\r\n";
     html += fmt::format("<b><bdi>{}</bdi></b><br>\r\n", EscapedHtml(SubjectOf(item)));
     html += fmt::format("From <bdi>{}</bdi><br>\r\n", EscapedHtml(AuthorOf(item)));
-    html += fmt::format("Came {}<br>\r\n{}<br>\r\n", mail::FormatDate(item.came, digest.zone), EscapedHtml(item.why));
+    html +=
+        fmt::format("Received {}<br>\r\n{}<br>\r\n", mail::FormatDate(item.came, digest.zone), EscapedHtml(item.why));
     if (item.kept_until != base::WallTime()) {
       html += fmt::format("Kept until {}<br>\r\n", mail::FormatDate(item.kept_until, digest.zone));
     }
     html += fmt::format(
         "<a href=\"mailto:{}?subject=Release\"\r\n"
-        " style=\"display:inline-block;margin-top:8px;padding:8px 16px;border:1px solid;border-radius:6px\">"
-        "I want this mail</a>\r\n</div>\r\n",
+        " style=\"display:inline-block;margin-top:8px;padding:8px 16px;border:1px solid;border-radius:6px\">Release "
+        "this mail</a>\r\n"
+        "</div>\r\n",
         EscapedHtml(item.release_address));
   }
   return html + "</body></html>\r\n";

@@ -34,13 +34,13 @@ TEST(DigestText, SaysWhatIsHeldAndHowToGetIt) {
   DigestItem item = ItemOf("Your letter");
   item.kept_until = base::WallTime(seconds(1'802'000'000));
   const std::string text = ComposeDigest(DigestOf({item, ItemOf("")}));
-  EXPECT_THAT(text, HasSubstr("Subject: 2 mails are held back for you\r\n"));
+  EXPECT_THAT(text, HasSubstr("Subject: 2 mails for you are in quarantine\r\n"));
   EXPECT_THAT(text, HasSubstr("1. Your letter\r\n"
                               "   From:  Ann Example <ann@\xe2\x81\xa0remote.\xe2\x81\xa0test>\r\n"
-                              "   Came:  Fri, 15 Jan 2027 06:13:20 +0100\r\n"
+                              "   Date:  Fri, 15 Jan 2027 06:13:20 +0100\r\n"
                               "   Why:   A program is attached.\r\n"
                               "   Kept:  until Sun, 7 Feb 2027 12:33:20 +0100\r\n"
-                              "   To get it, write to\r\n"
+                              "   To release it, write to\r\n"
                               "   held-80000001-2a-0-k7y3bqf2m5xw4tza6hd2nrcvje@example.test\r\n"));
   EXPECT_THAT(text, HasSubstr("2. (no subject)\r\n"));
   EXPECT_THAT(text, HasSubstr("<a href=\"mailto:held-80000001-2a-0-k7y3bqf2m5xw4tza6hd2nrcvje@example.test?"));
@@ -49,7 +49,7 @@ TEST(DigestText, SaysWhatIsHeldAndHowToGetIt) {
 
 TEST(DigestText, OfOneMailIsAnsweredToGetIt) {
   const std::string text = ComposeDigest(DigestOf({ItemOf("Your letter")}));
-  EXPECT_THAT(text, HasSubstr("Subject: A mail is held back for you\r\n"));
+  EXPECT_THAT(text, HasSubstr("Subject: A mail for you is in quarantine\r\n"));
   EXPECT_THAT(text, HasSubstr("\r\nReply-To: <held-80000001-2a-0-k7y3bqf2m5xw4tza6hd2nrcvje@example.test>\r\n"));
 }
 
@@ -102,7 +102,8 @@ TEST(WhyHeld, SaysTheFirstReasonsOnceAndInPlainWords) {
                                           {"my_own_rule", 2, "evil"},
                                           {"no_date", 1, ""}}};
   EXPECT_EQ(WhyHeld(verdict),
-            "A program is attached. It does not come from a server of its sender. It fits the rule \"my own rule\".");
+            "A program is attached. It was not sent by one of its sender's mail servers. "
+            "It matches the rule \"my own rule\".");
   EXPECT_EQ(WhyHeld({}), "It looks like spam.");
 }
 

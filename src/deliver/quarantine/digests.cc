@@ -44,7 +44,7 @@ async::Task<void> Digests::Watch() {
     // Once, however often it is tried again.
     if (!done && !was_told) {
       base::LogWarning("held_digests_late",
-                       {{"why", done.error().message()}, {"do", "they are sent once that is over"}});
+                       {{"why", done.error().message()}, {"do", "they are sent once the cause is gone"}});
     }
     was_told = !done.has_value();
     co_await async::Sleep(done ? std::chrono::seconds(kLookEvery) : kTryAgainAfter);

@@ -129,7 +129,7 @@ TEST_F(HeldMailTest, EachUserIsToldOnceWhatIsNew) {
   const auto digests = NextDay();
   ASSERT_THAT(digests, SizeIs(2));
   EXPECT_EQ(digests[0].first, kAlice);
-  EXPECT_THAT(digests[0].second, HasSubstr("Subject: 2 mails are held back for you\r\n"));
+  EXPECT_THAT(digests[0].second, HasSubstr("Subject: 2 mails for you are in quarantine\r\n"));
   EXPECT_THAT(digests[0].second, HasSubstr("1. first\r\n   From:  Ann <ann@"));
   EXPECT_THAT(digests[0].second, HasSubstr("2. second\r\n"));
   EXPECT_THAT(digests[0].second, HasSubstr("Why:   A program is attached.\r\n"));

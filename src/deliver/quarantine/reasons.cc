@@ -21,22 +21,22 @@ constexpr PlainWords kPlainWords[] = {
     {"program_in_archive", "There is a program in an attached archive."},
     {"script_attached", "Its attachment would run a program when you open it."},
     {"parts_unread", "Not all of its attachments can be checked."},
-    {"own_domain", "It claims to be from one of our own users, who has not logged in."},
-    {"dmarc_fail", "Nobody vouches that it is from whom it says."},
-    {"spf_", "It does not come from a server of its sender."},
+    {"own_domain", "It claims to be from one of our own users, but the sender did not log in."},
+    {"dmarc_fail", "Its sender could not be verified."},
+    {"spf_", "It was not sent by one of its sender's mail servers."},
     {"several_from", "It names several authors."},
     {"too_many_authors", "It names several authors."},
     {"header_too_long", "It hides who wrote it and what it says."},
     {"no_from", "It does not say who wrote it."},
-    {"no_date", "It lacks what every mail program writes."},
-    {"no_message_id", "It lacks what every mail program writes."},
+    {"no_date", "It lacks header fields that every mail client writes."},
+    {"no_message_id", "It lacks header fields that every mail client writes."},
     {"helo_is_ours", "The server that it came from pretends to be ours."},
     {"helo_", "The server that it came from does not say its name."},
     {"no_reverse_dns", "The server that it came from has no name."},
     {"reverse_dns_differs", "The server that it came from has a wrong name."},
-    {"dns_list", "The server that it came from is on a list of senders of spam."},
-    {"dns_domain_list", "Its sender or one of its links is on a list of domains that spam uses."},
-    {"milter_spam", "Another filter takes it for spam."},
+    {"dns_list", "The server that it came from is on a spam blocklist."},
+    {"dns_domain_list", "Its sender or one of its links is on a blocklist of spam domains."},
+    {"milter_spam", "An external filter classified it as spam."},
     {"reported", "Mail like it is known to be spam."},
     {"spam_trap", "It was also sent to an address that only spammers use."},
     {"looks_like_spam", "Its text reads like spam."},
@@ -50,7 +50,7 @@ std::string SentenceOf(const mail::Reason& reason) {
   }
   std::string name = reason.name;
   std::ranges::replace(name, '_', ' ');
-  return fmt::format("It fits the rule \"{}\".", name);
+  return fmt::format("It matches the rule \"{}\".", name);
 }
 
 }  // namespace

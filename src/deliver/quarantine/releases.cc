@@ -17,8 +17,9 @@ base::Result<> Releases::Check(const mail::Address& address) const {
 }
 
 base::Result<Releases::Held> Releases::Find(const mail::Address& address) const {
-  const Error never_made(Errc::kDenied, "This address releases no mail; copy it whole from the message that names it");
-  const Error is_gone(Errc::kNotFound, "That mail is not held any more: it was delivered, or removed");
+  const Error never_made(Errc::kDenied,
+                         "This is not a valid release address; copy the whole address from the quarantine digest");
+  const Error is_gone(Errc::kNotFound, "That mail is not in quarantine any more: it was delivered or removed");
   const auto name = ReleaseName::Parse(address.local);
   if (!name || world_.key->bytes().empty()) return Error(never_made);
   const std::optional<queue::QueuedMail> mail = world_.queue->Show(name->mail);

@@ -143,7 +143,7 @@ std::optional<MailHosts> Search::TakeMx(const DnsAnswer& answer) {
   }
   // RFC 7505 §3: alone, or it means nothing.
   if (answer.records.size() == 1 && candidates_.size() == 1 && candidates_.front().name.empty()) {
-    return Never("5.1.10", fmt::format("{} takes no mail (null MX)", domain_));
+    return Never("5.1.10", fmt::format("{} accepts no mail (null MX)", domain_));
   }
   std::erase_if(candidates_,
                 [](const Candidate& candidate) { return candidate.name.empty() || IsInDigits(candidate.name); });
@@ -270,9 +270,11 @@ MailHosts Search::NoHost() const {
     return {.status = "4.4.3", .reason = fmt::format("no mail host of {} could be looked up in time", domain_)};
   }
   if (is_own_) {
-    return Never("5.4.6", fmt::format("the mail for {} comes back: this server is a mail host of it in the DNS, and "
-                                      "the domain is not configured here",
-                                      domain_));
+    return Never(
+        "5.4.6",
+        fmt::format(
+            "the mail for {} loops back: this server is an MX of that domain, but the domain is not configured here",
+            domain_));
   }
   if (is_implicit_) {
     return Never("5.1.2",
@@ -299,10 +301,10 @@ MailHosts OfLiteral(const std::string& literal, const MailHostOptions& options) 
   ip = ip.substr(1, ip.size() - 2);
   if (mail::StartsWithIgnoreCase(ip, kIpv6Tag)) ip.remove_prefix(kIpv6Tag.size());
   MailHost host{.name = literal, .ip = std::string(ip), .port = options.port};
-  if (IsOwn(host.ip, options)) return Never("5.4.6", literal + " is this server, which takes no mail for it");
+  if (IsOwn(host.ip, options)) return Never("5.4.6", literal + " is this server, which accepts no mail for it");
   const DnsType type = host.ip.contains(':') ? DnsType::kAaaa : DnsType::kA;
   if (std::ranges::count(AddressTypes(options.ip_versions), type) == 0) {
-    return Never("5.4.4", fmt::format("{} is no {}, and mail leaves here over no other", literal,
+    return Never("5.4.4", fmt::format("{} is not an {}, and deliver.ip_versions allows no other", literal,
                                       AddressWord(options.ip_versions)));
   }
   return {.kind = MailHosts::Kind::kHosts, .hosts = {std::move(host)}};

@@ -50,7 +50,7 @@ class RecipientCallout::Settling {
   Settling(const Settling&) = delete;
   Settling& operator=(const Settling&) = delete;
 
-  CalloutAnswer answer{.kind = AnswerKind::kNoAnswer, .words = "the node stops"};
+  CalloutAnswer answer{.kind = AnswerKind::kNoAnswer, .words = "the node is shutting down"};
 
  private:
   RecipientCallout* callout_;
@@ -91,7 +91,7 @@ Task<CalloutAnswer> RecipientCallout::Ask(std::string address) {
     question = found->second;
   } else if (questions_.size() >= options_.questions_max || asking_.stopping()) {
     Count(world_.metrics.no_answer);
-    co_return CalloutAnswer{.kind = AnswerKind::kNoAnswer, .words = "too many addresses are asked for at once"};
+    co_return CalloutAnswer{.kind = AnswerKind::kNoAnswer, .words = "too many recipient verifications are in progress"};
   } else {
     std::string destination = world_.table->DestinationOf(address);
     Hop* const hop = HopOf(destination);

@@ -252,7 +252,7 @@ TEST_F(RecipientCalloutTest, QuestionsAndMemoryAreBounded) {
   for (const char* address : {"slow1@relay.test", "slow2@relay.test", "a@relay.test"}) Start(address);
   bed_.Settle();
   ASSERT_EQ(notes_.size(), 1u);
-  EXPECT_THAT(notes_[0], HasSubstr("a@relay.test no answer: too many addresses"));
+  EXPECT_THAT(notes_[0], HasSubstr("a@relay.test no answer: too many recipient verifications"));
   bed_.Run(waiting_.Join());
   bed_.clock.Advance(15s);
   for (int i = 0; i < 4; ++i) EXPECT_THAT(Ask("a" + std::to_string(i) + "@relay.test"), StartsWith("taken: "));
@@ -265,7 +265,7 @@ TEST_F(RecipientCalloutTest, AStopAnswersWhoWaits) {
   Start("a@relay.test");
   bed_.Settle();
   bed_.Run(callout_->Stop());
-  EXPECT_THAT(notes_, ElementsAre("a@relay.test no answer: the node stops"));
+  EXPECT_THAT(notes_, ElementsAre("a@relay.test no answer: the node is shutting down"));
   callout_.reset();
   bed_.Run(waiting_.Join());
 }

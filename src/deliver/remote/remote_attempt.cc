@@ -81,7 +81,7 @@ bool IsAnswer(const smtp::RecipientFate& fate) {
 // destination is paused.
 std::string WordsOfGoodbye(const std::vector<smtp::RecipientFate>& fates, const std::string& relay) {
   const auto goodbye = std::ranges::find(fates, kGoodbye, &smtp::RecipientFate::code);
-  if (goodbye == fates.end()) return relay + " cuts the dialogue short";
+  if (goodbye == fates.end()) return relay + " closed the session early";
   return fmt::format("{}: {} {}", relay, goodbye->code, goodbye->answer);
 }
 

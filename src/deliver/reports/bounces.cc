@@ -122,7 +122,7 @@ std::optional<mail::DsnAction> Bounces::SettleFailure(const queue::Claim& claim,
                                       {"from", claim.envelope.sender},
                                       {"to", recipient.address},
                                       {"reason", decision->answer},
-                                      {"why", "its sender asked for no notice of failures"}});
+                                      {"why", "its sender asked for no bounce"}});
     return std::nullopt;
   }
   // RFC 5321 §6.1: nobody is told of a notice that fails, but the postmaster; and nobody of his.

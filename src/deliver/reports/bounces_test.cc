@@ -267,7 +267,7 @@ TEST_F(NoticesTest, ANoticeThatFailsGoesToThePostmasterAndHisIsHeld) {
   EXPECT_EQ(doubled.envelope.sender, "");
   EXPECT_EQ(doubled.envelope.recipients[0].address, kPostmaster);
   const std::string text = TextOf(doubled);
-  EXPECT_THAT(text, HasSubstr("You get this as its postmaster"));
+  EXPECT_THAT(text, HasSubstr("You receive this as its postmaster"));
   EXPECT_THAT(text, HasSubstr("Final-Recipient: rfc822; forged@y.test\r\n"));
   Record(doubled, {Rejected(0)});
   EXPECT_EQ(queue().Status().mails, 1u);

@@ -80,7 +80,7 @@ async::Task<void> DmarcReports::SendAll() {
   }
   if (!waiting_.counts.empty()) {
     base::LogInfo("dmarc_reports_dropped",
-                  {{"domains", waiting_.counts.size()}, {"why", "the DNS does not say who gets them"}});
+                  {{"domains", waiting_.counts.size()}, {"why", "the DNS lookup of the report addresses failed"}});
   }
   waiting_ = {};
   co_await Keep();
@@ -160,7 +160,7 @@ async::Task<Result<>> DmarcReports::SendReport(DmarcReport* report) {
     if (queued) continue;
     base::LogWarning("dmarc_report_not_queued", {{"domain", report->domain},
                                                  {"why", queued.error().message()},
-                                                 {"do", "see what `posthorn status` says of the volume"}});
+                                                 {"do", "check the volume in `posthorn status`"}});
   }
   co_return Result<>();
 }

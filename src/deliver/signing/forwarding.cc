@@ -221,9 +221,9 @@ async::Task<Result<>> Forwarding::Load() {
   if (secrets) {
     secrets_ = *std::move(secrets);
   } else {
-    base::LogError(
-        "forwarding_secret_lost",
-        {{"why", secrets.error().message()}, {"do", "nothing: a new one is made; notices for older mail are refused"}});
+    base::LogError("forwarding_secret_lost",
+                   {{"why", secrets.error().message()},
+                    {"do", "nothing: a new one is created; bounces for older mail are rejected"}});
   }
   co_return Result<>();
 }
@@ -236,7 +236,7 @@ async::Task<void> Forwarding::EnsureSecret() {
   const Result<> made = co_await MakeSecret();
   if (made) co_return;
   base::LogWarning("sender_not_rewritten",
-                   {{"why", made.error().message()}, {"do", "see what `posthorn status` says of the volume"}});
+                   {{"why", made.error().message()}, {"do", "check the volume in `posthorn status`"}});
 }
 
 async::Task<Result<>> Forwarding::MakeSecret() {
@@ -256,9 +256,9 @@ std::string EncodeSecrets(const std::vector<std::string>& secrets) {
 
 Result<std::vector<std::string>> DecodeSecrets(std::string_view text) {
   if (text.starts_with(kAnyVersion) && !text.starts_with(kVersionLine)) {
-    return Error(Errc::kUnsupported, "a newer version has written the secret of forwarded senders");
+    return Error(Errc::kUnsupported, "a newer version has written the SRS secret");
   }
-  const auto corrupt = [] { return Error(Errc::kCorrupt, "the secret of forwarded senders cannot be read"); };
+  const auto corrupt = [] { return Error(Errc::kCorrupt, "the SRS secret cannot be read"); };
   if (!text.starts_with(kVersionLine)) return corrupt();
   text.remove_prefix(kVersionLine.size());
   std::vector<std::string> secrets;

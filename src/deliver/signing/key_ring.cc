@@ -44,9 +44,9 @@ async::Task<Result<>> KeyRing::Load() {
     // Another node may mend it.
     stamps.erase(value.name);
     if (std::exchange(lost_[value.name], value.stamp) == value.stamp) continue;
-    base::LogError(
-        "signing_key_lost",
-        {{"name", value.name}, {"why", loaded.error().message()}, {"do", "make another one with `posthorn dkim add`"}});
+    base::LogError("signing_key_lost", {{"name", value.name},
+                                        {"why", loaded.error().message()},
+                                        {"do", "create another one with `posthorn dkim add`"}});
   }
   loaded_ = std::move(stamps);
   co_return Result<>();
@@ -242,12 +242,12 @@ async::Task<Result<>> KeyRing::Settle(Name name, RecordLook look) {
   if (!is_gone) co_return Result<>();
   if (state == KeyState::kOld) co_return co_await Remove(name.first, name.second);
   if (state == KeyState::kSigning && before != look.state) {
-    base::LogWarning("signing_key_unpublished",
-                     {{"domain", name.first},
-                      {"selector", name.second},
-                      {"do",
-                       "put its record into the DNS (`posthorn dkim check` shows it): without, others take its "
-                       "mail as unsigned"}});
+    base::LogWarning(
+        "signing_key_unpublished",
+        {{"domain", name.first},
+         {"selector", name.second},
+         {"do",
+          "publish its DNS record (`posthorn dkim check` shows it); until then receivers treat its mail as unsigned"}});
   }
   co_return Result<>();
 }
@@ -271,7 +271,8 @@ async::Task<void> KeyRing::Watch() {
     if (is_due) looked_at = world_.clock->SteadyNow();
     const auto checked = co_await Check("");
     if (checked) continue;
-    base::LogWarning("signing_keys_unchecked", {{"why", checked.error().message()}, {"note", "tried again by itself"}});
+    base::LogWarning("signing_keys_unchecked",
+                     {{"why", checked.error().message()}, {"note", "it is retried automatically"}});
   }
 }
 

@@ -168,17 +168,17 @@ Result<> ReceivedReports::AddReport(std::string_view file) {
 
 std::string_view AdviceFor(std::string_view kind) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 11> kAdvice{{
-      {"starttls-not-supported", "see whether a firewall in front of the server takes STARTTLS away"},
+      {"starttls-not-supported", "check whether a firewall in front of the server strips STARTTLS"},
       {"certificate-host-mismatch", "get a certificate for the name in the MX record, and name that in the policy"},
       {"certificate-expired", "renew the certificate, then `posthorn reload`"},
       {"certificate-not-trusted", "tls.certificate needs a known authority's certificate, with its whole chain"},
       {"validation-failure", "see whether others report it too; `posthorn config check` looks at the certificate"},
-      {"tlsa-invalid", "make the TLSA record that `posthorn dns` prints"},
-      {"dnssec-invalid", "sign the zone anew, and compare its DS record"},
+      {"tlsa-invalid", "publish the TLSA record that `posthorn dns` prints"},
+      {"dnssec-invalid", "re-sign the zone, and compare its DS record"},
       {"dane-required", "the sender wants DANE: sign the zone, and add the TLSA record of `posthorn dns`"},
-      {"sts-policy-fetch-error", "see whether the web server of mta-sts.DOMAIN gives /.well-known/mta-sts.txt"},
+      {"sts-policy-fetch-error", "check that the web server of mta-sts.DOMAIN serves /.well-known/mta-sts.txt"},
       {"sts-policy-invalid", "compare mta-sts.txt with the text that `posthorn dns` prints"},
-      {"sts-webpki-invalid", "give the web server of mta-sts.DOMAIN a good certificate for that name"},
+      {"sts-webpki-invalid", "give the web server of mta-sts.DOMAIN a valid certificate for that name"},
   }};
   const auto found = std::ranges::find(kAdvice, kind, &std::pair<std::string_view, std::string_view>::first);
   return found == kAdvice.end() ? "" : found->second;

@@ -48,7 +48,8 @@ std::string_view AdviceOn(ListState state) {
       return "lacks its test entry (RFC 5782); check its name, and that the DNS server is no public resolver and "
              "does not drop answers in 127.0.0.0/8";
     case ListState::kListsEverything:
-      return "lists what no list may (RFC 5782), so it has probably closed; take it out of the configuration";
+      return "lists an address that must never be listed (RFC 5782), so it has probably shut down; remove it from the "
+             "configuration";
     case ListState::kUntested:
     case ListState::kWorking:
       break;

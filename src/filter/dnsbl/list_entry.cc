@@ -22,7 +22,7 @@ base::Result<> ReadZone(std::string_view text, ListEntry* entry) {
   if (text.ends_with('.')) text.remove_suffix(1);
   auto zone = mail::CanonicalDomain(text, {.utf8 = true, .underscores = true});
   if (!zone || zone->starts_with('[')) {
-    return Error(Errc::kInvalid, "the zone is no domain name: write the entry as \"bl.example.org 3\"");
+    return Error(Errc::kInvalid, "the zone is not a domain name: write the entry as \"bl.example.org 3\"");
   }
   entry->zone = *std::move(zone);
   return {};

@@ -21,7 +21,7 @@ void ListMonitor::AddMetrics(base::MetricsRegistry* registry) const {
   for (const ListState state : {ListState::kUntested, ListState::kWorking, ListState::kRefused, ListState::kNoAnswer,
                                 ListState::kNoTestEntry, ListState::kListsEverything}) {
     registry->AddCallback(
-        "posthorn_filter_dns_lists", "DNS lists, by what their last test found.",
+        "posthorn_filter_dns_lists", "DNSBLs, by the result of their last health check.",
         [this, state] { return static_cast<double>(CountIn(state, lists_)); },
         fmt::format("state=\"{}\"", ToString(state)));
   }

@@ -113,7 +113,7 @@ const std::string* FindListed(const std::set<std::string, std::less<>>& list, st
 
 Result<SenderLists> SenderLists::Read(std::string_view text) {
   SenderLists lists;
-  const auto damaged = [] { return Error(Errc::kCorrupt, "what the volume has for good and bad senders is damaged"); };
+  const auto damaged = [] { return Error(Errc::kCorrupt, "the stored sender allowlist and blocklist are damaged"); };
   while (!text.empty()) {
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos) return damaged();

@@ -162,7 +162,7 @@ base::Result<Classifier> Classifier::Read(std::string_view file, Start start) {
   ASSIGN_OR_RETURN(const PackedModel model, Unpack(file));
   Classifier read(0, start);
   if (model.kind != PackedModel::Kind::kWhole || !read.state_->Read(model)) {
-    return Error(Errc::kCorrupt, "what the classifier had learned makes no sense");
+    return Error(Errc::kCorrupt, "the classifier's training data is invalid");
   }
   return read;
 }
@@ -171,7 +171,7 @@ base::Result<> Classifier::ReadChanges(std::string_view file) {
   ASSIGN_OR_RETURN(const PackedModel model, Unpack(file));
   const std::uint64_t seed = state_->seed;
   if (model.kind != PackedModel::Kind::kChanges || !state_->Read(model) || state_->seed != seed) {
-    return Error(Errc::kCorrupt, "what the classifier had learned last does not fit what it had learned before");
+    return Error(Errc::kCorrupt, "the classifier's latest training data does not match the earlier data");
   }
   return {};
 }

@@ -322,7 +322,7 @@ TEST(Classifier, RefusesADamagedFileWithASentence) {
     damaged[random.Below(damaged.size())] ^= static_cast<char>(1u << random.Below(8));
     const auto read = Classifier::Read(damaged, Start::kEmpty);
     ASSERT_FALSE(read.has_value());
-    EXPECT_TRUE(read.error().message().contains("the classifier had learned")) << read.error().message();
+    EXPECT_TRUE(read.error().message().contains("the classifier's training data")) << read.error().message();
   }
   for (const std::size_t size : {std::size_t{0}, std::size_t{7}, std::size_t{11}, file.size() / 2, file.size() - 1}) {
     EXPECT_FALSE(Classifier::Read(file.substr(0, size), Start::kEmpty).has_value()) << size;

@@ -17,7 +17,7 @@ constexpr std::size_t kChecksumBytes = sizeof(std::uint32_t);
 constexpr int kLevel = 1;  // Higher ones take several times as long, for a few percent.
 
 Error Damaged() {
-  return {Errc::kCorrupt, "what the classifier had learned is damaged"};
+  return {Errc::kCorrupt, "the classifier's training data is damaged"};
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ base::Result<PackedModel> Unpack(std::string_view packed) {
   // First: what follows may look otherwise by then.
   const auto version = static_cast<std::uint8_t>(packed[kModelMagic.size()]);
   if (version < kModelVersionMin || version > kModelVersion) {
-    return Error(Errc::kUnsupported, "another version of the program wrote what the classifier had learned (format " +
+    return Error(Errc::kUnsupported, "another version of the program wrote the classifier's training data (format " +
                                          std::to_string(version) + ", this one reads " +
                                          std::to_string(kModelVersionMin) + " to " + std::to_string(kModelVersion) +
                                          ")");

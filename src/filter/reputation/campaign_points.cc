@@ -39,13 +39,13 @@ double ChosenPoints(const Findings& findings, const mail::Verdict& verdict) {
 std::string_view Describe(learn::Reporter reporter) {
   switch (reporter) {
     case learn::Reporter::kRecipient:
-      return "its recipient has called mail like it spam";
+      return "its recipient has marked similar mail as spam";
     case learn::Reporter::kSpamTrap:
       return "mail like it was sent to a spam trap";
     case learn::Reporter::kOthers:
       break;
   }
-  return "several have called mail like it spam";
+  return "several users have marked similar mail as spam";
 }
 
 double AddReported(const learn::Opinion& opinion, const Mail& mail, Findings* findings) {

@@ -23,7 +23,7 @@ void LogLost(std::string_view name, const Error& error) {
   base::LogWarning("senders_forgotten",
                    {{"name", name},
                     {"why", error.message()},
-                    {"do", "nothing for what is learned; write lists of good and bad senders anew"}});
+                    {"do", "nothing for reputation data; enter the sender allowlist and blocklist again"}});
 }
 
 }  // namespace
@@ -69,9 +69,10 @@ async::Task<void> KnownKeeper::KeepNew() {
   for (const Part part : KnownSenders::kParts) {
     const Result<> kept = co_await Keep(part);
     if (kept) continue;
-    base::LogWarning("senders_not_kept", {{"name", NameOf(part)},
-                                          {"why", kept.error().message()},
-                                          {"note", "tried again by itself; a restart forgets what is new"}});
+    base::LogWarning("senders_not_kept",
+                     {{"name", NameOf(part)},
+                      {"why", kept.error().message()},
+                      {"note", "it is retried automatically; a restart would lose the unsaved changes"}});
   }
 }
 
@@ -90,7 +91,7 @@ void KnownKeeper::KeepStopped(std::string account) {
   base::LogWarning(
       "account_stopped",
       {{"account", account},
-       {"why", "it suddenly sends spam, against its habit; its mail is held"},
+       {"why", "it has suddenly started to send spam; its outgoing mail is quarantined"},
        {"do", "change its password, then remove or release what `posthorn queue list --class held` shows"}});
   background_.Spawn(TellStopped(std::move(account)));
 }

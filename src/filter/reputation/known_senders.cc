@@ -93,7 +93,7 @@ void KnownSenders::LookAt(const Mail& mail, double suspect_from, Findings* findi
   const double points = standing.Points();
   if (std::abs(points) < kPointsLeast) return;
   findings->Add(points > 0 ? kBadReputation : kGoodReputation, points,
-                fmt::format("{} % of what came from there lately was spam",
+                fmt::format("{} % of recent mail from there was spam",
                             std::lround(100 * standing.bad / (standing.good + standing.bad))));
 }
 
@@ -145,12 +145,12 @@ void KnownSenders::AddOpinion(const Mail& mail, const Identities& senders, doubl
   const auto count = [&counts](Listed listed) { return counts[static_cast<std::size_t>(listed)]; };
   const std::string& name = senders.front().address.empty() ? senders.back().address : senders.front().address;
   if (count(Listed::kBad) == all) {
-    findings->Add(kBadSender, suspect_from + kPointsOfBadAboveSuspect, name + " is listed as bad");
+    findings->Add(kBadSender, suspect_from + kPointsOfBadAboveSuspect, name + " is on the blocklist");
   } else if (2 * count(Listed::kGood) >= all) {
-    findings->Add(kGoodSender, kPointsOfGood, name + " is listed as good");
+    findings->Add(kGoodSender, kPointsOfGood, name + " is on the allowlist");
     findings->is_sender_known = true;
   } else if (2 * count(Listed::kUnproven) >= all) {
-    findings->Add(kUnprovenSender, 0, "it is listed as good, but neither SPF nor DKIM proves that it is " + name);
+    findings->Add(kUnprovenSender, 0, "it is on the allowlist, but neither SPF nor DKIM proves that it is " + name);
   }
 }
 

@@ -63,7 +63,7 @@ class UserInspection final : public Inspection {
   Judgement Hold(mail::Verdict verdict) const {
     verdict.reasons.push_back({.name = std::string(kStopped),
                                .weight = kPointsOfStopped,
-                               .detail = account_ + " suddenly sends spam, against its habit"});
+                               .detail = account_ + " has suddenly started to send spam"});
     verdict.score += kPointsOfStopped;
     verdict.cls = mail::Class::kHeld;
     std::string fields = mail::MakeVerdictFields(verdict, kPointsOfStopped);

@@ -57,7 +57,7 @@ base::Result<PatternFacts> CheckPattern(const std::string& pattern) {
   re2::StringPiece found;
   if (alone.GetRE2(id).Match(kSomeText, 0, kSomeText.size(), RE2::UNANCHORED, &found, 1) && found.empty()) {
     return base::Error(base::Errc::kInvalid,
-                       "the pattern hits every mail, since it may be empty: look for a | at an end, a * or a ?");
+                       "the pattern matches every mail, since it may be empty: look for a | at an end, a * or a ?");
   }
   std::vector<std::string> words;
   alone.Compile(&words);

@@ -153,8 +153,8 @@ Result<Rule> RuleReader::ReadRule(Columns columns) {
     return Invalid("there is a fifth column: take it out; or, if all of it is the pattern, put that in quotes");
   }
   if (!IsName(name)) {
-    return Invalid(fmt::format("{} is no name: it has up to {} letters, digits, '_', '-' and '.'; {}", Quoted(name),
-                               kNameBytesMax, kExample));
+    return Invalid(fmt::format("{} is not a valid name: it has up to {} letters, digits, '_', '-' and '.'; {}",
+                               Quoted(name), kNameBytesMax, kExample));
   }
   Rule rule{.name = mail::LowerAscii(name)};
   if (by_name_.contains(rule.name)) return Invalid(fmt::format("{} is the name of a rule above", Quoted(name)));
@@ -163,7 +163,7 @@ Result<Rule> RuleReader::ReadRule(Columns columns) {
     const auto number = ReadPoints(points);
     if (!number) {
       return Invalid(
-          fmt::format("{} are no points: write a number from -100 to 100, or refuse; {}", Quoted(points), kExample));
+          fmt::format("{} is not a score: write a number from -100 to 100, or refuse; {}", Quoted(points), kExample));
     }
     rule.points = *number;
   }
@@ -173,7 +173,7 @@ Result<Rule> RuleReader::ReadRule(Columns columns) {
     return rule;
   }
   if (!pattern.was_quoted && MayHaveRemark(pattern.text)) {
-    return Invalid(R"(is the # in the pattern? Then write \#. A remark stands on a line of its own)");
+    return Invalid(R"(is the # in the pattern? Then write \#. A comment needs a line of its own)");
   }
   RETURN_IF_ERROR(TakePattern(mail::Composed(std::string(WithoutSlashes(pattern.text))), &rule));
   return rule;
@@ -192,8 +192,8 @@ Result<> RuleReader::ReadPlace(const std::string& text, Rule* rule) const {
     return {};
   }
   return Invalid(
-      fmt::format("{} is no place: write header, body, url, file, type, sender, client or rules, or the name of a "
-                  "header field with its colon, as Subject:",
+      fmt::format("{} is not a part of a mail: write header, body, url, file, type, sender, client or rules, or the "
+                  "name of a header field with its colon, as Subject:",
                   Quoted(text)));
 }
 
@@ -235,8 +235,8 @@ Result<std::vector<Need>> RuleReader::ReadNeeds(std::string_view text) const {
     const auto rule = by_name_.find(mail::LowerAscii(name));
     if (rule == by_name_.end()) {
       return Invalid(
-          fmt::format("there is no rule {} above this one; write the names of those that must hit one after "
-                      "the other, with ! before one that must not",
+          fmt::format("there is no rule {} above this one; write the names of those that must match one after the "
+                      "other, with ! before one that must not",
                       Quoted(name)));
     }
     needs.push_back({.rule = rule->second, .hits = hits});

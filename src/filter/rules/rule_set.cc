@@ -94,7 +94,7 @@ base::Result<std::shared_ptr<const RuleSet>> RuleSet::Make(std::vector<Rule> rul
   for (const std::string& word : words) CHECK(patterns->words.Add(Cut(word, kWordBytesMax), nullptr) >= 0);
   patterns->has_words = !words.empty();
   if (patterns->has_words && !patterns->words.Compile()) {
-    return base::Error(base::Errc::kLimit, "the patterns are too much together: take some out");
+    return base::Error(base::Errc::kLimit, "the patterns are too large in total: remove some");
   }
   patterns->all.AllPotentials({}, &patterns->wordless);
   return std::shared_ptr<const RuleSet>(new RuleSet(std::move(rules), std::move(patterns)));

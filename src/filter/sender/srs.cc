@@ -87,7 +87,7 @@ Result<std::string> RestoreSender(const SrsSettings& settings, std::string_view 
   // A day ahead: the clocks of two servers may stand on both sides of midnight.
   const int age = (DayOf(now) - *day + 1 + kDaysMax) % kDaysMax - 1;
   if (age > settings.lifetime.count()) {
-    return Error(Errc::kNotFound, "the mail was forwarded too long ago for notices to its sender");
+    return Error(Errc::kNotFound, "the mail was forwarded too long ago for a bounce to its sender");
   }
   const std::string_view domain = TakeField(&text);
   return ToAddress(std::string(text), domain);

@@ -139,9 +139,9 @@ void CheckReplyTo(InspectedMail* mail) {
   const FieldAddress& reply_to = mail->reply_to;
   if (mail->is_relayed || reply_to.address == mail->from.address || reply_to.address == mail->to.address) return;
   if (mail->lists.Has(List::kFreemail, reply_to.host)) {
-    mail->Add("reply_to_freemail", 3, "answers go to " + reply_to.address);
+    mail->Add("reply_to_freemail", 3, "replies go to " + reply_to.address);
   } else if (!reply_to.address.empty() && mail->lists.Has(List::kFreemail, mail->from.host)) {
-    mail->Add("reply_to_elsewhere", 1.5, "answers to a free mailbox go to " + reply_to.address);
+    mail->Add("reply_to_elsewhere", 1.5, "replies to a free mailbox go to " + reply_to.address);
   }
 }
 

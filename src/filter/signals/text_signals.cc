@@ -63,7 +63,7 @@ void CheckSubject(InspectedMail* mail) {
   if (capitals >= kCapitalsMin && mail::IsAscii(subject) && capitals == CountBytes(subject, mail::IsAsciiAlpha)) {
     mail->Add("subject_in_capitals", 1);
   }
-  if (IsFakeReply(*mail)) mail->Add("fake_reply", 2, "it answers no mail");
+  if (IsFakeReply(*mail)) mail->Add("fake_reply", 2, "it is not a reply to any mail");
 }
 
 void CheckDisguise(InspectedMail* mail) {

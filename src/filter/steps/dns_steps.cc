@@ -17,7 +17,7 @@ async::Task<void> ReverseDnsStep::Look(const Mail* mail, net::Resolver* resolver
   const std::string ip = mail->client_ip;
   if (!MayWait(*mail)) co_return;
   const ReverseDns found = co_await LookUpReverseDns(resolver, ip);
-  if (found.state == ReverseDns::State::kNone) findings->Add("no_reverse_dns", 1.5, ip + " has no name");
+  if (found.state == ReverseDns::State::kNone) findings->Add("no_reverse_dns", 1.5, ip + " has no reverse DNS name");
   if (found.state == ReverseDns::State::kMismatch) {
     findings->Add("reverse_dns_differs", 0.5, fmt::format("{} is called {}, which is another address", ip, found.name));
   }

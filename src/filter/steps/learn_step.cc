@@ -48,7 +48,7 @@ async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* fi
   if (points < 0) points *= 1 - reported;
   if (std::abs(points) < 0.5) co_return;
   findings->Add(points > 0 ? kLikeSpam : kGood, points,
-                opinion.is_by_site ? "by what this site has taught" : "by its words, with the built-in model");
+                opinion.is_by_site ? "by this site's training" : "by its words, with the built-in model");
 }
 
 }  // namespace filter

@@ -38,7 +38,7 @@ TEST(LearnStep, TakesTheNextMailOfACampaignForSpam) {
   ASSERT_FALSE(findings.reasons.empty());
   EXPECT_EQ(findings.reasons[0].name, "reported");
   EXPECT_GT(findings.reasons[0].weight, 6);
-  EXPECT_EQ(findings.reasons[0].detail, "its recipient has called mail like it spam");
+  EXPECT_EQ(findings.reasons[0].detail, "its recipient has marked similar mail as spam");
   mail.accounts = {"bob@example.test"};
   EXPECT_THAT(Names(Look(step, mail)), testing::Not(testing::HasSubstr("reported")));
 }

@@ -65,7 +65,7 @@ void AddSignatures(sender::MailSignatures signatures, Findings* findings) {
   // A chain is worth what its sealers are, and anybody can seal. So it has no points; the classifier learns what it
   // says.
   if (signatures.arc.state == sender::ArcResult::State::kPass) {
-    findings->Add("arc_pass", 0, "handed on by " + signatures.arc.sets.back().domain);
+    findings->Add("arc_pass", 0, "relayed by " + signatures.arc.sets.back().domain);
   }
   findings->signatures = std::move(signatures);
 }
@@ -124,7 +124,8 @@ async::Task<void> DmarcStep::Look(const Mail* mail, net::Resolver* resolver, Fin
   if (dmarc.state == Dmarc::State::kFail) {
     // Both together would make mail suspect that our users have sent to lists.
     findings->Add("dmarc_fail", WeightOf(dmarc.policy) - WeightOf(kOwnDomain, known),
-                  fmt::format("nobody vouches for {}, which asks for \"{}\"", dmarc.domain, ToString(dmarc.policy)));
+                  fmt::format("neither SPF nor DKIM authenticates {}, whose policy is \"{}\"", dmarc.domain,
+                              ToString(dmarc.policy)));
   }
   // The one that is forged may be among those that nobody has checked.
   if (dmarc.state == Dmarc::State::kPermError) findings->Add("too_many_authors", 6, dmarc.detail);

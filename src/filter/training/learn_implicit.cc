@@ -29,14 +29,14 @@ constexpr seconds kSleepMax{60};  // The wall clock may be set meanwhile.
 ImplicitMetrics AddImplicitMetrics(base::MetricsRegistry* registry) {
   const auto skipped = [registry](std::string_view why) {
     return &registry->AddCounter("posthorn_filter_implicit_skipped_mails",
-                                 "Mails that were read, or came from correspondents, and were not learned.",
+                                 "Messages that were read or came from correspondents, but were not used for training.",
                                  fmt::format("why=\"{}\"", why));
   };
   return {.over_budget = skipped("over_budget"),
           .not_kept = skipped("not_kept"),
           .unsuitable = skipped("unsuitable"),
           .waiting = &registry->AddGauge("posthorn_filter_implicit_waiting_mails",
-                                         "Read mails that will be learned as good if their users keep them.")};
+                                         "Read messages that will be learned as ham if their users keep them.")};
 }
 
 ImplicitLabels::ImplicitLabels(World world)

@@ -47,8 +47,8 @@ async::Task<std::optional<learn::Classifier>> ModelKeeper::Load() {
   if (kept) co_return *std::move(kept);
   base::LogError("filter_learned_lost", {{"why", kept.error().message()},
                                          {"do",
-                                          "go on, and the filter learns anew; or restore a backup, or start the newer "
-                                          "program again, before it has learned something"}});
+                                          "nothing: the filter retrains from scratch; or restore a backup, or start "
+                                          "the newer version again, before it has learned anything"}});
   co_return std::nullopt;
 }
 
@@ -76,7 +76,7 @@ async::Task<base::Result<std::optional<learn::Classifier>>> ModelKeeper::LoadKep
     base::LogWarning("filter_learned_cut", {{"why", restored.error->message()},
                                             {"kept_parts", restored.parts},
                                             {"lost_parts", parts.size() - restored.parts},
-                                            {"note", "the filter goes on with what it had learned before"}});
+                                            {"note", "the filter continues with its earlier training data"}});
   }
   needs_whole_ = restored.error.has_value();
   parts_ = static_cast<std::uint32_t>(parts.size());
@@ -98,8 +98,7 @@ ModelKeeper::Value ModelKeeper::Make(const learn::Classifier& classifier) {
 async::Task<base::Result<>> ModelKeeper::Put(Value value) {
   if (unread_.has_value()) {
     co_return base::Error(unread_->code(),
-                          "what was learned before could not be read at the start, and is not replaced; "
-                          "restart the node: " +
+                          "the training data could not be read at startup, and is not overwritten; restart the node: " +
                               unread_->message());
   }
   const std::size_t bytes = value.bytes.size();

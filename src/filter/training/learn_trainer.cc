@@ -28,20 +28,20 @@ void Count(base::Counter* counter, std::uint64_t by = 1) {
 
 TeacherMetrics AddTeacherMetrics(base::MetricsRegistry* registry) {
   constexpr std::string_view kLearned = "posthorn_filter_learned_mails";
-  constexpr std::string_view kLearnedHelp = "Mails that the classifier has learned from, by what people said of them.";
+  constexpr std::string_view kLearnedHelp = "Messages that the classifier was trained on, by their explicit label.";
   const auto implicit = [registry](std::string_view source) {
     return &registry->AddCounter("posthorn_filter_implicit_learned_mails",
-                                 "Mails that the classifier has learned from although nobody labelled them.",
+                                 "Messages that the classifier was trained on without an explicit label.",
                                  fmt::format("source=\"{}\"", source));
   };
   return {
       .spam = &registry->AddCounter(kLearned, kLearnedHelp, "label=\"spam\""),
       .good = &registry->AddCounter(kLearned, kLearnedHelp, "label=\"good\""),
-      .missed = &registry->AddCounter("posthorn_filter_labels_missed",
-                                      "Mails that people said something of, and that were gone before it was "
-                                      "learned, or came too fast."),
+      .missed =
+          &registry->AddCounter("posthorn_filter_labels_missed",
+                                "Labelled messages that were not learned, because they were gone or came too fast."),
       .saved_bytes = &registry->AddCounter("posthorn_filter_learned_saved_bytes",
-                                           "Written into the volume to keep what the classifier has learned."),
+                                           "Bytes of classifier training data written to the volume."),
       .implicit = {implicit("kept"), implicit("correspondent"), implicit("imported_good"), implicit("imported_spam")}};
 }
 
@@ -68,7 +68,7 @@ async::Task<void> Trainer::Stop() {
   if (!has_unsaved()) co_return;
   if (const auto saved = co_await Save(); !saved) {
     base::LogWarning("filter_learned_unsaved",
-                     {{"why", saved.error().message()}, {"note", "what was learned last is lost"}});
+                     {{"why", saved.error().message()}, {"note", "the latest training is lost"}});
   }
 }
 
@@ -180,7 +180,7 @@ async::Task<void> Trainer::SaveNowAndThen() {
     const auto saved = co_await Save();
     if (saved) continue;
     base::LogWarning("filter_learned_unsaved",
-                     {{"why", saved.error().message()}, {"note", "it is tried again in a minute"}});
+                     {{"why", saved.error().message()}, {"note", "it is retried in a minute"}});
     // Labels come meanwhile, and wake whoever waits for them.
     async::Notifier never(world_.executor);
     co_await never.WaitFor(kRetryAfter);

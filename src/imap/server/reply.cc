@@ -21,7 +21,7 @@ Reply ReplyTo(const base::Error& error) {
       return No(kCodeLimit, error.message());
     case Errc::kNoSpace:
       // Not OVERQUOTA (RFC 5530 §3): the whole server is short of space, not this user, and that passes.
-      return No(kCodeUnavailable, "the server has no room for new mail now; try again later");
+      return No(kCodeUnavailable, "the server has no space for new mail now; try again later");
     case Errc::kBusy:
     case Errc::kMayBeFull:
       return No(kCodeUnavailable, "the server is busy; try again later");
@@ -43,7 +43,7 @@ Reply ReplyTo(const base::Error& error) {
 
 Reply ReplyToStoring(const base::Error& error) {
   if (error.code() != base::Errc::kDenied) return ReplyTo(error);
-  return No(kCodeOverQuota, "the mailbox has no room left; delete mail, and empty the trash");
+  return No(kCodeOverQuota, "the mailbox is over quota; delete mail, and empty the trash");
 }
 
 }  // namespace imap

@@ -175,7 +175,7 @@ async::Task<Reply> Session::Execute(Command command) {
 void Session::SayRefused(const Refused& refused) {
   conversation_.out.Add(StatusLine(refused.tag, Condition::kBad, "", refused.text));
   if (refused.close) {
-    SayBye("the connection cannot be followed any further");
+    SayBye("the command stream is out of sync");
   } else if (++bad_commands_ >= settings_->bad_commands_max) {
     SayBye("too many bad commands");
   }
@@ -194,7 +194,7 @@ void Session::Lost(const base::Error& error) {
   if (error.code() != base::Errc::kTimeout) return;
   end_reason_ = "timeout";
   connection_->SetDeadline(std::chrono::seconds(1));  // The expired one would refuse the last words.
-  connection_->TryWrite(StatusLine("*", Condition::kBye, "", "nothing was heard for too long; closing"));
+  connection_->TryWrite(StatusLine("*", Condition::kBye, "", "idle for too long; closing"));
 }
 
 // The operator has ended the session. This may be called at any of its waits: in the middle of a response a BYE could

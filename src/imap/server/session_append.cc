@@ -66,7 +66,7 @@ async::Task<std::expected<store::Mailbox, Reply>> Session::AdmitAppend(const Com
   if (!admitted.has_value() && !leader_decides) co_return std::unexpected(RefuseAppend(admitted.error()));
   // Better said before the message is sent; the store decides when it is here.
   if (!services_->mail->HasRoom(conversation_.address, size_bytes)) {
-    co_return std::unexpected(RefuseAppend(base::Error(base::Errc::kDenied, "no room for the message")));
+    co_return std::unexpected(RefuseAppend(base::Error(base::Errc::kDenied, "no space for the message")));
   }
   co_return *std::move(found);
 }

@@ -155,12 +155,12 @@ TEST(Session, EndsWhenTheClientIsSilentForTooLong) {
   stranger.Send("a NO");  // Dripping bytes does not prolong the time to log in.
   user.Do("NOOP");
   bed.Advance(8s);
-  EXPECT_THAT(stranger.ReadToEnd(), HasSubstr("* BYE nothing was heard for too long"));
+  EXPECT_THAT(stranger.ReadToEnd(), HasSubstr("* BYE idle for too long"));
   EXPECT_THAT(user.Do("NOOP"), StartsWith("t OK"));
   bed.Advance(1795s);
   EXPECT_THAT(user.Do("NOOP"), StartsWith("t OK"));
   bed.Advance(1802s);
-  EXPECT_THAT(user.ReadToEnd(), HasSubstr("* BYE nothing was heard for too long"));
+  EXPECT_THAT(user.ReadToEnd(), HasSubstr("* BYE idle for too long"));
 }
 
 // ---- Mailboxes ----

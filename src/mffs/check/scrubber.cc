@@ -221,7 +221,7 @@ async::Task<void> Scrubber::ScrubSuperblocks() {
     Add({.severity = Severity::kWarning,
          .kind = "superblock",
          .sentence = fmt::format("superblock copy {} at {} is damaged; no mail is affected and the next checkpoint "
-                                 "writes it anew, but look at the disk's own error log",
+                                 "rewrites it, but look at the disk's own error log",
                                  copy, offset),
          .offset = offset});
   }
@@ -339,13 +339,14 @@ async::Task<std::vector<Finding>> Scrubber::Mend(std::vector<Harm::Harmed> recor
     if (stopping_) break;
     if (world_.table->IsLive(record.place)) co_await options_.mend(record.key, record.place);
     if (world_.table->IsLive(record.place)) continue;
-    mended.push_back({.severity = Severity::kWarning,
-                      .kind = "mended",
-                      .sentence = fmt::format("it was damaged, and is mended: {}; nothing of it is lost", record.what),
-                      .segment = record.place.segment,
-                      .offset = world_.geometry.SegmentOffset(record.place.segment) + record.place.offset,
-                      .partition = record.key.partition,
-                      .index = record.key.index});
+    mended.push_back(
+        {.severity = Severity::kWarning,
+         .kind = "mended",
+         .sentence = fmt::format("it was damaged, and is repaired: {}; nothing of it is lost", record.what),
+         .segment = record.place.segment,
+         .offset = world_.geometry.SegmentOffset(record.place.segment) + record.place.offset,
+         .partition = record.key.partition,
+         .index = record.key.index});
   }
   co_return mended;
 }

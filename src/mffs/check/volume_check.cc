@@ -44,10 +44,9 @@ async::Task<void> CheckSuperblocks(Job* job) {
           i, copy.offset, copy.superblock->sequence, job->recovered.superblock.sequence);
     } else {
       finding.severity = Severity::kWarning;
-      finding.sentence = fmt::format(
-          "superblock copy {} at {} is damaged ({}); start the node once: its next "
-          "checkpoint writes it anew",
-          i, copy.offset, copy.problem);
+      finding.sentence =
+          fmt::format("superblock copy {} at {} is damaged ({}); start the node once: its next checkpoint rewrites it",
+                      i, copy.offset, copy.problem);
     }
     job->findings->Add(std::move(finding));
   }
@@ -75,12 +74,13 @@ void AddRecoveryFindings(Job* job) {
     job->findings->Add({.severity = Severity::kDamage, .kind = "recovery", .sentence = corruption});
   }
   if (report.segments_unreadable > 0) {
-    job->findings->Add({.severity = Severity::kWarning,
-                        .kind = "unreadable",
-                        .sentence = fmt::format("the first sectors of {} free segments cannot be read: nobody knows "
-                                                "whether the last write before a power cut is there, so they are left "
-                                                "alone; look at the disk's own error log",
-                                                report.segments_unreadable)});
+    job->findings->Add(
+        {.severity = Severity::kWarning,
+         .kind = "unreadable",
+         .sentence =
+             fmt::format("the first sectors of {} free segments cannot be read: it is not known whether the last write "
+                         "before a power cut is there, so they are left alone; look at the disk's own error log",
+                         report.segments_unreadable)});
   }
   if (report.ambiguous_tail) {
     job->findings->Add({.severity = Severity::kNote,

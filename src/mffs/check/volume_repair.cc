@@ -46,8 +46,8 @@ base::Result<Geometry> WholeGeometry(Geometry geometry, const BlockDevice& devic
   geometry.segment_count = static_cast<std::uint32_t>((geometry.end - 2 * kMiB) / geometry.segment_bytes);
   if (geometry.segment_count >= kSegmentsMin) return geometry;
   return base::Error(base::Errc::kCorrupt,
-                     fmt::format("{} has room for {} segments of {} MiB only: the volume was larger; save what is left "
-                                 "with `posthorn mffs rescue`",
+                     fmt::format("{} has space for {} segments of {} MiB only: the volume was larger; save what is "
+                                 "left with `posthorn mffs rescue`",
                                  device.name(), geometry.segment_count, geometry.segment_bytes / kMiB));
 }
 
@@ -75,7 +75,7 @@ void SayCopies(const std::vector<SuperblockCopy>& copies, const Superblock& good
             : copies[i].problem;
     findings->Add({.severity = Severity::kWarning,
                    .kind = "superblock",
-                   .sentence = fmt::format("superblock copy {} at {} is written anew ({})", i, copies[i].offset, why),
+                   .sentence = fmt::format("superblock copy {} at {} is rewritten ({})", i, copies[i].offset, why),
                    .offset = copies[i].offset});
   }
 }

@@ -201,7 +201,7 @@ base::Error OpenError(const std::string& path, int errno_value) {
 base::Error NoDirectIo(const std::string& path) {
   return base::Error(
       base::Errc::kUnsupported,
-      path + " lies on a file system without direct I/O (tmpfs?): put the volume on ext4, XFS or a block device");
+      path + " is on a file system without direct I/O (tmpfs?): put the volume on ext4, XFS or a block device");
 }
 
 base::Error InUse(const std::string& path) {

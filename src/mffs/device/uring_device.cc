@@ -115,7 +115,7 @@ void UringDevice::RegisterBuffers(base::MutableByteSpan memory) {
                    {{"device", name()},
                     {"why", std::strerror(-answer)},
                     {"bytes", memory.size()},
-                    {"now", "the kernel maps the buffers anew for each write, which is slower"},
+                    {"now", "the kernel maps the buffers again for each write, which is slower"},
                     {"do", "set LimitMEMLOCK=64M in the unit (systemctl edit posthorn), or ulimit -l, and restart"}});
 }
 

@@ -103,7 +103,7 @@ async::Task<base::Result<std::uint64_t>> Cleaner::Step(std::uint32_t victim, Rec
   Copies copies = co_await Collect(victim, copies_to);
   const std::uint64_t bytes = copies.bytes;
   if (copies.records.empty() && copies.lacks_room) {
-    co_return base::Error(base::Errc::kNoSpace, "its records are larger than the room that is left for copies");
+    co_return base::Error(base::Errc::kNoSpace, "its records are larger than the space that is left to move them to");
   }
   if (copies.records.empty()) {
     const Segment& segment = (*table_)[victim];

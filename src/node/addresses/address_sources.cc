@@ -81,8 +81,8 @@ std::vector<routing::Problem> AddressWarnings(const NodeConfig& config) {
   const bool knows_recipients = !config.relay_recipient_files.empty() || config.callout_relay_domains;
   if (config.relay_domains.empty() || knows_recipients) return {};
   return {{"mail.relay_domains", 0,
-           "every address of these domains is taken, and mail for those that do not exist bounces to senders who are "
-           "mostly forged: set mail.relay_recipient_files or callout.relay_domains"}};
+           "every address of these domains is accepted, so mail for unknown recipients bounces to senders that are "
+           "mostly forged (backscatter): set mail.relay_recipient_files or callout.relay_domains"}};
 }
 
 }  // namespace node

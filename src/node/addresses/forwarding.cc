@@ -15,13 +15,13 @@ constexpr const char* kDmarcReportsName = "dmarc/reports";  // A site value.
 deliver::ForwardingMetrics AddForwardingMetrics(base::MetricsRegistry* registry) {
   return {
       .rewritten = &registry->AddCounter("posthorn_forward_rewritten_senders",
-                                         "Deliveries of forwarded mail that left with a sender of ours."),
+                                         "Deliveries of forwarded mail with a rewritten sender (SRS)."),
       .returned = &registry->AddCounter("posthorn_forward_returned_notices",
-                                        "Recipients that were such a sender: their mail went on to who sent first."),
+                                        "Bounces to a valid SRS address that were returned to the original sender."),
       .refused = &registry->AddCounter("posthorn_forward_refused_notices",
-                                       "Recipients that looked like such a sender, and were not made here or too "
-                                       "long ago."),
-      .sealed = &registry->AddCounter("posthorn_forward_sealed_mails", "Forwarded mails that got a seal (ARC).")};
+                                       "Bounces rejected because their SRS address was forged or had expired."),
+      .sealed =
+          &registry->AddCounter("posthorn_forward_sealed_mails", "Forwarded messages that were sealed with ARC.")};
 }
 
 async::Task<std::optional<base::Result<mail::Address>>> OriginalSender(const deliver::Forwarding* forwarding,
@@ -65,8 +65,7 @@ void MakeDmarcReports(Node::Parts* parts, deliver::NoticeRecipients recipients_o
       .resolver = parts->outgoing->resolver(),
       .worker = &parts->file_worker,
       .recipients_of = std::move(recipients_of),
-      .sent =
-          &parts->metrics.AddCounter("posthorn_dmarc_reports_sent", "Aggregate reports to domains that ask for them."),
+      .sent = &parts->metrics.AddCounter("posthorn_dmarc_reports_sent", "DMARC aggregate reports sent."),
       .get = [parts] { return parts->store->GetSiteValue(kDmarcReportsName); },
       .put = [parts](std::string value) { return parts->store->PutSiteValue(kDmarcReportsName, std::move(value)); }});
 }

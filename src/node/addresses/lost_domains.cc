@@ -21,8 +21,8 @@ void LostAccounts::Add(const std::string& account) {
 routing::Problem WarningOf(const std::string& domain, const LostAccounts::Some& accounts) {
   return {
       "mail.domains", 0,
-      fmt::format("{} is not served, and {} of it: {}. Other servers' mail for it is put off: name the domain here, "
-                  "or remove what is no longer wanted",
+      fmt::format("{} is not served, and {} of it: {}. Other servers' mail for it is deferred: add the domain here, or "
+                  "remove what is no longer wanted",
                   domain,
                   accounts.count == 1 ? "there is an account" : fmt::format("there are {} accounts", accounts.count),
                   accounts.example)};

@@ -61,7 +61,7 @@ async::Task<base::Result<>> CheckThatItIsEmpty(const Node::Parts* parts) {
   co_return base::Error(base::Errc::kExists,
                         "this node has " + what +
                             ", and only an empty one can join; bring them into the cluster with `posthorn export` and "
-                            "`posthorn import`, then begin here with an empty data_folder");
+                            "`posthorn import`, then start this node with an empty data_folder");
 }
 
 // As if the client had come to this node.
@@ -118,19 +118,19 @@ async::Task<base::Result<std::vector<std::string>>> ShareFiles(Node::Parts* part
 }
 
 void AddClusterMetrics(Node::Parts* parts) {
-  parts->metrics.AddCallback("posthorn_cluster_one_copy", "1 while mail has no second copy though it should.",
+  parts->metrics.AddCallback("posthorn_cluster_one_copy",
+                             "1 while mail that should be replicated has only one replica.",
                              [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });
   parts->metrics.AddCounterCallback(
-      "posthorn_cluster_elections", "Times that a partition with a copy here has got a leader.",
+      "posthorn_cluster_elections", "Leader elections in partitions that have a replica on this node.",
       [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
   parts->metrics.AddCounterCallback(
-      "posthorn_cluster_convoys",
-      "Times that mail has gathered before it went to other nodes, since the disk was behind.",
+      "posthorn_cluster_convoys", "Replication batches that were delayed because the disk was behind.",
       [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountConvoys()); });
-  parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster to which there is no link.",
+  parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster that this node cannot reach.",
                              [parts] { return CountSilentNodes(*parts); });
   parts->metrics.AddCallback("posthorn_cluster_config_differences",
-                             "Keys of which this node's files say something else than the cluster goes by.",
+                             "Shared keys in which this node's files differ from the cluster's configuration.",
                              [parts] { return static_cast<double>(OwnDifferences(*parts).size()); });
 }
 
@@ -214,7 +214,7 @@ std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
   if (member != nullptr) warnings = admin::WarningsOfSilentNodes(*member);
   if (LacksSecondCopy(parts)) {
     warnings.push_back(fmt::format("no other node has all mail, and new mail {}; see `posthorn cluster status`",
-                                   parts.config.cluster_copies_min > 1 ? "gets 451" : "lies on this node only"));
+                                   parts.config.cluster_copies_min > 1 ? "gets 451" : "is stored on this node only"));
   }
   if (const std::vector<std::string> keys = OwnDifferences(parts); !keys.empty()) {
     warnings.push_back(fmt::format(
@@ -223,8 +223,8 @@ std::vector<std::string> ClusterWarnings(const Node::Parts& parts) {
   }
   if (TakesAsFront(parts) && !TakesAsFront(parts, "pop3")) {
     warnings.emplace_back(
-        "pop3.uidl_format is not that of the node that serves, so clients of POP3 will fetch all mail again when this "
-        "one serves; make it the same on all nodes, and restart");
+        "pop3.uidl_format differs from the coordinator's, so POP3 clients will download all mail again after a "
+        "failover to this node; make it the same on all nodes, and restart");
   }
   if (parts.shared_config != nullptr) {
     for (std::string& trouble : parts.shared_config->Troubles()) warnings.push_back(std::move(trouble));

@@ -46,7 +46,7 @@ front::Parts PartsOf(Node::Parts* parts) {
 }
 
 Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
-  const base::Error none(base::Errc::kBusy, "no other node serves");
+  const base::Error none(base::Errc::kBusy, "no other node is the coordinator");
   if (!parts->cluster->IsHosting()) co_return base::Error(none);
   ASSIGN_OR_CO_RETURN(cluster::member::Reached reached,
                       co_await parts->cluster->Reach({.protocol = cluster::member::kFrontProtocol, .address = {}}, {}));
@@ -145,7 +145,8 @@ void MakeFront(Node::Parts* parts) {
 }  // namespace
 
 void MakeFronts(Node::Parts* parts) {
-  parts->metrics.AddCallback("posthorn_cluster_front", "1 while this node runs sessions beside the one that serves.",
+  parts->metrics.AddCallback("posthorn_cluster_front",
+                             "1 while this node runs client sessions and is not the coordinator.",
                              [parts] { return TakesAsFront(*parts) ? 1.0 : 0.0; });
   if (!MayHavePartInCluster(parts->config)) return;
   MakeHome(parts);

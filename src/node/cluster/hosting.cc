@@ -62,8 +62,8 @@ base::Result<> CheckThatItWasNotSetBack(const std::string& folder, raft::VolumeI
     if (other.starts_with(kCopiesPrefix)) {
       return base::Error(
           base::Errc::kInvalid,
-          "data_folder was set back to an older state, and lacks mail that this node had acknowledged; the "
-          "other nodes have it. Begin here with an empty data_folder, and let the node join anew");
+          "data_folder was rolled back to an older state, and lacks mail that this node had acknowledged; the other "
+          "nodes have it. Start this node with an empty data_folder and join it again");
     }
   }
   const std::string path = folder + "/" + name;

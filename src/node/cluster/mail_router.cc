@@ -18,7 +18,7 @@ using replog::PartitionId;
 
 async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeNumber node, std::string question) {
   cluster::member::Member* const member = parts->cluster->member();
-  if (member == nullptr) co_return base::Error(base::Errc::kBusy, "this node has no part in its cluster yet");
+  if (member == nullptr) co_return base::Error(base::Errc::kBusy, "this node is not taking part in its cluster yet");
   co_return co_await member->AskOfMailboxes(raft::NodeId(node.value()), std::move(question));
 }
 

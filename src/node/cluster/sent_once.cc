@@ -22,7 +22,7 @@ async::Task<base::Result<>> ConfirmMail(Node::Parts* parts, const queue::Claim* 
   cluster::member::Member* const member = parts->cluster->member();
   // First: an attempt that ends there has its outcome recorded here before.
   if (member != nullptr && co_await member->IsAttemptedElsewhere(claim->id.partition, claim->id.index)) {
-    co_return base::Error(base::Errc::kBusy, "the node that had it in its care before is still sending this mail");
+    co_return base::Error(base::Errc::kBusy, "the previous leader of this queue is still sending this mail");
   }
   CO_RETURN_IF_ERROR(co_await parts->replicas->Confirm(claim->id.partition));
   if (!replog::IsOfNodeQueue(claim->id.partition) && !parts->replicas->serves()) co_return parts->replicas->Admit();
@@ -65,7 +65,7 @@ async::Task<base::Result<replog::Index>> PassOutcomeOn(Node::Parts* parts, clust
   const auto settles = [](const auto& recipient) { return recipient.state != queue::RecipientState::kWaiting; };
   if (std::ranges::none_of(outcome.recipients, settles) || parts->cluster->member() == nullptr) {
     co_return base::Error(base::Errc::kBusy,
-                          "another node of the cluster has it in its care now, and tries the mail itself");
+                          "another node of the cluster leads this queue now, and will deliver the mail");
   }
   const base::SteadyTime end = parts->world.clock->SteadyNow() + kSuccessorMax;
   for (;;) {

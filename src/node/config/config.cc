@@ -61,7 +61,7 @@ struct Reader {
       return {};
     }
     const auto value = node.value_exact<std::string>();
-    if (!value) return Bad(key.name, "must be a text in quotes");
+    if (!value) return Bad(key.name, "must be a string in quotes");
     if (!key.words.empty() && std::ranges::find(key.words, *value) == key.words.end()) {
       return Bad(key.name, fmt::format("\"{}\" is not one of {}", *value, fmt::join(key.words, ", ")));
     }
@@ -90,11 +90,11 @@ struct Reader {
   }
   base::Result<> operator()(std::vector<std::string> NodeConfig::* member) const {
     const toml::array* const array = node.as_array();
-    if (array == nullptr) return Bad(key.name, "must be a list of texts: [\"a\", \"b\"]");
+    if (array == nullptr) return Bad(key.name, "must be a list of strings: [\"a\", \"b\"]");
     std::vector<std::string> values;
     for (const toml::node& element : *array) {
       const auto value = element.value_exact<std::string>();
-      if (!value) return Bad(key.name, "must be a list of texts: [\"a\", \"b\"]");
+      if (!value) return Bad(key.name, "must be a list of strings: [\"a\", \"b\"]");
       values.push_back(*value);
     }
     config.*member = std::move(values);
@@ -147,7 +147,7 @@ base::Result<> ReadNextHops(const toml::node& node, NodeConfig& config) {
           std::ranges::find(kFields, name.str(), &std::pair<std::string_view, std::string NextHopConfig::*>::first);
       const auto text = value.value_exact<std::string>();
       if (field == std::end(kFields) || !text) {
-        return Bad("next_hop", "has hop, tls, ca_file, username, password and password_file, each a text in quotes");
+        return Bad("next_hop", "has hop, tls, ca_file, username, password and password_file, each a string in quotes");
       }
       hop.*field->second = *text;
     }
@@ -213,8 +213,8 @@ base::Result<> CanonicalizeHostname(NodeConfig& config) {
   if (config.hostname.empty()) return {};
   auto canonical = mail::CanonicalDomain(mail::TypedAddress(config.hostname), {.utf8 = true, .underscores = true});
   if (!canonical) {
-    return Bad("hostname", fmt::format("\"{}\" is no name of a machine, such as \"mx.example.org\": {}",
-                                       config.hostname, canonical.error().message()));
+    return Bad("hostname", fmt::format("\"{}\" is not a host name, such as \"mx.example.org\": {}", config.hostname,
+                                       canonical.error().message()));
   }
   config.hostname = *std::move(canonical);
   return {};
@@ -239,7 +239,7 @@ base::Result<> CheckUidlFormat(const NodeConfig& config) {
   const auto format = pop3::UidlFormat::Parse(config.pop3_uidl_format);
   if (!format) return Bad("pop3.uidl_format", format.error().message());
   if (format->has_uid_validity()) return {};
-  return Bad("pop3.uidl_format", "must have %v: without the UIDVALIDITY clients take new mail for old");
+  return Bad("pop3.uidl_format", "must have %v: without the UIDVALIDITY clients mistake new mail for old");
 }
 
 base::Result<> CanonicalizePostmaster(NodeConfig& config) {
@@ -277,7 +277,8 @@ base::Result<> CheckSourceAddresses(NodeConfig& config) {
     boost::system::error_code unreadable;
     const auto address = boost::asio::ip::make_address(text, unreadable);
     if (unreadable || address.is_unspecified() || address.is_multicast()) {
-      return Bad(kKey, fmt::format("\"{}\" is no address to send from; write one of this machine, as 192.0.2.7", text));
+      return Bad(kKey,
+                 fmt::format("\"{}\" is not a valid source address; use one of this machine, such as 192.0.2.7", text));
     }
     if (std::exchange(address.is_v4() ? has_v4 : has_v6, true)) {
       return Bad(kKey, "takes one IPv4 address and one IPv6 address at most");
@@ -359,15 +360,16 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.filter_digest == "off" || deliver::held::ParseTimeOfDay(config.filter_digest), "filter.digest",
        "must be a time of day, as \"07:00\", or \"off\"");
   must(config.filter_held_days == 0 || config.filter_digest != "off", "filter.held_days",
-       "needs filter.digest: held mail ends only after its user was told");
-  must(config.filter_held_days <= 36'500, "filter.held_days", "must be at most 36500; 0 keeps held mail for ever");
-  must(config.filter_spam_trap_days <= 36'500, "filter.spam_trap_days", "must be at most 36500; 0 keeps mail for ever");
+       "needs filter.digest: quarantined mail expires only after its user was notified");
+  must(config.filter_held_days <= 36'500, "filter.held_days",
+       "must be at most 36500; 0 keeps quarantined mail forever");
+  must(config.filter_spam_trap_days <= 36'500, "filter.spam_trap_days", "must be at most 36500; 0 keeps mail forever");
   check("filter.relays_in_front", CheckNetworks("filter.relays_in_front", config.filter_relays_in_front));
   // Reports of many servers can be compared when they begin at the same hours.
   constexpr std::chrono::seconds kDay = std::chrono::hours(24);
   const std::chrono::seconds every = config.dmarc_report_every;
   must(every.count() > 0 && kDay % every == kDay.zero() && (config.dev || every >= std::chrono::hours(1)),
-       "dmarc.report_every", "must be 3600 to 86400, and a day a multiple of it");
+       "dmarc.report_every", "must be 3600 to 86400, and must divide a day evenly");
   check("filter.rspamd", CheckEndpoints("filter.rspamd", {config.filter_rspamd}));
   check("filter.clamd", CheckEndpoints("filter.clamd", {config.filter_clamd}));
   check("filter.milters", CheckEndpoints("filter.milters", config.filter_milters));
@@ -414,11 +416,11 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.cluster_copies_min == 1 || config.cluster_copies_min == 2, "cluster.copies_min", "must be 1 or 2");
   for (const std::string& key : config.cluster_own_keys) {
     must(IsSharedItem(key), "cluster.own_keys",
-         fmt::format("\"{}\" is no key that nodes share; see docs/cluster.md", key));
+         fmt::format("\"{}\" is not a key that nodes share; `posthorn cluster config` lists them", key));
   }
   check("dns.servers", CheckDnsServers(config));
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
-       "asks no dns.servers; give one of the two");
+       "cannot be combined with dns.servers; set only one of the two");
   must(config.history_keep_days <= 3650, "history.keep_days", "must be at most 3650");
   must(config.volume_bytes_per_second == 0 || config.volume_bytes_per_second >= 64u << 10, "volume.bytes_per_second",
        "must be at least 64KiB, or 0");
@@ -501,7 +503,7 @@ base::Result<std::uint64_t> ParseBytes(std::string_view text) {
     if (error == std::errc() && mail::EqualsIgnoreCase(unit, name) && fits) return number << shift;
   }
   return base::Error(base::Errc::kInvalid,
-                     fmt::format("\"{}\" is no size; write a whole number with KiB, MiB, GiB or TiB", text));
+                     fmt::format("\"{}\" is not a size; write a whole number with KiB, MiB, GiB or TiB", text));
 }
 
 base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name) {

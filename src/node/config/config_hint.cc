@@ -48,7 +48,7 @@ std::string HintAtValue(std::string_view key, std::string_view value) {
   if (IsNumber(value)) return "write a whole number of digits alone";
   const bool is_bare = mail::IsAsciiAlnum(value.front()) || value.front() == '/' || value.front() == '.';
   // Not the value itself: it may be a password, and this goes into the log.
-  if (is_bare && !value.contains('"')) return fmt::format("write texts in quotes: {} = \"text\"", key);
+  if (is_bare && !value.contains('"')) return fmt::format("write strings in quotes: {} = \"text\"", key);
   if (value.front() == '(' || value.front() == '[') return "write lists as [\"a\", \"b\"]";
   return {};
 }
@@ -73,7 +73,7 @@ std::string HintAtLine(std::string_view toml, std::size_t line) {
   const std::string_view text = LineAt(toml, line);
   const std::size_t equals = text.find('=');
   if (text.starts_with("```")) return "take this line out";
-  if (text.starts_with(';') || text.starts_with("//")) return "remarks begin with #";
+  if (text.starts_with(';') || text.starts_with("//")) return "comments begin with #";
   if (text.starts_with('[') && text.ends_with(']')) return "write each table once, with all its keys below it";
   if (equals != std::string_view::npos) {
     return HintAtValue(mail::Trim(text.substr(0, equals)), mail::Trim(text.substr(equals + 1)));

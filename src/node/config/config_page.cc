@@ -36,7 +36,7 @@ struct KindText {
   std::string operator()(std::string NodeConfig::*) const { return form == Form::kNumberOrWord ? "number" : "text"; }
   std::string operator()(std::uint64_t NodeConfig::*) const { return form == Form::kSize ? "size" : "number"; }
   std::string operator()(std::chrono::seconds NodeConfig::*) const { return "seconds"; }
-  std::string operator()(std::vector<std::string> NodeConfig::*) const { return "list of texts"; }
+  std::string operator()(std::vector<std::string> NodeConfig::*) const { return "list of strings"; }
   std::string operator()(std::vector<std::uint64_t> NodeConfig::*) const { return "list of numbers"; }
 };
 
@@ -70,8 +70,8 @@ std::string KeyTables() {
   tables.erase(std::ranges::unique(tables).begin(), tables.end());
   std::string page;
   for (const std::string_view table : tables) {
-    page += table.empty() ? std::string("### Before all tables") : fmt::format("### [{}]", table);
-    page += "\n\n| Key | Kind | Default | Changed by | Meaning |\n| --- | --- | --- | --- | --- |\n";
+    page += table.empty() ? std::string("### Top level") : fmt::format("### [{}]", table);
+    page += "\n\n| Key | Type | Default | Applied by | Meaning |\n| --- | --- | --- | --- | --- |\n";
     for (const ConfigKey& key : ConfigKeys()) {
       if (TableOf(key) == table) page += RowOf(key);
     }

@@ -91,16 +91,16 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"domains = [\"a.test\"]", "it is mail.domains"},
            Row{"[[mail]]\ndomains = [\"a.test\"]", "write [mail] above its keys"},
            Row{"\nhostname = mx.a.test",
-               "test:2: Error while parsing value: could not determine value type; write texts in"},
+               "test:2: Error while parsing value: could not determine value type; write strings in"},
            Row{"dev = yes", "; write true or false"},
            Row{"[mail]\nhops_max = 5;", "; take the semicolon out"},
            Row{"dev = True", "; write true or false"},
            Row{"hostname: \"mx.a.test\"", "; write key = value"},
-           Row{"; remark", "; remarks begin with #"},
+           Row{"; remark", "; comments begin with #"},
            Row{"[mail]\n[smtp]\n[mail]\n", "test:3: Error while parsing table header: cannot redefine"},
            Row{"[mail]\n[smtp]\n[mail]\n", "; write each table once"},
            Row{"[mail]\nhops_max = 1,000", "; write a whole number"},
-           Row{"hostname = \"Mail Server\"", "hostname: \"Mail Server\" is no name"},
+           Row{"hostname = \"Mail Server\"", "hostname: \"Mail Server\" is not a host name"},
            Row{"[smtp]\nlisten = \"a\"", "smtp.listen: must be a list"},
            Row{"[smtp]\ncommand_timeout = 0", "at least 1"},
            Row{"[smtp]\nbare_line_ends = \"eat\"", "refuse, normalize"},
@@ -120,8 +120,8 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[queue]\nserved_within = 31536001", "queue.served_within: must be at most 31536000"},
            Row{"[volume]\nbytes_per_second = 1", "volume.bytes_per_second: must be at least 64KiB, or 0"},
            Row{"[deliver]\nip_versions = \"4\"", "any, ipv4, ipv6"},
-           Row{"[deliver]\nsource_addresses = [\"mx.test\"]", "\"mx.test\" is no address to send from"},
-           Row{"[deliver]\nsource_addresses = [\"0.0.0.0\"]", "\"0.0.0.0\" is no address to send from"},
+           Row{"[deliver]\nsource_addresses = [\"mx.test\"]", "\"mx.test\" is not a valid source address"},
+           Row{"[deliver]\nsource_addresses = [\"0.0.0.0\"]", "\"0.0.0.0\" is not a valid source address"},
            Row{"[deliver]\nsource_addresses = [\"192.0.2.1\", \"192.0.2.2\"]", "one IPv4 address and one IPv6"},
            Row{"[deliver]\nip_versions = \"ipv4\"\nsource_addresses = [\"2001:db8::1\"]", "leaves ipv6 out"},
            Row{"session_threads = 257", "session_threads: must be \"auto\" or 0 to 256"},
@@ -139,7 +139,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[filter]\nrelays_in_front = [\"front.test\"]", "filter.relays_in_front"},
            Row{"[proxy]\nnetworks = [\"0.0.0.0/0\"]", "proxy.networks"},
            Row{"[dmarc]\nreport_every = 60", "3600 to 86400"},
-           Row{"[dmarc]\nreport_every = 5000", "a day a multiple"},
+           Row{"[dmarc]\nreport_every = 5000", "must divide a day"},
            Row{"[quota]\nwarn_at = [101]", "1 to 100"},
            Row{"[quota]\nwarn_at = [1,2,3,4,5,6,7,8,9,10,11]", "at most 10"},
            Row{"[quota]\nwarn_at = \"80\"", "list of whole numbers"},
@@ -179,7 +179,7 @@ TEST(Config, TakesANumberOfSessionThreadsOrNone) {
 TEST(Config, IsDocumentedKeyByKey) {
   const std::string path = "docs/reference/configuration.md";
   const std::string page = ReadFile(path);
-  const std::size_t begin = page.find("### Before all tables");
+  const std::size_t begin = page.find("### Top level");
   const std::size_t end = page.find("## Tables that may repeat");
   ASSERT_LT(begin, end);
   const std::string wanted = page.substr(0, begin) + KeyTables() + page.substr(end);

@@ -36,8 +36,8 @@ void WarnOfHostname(const NodeConfig& config, std::vector<Problem>* warnings) {
   // A developer's node speaks to nobody else.
   if (config.dev || name.find('.') != std::string::npos) return;
   warnings->push_back({"hostname", 0,
-                       fmt::format("\"{}\" is no fully qualified name: other servers refuse or distrust a node that is "
-                                   "called so; write one that the DNS knows, such as \"mx.example.org\"",
+                       fmt::format("\"{}\" is not a fully qualified name: other servers reject or distrust such a HELO "
+                                   "name; write one that the DNS knows, such as \"mx.example.org\"",
                                    name)});
 }
 
@@ -170,8 +170,8 @@ void WarnOfCertificate(const NodeConfig& config, std::vector<Problem>* warnings)
   const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
   if (!facts || !facts->ends_soon) return;
   warnings->push_back({"tls.certificate", 0,
-                       fmt::format("{} ends on {}, so it should have been renewed: see why it was not (with certbot: "
-                                   "`certbot renew`), or whether a hook has copied the new one to this place",
+                       fmt::format("{} expires on {}, so it should have been renewed: see why it was not (with "
+                                   "certbot: `certbot renew`), or whether a hook has copied the new one to this place",
                                    config.tls_certificate, facts->last_day)});
 }
 
@@ -181,7 +181,7 @@ void WarnOfNameInCertificate(const NodeConfig& config, std::vector<Problem>* war
   const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
   if (!facts || facts->names_server) return;
   warnings->push_back({"tls.certificate", 0,
-                       fmt::format("{} is not for {}: mail programs that connect to that name refuse it",
+                       fmt::format("{} is not valid for {}: mail clients that connect to that name reject it",
                                    config.tls_certificate, config.HostName())});
 }
 
@@ -197,8 +197,7 @@ base::Result<> CheckNewVolume(const NodeConfig& config) {
       mffs::Geometry{.segment_bytes = static_cast<std::uint32_t>(segment_bytes)}.On(config.volume_size);
   if (geometry.segment_count >= mffs::kSegmentsMin) return {};
   return invalid(
-      fmt::format("volume.size: {} have room for {} segments of {}, and a volume needs at least {}: make it "
-                  "larger{}",
+      fmt::format("volume.size: {} have space for {} segments of {}, and a volume needs at least {}: make it larger{}",
                   FormatBytes(config.volume_size), geometry.segment_count, FormatBytes(segment_bytes),
                   mffs::kSegmentsMin, is_chosen ? ", or volume.segment_size smaller" : ""));
 }
@@ -250,10 +249,11 @@ base::Result<> CheckFirstStart(const NodeConfig& config) {
   if (std::filesystem::exists(config.VolumePath(), unknown)) return {};
   const bool is_set_up = !config.domains.empty() || !config.relay_domains.empty() || !config.routes.empty();
   if (!config.dev && !is_set_up) {
-    return base::Error(base::Errc::kInvalid,
-                       fmt::format("no domain is served yet, and the first start would take {} of the disk for good: "
-                                   "run `posthorn setup you@your-domain`, or set mail.domains and volume.size",
-                                   FormatBytes(config.volume_size)));
+    return base::Error(
+        base::Errc::kInvalid,
+        fmt::format("no domain is served yet, and the first start would take {} of the disk permanently: run `posthorn "
+                    "setup you@your-domain`, or set mail.domains and volume.size",
+                    FormatBytes(config.volume_size)));
   }
   // A node that has had a volume makes none: its disk is not mounted yet, and has the size that it has.
   if (std::filesystem::exists(config.IndexFolder(), unknown)) return {};
@@ -272,7 +272,7 @@ std::vector<Problem> PostmasterWarnings(const NodeConfig& config, const routing:
   if (!config.postmaster.empty()) {
     advice = exists(config.postmaster)
                  ? fmt::format("an alias sends it elsewhere; `posthorn config resolve {}` says where", lost.front())
-                 : "make the account " + config.postmaster + ", or name another";
+                 : "create the account " + config.postmaster + ", or name another";
   }
   return {{"mail.postmaster", 0,
            fmt::format("nobody gets mail to {}, where other servers report what is wrong (RFC 5321 §4.5.1): {}",

@@ -89,7 +89,7 @@ TEST_F(FilesTest, AreNotMadeForAVolumeOfASizeThatNoneCanHave) {
     return checked ? "" : checked.error().message();
   };
   EXPECT_EQ(refusal("size = \"18MiB\""), "");
-  EXPECT_THAT(refusal("size = \"17MiB\""), HasSubstr("volume.size: 17MiB have room for 15 segments of 1MiB"));
+  EXPECT_THAT(refusal("size = \"17MiB\""), HasSubstr("volume.size: 17MiB have space for 15 segments of 1MiB"));
   EXPECT_THAT(refusal("size = 0"), HasSubstr("volume.size: "));
   EXPECT_THAT(refusal("size = \"1GiB\"\nsegment_size = \"100MiB\""), HasSubstr("or volume.segment_size smaller"));
   EXPECT_THAT(refusal("size = \"1TiB\"\nsegment_size = \"4GiB\""), HasSubstr("volume.segment_size: must be at most"));
@@ -102,7 +102,7 @@ TEST_F(FilesTest, OfACertificateAreNamedWhenItEndsSoonOrIsForAnother) {
   const auto ending = net::MakeSelfSigned(path_, "mx.example.test", std::chrono::days(0)).value();
   EXPECT_THAT(WarningsOf(WithCertificate(ending)), Contains(HasSubstr("should have been renewed")));
   const auto of_other = net::MakeSelfSigned(path_, "other.example.test").value();
-  EXPECT_THAT(WarningsOf(WithCertificate(of_other)), Contains(HasSubstr("is not for mx.example.test")));
+  EXPECT_THAT(WarningsOf(WithCertificate(of_other)), Contains(HasSubstr("is not valid for mx.example.test")));
 }
 
 TEST_F(FilesTest, AreNotMadeForAConfigurationThatNobodyHasFilledIn) {

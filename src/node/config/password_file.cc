@@ -56,7 +56,7 @@ Result<std::string> CheckNewPassword(std::string password) {
   RETURN_IF_ERROR(auth::CheckIsNoHash(password));
   if (mail::IsValidUtf8(password)) return CheckPassword(std::move(password));
   return Error(Errc::kInvalid,
-               "the password has characters that are not UTF-8, as mail programs send it; use a terminal in UTF-8 "
+               "the password has characters that are not UTF-8, which mail clients use; use a terminal in UTF-8 "
                "(LANG=C.UTF-8), or convert its file (iconv -f latin1 -t utf-8)");
 }
 

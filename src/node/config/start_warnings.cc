@@ -117,8 +117,8 @@ void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>*
                          report.look.state == deliver::RecordLook::State::kOther;
     if (!is_gone || report.state != deliver::KeyState::kSigning) continue;
     warnings->push_back({.where = "mail.domains",
-                         .text = fmt::format("the DNS lacks {}, by which others know the signatures of {}: `posthorn "
-                                             "dkim check {}` shows the record",
+                         .text = fmt::format("the DNS lacks {}, which receivers need to verify the signatures of {}: "
+                                             "`posthorn dkim check {}` shows the record",
                                              report.key.RecordName(), report.key.domain, report.key.domain)});
   }
 }

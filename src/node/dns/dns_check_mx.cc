@@ -72,7 +72,7 @@ async::Task<DnsFinding> CheckMxRecords(net::Resolver* resolver, const CheckedSer
   const bool may_be_ours = !config.cluster_listen.empty() || !config.filter_relays_in_front.empty();
   if (finding.state == State::kOther && may_be_ours && !foreign->exchange.empty()) {
     finding.state = State::kUnknown;
-    finding.advice = "correct if each other host is a node of this cluster, or a load balancer or relay in front";
+    finding.advice = "correct if each other host is a node of this cluster, or a load balancer or inbound gateway";
   }
   co_return finding;
 }

@@ -151,7 +151,7 @@ TEST_F(DnsCheckTest, LetsTheNodesOfAClusterShareTheMail) {
 
 TEST_F(DnsCheckTest, DoesNotCallAnMxWrongThatMayBeARelayInFront) {
   config_.filter_relays_in_front = {"10.0.0.1"};
-  ExpectMx({{{{10, "mx.old.test"}}, State::kUnknown, "relay in front"}});
+  ExpectMx({{{{10, "mx.old.test"}}, State::kUnknown, "inbound gateway"}});
 }
 
 TEST_F(DnsCheckTest, VerifiesTheCertificateAgainstTlsaRecords) {

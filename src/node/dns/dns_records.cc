@@ -124,7 +124,8 @@ std::string_view Target(DnsType type, std::string_view value) {
 
 std::string WhatToMake(const DnsRecord& needed) {
   if (needed.purpose == Purpose::kReverse) {
-    return "ask whoever gives you the address to name it " + needed.value + " Many servers refuse mail without that";
+    return "ask your provider to set the address's PTR record to " + needed.value +
+           " Many servers refuse mail without that";
   }
   if (needed.value.empty()) return "add this machine's public address";
   return "add " + (needed.type == DnsType::kTxt ? '"' + needed.value + '"' : needed.value);

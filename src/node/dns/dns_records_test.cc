@@ -139,7 +139,7 @@ TEST(JudgeDnsAnswer, TellsWhatIsThereAndWhatToDo) {
        {net::EncodePtr("host-1.provider.test")},
        State::kOther,
        "host-1.provider.test.",
-       "ask whoever gives you the address"},
+       "ask your provider"},
   };
   for (const auto& row : rows) {
     SCOPED_TRACE(row.label);

@@ -11,8 +11,9 @@ namespace node {
 namespace {
 
 campaign::Sweeper::World SweeperWorldOf(Node::Parts* parts, filter::RecentCopies* copies) {
-  base::Counter* const moved = &parts->metrics.AddCounter(
-      "posthorn_filter_campaign_copies_moved", "Unread copies of a campaign that were moved from an inbox to Junk.");
+  base::Counter* const moved =
+      &parts->metrics.AddCounter("posthorn_filter_campaign_copies_moved",
+                                 "Unread messages of a spam campaign that were moved from an inbox to Junk.");
   return {.executor = parts->executor(),
           .clock = parts->world.clock,
           .mail = parts->mail.get(),

@@ -29,7 +29,7 @@ void UseDomainLists(Node::Parts* parts) {
   auto lists = LoadDomainLists(parts->config);
   if (!lists) {
     base::LogWarning("domain_lists_bad", {{"why", lists.error().message()},
-                                          {"do", "correct the file and reload; until then the built-in lists count"}});
+                                          {"do", "correct the file and reload; until then the built-in lists apply"}});
     lists = LoadDomainLists({});
   }
   parts->domain_lists = *std::move(lists);

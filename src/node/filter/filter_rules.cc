@@ -77,7 +77,7 @@ void UseFilterRules(Node::Parts* parts) {
   const ReadRules read = ReadFile(parts->config.filter_rules);
   for (const routing::Problem& problem : read.problems) {
     base::LogWarning("filter_rule_left_out",
-                     {{"why", problem.ToString()}, {"do", "mend it and reload; until then mail is judged without it"}});
+                     {{"why", problem.ToString()}, {"do", "fix it and reload; until then mail is scored without it"}});
   }
   PutInForce(parts, read);
 }

@@ -57,8 +57,8 @@ async::Task<Result<>> TellStopped(Node::Parts* parts, std::string account) {
 std::shared_ptr<const SenderFiles> FilesAtStart(const NodeConfig& config) {
   auto files = ReadSenderFiles(config);
   if (files) return *std::move(files);
-  base::LogError("sender_list_bad",
-                 {{"why", files.error().message()}, {"do", "mend it and reload; until then no file's senders count"}});
+  base::LogError("sender_list_bad", {{"why", files.error().message()},
+                                     {"do", "fix it and reload; until then neither sender file applies"}});
   return std::make_shared<SenderFiles>();
 }
 
@@ -100,8 +100,9 @@ void MakeKnownSenders(Node::Parts* parts) {
                      std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
       .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); },
       .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
-  parts->stopped_accounts = &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
-                                                       "Accounts whose mail was held because they suddenly sent spam.");
+  parts->stopped_accounts =
+      &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
+                                 "Accounts whose outgoing mail was quarantined because they suddenly sent spam.");
   UseSenderFiles(parts, FilesAtStart(parts->config));
   parts->reloader.Add("senders", [parts](const NodeConfig& effective) -> Result<Reloader::Apply> {
     ASSIGN_OR_RETURN(auto files, ReadSenderFiles(effective));
@@ -123,7 +124,7 @@ async::Task<void> TrustSenderOf(Node::Parts* parts, queue::QueueId id) {
   if (!mail || mail->cls != mail::Class::kHeld || mail->envelope.auth_account.empty()) co_return;
   const std::string& account = mail->envelope.auth_account;
   if (!parts->known_senders->Trust(account, mail->recipients.size())) co_return;
-  base::LogInfo("account_trusted", {{"account", account}, {"why", "an operator has released mail of it"}});
+  base::LogInfo("account_trusted", {{"account", account}, {"why", "an administrator has released its mail"}});
 }
 
 }  // namespace node

@@ -8,8 +8,9 @@ namespace node {
 namespace {
 
 deliver::held::DigestMetrics AddDigestMetrics(base::MetricsRegistry* registry) {
-  return {.digests = &registry->AddCounter("posthorn_held_digests", "Mails that told users what is held for them."),
-          .expired = &registry->AddCounter("posthorn_held_expired", "Mails that ended after filter.held_days.")};
+  return {.digests = &registry->AddCounter("posthorn_held_digests", "Quarantine digests sent to users."),
+          .expired = &registry->AddCounter("posthorn_held_expired",
+                                           "Quarantined messages that expired after filter.held_days.")};
 }
 
 }  // namespace
@@ -27,7 +28,7 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
                  .key = &key_,
                  .account_of = world.account_of,
                  .released = &world.metrics->AddCounter("posthorn_held_released",
-                                                        "Held mails that users had released for themselves."),
+                                                        "Quarantined messages released by their recipients."),
                  .before_release = world.before_release}),
       digests_({.executor = world.executor,
                 .queue = world.queue,

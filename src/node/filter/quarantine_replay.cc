@@ -117,7 +117,7 @@ async::Task<void> QuarantineReplay::JudgeInStep(QueuedMail mail, bool dry_run, s
   Result<Change> change = Change::kNone;
   if (judgement && !*judgement) {
     change = Error(Errc::kUnsupported,
-                   "the filter is off (filter.enabled); `posthorn queue release --class held` releases what it held");
+                   "the filter is off (filter.enabled); `posthorn queue release --class held` releases the quarantine");
   } else if (judgement) {
     change = co_await Apply(&mail, (*judgement)->verdict.cls, dry_run);
   } else {
@@ -138,7 +138,8 @@ async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const Queu
   if (cls == mail->cls) co_return mail->cls == mail::Class::kHeld ? Change::kHeld : Change::kNone;
   // As it is now: judging takes a while.
   const std::optional<QueuedMail> now = queue_->Show(mail->id);
-  if (!now || !IsToBeJudged(*now)) co_return Error(Errc::kNotFound, "the mail has gone on meanwhile");
+  if (!now || !IsToBeJudged(*now))
+    co_return Error(Errc::kNotFound, "the mail has left the queue or changed in the meantime");
   const bool is_junk = cls == mail::Class::kSuspect;
   Result<> changed;
   Change change = cls == mail::Class::kHeld ? Change::kHeld : Change::kReclassed;

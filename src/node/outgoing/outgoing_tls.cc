@@ -87,7 +87,7 @@ OutgoingTls::OutgoingTls(const NodeConfig& config, World world)
                 .post = [this](std::string host, std::string path,
                                std::string file) { return Post(std::move(host), std::move(path), std::move(file)); },
                 .sent = &world_.metrics->AddCounter("posthorn_tls_reports_sent",
-                                                    "Reports to other domains of how TLS with their servers went.")},
+                                                    "TLS reports (TLSRPT) sent to other domains.")},
                {.organization = config.HostName(),
                 .contact = contact_,
                 .mark = world_.report_mark,

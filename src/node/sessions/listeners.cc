@@ -51,12 +51,13 @@ base::Result<net::ListenAddress> ParseListenAddress(std::string_view text) {
     const bool has_port = error == std::errc() && end == digits.data() + digits.size();
     if (has_port && IsIpAddress(address.ip)) return address;
     if (has_port && !ip.empty()) {
-      return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is no address to listen on, but a name; write {}",
+      return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is a name, not an address to listen on; write {}",
                                                            text, AddressFor(ip, address.port)));
     }
   }
-  return base::Error(base::Errc::kInvalid,
-                     fmt::format("\"{}\" is no address to listen on; write it as 127.0.0.1:2525 or [::1]:2525", text));
+  return base::Error(
+      base::Errc::kInvalid,
+      fmt::format("\"{}\" is not an address to listen on; write it as 127.0.0.1:2525 or [::1]:2525", text));
 }
 
 std::vector<std::string> ListenAddressesOf(const NodeConfig& config) {

@@ -17,8 +17,8 @@ TEST(ListenAddress, IsAnIpAddressWithAPort) {
     std::string part;
   } rows[] = {{"localhost:25", "write 127.0.0.1:25 and [::1]:25"},
               {"*:25", "write [::]:25 for all addresses"},
-              {"mx.example.test:25", "but a name"},
-              {"300.0.2.1:25", "but a name"},
+              {"mx.example.test:25", "is a name, not an address"},
+              {"300.0.2.1:25", "is a name, not an address"},
               {"25", "write it as 127.0.0.1:2525"},
               {"127.0.0.1:smtp", "write it as 127.0.0.1:2525"},
               {":25", "write it as 127.0.0.1:2525"}};

@@ -32,9 +32,9 @@ constexpr std::uint32_t kTicksToForget = 300;
 std::string_view WhatToDo(Scarce what) {
   switch (what) {
     case Scarce::kDisk:
-      return "look for another user of the disk, or move the volume to a faster one";
+      return "check what else uses the disk, or move the volume to a faster one";
     case Scarce::kProcessor:
-      return "look what else runs on this machine, or give it more processors";
+      return "check what else runs on this machine, or give it more CPUs";
     case Scarce::kMemory:
       return "raise memory.mail_buffers";
     case Scarce::kConnections:
@@ -52,15 +52,16 @@ std::string_view WhatToDo(Scarce what) {
 smtp::AdmissionMetrics AddAdmissionMetrics(base::MetricsRegistry* registry) {
   const auto refused = [registry](std::string_view at) {
     return &registry->AddCounter("posthorn_overload_refusals",
-                                 "Clients and mails refused for now, since the node had too much to do.",
+                                 "Connections and messages deferred because the node was overloaded.",
                                  fmt::format("at=\"{}\"", at));
   };
-  return {.refused_connections = refused("greeting"),
-          .refused_handshakes = refused("starttls"),
-          .refused_senders = refused("sender"),
-          .refused_mails = refused("data"),
-          .delayed_mails = &registry->AddCounter("posthorn_overload_delayed_mails",
-                                                 "Bulk and suspect mails that waited before they were stored.")};
+  return {
+      .refused_connections = refused("greeting"),
+      .refused_handshakes = refused("starttls"),
+      .refused_senders = refused("sender"),
+      .refused_mails = refused("data"),
+      .delayed_mails = &registry->AddCounter("posthorn_overload_delayed_mails",
+                                             "Bulk and suspect messages that were delayed because the disk was busy.")};
 }
 
 LoadWatch::LoadWatch(World world) : world_(std::move(world)), watching_(world_.executor, "load") {
@@ -70,18 +71,19 @@ LoadWatch::LoadWatch(World world) : world_(std::move(world)), watching_(world_.e
 void LoadWatch::RegisterGauges(base::MetricsRegistry* metrics) {
   for (const Scarce what : kAllScarce) {
     metrics->AddCallback(
-        "posthorn_overload_pressure", "How much is refused for want of something: 0 nothing, 1 nearly all.",
+        "posthorn_overload_pressure",
+        "Overload of each resource, from 0 (nothing is deferred) to 1 (nearly everything is).",
         [admission = world_.admission, what] { return admission->pressure(what); },
         fmt::format("of=\"{}\"", ToString(what)));
   }
   metrics->AddCallback("posthorn_cpu_utilization",
-                       "Share of the time in which the busiest thread on a mail's path runs or waits for a core.",
+                       "Fraction of time in which the busiest mail thread is running or waiting for a CPU.",
                        [this] { return utilization_; });
   metrics->AddCallback("posthorn_overload_rate_limit",
-                       "Unknown clients a second that are let in while the CPU is busy; 0: there is no limit.",
+                       "Unknown clients admitted per second while the CPU is busy; 0 means no limit.",
                        [admission = world_.admission] { return admission->rate_limit(); });
   metrics->AddCallback(
-      "posthorn_storing_seconds", "How long a mail takes to be stored now, on average.",
+      "posthorn_storing_seconds", "Current average time to store a message durably.",
       [admission = world_.admission] { return std::chrono::duration<double>(admission->storing_time()).count(); });
 }
 
@@ -140,11 +142,11 @@ std::optional<std::string> LoadWatch::Warning() const {
                        WhatToDo(Scarce::kDisk));
   }
   if (what == Scarce::kSpace) {
-    return fmt::format("the last space of the volume is kept for known clients: others are put off; {}",
+    return fmt::format("the last space of the volume is kept for known clients: others are deferred; {}",
                        WhatToDo(what));
   }
-  return fmt::format("too much to do for the {}: clients are put off, strangers first; {}",
-                     what == Scarce::kConnections ? "places for connections" : ToString(what), WhatToDo(what));
+  return fmt::format("overload of the {}: clients are deferred, unknown ones first; {}",
+                     what == Scarce::kConnections ? "connection slots" : ToString(what), WhatToDo(what));
 }
 
 }  // namespace node

@@ -75,7 +75,7 @@ base::Result<std::shared_ptr<const routing::AddressBook>> ReadAddresses(const No
   for (const routing::Problem& problem : addresses->left_out()) {
     base::LogWarning(
         "alias_left_out",
-        {{"why", problem.ToString()}, {"do", "mend it and reload; mail for an alias without another target gets 451"}});
+        {{"why", problem.ToString()}, {"do", "fix it and reload; mail for an alias without another target gets 451"}});
   }
   for (const routing::Problem& warning : AddressWarnings(config)) {
     base::LogWarning("addresses_unchecked", {{"key", warning.where}, {"why", warning.text}});
@@ -247,8 +247,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
 async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts) {
   std::vector<admin::StatusWarning> notes;
   if (parts->cluster->PassesOn()) {
-    notes.push_back({"cluster", TakesAsFront(*parts) ? "this node serves its clients itself, as a front"
-                                                     : "this node proxies its clients to the coordinator"});
+    notes.push_back({"cluster", TakesAsFront(*parts)
+                                    ? "this node serves its clients itself, while another node is the coordinator"
+                                    : "this node proxies its clients to the coordinator"});
   }
   if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
     notes.push_back({"volume.path", std::move(risk->text)});
@@ -400,8 +401,7 @@ void MakeSigner(Node::Parts* parts) {
           [parts](const std::string& ip) {
             return parts->smtp_services.addresses->IsTrusted(ip) && !IsInFront(parts->config, ip);
           },
-      .signed_mails = &parts->metrics.AddCounter("posthorn_dkim_signed_mails",
-                                                 "Mails that got a signature of ours on their way out."),
+      .signed_mails = &parts->metrics.AddCounter("posthorn_dkim_signed_mails", "Outgoing messages signed with DKIM."),
       .forwarding = parts->forwarding.get(),
       .hostname = parts->config.HostName(),
       .postmaster_domain = postmaster ? postmaster->domain : ""});

@@ -28,8 +28,9 @@ async::Task<base::Result<boost::json::object>> NoteBackupDone(Node::Parts* parts
 }  // namespace
 
 void AddLastBackup(Node::Parts* parts) {
-  base::Gauge* const ended_at = &parts->metrics.AddGauge("posthorn_backup_last_success_time_seconds",
-                                                         "When the last complete backup of this node ended, 0: never.");
+  base::Gauge* const ended_at =
+      &parts->metrics.AddGauge("posthorn_backup_last_success_time_seconds",
+                               "Unix time at which the last complete backup of this node ended; 0 if none has.");
   struct stat file{};
   if (::stat(LastBackupPath(parts->config).c_str(), &file) == 0) ended_at->Set(file.st_mtime);
   parts->commands->table()->Add(

@@ -42,11 +42,10 @@ base::Result<> CheckIsFirstStart(const NodeConfig& config) {
   std::error_code unknown;
   const std::string index = config.IndexFolder();
   if (!std::filesystem::exists(index, unknown)) return {};
-  return base::Error(
-      base::Errc::kNotFound,
-      fmt::format("the volume {} is missing, and this node has had one: mount its disk, put the file back, or "
-                  "mend volume.path; to begin with an empty volume remove {}",
-                  config.VolumePath(), index));
+  return base::Error(base::Errc::kNotFound,
+                     fmt::format("the volume {} is missing, and this node has had one: mount its disk, put the file "
+                                 "back, or fix volume.path; to begin with an empty volume remove {}",
+                                 config.VolumePath(), index));
 }
 
 // Reserves the space under the unfinished name. True: it is on the disk as zeroes.
@@ -65,9 +64,10 @@ void KeepToOwner(const std::string& path) {
   struct stat file{};
   if (::stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || (file.st_mode & 077) == 0) return;
   const bool mended = ::chmod(path.c_str(), 0600) == 0;
-  base::LogWarning("volume_rights", {{"path", path},
-                                     {"was", fmt::format("{:04o}", file.st_mode & 07777)},
-                                     {"now", mended ? "0600" : "unchanged: set it to 0600, it is everybody's mail"}});
+  base::LogWarning("volume_rights",
+                   {{"path", path},
+                    {"was", fmt::format("{:04o}", file.st_mode & 07777)},
+                    {"now", mended ? "0600" : "unchanged: set it to 0600, because it holds all users' mail"}});
 }
 
 // Only for a file that has no name yet.
@@ -89,7 +89,7 @@ base::Result<OpenedVolumeFile> OpenVolumeFile(async::Executor executor, const No
     RETURN_IF_ERROR(CheckIsFirstStart(config));
     opened.path = UnfinishedName(config);
     auto allocated = MakeFile(opened.path, config);
-    if (!allocated) return std::move(allocated).error().In("make the volume " + config.VolumePath());
+    if (!allocated) return std::move(allocated).error().In("create the volume " + config.VolumePath());
     const bool is_written = *allocated;
     opened.may_need_zeroing = !is_written;
   }
@@ -115,7 +115,7 @@ async::Task<base::Result<>> FormatIfNew(OpenedVolumeFile* file, const NodeConfig
   if (formatted) formatted = mffs::NameFile(file->path, config->VolumePath());
   if (!formatted) {
     DeleteNewFile(*file);
-    co_return std::move(formatted).error().In("make the volume " + config->VolumePath());
+    co_return std::move(formatted).error().In("create the volume " + config->VolumePath());
   }
   file->path = config->VolumePath();
   file->device.reset();  // One at a time may have it open.

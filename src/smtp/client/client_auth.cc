@@ -27,7 +27,7 @@ std::string PlainResponse(const std::string& username, const std::string& passwo
 Result<> CheckCredentials(const ClientSettings& settings) {
   for (const std::string& text : {settings.username, settings.password}) {
     if (text.size() > kCredentialBytesMax || text.find('\0') != std::string::npos) {
-      return Error(Errc::kInvalid, "the user name or the password for the next hop is too long or holds a NUL byte");
+      return Error(Errc::kInvalid, "the user name or the password for the relay host is too long or holds a NUL byte");
     }
   }
   return {};
@@ -44,7 +44,7 @@ Result<> Verdict(Result<ServerReply> reply) {
 Task<Result<>> ClientSession::Authenticate() {
   const net::Connection& connection = wire_->connection();
   if (!connection.is_tls() && !connection.peer().is_loopback) {
-    co_return Error(Errc::kDenied, "the password is not sent without TLS: require TLS for this next hop");
+    co_return Error(Errc::kDenied, "the password is not sent without TLS: require TLS for this relay host");
   }
   CO_RETURN_IF_ERROR(CheckCredentials(*settings_));
   if (capabilities_.auth_plain) {

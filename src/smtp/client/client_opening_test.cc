@@ -249,7 +249,7 @@ TEST(ClientAuth, ThePasswordLeavesTheMachineOverTlsOnly) {
   bed.settings.username = "anna";
   bed.server_address = {.ip = "192.0.2.1", .port = 25, .is_loopback = false};
   bed.Serve({"S: 220 mx.test", "C: EHLO client.test", "S: 250-mx.test", "S: 250 AUTH PLAIN", "C: QUIT"});
-  EXPECT_EQ(Outcome(bed.Open()), "denied: the password is not sent without TLS: require TLS for this next hop");
+  EXPECT_EQ(Outcome(bed.Open()), "denied: the password is not sent without TLS: require TLS for this relay host");
   bed.Settle();
   EXPECT_EQ(bed.server().problem, "");
   bed.Serve(After(kOffersTls, {"C: STARTTLS", "S: 220 go ahead", "Tls", "C: EHLO client.test", "S: 250-mx.test",

@@ -44,7 +44,7 @@ Task<RecipientFate> ClientSession::Probe(std::string recipient) {
   if (!mail::IsAscii(recipient) && !capabilities_.smtputf8) {
     // As Send() would refuse a mail for it (RFC 6531 §3.6).
     co_return RecipientFate{
-        .fate = Fate::kRefused, .status = "5.6.7", .answer = "5.6.7 the server takes no address that is not ASCII"};
+        .fate = Fate::kRefused, .status = "5.6.7", .answer = "5.6.7 the server accepts no address that is not ASCII"};
   }
   sending_ = true;
   Result<ServerReply> reply = co_await AskForRecipient(std::move(recipient));

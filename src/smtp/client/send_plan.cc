@@ -20,7 +20,7 @@ struct Refusal {
 Refusal RefuseMail(const mail::Envelope& envelope, const ContentNeeds& needs, const Capabilities& offered) {
   if (!IsFitForPath(envelope.sender)) return {"5.1.7", "The sender's address cannot stand in a MAIL command"};
   if (offered.size_bytes_max != 0 && needs.size_bytes > offered.size_bytes_max) {
-    return {"5.3.4", fmt::format("The mail has {} bytes, the server takes {} at most", needs.size_bytes,
+    return {"5.3.4", fmt::format("The mail has {} bytes, the server accepts {} at most", needs.size_bytes,
                                  offered.size_bytes_max)};
   }
   if (!offered.smtputf8 && !mail::IsAscii(envelope.sender)) {

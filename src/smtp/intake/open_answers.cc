@@ -175,8 +175,9 @@ async::Task<base::Result<>> OpenAnswers::Load() {
     for (const replog::OpenAnswer& answer : answers) table.Restore(answer);
   });
   if (const std::size_t in_doubt = lost(); in_doubt > 0) {
-    base::LogInfo("answers_in_doubt",
-                  {{"mails", in_doubt}, {"note", "whoever sends one of them again gets 250, and it is not doubled"}});
+    base::LogInfo(
+        "answers_in_doubt",
+        {{"mails", in_doubt}, {"note", "a client that resends one of them gets 250, and no duplicate is stored"}});
   }
   co_return base::Result<>();
 }

@@ -63,7 +63,7 @@ bool Session::MustTurnAway() {
   const auto admitted = services_->mail->Admit(mffs::Stream::kTransit, 0);
   if (admitted || admitted.error().code() != base::Errc::kReadOnly) return IsRefusedAtGreeting();
   RefuseFor(admitted.error());
-  Reply(421, fmt::format("4.3.2 {} can take no mail now, try again later", settings_->hostname));
+  Reply(421, fmt::format("4.3.2 {} cannot accept mail now, try again later", settings_->hostname));
   return true;
 }
 
@@ -197,7 +197,7 @@ Session::Next Session::Handle(MailFrom&& from) {
   if (helo_.empty() && !services_->addresses->IsTrusted(connection_->peer().ip)) {
     Reply(503, "5.5.1 Say EHLO first");
   } else if (transaction_) {
-    Reply(503, "5.5.1 A mail is under way already; RSET begins anew");
+    Reply(503, "5.5.1 A transaction is already in progress; use RSET to start over");
   } else if (settings_->submission && account_.empty()) {
     RefuseSender(from, 530, "5.7.0 Authentication required");
   } else if (!MaySendAs(from)) {
@@ -252,7 +252,7 @@ Session::Next Session::Handle(Quit&&) {
 
 Session::Next Session::Handle(Vrfy&&) {
   // RFC 5321 §3.5.3, §7.3: addresses are not told to strangers.
-  Reply(252, "2.5.0 Cannot verify, but will take mail for our users");
+  Reply(252, "2.5.0 Cannot verify, but will accept mail for our users");
   return Next::kNothing;
 }
 

@@ -11,7 +11,7 @@
 namespace smtp {
 namespace {
 
-constexpr std::string_view kBusy = "4.3.2 Too much to do for now, try again later";
+constexpr std::string_view kBusy = "4.3.2 The server is overloaded, try again later";
 // Places may begin to lack while a client is silent.
 constexpr std::chrono::seconds kLookAgainAfter{10};
 
@@ -36,7 +36,7 @@ bool Session::IsRefusedAtStartTls() {
 
 void Session::TurnAway() {
   if (MayLog()) base::LogInfo("client_put_off", {{"client", connection_->peer().ip}});
-  Reply(421, fmt::format("4.3.2 {} has too much to do for now, try again later", settings_->hostname));
+  Reply(421, fmt::format("4.3.2 {} is overloaded, try again later", settings_->hostname));
 }
 
 bool Session::IsWithinRateLimit(bool is_connection) const {

@@ -47,7 +47,7 @@ async::Task<void> Session::LeaveOutRepeated() {
                                   {"from", transaction_->sender()},
                                   {"client", connection_->peer().ip},
                                   {"recipients", repeated.size()},
-                                  {"note", "accepted before; its client had no answer"}});
+                                  {"note", "duplicate of an accepted mail whose 250 the client had not received"}});
 }
 
 void Session::BeginAttempt(replog::PartitionId partition) {

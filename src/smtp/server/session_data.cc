@@ -89,7 +89,7 @@ Refusal Session::RefuseFor(const base::Error& error) {
 // The same of mailboxes without room. A mail that would not fit into an empty one need not come again (RFC 3463 §3.3).
 Refusal Session::RefuseFull(bool is_too_large) {
   Refusal refusal = RefuseFor(base::Error(base::Errc::kDenied, "the mailbox is full"));
-  if (is_too_large) refusal = {552, "5.2.3 The mail is larger than all that the mailbox may hold"};
+  if (is_too_large) refusal = {552, "5.2.3 The mail is larger than the mailbox's whole quota"};
   return refusal;
 }
 
@@ -275,7 +275,7 @@ void Session::NoteNotStored(const base::Error& error) {
 
 void Session::CheckHeader(const replog::Body& body) {
   const std::uint32_t hops = body_->header().received_count() + 1;  // Ours is counted too.
-  if (hops > settings_->hops_max) body_->Refuse({554, "5.4.6 Too many hops: the mail goes in circles"});
+  if (hops > settings_->hops_max) body_->Refuse({554, "5.4.6 Too many hops: mail loop detected"});
   CheckAuthors();
   const std::string_view forwarder = transaction_->forwarded_from();
   if (forwarder.empty()) return;
@@ -284,13 +284,13 @@ void Session::CheckHeader(const replog::Body& body) {
   // We have sent it on from this address before: it came back.
   for (const std::string_view place : mail::FindHeaders(own, kDeliveredTo)) {
     if (!mail::EqualsIgnoreCase(mail::Trim(place), forwarder)) continue;
-    body_->Refuse({554, "5.4.6 The mail has been forwarded from here already: it goes in circles"});
+    body_->Refuse({554, "5.4.6 The mail has been forwarded from here already: mail loop detected"});
   }
 }
 
 async::Task<base::Result<>> Session::Store(replog::Body body, base::SteadyTime began) {
   // Its client has been sent away and comes again, at a node that would not know of this.
-  if (services_->mail->era() != era_) co_return base::Error(base::Errc::kBusy, "another node serves now");
+  if (services_->mail->era() != era_) co_return base::Error(base::Errc::kBusy, "the coordinator has changed");
   const std::uint64_t size_bytes = body.size_bytes();
   std::string header;  // For the notice, which is written when the mail is stored.
   if (!transaction_->expanded().empty()) {

@@ -160,9 +160,9 @@ async::Task<std::optional<routing::Expansion>> Session::ExpandForwarded(const ma
 bool Session::MayTake(const RcptTo& rcpt, const routing::Expansion& expansion) {
   const bool is_foreign = expansion.outcome == routing::Outcome::kNotOurs && !may_relay();
   if (is_foreign && services_->is_lost_domain && services_->is_lost_domain(rcpt.recipient.domain)) {
-    RefuseRecipient(rcpt, 451, "4.3.5 The domain is set up wrongly here, try again later");
+    RefuseRecipient(rcpt, 451, "4.3.5 The domain is misconfigured here, try again later");
   } else if (is_foreign) {
-    RefuseRecipient(rcpt, 550, "5.7.1 This server does not take mail for that domain");
+    RefuseRecipient(rcpt, 550, "5.7.1 Relay access denied: this server does not accept mail for that domain");
   } else if (!mail::IsAscii(rcpt.recipient.local) && !transaction_->from().smtputf8) {
     // UTF-8 in the local part needs SMTPUTF8 with MAIL (RFC 6531 §3.4).
     RefuseRecipient(rcpt, 553, "5.6.7 Say MAIL FROM with SMTPUTF8 for this address");
@@ -186,10 +186,10 @@ bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansi
   if (MayLog()) {
     base::LogWarning("alias_broken", {{"address", rcpt.recipient.ToString()},
                                       {"reason", expansion.reason},
-                                      {"do", "mend the table; `posthorn config check` finds all such entries"}});
+                                      {"do", "fix the table; `posthorn config check` finds all such entries"}});
   }
   // Ours to mend, and the mail waits for that.
-  RefuseRecipient(rcpt, 451, "4.3.5 The address is set up wrongly here, try again later");
+  RefuseRecipient(rcpt, 451, "4.3.5 The address is misconfigured here, try again later");
   return true;
 }
 
@@ -327,7 +327,7 @@ void Session::AddRecipients(const RcptTo& rcpt, const routing::Expansion& expans
   if (expansion.is_alias && !expansion.missing.empty() && MayLog()) {
     base::LogWarning("alias_target_missing", {{"address", rcpt.recipient.ToString()},
                                               {"missing", fmt::format("{}", fmt::join(expansion.missing, ","))},
-                                              {"do", "make the account, or take the target out of the table"}});
+                                              {"do", "create the account, or remove the target from the table"}});
   }
   if (expansion.destinations.empty()) return RefuseRecipient(rcpt, 550, "5.1.1 No such user here");
   if (RefusesFull(rcpt, expansion)) return;

@@ -16,12 +16,12 @@ bool Session::IsForRelease(const RcptTo& rcpt) const {
 // Who writes hears at once when there is nothing to release.
 async::Task<void> Session::TakeRelease(RcptTo rcpt) {
   if (!transaction_->recipients().empty()) {
-    RefuseRecipient(rcpt, 452, "4.5.3 Held mail is released by a mail of its own; send it in another transaction");
+    RefuseRecipient(rcpt, 452, "4.5.3 A quarantine release needs a mail of its own; send it in another transaction");
     co_return;
   }
   if (transaction_->from().null_path) {
     // Programs answer so, and people do not.
-    RefuseRecipient(rcpt, 550, "5.7.1 Held mail is released by a mail that has a sender");
+    RefuseRecipient(rcpt, 550, "5.7.1 A quarantine release needs a mail that has a sender");
     co_return;
   }
   if (const auto found = co_await services_->check_release(rcpt.recipient); !found) {

@@ -198,13 +198,13 @@ async::Task<base::Result<>> MailStore::Engine::StartDueWork() {
 async::Task<base::Result<>> MailStore::Engine::RaiseIdsPutBack() {
   const std::vector<replog::PartitionId>& partitions = log_->PutBack();
   if (partitions.empty()) co_return base::Result<>();
-  base::LogWarning("ids_raised", {{"partitions", partitions.size()},
-                                  {"reason",
-                                   "the volume is not as this node left it: a copy was put back, or it comes "
-                                   "from elsewhere"},
-                                  {"note",
-                                   "new mail gets ids that nobody has seen; clients keep the mail that is still "
-                                   "here, and read its flags again"}});
+  base::LogWarning(
+      "ids_raised",
+      {{"partitions", partitions.size()},
+       {"reason", "the volume is not as this node left it: it was restored from a copy, or it comes from elsewhere"},
+       {"note",
+        "new mail gets ids that nobody has seen; clients keep the mail that is still "
+        "here, and read its flags again"}});
   for (const replog::PartitionId partition : partitions) CO_RETURN_IF_ERROR(co_await RaiseIds(partition));
   co_return base::Result<>();
 }

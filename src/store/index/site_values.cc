@@ -102,9 +102,9 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   row.bytes += entry.bytes.size();
   if (ChargeOfOthers(changes, partition, entry.name) + ChargeOf(row.bytes) > entry.bytes_max) {
     Drop(changes, partition, coming_key);
-    return base::Error(base::Errc::kLimit, fmt::format("the value {} has no room: all that is kept for the site may "
-                                                       "have {} MiB",
-                                                       entry.name, entry.bytes_max >> 20));
+    return base::Error(base::Errc::kLimit,
+                       fmt::format("the value {} does not fit: all that is kept for the site may have {} MiB",
+                                   entry.name, entry.bytes_max >> 20));
   }
   changes.Put(PiecesKey(partition, entry.put).U32(entry.piece), entry.bytes);
   if (entry.change == SiteValueChange::kPiece) {

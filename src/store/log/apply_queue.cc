@@ -209,9 +209,10 @@ bool ApplyQueue::AwaitSpace(const rocksdb::Status& status) {
 
 void ApplyQueue::OnFull(base::Error error) {
   if (failure_.has_value()) return;
-  base::LogError("index_full", {{"error", error.message()},
-                                {"note", "mailboxes are not served until there is space; then they are by themselves"},
-                                {"do", "free space on the file system below data_folder"}});
+  base::LogError("index_full",
+                 {{"error", error.message()},
+                  {"note", "mailboxes are unavailable until there is free space; they then recover automatically"},
+                  {"do", "free space on the file system below data_folder"}});
   failure_ = base::Error(base::Errc::kNoSpace, "the disk under the index is full: " + error.message());
   awaits_space_ = true;
   // Those who would read are told; what was proposed waits for its result.
@@ -240,7 +241,7 @@ void ApplyQueue::Finish(std::unique_ptr<Group> group) {
     failure_ = group->failure;
     base::LogError("index_failed",
                    {{"error", failure_->message()},
-                    {"note", "mailboxes are not served until the cause is mended and the node restarted"}});
+                    {"note", "mailboxes are unavailable until the cause is fixed and the node is restarted"}});
   }
   visible_(std::move(group->effects));
   if (!failure_.has_value()) shown_.store(finished_, std::memory_order_release);

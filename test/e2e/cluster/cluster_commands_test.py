@@ -53,7 +53,7 @@ class CommandsTest(ClusterCase):
         volume = self.lose_sector(node, b"Subject: rots")
         # The first start ends with a checkpoint, behind which the volume shows no damage any more.
         for _ in range(2):
-            with self.assertRaisesRegex(AssertionError, "no other node votes.*`posthorn mffs repair`"):
+            with self.assertRaisesRegex(AssertionError, "no other voter.*`posthorn mffs repair`"):
                 node.start()
             node.kill()
         rescued = pathlib.Path(self.folder, "rescued")
@@ -185,7 +185,7 @@ class CommandsTest(ClusterCase):
         *others, drained = nodes = self.make_nodes(4, volume_size="128MiB")
         form(nodes)
         with self.begin(others[0], "drain", "4", stderr=subprocess.PIPE) as command:
-            self.assertIn(b"go on with it if this command is stopped", command.stderr.readline())
+            self.assertIn(b"continues in the cluster if you interrupt", command.stderr.readline())
             command.send_signal(signal.SIGINT)
         self.assertEqual(command.returncode, -signal.SIGINT)
 

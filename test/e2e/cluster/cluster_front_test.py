@@ -221,7 +221,7 @@ class FrontTest(ClusterCase):
         home = form(nodes)
         one, other = fronts = self.without(nodes, home)
         await_fronts(fronts)
-        self.assertIn("as a front", one.run("status").stdout)
+        self.assertIn("serves its clients itself", one.run("status").stdout)
 
         large = "A line of a mail.\r\n" * 40_000
         for node in fronts:
@@ -232,7 +232,7 @@ class FrontTest(ClusterCase):
                 client.ehlo()
                 client.mail("you@example.org")
                 self.assertEqual(client.rcpt("nobody@example.test")[0], 550)
-                self.assertIn(b"releases no mail", client.rcpt(f"held-10000-77-0-{'a' * 26}@example.test")[1])
+                self.assertIn(b"not a valid release address", client.rcpt(f"held-10000-77-0-{'a' * 26}@example.test")[1])
         wait_until(lambda: len(self.subjects(home)) == 4 and len(self.subjects(home, BOB)) == 2, "all mails", PATIENCE)
         self.assertNotIn("mail_accepted", home.log())
 
@@ -277,7 +277,7 @@ class FrontTest(ClusterCase):
         settle(nodes)
         await_fronts(fronts)
         self.assertEqual(self.uidls(one), self.uidls(home))
-        self.assertIn("pop3.uidl_format is not that", one.run("status", check=False).stdout)
+        self.assertIn("pop3.uidl_format differs", one.run("status", check=False).stdout)
         readers = [open_inbox(node, BOB)[0] for node in fronts]
         for reader in readers:
             self.addCleanup(close, reader)

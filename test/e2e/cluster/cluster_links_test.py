@@ -118,7 +118,7 @@ class LinksTest(ClusterCase):
             self.assertEqual(status, 503)
             self.assertIn(name, why)
             self.assertEqual(home.call("cluster.status")["broken_links"], [sorted([home.number, far.number])])
-            self.assertNotRegex(home.run("cluster", "status").stdout, "are missing|is unreachable|been unreachable")
+            self.assertNotRegex(home.run("cluster", "status").stdout, "replicas are down|is unreachable|been unreachable")
             await_log(far, "cluster_link_broken")
             # A restarted node remembers no leader, so both ends of the link win elections with its vote.
             third.kill()
@@ -143,7 +143,7 @@ class LinksTest(ClusterCase):
         ledger = self.start_clients(self.without(nodes, far), remote, pause=0.2)
         with self.broken(far, home, both_ways=True):
             self.assert_served_despite((home, far), self.without(nodes, far), remote)
-            wait_until(lambda: "nobody leads" not in home.run("cluster", "status").stdout, "leaders that the coordinator reaches")
+            wait_until(lambda: "no leader" not in home.run("cluster", "status").stdout, "leaders that the coordinator reaches")
             self.assertEqual(self.readiness(far)[0], 503)
             # The user map can be changed at both ends.
             for node in (home, far):

@@ -179,7 +179,7 @@ class SpreadTest(ClusterCase):
         self.assertAlmostEqual(rows[4]["copies"] / rows[2]["copies"], 0.8, delta=0.06)
 
         # One that runs.
-        self.refuses(fourth, "at another one", "remove", "4", "--yes")
+        self.refuses(fourth, "on another node", "remove", "4", "--yes")
         self.assertEqual([row["node"] for row in first.ask("remove", "4", "--yes")["nodes"]], [1, 2, 3])
         wait_until(lambda: "was removed" in json.dumps(fourth.ask("status")), "that it is turned away", PATIENCE)
         fourth.stop()
@@ -271,11 +271,11 @@ class SpreadTest(ClusterCase):
             self.send(home, user, "kept")
         known = {user: self.inbox(home, user) for user in USERS}
         settle(nodes)
-        self.refuses(home, "by itself", "force", "--yes")
+        self.refuses(home, "still has a quorum", "force", "--yes")
         left, lost = nodes[:3], nodes[3:]
         for node in lost:
             self.kill(node, left)
-        wait_until(lambda: "nobody leads" in home.run("cluster", "status").stdout, "a warning", PATIENCE)
+        wait_until(lambda: "no leader" in home.run("cluster", "status").stdout, "a warning", PATIENCE)
         # Who has lost nothing is served meanwhile. Of the other partitions nobody knows whether they have such an account.
         pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(len(USERS)))
         wait_until(lambda: set(pool.map(lambda user: self.answer_to(home, "no" + user), USERS)) == {550, 451}, "both answers", PATIENCE)
@@ -329,7 +329,7 @@ class SpreadTest(ClusterCase):
         for holder in holders:
             self.assertRegex(refused.stderr, rf"backup of node {lacking.number}, .* use a backup of .*node {holder.number} \(")
         nodes[2].run("user", "remove", user, "--yes")
-        self.assertIn("brought back 1 mails", ask(holders[0], user).stdout)
+        self.assertIn("restored 1 mails", ask(holders[0], user).stdout)
         self.assertEqual(self.inbox(nodes[2], user), {"before all backups": known[user]})
         self.assertIn("nothing to restore", ask(holders[1], user).stdout)
 
@@ -363,7 +363,7 @@ class SpreadTest(ClusterCase):
         wait_until(lambda: all(row["is_linked"] for row in self.rows(nodes[1]).values()), "all links", PATIENCE)
         self.assertEqual(nodes[1].ask("status")["serves_clients"], 0)
         wait_until(lambda: nodes[1].ask("status")["needs_force"], "the advice to force", PATIENCE)
-        self.assertNotIn("must run and reach each other", nodes[1].run("cluster", "status").stdout)
+        self.assertNotIn("able to reach each other", nodes[1].run("cluster", "status").stdout)
         nodes[1].ask("force", "--yes")
         home = settle(nodes)
         self.assertEqual({user: self.inbox(home, user) for user in USERS},

@@ -112,8 +112,8 @@ class ClusterTest(ClusterCase):
         self.send(first, ALICE, "on both")
         with self.frozen(second):
             self.send(first, ALICE, "on one")
-            self.assertIn("no other one is in step", first.run("cluster", "status").stdout)
-            self.assertIn("lies on this node only", first.run("status").stdout)
+            self.assertIn("no other replica is in sync", first.run("cluster", "status").stdout)
+            self.assertIn("is stored on this node only", first.run("status").stdout)
             self.assertIn("\nposthorn_cluster_one_copy 1\n", self.page(first, "/metrics"))
             self.edit(first, "copies_min = 1", "copies_min = 2")
             first.run("reload")
@@ -192,7 +192,7 @@ class ClusterTest(ClusterCase):
 
         with self.assertRaises(subprocess.CalledProcessError) as scrub:
             follower.run("mffs", "scrub", "--rate", "1GiB")
-        self.assertEqual((scrub.exception.returncode, scrub.exception.stdout.count("is mended")), (3, 2))
+        self.assertEqual((scrub.exception.returncode, scrub.exception.stdout.count("is repaired")), (3, 2))
         for node in (home, follower):
             node.stop()
             check = subprocess.run([POSTHORN, "mffs", "check", os.path.join(node.folder, "volume.mffs")],
@@ -223,7 +223,7 @@ class ClusterTest(ClusterCase):
         rotten.start()
         self.addCleanup(os.remove, os.path.join(rotten.folder, "volume.mffs"))  # It has bad sectors for good.
         home = settle(nodes)
-        await_log(rotten, "the snapshot of this copy is damaged")
+        await_log(rotten, "the snapshot of this replica is damaged")
         # From now on no mail is taken without the new copy.
         self.kill(self.without(nodes, home, rotten)[0], [home, rotten])
         self.send(rotten, ALICE, "after")
@@ -260,7 +260,7 @@ class ClusterTest(ClusterCase):
         form(nodes)
         self.send(first, ACCOUNTS, "kept")
         wait_until(lambda: "kept" in self.inbox(first), "the first mail", PATIENCE)
-        self.refuses(last, "by itself", "force", "--yes")
+        self.refuses(last, "still has a quorum", "force", "--yes")
         # A third node may lack the last moments.
         second.kill()
         self.send(first, BOB, "the last node has all before this one")
@@ -483,7 +483,7 @@ class ClusterTest(ClusterCase):
 
     def test_the_page_shows_nodes_copies_and_load_as_they_change(self):
         nodes = self.make_nodes(3, more='zone = "<b>room</b>"')
-        self.assertIn("in no cluster", self.page(nodes[0], "/cluster"))
+        self.assertIn("not in a cluster", self.page(nodes[0], "/cluster"))
         home = form(nodes)
         watched, victim = self.without(nodes, home)
         self.start_clients([home])
@@ -557,11 +557,11 @@ class ClusterTest(ClusterCase):
 
     def test_who_must_not_join_is_told_why(self):
         first, second = self.make_nodes(2)
-        self.refuses(second, "in no cluster", "status")
+        self.refuses(second, "not in a cluster", "status")
         first.ask("init")
         self.refuses(first, "in a cluster already", "init")
         token = first.ask("token")["token"]
-        self.refuses(second, "not copied whole", "join", first.cluster_address, "--token", token[:-1])
+        self.refuses(second, "token is incomplete", "join", first.cluster_address, "--token", token[:-1])
         second.run("user", "add", "carol@example.test", "--password-stdin", stdin="a-long-password\n")
         self.refuses(second, "posthorn import", "join", first.cluster_address, "--token", token)
         second.run("user", "remove", "carol@example.test", "--yes")
@@ -570,14 +570,14 @@ class ClusterTest(ClusterCase):
         second = self.make_node(2)
         self.assertIn("has its replicas", second.run("cluster", "join", first.cluster_address, "--token", token).stdout)
         self.assertEqual(second.ask("status")["nodes"][1]["copies"], 260)
-        self.assertIn("nothing is to be moved", second.run("cluster", "plan").stdout)
+        self.assertIn("no replica needs to move", second.run("cluster", "plan").stdout)
         for command in (["remove", "2"], ["force"]):
             unasked = subprocess.run([POSTHORN, "--config", first.config, "cluster", *command], capture_output=True, text=True,
                                      check=False, start_new_session=True)
             self.assertIn("give --yes if you mean it", unasked.stderr)
         # Each token lets one node in.
         third = self.make_node(3)
-        self.refuses(third, "was used", "join", first.cluster_address, "--token", token)
+        self.refuses(third, "was already used", "join", first.cluster_address, "--token", token)
         self.refuses(first, "there is no node 9", "drain", "9")
         # One that replaces a dead one does not wait for that.
         self.kill(second, [first])

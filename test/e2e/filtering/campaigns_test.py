@@ -130,7 +130,7 @@ class Campaigns(unittest.TestCase):
             bob.do("INBOX", "parcel 1", "MOVE", "Junk")
             wait_until(lambda: set(mails(node, "Junk", CAROL)) == {"parcel 2", "parcel 3"}, "the second report moves her copies")
             send(node, [CAROL], parcel(4))
-            self.assertIn("(several have called mail like it spam)", verdict(node, "parcel 4", CAROL)[1])
+            self.assertIn("(several users have marked similar mail as spam)", verdict(node, "parcel 4", CAROL)[1])
             carol.do("Junk", "parcel 2", "MOVE", "INBOX")
             wait_until(lambda: learned(node, "good") == 1, "she wants it")
             send(node, [CAROL], parcel(5))
@@ -262,7 +262,7 @@ class TrustedSenders(unittest.TestCase):
         self.attack()
         self.assert_unharmed(CAROL, 4)
         self.send(ALICE, 5)
-        self.assertRegex(" ".join(verdict(self.node, "orchard 5.", ALICE)), "^Junk .*its recipient has called mail like it spam")
+        self.assertRegex(" ".join(verdict(self.node, "orchard 5.", ALICE)), "^Junk .*its recipient has marked similar mail as spam")
         # A third user ends the record.
         self.send(ERIN, 6)
         with User(self.node, ERIN) as erin:

@@ -74,11 +74,11 @@ class FilterLearning(unittest.TestCase):
             self.assertIn("reported", reasons("--to", ALICE, "--dns"))
             self.assertNotIn("reported", reasons("--to", BOB))
             self.assertNotIn("reported", reasons("--to", ALICE, "--alone"))
-            self.assertIn("--to counts for nothing", node.run("filter", "check", "--to", ALICE, "--alone", "-", stdin=parcel(2)).stderr)
-            self.assertNotIn("not asked: a node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
+            self.assertIn("--to is ignored", node.run("filter", "check", "--to", ALICE, "--alone", "-", stdin=parcel(2)).stderr)
+            self.assertNotIn("not used: a running node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
             node.change_config("dev = true", "dev = true\nfilter.enabled = false")
             node.run("reload")
-            self.assertIn("not asked: a node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
+            self.assertIn("not used: a running node", node.run("filter", "check", "-", stdin=parcel(2)).stdout)
 
     def test_the_next_mail_of_a_campaign_goes_where_the_user_moved_the_first(self):
         with Node() as node, User(node) as alice:
@@ -131,7 +131,7 @@ class FilterLearning(unittest.TestCase):
             self.assertIn("Known before: 3", text)
             refused = node.run("filter", "learn", "--spam", "-", stdin="%PDF-1.7\n", check=False)
             self.assertEqual(refused.returncode, 1)
-            self.assertIn("is no mail: it is a PDF", refused.stderr)
+            self.assertIn("is not a mail message: it is a PDF", refused.stderr)
             self.assertIn("Learned as spam: 0", refused.stdout)
             node.kill()
             node.start()

@@ -45,8 +45,8 @@ class KnownSenders(unittest.TestCase):
             self.assertIn(len(held), (2, 3))
             self.assertEqual({mail["sender"] if "sender" in mail else mail["from"] for mail in held}, {ALICE})
             for user in (ALICE, BOB):
-                wait_until(lambda user=user: "Mail that you send is held back" in mails(node, "INBOX", user), f"{user} is told")
-            told = mails(node, "INBOX")["Mail that you send is held back"]
+                wait_until(lambda user=user: "Your outgoing mail is quarantined" in mails(node, "INBOX", user), f"{user} is told")
+            told = mails(node, "INBOX")["Your outgoing mail is quarantined"]
             self.assertIn(f"posthorn user passwd {ALICE}", told.get_payload())
             self.assertIn("account_sends_spam", node.run("trace", ALICE, "--json").stdout)
 
@@ -66,7 +66,7 @@ class KnownSenders(unittest.TestCase):
             wait_until(lambda: "after" in mails(node, "INBOX", BOB), "the released mail arrives")
             submit(node, [BOB], f"From: {ALICE}\r\nSubject: again\r\n\r\nhello\r\n")
             wait_until(lambda: "again" in mails(node, "INBOX", BOB), "alice is trusted again")
-            self.assertEqual(len([subject for subject in mails(node, "INBOX") if subject.startswith("Mail that you send")]), 1)
+            self.assertEqual(len([subject for subject in mails(node, "INBOX") if subject.startswith("Your outgoing mail")]), 1)
 
     def test_senders_are_listed_for_all_or_for_one_user(self):
         with Node() as node:

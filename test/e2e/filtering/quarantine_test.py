@@ -60,7 +60,7 @@ class HeldMail(unittest.TestCase):
             node.kill()
             node.start()
             digests = {user: mails(node, "INBOX", user) for user in (ALICE, BOB)}
-            self.assertEqual([list(found) for found in digests.values()], [["A mail is held back for you"]] * 2)
+            self.assertEqual([list(found) for found in digests.values()], [["A mail for you is in quarantine"]] * 2)
             address = {}
             for user, found in digests.items():
                 (digest,) = found.values()
@@ -81,7 +81,7 @@ class HeldMail(unittest.TestCase):
                 write(node, address[ALICE].replace("@", "x@"))
             with self.assertRaises(smtplib.SMTPRecipientsRefused) as refused:
                 write(node, re.sub("[a-z2-7]@", lambda end: "ab"[end[0][0] == "a"] + "@", address[ALICE]))
-            self.assertIn(b"releases no mail", refused.exception.recipients.popitem()[1][1])
+            self.assertIn(b"not a valid release address", refused.exception.recipients.popitem()[1][1])
             # A copy for somebody else comes in another transaction.
             with smtplib.SMTP("127.0.0.1", node.ports["smtp"], "phone.remote.test") as smtp:
                 refused = smtp.sendmail("alice.private@remote.test", [BOB, address[ALICE]], "Subject: copy\r\n\r\n")
@@ -95,11 +95,11 @@ class HeldMail(unittest.TestCase):
             self.assertNotIn("worst", mails(node, "INBOX", BOB))
             with self.assertRaises(smtplib.SMTPRecipientsRefused) as refused:
                 write(node, address[ALICE])
-            self.assertIn(b"not held any more", refused.exception.recipients.popitem()[1][1])
+            self.assertIn(b"not in quarantine any more", refused.exception.recipients.popitem()[1][1])
 
             node.run("queue", "release", held["id"])
             wait_until(lambda: "worst" in mails(node, "INBOX", BOB), "the operator has released it for the other one")
-            self.assertIn("released by who it is for", node.run("trace", held["mail_id"]).stdout)
+            self.assertIn("released by its recipient", node.run("trace", held["mail_id"]).stdout)
             wait_until(lambda: not rows(node, "queue", "list"), "the queue is empty")
 
     def test_the_queue_says_who_why_and_the_score(self):

@@ -98,7 +98,7 @@ class SendmailTest(unittest.TestCase):
             done = subprocess.run([folder + "/sendmail", "-C", folder + "/posthorn.toml", "alice"], input="Subject: lost\n\n",
                                   capture_output=True, text=True, check=False, timeout=60, user="nobody", group="nogroup", extra_groups=[])
         self.assertEqual(done.returncode, 75, done.stderr)
-        self.assertIn("posthorn.toml: Permission denied; who sends mail must be able to read it", done.stderr)
+        self.assertIn("posthorn.toml: Permission denied; every user who sends mail must be able to read it", done.stderr)
 
     def test_the_exit_codes_are_those_of_sysexits(self):
         self.assertEqual(self.run_as("sendmail", "-Z").returncode, 64)

@@ -90,7 +90,7 @@ class SpoolTest(unittest.TestCase):
                 self.assertEqual(self.send(node, arguments, text.replace("20231114.1", "20231114.2")), "")
             self.assertEqual(len(waiting(node)), len(CALLERS))
             if os.geteuid() == 0:
-                self.assertIn(f"{len(CALLERS)} mails in {node.folder}/spool will go to the node when it takes mail\n", node.run("sendmail", "-bp", check=False).stdout)
+                self.assertIn(f"{len(CALLERS)} mails in {node.folder}/spool will be handed to the node when it accepts mail\n", node.run("sendmail", "-bp", check=False).stdout)
             node.start()
             wait_until(lambda: not waiting(node), "the node has taken the mail")
             found = mails(node)

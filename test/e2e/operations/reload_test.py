@@ -392,7 +392,7 @@ class SettingsTest(unittest.TestCase):
             self.assertGreater(old.count("far.test", "MX"), 0)
             self.node.change_config(old.server, "nowhere")
             refused = self.node.run("reload", check=False)
-            self.assertIn("dns.servers: 'nowhere' is no DNS server", refused.stderr)
+            self.assertIn("dns.servers: 'nowhere' is not a DNS server address", refused.stderr)
             self.node.change_config("nowhere", old.server)
             self.change((old.server, new.server))
             asked = len(old.asked)

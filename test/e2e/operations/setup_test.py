@@ -157,7 +157,7 @@ class SetupTest(Folder):
     def test_from_nothing_to_mail_in_and_out(self):
         first = self.set_up(stdin="not a name\n\n256MiB\n\n\n")
         self.assertEqual(first.returncode, 75, first.stdout + first.stderr)
-        self.assertIn("Host name of this server, as the DNS has it [mx.example.test]: ", first.stdout)
+        self.assertIn("Host name of this server in the DNS [mx.example.test]: ", first.stdout)
         self.assertIn("write it as mx.example.org", first.stdout)
         self.assertIn("its addresses were not checked: the DNS does not answer", first.stdout)
         self.assertIn("posthorn serve --config", first.stderr)
@@ -235,7 +235,7 @@ class SetupTest(Folder):
         self.write(own)
         done = self.set_up("--no-start")
         self.assertEqual((done.returncode, self.read()), (0, own), done.stderr)
-        self.assertIn("stays as it is", done.stdout)
+        self.assertIn("is left unchanged", done.stdout)
         refused = self.set_up("--no-start", "--hostname", "other.example.test", "--smarthost", "relay.test")
         self.assertEqual((refused.returncode, self.read()), (1, own))
         self.assertRegex(refused.stderr, r'hostname = "other.example.test" \[deliver\] .* routes = \["\* smtp:relay.test:587"\]$')

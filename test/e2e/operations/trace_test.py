@@ -153,7 +153,7 @@ class Trace(unittest.TestCase):
             self.assertEqual(len(traced(node, "--from", "example.org", "--since", f"{datetime.date.today()}")), 5)
             self.assertEqual(traced(node, "--until", "2h"), [])
             self.assertIn("the history has no such mail", trace(node, "nobody@example.test"))
-            for arguments, sentence in ((("--since", "yesterday"), "is no time"), ((), "say which mails")):
+            for arguments, sentence in ((("--since", "yesterday"), "is not a time"), ((), "select mail by")):
                 failed = node.run("trace", *arguments, check=False)
                 self.assertEqual(failed.returncode, 1)
                 self.assertIn(sentence, failed.stderr)

@@ -144,7 +144,7 @@ class DkimTest(unittest.TestCase):
         self.assertIn(f"ok       DKIM of {key['record_name']}", self.node.run(*check, check=False).stdout)
         again = self.node.run("dkim", "add", "example.test", check=False)
         self.assertEqual(again.returncode, 1)
-        self.assertIn("`posthorn dkim roll example.test` makes the next one", again.stderr)
+        self.assertIn("`posthorn dkim roll example.test` rotates it", again.stderr)
         with open(os.path.join(self.node.folder, "no.key"), "w") as file:
             file.write("no key\n")
         self.assertEqual(self.node.run("dkim", "add", "other.test", "--key", file.name, check=False).returncode, 1)

@@ -98,7 +98,7 @@ class DebTest(unittest.TestCase):
         with InstalledNode() as node:
             self.assertEqual(node.user_id(), posthorn_user().pw_uid)
             said = node.run("posthorn", "setup", "alice@example.test", "--password-stdin", stdin="secret\n").stdout
-            self.assertIn("Made the account alice@example.test", said)
+            self.assertIn("Created the account alice@example.test", said)
             node.run(SENDMAIL, "-t", stdin="To: alice@example.test\nSubject: first\n\nText.\n")
             node.run(SENDMAIL, "-i", "root", stdin="Subject: from cron\n\nText.\n")
             self.assertEqual(self.mails(node), 2)
@@ -186,8 +186,8 @@ class FirstMinutesTest(unittest.TestCase):
         """At a terminal, as a newcomer does."""
         with tempfile.TemporaryDirectory() as home, Terminal(self.machine.command("posthorn", "setup", "alice@example.test"), home) as terminal:
             for question, answer in ((r"Host name .* \[mx\.example\.test\]: ?$", ""), (r"Disk space .* \[.*iB\]: ?$", "512MiB"), (r"Certificate.* \[none\]: ?$", ""),
-                                     (r"Smarthost.* \[none\]: ?$", ""), (r"DNS lists whose.* \[none\]: ?$", ""),
-                                     (r"^Password for alice@example\.test: ?$", "secret word"), (r"^The same again: ?$", "secret word")):
+                                     (r"Smarthost.* \[none\]: ?$", ""), (r"DNSBLs whose.* \[none\]: ?$", ""),
+                                     (r"^Password for alice@example\.test: ?$", "secret word"), (r"^Repeat the password: ?$", "secret word")):
                 terminal.wait_for(question)
                 terminal.press(answer, "Enter")
             self.assertEqual(terminal.wait_for_end(), 0, terminal.screen())

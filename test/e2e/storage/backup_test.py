@@ -309,8 +309,8 @@ class BackupTest(unittest.TestCase):
     def test_a_running_node_and_a_wrong_folder_are_told(self):
         self.node.start()
         self.posthorn("backup", self.backups)
-        self.assertIn("the node runs; stop it first", self.posthorn("restore", self.backups, code=1))
-        self.assertIn("holds something that is no backup", self.posthorn("backup", self.node.folder, code=1))
+        self.assertIn("the node is running; stop it first", self.posthorn("restore", self.backups, code=1))
+        self.assertIn("holds something that is not a backup", self.posthorn("backup", self.node.folder, code=1))
         os.mkdir(os.path.join(self.folder, "empty"))
         self.assertIn("holds no backup", self.posthorn("restore", os.path.join(self.folder, "empty"), "--list", code=1))
 

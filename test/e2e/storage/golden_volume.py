@@ -224,7 +224,8 @@ def hold_mail(node):
 
 def release_address(node, account):
     """Where its digest of held mail takes answers; None: it has none."""
-    digest = mails(node, "INBOX", account).get("A mail is held back for you")
+    inbox = mails(node, "INBOX", account)
+    digest = inbox.get("A mail for you is in quarantine") or inbox.get("A mail is held back for you")  # As older volumes have it.
     return digest and email.utils.parseaddr(digest["Reply-To"])[1]
 
 

@@ -150,7 +150,7 @@ class RepairTest(unittest.TestCase):
         saved_files = {name: image(os.path.join(saved, name)) for name in os.listdir(saved)}
         done = mffs("repair", self.volume, "--index", saved, "--write", "--keep", self.undo)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("made anew from the index; nothing of it is lost", done.stdout)
+        self.assertIn("rebuilt from the index; nothing of it is lost", done.stdout)
         self.assertEqual({name: image(os.path.join(saved, name)) for name in os.listdir(saved)}, saved_files, "the index was written to")
         self.node.start()
         self.assertEqual(self.subjects(), before)

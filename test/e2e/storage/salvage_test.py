@@ -193,7 +193,7 @@ class SalvageTest(unittest.TestCase):
         self.addCleanup(subprocess.run, ["umount", self.target], check=True)
         full = mffs("rescue", self.volume, self.target)
         self.assertEqual(full.returncode, 1)
-        self.assert_one_sentence(full, r"no room left.*--continue")
+        self.assert_one_sentence(full, r"no space left.*--continue")
         subprocess.run(["mount", "-o", "remount,size=64m", self.target], check=True)
         done = mffs("rescue", self.volume, self.target, "--continue")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

@@ -496,7 +496,7 @@ class TransferTest(unittest.TestCase):
             # An account that was made anew, empty, must not take the backup with it.
             refused = other.run("export", kind, account, backup, check=False)
             self.assertEqual(refused.returncode, 1)
-            self.assertIn("from before the account was made anew", refused.stderr)
+            self.assertIn("from before the account was recreated", refused.stderr)
 
     def test_compressed_mail_is_decompressed_and_encrypted_mail_has_failed(self):
         """Dovecot's zlib_save and mail_crypt: the names of the files tell nothing."""
@@ -547,7 +547,7 @@ class TransferTest(unittest.TestCase):
         before = self.mails(old)
         refused = self.import_imap(new, old.ports["imap"], check=False)
         self.assertEqual(refused.returncode, 1)
-        self.assertIn("cannot prove who it is", refused.stderr)
+        self.assertIn("cannot be verified", refused.stderr)
         refused = self.import_imap(new, old.ports["imap"], "--no-verify-tls", password="wrong", check=False)
         self.assertIn("does not take the user and password", refused.stderr)
         done = self.import_imap(new, old.ports["imap"], "--no-verify-tls")

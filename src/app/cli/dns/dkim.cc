@@ -36,35 +36,39 @@ Result<std::string> ReadKeyFile(const std::string& path) {
 }  // namespace
 
 DkimSubcommands::DkimSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("dkim", "Signing keys of the domains: list, add, check, roll, remove");
+  CLI::App* const group = root->add_subcommand("dkim", "Manage DKIM signing keys: list, add, check, roll, remove");
   group->require_subcommand(0, 1);
   group->footer("Examples:\n  posthorn dkim\n  posthorn dkim add example.org\n  posthorn dkim check");
   CLI::App* const list = group->add_subcommand("list", "List all keys, and the domains without one");
   list->footer("Examples:\n  posthorn dkim list\n  posthorn dkim list --json");
-  CLI::App* const add = group->add_subcommand("add", "Make a key, and print the DNS record that it needs");
-  add->add_option("--selector", selector_, "Its name in the DNS; by default one that says the day")->type_name("NAME");
-  add->add_option("--key", key_file_, "Import this private key (PEM, DER, base64) instead of making one")
+  CLI::App* const add = group->add_subcommand("add", "Create a key and print its DNS record");
+  add->add_option("--selector", selector_, "The DKIM selector (default: derived from today's date)")->type_name("NAME");
+  add->add_option("--key", key_file_, "Import this private key (PEM, DER, base64) instead of generating one")
       ->type_name("FILE");
-  add->add_flag("--ed25519", ed25519_, "Also an Ed25519 key, which newer servers know");
+  add->add_flag("--ed25519", ed25519_, "Also create an Ed25519 key (RFC 8463)");
   add->footer(
       "Examples:\n  posthorn dkim add example.org\n  posthorn dkim add example.org --ed25519\n"
       "  posthorn dkim add example.org --key /etc/opendkim/keys/mail.private --selector mail --now");
-  CLI::App* const check = group->add_subcommand("check", "Ask the DNS for the records; keys that have theirs sign");
+  CLI::App* const check = group->add_subcommand(
+      "check", "Look up the keys' DNS records; a key starts signing once its record is published");
   check->footer(
-      "Examples:\n  posthorn dkim check\n  posthorn dkim check example.org\n"
-      "Exit codes: 0 nothing is wrong, or it could not be found out; 1 a record is missing or another one.");
-  CLI::App* const roll = group->add_subcommand("roll", "Make the next key; it takes over when the DNS has its record");
+      "Examples:\n"
+      "  posthorn dkim check\n"
+      "  posthorn dkim check example.org\n"
+      "Exit codes: 0 all correct or not determinable, 1 a record is missing or wrong.");
+  CLI::App* const roll =
+      group->add_subcommand("roll", "Rotate keys: create a new one, which takes over once its record is published");
   roll->footer("Example:\n  posthorn dkim roll example.org");
   CLI::App* const remove = group->add_subcommand("remove", "Remove a key");
-  remove->add_flag("--yes", yes_, "Do not ask for a confirmation");
+  remove->add_flag("--yes", yes_, "Do not ask for confirmation");
   remove->footer("Example:\n  posthorn dkim remove example.org ph20261224");
   for (CLI::App* const command : {add, roll}) {
-    command->add_flag("--now", now_, "Sign at once, without a look at the DNS");
+    command->add_flag("--now", now_, "Start signing immediately, without checking the DNS");
   }
   for (CLI::App* const command : {add, check, roll, remove}) {
-    command->add_option("DOMAIN", domain_, "As it stands behind the @")->required(command != check)->type_name("");
+    command->add_option("DOMAIN", domain_, "The mail domain")->required(command != check)->type_name("");
   }
-  remove->add_option("SELECTOR", selector_, "The key's name in the DNS")->required()->type_name("");
+  remove->add_option("SELECTOR", selector_, "The key's selector")->required()->type_name("");
   // One for all: that of the group is called whatever was chosen below it.
   invocation->SetAction(group, [this, group, add, check, roll, remove] {
     if (group->got_subcommand(add)) return Add();
@@ -133,7 +137,7 @@ int DkimSubcommands::Check() {
   if (invocation_->is_json()) {
     PrintKeys(*answer);
   } else if (RowsOf(*answer, "keys").empty()) {
-    invocation_->Print("no domain has a key; `posthorn dkim add DOMAIN` makes one\n");
+    invocation_->Print("no domain has a key; `posthorn dkim add DOMAIN` creates one\n");
   }
   return exit_code;
 }
@@ -141,7 +145,7 @@ int DkimSubcommands::Check() {
 int DkimSubcommands::Remove() {
   if (!yes_) {
     const auto confirmed = AskToConfirm("Remove the key " + Printable(selector_) + " of " + Printable(domain_) +
-                                        "? If it signs, mail of the domain leaves unsigned.");
+                                        "? If it is the active key, the domain's mail will be sent unsigned.");
     if (!confirmed) return invocation_->Fail(confirmed.error());
   }
   auto node = invocation_->ConnectToNode();

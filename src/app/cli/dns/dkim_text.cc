@@ -51,18 +51,18 @@ std::string KeyTable(const json::object& answer) {
     warnings += UnconfiguredKeyWarning(key);
   }
   for (const std::string& domain : TextsOf(answer, "without_key")) table.AddRow({domain, "-", "-", "no key: unsigned"});
-  return table.size() == 0 ? "no domain has a key; `posthorn dkim add DOMAIN` makes one\n"
+  return table.size() == 0 ? "no domain has a key; `posthorn dkim add DOMAIN` creates one\n"
                            : table.ToString() + warnings;
 }
 
 std::string KeyRecordText(const json::object& key) {
   const std::string name = Printable(TextOf(key, "record_name"));
   const std::string record = Printable(TextOf(key, "record"));
-  std::string text = fmt::format("As a zone file has it:\n  {}. TXT (\n", name);
+  std::string text = fmt::format("In zone file format:\n  {}. TXT (\n", name);
   for (std::size_t at = 0; at < record.size(); at += kStringBytes) {
     text += fmt::format("    \"{}\"\n", record.substr(at, kStringBytes));
   }
-  return text + fmt::format("  )\nFor a web form, name and value on a line each:\n{}\n{}\n", name, record);
+  return text + fmt::format("  )\nFor a web form, the name and then the value:\n{}\n{}\n", name, record);
 }
 
 std::string NewKeyText(const json::object& key, std::string_view command) {
@@ -77,13 +77,13 @@ std::string NewKeyText(const json::object& key, std::string_view command) {
   text += "Put this TXT record into the DNS. " + KeyRecordText(key);
   if (is_signing) {
     return text +
-           WrapParagraph("It signs from now on. Until the DNS has the record, others take this mail as unsigned.");
+           WrapParagraph("It signs from now on. Until the record is published, receivers treat this mail as unsigned.");
   }
-  text += WrapParagraph(
-      fmt::format("It signs as soon as the DNS has the record: the node looks every 5 minutes, and `posthorn "
-                  "dkim check {}` at once.",
-                  domain));
-  if (is_roll) text += WrapParagraph("Until then the key before it signs. Leave its record where it is.");
+  text +=
+      WrapParagraph(fmt::format("It signs as soon as the record is published: the node checks every 5 minutes, and "
+                                "`posthorn dkim check {}` checks now.",
+                                domain));
+  if (is_roll) text += WrapParagraph("Until then the previous key signs. Keep its record in the DNS.");
   return text;
 }
 
@@ -96,19 +96,18 @@ std::string CheckedKeyText(const json::object& key) {
   const auto line = [&name](std::string_view word, const std::string& rest) {
     return WrapParagraph(fmt::format("{:<8} {}: {}", word, name, rest), kIndent);
   };
-  if (dns == "unknown") return line("unknown", found + "; what signed before signs on");
+  if (dns == "unknown") return line("unknown", found + "; the previous key keeps signing");
   if (state == "old") {
-    if (dns == "ok") return line("old", "this record can go from " + DayOf(key, "record_can_go") + " on");
-    return line("old", "its record is gone, and the key is forgotten");
+    if (dns == "ok") return line("old", "this record is needed until " + DayOf(key, "record_can_go"));
+    return line("old", "its record is gone, and the key was deleted");
   }
   if (dns == "ok")
     return line("ok", FlagOf(key, "began") ? "the record is there, and the key signs from now on" : "signs");
   const std::string instead = dns == "other" ? "another record is there: " + found : "the record is not there";
-  const std::string effect = state == "signing" ? "; others take the mail as unsigned" : "; the key does not sign yet";
+  const std::string effect =
+      state == "signing" ? "; receivers treat the mail as unsigned" : "; the key does not sign yet";
   return line(dns, instead + effect) + KeyRecordText(key) +
-         WrapParagraph(
-             "A record that was just made may take some minutes to be seen, up to the time that the zone lets "
-             "others remember that there was none.");
+         WrapParagraph("A new record may take some minutes to appear, up to the zone's negative caching TTL.");
 }
 
 }  // namespace app

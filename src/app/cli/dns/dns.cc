@@ -86,20 +86,23 @@ std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
 }
 
 DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const command = root->add_subcommand(
-      "dns", "Print the DNS records that the configuration's domains need; --check looks for them");
+  CLI::App* const command =
+      root->add_subcommand("dns", "Print the DNS records that the configured domains need; --check verifies them");
   CLI::Option* const check =
-      command->add_flag("--check", checks_, "Evaluate the records as other servers do, and try port 25 out");
-  command->add_option("--address", addresses_, "A public address of this machine, where it does not know it itself")
+      command->add_flag("--check", checks_, "Evaluate the records as other servers do, and test outbound port 25");
+  command->add_option("--address", addresses_, "A public address of this machine, if it is behind NAT")
       ->type_name("IP");
   command
       ->add_option("--mail-server", mail_server_,
-                   std::string("Whom --check connects to, to try port 25 (default ") + kMailServer + ")")
+                   std::string("The server that --check connects to on port 25 (default ") + kMailServer + ")")
       ->type_name("HOST[:PORT]")
       ->needs(check);
   command->footer(
-      "Examples:\n  posthorn dns\n  posthorn dns --check\n  posthorn dns --address 192.0.2.1 --json\n"
-      "Exit codes of --check: 0 nothing is wrong, or it could not be found out; 1 a record is missing or another one.");
+      "Examples:\n"
+      "  posthorn dns\n"
+      "  posthorn dns --check\n"
+      "  posthorn dns --address 192.0.2.1 --json\n"
+      "Exit codes of --check: 0 all correct or not determinable, 1 a record is missing or wrong.");
   invocation->SetAction(command, [this] { return Run(); });
 }
 
@@ -113,7 +116,7 @@ int DnsSubcommand::Run() {
   for (const std::string& ip : addresses_) {
     if (ip.contains('/') || !routing::Networks().Add(ip)) {
       return invocation_->Fail(
-          base::Error(base::Errc::kInvalid, "--address: \"" + ip + "\" is no IP address; write it as 192.0.2.1"));
+          base::Error(base::Errc::kInvalid, "--address: \"" + ip + "\" is not an IP address; write it as 192.0.2.1"));
     }
   }
   const std::vector<std::string> addresses = addresses_.empty() ? KnownAddresses(*config) : addresses_;
@@ -157,7 +160,7 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
   const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });
   if (is_silent && !invocation_->is_json()) {
     DnsFinding silence = node::JudgeDnsAnswer(records.front(), answers.front());
-    silence.advice = "look whether the network is up, and whom dns.servers or /etc/resolv.conf names";
+    silence.advice = "check the network, and the servers in dns.servers or /etc/resolv.conf";
     return Tell("all records", nullptr, silence);
   }
   const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());

@@ -41,7 +41,7 @@ void HaveDkimKeysChecked(const Invocation& invocation) {
 }
 
 std::string DkimInstructions(const DkimRecords& dkim) {
-  if (!dkim.are_known) return WrapParagraph("When the node runs, `posthorn dkim` has the records of its signing keys.");
+  if (!dkim.are_known) return WrapParagraph("Run this again while the node is running to see the DKIM records too.");
   std::string text;
   if (!dkim.records.empty()) text = "And for the signatures of your mail (DKIM):\n" + ZoneText(dkim.records);
   if (dkim.without_key.empty()) return text;

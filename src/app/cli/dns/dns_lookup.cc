@@ -91,7 +91,8 @@ DnsFinding CheckWayOut(const std::string& server, const node::NodeConfig& config
   if (!ip) return {State::kUnknown, ip.error().message(), {}};
   const auto connected = net::ClientSocket::Connect({.host = *ip, .port = hop->port, .wait_max = kConnectMax});
   if (connected) return {State::kOk, hop->host + " answers", {}};
-  const std::string advice = "many providers close port 25 until you ask them; or send through a smarthost";
+  const std::string advice =
+      "many providers block port 25 until you ask them to open it; or send through a relay host (smarthost)";
   const bool is_refused = connected.error().code() == Errc::kClosed;
   return {is_refused ? State::kOther : State::kUnknown, connected.error().message(), advice};
 }

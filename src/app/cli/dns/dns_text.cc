@@ -44,12 +44,12 @@ std::string DnsInstructions(const node::NodeConfig& config, const std::vector<st
     out += WrapParagraph("This machine has no public address of its own. Give " + host +
                          " the address by which others reach it (A, AAAA).");
   }
-  out += WrapParagraph(fmt::format("Ask whoever gives you {} for its name (PTR): {}",
+  out += WrapParagraph(fmt::format("Ask the provider of {} to set its reverse DNS (PTR): {}",
                                    addresses.empty() ? "that address" : fmt::format("{}", fmt::join(addresses, ", ")),
                                    host));
   if (const std::string smarthost = node::SmarthostOf(config); !smarthost.empty()) {
     out += WrapParagraph("Mail leaves through " + smarthost +
-                         ": add to the SPF record, before -all, what its operator names (include:...).");
+                         ": add the include:... that its operator specifies to the SPF record, before -all.");
   }
   return out;
 }

@@ -54,7 +54,7 @@ TEST(DnsInstructions, SayWhatOnlyTheOperatorCanKnow) {
   ASSERT_TRUE(config.has_value());
   EXPECT_THAT(DnsInstructions(*config, {}), HasSubstr("no public address"));
   EXPECT_THAT(DnsInstructions(*config, {"192.0.2.1"}),
-              HasSubstr("Ask whoever gives you 192.0.2.1 for its name (PTR): mx.a.test"));
+              HasSubstr("Ask the provider of 192.0.2.1 to set its reverse DNS (PTR): mx.a.test"));
 }
 
 }  // namespace

@@ -47,10 +47,10 @@ std::string TlsPolicyInstructions(const node::NodeConfig& config) {
     records.push_back(Txt("_mta-sts." + domain, "v=STSv1; id=" + id));
     records.push_back(Txt("_smtp._tls." + domain, "v=TLSRPTv1; rua=mailto:postmaster@" + domain));
   }
-  std::string text = WrapParagraph(fmt::format(
-      "If you have a web server, others can make sure that their mail reaches yours over TLS (MTA-STS). Let "
-      "it give this text at https://mta-sts.{}/.well-known/mta-sts.txt:",
-      config.domains.front()));
+  std::string text =
+      WrapParagraph(fmt::format("If you have a web server, others can make sure that their mail reaches yours over TLS "
+                                "(MTA-STS). Serve this text at https://mta-sts.{}/.well-known/mta-sts.txt:",
+                                config.domains.front()));
   for (const std::string& line : policy.Lines()) text += "  " + line + "\n";
   return text + "Then add:\n" + ZoneText(records) + DaneInstructions(config);
 }

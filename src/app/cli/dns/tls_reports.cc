@@ -13,15 +13,17 @@
 namespace app {
 
 TlsReportsSubcommand::TlsReportsSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const command =
-      root->add_subcommand("tls-reports", "Add up what other servers have reported of TLS with yours; needs no node");
-  command->add_option("FILES", files_, "Mails (.eml), mbox files, or reports (.json, .json.gz); - is standard input")
+  CLI::App* const command = root->add_subcommand(
+      "tls-reports", "Summarize TLS reports (TLSRPT) received from other servers; works without a node");
+  command->add_option("FILES", files_, "Messages (.eml), mbox files, or reports (.json, .json.gz); - is standard input")
       ->required()
       ->type_name("");
   command->footer(
-      "Other mail among them is passed over.\n"
-      "Examples:\n  posthorn tls-reports report.eml\n  posthorn tls-reports --json postmaster/cur/*\n"
-      "Exit codes: 0 all were read, 1 one could not be read, or there was none.");
+      "Messages without a report are skipped.\n"
+      "Examples:\n"
+      "  posthorn tls-reports report.eml\n"
+      "  posthorn tls-reports --json postmaster/cur/*\n"
+      "Exit codes: 0 all were read, 1 a report is unreadable, or none was found.");
   invocation->SetAction(command, [this] { return Run(); });
 }
 

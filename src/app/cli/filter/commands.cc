@@ -80,30 +80,32 @@ json::object ToJson(const MailFileReader& file, const json::object& verdict) {
 }  // namespace
 
 FilterSubcommands::FilterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const filter = root->add_subcommand("filter", "What the filter thinks of mails");
+  CLI::App* const filter =
+      root->add_subcommand("filter", "Test and train the spam filter; manage the allowlist and blocklist");
   filter->require_subcommand(1);
   filter->footer(
       "Examples:\n  posthorn filter check mail.eml\n  posthorn filter learn --spam spam.mbox\n"
       "  posthorn filter good ann@example.org");
-  CLI::App* const check = filter->add_subcommand("check", "Say verdict and reasons of mails in files; needs no node");
-  check->add_option("FILES", files_, "Mails (.eml) or mbox files, also compressed; - is standard input")
+  CLI::App* const check = filter->add_subcommand(
+      "check", "Show the spam score and its reasons for messages in files; works without a node");
+  check->add_option("FILES", files_, "Messages (.eml) or mbox files, also compressed; - is standard input")
       ->required()
       ->type_name("");
-  check->add_option("--client", client_, "IP address that the mails came from (default: by their first Received field)")
-      ->type_name("IP");
-  check->add_option("--helo", helo_, "Name that the client gave itself (default: by the same field)")
-      ->type_name("NAME");
-  check->add_option("--from", sender_, "Envelope sender (default: by the field Return-Path)")->type_name("ADDRESS");
-  check->add_flag("--dns", asks_dns_, "Ask the DNS too, as the node does when a mail comes in");
-  check->add_option("--to", recipient_, "Recipient, so that what this user has taught the node counts")
+  check->add_option("--client", client_, "Client IP address (default: from the first Received field)")->type_name("IP");
+  check->add_option("--helo", helo_, "Client HELO name (default: from the same field)")->type_name("NAME");
+  check->add_option("--from", sender_, "Envelope sender (default: from the Return-Path field)")->type_name("ADDRESS");
+  check->add_flag("--dns", asks_dns_, "Also run the DNS checks, as the node does for incoming mail");
+  check->add_option("--to", recipient_, "Recipient, so that this user's lists and spam reports apply")
       ->type_name("ADDRESS");
-  check->add_flag("--alone", is_alone_, "Leave the running node out: to try a configuration that it does not have");
+  check->add_flag("--alone", is_alone_, "Do not use the running node, for example to test a new configuration");
   check->footer(
-      "The running node judges, by its settings and by what it has learned. Without one the settings are those of\n"
-      "the configuration's [filter], if there is one.\n"
-      "Examples:\n  posthorn filter check mail.eml\n  posthorn filter check --json --dns spam/*.eml\n"
+      "A running node scores the messages with its settings and training data. Without a node,\n"
+      "the [filter] table of the configuration applies, if there is one.\n"
+      "Examples:\n"
+      "  posthorn filter check mail.eml\n"
+      "  posthorn filter check --json --dns spam/*.eml\n"
       "  posthorn queue cat 80000001-2a | posthorn filter check -\n"
-      "Exit codes: 0 all were judged, 1 a file could not be read or is no mail.");
+      "Exit codes: 0 all were scored, 1 a file is unreadable or is not a message.");
   invocation->SetAction(check, [this] { return Check(); });
   replay_ = std::make_unique<FilterReplaySubcommand>(filter, invocation);
 }
@@ -157,8 +159,7 @@ async::Task<Result<int>> FilterSubcommands::CheckFiles(const LocalFilter* local)
   if (!is_alone_) {
     if (auto connected = invocation_->ConnectToNode()) node.emplace(*std::move(connected));
   }
-  if (!node && !recipient_.empty())
-    invocation_->Warn("--to counts for nothing: only a running node knows its users.\n");
+  if (!node && !recipient_.empty()) invocation_->Warn("--to is ignored: only a running node knows its users.\n");
   for (const std::string& file : files_) {
     auto reader = MailFileReader::Open(file, invocation_->terminal().in);
     auto bytes = reader ? reader->NextMail() : std::unexpected(reader.error());
@@ -217,8 +218,8 @@ void FilterSubcommands::Tell(const MailFileReader& file, const filter::SavedMail
                        Printable(TextOf(reason, "detail")));
   }
   if (mail.client_ip.empty()) out << "  not known: the client's address; give it with --client\n";
-  if (!asks_dns_) out << "  not asked: the DNS; --dns asks it\n";
-  if (!is_of_node) out << "  not asked: a node, so nothing counts that it has learned\n";
+  if (!asks_dns_) out << "  not checked: the DNS; use --dns\n";
+  if (!is_of_node) out << "  not used: a running node, so its training data does not apply\n";
 }
 
 }  // namespace app

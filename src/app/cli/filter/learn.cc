@@ -34,23 +34,25 @@ std::string BeginningOf(std::string_view mail) {
 
 FilterLearnSubcommand::FilterLearnSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const learn =
-      root->get_subcommand("filter")->add_subcommand("learn", "Tell the filter that mails in files are spam, or good");
-  learn->add_option("FILES", files_, "Mails (.eml) or mbox files, also compressed; - is standard input")
+      root->get_subcommand("filter")->add_subcommand("learn", "Train the filter on messages in files, as spam or ham");
+  learn->add_option("FILES", files_, "Messages (.eml) or mbox files, also compressed; - is standard input")
       ->required()
       ->type_name("");
-  CLI::Option* const spam = learn->add_flag("--spam", is_spam_, "They are spam");
-  learn->add_flag("--ham", is_good_, "They are good mail")->excludes(spam);
+  CLI::Option* const spam = learn->add_flag("--spam", is_spam_, "The messages are spam");
+  learn->add_flag("--ham", is_good_, "The messages are ham (legitimate mail)")->excludes(spam);
   learn->footer(
-      "It counts for all users. A mail that was learned by mistake: teach it the other way.\n"
-      "Examples:\n  posthorn filter learn --spam spam/*.eml\n  posthorn filter learn --ham good.mbox\n"
+      "Training applies to all users. To correct a mistake, train the message again with the other label.\n"
+      "Examples:\n"
+      "  posthorn filter learn --spam spam/*.eml\n"
+      "  posthorn filter learn --ham good.mbox\n"
       "  posthorn queue cat 80000001-2a | posthorn filter learn --ham -\n"
-      "Exit codes: 0 all were learned, 1 a file could not be read or is no mail, 75 the node is not running.");
+      "Exit codes: 0 all were learned, 1 a file is unreadable or is not a message, 75 the node is not running.");
   invocation->SetAction(learn, [this] { return Learn(); });
 }
 
 int FilterLearnSubcommand::Learn() {
   if (!is_spam_ && !is_good_) {
-    *invocation_->terminal().err << "posthorn: say what the mails are: --spam or --ham\n";
+    *invocation_->terminal().err << "posthorn: label the messages with --spam or --ham\n";
     return kExitUsage;
   }
   auto node = invocation_->ConnectToNode();

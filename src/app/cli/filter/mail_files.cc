@@ -107,7 +107,7 @@ Result<std::optional<std::string>> MailFileReader::Next() {
 
 Result<std::optional<std::string>> MailFileReader::NextMail() {
   const std::string_view why = number_ == 0 && !is_mbox_ ? WhyItIsNoMail(text_) : "";
-  if (!why.empty()) return Error(Errc::kInvalid, fmt::format("{} is no mail: {}", path_, why));
+  if (!why.empty()) return Error(Errc::kInvalid, fmt::format("{} is not a mail message: {}", path_, why));
   return Next();
 }
 

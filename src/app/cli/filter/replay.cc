@@ -24,20 +24,22 @@ struct Count {
 constexpr Count kCounts[] = {{"to_inbox", "released to the INBOX"},
                              {"to_junk", "released to Junk"},
                              {"held", "held"},
-                             {"reclassed", "waiting, with another class now"}};
+                             {"reclassed", "waiting, with a new class"}};
 
 }  // namespace
 
 FilterReplaySubcommand::FilterReplaySubcommand(CLI::App* group, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const replay =
-      group->add_subcommand("replay", "Judge anew what is held or waits, and deliver what is held no longer");
-  replay->add_flag("--dry-run", dry_run_, "Only say what would become of the mails");
+  CLI::App* const replay = group->add_subcommand(
+      "replay", "Rescan quarantined and queued mail, and deliver what no longer scores as quarantine");
+  replay->add_flag("--dry-run", dry_run_, "Only report what would happen");
   replay->add_flag("--quiet", quiet_, "Show no progress");
   replay->footer(
-      "For after a change of the filter's settings, or of what it has learnt. The running node judges, and asks the "
-      "DNS as it is today.\n"
-      "Mail that somebody has released, or an operator has stopped, stays as it is.\n"
-      "Examples:\n  posthorn filter replay --dry-run\n  posthorn filter replay\n"
+      "Use this after changing the filter's settings or training. The running node scores the mail with current DNS "
+      "data.\n"
+      "Mail that was released, or put on hold by an administrator, is not changed.\n"
+      "Examples:\n"
+      "  posthorn filter replay --dry-run\n"
+      "  posthorn filter replay\n"
       "Exit codes: 0 done, 1 failed (run it again), 75 the node is not running.");
   invocation->SetAction(replay, [this] { return Replay(); });
 }
@@ -70,7 +72,7 @@ int FilterReplaySubcommand::Replay() {
     return invocation_->PrintJson(answer);
   }
   std::ostream& out = invocation_->out();
-  out << fmt::format("judged {} mail{} anew{}\n", counts["judged"], counts["judged"] == 1 ? "" : "s",
+  out << fmt::format("rescanned {} mail{}{}\n", counts["judged"], counts["judged"] == 1 ? "" : "s",
                      dry_run_ ? ", and changed nothing" : "");
   for (const Count& count : kCounts) out << fmt::format("{:>8} {}\n", counts[count.name], count.words);
   return kExitOk;

@@ -37,24 +37,22 @@ std::string LinesOnSenderFiles(const std::string& config_path) {
 FilterSendersSubcommands::FilterSendersSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const group = root->get_subcommand("filter");
   CLI::App* const good =
-      group->add_subcommand("good", "Never take a sender's mail for spam, if SPF or DKIM proves him");
+      group->add_subcommand("good", "Allowlist a sender: mail that passes SPF or DKIM is never treated as spam");
   good->footer(
       "Examples:\n  posthorn filter good ann@example.org\n  posthorn filter good example.org --user "
       "alice@example.test");
-  CLI::App* const bad = group->add_subcommand("bad", "Put a sender's mail into Junk, always");
+  CLI::App* const bad = group->add_subcommand("bad", "Blocklist a sender: mail always goes to Junk");
   bad->footer(
       "Examples:\n  posthorn filter bad news@example.org --user alice@example.test\n  posthorn filter bad x.test");
-  CLI::App* const forget = group->add_subcommand("forget", "Judge a sender's mail like any other again");
+  CLI::App* const forget = group->add_subcommand("forget", "Remove a sender from the allowlist or blocklist");
   forget->footer("Example:\n  posthorn filter forget ann@example.org");
-  CLI::App* const list = group->add_subcommand("senders", "List the senders that were called good or bad");
+  CLI::App* const list = group->add_subcommand("senders", "Show the allowlist (good) and the blocklist (bad)");
   list->footer("Examples:\n  posthorn filter senders\n  posthorn filter senders --user alice@example.test --json");
   for (CLI::App* const command : {good, bad, forget}) {
-    command->add_option("ADDRESS", sender_, "The sender: an address, or a domain for all of it")
-        ->required()
-        ->type_name("");
+    command->add_option("ADDRESS", sender_, "An address or a whole domain")->required()->type_name("");
   }
   for (CLI::App* const command : {good, bad, forget, list}) {
-    command->add_option("--user", user_, "Only in mail for this account; by default for all")->type_name("ADDRESS");
+    command->add_option("--user", user_, "Only for mail to this account (default: all accounts)")->type_name("ADDRESS");
   }
   invocation->SetAction(good, [this] { return Put("good"); });
   invocation->SetAction(bad, [this] { return Put("bad"); });
@@ -108,7 +106,7 @@ int FilterSendersSubcommands::List() {
   if (invocation_->is_json()) return kExitOk;
   const std::string files = LinesOnSenderFiles(invocation_->ConfigPath());
   if (senders.empty()) {
-    invocation_->Print(fmt::format("nobody is listed{}; `posthorn filter good ADDRESS` and `bad` do that\n",
+    invocation_->Print(fmt::format("nobody is listed{}; `posthorn filter good ADDRESS` and `bad` add senders\n",
                                    files.empty() ? "" : " by command"));
   }
   invocation_->Print(files);

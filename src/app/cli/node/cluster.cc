@@ -45,7 +45,7 @@ std::string LinkOf(const json::object& node) {
   if (FlagOf(node, "is_this_node")) return "this node";
   if (FlagOf(node, "is_linked")) return "linked";
   const std::string trouble = TextOf(node, "trouble");
-  return fmt::format("silent for {}{}", DurationOf(node, "silent_seconds"), trouble.empty() ? "" : ": " + trouble);
+  return fmt::format("unreachable for {}{}", DurationOf(node, "silent_seconds"), trouble.empty() ? "" : ": " + trouble);
 }
 
 void PrintNodes(const Invocation& invocation, const json::object& status) {
@@ -167,7 +167,8 @@ int RunAndFollow(const Invocation& invocation, std::string_view command, json::o
   auto node = invocation.ConnectToNode();
   if (!node) return invocation.Fail(node.error());
   auto status = node->Call(command, std::move(arguments));
-  if (status && !invocation.is_json()) invocation.Warn("The nodes go on with it if this command is stopped.\n");
+  if (status && !invocation.is_json())
+    invocation.Warn("The operation continues in the cluster if you interrupt this command.\n");
   const base::SystemClock clock;
   std::ostream* const errors = invocation.terminal().err;
   ProgressBar bar(errors, StyleFor(errors, invocation.is_json()), &clock);
@@ -206,31 +207,37 @@ void PrintSummary(const Invocation& invocation, const json::object& status) {
 }
 
 ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("cluster", "Make several nodes one mail system");
+  CLI::App* const group =
+      root->add_subcommand("cluster", "Manage a cluster: replication, failover, adding and removing nodes");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn cluster status");
-  CLI::App* const init = group->add_subcommand("init", "Found a cluster of this node, while it serves");
+  CLI::App* const init = group->add_subcommand("init", "Create a cluster with this running node as its first member");
   init->footer("Example:\n  posthorn cluster init\nThe node needs `cluster.listen` in its configuration.");
-  CLI::App* const token = group->add_subcommand("token", "Make a token with which one new node may join within a day");
+  CLI::App* const token = group->add_subcommand("token", "Create a token that lets one new node join within a day");
   token->footer("Example:\n  posthorn cluster token");
-  CLI::App* const join = group->add_subcommand("join", "Let this node, which has no mail yet, join a cluster");
+  CLI::App* const join = group->add_subcommand("join", "Join this empty node to a cluster");
   join->footer(
-      "Example:\n  posthorn cluster join 192.0.2.1:7770 --token TOKEN\nIt waits until the node has its copies; with --json it does not.");
-  join->add_option("ADDRESS", address_, "Any node of the cluster, as its `cluster.listen` has it")
+      "Example:\n"
+      "  posthorn cluster join 192.0.2.1:7770 --token TOKEN\n"
+      "The command waits until the node's replicas are in sync, except with --json.");
+  join->add_option("ADDRESS", address_, "The `cluster.listen` address of any node in the cluster")
       ->required()
       ->type_name("");
-  join->add_option("--token", token_, "From `posthorn cluster token` there")->required()->type_name("TOKEN");
+  join->add_option("--token", token_, "The token that `posthorn cluster token` printed on that node")
+      ->required()
+      ->type_name("TOKEN");
   CLI::App* const status = group->add_subcommand("status", "Show whether mail is safe, and the state of each node");
   status->footer("Examples:\n  posthorn cluster status\n  posthorn cluster status --json");
-  CLI::App* const map = group->add_subcommand("map", "Show which nodes should have which partitions of mail");
+  CLI::App* const map = group->add_subcommand("map", "Show which nodes should hold the replicas of each partition");
   map->footer("Examples:\n  posthorn cluster map\n  posthorn cluster map --json");
-  CLI::App* const plan = group->add_subcommand("plan", "Show which copies are moved next, and why");
+  CLI::App* const plan = group->add_subcommand("plan", "Show the next rebalancing moves and their reasons");
   plan->footer("Examples:\n  posthorn cluster plan\n  posthorn cluster plan --json");
-  CLI::App* const share = group->add_subcommand("share", "Let all nodes go by this one's configuration");
-  share->footer("Example:\n  posthorn cluster share\nWhat changes in its files, `posthorn reload` shares by itself.");
+  CLI::App* const share = group->add_subcommand("share", "Replace the cluster's shared configuration with this node's");
+  share->footer("Example:\n  posthorn cluster share\nOrdinary edits do not need this: `posthorn reload` shares them.");
   CLI::App* const config =
       group->add_subcommand("config", "Show the shared configuration and its files, without secrets");
-  config->add_option("KEY", key_, "Only this key; into a pipe or file, its file is printed unchanged")->type_name("");
+  config->add_option("KEY", key_, "Show only this key; into a pipe or file, print the file that it names unchanged")
+      ->type_name("");
   config->footer("Examples:\n  posthorn cluster config\n  posthorn cluster config mail.alias_files > aliases");
   invocation->SetAction(config, [this] { return Config(); });
   invocation->SetAction(share, [this] { return Share(); });
@@ -244,26 +251,26 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
 }
 
 void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
-  CLI::App* const weight = group->add_subcommand("weight", "Give a node more or less mail than its volume's size says");
-  weight->footer("Example:\n  posthorn cluster weight 2 50\nIt takes effect from four nodes on.");
-  CLI::App* const drain = group->add_subcommand("drain", "Let other nodes take the work and the copies of one");
+  CLI::App* const weight = group->add_subcommand("weight", "Set a node's weight, which scales its share of the mail");
+  weight->footer("Example:\n  posthorn cluster weight 2 50\nWeights only matter in a cluster of four or more nodes.");
+  CLI::App* const drain = group->add_subcommand("drain", "Move a node's replicas and leader roles to other nodes");
   drain->footer("Example:\n  posthorn cluster drain 2");
-  CLI::App* const undrain = group->add_subcommand("undrain", "Let a drained node take work and copies again");
+  CLI::App* const undrain = group->add_subcommand("undrain", "Return a drained node to service");
   undrain->footer("Example:\n  posthorn cluster undrain 2");
-  CLI::App* const remove = group->add_subcommand("remove", "Take a node out of the cluster, for ever");
+  CLI::App* const remove = group->add_subcommand("remove", "Remove a node from the cluster permanently");
   remove->footer("Examples:\n  posthorn cluster remove 2\n  posthorn cluster remove 2 --yes");
   CLI::App* const force =
-      group->add_subcommand("force", "Go on with the nodes that run when too many are lost for good");
-  force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and stay so.");
+      group->add_subcommand("force", "Force a new quorum from the surviving nodes after too many were lost");
+  force->footer("Example:\n  posthorn cluster force\nThe lost nodes must be switched off, and must stay off.");
   for (CLI::App* const command : {weight, drain, undrain, remove}) {
-    command->add_option("NODE", node_, "Its number in `posthorn cluster status`")->required()->type_name("");
+    command->add_option("NODE", node_, "The node's number in `posthorn cluster status`")->required()->type_name("");
   }
-  weight->add_option("WEIGHT", weight_, "From 1 to 1000; each node begins with 100")
+  weight->add_option("WEIGHT", weight_, "From 1 to 1000; the default is 100")
       ->required()
       ->check(CLI::Range(1u, cluster::map::Limits::kWeightMax).description(""))
       ->type_name("");
-  for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for a confirmation");
-  force->add_flag("--begin-empty", begins_empty_, "Do without the accounts and mail of which no copy is left");
+  for (CLI::App* const command : {remove, force}) command->add_flag("--yes", yes_, "Do not ask for confirmation");
+  force->add_flag("--begin-empty", begins_empty_, "Give up the accounts and mail that have no surviving replica");
   invocation_->SetAction(weight, [this] { return Weight(); });
   invocation_->SetAction(drain, [this] { return Drain(); });
   invocation_->SetAction(undrain, [this] { return Undrain(); });
@@ -272,22 +279,20 @@ void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
 }
 
 int ClusterSubcommands::Weight() {
-  return RunAndFollow(
-      *invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, IsSettled,
-      fmt::format(
-          "Node {} has the weight {}. Of four nodes or more each has mail by its weight times its volume's size.",
-          node_, weight_));
+  return RunAndFollow(*invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, IsSettled,
+                      fmt::format("Node {} has the weight {}. With four or more nodes, each node's share of the mail "
+                                  "is proportional to its weight times its volume size.",
+                                  node_, weight_));
 }
 
 int ClusterSubcommands::Drain() {
   const auto is_done = [this](const json::object& status) {
     return IsSettled(status) && NumberOf(status, "serves_clients") != node_;
   };
-  return RunAndFollow(
-      *invocation_, "cluster.drain", {{"node", node_}}, is_done,
-      fmt::format(
-          "Node {} is drained. It keeps what no other node could take, until `posthorn cluster undrain` or `remove`.",
-          node_));
+  return RunAndFollow(*invocation_, "cluster.drain", {{"node", node_}}, is_done,
+                      fmt::format("Node {} is drained. It keeps the replicas that no other node could take, until "
+                                  "`posthorn cluster undrain` or `remove`.",
+                                  node_));
 }
 
 int ClusterSubcommands::Undrain() {
@@ -297,28 +302,29 @@ int ClusterSubcommands::Undrain() {
 
 int ClusterSubcommands::Remove() {
   const auto confirmed =
-      yes_ ? base::Result<>() : AskToConfirm(fmt::format("Remove node {}? It can only come back empty.", node_));
+      yes_ ? base::Result<>()
+           : AskToConfirm(fmt::format("Remove node {}? It can only rejoin with an empty data_folder.", node_));
   if (!confirmed) return invocation_->Fail(confirmed.error());
   const auto is_done = [this](const json::object& status) { return IsSettled(status) && !HasNode(status, node_); };
   return RunAndFollow(*invocation_, "cluster.remove", {{"node", node_}}, is_done,
-                      fmt::format("Node {} is removed. Stop it; its data_folder still holds mail of users.", node_));
+                      fmt::format("Node {} is removed. Stop it; its data_folder still holds users' mail.", node_));
 }
 
 int ClusterSubcommands::Force() {
-  const auto confirmed =
-      yes_
-          ? base::Result<>()
-          : AskToConfirm(
-                "What only the silent nodes had is lost, and they can only come back empty. Are they switched off for good?");
+  const auto confirmed = yes_ ? base::Result<>()
+                              : AskToConfirm(
+                                    "Mail that only the unreachable nodes had will be lost, and they can only rejoin "
+                                    "empty. Are they switched off permanently?");
   if (!confirmed) return invocation_->Fail(confirmed.error());
-  return RunAndFollow(*invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, IsSettled,
-                      "The nodes that run go on. Mail and changes that had not reached them are missing, and mail that "
-                      "the others had just sent may go out again. Let empty nodes join: posthorn cluster token");
+  return RunAndFollow(
+      *invocation_, "cluster.force", {{"begin_empty", begins_empty_}}, IsSettled,
+      "The surviving nodes have formed a new quorum. Mail and changes that had not reached them are missing, and mail "
+      "that the lost nodes had just sent may be sent again. To add empty nodes: posthorn cluster token");
 }
 
 int ClusterSubcommands::Init() {
   return RunAndFollow(*invocation_, "cluster.init", {}, IsSettled,
-                      "This node has founded a cluster, with all its mail. Let other nodes in: posthorn cluster token");
+                      "This node has created a cluster, with all its mail. To add nodes: posthorn cluster token");
 }
 
 int ClusterSubcommands::Token() {
@@ -352,7 +358,7 @@ int ClusterSubcommands::Config() {
 int ClusterSubcommands::Share() {
   return Run(*invocation_, "cluster.share", {}, [this](const json::object& shared) {
     for (const std::string& key : TextsOf(shared, "changed")) invocation_->out() << Printable(key) << " has changed\n";
-    invocation_->out() << "all nodes go by this one's configuration\n";
+    invocation_->out() << "all nodes use this node's configuration\n";
   });
 }
 
@@ -373,7 +379,8 @@ int ClusterSubcommands::Plan() {
     for (const json::object& move : moves) {
       invocation_->out() << fmt::format("{}: {}\n", SentenceOf(move), TextOf(move, "why"));
     }
-    invocation_->out() << (moves.empty() ? "nothing is to be moved now\n" : "the nodes do that by themselves\n");
+    invocation_->out() << (moves.empty() ? "no replica needs to move\n"
+                                         : "the cluster makes these moves automatically\n");
   });
 }
 

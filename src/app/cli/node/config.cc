@@ -45,7 +45,7 @@ void PrintResolution(const Invocation& invocation, const json::object& resolutio
     invocation.Print("there is no such address here\n");
   } else if (outcome == "not_ours") {
     invocation.Print(
-        "the domain is not ours: mail is sent on for clients that have logged in or are in mail.trusted_networks\n");
+        "the domain is not local: mail is relayed for clients that have logged in or are in mail.trusted_networks\n");
   } else if (outcome != "resolved") {
     invocation.Print(Printable(TextOf(resolution, "reason")) + "\n");
   }
@@ -59,7 +59,7 @@ void PrintResolution(const Invocation& invocation, const json::object& resolutio
     } else if (destination.contains("account")) {
       out << "the account " << Printable(TextOf(destination, "account")) << ", if there is one\n";
     } else {
-      out << "sent on\n";
+      out << "relayed\n";
     }
   }
   for (const json::object& destination : RowsOf(resolution, "catch_all")) {
@@ -118,15 +118,17 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
 }
 
 ConfigSubcommands::ConfigSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("config", "The configuration: check, resolve");
+  CLI::App* const group = root->add_subcommand("config", "Check the configuration, or test where an address is routed");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn config check --config /etc/posthorn/posthorn.toml");
   CLI::App* const check =
-      group->add_subcommand("check", "Print all that is wrong with the configuration, its tables and its certificate");
+      group->add_subcommand("check", "Report all errors in the configuration, its tables and its certificate");
   check->footer(
-      "Examples:\n  posthorn config check\n  posthorn config check --config new.toml --json\n"
-      "Exit codes: 0 all is well, or there are only warnings; 1 there are problems.");
-  CLI::App* const resolve = group->add_subcommand("resolve", "Print where mail for an address goes");
+      "Examples:\n"
+      "  posthorn config check\n"
+      "  posthorn config check --config new.toml --json\n"
+      "Exit codes: 0 no errors (warnings are allowed), 1 errors.");
+  CLI::App* const resolve = group->add_subcommand("resolve", "Show where mail for an address is routed");
   resolve->add_option("ADDRESS", address_, "The address: name@domain")->required()->type_name("");
   resolve->footer("Example:\n  posthorn config resolve info@example.test");
   invocation->SetAction(check, [this] { return Check(); });
@@ -205,7 +207,7 @@ int ConfigSubcommands::Resolve() {
   } else {
     PrintResolution(*invocation_, *resolution);
     if (resolution->contains("config_differs")) {
-      invocation_->Warn("note: this is by the cluster's configuration, from which this node's files differ\n");
+      invocation_->Warn("note: this result uses the cluster's configuration, which differs from this node's files\n");
     }
   }
   return RowsOf(*resolution, "destinations").empty() ? kExitFailed : kExitOk;

@@ -21,7 +21,7 @@ TEST(CommandLine, ChecksAConfigurationAndItsTables) {
                                         "\"]\ndomain_aliases = [\"x.test\"]\n[smtp]\nlisten = [\"here\"]\n");
   const Ran ran = RunPosthorn({"config", "check", "--config", config.c_str()});
   EXPECT_EQ(ran.exit_code, 1);
-  EXPECT_THAT(ran.out, HasSubstr("smtp.listen: \"here\" is no address to listen on"));
+  EXPECT_THAT(ran.out, HasSubstr("smtp.listen: \"here\" is not an address to listen on"));
   EXPECT_THAT(ran.out, HasSubstr("mail.domain_aliases: \"x.test\" has no '='"));
   EXPECT_THAT(ran.out, HasSubstr(aliases + ":3: \"|/bin/sh\" is a command"));
   const Ran as_json = RunPosthorn({"config", "check", "--json", "--config", config.c_str()});
@@ -97,7 +97,7 @@ TEST(CommandLine, WarnsOfANameThatOtherServersDoNotTakeAndOfSettingsThatNobodyUs
                    "[[next_hop]]\nhop = \"smtp:relay.test\"\nusername = \"x\"\n");
   const Ran ran = RunPosthorn({"config", "check", "--config", config.c_str()});
   EXPECT_EQ(ran.exit_code, 0);
-  EXPECT_THAT(ran.out, testing::StartsWith("warning: hostname: \"vm\" is no fully qualified name: "));
+  EXPECT_THAT(ran.out, testing::StartsWith("warning: hostname: \"vm\" is not a fully qualified name: "));
   EXPECT_THAT(ran.out, HasSubstr("\nwarning: next_hop: no route leads to \"smtp:relay.test\", "));
   EXPECT_EQ(std::ranges::count(ran.out, '\n'), 2) << ran.out;
 }
@@ -157,15 +157,15 @@ TEST(CommandLine, ResolvesAnAddress) {
   };
   for (const Row& row : {
            Row{"staff@example.test", 0,
-               "alice@example.test: the account alice@example.test, if there is one\nbob@remote.test: sent on\n"
+               "alice@example.test: the account alice@example.test, if there is one\nbob@remote.test: relayed\n"
                "bounces go to owner-staff@example.test\n"},
            Row{"dave+x@example.test", 0,
                "dave+x@example.test: the account dave@example.test, if there is one\n"
                "catcher@example.test: gets it if there is no such account\n"},
            Row{"ring@example.test", 1, "ring@example.test leads back to itself through ring2@example.test\n"},
            Row{"x@remote.test", 0,
-               "the domain is not ours: mail is sent on for clients that have logged in or are in "
-               "mail.trusted_networks\nx@remote.test: sent on\n"},
+               "the domain is not local: mail is relayed for clients that have logged in or are in "
+               "mail.trusted_networks\nx@remote.test: relayed\n"},
        }) {
     const Ran ran = RunPosthorn({"config", "resolve", row.address, "--config", config.c_str()});
     EXPECT_EQ(ran.exit_code, row.exit_code) << row.address;

@@ -132,7 +132,7 @@ TEST_F(CommandsTest, SaysWhatIsWrongWithAPasswordThatIsNotUtf8) {
   EXPECT_EQ(ran.exit_code, 1);
   EXPECT_THAT(ran.err, HasSubstr("the password has characters that are not UTF-8"));
   EXPECT_THAT(RunPosthorn({"user", "remove", "J\xf6rg@example.test", "--yes"}).err,
-              HasSubstr("what was typed has characters that are not UTF-8"));
+              HasSubstr("the input is not valid UTF-8"));
 }
 
 // Standard input of somebody who thinks until the node has closed all connections that were silent meanwhile.
@@ -182,7 +182,7 @@ TEST_F(CommandsTest, ChecksWithTheNodeWhetherAliasesLeadToAccounts) {
   const Ran ran = RunPosthorn({"config", "check", "--config", config.c_str(), "--socket", path_.c_str()});
   EXPECT_EQ(ran.exit_code, 1);
   EXPECT_EQ(ran.out, aliases +
-                         ":2: root@example.test: there is no account alice@example.test; make it, or take it out of "
+                         ":2: root@example.test: there is no account alice@example.test; create it, or remove it from "
                          "the table\n");
   const Ran without_node = RunPosthorn({"config", "check", "--config", config.c_str(), "--socket", "/nonexistent"});
   EXPECT_EQ(without_node.exit_code, 0) << without_node.out;
@@ -196,7 +196,7 @@ TEST_F(CommandsTest, WarnsWhenNobodyGetsMailToPostmaster) {
     std::string_view advice;  // Empty: somebody does.
   } rows[] = {
       {"", "name an account here"},
-      {"postmaster = \"nobody@example.test\"", "make the account nobody@example.test, or name another"},
+      {"postmaster = \"nobody@example.test\"", "create the account nobody@example.test, or name another"},
       {"postmaster = \"bob@example.test\"", ""},
       {"alias_files = [\"" + aliases + "\"]", ""},
   };

@@ -22,9 +22,9 @@ void PrintKeys(const Invocation& invocation, const json::object& answer, std::st
 
 // Of a key that no reload changes. A restart changes nothing of a volume that is there.
 std::string_view WhenItCounts(std::string_view key) {
-  if (key == "volume.size") return "counts for a volume that is made: `posthorn mffs grow` makes this one larger";
-  if (key == "volume.segment_size") return "counts for a volume that is made: this one keeps its own";
-  return "counts from the next start on";
+  if (key == "volume.size") return "only applies to a new volume: `posthorn mffs grow` makes this one larger";
+  if (key == "volume.segment_size") return "only applies to a new volume: this one keeps its own value";
+  return "takes effect at the next restart";
 }
 
 int Reload(const Invocation& invocation) {
@@ -49,11 +49,13 @@ int Reload(const Invocation& invocation) {
 }  // namespace
 
 void AddReloadSubcommand(CLI::App* root, Invocation* invocation) {
-  CLI::App* const reload = root->add_subcommand(
-      "reload", "Let a running node read its configuration, tables and certificate again; or say what is wrong");
+  CLI::App* const reload =
+      root->add_subcommand("reload", "Reload the configuration, tables and certificate of the running node");
   reload->footer(
-      "Examples:\n  posthorn reload\n  posthorn reload --json\nExit codes: 0 they are in force, 1 nothing has "
-      "changed.");
+      "Examples:\n"
+      "  posthorn reload\n"
+      "  posthorn reload --json\n"
+      "Exit codes: 0 reloaded, 1 failed and nothing was changed.");
   invocation->SetAction(reload, [invocation] { return Reload(*invocation); });
 }
 

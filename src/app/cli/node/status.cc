@@ -53,8 +53,8 @@ std::string VolumeLine(const json::object& volume) {
   std::string line =
       fmt::format("{} of {} used ({:.1f} %), {} of {} segments free", ReadableBytes(live), ReadableBytes(capacity),
                   percent, NumberOf(volume, "free_segments"), NumberOf(volume, "segments"));
-  if (TextOf(volume, "space_level") == "parked_refused") line += "; SUSPECT MAIL IS REFUSED";
-  if (TextOf(volume, "space_level") == "new_refused") line += "; NEW MAIL IS REFUSED: remove mail";
+  if (TextOf(volume, "space_level") == "parked_refused") line += "; SUSPECTED SPAM IS DEFERRED";
+  if (TextOf(volume, "space_level") == "new_refused") line += "; NEW MAIL IS DEFERRED: remove mail";
   if (FlagOf(volume, "read_only")) line += "; READ-ONLY: " + TextOf(volume, "read_only_reason");
   return line;
 }
@@ -158,7 +158,7 @@ int Status(const Invocation& invocation) {
 
 void AddStatusSubcommand(CLI::App* root, Invocation* invocation) {
   CLI::App* const status = root->add_subcommand(
-      "status", "Show how a running node does: domains, space, sessions, queue, recovery, cluster");
+      "status", "Show the state of the running node: domains, disk space, sessions, queue, recovery, cluster");
   status->footer(
       "Examples:\n  posthorn status\n  posthorn status --json\n"
       "Exit code 75: the node is not running.");

@@ -80,29 +80,33 @@ std::string WarningOfAliases(const json::object& removed) {
 }  // namespace
 
 UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
-  CLI::App* const group = root->add_subcommand("user", "Accounts: add, passwd, remove, quota, list, sessions, kick");
+  CLI::App* const group =
+      root->add_subcommand("user", "Manage accounts: add, passwd, remove, quota, list, sessions, kick");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn user add alice@example.test");
-  CLI::App* const add = AddCommand(group, "add", "Make an account; asks for its password",
+  CLI::App* const add = AddCommand(group, "add", "Create an account; asks for its password",
                                    "Examples:\n  posthorn user add alice@example.test\n"
                                    "  posthorn user add alice@example.test --password-stdin < password-file");
-  CLI::App* const passwd = AddCommand(group, "passwd", "Set an account's password and end its sessions; asks for it",
-                                      "Examples:\n  posthorn user passwd alice@example.test\n"
-                                      "  posthorn user passwd alice@example.test --password-stdin < password-file");
-  CLI::App* const remove = AddCommand(group, "remove", "Remove an account and all its mail, for ever",
+  CLI::App* const passwd =
+      AddCommand(group, "passwd", "Change an account's password and end its sessions; asks for the password",
+                 "Examples:\n  posthorn user passwd alice@example.test\n"
+                 "  posthorn user passwd alice@example.test --password-stdin < password-file");
+  CLI::App* const remove = AddCommand(group, "remove", "Remove an account and all its mail permanently",
                                       "Examples:\n  posthorn user remove alice@example.test\n"
                                       "  posthorn user remove alice@example.test --yes");
   for (CLI::App* const command : {add, passwd}) {
     command->add_flag("--password-stdin", password_stdin_, "Read the password from the first line of standard input");
   }
-  passwd->add_flag("--keep-sessions", keep_sessions_, "Let clients that are logged in stay so");
-  remove->add_flag("--yes", yes_, "Do not ask for a confirmation");
-  CLI::App* const quota = AddCommand(group, "quota", "Show what an account may store, or change it",
+  passwd->add_flag("--keep-sessions", keep_sessions_, "Do not end the sessions that are logged in");
+  remove->add_flag("--yes", yes_, "Do not ask for confirmation");
+  CLI::App* const quota = AddCommand(group, "quota", "Show or change an account's quota",
                                      "Examples:\n  posthorn user quota alice@example.test\n"
                                      "  posthorn user quota alice@example.test --bytes 2GiB --mails none\n"
                                      "  posthorn user quota alice@example.test --bytes default");
-  quota->add_option("--bytes", bytes_max_, "How much: a size, `none`, or `default`: as configured")->type_name("SIZE");
-  quota->add_option("--mails", mails_max_, "How many mails: a number, `none`, or `default`")->type_name("NUMBER");
+  quota->add_option("--bytes", bytes_max_, "Storage limit: a size, `none`, or `default` for quota.bytes")
+      ->type_name("SIZE");
+  quota->add_option("--mails", mails_max_, "Message limit: a number, `none`, or `default` for quota.mails")
+      ->type_name("NUMBER");
   CLI::App* const list = group->add_subcommand("list", "List all accounts by address");
   list->footer("Examples:\n  posthorn user list\n  posthorn user list --json");
   invocation->SetAction(add, [this] { return Add(); });
@@ -114,8 +118,8 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
 }
 
 void UserSubcommands::AddSessionCommands(CLI::App* group) {
-  CLI::App* const sessions = group->add_subcommand("sessions", "List the sessions that are logged in, at all nodes");
-  sessions->add_option("ADDRESS", address_, "Only those of this account")->type_name("");
+  CLI::App* const sessions = group->add_subcommand("sessions", "List the logged-in sessions on all nodes");
+  sessions->add_option("ADDRESS", address_, "Only the sessions of this account")->type_name("");
   sessions->footer("Examples:\n  posthorn user sessions\n  posthorn user sessions alice@example.test --json");
   CLI::App* const kick = AddCommand(group, "kick", "End an account's sessions; its password stays valid",
                                     "Example:\n  posthorn user kick alice@example.test");
@@ -259,7 +263,7 @@ int UserSubcommands::List() {
                                  });
   if (!listed) return invocation_->Fail(listed.error());
   if (invocation_->is_json()) return kExitOk;
-  invocation_->out() << (table.size() == 0 ? "there is no account yet; `posthorn user add` makes one\n"
+  invocation_->out() << (table.size() == 0 ? "there is no account yet; `posthorn user add` creates one\n"
                                            : table.ToString());
   return kExitOk;
 }

@@ -32,7 +32,7 @@ std::optional<std::string_view> HeaderIn(std::string_view bytes) {
 
 QueueSubcommands::QueueSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const group =
-      root->add_subcommand("queue", "Mail that is not yet delivered: list, show, hold, release, ...");
+      root->add_subcommand("queue", "Manage the mail queue and the quarantine: list, show, hold, release, ...");
   group->require_subcommand(1);
   group->footer(
       "Examples:\n"
@@ -49,11 +49,11 @@ QueueSubcommands::QueueSubcommands(CLI::App* root, Invocation* invocation) : inv
 
 void QueueSubcommands::AddList(CLI::App* group) {
   CLI::App* const list =
-      group->add_subcommand("list", "List the mails in the queue, or count them to see why they wait");
-  list->add_option("--by", by_, "Count them by destination, sender or class, and by age, instead of listing them")
+      group->add_subcommand("list", "List queued messages, or summarize them to see why they are waiting");
+  list->add_option("--by", by_, "Count messages by destination, sender or class, and by age, instead of listing them")
       ->type_name("WHAT")
       ->check(CLI::IsMember({"destination", "sender", "class"}));
-  list->add_option("--limit", limit_, "At most so many mails (default: all), or rows of --by (default: 100)")
+  list->add_option("--limit", limit_, "Maximum number of messages (default: all), or of rows with --by (default: 100)")
       ->type_name("COUNT")
       ->check(CLI::Range(std::uint32_t{1}, kLimitMax));
   criteria_.AddTo(list);
@@ -66,28 +66,26 @@ void QueueSubcommands::AddList(CLI::App* group) {
 }
 
 void QueueSubcommands::AddShow(CLI::App* group) {
-  CLI::App* const show = group->add_subcommand("show", "Show one mail of the queue with all its recipients");
-  show->add_option("ID", id_, "The mail's id: the first column of `posthorn queue list`")->required()->type_name("");
+  CLI::App* const show = group->add_subcommand("show", "Show one queued message with all its recipients");
+  show->add_option("ID", id_, "The queue id: the first column of `posthorn queue list`")->required()->type_name("");
   show->footer("Example:\n  posthorn queue show 80000001-2a");
   invocation_->SetAction(show, [this] { return Show(); });
 }
 
 void QueueSubcommands::AddCat(CLI::App* group) {
-  CLI::App* const cat = group->add_subcommand("cat", "Write a mail of the queue to standard output as it is");
-  cat->add_option("ID", id_, "The mail's id: the first column of `posthorn queue list`")->required()->type_name("");
-  cat->add_flag("--header", header_only_, "Only its header");
+  CLI::App* const cat = group->add_subcommand("cat", "Write a queued message to standard output unchanged");
+  cat->add_option("ID", id_, "The queue id: the first column of `posthorn queue list`")->required()->type_name("");
+  cat->add_flag("--header", header_only_, "Write only the header");
   cat->footer("Examples:\n  posthorn queue cat 80000001-2a --header\n  posthorn queue cat 80000001-2a > mail.eml");
   invocation_->SetAction(cat, [this] { return Cat(); });
 }
 
 void QueueSubcommands::AddPage(CLI::App* group) {
-  CLI::App* const page =
-      group->add_subcommand("page", "Print an address that opens the queue in a browser and lets it change it");
+  CLI::App* const page = group->add_subcommand("page", "Print a URL for managing the queue in a browser");
   page->footer(
-      "The address has a key: it opens the page in one browser, of the node's own machine, which may hold, release, "
-      "requeue and remove mail for 8 hours, or until the node restarts. Who has the key can do so, too.\n"
-      "From another machine: log in with `ssh -L 2080:127.0.0.1:2080 NODE`, run this there, and open the address "
-      "here.\n"
+      "The URL contains a key that works in one browser on the node's own machine. It allows holding, releasing, "
+      "requeuing and removing mail for 8 hours, or until the node restarts. Keep it secret.\n"
+      "From another machine: log in with `ssh -L 2080:127.0.0.1:2080 NODE`, run this there, and open the URL locally.\n"
       "Example:\n"
       "  posthorn queue page");
   invocation_->SetAction(page, [this] { return Page(); });
@@ -129,7 +127,7 @@ int QueueSubcommands::ListMails(admin::ControlClient* node) {
   if (!warning.empty()) invocation_->Warn(warning);
   if (invocation_->is_json()) return kExitOk;
   if (mails == 0) {
-    invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no mail of the queue matches\n");
+    invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no queued mail matches\n");
   } else {
     invocation_->Print(fmt::format("{} mail{}, {}\n", mails, mails == 1 ? "" : "s", ReadableBytes(bytes)));
   }
@@ -145,7 +143,7 @@ int QueueSubcommands::Tally(admin::ControlClient* node) {
   if (const std::string warning = WarningOfMissing(*tally); !warning.empty()) invocation_->Warn(warning);
   if (invocation_->is_json()) return invocation_->PrintJson(*tally);
   if (NumberOf(ObjectOf(*tally, "total"), "mails") == 0) {
-    invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no mail of the queue matches\n");
+    invocation_->out() << (criteria_.IsEmpty() ? "the queue is empty\n" : "no queued mail matches\n");
     return kExitOk;
   }
   invocation_->Print(QueueTallyText(*tally, TerminalColumns(invocation_->out())));

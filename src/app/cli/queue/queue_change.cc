@@ -34,12 +34,13 @@ std::string MailCount(std::uint64_t count) {
 QueueChangeSubcommands::QueueChangeSubcommands(CLI::App* group, Invocation* invocation, QueueCriteria* criteria)
     : invocation_(invocation), criteria_(criteria) {
   static constexpr Control kControls[] = {
-      {"hold", "queue.hold", "Stop delivering mails until they are released", "held", "--sender @bulk.test"},
-      {"release", "queue.release", "Deliver the held recipients of mails now", "released", "--older-than 2h"},
-      {"requeue", "queue.requeue", "Try the waiting recipients of mails now", "requeued", "--destination x.test"},
-      {"flush", "queue.requeue", "Try all waiting mail now, or that which is named or matches", "requeued",
+      {"hold", "queue.hold", "Put messages on hold until they are released", "held", "--sender @bulk.test"},
+      {"release", "queue.release", "Release messages from hold or quarantine, and deliver them now", "released",
+       "--older-than 2h"},
+      {"requeue", "queue.requeue", "Retry deferred messages now", "requeued", "--destination x.test"},
+      {"flush", "queue.requeue", "Retry all deferred mail now, or only the selected messages", "requeued",
        "--destination x.test"},
-      {"remove", "queue.remove", "Remove mails, undelivered, for ever", "removed",
+      {"remove", "queue.remove", "Delete messages permanently without delivering them", "removed",
        "--recipient nobody@x.test --dry-run"},
   };
   for (const Control& control : kControls) Add(group, control);
@@ -49,19 +50,19 @@ void QueueChangeSubcommands::Add(CLI::App* group, const Control& control) {
   CLI::App* const command = group->add_subcommand(control.name, control.description);
   std::string examples =
       fmt::format("  posthorn queue {0} 80000001-2a\n  posthorn queue {0} {1}", control.name, control.example);
-  command->add_option("ID", ids_, "The mails' ids: the first column of `posthorn queue list`")->type_name("");
+  command->add_option("ID", ids_, "The queue ids: the first column of `posthorn queue list`")->type_name("");
   if (control.name == kFlush) {
     examples = "  posthorn queue flush\n" + examples;
   } else {
-    command->add_flag("--all", all_, "Every mail in the queue");
+    command->add_flag("--all", all_, "Select every message in the queue");
   }
   criteria_->AddTo(command);
-  command->add_flag("--dry-run", dry_run_, "Only tell how many mails it would change");
+  command->add_flag("--dry-run", dry_run_, "Only report how many messages would be changed");
   command->add_flag("--quiet", quiet_, "Show no progress");
   if (control.name == kRemove) {
     command->add_flag("--whole-mail", whole_mail_,
-                      "Remove also mails that other recipients, who do not match, wait for");
-    command->add_flag("--yes", yes_, "Do not ask for a confirmation");
+                      "Also remove messages that have other, non-matching recipients left");
+    command->add_flag("--yes", yes_, "Do not ask for confirmation");
   }
   command->footer("Examples:\n" + examples);
   invocation_->SetAction(command, [this, control] { return Change(control); });
@@ -73,8 +74,7 @@ int QueueChangeSubcommands::Change(const Control& control) {
   if (control.name == kFlush && ways == 0) all_ = true;
   if (ways > 1 || (ways == 0 && !all_)) {
     invocation_->Warn(
-        "posthorn: say which mails: by ID, by options such as --destination, or with --all; one of these ways; --help "
-        "tells more\n");
+        "posthorn: select mail in one way: by ID, by options such as --destination, or with --all; see --help\n");
     return kExitUsage;
   }
   if (control.name == kRemove && !yes_ && !dry_run_) {

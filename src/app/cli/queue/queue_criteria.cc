@@ -17,7 +17,7 @@ namespace {
 constexpr std::uint32_t kSecondsMax = 100u * 366 * 86'400;  // A hundred years.
 
 std::string CheckDuration(const std::string& text) {
-  return ParseDuration(text).has_value() ? "" : "\"" + text + "\" is no duration; give one as 90s, 5m, 2h or 3d";
+  return ParseDuration(text).has_value() ? "" : "\"" + text + "\" is not a duration; write it as 90s, 5m, 2h or 3d";
 }
 
 }  // namespace
@@ -37,21 +37,22 @@ std::optional<std::chrono::seconds> ParseDuration(std::string_view text) {
 
 void QueueCriteria::AddTo(CLI::App* command) {
   const auto add = [command](const char* name, std::string* value, const char* type, const char* description) {
-    return command->add_option(name, *value, description)->type_name(type)->group("Which mails (all must hold)");
+    return command->add_option(name, *value, description)->type_name(type)->group("Criteria (all must match)");
   };
-  add("--sender", &sender_, "ADDRESS", "Envelope sender; @x.test is a whole domain, * any text, <> the empty sender");
-  add("--recipient", &recipient_, "ADDRESS", "A recipient that does not have it yet; @x.test and * as above");
-  add("--destination", &destination_, "NAME", "Its domain, or what `queue list --by destination` shows; * as above");
+  add("--sender", &sender_, "ADDRESS", "Envelope sender; @x.test is a whole domain, * a wildcard, <> the null sender");
+  add("--recipient", &recipient_, "ADDRESS", "A recipient that is not yet delivered; @x.test and * as above");
+  add("--destination", &destination_, "NAME",
+      "A recipient domain, or a name from `queue list --by destination`; * as above");
   const auto add_choice = [&add](const char* name, std::string* value, const char* type,
                                  const std::vector<std::string>& choices, std::string_view meaning) {
     add(name, value, type, fmt::format("{}: {}", meaning, fmt::join(choices, ", ")).c_str())
         ->check(CLI::IsMember(choices));
   };
-  add_choice("--state", &state_, "STATE", admin::StateNames(), "A recipient's state (claimed: with a courier now)");
-  add_choice("--class", &class_, "CLASS", admin::ClassNames(), "How soon the mail goes");
-  add("--older-than", &older_than_, "DURATION", "In the queue for longer than this: 90s, 5m, 2h, 3d")
-      ->check(CheckDuration);
-  add("--newer-than", &newer_than_, "DURATION", "In the queue for less than this")->check(CheckDuration);
+  add_choice("--state", &state_, "STATE", admin::StateNames(), "A recipient's state (claimed: being delivered now)");
+  add_choice("--class", &class_, "CLASS", admin::ClassNames(),
+             "The priority class given by the filter; held is the quarantine");
+  add("--older-than", &older_than_, "DURATION", "Queued for longer than this: 90s, 5m, 2h, 3d")->check(CheckDuration);
+  add("--newer-than", &newer_than_, "DURATION", "Queued for less than this")->check(CheckDuration);
 }
 
 json::object QueueCriteria::ToArguments() const {

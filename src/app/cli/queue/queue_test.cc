@@ -161,7 +161,7 @@ TEST_F(QueueCommandsTest, ListsNoMoreThanAskedFor) {
 TEST_F(QueueCommandsTest, AnEmptyListSaysSo) {
   is_empty_ = true;
   EXPECT_EQ(RunPosthorn({"queue", "list"}).out, "the queue is empty\n");
-  EXPECT_EQ(RunPosthorn({"queue", "list", "--class", "bulk"}).out, "no mail of the queue matches\n");
+  EXPECT_EQ(RunPosthorn({"queue", "list", "--class", "bulk"}).out, "no queued mail matches\n");
   EXPECT_EQ(RunPosthorn({"queue", "list", "--json"}).out, "");
 }
 

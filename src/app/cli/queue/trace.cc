@@ -55,33 +55,35 @@ base::Result<base::WallTime> ParseMoment(const std::string& typed, base::WallTim
        {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%d", "%Y%m%d"}) {
     if (const auto time = ReadTime(text, format)) return *time;
   }
-  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is no time; give a duration as 90s, 5m, 2h or 3d, or a "
-                                                       "day as 2026-11-20, or a time as 2026-11-20T08:30",
+  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a time; give a duration as 90s, 5m, 2h or 3d, or "
+                                                       "a day as 2026-11-20, or a time as 2026-11-20T08:30",
                                                        Printable(text)));
 }
 
 TraceSubcommand::TraceSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const trace =
-      root->add_subcommand("trace", "What became of a mail: accepted, each attempt, where it is now");
+      root->add_subcommand("trace", "Trace a message: its acceptance, each delivery attempt, and where it is now");
   trace
       ->add_option(
           "WHAT", what_,
-          "The mail's id (of its Received field, the log, or `queue list`), or an address: its sender, From or a recipient")
+          "A message's id (from its Received field, the log or `queue list`), or a sender, From or recipient address")
       ->type_name("");
   trace
       ->add_option("--from", from_,
-                   "Its envelope sender or From address; x.test or @x.test is a whole domain, <> the empty sender")
+                   "Envelope sender or From address; x.test or @x.test is a whole domain, <> the null sender")
       ->type_name("ADDRESS");
   trace->add_option("--to", to_, "A recipient; x.test or @x.test is a whole domain")->type_name("ADDRESS");
-  trace->add_option("--subject", subject_, "A part of its subject, in any case")->type_name("TEXT");
-  trace->add_option("--since", since_, "Accepted since then: 2h (ago), 3d, 2026-11-20, 2026-11-20T08:30 (local time)")
+  trace->add_option("--subject", subject_, "Part of the subject, case-insensitive")->type_name("TEXT");
+  trace
+      ->add_option("--since", since_,
+                   "Accepted since this time: 2h (ago), 3d, 2026-11-20, 2026-11-20T08:30 (local time)")
       ->type_name("TIME");
-  trace->add_option("--until", until_, "Accepted before then")->type_name("TIME");
-  trace->add_option("--limit", limit_, "At most so many mails, the newest (default: 100)")
+  trace->add_option("--until", until_, "Accepted before this time")->type_name("TIME");
+  trace->add_option("--limit", limit_, "Maximum number of messages, newest first (default: 100)")
       ->type_name("COUNT")
       ->check(CLI::Range(std::uint32_t{1}, kEventsMax));
   trace->footer(
-      "All that is given must hold. The newest mail comes first.\n"
+      "All criteria must match. The newest message comes first.\n"
       "Examples:\n"
       "  posthorn trace 4f2a9c01d3e8b765\n"
       "  posthorn trace alice@example.test --since 2h\n"
@@ -142,11 +144,12 @@ void TraceSubcommand::Print(const json::object& answer) const {
              "  journalctl -u posthorn | grep -E ' (sender|recipient|mail)_refused '\n";
   }
   if (has_more) {
-    notes << fmt::format("\nthese are the newest {}, and there are more: give --limit, --until or a closer question\n",
+    notes << fmt::format("\nthese are the newest {}, and there are more: give --limit, --until or narrower criteria\n",
                          count);
   }
   if (const json::value* const silent = answer.if_contains("silent_nodes")) {
-    notes << fmt::format("\nthe nodes {} gave no history: what only they know is missing\n", json::serialize(*silent));
+    notes << fmt::format("\nthe nodes {} did not answer, so their part of the history is missing\n",
+                         json::serialize(*silent));
   }
 }
 

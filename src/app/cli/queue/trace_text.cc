@@ -32,7 +32,8 @@ std::string AcceptedText(const json::object& mail) {
   const std::string aliases = fmt::format("{}", fmt::join(TextsOf(mail, "aliases"), ", "));
   if (!aliases.empty()) text += " for " + aliases;
   if (const std::string account = TextOf(mail, "account"); !account.empty()) text += ", logged in as " + account;
-  if (const std::string about = TextOf(mail, "notice_about"); !about.empty()) text = "written: a notice about " + about;
+  if (const std::string about = TextOf(mail, "notice_about"); !about.empty())
+    text = "generated: a bounce or other DSN about " + about;
   text += fmt::format("; class {}, {}", TextOf(mail, "class"), ReadableBytes(NumberOf(mail, "bytes")));
   return text + (TextOf(mail, "path") == "direct" ? ", delivered at once" : ", queued");
 }
@@ -89,21 +90,21 @@ std::string AttemptText(const json::object& recipient) {
   if (!tls.empty()) text += fmt::format(" ({})", tls);
   if (const std::string answer = TextOf(recipient, "answer"); !answer.empty() && local.empty()) text += ": " + answer;
   if (state == "waiting") text += fmt::format("; next attempt in {}", DurationOf(recipient, "next_in_seconds"));
-  if (FlagOf(recipient, "sender_told")) text += "; its sender is told";
+  if (FlagOf(recipient, "sender_told")) text += "; its sender is notified";
   return text;
 }
 
 std::string EventLines(const json::object& event) {
   const std::string what = TextOf(event, "event");
-  if (what == "release_by_user") return Line(event, "released by who it is for");
-  if (what == "expire") return Line(event, "removed: it was held for filter.held_days");
+  if (what == "release_by_user") return Line(event, "released by its recipient");
+  if (what == "expire") return Line(event, "removed: it was quarantined for filter.held_days");
   if (what == "moved_to_junk") {
     return Line(event, fmt::format("{}: moved to Junk, still unread: {}", fmt::join(TextsOf(event, "accounts"), ", "),
                                    TextOf(event, "reason")));
   }
   if (what == "judged") {
     const std::string verdict = VerdictText(event);
-    return Line(event, verdict.empty() ? "not judged: the filter is off" : "verdict " + verdict);
+    return Line(event, verdict.empty() ? "not scanned: the filter is off" : "verdict " + verdict);
   }
   if (what != "attempt") {
     const std::string cls = TextOf(event, "class");
@@ -112,7 +113,7 @@ std::string EventLines(const json::object& event) {
   std::string lines;
   for (const json::object& recipient : RowsOf(event, "recipients")) lines += Line(event, AttemptText(recipient));
   if (const std::string notice = TextOf(event, "notice"); !notice.empty()) {
-    lines += Line(event, "notice " + notice + " queued");
+    lines += Line(event, "DSN " + notice + " queued");
   }
   return lines;
 }
@@ -123,7 +124,7 @@ std::string WaitText(const json::object& recipient) {
   const std::string destination = TextOf(recipient, "destination");
   if (!destination.empty()) text += " for " + destination;
   if (recipient.contains("paused_seconds")) {
-    return text + fmt::format("; that is paused for {}: {}", DurationOf(recipient, "paused_seconds"),
+    return text + fmt::format("; that destination is paused for {}: {}", DurationOf(recipient, "paused_seconds"),
                               TextOf(recipient, "pause_reason"));
   }
   const std::string answer = TextOf(recipient, "answer");
@@ -161,7 +162,7 @@ std::string TracedMailText(const json::object& mail) {
   text += "\n";
   if (mail.contains("header_from")) text += fmt::format("  From: {}\n", Printable(TextOf(mail, "header_from")));
   if (mail.contains("subject")) text += fmt::format("  Subject: {}\n", Printable(TextOf(mail, "subject")));
-  text += is_known ? Line(mail, AcceptedText(mail)) : std::string("  it was accepted before what the history has\n");
+  text += is_known ? Line(mail, AcceptedText(mail)) : std::string("  it was accepted before the history begins\n");
   if (const std::string verdict = VerdictText(mail); !verdict.empty()) text += Line(mail, "verdict " + verdict);
   for (const json::object& event : RowsOf(mail, "events")) text += EventLines(event);
   if (FlagOf(mail, "more_events")) text += "  (and more)\n";

@@ -33,13 +33,12 @@ bool IsFile(const std::string& path) {
 Result<std::string> CheckHostname(const std::string& text) {
   auto name = mail::CanonicalDomain(text, {.utf8 = true});
   if (name && name->contains('.') && !name->starts_with('[')) return name;
-  return Error(Errc::kInvalid,
-               "\"" + Printable(text) + "\" is no name that the DNS can have: write it as mx.example.org");
+  return Error(Errc::kInvalid, "\"" + Printable(text) + "\" is not a valid host name: write it as mx.example.org");
 }
 
 Result<std::string> CheckFile(const std::string& path) {
   if (path.starts_with('/') && IsFile(path)) return path;
-  return Error(Errc::kNotFound, "there is no file " + Printable(path) + ": write its whole path, from / on");
+  return Error(Errc::kNotFound, "there is no file " + Printable(path) + ": give an absolute path");
 }
 
 Result<std::string> CheckSmarthost(const std::string& text) {
@@ -69,7 +68,7 @@ Result<std::string> CheckVolumeSize(const std::string& text, std::uint64_t free_
                              node::FormatBytes(there)));
   }
   if (there != 0 || (bytes >= kVolumeBytesMin && bytes < free_bytes)) return node::FormatBytes(bytes);
-  return Error(Errc::kNoSpace, fmt::format("{} does not do: a volume needs 64MiB or more, and {} has {} free",
+  return Error(Errc::kNoSpace, fmt::format("{} is not possible: a volume needs 64MiB or more, and {} has {} free",
                                            Printable(text), node::NodeConfig().data_folder, ReadableBytes(free_bytes)));
 }
 
@@ -116,7 +115,7 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
   if (answers->smarthost.empty()) {
     answers->smarthost_user.clear();
   } else {
-    ASSIGN_OR_RETURN(answers->smarthost_user, questions.Ask({.text = "Your login there",
+    ASSIGN_OR_RETURN(answers->smarthost_user, questions.Ask({.text = "User name at the smarthost",
                                                              .proposal = answers->smarthost_user,
                                                              .given = given.smarthost_user,
                                                              .may_be_none = true,
@@ -128,7 +127,7 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
   }
   const std::string file = answers->smarthost_password_file;
   ASSIGN_OR_RETURN(answers->smarthost_password_file,
-                   questions.Ask({.text = "File with your password there",
+                   questions.Ask({.text = "File with the password at the smarthost",
                                   .proposal = file.empty() ? "/etc/posthorn/smarthost" : file,
                                   .given = given.smarthost_password_file,
                                   .check = CheckFile}));
@@ -138,7 +137,7 @@ Result<> AskForLogin(const Questions& questions, const SetupOptions& given, Setu
 Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
   std::string before = answers->smarthost;
   if (before.starts_with("smtp:")) before.erase(0, std::string_view("smtp:").size());
-  ASSIGN_OR_RETURN(answers->smarthost, questions.Ask({.text = "Smarthost that mail for others goes through",
+  ASSIGN_OR_RETURN(answers->smarthost, questions.Ask({.text = "Smarthost (relay host) for outgoing mail",
                                                       .proposal = before,
                                                       .given = given.smarthost,
                                                       .may_be_none = true,
@@ -148,7 +147,7 @@ Result<> AskForSmarthost(const Questions& questions, const SetupOptions& given, 
 
 Result<> AskForDnsLists(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
   if (given.dns_lists.empty()) questions.Introduce(DnsListOffers());
-  ASSIGN_OR_RETURN(answers->dns_lists, questions.Ask({.text = "DNS lists whose terms you accept, with commas",
+  ASSIGN_OR_RETURN(answers->dns_lists, questions.Ask({.text = "DNSBLs whose terms you accept, comma-separated",
                                                       .proposal = answers->dns_lists,
                                                       .given = given.dns_lists,
                                                       .may_be_none = true,
@@ -167,7 +166,7 @@ Result<std::string> CheckSetupAccount(const std::string& text) {
   if (address && !address->IsLiteral()) return address->CanonicalKey();
   // "example.org", "@example.org", "Alice Ape@example.org"
   const std::string domain = text.substr(text.rfind('@') + 1);
-  return Error(Errc::kInvalid, "\"" + Printable(text) + "\" is no address of an account: write it as you@" +
+  return Error(Errc::kInvalid, "\"" + Printable(text) + "\" is not a valid account address: write it as you@" +
                                    (CheckHostname(domain) ? Printable(domain) : "your-domain"));
 }
 
@@ -176,7 +175,7 @@ Result<SetupAnswers> AskForAnswers(const Questions& questions, const SetupOption
   answers.has_ipv6 = HasIpv6();
   const std::string domain = answers.account.substr(answers.account.rfind('@') + 1);
   ASSIGN_OR_RETURN(answers.hostname,
-                   questions.Ask({.text = "Host name of this server, as the DNS has it",
+                   questions.Ask({.text = "Host name of this server in the DNS",
                                   .proposal = answers.hostname.empty() ? ProposeHostname(domain) : answers.hostname,
                                   .given = given.hostname,
                                   .check = CheckHostname}));

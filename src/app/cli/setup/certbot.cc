@@ -54,7 +54,7 @@ Result<std::string> ObtainLineage(const std::string& hostname) {
   if (!Succeeds(
           {"certbot", "certonly", "--standalone", "--keep-until-expiring", "--reuse-key", "-d", hostname.c_str()})) {
     return Error(Errc::kIo,
-                 "certbot got no certificate: it must be installed (`apt install certbot`), the DNS must lead " +
+                 "certbot got no certificate: it must be installed (`apt install certbot`), the DNS must point " +
                      hostname + " to this machine, and port 80 must be open and unused");
   }
   if (auto obtained = FindLineage(hostname)) return *std::move(obtained);

@@ -76,7 +76,7 @@ base::Result<> RestartUnit() {
   const std::string why = LastStatus();
   return base::Error(base::Errc::kIo,
                      "the node does not start: " + (why.empty() ? "`journalctl -u posthorn -n 20` says why" : why) +
-                         "; mend that and run this again");
+                         "; fix that and run this again");
 }
 
 bool Succeeds(std::initializer_list<const char*> command) {

@@ -84,14 +84,15 @@ std::string PortsText(const node::NodeConfig& config) {
 
 SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const command = root->add_subcommand(
-      "setup", "Set up a new node: its configuration, its start, its first account; asks what it has to know");
+      "setup", "Set up a new node interactively: write the configuration, start it, create the first account");
   AddOptions(command);
   command->footer(
-      "Examples:\n  posthorn setup alice@example.org\n"
+      "Examples:\n"
+      "  posthorn setup alice@example.org\n"
       "  posthorn setup alice@example.org --hostname mx.example.org --volume-size 40GiB --password-stdin < password\n"
       "  posthorn setup --certbot\n"
-      "Run it again after an interruption: it goes on where it was. With an option it changes that answer.\n"
-      "Exit code 75: all is written, and the node has to be started for the account.");
+      "After an interruption, run it again to resume. To change an answer, give its option.\n"
+      "Exit code 75: the configuration is written; start the node and run this again to create the account.");
   invocation->SetAction(command, [this] { return Run(); });
 }
 
@@ -101,22 +102,22 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
   const auto text = [command](const char* name, std::string* value, const char* meaning, const char* type) {
     command->add_option(name, *value, meaning)->type_name(type);
   };
-  text("--hostname", &given_.hostname, "The name by which other servers know this machine", "NAME");
-  text("--volume-size", &given_.volume_size, "How much disk space all mail gets; it can grow later", "SIZE");
-  text("--certificate", &given_.certificate, "Its certificate with the chain, PEM", "FILE");
-  text("--key", &given_.key, "The key of the certificate, PEM", "FILE");
-  command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the DNS has the host name")
+  text("--hostname", &given_.hostname, "The fully qualified host name of this server", "NAME");
+  text("--volume-size", &given_.volume_size, "Disk space for all mail; the volume can grow later", "SIZE");
+  text("--certificate", &given_.certificate, "TLS certificate with its chain, in PEM format", "FILE");
+  text("--key", &given_.key, "Private key of the certificate, in PEM format", "FILE");
+  command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the host name is in the DNS")
       ->excludes("--certificate", "--key");
-  text("--smarthost", &given_.smarthost, "The server that all mail for others goes through", "HOST[:PORT]");
-  text("--smarthost-user", &given_.smarthost_user, "The login there", "NAME");
-  text("--smarthost-password-file", &given_.smarthost_password_file, "The file whose first line is the password there",
-       "FILE");
-  text("--dns-lists", &given_.dns_lists, "The DNS lists whose terms you accept, of spamhaus,spamcop,dnswl; or none",
-       "NAMES");
+  text("--smarthost", &given_.smarthost, "Relay host (smarthost) for all outgoing mail", "HOST[:PORT]");
+  text("--smarthost-user", &given_.smarthost_user, "User name at the relay host", "NAME");
+  text("--smarthost-password-file", &given_.smarthost_password_file,
+       "File whose first line is the password at the relay host", "FILE");
+  text("--dns-lists", &given_.dns_lists,
+       "DNSBLs to use, whose terms you accept: any of spamhaus,spamcop,dnswl, or none", "NAMES");
   command->add_flag("--password-stdin", password_stdin_,
                     "Read the account's password from the first line of standard input, and ask nothing");
   command->add_flag("--no-start", starts_not_, "Write the configuration only");
-  command->add_flag("--force", forces_, "Write it anew though somebody has edited it; the old one is kept beside it");
+  command->add_flag("--force", forces_, "Overwrite an edited configuration; the old file is kept beside it");
 }
 
 int SetupSubcommand::Run() {
@@ -148,14 +149,14 @@ Result<> SetupSubcommand::SetUp() {
   if (!starts_not_ && by_systemd && !(is_written && is_running)) RETURN_IF_ERROR(StartNode(is_running));
   if (needs_account) RETURN_IF_ERROR(AddAccount(password));
   if (will_run) AddSigningKey();
-  if (!is_written && will_run && !by_systemd) Say("The node has to be started anew for its new configuration.");
+  if (!is_written && will_run && !by_systemd) Say("The node must be restarted to use the new configuration.");
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
   TellWhatIsLeft(config);
   TellWarnings();  // Last, because some refer to the DNS records above.
-  if (starts_not_) Say("Run `posthorn setup " + account_ + "` again to start the node and to make the account.");
+  if (starts_not_) Say("Run `posthorn setup " + account_ + "` again to start the node and create the account.");
   if (will_run || starts_not_) return {};
-  return Error(Errc::kClosed, fmt::format("the node does not run yet: start it with `posthorn serve --config {}`, then "
-                                          "run this again, which makes the account",
+  return Error(Errc::kClosed, fmt::format("the node is not running yet: start it with `posthorn serve --config {}`, "
+                                          "then run this again, to create the account",
                                           path));
 }
 
@@ -168,10 +169,10 @@ Result<> SetupSubcommand::GetCertificate() {
   if (config->domains.empty() || account_.empty()) {
     return Error(
         Errc::kInvalid,
-        "run `posthorn setup you@your-domain` first, and make the DNS records that it prints: certbot needs them");
+        "run `posthorn setup you@your-domain` first, and create the DNS records that it prints: certbot needs them");
   }
   if (!given_.hostname.empty() && given_.hostname != config->HostName()) {
-    return Error(Errc::kInvalid, "change the host name first, and make its DNS records: certbot needs them");
+    return Error(Errc::kInvalid, "change the host name first, and create its DNS records: certbot needs them");
   }
   ASSIGN_OR_RETURN(const std::string name, SetUpCertbot(config->HostName()));
   Say(fmt::format("Using certbot's certificate {}. Its renewals keep the key, and are copied to {}.", name,
@@ -192,15 +193,13 @@ Result<SetupSubcommand::Before> SetupSubcommand::LookAtConfig() const {
   }
   const auto config = node::ParseConfig(text, path);
   if (!config) {
-    return Error(Errc::kInvalid, config.error().message() + "; correct that, or write the file anew with --force");
+    return Error(Errc::kInvalid, config.error().message() + "; correct that, or overwrite the file with --force");
   }
   const std::string domain = account_.substr(account_.rfind('@') + 1);
   if (std::ranges::count(config->domains, domain) > 0) return Before{.text = std::move(text), .is_own = true};
-  return Error(
-      Errc::kExists,
-      fmt::format("{} does not serve {}: add that to mail.domains there, reload, and run this again; or write it "
-                  "anew with --force, which keeps the old one beside it",
-                  path, domain));
+  return Error(Errc::kExists, fmt::format("{} does not serve {}: add that to mail.domains there, reload, and run this "
+                                          "again; or overwrite it with --force, which keeps the old one beside it",
+                                          path, domain));
 }
 
 Result<std::string> SetupSubcommand::Compose(const Before& before) const {
@@ -225,7 +224,7 @@ Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
                              "into it, each under its section if the file has that already:\n\n{}",
                              path, mail::Trim(lines)));
   }
-  Say(path + " stays as it is, for it is not as this command would write it.");
+  Say(path + " is left unchanged, because it differs from what this command would write.");
   const bool is_given = !given_.certificate.empty();
   if (!is_given && !HasHookedCertificate()) return own;
   const auto filled =
@@ -303,7 +302,9 @@ Result<> SetupSubcommand::CheckCandidate(const std::string& path) const {
       refused += '\n' + Printable(problem.ToString());
     }
   }
-  if (!refused.empty()) return Error(Errc::kInvalid, "nothing was written, for the node could not serve it:" + refused);
+  if (!refused.empty())
+    return Error(Errc::kInvalid,
+                 "nothing was written, because the node could not start with this configuration:" + refused);
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(path));
   std::ranges::move(node::ConfigWarnings(config), std::back_inserter(warnings));
   for (const routing::Problem& warning : warnings) Say("warning: " + warning.ToString());
@@ -311,7 +312,7 @@ Result<> SetupSubcommand::CheckCandidate(const std::string& path) const {
 }
 
 Result<> SetupSubcommand::StartNode(bool is_running) const {
-  Say(is_running ? "Starting the node anew." : "Starting the node; the first start makes the volume.");
+  Say(is_running ? "Restarting the node." : "Starting the node; the first start creates the volume.");
   RETURN_IF_ERROR(RestartUnit());
   ASSIGN_OR_RETURN(const node::NodeConfig config, node::LoadConfig(invocation_->ConfigPath()));
   Say("Started: " + PortsText(config));
@@ -327,14 +328,14 @@ Result<> SetupSubcommand::AddAccount(const std::string& password) const {
     return {};
   }
   RETURN_IF_ERROR(made);
-  Say("Made the account " + account_ + (GetsMailToRoot() ? "; it also gets mail to postmaster and root." : "."));
+  Say("Created the account " + account_ + (GetsMailToRoot() ? "; it also gets mail to postmaster and root." : "."));
   return {};
 }
 
 // Without one mail leaves all the same, so a failure does not end the setup.
 void SetupSubcommand::AddSigningKey() const {
   const auto added = AddMissingDkimKey(*invocation_, account_.substr(account_.rfind('@') + 1));
-  if (!added) Say("warning: there is no key yet that signs mail (DKIM): " + added.error().message());
+  if (!added) Say("warning: there is no DKIM signing key yet: " + added.error().message());
 }
 
 // An /etc/aliases of a former mail server may say something else.
@@ -365,7 +366,7 @@ void SetupSubcommand::TellWhatIsLeft(const node::NodeConfig& config) const {
   }
   invocation_->out() << '\n'
                      << DnsInstructions(config, KnownAddresses(config))
-                     << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail program:\n  login            "
+                     << DkimInstructions(AskForDkimRecords(*invocation_)) << "\nIn a mail client:\n  login            "
                      << account_ << "\n  IMAP server      " << host << ", " << PortText(imap) << "\n  outgoing server  "
                      << host << ", " << PortText(submission) << '\n';
   TellOfCertificate(config);
@@ -385,7 +386,7 @@ void SetupSubcommand::TellWarnings() const {
 void SetupSubcommand::TellOfCertificate(const node::NodeConfig& config) const {
   if (!config.tls_certificate.empty()) return;
   invocation_->out() << '\n';
-  Say("There is no certificate yet, so mail programs will warn. Once the DNS has " + config.HostName() +
+  Say("There is no certificate yet, so mail clients will warn. Once the DNS has " + config.HostName() +
       ", `posthorn setup --certbot` gets one and installs the hook for its renewals.");
 }
 

@@ -102,7 +102,7 @@ async::Task<Dmarc> Evaluation::Check(std::string author) {
   Dmarc dmarc{.domain = author};
   const auto failed = [&dmarc](const Error& error) {
     dmarc.state = Dmarc::State::kTempError;
-    dmarc.detail = fmt::format("the DNS does not say now what {} asks for: {}", dmarc.domain, error.message());
+    dmarc.detail = fmt::format("the DMARC policy of {} could not be looked up: {}", dmarc.domain, error.message());
     return dmarc;
   };
   // Most authors have a record of their own, and then the domains above may not matter.
@@ -118,7 +118,7 @@ async::Task<Dmarc> Evaluation::Check(std::string author) {
   }
   const PublishedRecord* const published = RecordFor(author, found);
   if (published == nullptr || published->record.is_void) {
-    dmarc.detail = fmt::format("{} takes no part in DMARC", author);
+    dmarc.detail = fmt::format("{} has no DMARC record", author);
     co_return dmarc;
   }
   dmarc.policy_domain = published->domain;
@@ -136,14 +136,14 @@ async::Task<Dmarc> Evaluation::Check(std::string author) {
   dmarc.policy = co_await FindPolicy(author, published);
   if (dmarc.is_spf_aligned || dmarc.is_dkim_aligned) {
     dmarc.state = Dmarc::State::kPass;
-    dmarc.detail = fmt::format("{} for {}",
-                               !dmarc.is_dkim_aligned  ? "SPF vouches"
-                               : !dmarc.is_spf_aligned ? "DKIM vouches"
-                                                       : "SPF and DKIM vouch",
+    dmarc.detail = fmt::format("{} {}",
+                               !dmarc.is_dkim_aligned  ? "SPF authenticates"
+                               : !dmarc.is_spf_aligned ? "DKIM authenticates"
+                                                       : "SPF and DKIM authenticate",
                                author);
   } else if (uncertain.has_value()) {
     dmarc.state = Dmarc::State::kTempError;
-    dmarc.detail = fmt::format("the DNS does not say now whether {} vouches for {}", *uncertain, author);
+    dmarc.detail = fmt::format("a DNS failure leaves open whether {} is aligned with {}", *uncertain, author);
   } else {
     dmarc.state = Dmarc::State::kFail;
     dmarc.detail = DescribeFailure(dmarc);
@@ -156,7 +156,7 @@ async::Task<Dmarc> Evaluation::CheckWithin(std::string author, std::chrono::mill
   if (dmarc.has_value()) co_return *std::move(dmarc);
   co_return Dmarc{.state = Dmarc::State::kTempError,
                   .domain = author,
-                  .detail = fmt::format("the DNS does not say in time what {} asks for", author)};
+                  .detail = fmt::format("the DMARC policy of {} could not be looked up in time", author)};
 }
 
 async::Task<Result<bool>> Evaluation::IsAligned(const Identifier* identifier, std::string author,
@@ -208,8 +208,8 @@ std::vector<Identifier> IdentifiersOf(const DmarcQuestion& question) {
 std::string DescribeFailure(const Dmarc& dmarc) {
   const std::string_view wish = dmarc.policy == Dmarc::Policy::kReject       ? "asks to reject such mail"
                                 : dmarc.policy == Dmarc::Policy::kQuarantine ? "asks to treat such mail as suspect"
-                                                                             : "asks for nothing then";
-  return fmt::format("neither SPF nor DKIM vouches for {}, and {} {}", dmarc.domain, dmarc.policy_domain, wish);
+                                                                             : "asks for no action";
+  return fmt::format("neither SPF nor DKIM authenticates {}, and {} {}", dmarc.domain, dmarc.policy_domain, wish);
 }
 
 }  // namespace

@@ -71,16 +71,16 @@ TEST_F(DmarcTest, SaysWhyInASentence) {
   Publish("watching.com", "p=none");
   const Spf spf = SpfOf(Spf::State::kPass, "example.com");
   const std::vector<DkimResult> dkim{DkimOf(DkimResult::State::kPass, "example.com")};
-  EXPECT_EQ(Check("a@example.com", spf).detail, "SPF vouches for example.com");
-  EXPECT_EQ(Check("a@example.com", {}, dkim).detail, "DKIM vouches for example.com");
-  EXPECT_EQ(Check("a@example.com", spf, dkim).detail, "SPF and DKIM vouch for example.com");
+  EXPECT_EQ(Check("a@example.com", spf).detail, "SPF authenticates example.com");
+  EXPECT_EQ(Check("a@example.com", {}, dkim).detail, "DKIM authenticates example.com");
+  EXPECT_EQ(Check("a@example.com", spf, dkim).detail, "SPF and DKIM authenticate example.com");
   EXPECT_EQ(Check("a@x.example.com").detail,
-            "neither SPF nor DKIM vouches for x.example.com, and example.com asks to reject such mail");
+            "neither SPF nor DKIM authenticates x.example.com, and example.com asks to reject such mail");
   EXPECT_EQ(Check("a@mild.com").detail,
-            "neither SPF nor DKIM vouches for mild.com, and mild.com asks to treat such mail as suspect");
+            "neither SPF nor DKIM authenticates mild.com, and mild.com asks to treat such mail as suspect");
   EXPECT_EQ(Check("a@watching.com").detail,
-            "neither SPF nor DKIM vouches for watching.com, and watching.com asks for nothing then");
-  EXPECT_EQ(Check("a@silent.com").detail, "silent.com takes no part in DMARC");
+            "neither SPF nor DKIM authenticates watching.com, and watching.com asks for no action");
+  EXPECT_EQ(Check("a@silent.com").detail, "silent.com has no DMARC record");
   EXPECT_EQ(Check("root").detail, "the mail shows no domain as its author's");
 }
 

@@ -32,7 +32,7 @@ Result<KeyRecord> KeyRecord::Parse(std::string_view text) {
   }
   const auto key = tags->Find("p");
   if (!key.has_value()) return Error(Errc::kInvalid, "the key record has no key");
-  if (key->empty()) return Error(Errc::kNotFound, "the key was withdrawn");
+  if (key->empty()) return Error(Errc::kNotFound, "the key was revoked");
   KeyRecord record;
   ASSIGN_OR_RETURN(record.type, ReadType(*tags));
   if (!HasPart(tags->Find("h").value_or("sha256"), ':', "sha256")) {

@@ -65,7 +65,7 @@ std::string Describe(const Spf& spf, std::string_view client, std::string_view w
     case Spf::State::kSoftFail:
       return fmt::format("{} probably does not let {} send its mail ({})", spf.domain, client, why);
     case Spf::State::kTempError:
-      return fmt::format("the DNS does not say now which hosts send mail of {}: {}", spf.domain, why);
+      return fmt::format("the SPF record of {} could not be looked up: {}", spf.domain, why);
     case Spf::State::kPermError:
       return fmt::format("the SPF record of {} is wrong: {}", spf.domain, why);
   }

@@ -78,7 +78,7 @@ TEST_F(SpfTest, AsksNoMoreAfterItsDeadline) {
       {.client_ip = "192.0.2.1", .helo = "x", .sender = "ann@slow.test", .deadline = std::chrono::milliseconds(0)});
   EXPECT_EQ(spf.state, Spf::State::kTempError);
   EXPECT_EQ(spf.detail,
-            "the DNS does not say now which hosts send mail of slow.test: there was no time left to ask for slow.test");
+            "the SPF record of slow.test could not be looked up: there was no time left to ask for slow.test");
   EXPECT_TRUE(resolver_.asked().empty());
 }
 

@@ -15,7 +15,7 @@ using base::Result;
 
 void NoteConfigTrouble(std::string* trouble, std::string now) {
   if (std::exchange(*trouble, now) == now || now.empty()) return;
-  base::LogError("cluster_config_failed", {{"why", now}, {"do", "mend that, and reload"}});
+  base::LogError("cluster_config_failed", {{"why", now}, {"do", "fix that, and reload"}});
 }
 
 ConfigSubscriber::ConfigSubscriber(const SharedConfigWorld* world, const OwnConfig* own)
@@ -73,7 +73,7 @@ Task<Result<ConfigChanges>> ConfigSubscriber::PutInForce(NodeConfig own) {
     next = co_await Prepare(own, std::move(others));
     if (!next || !co_await world_->check(*next)) continue;
     left_out = item->first;
-    trouble = fmt::format("this node goes by its own {}, since it cannot use the cluster's: {}", left_out,
+    trouble = fmt::format("this node uses its own {}, since it cannot use the cluster's: {}", left_out,
                           changes.error().message());
     changes = co_await world_->put_in_force(*next);
   }

@@ -135,7 +135,7 @@ void SharedConfig::TellDifferences() {
   base::LogWarning(
       "cluster_config_differs",
       {{"keys", fmt::format("{}", fmt::join(names, ","))},
-       {"note", "this node goes by what the cluster has, not by its own files"},
+       {"note", "this node uses the cluster's configuration, not its own files"},
        {"do", "copy the values of `posthorn cluster config` and reload, or run `posthorn cluster share`"}});
 }
 
