@@ -19,9 +19,7 @@ cp "$(dirname "$program")/posthorn-raft.so" "$tree/staged/"
 cp packaging/posthorn.toml "$tree/staged/"
 cp -r packaging/fail2ban "$tree/staged/"
 cp packaging/systemd/posthorn.service "$tree/debian/posthorn.service"
-for page in backup cli cluster configuration disk-failure dkim file-systems filter forwarding load-balancer metrics moving-mail operations protocols tls-between-servers; do
-  cp "docs/$page.md" "$tree/staged/docs/"
-done
+cp -r docs/benchmarks.md docs/guide docs/reference "$tree/staged/docs/"
 "$program" man "$tree/staged/man"
 cat >"$tree/debian/changelog" <<CHANGELOG
 posthorn ($version) unstable; urgency=medium

@@ -1,4 +1,4 @@
-// Privileges: what a node that root started gives up, and to whom. docs/operations.md, "Whom the node runs as"
+// Privileges: what a node that root started gives up, and to whom. docs/reference/system.md, "Privileges"
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // ServiceNotifier: tells systemd how the node does (sd_notify(3)), in a few lines of our own: one datagram a message to
-// the socket that $NOTIFY_SOCKET names. docs/operations.md, "systemd"
+// the socket that $NOTIFY_SOCKET names. docs/reference/system.md, "systemd"
 #pragma once
 
 #include <chrono>

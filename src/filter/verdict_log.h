@@ -1,4 +1,4 @@
-// What the log says of a verdict (docs/operations.md).
+// What the log says of a verdict (docs/reference/log-events.md).
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// The header fields that tell a filter's verdict to mail programs, and to us when we look again (docs/filter.md). Pure
-// functions.
+// The header fields that tell a filter's verdict to mail programs, and to us when we look again
+// (docs/reference/filter.md). Pure functions.
 #pragma once
 
 #include <optional>

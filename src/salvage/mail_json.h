@@ -1,4 +1,4 @@
-// What stands beside a rescued mail, as JSON. docs/disk-failure.md, "The files of a rescue".
+// What stands beside a rescued mail, as JSON. docs/reference/recovery.md, "Rescued files".
 #pragma once
 
 #include <cstdint>

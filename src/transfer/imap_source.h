@@ -1,4 +1,4 @@
-// ImapSource: a running IMAP server (RFC 3501) as a source of mail. docs/moving-mail.md.
+// ImapSource: a running IMAP server (RFC 3501) as a source of mail. docs/reference/import-export.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// MaildirSource: a Maildir with its folders, as Dovecot, Courier and others keep it. docs/moving-mail.md.
+// MaildirSource: a Maildir with its folders, as Dovecot, Courier and others keep it. docs/reference/import-export.md.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // MaildirTarget: a Maildir with its folders, as Dovecot reads it: UIDs, flags, keywords, dates.
-// docs/moving-mail.md, "posthorn export maildir".
+// docs/reference/import-export.md, "posthorn export".
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// MboxSource: one mbox file as one mailbox. docs/moving-mail.md.
+// MboxSource: one mbox file as one mailbox. docs/reference/import-export.md.
 #pragma once
 
 #include <string>

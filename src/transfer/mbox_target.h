@@ -1,5 +1,5 @@
 // MboxTarget: mbox files (mboxrd) with what Dovecot and c-client keep in them: UIDs, flags, keywords.
-// docs/moving-mail.md.
+// docs/reference/import-export.md.
 #pragma once
 
 #include <set>

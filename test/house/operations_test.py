@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""docs/operations.md says of every event that the program logs as a warning or an error what it means, and leads clients to ports that the
-package's configuration has keys for."""
+"""docs/reference/log-events.md says of every event that the program logs as a warning or an error what it means, and
+docs/guide/install.md leads clients to ports that the package's configuration has keys for."""
 
 import pathlib
 import re
@@ -28,20 +28,20 @@ def ports_without_key(page):
 
 
 def main():
-    page = (ROOT / "docs/operations.md").read_text()
+    page = (ROOT / "docs/reference/log-events.md").read_text()
     found = events()
     missing = {event: path for event, path in found.items() if f"`{event}`" not in page}
     for event, path in missing.items():
-        print(f"docs/operations.md, \"What the log says\", lacks {event} ({path})")
+        print(f"docs/reference/log-events.md lacks {event} ({path})")
     if len(found) < 20:
         print(f"only {len(found)} events found: this test reads the sources wrongly")
         return 1
-    ports = ports_without_key(page)
+    ports = ports_without_key((ROOT / "docs/guide/install.md").read_text())
     for port in ports:
-        print(f"docs/operations.md has an SRV record for port {port}, which packaging/posthorn.toml does not know")
+        print(f"docs/guide/install.md has an SRV record for port {port}, which packaging/posthorn.toml does not know")
     if missing or ports:
         return 1
-    print(f"docs/operations.md explains {len(found)} events")
+    print(f"docs/reference/log-events.md explains {len(found)} events")
     return 0
 
 

@@ -1,4 +1,4 @@
-// ClusterPages: the cluster in a browser: /cluster, and what it asks for. docs/cluster.md, "Watching it".
+// ClusterPages: the cluster in a browser: /cluster, and what it asks for. docs/reference/cluster.md, "Status".
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// posthorn backup|restore. docs/backup.md
+// posthorn backup|restore. docs/guide/backup.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// posthorn mffs repair: makes a damaged volume one that a node starts on. docs/disk-failure.md
+// posthorn mffs repair: makes a damaged volume one that a node starts on. docs/reference/recovery.md
 #pragma once
 
 #include <cstdint>

@@ -96,7 +96,7 @@ int PrintStatus(const Invocation& invocation, const json::object& status) {
       ReadableBytes(NumberOf(status, "bytes_read")), NumberOf(status, "passes_ended"),
       exit_code == kExitOk
           ? "no bad sector"
-          : fmt::format("{} BAD SECTORS, {} records lost: move the volume to a good disk (docs/disk-failure.md)",
+          : fmt::format("{} BAD SECTORS, {} records lost: move the volume to a good disk (docs/guide/backup.md)",
                         NumberOf(status, "bad_sectors"), NumberOf(status, "lost_records"))));
   return exit_code;
 }

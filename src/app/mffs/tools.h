@@ -1,4 +1,4 @@
-// posthorn mffs check|rescue: tools that save mail, on volumes that no node has open. docs/disk-failure.md
+// posthorn mffs check|rescue: tools that save mail, on volumes that no node has open. docs/reference/recovery.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// posthorn import maildir|mbox|imap and posthorn export maildir|mbox. docs/moving-mail.md
+// posthorn import maildir|mbox|imap and posthorn export maildir|mbox. docs/reference/import-export.md
 #pragma once
 
 #include <functional>

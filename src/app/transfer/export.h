@@ -1,4 +1,4 @@
-// ExportRun: writes the mail of an account of a running node to a target. docs/moving-mail.md.
+// ExportRun: writes the mail of an account of a running node to a target. docs/reference/import-export.md.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // ImportLessons: chooses the imported mails that the filter learns from, and has the node learn them.
-// docs/moving-mail.md, "The filter learns from it"
+// docs/reference/import-export.md, "Spam training"
 #pragma once
 
 #include <cstddef>

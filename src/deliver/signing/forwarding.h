@@ -1,5 +1,5 @@
 // Forwarding: mail from outside that an address of ours leads to another server. Its sender's domain does not let us
-// send (SPF), so it leaves with a sender of ours, by which a notice of failure finds back. docs/forwarding.md
+// send (SPF), so it leaves with a sender of ours, by which a notice of failure finds back. docs/reference/delivery.md
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The points of a mail that was sent to a spam trap, or that is like mail which was reported. They are enough for Junk
-// whatever else the filter finds, and never hold a mail. Pure functions. docs/filter.md, "Campaigns"
+// whatever else the filter finds, and never hold a mail. Pure functions. docs/reference/filter.md, "Campaigns"
 #pragma once
 
 #include <string_view>

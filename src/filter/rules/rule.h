@@ -1,4 +1,4 @@
-// Rule: one line of the operator's own rules (docs/filter.md, "Rules of your own").
+// Rule: one line of the operator's own rules (docs/reference/filter-rules.md, "Custom rules").
 #pragma once
 
 #include <cstdint>

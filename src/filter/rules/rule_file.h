@@ -1,4 +1,5 @@
-// The file of the operator's own rules: one a line, "NAME POINTS PLACE PATTERN" (docs/filter.md, "Rules of your own").
+// The file of the operator's own rules: one a line, "NAME POINTS PLACE PATTERN" (docs/reference/filter-rules.md,
+// "Custom rules").
 #pragma once
 
 #include <cstddef>

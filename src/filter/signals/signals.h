@@ -1,5 +1,5 @@
 // Signals: marks of sender, links and build that today's spam has and the mail of shops and people seldom has. Each is
-// a named reason (docs/filter-signals.md). None looks at the language or script of a mail.
+// a named reason (docs/reference/filter-scores.md). None looks at the language or script of a mail.
 //
 // Any one of them also occurs in some good mail, so none reaches Junk alone.
 #pragma once

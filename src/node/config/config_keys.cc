@@ -194,7 +194,7 @@ std::vector<ConfigKey> SubmissionKeys() {
   };
 }
 
-// Thresholds and steps of the spam filter. docs/filter.md
+// Thresholds and steps of the spam filter. docs/reference/filter.md
 std::vector<ConfigKey> FilterTableKeys() {
   return {
       {"filter.enabled", &C::filter_enabled,
@@ -309,7 +309,7 @@ std::vector<ConfigKey> FilterPolicyKeys() {
   };
 }
 
-// Mail from outside that an address of ours leads to another server. docs/forwarding.md
+// Mail from outside that an address of ours leads to another server. docs/reference/delivery.md
 std::vector<ConfigKey> ForwardKeys() {
   return {
       {"forward.rewrite_sender", &C::forward_rewrite_sender,

@@ -48,7 +48,7 @@ std::optional<VolumeSpaceRisk> AssessVolumeSpace(const std::string& path, const 
           .needs_action = true,
           .text = fmt::format("{} is on btrfs without the NOCOW attribute: overwrites take new space until the disk is "
                               "full and the volume becomes read-only. Stop the node and copy the volume into an empty "
-                              "file that has `chattr +C`, as docs/file-systems.md shows",
+                              "file that has `chattr +C`, as docs/reference/system.md shows",
                               path)};
     case mffs::CopyOnWrite::kAlways: {
       // Overwritten blocks are freed a little later. ZFS asks for the same tenth when it checks a fallocate().

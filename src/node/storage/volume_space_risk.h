@@ -1,4 +1,4 @@
-// What to tell the operator about a volume whose file system copies on write. docs/file-systems.md
+// What to tell the operator about a volume whose file system copies on write. docs/reference/system.md
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What other filters change of a mail before it is stored (docs/filter.md, "Other filters").
+// What other filters change of a mail before it is stored (docs/reference/filter-rules.md, "External filters").
 #include <algorithm>
 #include <utility>
 

@@ -218,7 +218,7 @@ def with_copy_on_write(target, backup):
         expect("chattr +C" in checked.stdout + checked.stderr, f"config check says {checked}")
         node.stop()
 
-        # The commands of docs/file-systems.md.
+        # The commands of docs/reference/system.md.
         run("sh", "-ec", 'cd "$0"; touch volume.new; chattr +C volume.new; cp --reflink=never --sparse=never -p volume.mffs volume.new;'
                          "sync volume.new; mv volume.new volume.mffs", target)
         node.start()

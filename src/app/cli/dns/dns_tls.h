@@ -1,4 +1,4 @@
-// What `posthorn dns` says of MTA-STS and TLS reports: docs/tls-between-servers.md
+// What `posthorn dns` says of MTA-STS and TLS reports: docs/reference/delivery.md
 #pragma once
 
 #include <string>

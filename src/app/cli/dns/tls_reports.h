@@ -1,4 +1,4 @@
-// posthorn tls-reports: what other servers have reported of TLS with this one. docs/tls-between-servers.md
+// posthorn tls-reports: what other servers have reported of TLS with this one. docs/reference/delivery.md
 #pragma once
 
 #include <string>
