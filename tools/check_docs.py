@@ -13,6 +13,7 @@ or the word open, where nothing shows the claim yet.
 
 In all pages, every test case in backquotes exists, and every link to a file of the checkout leads somewhere.
 In the sources, what is cited as docs/PAGE.md, "Heading" exists.
+The guide has a heading for each term that administrators search for, stays short, and links to no design page.
 
 Usage: check_docs.py [CHECKOUT]
 Prints one line a fault; exit code 1 if there is one.
@@ -25,6 +26,11 @@ import sys
 SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__"}
 SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
 CLAIMS = "ARCHITECTURE.md"
+GUIDE = "docs/guide"
+GUIDE_WORDS_MAX = 13_000
+GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "allowlist", "blocklist", "greylisting", "quarantine",
+               "false positive", "rate limit", "bounce", "brute force", "migration", "Prometheus", "replication", "failover", "quorum",
+               "rolling upgrade", "troubleshooting")
 
 
 class Checkout:
@@ -158,11 +164,25 @@ def check_citations(checkout):
     return faults
 
 
+def check_guide(checkout):
+    """Terms that no heading of the guide contains, links from the guide into the design pages, and a guide that has grown too long."""
+    text = "\n".join(page.read_text() for page in sorted((checkout.root / GUIDE).glob("*.md")))
+    prose = re.sub(r"```.*?```", "", text, flags=re.DOTALL)  # A comment in an example looks like a heading.
+    headings = "\n".join(re.findall(r"^#+ (.*)$", prose, re.MULTILINE)).lower()
+    faults = [f'{GUIDE}: no heading contains "{term}"' for term in GUIDE_TERMS if term.lower() not in headings]
+    design_links = re.findall(r"\]\((\.\./(?:design|decisions)\b[^)]*)", text)
+    faults += [f"{GUIDE}: give the fact instead of a link to {link}" for link in design_links]
+    words = len(text.split())
+    if words > GUIDE_WORDS_MAX:
+        faults.append(f"{GUIDE} has {words} words, more than {GUIDE_WORDS_MAX}: move details to docs/reference")
+    return faults
+
+
 def main():
     root = pathlib.Path(sys.argv[1] if len(sys.argv) > 1 else pathlib.Path(__file__).resolve().parent.parent)
     checkout = Checkout(root)
     faults, rows = check_claims(checkout)
-    faults += check_pages(checkout) + check_citations(checkout)
+    faults += check_pages(checkout) + check_citations(checkout) + check_guide(checkout)
     for fault in faults:
         print(fault)
     if not faults:

@@ -105,12 +105,34 @@ class Pages(unittest.TestCase):
                          ["src/x.cc: there is no docs/gone.md", 'src/x.cc: docs/a.md has no heading "The list"'])
 
 
+class Guide(unittest.TestCase):
+    HEADINGS = "".join(f"## About {term.upper()}\n" for term in check_docs.GUIDE_TERMS)
+
+    def faults(self, text):
+        return faults_of({"docs/guide/a.md": text}, check_docs.check_guide)
+
+    def test_a_term_counts_only_in_a_heading(self):
+        self.assertEqual(self.faults(self.HEADINGS), [])
+        page = self.HEADINGS.replace("## About QUORUM\n", "A quorum.\n```\n# quorum\n```\n")
+        self.assertEqual(self.faults(page), ['docs/guide: no heading contains "quorum"'])
+
+    def test_a_link_to_a_design_page_is_a_fault(self):
+        page = self.HEADINGS + "[x](../reference/cluster.md) [x](../design/cluster.md#failover)\n"
+        self.assertEqual(self.faults(page), ["docs/guide: give the fact instead of a link to ../design/cluster.md#failover"])
+
+    def test_one_word_too_many_is_a_fault(self):
+        full = self.HEADINGS + "word " * (check_docs.GUIDE_WORDS_MAX - len(self.HEADINGS.split()))
+        self.assertEqual(self.faults(full), [])
+        self.assertIn("move details to docs/reference", "".join(self.faults(full + "more")))
+
+
 class ThisCheckout(unittest.TestCase):
     def test_names_only_what_exists(self):
         checkout = check_docs.Checkout(CHECKOUT)
         self.assertEqual(check_docs.check_claims(checkout)[0], [])
         self.assertEqual(check_docs.check_pages(checkout), [])
         self.assertEqual(check_docs.check_citations(checkout), [])
+        self.assertEqual(check_docs.check_guide(checkout), [])
 
     def test_the_page_of_protocols_has_every_extension_that_is_offered(self):
         page = (CHECKOUT / "docs/reference/protocols.md").read_text()
