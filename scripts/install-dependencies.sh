@@ -14,6 +14,7 @@ build  llvm-19               symbols in crash and sanitizer reports; make profil
 build  libclang-rt-19-dev    sanitizers and libFuzzer
 build  cmake                 the build
 build  ninja-build           the build
+build  python3               shows the progress of the build
 build  ccache                a second build takes seconds
 build  pkg-config            finds the libraries
 build  libboost1.81-dev      network and coroutines (Asio), HTTP (Beast)
@@ -66,6 +67,7 @@ test   mount                 loop devices and private mounts in tests
 test   chromium              the queue's page in a browser
 test   nodejs                clients of the end-to-end tests from npm: imapflow, nodemailer; drives the browser
 test   npm                   fetches those: scripts/install-npm-peers.sh
+test   git                   the tests of the lint and of the compiler wrapper
 test   patch                 plants the faults of test/mutants
 test   zstd                  unpacks the data of released versions
 test   systemd               judges the unit, and says which system calls it leaves (systemd-analyze)
@@ -77,7 +79,8 @@ deb    dpkg-dev             make deb
 deb    debhelper            make deb
 deb    lintian              make deb-test: the package's rules
 deb    debootstrap          make deb-test: a system to install it in
-lint   clang-tidy-19         coroutine and other checks
+lint   git                   tells new code from old
+lint   clang-tidy-19         static checks of new code
 lint   clang-format-19       one format
 lint   flake8                Python: names, imports, layout
 lint   mypy                  Python: types
