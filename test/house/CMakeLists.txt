@@ -17,6 +17,8 @@ set_tests_properties(house_libmffs PROPERTIES LABELS house TIMEOUT 120)
 house_test(operations operations_test.py unit)
 house_test(pictures pictures_test.py unit)
 house_test(mutants mutants_test.py unit)
+house_test(build build_test.py unit)
+house_test(lint lint_test.py unit)
 house_test(ports ports_test.py unit)
 house_test(bench_lib bench_lib_test.py unit)
 
