@@ -2,8 +2,6 @@
 # Everything made lies under build/, var/ and bench-results/.
 
 JOBS ?= $(shell nproc)
-# How far a build is, and for how long it runs.
-export NINJA_STATUS := [%p, %e s]$(subst ,, )
 TEST_JOBS ?= 2
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
 LANE = [{"id": "0", "slots": $(TEST_JOBS)}]
@@ -19,19 +17,20 @@ DATA ?=
 export DATA
 
 CONFIGURE := cmake -G Ninja -DCMAKE_C_COMPILER=clang-19 -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo
-BUILD := cmake --build
+BUILD := tools/build.py
 CTEST := ctest --output-on-failure --no-tests=error
+# Makes the long tests run whole instead of a sample (docs/testing.md, "Long tests").
+WHOLE := POSTHORN_LONG_TESTS=1
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test build dev bench model profile plots docs format lint lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test clean \
+.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test clean \
         install-build install-cluster install-test install-lint install-bench peers test-lanes configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
 
 run: install-build configure-release ## install what is missing, build, start a node in the foreground (CONFIG=config/dev.toml)
-	@test -x build/release/src/posthorn || echo "Building Posthorn on $(JOBS) cores: about $$((9 / $(JOBS) + 1)) minutes, once."
 	@$(BUILD) build/release -j $(JOBS) --target posthorn
 	@exec build/release/src/posthorn serve --config $(CONFIG)
 
@@ -39,8 +38,11 @@ cluster: install-cluster configure-release ## run three nodes of one cluster on 
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@tools/run_cluster.py
 
-test: install-test build peers test-lanes ## install what is missing, build, run all tests
-	$(CTEST) --test-dir build/release $(IN_LANES)
+test: install-test build peers test-lanes asan-parsers ## install what is missing, build, run the tests; the long ones run a sample
+	$(CTEST) --test-dir build/release $(IN_LANES) -LE long
+
+test-long: install-test build peers test-lanes ## run all tests, the long ones whole
+	$(WHOLE) $(CTEST) --test-dir build/release $(IN_LANES)
 
 build: install-build configure-release ## build everything into build/release
 	@$(BUILD) build/release -j $(JOBS)
@@ -70,10 +72,13 @@ docs: build ## write the keys of the configuration into docs/reference/configura
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
 
-lint: install-build install-lint configure-release ## format, layers, docs, scripts, coroutine checks on what changed
+lint: install-build install-lint configure-release ## check format, layers, docs and scripts, and run clang-tidy on new code
 	@tools/lint.py --jobs $(JOBS)
 
-lint-all: install-build install-lint configure-release ## the same with all checks of clang-tidy, on all files; records the commit in .ci/last-linted-commit
+lint-record: install-build install-lint configure-release ## the same; if it passes, record HEAD in .ci/last-linted-commit so that later runs are short
+	@tools/lint.py --jobs $(JOBS) --record
+
+lint-all: install-build install-lint configure-release ## run clang-tidy on old code too (hours)
 	@tools/lint.py --jobs $(JOBS) --all
 
 fuzz: install-build configure-asan ## run each fuzz target on its corpus for FUZZ_SECONDS=60
@@ -82,7 +87,7 @@ fuzz: install-build configure-asan ## run each fuzz target on its corpus for FUZ
 
 crash-matrix: install-test configure-release ## every power cut of every short workload, recovery cut again, in full (a few minutes)
 	@$(BUILD) build/release -j $(JOBS) --target mffs_test
-	POSTHORN_MATRIX=full build/release/src/mffs_test --gtest_filter='CrashMatrix.*'
+	$(WHOLE) build/release/src/mffs_test --gtest_filter='CrashMatrix.*'
 
 mutants: install-test ## plant each fault of test/mutants in a copy of the engine; each must be caught by a test
 	@tools/mutants.py --jobs $(JOBS)
@@ -91,15 +96,19 @@ mutants: install-test ## plant each fault of test/mutants in a copy of the engin
 WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:NodePowerCut.*AtEveryOperation*
 asan: install-test configure-asan test-lanes ## run the unit and node tests under AddressSanitizer and UBSan
 	@$(BUILD) build/asan -j $(JOBS)
-	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan $(IN_LANES) -L 'unit|sim'
+	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan $(IN_LANES) -L 'unit|sim'
+
+asan-parsers: install-build configure-asan ## run the parsers' unit tests and fuzz corpora under AddressSanitizer and UBSan; part of make test
+	@$(BUILD) build/asan -j $(JOBS) --target parsers
+	$(CTEST) --test-dir build/asan -j $(TEST_JOBS) -L parsers
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
 TSAN_TESTS = async_test mffs_test replog_test gateway_test raft_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
 tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gateway and raft, and the program with four session threads under load, under ThreadSanitizer
 	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn raft_engine
-	GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
-	GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'
+	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
+	$(WHOLE) GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose

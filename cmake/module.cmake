@@ -5,8 +5,10 @@
 # but its HOT_FILES are.
 # TIMED: the tests limit how long something may take, or run for minutes, so they are optimised; other tests are not. LABEL is the ctest label, "unit" unless given.
 # All libFuzzer binaries together are the target `fuzzers`; other builds know their files (for clang-tidy) without building them.
+# Under ASan, the tests and fuzz targets of POSTHORN_PARSERS are the target `parsers` and have the ctest label `parsers`.
 if(POSTHORN_SANITIZE STREQUAL "address")
   add_custom_target(fuzzers)
+  add_custom_target(parsers)
 endif()
 
 function(posthorn_module folder)
@@ -15,6 +17,11 @@ function(posthorn_module folder)
   if(POSTHORN_SANITIZE AND NOT folder IN_LIST POSTHORN_OPTIMISED_WITH_SANITIZER)
     set(ARG_COLD TRUE)
     set(ARG_TIMED FALSE)
+  endif()
+  set(is_parser FALSE)
+  if(TARGET parsers AND folder IN_LIST POSTHORN_PARSERS)
+    set(is_parser TRUE)
+    set(ARG_TIMED FALSE)  # Optimising these tests would cost more time than it saves.
   endif()
   set(dir ${CMAKE_SOURCE_DIR}/src/${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${dir}/*.cc)
@@ -75,6 +82,10 @@ function(posthorn_module folder)
       set(ARG_LABEL unit)
     endif()
     set_tests_properties(${name}_test PROPERTIES LABELS ${ARG_LABEL} TIMEOUT 1200)
+    if(is_parser)
+      add_dependencies(parsers ${name}_test)
+      set_property(TEST ${name}_test APPEND PROPERTY LABELS parsers)
+    endif()
   endif()
 
   if(TARGET fuzzers)
@@ -84,6 +95,14 @@ function(posthorn_module folder)
       target_link_options(${target} PRIVATE -fsanitize=fuzzer)
       add_dependencies(fuzzers ${target})
       target_link_libraries(${target} PRIVATE posthorn_${name} ${ARG_TEST_DEPS})
+      posthorn_precompile(${target} cold)
+      if(is_parser)
+        add_dependencies(parsers ${target})
+        # Only the committed inputs, without mutations, so that every run is the same.
+        string(REGEX REPLACE "_fuzz$" "" corpus ${target})
+        add_test(NAME ${target} COMMAND ${target} -runs=0 ${CMAKE_SOURCE_DIR}/test/corpus/${corpus})
+        set_tests_properties(${target} PROPERTIES LABELS parsers TIMEOUT 300)
+      endif()
     endforeach()
   elseif(fuzzers)
     add_library(${name}_fuzzers OBJECT EXCLUDE_FROM_ALL ${fuzzers})

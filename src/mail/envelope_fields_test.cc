@@ -90,7 +90,7 @@ TEST(ParseAddressList, IsLinearOnHostileInput) {
   for (const std::string_view unit : {"(",  ")",  "<",  ">",    "@",   ":",     ";",  ",", "\"", "\\",   "a ",
                                       "a.", "a:", "<@", "a@b ", "(a)", "\"a\"", ":;", "[", " ",  "\r\n "}) {
     std::string body;
-    while (body.size() < (1u << 20)) body.append(unit);
+    while (body.size() < (1u << 20) / kSanitizerSlowdown) body.append(unit);
     for (const ListedAddress& address : ParseAddressList(body, ~std::size_t{0})) {
       ASSERT_TRUE(address.host || !address.name);
     }

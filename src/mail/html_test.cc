@@ -101,7 +101,7 @@ TEST(Html, TakesLinearTimeAndReadsOnBehindDeepOrWideMarkup) {
   for (const std::string& html : rows) {
     const auto began = ProcessorTime();
     EXPECT_TRUE(HtmlTexts(html + "<p>end").visible.ends_with("end")) << html.substr(0, 20);
-    EXPECT_LT(ProcessorTime() - began, std::chrono::seconds(3)) << html.substr(0, 20);
+    EXPECT_LT(ProcessorTime() - began, std::chrono::seconds(3) * kSanitizerSlowdown) << html.substr(0, 20);
   }
 }
 

@@ -216,7 +216,7 @@ TEST(ScanMime, CutsAHeaderAtItsLimitBetweenLines) {
 
 // Each of these would take minutes with a scan that is not linear.
 TEST(ScanMime, IsLinearOnHostileInput) {
-  constexpr std::size_t kSize = 8u << 20;
+  constexpr std::size_t kSize = (8u << 20) / kSanitizerSlowdown;
   const auto repeat = [](std::string_view head, std::string_view unit) {
     std::string text(head);
     while (text.size() < kSize) text.append(unit);

@@ -7,6 +7,10 @@
 
 namespace mail {
 
+// How many times slower the code may run in this build. A test of linear time divides its input by this, or multiplies
+// its time limit.
+inline constexpr unsigned kSanitizerSlowdown = __has_feature(address_sanitizer) ? 16 : 1;
+
 // What this thread has used so far.
 inline std::chrono::nanoseconds ProcessorTime() {
   timespec used{};

@@ -158,7 +158,7 @@ TEST(ContainsText, TakesBytesThatAreNotUtf8) {
 TEST(ContainsText, IsLinearOnRepetitiveInput) {
   const auto start = ProcessorTime();
   EXPECT_FALSE(ContainsText(std::string(4u << 20, 'a'), std::string(1u << 20, 'a') + "b"));
-  EXPECT_LT(ProcessorTime() - start, std::chrono::seconds(5));
+  EXPECT_LT(ProcessorTime() - start, std::chrono::seconds(5) * kSanitizerSlowdown);
 }
 
 TEST(DecodeHeaderText, IsFastOnHostileInput) {
@@ -169,7 +169,7 @@ TEST(DecodeHeaderText, IsFastOnHostileInput) {
     while (raw.size() < (1u << 20)) raw.append(unit);
     EXPECT_TRUE(IsValidUtf8(DecodeHeaderText(raw)));
   }
-  EXPECT_LT(ProcessorTime() - start, std::chrono::seconds(10));
+  EXPECT_LT(ProcessorTime() - start, std::chrono::seconds(10) * kSanitizerSlowdown);
 }
 
 }  // namespace
