@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that the documents name only what exists.
 
-In ARCHITECTURE.md each claim names what shows it. The tables have the header `| claim | shown by |`; the second cell holds names in backquotes:
+In docs/testing.md each claim names what shows it. The tables have the header `| claim | shown by |`; the second cell holds names in backquotes:
 
   `foo_test`, `e2e_foo`, `foo_fuzz`   a ctest name, or a file of that name in the checkout
   `Suite.Name`                        a GoogleTest case in the source
@@ -12,6 +12,7 @@ In ARCHITECTURE.md each claim names what shows it. The tables have the header `|
 or the word open, where nothing shows the claim yet.
 
 In all pages, every test case in backquotes exists, and every link to a file of the checkout leads somewhere.
+In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its whole path or the end of it.
 In the sources, what is cited as docs/PAGE.md, "Heading" exists.
 The guide has a heading for each term that administrators search for, stays short, and links to no design page.
 
@@ -19,13 +20,16 @@ Usage: check_docs.py [CHECKOUT]
 Prints one line a fault; exit code 1 if there is one.
 """
 
+import fnmatch
 import pathlib
 import re
 import sys
 
 SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__"}
 SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
-CLAIMS = "ARCHITECTURE.md"
+CLAIMS = "docs/testing.md"
+# These pages send their reader to files.
+PAGES_WITH_FILES = ("CONTRIBUTING.md", CLAIMS)
 GUIDE = "docs/guide"
 GUIDE_WORDS_MAX = 13_000
 GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "allowlist", "blocklist", "greylisting", "quarantine",
@@ -106,7 +110,7 @@ def rows_of(text):
 
 
 def check_claims(checkout):
-    """All faults of the tables of ARCHITECTURE.md as sentences, and the number of rows."""
+    """All faults of the tables of claims as sentences, and the number of rows."""
     page = checkout.root / CLAIMS
     if not page.exists():
         return [f"{CLAIMS} is missing"], 0
@@ -141,6 +145,21 @@ def check_pages(checkout):
             faults += [f"{place}: there is no test case '{name}'" for name in cases if name not in checkout.gtest_cases]
             links = re.findall(r"\]\((?!https?:|mailto:|#)([^)#\s]+)", line)
             faults += [f"{place}: the link to {link} leads nowhere" for link in links if not (page.parent / link).exists()]
+    return faults
+
+
+def check_named_files(checkout):
+    """Files and folders that a recipe names and that are not there. A name with `foo` or `NAME` in it is an example."""
+    files = {path.relative_to(checkout.root) for path in checkout.files}
+    tops = "|".join(re.escape(top) for top in {path.parts[0] for path in files if len(path.parts) > 1})
+    paths = ["/" + path.as_posix() for path in files | {folder for path in files for folder in path.parents}]
+    faults = []
+    for page in PAGES_WITH_FILES:
+        lines = (checkout.root / page).read_text().splitlines() if (checkout.root / page).exists() else []
+        for number, line in enumerate(lines, 1):
+            for name in re.findall(rf"`((?:{tops})/[\w./*-]*|[\w*][\w./*-]*\.(?:cc|h|py|sh|js|md|cmake))`", line):
+                if not re.search("foo|NAME", name) and not fnmatch.filter(paths, "*/" + name.rstrip("/")):
+                    faults.append(f"{page}:{number}: there is no file '{name}'")
     return faults
 
 
@@ -182,7 +201,7 @@ def main():
     root = pathlib.Path(sys.argv[1] if len(sys.argv) > 1 else pathlib.Path(__file__).resolve().parent.parent)
     checkout = Checkout(root)
     faults, rows = check_claims(checkout)
-    faults += check_pages(checkout) + check_citations(checkout) + check_guide(checkout)
+    faults += check_pages(checkout) + check_named_files(checkout) + check_citations(checkout) + check_guide(checkout)
     for fault in faults:
         print(fault)
     if not faults:

@@ -65,8 +65,8 @@ def faults_of(files, check):
 
 
 def claim_faults(cell):
-    page = f"# Architecture\n\n| claim | shown by |\n| --- | --- |\n| It works. | {cell} |\n"
-    return faults_of({"ARCHITECTURE.md": page}, lambda checkout: check_docs.check_claims(checkout)[0])
+    page = f"# Testing\n\n| claim | shown by |\n| --- | --- |\n| It works. | {cell} |\n"
+    return faults_of({"docs/testing.md": page}, lambda checkout: check_docs.check_claims(checkout)[0])
 
 
 class Claims(unittest.TestCase):
@@ -80,12 +80,12 @@ class Claims(unittest.TestCase):
             with self.subTest(label):
                 faults = claim_faults(cell)
                 self.assertEqual(len(faults), 1, faults)
-                self.assertTrue(faults[0].startswith("ARCHITECTURE.md:5: "), faults)
+                self.assertTrue(faults[0].startswith("docs/testing.md:5: "), faults)
                 self.assertIn(sentence, faults[0])
 
     def test_a_missing_page_and_one_without_claims_are_faults(self):
-        self.assertEqual(faults_of({}, check_docs.check_claims), (["ARCHITECTURE.md is missing"], 0))
-        self.assertEqual(len(faults_of({"ARCHITECTURE.md": "# Architecture\n"}, check_docs.check_claims)[0]), 1)
+        self.assertEqual(faults_of({}, check_docs.check_claims), (["docs/testing.md is missing"], 0))
+        self.assertEqual(len(faults_of({"docs/testing.md": "# Testing\n"}, check_docs.check_claims)[0]), 1)
 
 
 class Pages(unittest.TestCase):
@@ -97,6 +97,12 @@ class Pages(unittest.TestCase):
     def test_links_lead_somewhere(self):
         page = "[x](../Makefile) [x](../src/mffs) [x](https://x.test/y) [x](#part) [x](a.md#part)\n[x](b.md)\n"
         self.assertEqual(faults_of({"docs/a.md": page}, check_docs.check_pages), ["docs/a.md:2: the link to b.md leads nowhere"])
+
+    def test_the_files_of_a_recipe_exist(self):
+        page = ("`src/mffs/segment_test.cc`, `proto/command_test.cc`, `kill.py`, `src/mffs/`, `*_fuzz.cc`, `foo.h`, `.h`, `build/dev`\n"
+                "`src/mffs/kill.py`, `ment_test.cc`, `src/gone`\n")
+        self.assertEqual(faults_of({"CONTRIBUTING.md": page}, check_docs.check_named_files),
+                         [f"CONTRIBUTING.md:2: there is no file '{name}'" for name in ("src/mffs/kill.py", "ment_test.cc", "src/gone")])
 
     def test_what_the_sources_cite_is_there(self):
         source = ('// docs/a.md, "The queue"; docs/a.md, "The\n// queue". docs/gone.md\n'
@@ -131,6 +137,7 @@ class ThisCheckout(unittest.TestCase):
         checkout = check_docs.Checkout(CHECKOUT)
         self.assertEqual(check_docs.check_claims(checkout)[0], [])
         self.assertEqual(check_docs.check_pages(checkout), [])
+        self.assertEqual(check_docs.check_named_files(checkout), [])
         self.assertEqual(check_docs.check_citations(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
 
