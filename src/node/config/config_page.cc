@@ -33,7 +33,7 @@ struct DefaultText {
 struct KindText {
   Form form;
   std::string operator()(bool NodeConfig::*) const { return "true or false"; }
-  std::string operator()(std::string NodeConfig::*) const { return form == Form::kNumberOrWord ? "number" : "text"; }
+  std::string operator()(std::string NodeConfig::*) const { return form == Form::kNumberOrWord ? "number" : "string"; }
   std::string operator()(std::uint64_t NodeConfig::*) const { return form == Form::kSize ? "size" : "number"; }
   std::string operator()(std::chrono::seconds NodeConfig::*) const { return "seconds"; }
   std::string operator()(std::vector<std::string> NodeConfig::*) const { return "list of strings"; }
