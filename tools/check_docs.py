@@ -14,6 +14,7 @@ or the word open, where nothing shows the claim yet.
 In all pages, every test case in backquotes exists, and every link to a file of the checkout leads somewhere.
 In CONTRIBUTING.md and docs/testing.md, every file in backquotes exists, by its whole path or the end of it.
 In the sources, what is cited as docs/PAGE.md, "Heading" exists.
+Every link to a heading finds it, and every decision that is cited by its number has a row in docs/decisions/README.md.
 The guide has a heading for each term that administrators search for, stays short, and links to no design page.
 
 Usage: check_docs.py [CHECKOUT]
@@ -30,6 +31,7 @@ SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
 CLAIMS = "docs/testing.md"
 # These pages send their reader to files.
 PAGES_WITH_FILES = ("CONTRIBUTING.md", CLAIMS)
+DECISIONS = "docs/decisions/README.md"
 GUIDE = "docs/guide"
 GUIDE_WORDS_MAX = 13_000
 GUIDE_TERMS = ("relayhost", "mynetworks", "backup MX", "catch-all", "DNSBL", "allowlist", "blocklist", "greylisting", "quarantine",
@@ -183,6 +185,39 @@ def check_citations(checkout):
     return faults
 
 
+def anchors_of(page: pathlib.Path) -> set[str]:
+    """The anchors that GitHub makes of the headings of a page."""
+    prose = re.sub(r"```.*?```", "", page.read_text(), flags=re.DOTALL)
+    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in re.findall(r"^#+ (.*)$", prose, re.MULTILINE)}
+
+
+def check_anchors(checkout: Checkout) -> list[str]:
+    """Links to a heading that their page does not have."""
+    anchors = {page.resolve(): anchors_of(page) for page in checkout.files if page.suffix == ".md"}
+    faults = []
+    for page in (page for page in checkout.files if page.suffix == ".md"):
+        for link, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text()):
+            known = anchors.get((page.parent / (link or page.name)).resolve())
+            if known is not None and anchor not in known:
+                faults.append(f"{page.relative_to(checkout.root)}: the link to {link}#{anchor} finds no heading")
+    return faults
+
+
+def check_decisions(checkout: Checkout) -> list[str]:
+    """Decisions that are cited by number, or have a page, and that the table of decisions lacks."""
+    index = checkout.root / DECISIONS
+    listed = set(re.findall(r"^\| (\d{4}) \|.*\]\(", index.read_text(), re.MULTILINE)) if index.exists() else set()
+    faults = []
+    for source in checkout.files:
+        if source.suffix not in SOURCE | {".md", ".go"} or source.name in ("check_docs.py", "docs_test.py"):
+            continue
+        name = source.relative_to(checkout.root)
+        text = re.sub(r"\n\s*(?://|#)?\s*", " ", f"{name} {source.read_text(errors='replace')}")
+        cited = " ".join(re.findall(r"\b[Dd]ecisions?[ /]\[?(\d{4}(?:(?:, | and )\d{4})*)\b", text))
+        faults += [f"{name}: {DECISIONS} has no row for decision {number}" for number in sorted(set(re.findall(r"\d{4}", cited)) - listed)]
+    return faults
+
+
 def check_guide(checkout):
     """Terms that no heading of the guide contains, links from the guide into the design pages, and a guide that has grown too long."""
     text = "\n".join(page.read_text() for page in sorted((checkout.root / GUIDE).glob("*.md")))
@@ -202,6 +237,7 @@ def main():
     checkout = Checkout(root)
     faults, rows = check_claims(checkout)
     faults += check_pages(checkout) + check_named_files(checkout) + check_citations(checkout) + check_guide(checkout)
+    faults += check_anchors(checkout) + check_decisions(checkout)
     for fault in faults:
         print(fault)
     if not faults:

@@ -104,6 +104,21 @@ class Pages(unittest.TestCase):
         self.assertEqual(faults_of({"CONTRIBUTING.md": page}, check_docs.check_named_files),
                          [f"CONTRIBUTING.md:2: there is no file '{name}'" for name in ("src/mffs/kill.py", "ment_test.cc", "src/gone")])
 
+    def test_links_to_headings_find_them(self):
+        pages = {"docs/a.md": "## The `250` reply, and RPCs\n```\n# comment\n```\n[x](#the-250-reply-and-rpcs) [x](#comment)\n",
+                 "README.md": "[x](docs/a.md#the-250-reply-and-rpcs) [x](docs/a.md#gone) [x](https://x.test/a.md#gone)\n"}
+        self.assertCountEqual(faults_of(pages, check_docs.check_anchors),
+                              ["docs/a.md: the link to #comment finds no heading",
+                               "README.md: the link to docs/a.md#gone finds no heading"])
+
+    def test_cited_decisions_are_in_their_table(self):
+        files = {"docs/decisions/README.md": "| 0001 | Compiler | [x](0001-a.md) |\n| 0002 | Has no link | |\n",
+                 "docs/decisions/0001-a.md": "", "docs/decisions/0004-b.md": "",
+                 "src/x.cc": "umask(0077);  // Decisions 0001 and 0002; see decision\n// 0003.\n"}
+        self.assertCountEqual(faults_of(files, check_docs.check_decisions),
+                              [f"{name}: docs/decisions/README.md has no row for decision {number}"
+                               for name, number in (("src/x.cc", "0002"), ("src/x.cc", "0003"), ("docs/decisions/0004-b.md", "0004"))])
+
     def test_what_the_sources_cite_is_there(self):
         source = ('// docs/a.md, "The queue"; docs/a.md, "The\n// queue". docs/gone.md\n'
                   'Say("see docs/a.md, \\"The "\n    "list\\"");\n')
@@ -139,6 +154,8 @@ class ThisCheckout(unittest.TestCase):
         self.assertEqual(check_docs.check_pages(checkout), [])
         self.assertEqual(check_docs.check_named_files(checkout), [])
         self.assertEqual(check_docs.check_citations(checkout), [])
+        self.assertEqual(check_docs.check_anchors(checkout), [])
+        self.assertEqual(check_docs.check_decisions(checkout), [])
         self.assertEqual(check_docs.check_guide(checkout), [])
 
     def test_the_page_of_protocols_has_every_extension_that_is_offered(self):
