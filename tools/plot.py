@@ -11,7 +11,7 @@ import json
 import pathlib
 
 from plot_area import Plot, draw_bars, draw_points
-from plot_beside import plot_flood, plot_isolation, plot_places
+from plot_beside import plot_flood, plot_isolation
 from plot_overload import plot_delays, plot_good_mail
 
 SIZES = {"4k": "4 KiB", "64k": "64 KiB", "specmail": "SPECmail mix", "power2": "power-of-two mix"}
@@ -140,7 +140,6 @@ def main():
         "overload": plot_delays(figures),
         "overload-good-mail": plot_good_mail(figures),
         "flood": plot_flood(figures),
-        "filter-place": plot_places(figures),
         "isolation": plot_isolation(figures),
     }
     for name, svg in plots.items():

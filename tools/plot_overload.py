@@ -66,7 +66,7 @@ def plot_good_mail(figures):
     if not series:
         return None
     values = [value for _, row in series for value in row if value]
-    plot = Plot("Good mail at 120 % load, by the share of spam", "99 of 100 good mails are in the mailbox within this time", "milliseconds")
+    plot = Plot("Good mail at 120 % load, by the share of spam", "p99 of the time until a good message is in its mailbox", "milliseconds")
     plot.logarithmic(min(values), max(values))
     draw_points(plot, [f"{spam} %" for spam in shares], series, "of all mail is spam")
     return plot.svg()
