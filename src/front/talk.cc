@@ -30,8 +30,7 @@ void Talk::Say(const Word& word, std::uint64_t question) {
   // Several times all that a front gets at first. One that is further behind begins anew.
   constexpr std::size_t kUnwrittenBytesMax = 128u << 20;
   if (stream_.unwritten_bytes() > kUnwrittenBytesMax) Close();
-  using cluster::peer::Leaves;
-  if (!is_over_) stream_.Put(question, Encode(word), IsOfEachMail(word) ? Leaves::kInConvoy : Leaves::kAtOnce);
+  if (!is_over_) stream_.Put(question, Encode(word));
 }
 
 void Talk::Close() {

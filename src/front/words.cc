@@ -154,12 +154,6 @@ bool IsReply(const Word& word) {
          std::holds_alternative<word::Sessions>(word) || std::holds_alternative<word::SessionsEnded>(word);
 }
 
-bool IsOfEachMail(const Word& word) {
-  return std::holds_alternative<word::Begin>(word) || std::holds_alternative<word::Begun>(word) ||
-         std::holds_alternative<word::Stored>(word) || std::holds_alternative<word::Arrived>(word) ||
-         std::holds_alternative<word::End>(word) || std::holds_alternative<word::Fact>(word);
-}
-
 std::string Encode(const Word& word) {
   std::string bytes;
   gateway::wire::Writer out(bytes);

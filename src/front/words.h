@@ -191,8 +191,6 @@ using Word =
 
 // Whether it answers a question.
 bool IsReply(const Word& word);
-// Whether it is said for each mail that comes, so that it goes in convoys.
-bool IsOfEachMail(const Word& word);
 
 std::string Encode(const Word& word);
 // Of hostile bytes. Errors: kUnsupported.

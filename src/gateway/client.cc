@@ -304,12 +304,10 @@ Task<Result<store::Account>> Client::FindAccount(AccountId account) {
   return Ask<call::FindAccountById>(account);
 }
 
-Task<Result<store::Recipient>> Client::FindRecipient(std::string address, bool is_one_of_many) {
-  if (!is_one_of_many) {
-    Result<store::Recipient> found = co_await Ask<call::FindRecipient>(address);
-    // A leader with an older program does not know the call.
-    if (found || found.error().code() != base::Errc::kUnsupported) co_return found;
-  }
+Task<Result<store::Recipient>> Client::FindRecipient(std::string address) {
+  Result<store::Recipient> found = co_await Ask<call::FindRecipient>(address);
+  // A leader with an older program does not know the call.
+  if (found || found.error().code() != base::Errc::kUnsupported) co_return found;
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(std::move(address)));
   co_return store::RecipientOf(account);
 }

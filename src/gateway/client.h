@@ -132,8 +132,7 @@ class Client {
   // ---- Accounts ----
   async::Task<base::Result<store::Account>> FindAccount(std::string address);
   async::Task<base::Result<store::Account>> FindAccount(store::AccountId account);
-  // One of many that are looked up in a row waits for no convoy (docs/decisions/0097-convoys.md).
-  async::Task<base::Result<store::Recipient>> FindRecipient(std::string address, bool is_one_of_many = false);
+  async::Task<base::Result<store::Recipient>> FindRecipient(std::string address);
   async::Task<base::Result<store::Account>> CreateAccount(std::string address, store::Credentials credentials);
   async::Task<base::Result<store::Credentials>> FindCredentials(std::string address);
   async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);

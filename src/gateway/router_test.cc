@@ -275,17 +275,6 @@ TEST_F(RouterTest, ARecipientIsFoundWithItsUsageAlsoByALeaderWithAnOlderProgram)
   EXPECT_EQ(client_.FindKnownAccount(kAnn), std::nullopt);
 }
 
-TEST_F(RouterTest, OnlyTheStepsOfASmallMailFromOutsideWaitForConvoys) {
-  near_.Do(client_.FindRecipient(kAnn));
-  ASSERT_TRUE(DeliverText("text").has_value());
-  EXPECT_EQ(std::ranges::count_if(std::exchange(questions_, {}), IsOfMailOnItsWay), 2);
-  ASSERT_TRUE(DeliverText(std::string(2 * replog::BodyWriter::kPartBytes, 'x')).has_value());
-  near_.Do(client_.FindRecipient(kAnn, true));
-  near_.Do(client_.ReadMessage(inbox_, 1, 0, 100));
-  near_.Do(client_.Append(inbox_, {}, {}, near_.MakeBody("text")));
-  EXPECT_EQ(std::ranges::count_if(questions_, IsOfMailOnItsWay), 0);
-}
-
 TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
   std::vector<std::uint32_t> uids;
   while (uids.size() < 64) {

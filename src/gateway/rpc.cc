@@ -1,7 +1,5 @@
 #include "gateway/rpc.h"
 
-#include <algorithm>
-#include <array>
 #include <tuple>
 
 #include "gateway/calls.h"
@@ -42,16 +40,6 @@ base::Result<Question> DecodeQuestion(std::string_view bytes) {
   question.arguments = in.Rest();
   if (!in.ok()) return wire::Unreadable();
   return question;
-}
-
-bool IsOfMailOnItsWay(std::string_view question) {
-  using call::NumberOf;
-  constexpr std::array kCalls{NumberOf<call::FindRecipient>(),    NumberOf<call::Deliver>(),
-                              NumberOf<call::DeliverDirectly>(),  NumberOf<call::CloseAnswers>(),
-                              NumberOf<call::Enqueue>(),          NumberOf<call::EnqueueInto>(),
-                              NumberOf<call::CloseQueueAnswers>()};
-  const base::Result<Question> read = DecodeQuestion(question);
-  return read && read->upload == 0 && std::ranges::find(kCalls, read->call) != kCalls.end();
 }
 
 }  // namespace gateway

@@ -33,9 +33,6 @@ std::string Encode(const Question& question, std::span<const std::string_view> m
 // It points into `bytes`. Errors: kUnsupported.
 base::Result<Question> DecodeQuestion(std::string_view bytes);
 
-// Whether it is a step on the way of a mail to a disk, and none of a mail program that reads.
-bool IsOfMailOnItsWay(std::string_view question);
-
 // The first byte of an answer.
 enum class Verdict : char {
   kAnswered = 0,  // What the call gave follows.

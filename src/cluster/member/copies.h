@@ -44,8 +44,6 @@ struct Mailboxes {
   // Returns when no call for the partition is under way here, or after a second.
   std::function<async::Task<void>(replog::PartitionId partition)> await_calls;
   std::function<async::Task<std::string>(std::string question)> answer;
-  // As RpcChannels::CanWait.
-  std::function<bool(std::string_view question)> can_wait;
   // This node leads further ones.
   std::function<async::Task<base::Result<>>()> take_up_work;
   // Clients may have seen more than this node has: nothing gets an id that they know.

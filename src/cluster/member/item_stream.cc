@@ -4,8 +4,7 @@
 
 namespace cluster::member {
 
-void ItemStream::Put(std::uint64_t number, std::string_view bytes, peer::Leaves leaves) {
-  if (unwritten_.empty() || leaves == peer::Leaves::kAtOnce) leaves_ = leaves;
+void ItemStream::Put(std::uint64_t number, std::string_view bytes) {
   if (unwritten_.empty()) to_write_.NotifyAll();
   base::Encoder out(unwritten_);
   out.U32(static_cast<std::uint32_t>(bytes.size()));
@@ -20,7 +19,7 @@ async::Task<void> ItemStream::KeepWriting() {
     if (unwritten_.empty()) co_return session_->End();
     if (bytes.capacity() > kKeptBytesMax) bytes.shrink_to_fit();
     bytes.swap(unwritten_);
-    if (!co_await session_->Send(bytes, leaves_)) co_return Close();
+    if (!co_await session_->Write(bytes)) co_return Close();
   }
 }
 

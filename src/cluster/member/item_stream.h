@@ -31,7 +31,7 @@ class ItemStream {
   ItemStream(async::Executor executor, std::shared_ptr<PeerSession> session, std::string read = {})
       : session_(std::move(session)), came_(std::move(read)), to_write_(executor) {}
 
-  void Put(std::uint64_t number, std::string_view bytes, peer::Leaves leaves);
+  void Put(std::uint64_t number, std::string_view bytes);
   std::size_t unwritten_bytes() const { return unwritten_.size(); }
   // Nothing leaves unless this runs.
   async::Task<void> KeepWriting();
@@ -46,7 +46,6 @@ class ItemStream {
  private:
   const std::shared_ptr<PeerSession> session_;
   std::string unwritten_;
-  peer::Leaves leaves_ = peer::Leaves::kAtOnce;  // That.
   std::string came_;
   std::size_t taken_ = 0;  // Of that.
   bool is_finished_ = false;

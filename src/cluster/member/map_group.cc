@@ -286,7 +286,7 @@ void MapGroup::Post(raft::Frame frame) {
     std::string bytes;
     raft::Encode(packet.message, bytes);
     base::Encoder(bytes).Text(says);
-    peers_->Post(frame.to, std::move(bytes), peer::LeavingOf(packet.message));
+    peers_->Post(frame.to, std::move(bytes));
   }
 }
 

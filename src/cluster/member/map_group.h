@@ -17,7 +17,6 @@
 #include "base/result.h"
 #include "cluster/map/entries.h"
 #include "cluster/member/journal.h"
-#include "cluster/peer/leaves.h"
 #include "raft/actions.h"
 #include "raft/core.h"
 #include "raft/driver.h"
@@ -38,7 +37,7 @@ class MapPeers {
  public:
   virtual ~MapPeers() = default;
   // May be lost.
-  virtual void Post(raft::NodeId to, std::string message, peer::Leaves leaves) = 0;
+  virtual void Post(raft::NodeId to, std::string message) = 0;
   // The state that the node's newest snapshot has, if that is of `index`.
   virtual async::Task<base::Result<std::string>> FetchMap(raft::NodeId from, raft::Index index) = 0;
 };

@@ -53,7 +53,7 @@ Member::Member(MemberWorld world, std::unique_ptr<Journal> journal)
       starts_(journal_->memory().identity.volume, journal_->memory().starts, journal_->memory().noted),
       rpc_(
           world_.executor, [this](NodeId node) { return links_->Converse(node, peer::ChannelClass::kRpc); },
-          world_.hosting.mailboxes.answer, world_.hosting.mailboxes.can_wait),
+          world_.hosting.mailboxes.answer),
       tasks_(world_.executor, "cluster member") {}
 
 Member::~Member() = default;
@@ -266,19 +266,19 @@ void Member::FollowLinks() {
 
 // --- What they say ---
 
-void Member::Say(NodeId to, Word word, std::string_view fields, peer::Leaves leaves) {
+void Member::Say(NodeId to, Word word, std::string_view fields) {
   std::string bytes = Begin(word);
   base::Encoder(bytes).Varint(journal_->written());
   bytes += fields;
-  links_->Post(to, std::move(bytes), leaves);
+  links_->Post(to, std::move(bytes));
 }
 
-void Member::SayToAll(Word word, std::string_view fields, peer::Leaves leaves) {
-  for (const NodeId node : links_->open()) Say(node, word, fields, leaves);
+void Member::SayToAll(Word word, std::string_view fields) {
+  for (const NodeId node : links_->open()) Say(node, word, fields);
 }
 
-void Member::Post(NodeId to, std::string message, peer::Leaves leaves) {
-  Say(to, Word::kMap, message, leaves);
+void Member::Post(NodeId to, std::string message) {
+  Say(to, Word::kMap, message);
 }
 
 Pulse Member::OwnPulse() const {
@@ -482,11 +482,11 @@ Task<void> Member::Beat() {
       NoteMailVolume();
       // A message may be lost.
       const Leads* const own = copies_->reports().Of(self());
-      if (own != nullptr) SayToAll(Word::kLeads, Encode(*own), peer::Leaves::kInConvoy);
+      if (own != nullptr) SayToAll(Word::kLeads, Encode(*own));
     }
     // The map's leader gives votes, too, by how far each node has come.
     if (std::exchange(told, map_->applied()) != told || is_due) {
-      SayToAll(Word::kPulse, Encode(OwnPulse()), peer::Leaves::kInConvoy);
+      SayToAll(Word::kPulse, Encode(OwnPulse()));
     }
     co_await map_->WaitFor(next - world_.clock->SteadyNow());
   }

@@ -143,7 +143,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<void> HostClient(raft::NodeId from, std::shared_ptr<PeerSession> session);
 
   // --- MapPeers ---
-  void Post(raft::NodeId to, std::string message, peer::Leaves leaves) override;
+  void Post(raft::NodeId to, std::string message) override;
   async::Task<base::Result<std::string>> FetchMap(raft::NodeId from, raft::Index index) override;
 
   // --- CopyPeers ---
@@ -174,8 +174,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   void FollowLinks();
   std::vector<raft::NodeId> UnlinkedNodes() const;
   Pulse OwnPulse() const;
-  void Say(raft::NodeId to, Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
-  void SayToAll(Word word, std::string_view fields, peer::Leaves leaves = peer::Leaves::kAtOnce);
+  void Say(raft::NodeId to, Word word, std::string_view fields);
+  void SayToAll(Word word, std::string_view fields);
   async::Task<void> Guide();
   async::Task<void> Invite(Invitation invitation);
   async::Task<void> Describe();

@@ -25,7 +25,7 @@ class SilentSession final : public PeerSession {
     while (!is_closed) co_await closed_.Wait();
     co_return base::Error(base::Errc::kIo, "broken off");
   }
-  async::Task<base::Result<>> Send(std::string_view, peer::Leaves) override { co_return base::Result<>(); }
+  async::Task<base::Result<>> Write(std::string_view) override { co_return base::Result<>(); }
   void End() override { has_ended = has_ended || !is_closed; }
   void Close() override {
     is_closed = true;

@@ -181,9 +181,9 @@ std::string PeerLinks::TroubleWith(NodeId node) const {
 
 // --- What they carry ---
 
-void PeerLinks::Post(NodeId to, std::string message, peer::Leaves leaves) {
+void PeerLinks::Post(NodeId to, std::string message) {
   const auto line = open_.find(to);
-  if (line != open_.end()) base::Ignore(line->second->link().Post(std::move(message), leaves));
+  if (line != open_.end()) base::Ignore(line->second->link().Post(std::move(message)));
 }
 
 Result<std::shared_ptr<PeerSession>> PeerLinks::Converse(NodeId node, peer::ChannelClass kind) {

@@ -33,8 +33,7 @@ class PeerSession {
   // last may be lost).
   virtual async::Task<base::Result<std::string>> Read() = 0;
   // Returns when all is on its way. Errors: kClosed.
-  virtual async::Task<base::Result<>> Send(std::string_view bytes, peer::Leaves leaves) = 0;
-  async::Task<base::Result<>> Write(std::string_view bytes) { return Send(bytes, peer::Leaves::kAtOnce); }
+  virtual async::Task<base::Result<>> Write(std::string_view bytes) = 0;
   // Nothing more is written here. The other side may go on.
   virtual void End() = 0;
   // Both directions are over.
@@ -82,7 +81,7 @@ class PeerLinks {
   bool IsOpen(raft::NodeId node) const { return open_.contains(node); }
   std::vector<raft::NodeId> open() const;
   // May be lost: then whoever sent it will send again.
-  void Post(raft::NodeId to, std::string message, peer::Leaves leaves);
+  void Post(raft::NodeId to, std::string message);
   // Errors: the other node's own; kClosed (there is no link, or it ended), kTimeout.
   async::Task<base::Result<std::string>> Ask(raft::NodeId node, std::string question,
                                              std::chrono::seconds most = std::chrono::seconds(20));

@@ -25,10 +25,10 @@ class PeerLinks::Line::Session final : public PeerSession {
     co_return bytes;
   }
 
-  async::Task<base::Result<>> Send(std::string_view bytes, peer::Leaves leaves) override {
+  async::Task<base::Result<>> Write(std::string_view bytes) override {
     if (line_ == nullptr) co_return base::Error(base::Errc::kClosed, "the link to that node was closed");
     const Writing writing(line_);
-    co_return co_await line_->link_.Write(channel_, bytes, leaves);
+    co_return co_await line_->link_.Write(channel_, bytes);
   }
 
   void End() override {

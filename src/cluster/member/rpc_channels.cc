@@ -31,12 +31,8 @@ struct RpcChannels::Asking {
   std::uint64_t last_number = 0;
 };
 
-RpcChannels::RpcChannels(async::Executor executor, Open open, Answer answer, CanWait can_wait)
-    : executor_(executor),
-      open_(std::move(open)),
-      answer_(std::move(answer)),
-      can_wait_(std::move(can_wait)),
-      tasks_(executor, "RPC channels") {}
+RpcChannels::RpcChannels(async::Executor executor, Open open, Answer answer)
+    : executor_(executor), open_(std::move(open)), answer_(std::move(answer)), tasks_(executor, "RPC channels") {}
 
 RpcChannels::~RpcChannels() = default;
 
@@ -45,10 +41,6 @@ Task<void> RpcChannels::Stop() {
   for (const auto& [node, asking] : asking_) asking->wire.Close();
   co_await tasks_.Join();
   co_await tasks_.Stop();
-}
-
-peer::Leaves RpcChannels::LeavingOf(std::string_view question) const {
-  return can_wait_(question) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
 }
 
 // --- Who asks ---
@@ -68,8 +60,7 @@ Task<Result<std::string>> RpcChannels::Ask(raft::NodeId node, std::string questi
   }
   async::OneShot<Result<std::string>> answer;
   asking.open[++asking.last_number] = {.end = steady_clock::now() + kAnswerMax, .answer = &answer};
-  const peer::Leaves leaves = LeavingOf(question);
-  asking.wire.Put(asking.last_number, std::exchange(question, {}), leaves);
+  asking.wire.Put(asking.last_number, std::exchange(question, {}));
   co_return co_await answer.Wait();
 }
 
@@ -130,9 +121,8 @@ Task<void> RpcChannels::TakeQuestions(ItemStream* wire, async::TaskGroup* answer
 }
 
 Task<void> RpcChannels::AnswerOne(ItemStream* wire, std::uint64_t number, std::string question) {
-  const peer::Leaves leaves = LeavingOf(question);
   const std::string answer = co_await answer_(std::move(question));
-  wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view(), leaves);
+  wire->Put(number, answer.size() <= kBytesMax ? answer : std::string_view());
 }
 
 }  // namespace cluster::member

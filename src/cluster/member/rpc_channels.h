@@ -32,10 +32,7 @@ class RpcChannels {
   using Open = std::function<base::Result<std::shared_ptr<PeerSession>>(raft::NodeId node)>;
   using Answer = std::function<async::Task<std::string>(std::string question)>;
 
-  // Whether a question and its answer may go in convoys.
-  using CanWait = std::function<bool(std::string_view question)>;
-
-  RpcChannels(async::Executor executor, Open open, Answer answer, CanWait can_wait);
+  RpcChannels(async::Executor executor, Open open, Answer answer);
   ~RpcChannels();
   async::Task<void> Stop();
 
@@ -50,7 +47,6 @@ class RpcChannels {
  private:
   struct Asking;
 
-  peer::Leaves LeavingOf(std::string_view question) const;
   async::Task<void> Run(raft::NodeId node, std::shared_ptr<Asking> asking);
   async::Task<void> TakeAnswers(Asking* asking);
   async::Task<void> Expire(Asking* asking);
@@ -60,7 +56,6 @@ class RpcChannels {
   const async::Executor executor_;
   const Open open_;
   const Answer answer_;
-  const CanWait can_wait_;
   std::map<raft::NodeId, std::shared_ptr<Asking>> asking_;  // Shared with the task that runs each.
   std::set<ItemStream*> served_;                            // In the frames of Serve().
   bool is_stopping_ = false;

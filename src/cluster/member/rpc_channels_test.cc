@@ -46,8 +46,7 @@ class RpcChannelsTest : public testing::Test {
   std::vector<std::string> answered_;
   bool has_link_ = true;
   RpcChannels rpc_{context_.get_executor(), [this](raft::NodeId) { return Open(); },
-                   [this](std::string question) { return Answer(std::move(question)); },
-                   [](std::string_view question) { return question.ends_with("mail"); }};
+                   [this](std::string question) { return Answer(std::move(question)); }};
 
  private:
   Result<std::shared_ptr<PeerSession>> Open() {
@@ -76,19 +75,6 @@ TEST_F(RpcChannelsTest, QuestionsOfOneTurnShareAWriteAndNoneWaitsForAnother) {
   ASSERT_EQ(answers_.size(), 3U);
   for (const auto& [question, answer] : answers_) EXPECT_EQ(answer.value(), "to " + question);
   EXPECT_EQ(pipes_.at(0)->writes[1], 1U);
-}
-
-TEST_F(RpcChannelsTest, AQuestionThatCanWaitAndItsAnswerGoInConvoysUnlessOneThatCannotGoesWithThem) {
-  const auto leaving_of = [this](std::vector<std::string> questions) {
-    for (const std::string& question : questions) Ask(question);
-    Turn();
-    EXPECT_EQ(pipes_.at(0)->last_leaves[0], pipes_.at(0)->last_leaves[1]);
-    return pipes_.at(0)->last_leaves[0];
-  };
-  EXPECT_EQ(leaving_of({"a mail"}), peer::Leaves::kInConvoy);
-  EXPECT_EQ(leaving_of({"a mail", "a list", "a mail"}), peer::Leaves::kAtOnce);
-  EXPECT_EQ(leaving_of({"a mail", "a mail"}), peer::Leaves::kInConvoy);
-  EXPECT_EQ(leaving_of({"a list"}), peer::Leaves::kAtOnce);
 }
 
 TEST_F(RpcChannelsTest, WhatIsOpenWhenTheLinkEndsIsInDoubtAndGoesNoFurther) {

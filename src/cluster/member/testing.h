@@ -24,7 +24,6 @@ struct Pipe {
   std::array<std::string, 2> unread;
   std::array<std::size_t, 2> writes{};
   std::array<std::size_t, 2> writes_max{SIZE_MAX, SIZE_MAX};  // Later ones are lost.
-  std::array<peer::Leaves, 2> last_leaves{};
   std::array<bool, 2> has_ended{};
   std::array<bool, 2> is_held{};  // Nothing is read meanwhile.
   bool is_closed = false;
@@ -46,9 +45,8 @@ class PipeEnd final : public PeerSession {
     unread.erase(0, bytes.size());
     co_return bytes;
   }
-  async::Task<base::Result<>> Send(std::string_view bytes, peer::Leaves leaves) override {
+  async::Task<base::Result<>> Write(std::string_view bytes) override {
     const std::size_t other = 1 - side_;
-    pipe_->last_leaves[other] = leaves;
     if (++pipe_->writes[other] <= pipe_->writes_max[other]) pipe_->unread[other] += bytes;
     pipe_->changed.NotifyAll();
     co_return base::Result<>();

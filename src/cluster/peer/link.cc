@@ -84,8 +84,9 @@ Task<void> Link::ReadAll() {
   while (is_open_) {
     for (Event& event : stream_.came()) user_.Take(std::move(event));
     stream_.came().clear();
-    if (stream_.multiplexer().TakeNewsOfCredit() || stream_.multiplexer().OwesCredit()) SendNow();
-    room_.NotifyAll();  // Channels may have ended.
+    // Credit may have come, or channels may have ended.
+    if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
+    room_.NotifyAll();
     Result<> read = co_await stream_.Read();
     if (!read.has_value()) co_return Finish(std::move(read).error());
     stream_.connection().SetDeadline(options_.silence_max);
@@ -94,8 +95,7 @@ Task<void> Link::ReadAll() {
 
 Task<void> Link::WriteAll() {
   while (is_open_) {
-    is_due_ = is_due_ && stream_.multiplexer().HasFrame();
-    if (!is_due_) {
+    if (!stream_.multiplexer().HasFrame()) {
       co_await to_send_.Wait();
       continue;
     }
@@ -115,57 +115,42 @@ void Link::Finish(Error why) {
 
 // --- What it carries ---
 
-void Link::Give(std::size_t bytes, Leaves leaves) {
-  convoy_bytes_ += bytes;
-  if (leaves == Leaves::kAtOnce || !awaits_convoy_ || is_due_ || convoy_bytes_ >= kConvoyBytesMax) SendNow();
-}
-
-void Link::SendNow() {
-  convoy_bytes_ = 0;
-  if (!std::exchange(is_due_, true)) to_send_.NotifyAll();
-}
-
-void Link::SendConvoy(bool another_follows) {
-  awaits_convoy_ = another_follows;
-  if (convoy_bytes_ > 0 || stream_.multiplexer().HasFrame()) SendNow();
-}
-
-Result<> Link::Post(std::string message, Leaves leaves) {
+Result<> Link::Post(std::string message) {
   if (!is_open_) return Error(Errc::kClosed, "there is no link to that node");
-  Give(message.size(), leaves);
+  to_send_.NotifyAll();
   return stream_.multiplexer().Post(std::move(message));
 }
 
 Result<ChannelId> Link::Open(ChannelClass kind) {
   if (!is_open_) return Error(Errc::kClosed, "there is no link to that node");
-  SendNow();
+  to_send_.NotifyAll();
   return stream_.multiplexer().Open(kind);
 }
 
 void Link::End(ChannelId channel) {
   stream_.multiplexer().End(channel);
-  SendNow();
+  to_send_.NotifyAll();
 }
 
 void Link::Reset(ChannelId channel) {
   stream_.multiplexer().Reset(channel);
-  SendNow();
+  to_send_.NotifyAll();
   room_.NotifyAll();
 }
 
 void Link::Consumed(ChannelId channel, std::size_t bytes) {
   stream_.multiplexer().Consumed(channel, bytes);
-  if (stream_.multiplexer().OwesCredit()) SendNow();
+  if (stream_.multiplexer().HasFrame()) to_send_.NotifyAll();
 }
 
-Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes, Leaves leaves) {
-  for (bool is_first = true; !bytes.empty(); is_first = false) {
+Task<Result<>> Link::Write(ChannelId channel, std::string_view bytes) {
+  while (!bytes.empty()) {
     if (!is_open_ || !stream_.multiplexer().IsOpen(channel)) {
       co_return Error(Errc::kClosed, "the other node closed the channel");
     }
     const std::size_t taken = stream_.multiplexer().Write(channel, bytes);
     bytes.remove_prefix(taken);
-    if (taken > 0 || is_first) Give(taken, bytes.empty() ? leaves : Leaves::kAtOnce);
+    if (taken > 0) to_send_.NotifyAll();
     if (!bytes.empty()) co_await room_.Wait();
   }
   co_return Result<>();

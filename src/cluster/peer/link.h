@@ -12,7 +12,6 @@
 #include "async/notifier.h"
 #include "base/result.h"
 #include "cluster/peer/hello.h"
-#include "cluster/peer/leaves.h"
 #include "cluster/peer/multiplexer.h"
 #include "cluster/peer/secure_pipe.h"
 #include "cluster/peer/secure_stream.h"
@@ -47,9 +46,6 @@ struct LinkOptions {
 // user.
 class Link {
  public:
-  // A convoy of so much leaves by itself.
-  static constexpr std::size_t kConvoyBytesMax = StreamLimits::kUnsentBytesMax / 2;
-
   // `expected`: who must be there, for a connection that this node has made; 0: any node.
   Link(async::Executor executor, std::unique_ptr<net::Connection> connection, const Credentials& credentials, Side side,
        raft::NodeId expected, LinkUser& user, LinkOptions options = {});
@@ -63,24 +59,19 @@ class Link {
   raft::NodeId peer() const { return stream_.peer(); }
 
   // As in Multiplexer.
-  base::Result<> Post(std::string message, Leaves leaves = Leaves::kAtOnce);
+  base::Result<> Post(std::string message);
   base::Result<ChannelId> Open(ChannelClass kind);
   void End(ChannelId channel);
   void Reset(ChannelId channel);
   void Consumed(ChannelId channel, std::size_t bytes);
   // Returns when all of `bytes` is taken. Errors: kClosed (the channel or the link is over).
-  async::Task<base::Result<>> Write(ChannelId channel, std::string_view bytes, Leaves leaves = Leaves::kAtOnce);
-
-  // What has gathered leaves. `another_follows`: else nothing waits from now on, as at first.
-  void SendConvoy(bool another_follows);
+  async::Task<base::Result<>> Write(ChannelId channel, std::string_view bytes);
 
  private:
   async::Task<base::Result<>> Introduce();
   async::Task<base::Result<>> LetJoin();
   async::Task<void> ReadAll();
   async::Task<void> WriteAll();
-  void Give(std::size_t bytes, Leaves leaves);
-  void SendNow();
   void Finish(base::Error why);
 
   const raft::NodeId expected_;
@@ -90,9 +81,6 @@ class Link {
   async::Notifier to_send_;  // There may be something.
   async::Notifier room_;     // There may be some.
   bool is_open_ = false;
-  bool is_due_ = true;  // Frames leave until there is none.
-  bool awaits_convoy_ = false;
-  std::size_t convoy_bytes_ = 0;  // That wait for it.
   base::Result<> end_;
 };
 

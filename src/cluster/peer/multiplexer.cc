@@ -132,12 +132,8 @@ Result<> Multiplexer::Post(std::string message) {
   return {};
 }
 
-bool Multiplexer::OwesCredit() const {
-  return arrived_ >= kTellArrivedAt || !owed_.empty();
-}
-
 bool Multiplexer::HasFrame() const {
-  if (!messages_.empty() || !resets_.empty() || OwesCredit()) return true;
+  if (!messages_.empty() || !resets_.empty() || arrived_ >= kTellArrivedAt || !owed_.empty()) return true;
   if (in_flight_ >= StreamLimits::kFlightBytesMax) return false;
   return !new_.empty() || std::ranges::any_of(ready_, [](const auto& ready) { return !ready.empty(); });
 }
@@ -302,7 +298,6 @@ Result<> Multiplexer::TakeNumber(const Frame& frame) {
   base::Decoder in(frame.payload);
   const std::uint64_t bytes = in.Varint();
   if (!in.AtEnd()) return BrokenRule("a number that is none");
-  got_credit_ = true;
   if (frame.kind == FrameKind::kArrived) {
     if (bytes > in_flight_) return BrokenRule("more arrived than was sent");
     in_flight_ -= bytes;

@@ -91,10 +91,6 @@ class Multiplexer {
   // Appends the frame that is to be sent next. False: there is none now.
   bool NextFrame(std::string& out);
   bool HasFrame() const;
-  // One of them lets the other side go on sending.
-  bool OwesCredit() const;
-  // Whether the other side has let this one go on, since the last call.
-  bool TakeNewsOfCredit() { return std::exchange(got_credit_, false); }
 
   // Errors: kCorrupt (the other side breaks the rules: close the connection).
   base::Result<> Receive(std::string_view bytes, std::vector<Event>& events);
@@ -155,7 +151,6 @@ class Multiplexer {
   std::array<ChannelId, kClassRules.size()> served_last_{};
   std::size_t next_class_ = 0;
   std::size_t in_flight_ = 0;
-  bool got_credit_ = false;
 
   FrameReader reader_;
   std::string message_;      // As far as it has come.

@@ -71,8 +71,7 @@ struct Copy {
   raft::Members members;
   std::uint64_t life = 0;    // Another one after each Open: what was begun before it counts no longer.
   std::uint32_t writes = 0;  // Under way.
-  std::chrono::steady_clock::time_point write_began;  // The last of them.
-  bool is_renamed = false;                            // It is closed, and will be opened as another member.
+  bool is_renamed = false;   // It is closed, and will be opened as another member.
 
   // Of all entries in the log, oldest first.
   std::vector<raft::TermRun> terms;

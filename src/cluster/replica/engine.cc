@@ -406,7 +406,6 @@ void Replicas::Engine::Tick() {
     if (neighbour->Tick()) driver_.PeerSilent(neighbour->link()->peer());
   }
   if (++ticks_ % kAllHaveTicks == 0) TellAllHave();
-  if (ticks_ % kTicksASecond == 0) JudgeConvoys();
   for (auto& [partition, copy] : copies_) {
     const bool waits = !copy.waiting.empty() || !copy.changes.empty();
     if (waits && !copy.lead.is_ours && ++copy.ticks_without_lead > kWaitTicks) {

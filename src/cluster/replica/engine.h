@@ -13,7 +13,6 @@
 #include "async/task_group.h"
 #include "base/indexed_map.h"
 #include "cluster/replica/backpressure.h"
-#include "cluster/replica/convoy_judge.h"
 #include "cluster/replica/copy.h"
 #include "cluster/replica/neighbour.h"
 #include "cluster/replica/notes.h"
@@ -55,7 +54,6 @@ class Replicas::Engine final : private NeighbourUser {
   void SetCopiesMin(std::uint32_t copies) { copies_min_ = copies; }
   bool LacksSecondCopy() const { return lacks_second_; }
   std::uint64_t elections() const { return elections_; }
-  std::uint64_t convoys() const { return convoys_; }
   void SetVersion(std::uint32_t version) { version_ = version; }
   void SetSlow(std::set<raft::NodeId> nodes) { slow_ = std::move(nodes); }
   // Errors: kBusy, kNoSpace.
@@ -158,10 +156,6 @@ class Replicas::Engine final : private NeighbourUser {
   // How many of the entries behind `after` go there now: to any member, and to one on a slow node.
   std::size_t AllowBacklog(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
   std::size_t AllowSlow(Copy* copy, raft::MemberId member, raft::Index after, std::size_t count);
-
-  // --- Convoys (engine_convoys.cc) ---
-  void JudgeConvoys();
-  async::Task<void> SendConvoys();
 
   // --- Where one member votes alone (engine_second.cc) ---
   // Errors: kBusy.
@@ -268,7 +262,6 @@ class Replicas::Engine final : private NeighbourUser {
   std::map<raft::NodeId, Trickle> trickles_;
   Backpressure backpressure_;
   ApplyLag lag_;
-  ConvoyJudge convoy_judge_;
   Backpressure::Verdict refuses_for_ = Backpressure::Verdict::kTake;  // Of all new mail.
   std::uint32_t roomless_ticks_ = 0;                                  // Of this volume, in a row.
   std::uint32_t held_ticks_ = 0;                                      // In a row, in which it had to wait.
@@ -276,7 +269,6 @@ class Replicas::Engine final : private NeighbourUser {
   std::uint64_t last_token_ = 0;
   std::uint64_t last_life_ = 0;
   std::uint64_t elections_ = 0;
-  std::uint64_t convoys_ = 0;
   std::uint32_t ticks_ = 0;
   std::uint32_t copies_min_ = 1;
   std::uint32_t second_missed_ticks_ = 0;
@@ -285,8 +277,6 @@ class Replicas::Engine final : private NeighbourUser {
   bool is_loading_ = false;      // A state machine takes over a state: one at a time, as at a start.
   bool wants_to_fetch_ = false;  // Some copy may wait for its turn.
   bool run_is_planned_ = false;
-  bool wants_convoys_ = false;
-  bool sends_convoys_ = false;
   bool is_stopping_ = false;
   bool is_silent_ = false;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what was posted.

@@ -136,7 +136,6 @@ void Replicas::Engine::BeginStop() {
   const Error why(Errc::kClosed, "the node is shutting down, and the outcome of this operation is not known yet");
   for (auto& [partition, copy] : copies_) RefuseAll(&copy, why);
   for (const auto& [token, waiter] : std::exchange(confirming_, {})) Tell(waiter, Error(why));
-  for (const std::unique_ptr<Neighbour>& neighbour : neighbours_) neighbour->link()->SendConvoy(false);
   changed_.NotifyAll();
   ticked_.NotifyAll();
 }
@@ -288,7 +287,6 @@ void Replicas::Engine::Write(raft::NeedWrite step) {
   }
   if (!step.entries.empty()) copy->Replace(step.first, step.entries);
   copy->writes += 1;
-  copy->write_began = std::chrono::steady_clock::now();
   // The records of entries tell what is committed before them. What else must not be forgotten: the term, whom this
   // member voted for, and that a change of members counts, of which the engine speaks without entries.
   raft::HardState& known = copy->note.state;
@@ -350,7 +348,6 @@ void Replicas::Engine::Written(PartitionId partition, std::uint64_t life, const 
   changed_.NotifyAll();
   if (!result.has_value() || is_stopping_) return;
   driver_.Written(GroupId(partition.value()));
-  convoy_judge_.Written(copy->write_began, std::chrono::steady_clock::now());
   PlanRun();
 }
 

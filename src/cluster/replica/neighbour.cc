@@ -22,11 +22,6 @@ constexpr std::uint32_t kDeadTicks = 20;
 // A message is cut before it comes near to what a link takes.
 constexpr std::size_t kPostBytes = 256 * 1024;
 
-peer::Leaves LeavingOf(std::span<const raft::Packet> packets) {
-  const auto can_wait = [](const raft::Packet& one) { return peer::LeavingOf(one.message) == peer::Leaves::kInConvoy; };
-  return std::ranges::all_of(packets, can_wait) ? peer::Leaves::kInConvoy : peer::Leaves::kAtOnce;
-}
-
 }  // namespace
 
 Neighbour::Neighbour(async::Executor executor, peer::Link* link, replog::Log* log, NeighbourUser* user)
@@ -45,11 +40,11 @@ Task<void> Neighbour::Stop() {
 
 // --- What goes there ---
 
-void Neighbour::Post(Kind kind, std::string_view bytes, peer::Leaves leaves) {
+void Neighbour::Post(Kind kind, std::string_view bytes) {
   std::string message{Replicas::kMessageMark, static_cast<char>(kind)};
   message += bytes;
   // Where there is no room the group says it again.
-  base::Ignore(link_->Post(std::move(message), leaves));
+  base::Ignore(link_->Post(std::move(message)));
 }
 
 void Neighbour::Send(std::span<const raft::Packet> packets) {
@@ -58,7 +53,7 @@ void Neighbour::Send(std::span<const raft::Packet> packets) {
     Encode(packet, bytes);
     if (bytes.size() >= kPostBytes) Post(Kind::kPackets, std::exchange(bytes, std::string()));
   }
-  if (!bytes.empty()) Post(Kind::kPackets, bytes, LeavingOf(packets));
+  if (!bytes.empty()) Post(Kind::kPackets, bytes);
 }
 
 void Neighbour::Send(raft::Packet packet, std::vector<replog::ReplicaEntryPtr> entries) {
@@ -95,7 +90,7 @@ void Neighbour::Send(std::span<const AllHave> news) {
     e.U32(one.group.value());
     e.U64(one.index.value());
   }
-  Post(Kind::kAllHave, bytes, peer::Leaves::kInConvoy);
+  Post(Kind::kAllHave, bytes);
 }
 
 void Neighbour::Send(const Capacity& capacity) {
@@ -104,7 +99,7 @@ void Neighbour::Send(const Capacity& capacity) {
   e.U64(capacity.new_bytes);
   e.U64(capacity.accepted_bytes);
   e.U8(capacity.applies_late ? 1 : 0);
-  Post(Kind::kAlive, bytes, peer::Leaves::kInConvoy);
+  Post(Kind::kAlive, bytes);
 }
 
 bool Neighbour::Tick() {

@@ -76,7 +76,7 @@ class Neighbour {
   static constexpr std::size_t kLanes = 4;
   enum class Kind : std::uint8_t { kAlive = 1, kPackets, kWanted, kAllHave, kLargeMails, kPieceWanted, kPieceLent };
 
-  void Post(Kind kind, std::string_view bytes, peer::Leaves leaves = peer::Leaves::kAtOnce);
+  void Post(Kind kind, std::string_view bytes);
   bool TakeMessage(std::string_view bytes);
   base::Result<> Read(Kind kind, std::string_view bytes);
   bool TakeData(const peer::DataCame& data);

@@ -72,10 +72,6 @@ void Replicas::SetVersion(std::uint32_t version) {
 void Replicas::SetSlow(std::set<raft::NodeId> nodes) {
   engine_->SetSlow(std::move(nodes));
 }
-std::uint64_t Replicas::CountConvoys() const {
-  return engine_->convoys();
-}
-
 std::uint64_t Replicas::CountElections() const {
   return engine_->elections();
 }

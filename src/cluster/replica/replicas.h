@@ -146,8 +146,6 @@ class Replicas final : public replog::Replicator {
   bool LacksSecondCopy() const;
   // How often a partition with a copy here has got a leader anew, since the start.
   std::uint64_t CountElections() const;
-  // How often the links have sent what had gathered, since the start (docs/decisions/0097-convoys.md).
-  std::uint64_t CountConvoys() const;
   // On the leader, for another node. Errors: as Propose().
   async::Task<base::Result<replog::Index>> ProposeLate(LateEntry entry);
 

@@ -261,7 +261,7 @@ void Sender::Gather(const Load& load) {
 }
 
 Task<Result<>> Sender::SendGathered() {
-  const Result<> written = co_await link_->Write(*channel_, gathered_, peer::Leaves::kInConvoy);
+  const Result<> written = co_await link_->Write(*channel_, gathered_);
   gathered_.clear();
   if (gathered_.capacity() > 4 * kGatheredBytes) gathered_.shrink_to_fit();
   co_return written;

@@ -124,9 +124,7 @@ void AddClusterMetrics(Node::Parts* parts) {
   parts->metrics.AddCounterCallback(
       "posthorn_cluster_elections", "Leader elections in partitions that have a replica on this node.",
       [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountElections()); });
-  parts->metrics.AddCounterCallback(
-      "posthorn_cluster_convoys", "Replication batches that were delayed because the disk was behind.",
-      [parts] { return parts->replicas == nullptr ? 0.0 : static_cast<double>(parts->replicas->CountConvoys()); });
+  parts->metrics.AddCounter("posthorn_cluster_convoys", "Always 0. Kept for existing dashboards and alerts.");
   parts->metrics.AddCallback("posthorn_cluster_nodes_silent", "Other nodes of the cluster that this node cannot reach.",
                              [parts] { return CountSilentNodes(*parts); });
   parts->metrics.AddCallback("posthorn_cluster_config_differences",

@@ -69,7 +69,6 @@ cluster::member::Mailboxes MailboxesOf(Node::Parts* parts) {
   return {.led_by = std::bind_front(NoteLeader, parts),
           .await_calls = std::bind_front(AwaitCalls, router),
           .answer = [router](std::string question) { return router->server().Answer(std::move(question)); },
-          .can_wait = gateway::IsOfMailOnItsWay,
           .take_up_work = [store] { return store->TakeUpWork(); },
           .raise_ids = [store](PartitionId partition) { return store->RaiseIds(partition); },
           .lack_scram_keys = [store] { return store->AccountsWithoutScramKeys() > 0; },

@@ -105,7 +105,7 @@ class Session {
   bool MayTake(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool may_relay() const;
   async::Task<void> FindAccounts();
-  async::Task<AccountState> LookUp(const std::string* account, bool is_one_of_many);
+  async::Task<AccountState> LookUp(const std::string* account);
   bool MustBeChecked(const routing::Destination& destination) const;
   async::Task<bool> AskForRecipients(PendingRecipient* pending);
   void AddRecipients(const RcptTo& rcpt, const routing::Expansion& expansion);

@@ -251,8 +251,7 @@ async::Task<void> Session::FindAccounts() {
   const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     AccountState state = AccountState::kExists;
-    if (wanted[i].is_local())
-      state = co_await LookUp(&wanted[i].account, wanted.size() > 1 || !transaction_->recipients().empty());
+    if (wanted[i].is_local()) state = co_await LookUp(&wanted[i].account);
     if (state == AccountState::kNotKnown) {
       RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
       co_return;
@@ -277,8 +276,8 @@ async::Task<void> Session::FindAccounts() {
 }
 
 // The account stays where it is until the answer is there.
-async::Task<Session::AccountState> Session::LookUp(const std::string* account, bool is_one_of_many) {
-  const auto found = co_await services_->mail->FindRecipient(*account, is_one_of_many);
+async::Task<Session::AccountState> Session::LookUp(const std::string* account) {
+  const auto found = co_await services_->mail->FindRecipient(*account);
   if (found) co_return AccountState::kExists;
   if (found.error().code() != base::Errc::kNotFound) co_return AccountState::kNotKnown;
   const std::string domain = account->substr(account->rfind('@') + 1);
