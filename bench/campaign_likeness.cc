@@ -16,7 +16,9 @@
 #include <fmt/format.h>
 
 #include "filter/learn/reports.h"
-#include "filter/learn/text/reading.h"
+#include "filter/learn/text/features.h"
+#include "filter/learn/text/mail_sketch.h"
+#include "filter/learn/text/mail_text.h"
 #include "filter/learn/text/words.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
@@ -43,16 +45,17 @@ std::string KindOf(const std::string& text) {
 }
 
 std::vector<Sketched> ReadFolder(const fs::path& folder) {
+  constexpr std::uint64_t kSeed = 0x9e3779b97f4a7c15u;
   std::vector<Sketched> mails;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
     if (!entry.is_regular_file()) continue;
     std::ifstream file(entry.path(), std::ios::binary);
     const std::string message(std::istreambuf_iterator<char>(file), {});
     const learn::MailText text = learn::ReadMail(message);
-    const learn::Reading reading = learn::ReadFor({.seed = 0x9e3779b97f4a7c15u, .of_site = true}, text);
+    const learn::Sketch raw = learn::SketchOf(learn::FindFeatures(text, {}, kSeed).all.Of(learn::kTextWords));
     std::string subject = mail::LowerAscii(mail::DecodeHeaderText(mail::FindHeader(message, "Subject").value_or("")));
     std::erase_if(subject, [](char c) { return !learn::IsLetter(c) && !mail::IsHighByte(c); });
-    mails.push_back({entry.path(), std::move(subject), KindOf(text.text), {reading.sketch, reading.raw_sketch}});
+    mails.push_back({entry.path(), std::move(subject), KindOf(text.text), {learn::SketchOfMail(text, kSeed), raw}});
   }
   std::ranges::sort(mails, {}, &Sketched::path);
   return mails;

@@ -108,9 +108,6 @@ class RunningInspection final : public Inspection {
 
   void ReadFrom(guests::MailBytes* bytes) override { bytes_ = bytes; }
 
-  bool ComputesAhead() const override { return world_->spare != nullptr && !is_put_off_ && guests_ == nullptr; }
-  void Prepare() override { inquiry_->Prepare(world_->spare); }
-
   async::Task<Judgement> End() override {
     if (inquiry_->mail().header_bytes == 0) EndInHeader();
     Observe(kDigestStep, digesting_);

@@ -71,7 +71,6 @@ class Filter final : public Judge {
     // Whether the disk has time for more: judging from the queue relieves the processor, and takes more writes. Null:
     // it always has.
     std::function<bool()> has_disk_time{};
-    async::SpareThread* spare = nullptr;  // For this shard alone. Null: nothing is computed ahead.
   };
   Filter(World world, Rules rules);
 

@@ -1,6 +1,5 @@
 #include "filter/filter.h"
 
-#include <semaphore>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -56,8 +55,7 @@ class FilterTest : public ::testing::Test {
       filter_ = std::make_unique<Filter>(Filter::World{.executor = context_.get_executor(),
                                                        .clock = &clock_,
                                                        .resolver = &resolver_,
-                                                       .metrics = AddFilterMetrics(&registry_),
-                                                       .spare = &spare_},
+                                                       .metrics = AddFilterMetrics(&registry_)},
                                          rules_);
     }
     const auto inspection = filter_->Inspect({.client_ip = "192.0.2.7", .sender = "a@x.test"});
@@ -71,8 +69,6 @@ class FilterTest : public ::testing::Test {
   net::DnsTable dns_;
   net::ScriptedResolver resolver_{context_.get_executor(), &dns_, std::chrono::seconds(60)};
   Rules rules_{.suspect_from = 5, .held_from = 10, .dns_wait = std::chrono::milliseconds(50)};
-  std::counting_semaphore<> computed_{0};
-  async::SpareThread spare_{"test", [this](auto) { computed_.release(); }};
   std::unique_ptr<Filter> filter_;
 };
 
@@ -315,27 +311,6 @@ TEST_F(FilterTest, SaysWhenPaddingHidesAPart) {
     const std::string padding = "X-Pad: " + std::string(more, 'x') + "\r\n" + times(500, "X-Pad: x\r\n");
     EXPECT_THAT(NamesOf(Judge(large + padding + program)), ElementsAre("parts_unread")) << more;
   }
-}
-
-TEST_F(FilterTest, ComputesAheadWhatItWouldFindWithout) {
-  const auto classifier = std::make_shared<SharedClassifier>(learn::Classifier(1, learn::Classifier::Start::kEmpty));
-  const std::string spam = "Subject: watches\r\n\r\nCheap watches, cheap pills, buy now and win a prize\r\n";
-  classifier->With([&](learn::Classifier& taught) {
-    for (int i = 0; i < 50; ++i) {
-      taught.Learn({.message = spam}, true);
-      taught.Learn({.message = "Subject: Friday\r\n\r\nThe minutes of our meeting are in the folder\r\n"}, false);
-    }
-  });
-  rules_.steps = {std::make_shared<LearnStep>(classifier)};
-  const Judgement without = Judge(spam);
-  ASSERT_THAT(NamesOf(without), ElementsAre("looks_like_spam"));
-
-  const auto inspection = filter_->Inspect({.client_ip = "192.0.2.7", .sender = "a@x.test"});
-  inspection->Add(spam);
-  ASSERT_TRUE(inspection->ComputesAhead());
-  inspection->Prepare();
-  ASSERT_TRUE(computed_.try_acquire_for(std::chrono::seconds(30)));
-  EXPECT_EQ(async::RunTask(context_, inspection->End()).fields, without.fields);
 }
 
 TEST_F(FilterTest, StepsSeeEachUserOnceAndNoRecipientElsewhere) {

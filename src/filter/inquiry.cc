@@ -23,10 +23,6 @@ void Inquiry::StartAsking(Step::Phase phase) {
   }
 }
 
-void Inquiry::Prepare(async::SpareThread* spare) {
-  for (const Run& run : runs_) run.step->Prepare(&mail_, spare);
-}
-
 async::Task<void> Inquiry::RunToEnd() {
   const base::SteadyTime until = world_.clock->SteadyNow() + rules_->dns_wait;
   co_await RunPhase(Step::Phase::kContent, until);

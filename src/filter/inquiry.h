@@ -29,7 +29,6 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   // The steps of Phase::kEnvelope.
   void Begin() { StartAsking(Step::Phase::kEnvelope); }
   Mail& mail() { return mail_; }
-  void Prepare(async::SpareThread* spare);
   // All others, when the mail is whole. Afterwards mail().known has what was found in time.
   async::Task<void> RunToEnd();
 

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "async/spare_thread.h"
 #include "base/clock.h"
 #include "filter/attachments/later_parts.h"
 #include "filter/learn/sketch.h"
@@ -25,10 +24,6 @@
 #include "net/resolver.h"
 
 namespace filter {
-class ContentAhead;
-namespace learn {
-struct Reading;
-}
 
 // What steps have found out.
 struct Findings {
@@ -88,10 +83,7 @@ struct Mail {
   Findings known{};              // What the steps of earlier phases have found out.
   // Has seen all of the mail. Null: nobody asks, or the header does not fit into `text`.
   std::unique_ptr<sender::DkimVerifier> signatures{};
-  std::shared_ptr<ContentAhead> content_ahead{};    // Shared with the jobs of the spare thread. Null: there are none.
   mutable std::optional<learn::MailText> parsed{};  // For content() alone.
-  async::Ahead<learn::Reading> reading{};
-  async::Ahead<Findings> found_by_rules{};
   std::chrono::milliseconds dmarc_wait{};  // How long the steps of Phase::kSender are waited for.
 
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }
@@ -119,8 +111,6 @@ class Step {
   virtual bool asks_dns() const { return false; }
   // Of a step that asks: whether it does so for this mail. False: Look() ends at once.
   virtual bool MayWait(const Mail&) const { return asks_dns(); }
-  // The mail is whole, and waits for a moment. Offers what of its work takes long and needs nothing but the mail.
-  virtual void Prepare(Mail*, async::SpareThread*) const {}
   // Does nothing else that takes long, and does not throw. `mail` and `findings` outlive the task; `resolver` is null
   // unless the step asks. Cancelling is safe.
   virtual async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const = 0;
@@ -129,12 +119,11 @@ class Step {
   virtual void OnTimeout(const Mail&, Findings*) const {}
 };
 
-// These two are no steps. The digest of the body, for `dkim`, is made while the bytes come; and what steps prepare is
-// computed on another thread.
+// The digest of the body, for `dkim`, is made while the bytes come, and is timed like a step. `ahead` is a released label
+// of the metric, and always counts 0.
 inline constexpr std::string_view kDigestStep = "digest";
-inline constexpr std::string_view kAheadStep = "ahead";
 inline constexpr std::string_view kStepNames[] = {"header", "attachment", "rules",   "reverse_dns", "dns_list",
                                                   "spf",    "dkim",       "dmarc",   "signals",     "learn",
-                                                  "known",  kDigestStep,  kAheadStep};
+                                                  "known",  kDigestStep,  "ahead"};
 
 }  // namespace filter

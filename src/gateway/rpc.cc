@@ -2,8 +2,6 @@
 
 #include <tuple>
 
-#include "gateway/calls.h"
-
 namespace gateway {
 
 namespace {

@@ -16,7 +16,6 @@
 #include "admin/pages/http_pages.h"
 #include "admin/pages/http_server.h"
 #include "admin/pages/queue_pages.h"
-#include "async/spare_thread.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/random.h"
@@ -171,7 +170,6 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::HttpServer> http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
-  std::unique_ptr<async::SpareThread> spare_thread;  // Of the engine's judges. Null where sessions have threads.
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.
   std::vector<std::unique_ptr<ThreadFilters>> judges;
   std::unique_ptr<Listeners> listeners;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -16,7 +17,6 @@
 #include "filter/learn/text/features.h"
 #include "filter/learn/text/mail_sketch.h"
 #include "filter/learn/text/mail_text.h"
-#include "filter/learn/text/reading.h"
 #include "mail/spam_trap.h"
 
 namespace filter::learn {
@@ -51,7 +51,6 @@ struct Classifier::State {
   };
   // What is looked for in a mail: all that can be learned from, or only that of which something has been learned.
   enum class Purpose : std::uint8_t { kLearn, kJudge };
-  Wanted WantedOf(std::string_view user, Purpose purpose) const;
   Mail Look(const Sample& sample, Purpose purpose) const;
   // The same for who asks what was said of it.
   Mail LookClosely(const Sample& sample) const;
@@ -91,10 +90,6 @@ Classifier& Classifier::operator=(Classifier&&) noexcept = default;
 
 Opinion Classifier::Judge(const Sample& sample) const {
   return state_->Judge(state_->Look(sample, State::Purpose::kJudge));
-}
-
-Wanted Classifier::WantedOf(std::string_view user) const {
-  return state_->WantedOf(user, State::Purpose::kJudge);
 }
 
 Opinion Classifier::Learn(const Sample& sample, bool is_spam, double trust) {
@@ -197,25 +192,21 @@ bool Classifier::State::Read(const PackedModel& model) {
   return site.Read(&in, model.version) && own.Read(&in) && reports.Read(&in) && in.AtEnd();
 }
 
-Wanted Classifier::State::WantedOf(std::string_view user, Purpose purpose) const {
-  const bool learns = purpose == Purpose::kLearn;
-  if ((!learns && !own.is_taught()) || user == mail::kSpamTrapAccount) user = {};
-  return {.seed = seed,
-          .user = std::string(user),
-          .of_site = learns || SiteVoice() > 0 || !user.empty() || reports.size() > 0,
-          .general = general_model != nullptr};
-}
-
 Classifier::State::Mail Classifier::State::Look(const Sample& sample, Purpose purpose) const {
-  Wanted wanted = WantedOf(sample.user, purpose);
-  const bool is_read = sample.reading != nullptr && sample.reading->wanted == wanted;
-  Reading reading = is_read                  ? std::move(*sample.reading)
-                    : sample.text != nullptr ? ReadFor(std::move(wanted), *sample.text)
-                                             : ReadFor(std::move(wanted), ReadMail(sample.message));
-  Mail mail{.features = std::move(reading.features), .general = std::move(reading.general), .reported = {}};
-  mail.reported.sketch = reading.sketch;
-  mail.reported.raw_sketch = reading.raw_sketch;
-  if (reading.wanted.of_site) AddFacts(sample.facts, seed, &mail.features.all);
+  std::optional<MailText> parsed;
+  const MailText& text = sample.text != nullptr ? *sample.text : parsed.emplace(ReadMail(sample.message));
+  const bool learns = purpose == Purpose::kLearn;
+  const bool is_personal = (learns || own.is_taught()) && sample.user != mail::kSpamTrapAccount;
+  const std::string_view user = is_personal ? sample.user : std::string_view();
+
+  Mail mail{};
+  mail.reported.sketch = SketchOfMail(text, seed);
+  if (learns || SiteVoice() > 0 || !user.empty() || reports.size() > 0) {
+    mail.features = FindFeatures(text, user, seed);
+    mail.reported.raw_sketch = learn::SketchOf(mail.features.all.Of(kTextWords));
+    AddFacts(sample.facts, seed, &mail.features.all);
+  }
+  if (general_model != nullptr) mail.general = FindGeneralFeatures(text);
   mail.reported.user = ReporterNumber(sample.user, seed);
   return mail;
 }

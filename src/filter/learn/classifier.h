@@ -21,8 +21,6 @@ namespace filter::learn {
 class GeneralModel;
 struct Echo;
 struct MailText;
-struct Reading;
-struct Wanted;
 
 // A mail to judge or to learn from. All views are needed only during the call.
 struct Sample {
@@ -31,8 +29,6 @@ struct Sample {
   // What other steps found out, as fixed words: "spf_fail", "known_sender". Learned like everything else.
   std::span<const std::string_view> facts = {};
   const MailText* text = nullptr;  // Of `message`, if it has been parsed already.
-  // Of `message`, if somebody has read it ahead; it is taken. One for other wishes than the classifier has now is left.
-  Reading* reading = nullptr;
 };
 
 enum class Reporter : std::uint8_t { kRecipient, kOthers, kSpamTrap };
@@ -76,8 +72,6 @@ class Classifier {
   Classifier& operator=(Classifier&&) noexcept;
 
   Opinion Judge(const Sample& sample) const;
-  // For who reads a mail of that user before it is judged (reading.h).
-  Wanted WantedOf(std::string_view user) const;
 
   // Learns that the mail is spam, or is good. `trust` (0 to 1) says how much it counts for others; for the user's own
   // mail it counts fully. To take a wrong label back, learn the right one. Returns what was thought of the mail before.

@@ -12,7 +12,6 @@
 #include "base/random.h"
 #include "filter/learn/good_range.h"
 #include "filter/learn/packed_model.h"
-#include "filter/learn/text/reading.h"
 
 namespace filter::learn {
 namespace {
@@ -462,22 +461,13 @@ TEST(Classifier, SurvivesHostileMails) {
   }
 }
 
-TEST(Classifier, JudgesAMailThatWasReadAheadAlikeUnlessItWantsOtherThingsNow) {
+TEST(Classifier, CountsTheFactsOfOtherSteps) {
   Classifier classifier = Taught(100);
   base::Random random(2);
   const std::string spam = MakeMail(&random, true);
-  const std::string good = MakeMail(&random, false);
   const std::array<std::string_view, 3> facts = {"spf_fail", "no_date", "spf_fail"};
   for (int i = 0; i < 20; ++i) classifier.Learn({.message = MakeMail(&random, true), .user = {}, .facts = facts}, true);
-  const auto score = [&](const std::string& mail, std::optional<Reading> reading) {
-    return classifier.Judge({.message = mail, .user = "ann", .facts = facts, .reading = reading ? &*reading : nullptr})
-        .score;
-  };
-  ASSERT_NE(score(spam, std::nullopt), ScoreOf(classifier, spam, "ann")) << "the facts count";
-  const Reading of_spam = ReadFor(classifier.WantedOf("ann"), ReadMail(spam));
-  EXPECT_EQ(score(good, of_spam), score(spam, std::nullopt)) << "it is not read again";
-  classifier.Learn({.message = spam, .user = "ann"}, false);
-  EXPECT_EQ(score(good, of_spam), score(good, std::nullopt)) << "now the user's own words count";
+  EXPECT_NE(classifier.Judge({.message = spam, .user = "ann", .facts = facts}).score, ScoreOf(classifier, spam, "ann"));
 }
 
 }  // namespace

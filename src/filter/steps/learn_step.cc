@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "filter/reputation/campaign_points.h"
-#include "filter/steps/content_ahead.h"
 #include "filter/training/learn_sample.h"
 
 namespace filter {
@@ -26,21 +25,13 @@ bool IsOfClassifier(std::string_view reason) {
   return reason == kLikeSpam || reason == kGood || reason == kReportedReason || reason == kSpamTrapReason;
 }
 
-void LearnStep::Prepare(Mail* mail, async::SpareThread* spare) const {
-  mail->reading = spare->Offer(async::SpareThread::Needed::kLater, [wanted = classifier_->WantedOf(OnlyUserOf(*mail)),
-                                                                    content = ContentAhead::Of(mail)]() mutable {
-    return learn::ReadFor(std::move(wanted), content->Parse());
-  });
-}
-
 async::Task<void> LearnStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
   const std::vector<std::string> found = FactsOf(mail->known);
   const std::vector<std::string_view> facts(found.begin(), found.end());
   const learn::Opinion opinion = classifier_->Judge({.message = mail->text,
                                                      .user = OnlyUserOf(*mail),
                                                      .facts = facts,
-                                                     .text = &mail->content(),
-                                                     .reading = mail->reading.Find()});
+                                                     .text = &mail->content()});
   const double reported = AddReported(opinion, *mail, findings);
   // What spam traps and other users have taught may speak for a trusted sender, and never against one.
   double points = mail->known.is_sender_trusted ? opinion.points_if_trusted : opinion.points;

@@ -15,7 +15,6 @@ class LearnStep final : public Step {
   explicit LearnStep(std::shared_ptr<const SharedClassifier> classifier) : classifier_(std::move(classifier)) {}
   std::string_view name() const override { return "learn"; }
   Phase phase() const override { return Phase::kLast; }
-  void Prepare(Mail* mail, async::SpareThread* spare) const override;
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:

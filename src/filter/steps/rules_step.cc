@@ -6,7 +6,6 @@
 
 #include "async/turn.h"
 #include "filter/external/reasons.h"
-#include "filter/steps/content_ahead.h"
 #include "filter/steps/rules_texts.h"
 
 namespace filter {
@@ -30,34 +29,9 @@ Findings FindingsOf(rules::Search search) {
   return findings;
 }
 
-// Without a pause for others.
-Findings LookAtOnce(const rules::RuleSet& rules, const Mail& mail) {
-  rules::Search search(&rules);
-  for (rules::Text& text : TextsFor(rules, mail)) {
-    search.Begin(std::move(text));
-    while (search.Step()) continue;
-  }
-  return FindingsOf(std::move(search));
-}
-
 }  // namespace
 
-void RulesStep::Prepare(Mail* mail, async::SpareThread* spare) const {
-  if (mail->size_bytes > mail->text.size()) return;  // Its later parts would have to be copied too.
-  Mail copy{.client_ip = mail->client_ip,
-            .helo = mail->helo,
-            .sender = mail->sender,
-            .text = mail->text,
-            .header_bytes = mail->header_bytes,
-            .content_ahead = ContentAhead::Of(mail)};
-  mail->found_by_rules = spare->Offer(async::SpareThread::Needed::kSooner, [rules = rules_, copy = std::move(copy)] {
-    copy.content_ahead->Parse();
-    return LookAtOnce(*rules, copy);
-  });
-}
-
 async::Task<void> RulesStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
-  if (Findings* const found = mail->found_by_rules.Find()) co_return findings->Take(std::move(*found));
   rules::Search search(rules_.get());
   async::Turn turn;
   for (rules::Text& text : TextsFor(*rules_, *mail)) {

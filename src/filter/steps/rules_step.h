@@ -16,7 +16,6 @@ class RulesStep final : public Step {
   explicit RulesStep(std::shared_ptr<const rules::RuleSet> rules) : rules_(std::move(rules)) {}
   std::string_view name() const override { return "rules"; }
   Phase phase() const override { return Phase::kContent; }
-  void Prepare(Mail* mail, async::SpareThread* spare) const override;
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
 
  private:

@@ -1,6 +1,5 @@
 #include "filter/steps/rules_step.h"
 
-#include <semaphore>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -127,24 +126,6 @@ TEST(RulesStep, NoClientPassesForAnAddressByItsName) {
   }
   mail.helo = "4mail.test";
   EXPECT_EQ(Names(Look(step, mail)), "name");
-}
-
-TEST(RulesStep, FindsAheadWhatItFindsWhenAsked) {
-  const RulesStep step =
-      StepOf("seo 1 subject: seo\nnever refuse sender ^ann@\nhost 2 client remote\nlink 3 url seo\\.test\n");
-  Mail mail = MailOf(kMail.text);
-  mail.sender = "ann@remote.test";
-  mail.helo = "mx.remote.test";
-  const Findings asked = Look(step, mail);
-  std::binary_semaphore computed(0);
-  async::SpareThread spare("test", [&computed](auto) { computed.release(); });
-  step.Prepare(&mail, &spare);
-  computed.acquire();
-  mail.text.assign(mail.text.size(), ' ');  // It is not read again.
-  const Findings ahead = Look(step, mail);
-  EXPECT_EQ(Names(ahead), "seo never host link");
-  EXPECT_EQ(Names(asked), Names(ahead));
-  EXPECT_EQ(ahead.refused_by, "never");
 }
 
 TEST(TextsFor, HaveTheBodyOnOneLineWhereverItsSpacesStand) {

@@ -99,10 +99,6 @@ bool DkimStep::MayWait(const Mail& mail) const {
   return mail.signatures != nullptr && mail.signatures->is_signed();
 }
 
-void DkimStep::Prepare(Mail* mail, async::SpareThread* spare) const {
-  if (mail->signatures != nullptr) mail->signatures->Prepare(spare);
-}
-
 async::Task<void> DkimStep::Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const {
   if (mail->signatures == nullptr) co_return;
   AddSignatures(co_await mail->signatures->Finish(resolver, mail->received), findings);

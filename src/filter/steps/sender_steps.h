@@ -31,7 +31,6 @@ class DkimStep final : public Step {
   Phase phase() const override { return Phase::kContent; }
   bool asks_dns() const override { return true; }
   bool MayWait(const Mail& mail) const override;
-  void Prepare(Mail* mail, async::SpareThread* spare) const override;
   async::Task<void> Look(const Mail* mail, net::Resolver* resolver, Findings* findings) const override;
   void OnTimeout(const Mail& mail, Findings* findings) const override;
 };

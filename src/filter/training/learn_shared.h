@@ -1,16 +1,14 @@
 // SharedClassifier: a classifier by which many threads judge, and that one teaches.
 #pragma once
 
-#include <string_view>
 #include <utility>
 
 #include "base/read_write_lock.h"
 #include "filter/learn/classifier.h"
-#include "filter/learn/text/reading.h"
 
 namespace filter {
 
-// Thread: Judge() and WantedOf() on any. All else is the teacher's, one call at a time.
+// Thread: Judge() on any. All else is the teacher's, one call at a time.
 class SharedClassifier {
  public:
   explicit SharedClassifier(learn::Classifier classifier) : classifier_(std::move(classifier)) {}
@@ -18,11 +16,6 @@ class SharedClassifier {
   learn::Opinion Judge(const learn::Sample& sample) const {
     const auto hold = lock_.ToRead();
     return classifier_.Judge(sample);
-  }
-
-  learn::Wanted WantedOf(std::string_view user) const {
-    const auto hold = lock_.ToRead();
-    return classifier_.WantedOf(user);
   }
 
   // `change` gets the classifier, while nobody judges.

@@ -57,15 +57,6 @@ FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
           .dns_lists = parts->dns_list_monitor->lists()};
 }
 
-// Where one thread runs all sessions, and there is another core.
-void MakeSpareThread(Node::Parts* parts) {
-  const unsigned cores = std::thread::hardware_concurrency();
-  if (cores < 2 || SessionThreadsOf(parts->config, cores) > 0) return;
-  base::Histogram* const seconds = parts->filter_metrics.step_seconds.at(filter::kAheadStep);
-  parts->spare_thread =
-      std::make_unique<async::SpareThread>("filter-ahead", [seconds](auto took) { seconds->Observe(took.count()); });
-}
-
 ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
   const filter::Filter::World world{.executor = executor,
                                     .clock = parts->world.clock,
@@ -74,8 +65,7 @@ ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
                                     .tally = &parts->dmarc_tally,
                                     .senders = parts->known_senders.get(),
                                     .copies = parts->campaigns->copies(),
-                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); },
-                                    .spare = parts->spare_thread.get()};
+                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); }};
   const auto on_stopped = [parts](const std::string& account) {
     // The node that serves comes to the same end by the same facts.
     if (!IsFront(*parts)) NoteStopped(parts, account);
@@ -161,7 +151,6 @@ void MakeJudge(Node::Parts* parts) {
   MakeKnownSenders(parts);
   parts->campaigns = std::make_unique<Campaigns>(parts);
   parts->filter_metrics = filter::AddFilterMetrics(&parts->metrics);
-  MakeSpareThread(parts);
   ThreadFilters* const judges = AddJudges(parts, parts->executor());
   parts->judge = judges->of_strangers();
   parts->smtp_services.judge = judges->at_the_door();

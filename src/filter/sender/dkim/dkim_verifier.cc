@@ -82,10 +82,6 @@ void DkimVerifier::Body(std::string_view piece) {
   mail_->mail.bodies.Add(piece);
 }
 
-void DkimVerifier::Prepare(async::SpareThread* spare) {
-  for (SignatureCheck& check : mail_->checks) check.Prepare(mail_->keys, spare);
-}
-
 async::Task<MailSignatures> DkimVerifier::Finish(net::Resolver* resolver, base::WallTime now) {
   Mail& mail = *mail_;
   mail.mail.bodies.Finish();

@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "async/spare_thread.h"
 #include "base/clock.h"
 #include "filter/sender/arc/arc_result.h"
 #include "filter/sender/dkim/dkim_result.h"
@@ -50,8 +49,6 @@ class DkimVerifier {
   bool is_signed() const;
   // The next bytes of the body, however they are cut. The body begins after the empty line.
   void Body(std::string_view piece);
-  // Between Header() and Finish(), if at all: offers the work with the keys of DKIM. Always the same `spare`.
-  void Prepare(async::SpareThread* spare);
   // Once a mail, at its end. Errors are results; none throws but cancellation, which is safe at any moment.
   async::Task<MailSignatures> Finish(net::Resolver* resolver, base::WallTime now);
   // For who cannot wait for Finish(), or does not call it: a signature whose key has not come is kTempError.

@@ -1,6 +1,5 @@
 #include "filter/sender/dkim/dkim_verifier.h"
 
-#include <semaphore>
 #include <utility>
 
 #include <gtest/gtest.h>
@@ -277,7 +276,7 @@ TEST(DkimVerifier, ServesOneMailAfterTheOther) {
   }
 }
 
-TEST(DkimVerifier, TakesWhatWasVerifiedAheadOnlyForTheKeyThatTheDnsHasNow) {
+TEST(DkimVerifier, VerifiesOnlyWithTheKeyThatTheDnsHasNow) {
   const SigningKey old_key = SigningKey::Make(KeyType::kEd25519);
   const SigningKey new_key = SigningKey::Make(KeyType::kEd25519);
   SignatureRig rig;
@@ -287,13 +286,6 @@ TEST(DkimVerifier, TakesWhatWasVerifiedAheadOnlyForTheKeyThatTheDnsHasNow) {
   const auto state_of = [&rig](const std::string& mail) { return rig.Verify(mail).dkim.at(0).state; };
   ASSERT_EQ(state_of(by_old), State::kPass);
 
-  std::counting_semaphore<> tried(0);
-  async::SpareThread spare("test", [&tried](auto) { tried.release(); });
-  rig.before_finish = [&](DkimVerifier* verifier) {
-    verifier->Prepare(&spare);
-    EXPECT_TRUE(tried.try_acquire_for(std::chrono::seconds(30)));
-  };
-  EXPECT_EQ(state_of(by_old), State::kPass);
   EXPECT_EQ(state_of(by_new), State::kFail);
   EXPECT_EQ(state_of(by_old + "more\r\n"), State::kFail);
   rig.dns = {};

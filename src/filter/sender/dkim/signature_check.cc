@@ -45,18 +45,6 @@ SignatureCheck SignatureCheck::OfSeal(SignatureField field, const Sha256Value& d
   return check;
 }
 
-void SignatureCheck::Prepare(KeyCache* keys, async::SpareThread* spare) {
-  if (fault_.has_value()) return;
-  const std::string* const last = keys->LastRecordAt(KeyRecordName(field_.selector, field_.domain));
-  if (last == nullptr) return;
-  trial_ = spare->Offer(async::SpareThread::Needed::kSooner, [keys = keys->OfSpareThread(), record = *last,
-                                                              digest = digest_,
-                                                              signature = field_.signature]() mutable {
-    const auto found = keys->Find(record);
-    return Trial{.record = std::move(record), .holds = found.has_value() && (*found)->key.Verify(digest, signature)};
-  });
-}
-
 void SignatureCheck::JudgeBody(const SignedBodies& bodies, base::WallTime now) {
   if (fault_.has_value()) return;
   if (IsExpired(field_, now)) return SetFault(State::kPolicy, "the signature has expired");
@@ -73,7 +61,6 @@ void SignatureCheck::JudgeKey(const KeyAnswer& answer, KeyCache* keys) {
     std::optional<SignatureFault> fault = Verify(record, keys);
     if (!fault.has_value()) {
       fault_.reset();
-      keys->NoteRecordAt(KeyRecordName(field_.selector, field_.domain), record);
       break;
     }
     // Other texts at the name, which are no keys, hide nothing.
@@ -103,9 +90,7 @@ std::optional<SignatureFault> SignatureCheck::Verify(std::string_view record, Ke
   if (field_.key_type == KeyType::kRsa && key.key.bits() < kRsaBitsMin) {
     return SignatureFault{State::kPolicy, fmt::format("the key has {} bits and needs {}", key.key.bits(), kRsaBitsMin)};
   }
-  const Trial* const trial = trial_.Find();
-  const bool is_tried = trial != nullptr && trial->record == record;
-  if (is_tried ? trial->holds : key.key.Verify(digest_, field_.signature)) return std::nullopt;
+  if (key.key.Verify(digest_, field_.signature)) return std::nullopt;
   // RFC 6376 §3.6.1: as if the mail were not signed.
   if (key.record.is_testing) return SignatureFault{State::kNeutral, "the signature is wrong, and its key is for tests"};
   return SignatureFault{State::kFail, "the signature is wrong: the header was changed, or the key"};

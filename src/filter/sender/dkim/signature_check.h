@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 
-#include "async/spare_thread.h"
 #include "base/clock.h"
 #include "filter/sender/dkim/signature_bodies.h"
 #include "filter/sender/dkim/signature_field.h"
@@ -33,8 +32,6 @@ class SignatureCheck {
   // Of an ARC-Seal, which the caller has read and digested.
   static SignatureCheck OfSeal(SignatureField field, const Sha256Value& digest);
 
-  // Lets it be verified ahead, with the key that its name had last. That counts only if the DNS still has the same.
-  void Prepare(KeyCache* keys, async::SpareThread* spare);
   // After the body: finds what can be found without a key.
   void JudgeBody(const SignedBodies& bodies, base::WallTime now);
   // The last step, when nothing has been found before.
@@ -46,17 +43,12 @@ class SignatureCheck {
   const std::optional<SignatureFault>& fault() const { return fault_; }
 
  private:
-  struct Trial {
-    std::string record;
-    bool holds = false;
-  };
   void SetFault(DkimResult::State state, std::string detail);
   std::optional<SignatureFault> Verify(std::string_view record, KeyCache* keys) const;
 
   SignatureField field_;
   std::optional<SignatureFault> fault_;
   Sha256Value digest_{};
-  async::Ahead<Trial> trial_;
   std::size_t body_ = 0;                   // Its number in SignedBodies.
   std::uint64_t unsigned_body_bytes_ = 0;  // Behind what l= covers.
 };

@@ -32,7 +32,6 @@ class SignatureRig {
   base::WallTime now = kTestNow;
   std::size_t piece_bytes = 7;
   std::chrono::milliseconds dns_deadline{5'000};
-  std::function<void(DkimVerifier*)> before_finish;  // May be null.
 
   void AddRecord(std::string_view selector, std::string_view domain, std::string_view text) {
     dns.Add(KeyRecordName(selector, domain), net::DnsType::kTxt, net::EncodeTxt(text));
@@ -51,7 +50,6 @@ class SignatureRig {
     for (std::size_t at = header_bytes; at < mail.size(); at += piece_bytes) {
       verifier.Body(mail.substr(at, piece_bytes));
     }
-    if (before_finish) before_finish(&verifier);
     MailSignatures signatures = async::RunTask(context_, verifier.Finish(&resolver, now));
     questions = resolver.asked().size();
     return signatures;

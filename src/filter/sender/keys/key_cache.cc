@@ -21,9 +21,4 @@ base::Result<KeyCache::Key*> KeyCache::Find(std::string_view record) {
   return &**kept;
 }
 
-const std::shared_ptr<KeyCache>& KeyCache::OfSpareThread() {
-  if (of_spare_thread_ == nullptr) of_spare_thread_ = std::make_shared<KeyCache>(keys_max_);
-  return of_spare_thread_;
-}
-
 }  // namespace filter::sender
