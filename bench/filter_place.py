@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Where the filter looks at a mail: before it is accepted, later from the queue, nowhere, or where the load lets it.
+"""Where the filter looks at a mail: before it is accepted, later from the queue, or nowhere.
 
   MTA       each mail is judged before its 250
   MDA       each is accepted first and judged from the queue
   MUA       no step but what users' labels have taught: the classifier, and what is known of senders
-  adaptive  before the 250, and from the queue in a burst of more than the node can do
 
 All get the same real mail, half of it spam, at 100 and 120 % of what the first one can deliver. The filter has learned from other mail of the same corpus. Here
 the processor is what is short, not the disk. What is measured is what came into mailboxes.
@@ -15,20 +14,17 @@ Usage: filter_place.py [--seconds 20] [--rounds 3] [--loads 100,120] [--seed 1]
 import argparse
 import os
 
-from bench_lib import WORK, Results, median, settle_disk, spread
+from bench_lib import WORK, Results, median, settle_disk
 from load_run import load
 from real_mail import prepare, teach_filter
 from servers import PosthornServer
 
 SESSIONS = 50
-# The two that are compared run one after the other, and first in turns.
 PLACES = {
     "MTA": {"filter.after_commit": "never"},
-    "adaptive": {"filter.after_commit": "under_load"},
     "MDA": {"filter.after_commit": "always"},
     "MUA": {"filter.after_commit": "never", "filter.steps_off": ["header", "attachment", "reverse_dns", "spf", "dkim", "dmarc"]},
 }
-BAR = 0.95
 
 
 class Places:
@@ -74,12 +70,7 @@ def report(results, percent, rounds):
     for place in PLACES:
         results.add(f"{place}-{percent}", "p99 of good mail", middle(place, "good_p99") * 1e3, "ms", runs=len(rounds[place]))
         results.add(f"{place}-{percent}", "spam in the INBOX", middle(place, "spam_in_inbox") * 100, "%", runs=len(rounds[place]))
-        if place != "adaptive":
-            results.add(f"{place}-{percent}", "delivered", middle(place, "delivered"), "mails/s", runs=len(rounds[place]))
-    best = [max(mta["delivered"], mda["delivered"]) for mta, mda in zip(rounds["MTA"], rounds["MDA"])]
-    ratios = [adaptive["delivered"] / other for adaptive, other in zip(rounds["adaptive"], best)]
-    print(f"  adaptive / the better of MTA and MDA: ratios {spread(ratios)}")
-    results.add(f"adaptive-{percent}", "delivered", middle("adaptive", "delivered"), "mails/s", "MTA or MDA", median(best), median(ratios), BAR, median(ratios) >= BAR, len(ratios))
+        results.add(f"{place}-{percent}", "delivered", middle(place, "delivered"), "mails/s", runs=len(rounds[place]))
 
 
 if __name__ == "__main__":

@@ -42,9 +42,9 @@ TEST(OtherFilters, NoMailIsJudgedLaterWhileThereAreMilters) {
   const base::SystemClock clock;
   const guests::Endpoint nowhere{.path = "/nonexistent/socket"};
   Filter filter({.executor = context.get_executor(), .clock = &clock},
-                {.guests = {.clamd = nowhere}, .puts_off = PutsOff::kAll});
+                {.guests = {.clamd = nowhere}, .judges_after_commit = true});
   EXPECT_EQ(filter.AtEnvelope({.client_ip = "192.0.2.7"}), mail::Class::kUnjudged);
-  filter.SetRules({.guests = {.milters = {nowhere}}, .puts_off = PutsOff::kAll});
+  filter.SetRules({.guests = {.milters = {nowhere}}, .judges_after_commit = true});
   EXPECT_EQ(filter.AtEnvelope({.client_ip = "192.0.2.7"}), mail::Class::kNormal);
   async::RunTask(context, filter.Stop());
 }

@@ -327,8 +327,7 @@ FilterMetrics AddFilterMetrics(base::MetricsRegistry* registry) {
   return metrics;
 }
 
-Filter::Filter(World world, Rules rules)
-    : world_(std::move(world)), load_(world_.executor, world_.clock), asking_(world_.executor, "filter") {
+Filter::Filter(World world, Rules rules) : world_(std::move(world)), asking_(world_.executor, "filter") {
   SetRules(std::move(rules));
 }
 
@@ -372,17 +371,9 @@ bool Filter::LooksAt(const Arrival& arrival) const {
   return !arrival.account.empty() || !arrival.is_trusted || IsInFront(*rules_, arrival.client_ip);
 }
 
-// Under load those go on being judged at once of whom something is known: good mail comes first, and spam must not pass
-// for mail that nobody has looked at.
-bool Filter::IsPutOff(const Arrival& arrival) {
-  if (rules_->puts_off == PutsOff::kNone || !arrival.account.empty() || !LooksAt(arrival)) return false;
-  // The queue has the mail as they have changed it, and no signature holds for that.
-  if (!rules_->guests.milters.empty()) return false;
-  if (rules_->puts_off == PutsOff::kAll) return true;
-  if (!load_.IsBusy() || (world_.has_disk_time && !world_.has_disk_time())) return false;
-  if (world_.senders != nullptr && (world_.senders->IsGood(arrival) || world_.senders->IsSuspect(arrival)))
-    return false;
-  return load_.PutsOff();
+bool Filter::IsPutOff(const Arrival& arrival) const {
+  // The queue has a mail as milters have changed it, and no signature holds for that.
+  return rules_->judges_after_commit && arrival.account.empty() && LooksAt(arrival) && rules_->guests.milters.empty();
 }
 
 std::unique_ptr<Inspection> Filter::Inspect(const Arrival& arrival) {

@@ -15,7 +15,6 @@
 #include "base/metrics.h"
 #include "filter/external/external_filters.h"
 #include "filter/judge.h"
-#include "filter/load_watch.h"
 #include "filter/reputation/known_senders.h"
 #include "filter/sender/dmarc/dmarc_tally.h"
 #include "filter/step.h"
@@ -24,9 +23,6 @@
 namespace filter {
 
 class RecentCopies;
-
-// Which mail from strangers gets its `250` before the steps have looked at it. It is judged from the queue then.
-enum class PutsOff : std::uint8_t { kNone, kUnderLoad, kAll };
 
 // A value that a reload replaces; mail that is being looked at keeps the rules that it began with.
 struct Rules {
@@ -39,9 +35,9 @@ struct Rules {
   // Whether a server of ours in front of this one has the address: it hands on what strangers have sent. Null: there is
   // none.
   std::function<bool(const std::string& ip)> is_in_front{};
-  guests::GuestRules guests{};  // Other filters.
-  PutsOff puts_off = PutsOff::kNone;
-  bool enforces_dmarc = false;  // Refuses what its author's domain wants refused.
+  guests::GuestRules guests{};       // Other filters.
+  bool judges_after_commit = false;  // Mail gets its `250` before the steps run, and is judged from the queue.
+  bool enforces_dmarc = false;       // Refuses what its author's domain wants refused.
 
   mail::Class ClassOf(double score) const;
 };
@@ -68,9 +64,6 @@ class Filter final : public Judge {
     sender::DmarcTally* tally = nullptr;  // For reports to the domains of authors. Null: nobody counts.
     KnownSenders* senders = nullptr;      // Learns from each verdict. Null: nobody does.
     RecentCopies* copies = nullptr;       // Gets the mails that a campaign may turn out to have. Null: nobody does.
-    // Whether the disk has time for more: judging from the queue relieves the processor, and takes more writes. Null:
-    // it always has.
-    std::function<bool()> has_disk_time{};
   };
   Filter(World world, Rules rules);
 
@@ -87,14 +80,13 @@ class Filter final : public Judge {
  private:
   bool IsFromStranger(const Arrival& arrival) const;
   bool LooksAt(const Arrival& arrival) const;
-  bool IsPutOff(const Arrival& arrival);
+  bool IsPutOff(const Arrival& arrival) const;
 
   World world_;
   std::shared_ptr<const Rules> rules_;
   std::shared_ptr<guests::ExternalFilters> guests_;  // Null: there are none.
   sender::KeyCache keys_;                            // Of signatures.
-  LoadWatch load_;
-  async::TaskGroup asking_;  // Steps that wait for the DNS.
+  async::TaskGroup asking_;                          // Steps that wait for the DNS.
 };
 
 }  // namespace filter

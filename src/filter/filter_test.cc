@@ -1,6 +1,5 @@
 #include "filter/filter.h"
 
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -112,33 +111,14 @@ TEST_F(FilterTest, TheClassifierAloneHoldsNoMail) {
   EXPECT_EQ(Judge().verdict.cls, mail::Class::kHeld);
 }
 
-TEST(FilterUnderLoad, PutsStepsOffWhileTheProcessorLacksAndTheDiskDoesNot) {
-  asio::io_context context{1};
-  base::SimClock clock;
-  bool has_disk_time = true;
-  Filter filter({.executor = context.get_executor(), .clock = &clock, .has_disk_time = [&] { return has_disk_time; }},
-                {.puts_off = PutsOff::kUnderLoad});
-  const Arrival arrival{.client_ip = "192.0.2.7"};
-  for (std::uint32_t i = 0; i < LoadWatch::kWaitsInARow; ++i) {
-    EXPECT_EQ(filter.AtEnvelope(arrival), mail::Class::kNormal);
-    clock.Advance(LoadWatch::kLongWait);
-    context.restart();
-    context.poll();
-  }
-  EXPECT_EQ(filter.AtEnvelope(arrival), mail::Class::kUnjudged);
-  EXPECT_EQ(filter.AtEnvelope({.client_ip = "192.0.2.7", .is_trusted = true}), mail::Class::kNormal);
-  has_disk_time = false;
-  EXPECT_EQ(filter.AtEnvelope(arrival), mail::Class::kNormal);
-  async::RunTask(context, filter.Stop());
-}
-
 TEST_F(FilterTest, StepsThatArePutOffRunFromTheQueue) {
   AddStep("a", 6);
   Judge();
   Arrival arrival{.client_ip = "192.0.2.7", .sender = "a@x.test"};
   EXPECT_EQ(filter_->AtEnvelope(arrival), mail::Class::kNormal);
-  rules_.puts_off = PutsOff::kAll;
+  rules_.judges_after_commit = true;
   filter_->SetRules(rules_);
+  EXPECT_EQ(filter_->AtEnvelope({.client_ip = "192.0.2.7", .is_trusted = true}), mail::Class::kNormal);
   arrival.cls = filter_->AtEnvelope(arrival);
   const auto inspect = [&] {
     const auto inspection = filter_->Inspect(arrival);

@@ -84,7 +84,7 @@ struct Mail {
   // Has seen all of the mail. Null: nobody asks, or the header does not fit into `text`.
   std::unique_ptr<sender::DkimVerifier> signatures{};
   mutable std::optional<learn::MailText> parsed{};  // For content() alone.
-  std::chrono::milliseconds dmarc_wait{};  // How long the steps of Phase::kSender are waited for.
+  std::chrono::milliseconds dmarc_wait{};           // How long the steps of Phase::kSender are waited for.
 
   std::string_view header() const { return std::string_view(text).substr(0, header_bytes); }
   // `text`, parsed at the first call: its fields, what a reader sees, and its URLs. `text` must not change afterwards.
@@ -119,11 +119,11 @@ class Step {
   virtual void OnTimeout(const Mail&, Findings*) const {}
 };
 
-// The digest of the body, for `dkim`, is made while the bytes come, and is timed like a step. `ahead` is a released label
-// of the metric, and always counts 0.
+// The digest of the body, for `dkim`, is made while the bytes come, and is timed like a step. `ahead` is a released
+// label of the metric, and always counts 0.
 inline constexpr std::string_view kDigestStep = "digest";
-inline constexpr std::string_view kStepNames[] = {"header", "attachment", "rules",   "reverse_dns", "dns_list",
-                                                  "spf",    "dkim",       "dmarc",   "signals",     "learn",
+inline constexpr std::string_view kStepNames[] = {"header", "attachment", "rules", "reverse_dns", "dns_list",
+                                                  "spf",    "dkim",       "dmarc", "signals",     "learn",
                                                   "known",  kDigestStep,  "ahead"};
 
 }  // namespace filter

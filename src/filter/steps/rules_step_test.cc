@@ -1,6 +1,5 @@
 #include "filter/steps/rules_step.h"
 
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

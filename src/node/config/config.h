@@ -101,6 +101,7 @@ struct NodeConfig {
   std::chrono::seconds filter_dns_wait{5};
   bool filter_learn_kept = true;
   std::chrono::seconds filter_kept_after{86'400};
+  // Means the same as "never". Another default would differ from the configuration that older clusters have stored.
   std::string filter_after_commit = "under_load";
   std::vector<std::string> filter_steps_off;
   std::vector<std::string> filter_dns_lists;

@@ -215,10 +215,11 @@ std::vector<ConfigKey> FilterTableKeys() {
        "Timeout for the filter's DNS lookups; the message is then scored without the missing results. DMARC may take "
        "1.5 times as long.",
        kReload},
-      OneOf({"never", "under_load", "always"}, {"filter.after_commit", &C::filter_after_commit,
-                                                "When mail is accepted first and scanned later, from the queue: "
-                                                "`never`, `under_load` (while the CPU is overloaded) or `always`.",
-                                                kReload}),
+      OneOf(
+          {"never", "under_load", "always"},
+          {"filter.after_commit", &C::filter_after_commit,
+           "Whether mail is accepted first and scanned later, from the queue: `never` or `always`. `under_load` means the same as `never`.",
+           kReload}),
       {"filter.steps_off", &C::filter_steps_off,
        "Filter steps to disable: any of `header`, `attachment`, `signals`, `reverse_dns`, `spf`, `dkim`, `dmarc` and "
        "`learn`.",

@@ -31,11 +31,6 @@ std::optional<filter::guests::Endpoint> EndpointOf(const std::string& text) {
   return endpoint ? std::optional(*std::move(endpoint)) : std::nullopt;
 }
 
-filter::PutsOff PutsOffOf(const NodeConfig& config) {
-  if (config.filter_after_commit == "always") return filter::PutsOff::kAll;
-  return config.filter_after_commit == "never" ? filter::PutsOff::kNone : filter::PutsOff::kUnderLoad;
-}
-
 filter::guests::GuestRules GuestRulesOf(const NodeConfig& config) {
   filter::guests::GuestRules rules{.rspamd = EndpointOf(config.filter_rspamd),
                                    .clamd = EndpointOf(config.filter_clamd),
@@ -64,8 +59,7 @@ ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
                                     .metrics = parts->filter_metrics,
                                     .tally = &parts->dmarc_tally,
                                     .senders = parts->known_senders.get(),
-                                    .copies = parts->campaigns->copies(),
-                                    .has_disk_time = [parts] { return !parts->admission->is_busy(); }};
+                                    .copies = parts->campaigns->copies()};
   const auto on_stopped = [parts](const std::string& account) {
     // The node that serves comes to the same end by the same facts.
     if (!IsFront(*parts)) NoteStopped(parts, account);
@@ -80,7 +74,7 @@ FilterKeys FilterKeysOf(const NodeConfig& config) {
           .suspect_at = config.filter_suspect_at,
           .held_at = config.filter_held_at,
           .dns_wait = config.filter_dns_wait,
-          .puts_off = PutsOffOf(config),
+          .judges_after_commit = config.filter_after_commit == "always",
           .enforces_dmarc = config.dmarc_enforce,
           .steps_off = config.filter_steps_off,
           .guests = GuestRulesOf(config),
@@ -96,7 +90,7 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
                       .dns_wait = dns_wait,
                       .server = hostname,
                       .guests = guests,
-                      .puts_off = puts_off,
+                      .judges_after_commit = judges_after_commit,
                       .enforces_dmarc = enforces_dmarc};
   if (!relays_in_front.empty()) {
     rules.is_in_front = [relays = routing::Networks::Of(relays_in_front)](const std::string& ip) {

@@ -30,7 +30,7 @@ struct FilterKeys {
   std::uint64_t suspect_at = 0;
   std::uint64_t held_at = 0;
   std::chrono::seconds dns_wait{};
-  filter::PutsOff puts_off = filter::PutsOff::kNone;
+  bool judges_after_commit = false;
   bool enforces_dmarc = false;
   std::vector<std::string> steps_off;
   filter::guests::GuestRules guests;
