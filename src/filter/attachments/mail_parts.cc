@@ -13,18 +13,18 @@ namespace {
 constexpr mail::MimeLimits kPartLimits{.depth_max = 50, .parts_max = 1000};
 constexpr std::size_t kBeginBytesMax = 48u << 10;  // In base64 they fill Mail::text.
 
-// `count` is of the parts that were seen before.
-bool IsWithinLimits(const mail::MimePart& part, std::uint32_t depth, std::uint32_t* count) {
-  if (++*count >= kPartLimits.parts_max || depth >= kPartLimits.depth_max) return false;
-  return std::ranges::all_of(part.children,
-                             [&](const mail::MimePart& child) { return IsWithinLimits(child, depth + 1, count); });
+// Returns the depth of the deepest part below this one.
+std::uint32_t Flatten(const mail::MimePart& part, std::vector<const mail::MimePart*>* all) {
+  all->push_back(&part);
+  std::uint32_t depth = 0;
+  for (const mail::MimePart& child : part.children) depth = std::max(depth, Flatten(child, all) + 1);
+  return depth;
 }
 
 bool HasGapInHeader(const mail::MimePart& part, const Mail& mail) {
   const auto in_parts = [&mail](std::size_t gap) { return mail.text.size() + gap; };
   const auto next = std::ranges::lower_bound(mail.later_parts.gaps(), part.header.offset, {}, in_parts);
-  if (next != mail.later_parts.gaps().end() && in_parts(*next) <= part.header.offset + part.header.size) return true;
-  return std::ranges::any_of(part.children, [&](const mail::MimePart& child) { return HasGapInHeader(child, mail); });
+  return next != mail.later_parts.gaps().end() && in_parts(*next) <= part.header.offset + part.header.size;
 }
 
 bool SaysThatItHasParts(const Mail& mail) {
@@ -42,9 +42,11 @@ MailParts::MailParts(const Mail& mail)
     : joined_(mail.later_parts.text().empty() ? std::string() : mail.text + mail.later_parts.text()),
       text_(joined_.empty() ? mail.text : joined_),
       root_(mail::ScanMime(text_, kPartLimits)) {
-  std::uint32_t count = 0;
+  const std::uint32_t depth = Flatten(root_, &all_);
+  const bool is_within_limits = all_.size() < kPartLimits.parts_max && depth < kPartLimits.depth_max;
   const bool has_lost_parts = mail.later_parts.is_cut() && (!root_.children.empty() || SaysThatItHasParts(mail));
-  is_whole_ = !has_lost_parts && IsWithinLimits(root_, 0, &count) && !HasGapInHeader(root_, mail);
+  const auto has_gap = [&mail](const mail::MimePart* part) { return HasGapInHeader(*part, mail); };
+  is_whole_ = !has_lost_parts && is_within_limits && std::ranges::none_of(all_, has_gap);
 }
 
 std::string MailParts::BeginOf(const mail::MimePart& part) const {

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "filter/step.h"
 #include "mail/mime.h"
@@ -16,7 +17,8 @@ class MailParts {
   MailParts(const MailParts&) = delete;
   MailParts& operator=(const MailParts&) = delete;
 
-  const mail::MimePart& root() const { return root_; }
+  // The mail itself, then its parts and theirs in the order of the text.
+  const std::vector<const mail::MimePart*>& all() const { return all_; }
   // False: it may have more parts than these.
   bool is_whole() const { return is_whole_; }
   // The first bytes of a part without children, without its transfer encoding.
@@ -26,6 +28,7 @@ class MailParts {
   std::string joined_;  // Empty where all is in Mail::text.
   std::string_view text_;
   mail::MimePart root_;
+  std::vector<const mail::MimePart*> all_;
   bool is_whole_;
 };
 

@@ -27,27 +27,29 @@ bool IsPlainText(std::string_view header) {
   return type.empty() || (type.starts_with("text/") && !type.contains("name"));
 }
 
-// What speaks most against the files of a part.
+// What speaks most against the files of a mail.
 struct Worst {
   FileKind kind{};
   std::string file{};
 };
 
-void LookAtPart(const MailParts& parts, const mail::MimePart& part, Worst* worst) {
-  for (const mail::MimePart& child : part.children) LookAtPart(parts, child, worst);
-  if (!part.children.empty()) return;
-  std::string name = FileNameOf(part);
-  FileKind kind = KindOfFile(name, parts.BeginOf(part));
-  if (kind.points > worst->kind.points) *worst = {.kind = std::move(kind), .file = std::move(name)};
+Worst WorstOf(const MailParts& parts) {
+  Worst worst;
+  for (const mail::MimePart* const part : parts.all()) {
+    if (!part->children.empty()) continue;
+    std::string name = FileNameOf(*part);
+    FileKind kind = KindOfFile(name, parts.BeginOf(*part));
+    if (kind.points > worst.kind.points) worst = {.kind = std::move(kind), .file = std::move(name)};
+  }
+  return worst;
 }
 
 }  // namespace
 
 async::Task<void> AttachmentStep::Look(const Mail* mail, net::Resolver*, Findings* findings) const {
   if (IsPlainText(mail->header())) co_return;
-  Worst worst;
   const MailParts parts(*mail);
-  LookAtPart(parts, parts.root(), &worst);
+  const Worst worst = WorstOf(parts);
   // One is enough.
   if (!parts.is_whole() && worst.kind.points < kPointsOfUnread) {
     findings->Add("parts_unread", kPointsOfUnread, "the filter cannot read all its parts");

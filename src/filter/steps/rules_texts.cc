@@ -66,13 +66,6 @@ void AddFields(const rules::RuleSet& rules, const Mail& mail, std::vector<rules:
   }
 }
 
-// Files and types of all parts.
-void AddParts(const mail::MimePart& part, std::string* files, std::string* types) {
-  *types += part.type + '/' + part.subtype + '\n';
-  if (std::string name = FileNameOf(part); !name.empty()) *files += OnOneLine(std::move(name)) + '\n';
-  for (const mail::MimePart& child : part.children) AddParts(child, files, types);
-}
-
 // Anybody can say any name, and must not pass for the address that a rule trusts.
 std::string UnlikeAnAddress(const std::string& helo) {
   const std::size_t behind_digits = helo.find_first_not_of("0123456789");
@@ -101,7 +94,11 @@ std::vector<rules::Text> TextsFor(const rules::RuleSet& rules, const Mail& mail)
   if (rules.LooksAt(Place::kFile) || rules.LooksAt(Place::kType)) {
     std::string files;
     std::string types;
-    AddParts(MailParts(mail).root(), &files, &types);
+    const MailParts parts(mail);
+    for (const mail::MimePart* const part : parts.all()) {
+      types += part->type + '/' + part->subtype + '\n';
+      if (std::string name = FileNameOf(*part); !name.empty()) files += OnOneLine(std::move(name)) + '\n';
+    }
     add(Place::kFile, std::move(files));
     add(Place::kType, std::move(types));
   }
