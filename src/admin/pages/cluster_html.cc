@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
-#include "admin/pages/queue_html.h"
 #include "admin/readable.h"
 #include "base/format.h"
+#include "base/markup.h"
 
 namespace admin {
 
@@ -22,14 +22,14 @@ namespace {
 // A text in the status; empty if it is missing.
 std::string EscapedIn(const json::object& object, std::string_view name) {
   const json::value* const value = object.if_contains(name);
-  return value == nullptr ? std::string() : EscapeHtml(value->as_string());
+  return value == nullptr ? std::string() : base::EscapeMarkup(value->as_string());
 }
 
 // Escaped, with what stands in backquotes as code.
 std::string WithCommands(std::string_view text) {
   std::string html;
   bool is_code = false;
-  for (const char c : EscapeHtml(text)) {
+  for (const char c : base::EscapeMarkup(text)) {
     if (c == '`') {
       html += std::exchange(is_code, !is_code) ? "</code>" : "<code>";
     } else {
@@ -58,7 +58,7 @@ std::string MeterCell(std::string_view name, const std::string& text, std::uint6
 std::string NameCell(const json::object& node) {
   const json::array& addresses = node.at("addresses").as_array();
   const std::string hostname = EscapedIn(node, "hostname");
-  std::string where = addresses.empty() ? "" : EscapeHtml(addresses.front().as_string());
+  std::string where = addresses.empty() ? "" : base::EscapeMarkup(addresses.front().as_string());
   if (const std::string zone = EscapedIn(node, "zone"); !zone.empty()) where += " · <bdi>" + zone + "</bdi>";
   if (node.contains("version")) where += " · " + EscapedIn(node, "version");
   return fmt::format(R"(<th scope="row">Node {}{}{}<p class="note">{}</p></th>)", CountIn(node, "node"),
@@ -170,8 +170,9 @@ std::string ClusterHtml(const base::Result<json::object>& status, std::string_vi
 <main>{2}</main>
 </body></html>
 )",
-      EscapeHtml(hostname), now,
-      status ? ClusterMain(*status) : fmt::format(R"(<p class="empty">{}</p>)", EscapeHtml(status.error().message())));
+      base::EscapeMarkup(hostname), now,
+      status ? ClusterMain(*status)
+             : fmt::format(R"(<p class="empty">{}</p>)", base::EscapeMarkup(status.error().message())));
 }
 
 }  // namespace admin

@@ -9,9 +9,8 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
-#include "admin/pages/http_message.h"
 #include "admin/readable.h"
-#include "base/printable.h"
+#include "base/markup.h"
 
 namespace admin {
 
@@ -24,7 +23,7 @@ constexpr std::size_t kBarSteps = 10;  // The heights that queue_page.css has.
 // Members of the data, which is made here: none is missing where it is asked for.
 std::string Text(const json::object& object, std::string_view name) {
   const json::value* const value = object.if_contains(name);
-  return value == nullptr ? std::string() : EscapeHtml(value->as_string());
+  return value == nullptr ? std::string() : base::EscapeMarkup(value->as_string());
 }
 std::int64_t Number(const json::object& object, std::string_view name) {
   return object.at(name).to_number<std::int64_t>();
@@ -94,10 +93,10 @@ std::string Histogram(const json::array& counts) {
 
 std::string GroupName(const json::object& group, const QueueView& view) {
   const json::value& key = group.at("key");
-  const std::string shown =
-      view.by == TallyBy::kSender ? "&lt;" + EscapeHtml(key.as_string()) + "&gt;" : EscapeHtml(key.as_string());
+  const std::string shown = view.by == TallyBy::kSender ? "&lt;" + base::EscapeMarkup(key.as_string()) + "&gt;"
+                                                        : base::EscapeMarkup(key.as_string());
   const std::string value = key.as_string().empty() ? "<>" : std::string(key.as_string());
-  return fmt::format(R"(<a href="{}">{}</a>)", EscapeHtml(view.Link(ToText(view.by), value)), Foreign(shown));
+  return fmt::format(R"(<a href="{}">{}</a>)", base::EscapeMarkup(view.Link(ToText(view.by), value)), Foreign(shown));
 }
 
 std::string GroupRow(const std::string& name, const json::object& group) {
@@ -114,7 +113,7 @@ std::string GroupRow(const std::string& name, const json::object& group) {
 
 std::string AgeNames(const json::array& names) {
   std::string items;
-  for (const json::value& name : names) items += fmt::format("<li>{}</li>", EscapeHtml(name.as_string()));
+  for (const json::value& name : names) items += fmt::format("<li>{}</li>", base::EscapeMarkup(name.as_string()));
   return fmt::format(R"(<ol class="ages names">{}</ol>)", items);
 }
 
@@ -147,8 +146,8 @@ std::string Tabs(const QueueView& view) {
     QueueView other = view;
     other.by = by;
     const std::string link = other.Link("after", "");
-    tabs += fmt::format(R"(<a href="{}"{}>{}</a>)", EscapeHtml(link), by == view.by ? R"( aria-current="page")" : "",
-                        ToText(by));
+    tabs += fmt::format(R"(<a href="{}"{}>{}</a>)", base::EscapeMarkup(link),
+                        by == view.by ? R"( aria-current="page")" : "", ToText(by));
   }
   return fmt::format(R"(<nav class="tabs" aria-label="Count by">{}</nav>)", tabs);
 }
@@ -242,11 +241,11 @@ std::string Mails(const json::object& data, const QueueView& view) {
   }
   std::string links;
   if (view.after != ListCursor{}) {
-    links += fmt::format(R"(<a href="{}">from the beginning</a>)", EscapeHtml(view.Link("after", "")));
+    links += fmt::format(R"(<a href="{}">from the beginning</a>)", base::EscapeMarkup(view.Link("after", "")));
   }
   if (data.contains("next")) {
     const std::string next(data.at("next").as_string());
-    links += fmt::format(R"(<a href="{}" rel="next">{}</a>)", EscapeHtml(view.Link("after", next)),
+    links += fmt::format(R"(<a href="{}" rel="next">{}</a>)", base::EscapeMarkup(view.Link("after", next)),
                          mails.empty() ? "look further" : "next mails");
   }
   if (!links.empty()) links = fmt::format(R"(<nav class="pages" aria-label="Pages">{}</nav>)", links);
@@ -256,7 +255,7 @@ std::string Mails(const json::object& data, const QueueView& view) {
 std::string Input(std::string_view label, std::string_view name, const std::string& value) {
   return fmt::format(
       R"(<label>{}<input name="{}" value="{}" autocomplete="off" autocapitalize="off" spellcheck="false"></label>)",
-      label, name, EscapeHtml(value));
+      label, name, base::EscapeMarkup(value));
 }
 
 using Choices = std::vector<std::pair<std::string, std::string>>;  // Value and text.
@@ -372,32 +371,6 @@ std::string QueueHtml(const json::object& data, const QueueView& view) {
 </body></html>
 )",
       Text(data, "hostname"), Text(data, "now"), Main(data, view));
-}
-
-std::string EscapeHtml(std::string_view text) {
-  std::string out;
-  for (const char c : base::ReplaceUnprintable(text, "\xef\xbf\xbd")) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      case '\'':
-        out += "&#39;";
-        break;
-      default:
-        out.push_back(c);
-    }
-  }
-  return out;
 }
 
 }  // namespace admin

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include <boost/json/object.hpp>
 
@@ -12,8 +11,5 @@ namespace admin {
 
 // `data` is what /queue/data answers for the view.
 std::string QueueHtml(const boost::json::object& data, const QueueView& view);
-
-// Text in an element or in an attribute with quotes. Control characters become U+FFFD.
-std::string EscapeHtml(std::string_view text);
 
 }  // namespace admin

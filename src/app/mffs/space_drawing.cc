@@ -9,6 +9,7 @@
 
 #include "app/cli/text.h"
 #include "base/format.h"
+#include "base/markup.h"
 
 namespace app {
 namespace {
@@ -55,24 +56,6 @@ struct Column {
 constexpr std::array<Column, 6> kColumns{
     {{"live", 512}, {"dead", 594}, {"overhead", 676}, {"unused", 758}, {"free", 840}, {"records live", 972}}};
 static_assert(kColumns.back().right <= kLeft + kMapWidth);
-
-// Mail names no file, but whoever runs the command does.
-std::string Escaped(std::string_view text) {
-  std::string out;
-  for (const char c : Printable(text)) {
-    switch (c) {
-      case '<':
-        out += "&lt;";
-        break;
-      case '&':
-        out += "&amp;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
-}
 
 void AddCell(std::string* svg, const Column& column, std::size_t y, std::string_view text) {
   base::AppendFormat(svg, "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n", column.right, y, text);
@@ -153,7 +136,8 @@ void AddBegin(std::string* svg, const mffs::SpaceMap& map, std::size_t height, c
                      width, height, kFreeColour);
   for (const StreamLook& look : kLooks) base::AppendFormat(svg, ".{}{{fill:{}}}", look.letter, look.colour);
   base::AppendFormat(svg, "</style>\n<rect width=\"{}\" height=\"{}\" fill=\"#ffffff\"/>\n", width, height);
-  base::AppendFormat(svg, "<text x=\"{}\" y=\"30\" font-size=\"18\">{}</text>\n", kLeft, Escaped(title));
+  base::AppendFormat(svg, "<text x=\"{}\" y=\"30\" font-size=\"18\">{}</text>\n", kLeft,
+                     base::EscapeMarkup(title, "?"));
   base::AppendFormat(svg, "<text x=\"{}\" y=\"50\">{} in {} segments of {}</text>\n", kLeft,
                      ReadableBytes(std::uint64_t{map.geometry.segment_bytes} * map.segments.size()),
                      map.segments.size(), ReadableBytes(map.geometry.segment_bytes));

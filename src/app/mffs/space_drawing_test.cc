@@ -61,7 +61,7 @@ TEST(SpaceDrawing, ThePictureHasOneSquareASegmentAndAHostileTitleStaysText) {
   const std::string svg = SvgMap(SomeMap(70), "</text><script>\x1b[31m&");
   EXPECT_THAT(svg, Not(HasSubstr("<script>")));
   EXPECT_THAT(svg, Not(HasSubstr("\x1b")));
-  EXPECT_THAT(svg, HasSubstr("&lt;/text>&lt;script>?[31m&amp;"));
+  EXPECT_THAT(svg, HasSubstr("&lt;/text&gt;&lt;script&gt;?[31m&amp;"));
   std::size_t squares = 0;
   for (std::size_t at = svg.find("height=\"12\" class="); at != std::string::npos;
        at = svg.find("height=\"12\" class=", at + 1)) {
@@ -69,7 +69,7 @@ TEST(SpaceDrawing, ThePictureHasOneSquareASegmentAndAHostileTitleStaysText) {
   }
   EXPECT_EQ(squares, 70u);
   EXPECT_TRUE(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
-  EXPECT_EQ(std::ranges::count(svg, '<'), std::ranges::count(svg, '>') - 2);  // Two in the title stay.
+  EXPECT_EQ(std::ranges::count(svg, '<'), std::ranges::count(svg, '>'));
 }
 
 struct DrawnText {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/markup.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
 #include "mail/date.h"
@@ -35,24 +36,6 @@ bool IsUnseen(std::string_view character) {
 // What mail programs know a link by.
 bool MayBeginLink(char c) {
   return c == '.' || c == ':' || c == '@';
-}
-
-std::string EscapedHtml(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    if (c == '&') {
-      escaped += "&amp;";
-    } else if (c == '<') {
-      escaped += "&lt;";
-    } else if (c == '>') {
-      escaped += "&gt;";
-    } else if (c == '"') {
-      escaped += "&quot;";
-    } else {
-      escaped.push_back(c);
-    }
-  }
-  return escaped;
 }
 
 std::size_t WidthOf(std::string_view word) {
@@ -139,10 +122,10 @@ std::string HtmlPart(const Digest& digest, const Words& words) {
       words.title, words.lead, words.rest);
   for (const DigestItem& item : digest.items) {
     html += "<div style=\"border-top:1px solid #888;padding:12px 0\">\r\n";
-    html += fmt::format("<b><bdi>{}</bdi></b><br>\r\n", EscapedHtml(SubjectOf(item)));
-    html += fmt::format("From <bdi>{}</bdi><br>\r\n", EscapedHtml(AuthorOf(item)));
-    html +=
-        fmt::format("Received {}<br>\r\n{}<br>\r\n", mail::FormatDate(item.came, digest.zone), EscapedHtml(item.why));
+    html += fmt::format("<b><bdi>{}</bdi></b><br>\r\n", base::EscapeMarkup(SubjectOf(item)));
+    html += fmt::format("From <bdi>{}</bdi><br>\r\n", base::EscapeMarkup(AuthorOf(item)));
+    html += fmt::format("Received {}<br>\r\n{}<br>\r\n", mail::FormatDate(item.came, digest.zone),
+                        base::EscapeMarkup(item.why));
     if (item.kept_until != base::WallTime()) {
       html += fmt::format("Kept until {}<br>\r\n", mail::FormatDate(item.kept_until, digest.zone));
     }
@@ -151,7 +134,7 @@ std::string HtmlPart(const Digest& digest, const Words& words) {
         " style=\"display:inline-block;margin-top:8px;padding:8px 16px;border:1px solid;border-radius:6px\">Release "
         "this mail</a>\r\n"
         "</div>\r\n",
-        EscapedHtml(item.release_address));
+        base::EscapeMarkup(item.release_address));
   }
   return html + "</body></html>\r\n";
 }

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "mail/charset.h"
+#include "base/markup.h"
 #include "mail/date.h"
 #include "mail/gzip_part.h"
 
@@ -27,14 +27,13 @@ class Xml {
   }
   void Add(std::string_view name, std::string_view value) {
     Indent();
-    text_ += fmt::format("<{0}>{1}</{0}>\n", name, Escape(value));
+    text_ += fmt::format("<{0}>{1}</{0}>\n", name, base::EscapeMarkup(value, "?"));
   }
   void Add(std::string_view name, std::uint64_t value) { Add(name, std::to_string(value)); }
   std::string Take() { return std::move(text_); }
 
  private:
   void Indent() { text_.append(2 * depth_, ' '); }
-  static std::string Escape(std::string_view value);
 
   std::string text_ = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
   std::size_t depth_ = 0;
@@ -168,25 +167,6 @@ void AddAuthentication(const DmarcRow& row, Xml* xml) {
   xml->Add("result", row.spf_result.empty() ? "none" : row.spf_result);
   xml->Close("spf");
   xml->Close("auth_results");
-}
-
-// XML 1.0 §2.2 has no other control characters.
-std::string Xml::Escape(std::string_view value) {
-  std::string escaped;
-  const bool is_utf8 = mail::IsValidUtf8(value);
-  for (const char c : value) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '<') {
-      escaped += "&lt;";
-    } else if (c == '>') {
-      escaped += "&gt;";
-    } else if (c == '&') {
-      escaped += "&amp;";
-    } else {
-      escaped += byte < ' ' || byte == 0x7f || (byte > 0x7f && !is_utf8) ? '?' : c;
-    }
-  }
-  return escaped;
 }
 
 std::uint64_t SecondsOf(base::WallTime time) {
