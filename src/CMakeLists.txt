@@ -8,6 +8,7 @@ posthorn_test_apart(mffs_test mffs_matrix CrashMatrix.*)
 posthorn_test_apart(mffs_test mffs_cuts CrashTest.*:*CrashLoops*)
 posthorn_module(raft DEPS posthorn_base ${CMAKE_DL_LIBS})
 posthorn_module(net DEPS posthorn_async OpenSSL::SSL OpenSSL::Crypto unbound::unbound)
+posthorn_module(net/http DEPS posthorn_net posthorn_mail)
 posthorn_module(smtp/proto DEPS posthorn_mail)
 posthorn_module(imap/proto DEPS posthorn_mail)
 posthorn_module(pop3/proto DEPS posthorn_base)
@@ -25,7 +26,7 @@ file(READ filter/signals/domain_lists.txt DOMAIN_LISTS)
 configure_file(filter/signals/built_in_lists.cc.in filter/signals/built_in_lists.cc @ONLY)
 target_sources(posthorn_filter_signals PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/filter/signals/built_in_lists.cc)
 posthorn_module(filter/rules DEPS posthorn_mail PkgConfig::RE2)
-posthorn_module(filter/external DEPS posthorn_net posthorn_mail Boost::json)
+posthorn_module(filter/external DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(filter/dnsbl DEPS posthorn_net posthorn_mail)
 posthorn_module(filter/known DEPS posthorn_async posthorn_mail)
 posthorn_module(filter SUBFOLDERS steps attachments reputation training
@@ -36,7 +37,7 @@ posthorn_module(routing DEPS posthorn_mail)
 posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
-posthorn_module(deliver/tls_policy COLD DEPS posthorn_net posthorn_mail Boost::json)
+posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
@@ -53,7 +54,7 @@ posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posth
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
 posthorn_module(admin COLD SUBFOLDERS control commands cluster queue trace pages
-  DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
+  DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   Boost::json)
 # The pages' scripts and styles are files of their own, and parts of the program.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS

@@ -1,0 +1,72 @@
+#include "net/http/https.h"
+
+#include <utility>
+#include <vector>
+
+#include <boost/asio/ip/address.hpp>
+#include <fmt/format.h>
+
+#include "net/dns_rdata.h"
+#include "net/tls_context.h"
+#include "net/tls_proof.h"
+
+namespace net::http {
+namespace {
+
+bool IsOfThisMachine(const std::string& ip) {
+  boost::system::error_code not_an_address;
+  const auto address = asio::ip::make_address(ip, not_an_address);
+  return address.is_loopback() || address.is_unspecified();
+}
+
+async::Task<std::vector<std::string>> FindAddresses(const HttpsTransport* transport, std::string host) {
+  std::vector<std::string> ips;
+  for (const DnsType type : {DnsType::kA, DnsType::kAaaa}) {
+    const base::Result<DnsAnswer> answer = co_await transport->resolver->LookUp(host, type);
+    if (!answer.has_value()) continue;
+    for (const std::string& rdata : answer->records) {
+      auto ip = ParseIp(type, rdata);
+      if (ip.has_value() && !(transport->refuses_loopback && IsOfThisMachine(*ip))) ips.push_back(*std::move(ip));
+    }
+  }
+  co_return ips;
+}
+
+async::Task<base::Result<std::unique_ptr<Connection>>> ConnectToHost(const HttpsTransport* transport, std::string host,
+                                                                     std::uint16_t port, std::size_t addresses_max) {
+  std::vector<std::string> ips = co_await FindAddresses(transport, host);
+  if (ips.size() > addresses_max) ips.resize(addresses_max);
+  base::Result<std::unique_ptr<Connection>> connection = base::Error(base::Errc::kNotFound, host + " has no address");
+  for (std::string& ip : ips) {
+    connection = co_await transport->connect(std::move(ip), port);
+    if (connection.has_value()) break;
+  }
+  co_return connection;
+}
+
+async::Task<base::Result<>> VerifyServer(Connection* connection, TlsContext* context, std::chrono::seconds timeout) {
+  connection->SetDeadline(timeout);
+  const base::Result<> secured = co_await connection->StartTls(context);
+  if (secured.has_value()) co_return secured;
+  const TlsRefusal refusal = RefusalOf(context);
+  const bool is_distrusted = refusal != TlsRefusal::kNone && refusal != TlsRefusal::kBroken;
+  co_return base::Error(is_distrusted ? base::Errc::kDenied : secured.error().code(), secured.error().message());
+}
+
+}  // namespace
+
+async::Task<base::Result<Response>> SendHttps(const HttpsTransport* transport, std::string host, Request request,
+                                              HttpsOptions options) {
+  ASSIGN_OR_CO_RETURN(const std::unique_ptr<TlsContext> context, TlsContext::ForVerifyingClient(host, options.ca_file));
+  ASSIGN_OR_CO_RETURN(const std::unique_ptr<Connection> connection,
+                      co_await ConnectToHost(transport, host, options.port, options.addresses_max));
+  CO_RETURN_IF_ERROR(co_await VerifyServer(connection.get(), context.get(), options.handshake_timeout));
+  Headers headers;
+  headers.Add("Host", options.port == HttpsOptions().port ? host : fmt::format("{}:{}", host, options.port));
+  headers.Add("User-Agent", "Posthorn");  // Web application firewalls commonly reject a request without one.
+  headers.Append(request.headers);
+  request.headers = std::move(headers);
+  co_return co_await Send(connection.get(), std::move(request), options.client);
+}
+
+}  // namespace net::http

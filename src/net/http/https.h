@@ -1,0 +1,45 @@
+// The HTTP client for servers that are known by their host name: DNS, connection, verified TLS, request.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "net/connection.h"
+#include "net/http/client.h"
+#include "net/resolver.h"
+
+namespace net::http {
+
+// Connects to a numeric address, with a timeout of its own.
+using Connector =
+    std::function<async::Task<base::Result<std::unique_ptr<Connection>>>(std::string ip, std::uint16_t port)>;
+
+// How servers are reached. It borrows the resolver.
+struct HttpsTransport {
+  Resolver* resolver = nullptr;
+  Connector connect;
+  // Another party's DNS must not lead us to a service on this machine. Off only where other servers do listen there.
+  bool refuses_loopback = true;
+};
+
+struct HttpsOptions {
+  std::uint16_t port = 443;
+  std::string ca_file{};          // The authorities to trust (PEM); empty for those of the system.
+  std::size_t addresses_max = 4;  // They are tried in turn, until one accepts the connection.
+  std::chrono::seconds handshake_timeout{10};
+  ClientOptions client{};
+};
+
+// As Send(), on a new connection to `host`, whose certificate must be valid for that name. It adds Host and User-Agent.
+// `transport` outlives the task.
+// Errors: kNotFound (the host has no address), kDenied (its certificate was rejected), those of the connector, and
+// those of Send().
+async::Task<base::Result<Response>> SendHttps(const HttpsTransport* transport, std::string host, Request request,
+                                              HttpsOptions options);
+
+}  // namespace net::http

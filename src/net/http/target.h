@@ -1,0 +1,25 @@
+// The parts of a request target (RFC 9112 §3.2): its path and its query. Pure functions.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace net::http {
+
+// Names and decoded values, in their order.
+using Parameters = std::vector<std::pair<std::string, std::string>>;
+
+// The path alone, without a scheme, a host or a query. It is not decoded.
+std::string_view PathOf(std::string_view target);
+
+// The first `count_max` parameters of the query, which is read as a form sends it (application/x-www-form-urlencoded).
+// An invalid escape stands for itself.
+Parameters ParseQuery(std::string_view target, std::size_t count_max);
+
+// Encodes all but letters, digits and "-._~" (RFC 3986 §2.3), for a path segment or a query parameter.
+std::string PercentEncode(std::string_view text);
+
+}  // namespace net::http
