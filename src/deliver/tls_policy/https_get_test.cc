@@ -40,7 +40,7 @@ class HttpsGetTest : public testing::Test {
       base::Result<std::unique_ptr<net::Connection>> connection) {
     co_return connection;
   }
-  HttpsWorld WorldThatSays(const std::string& answer) {
+  net::http::HttpsTransport WorldThatSays(const std::string& answer) {
     return {.resolver = &bed_.resolver, .connect = [this, answer](const std::string& ip, std::uint16_t port) {
               dialled_.push_back(ip + ":" + std::to_string(port));
               if (ip == dead_) return Given(base::Error(Errc::kClosed, "nobody listens there"));
@@ -49,12 +49,12 @@ class HttpsGetTest : public testing::Test {
               return Given(std::unique_ptr<net::Connection>(std::move(pair.client)));
             }};
   }
-  base::Result<std::string> Get(const std::string& answer, HttpsOptions options = {}) {
-    const HttpsWorld world = WorldThatSays(answer);
-    return bed_.Run(GetText(&world, "mta-sts.a.test", "/policy.txt", options));
+  base::Result<std::string> Get(const std::string& answer, std::uint64_t bytes_max = kPolicyBytesMax) {
+    const net::http::HttpsTransport world = WorldThatSays(answer);
+    return bed_.Run(GetText(&world, "mta-sts.a.test", "/policy.txt", bytes_max));
   }
   base::Result<> Post(const std::string& answer) {
-    const HttpsWorld world = WorldThatSays(answer);
+    const net::http::HttpsTransport world = WorldThatSays(answer);
     return bed_.Run(PostFile(&world, "mta-sts.a.test", "/report?to=a", "application/tlsrpt+gzip", "packed"));
   }
 
@@ -77,7 +77,7 @@ TEST_F(HttpsGetTest, GivesTheTextOfAPage) {
 
 TEST_F(HttpsGetTest, HandsAFileToAPageAndTakesEverySuccess) {
   EXPECT_TRUE(Post("HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n").has_value());
-  EXPECT_THAT(request_, HasSubstr("POST /report?to=a HTTP/1.1\nHost: mta-sts.a.test\n"
+  EXPECT_THAT(request_, HasSubstr("POST /report?to=a HTTP/1.1\nHost: mta-sts.a.test\nUser-Agent: Posthorn\n"
                                   "Content-Type: application/tlsrpt+gzip\nContent-Length: 6\n"));
   EXPECT_TRUE(Post("HTTP/1.1 204 No Content\r\n\r\n").has_value());
   const auto refused = Post("HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
@@ -113,7 +113,7 @@ TEST_F(HttpsGetTest, RefusesWhatIsNoPolicyFile) {
   };
   for (const auto& row : rows) {
     SCOPED_TRACE(row.label);
-    const auto text = Get(row.answer, {.body_bytes_max = 100});
+    const auto text = Get(row.answer, 100);
     ASSERT_FALSE(text.has_value());
     EXPECT_EQ(text.error().code(), row.code) << text.error().message();
     EXPECT_THAT(text.error().message(), HasSubstr("https://mta-sts.a.test"));

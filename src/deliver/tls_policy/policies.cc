@@ -208,7 +208,7 @@ void Policies::Note(const MailHostName& host, const Demand& demand, TlsEnd end) 
 }
 
 Task<Result<std::string>> Policies::FetchPolicy(std::string domain) {
-  co_return co_await GetText(&world_.https, "mta-sts." + domain, "/.well-known/mta-sts.txt", {});
+  co_return co_await GetText(&world_.https, "mta-sts." + domain, "/.well-known/mta-sts.txt", kPolicyBytesMax);
 }
 
 }  // namespace deliver::tls_policy

@@ -87,7 +87,7 @@ class Policies {
     async::Executor executor;
     net::Resolver* resolver = nullptr;
     const base::Clock* clock = nullptr;
-    HttpsWorld https;
+    net::http::HttpsTransport https;
     PoliciesMetrics metrics;
     // Whether somebody else has validated an answer that the resolver has not; null: there is nobody.
     std::function<async::Task<base::Result<bool>>(std::string name, net::DnsType type)> vouches{};

@@ -39,7 +39,7 @@ class OutgoingTls {
     gateway::Client* mail = nullptr;
     store::MailStore* store = nullptr;
     async::WorkerPool* worker = nullptr;  // Reads small files.
-    deliver::tls_policy::ConnectTo connect;
+    net::http::Connector connect;
     // Of a cluster each node keeps its own policies, and reports of its own connections.
     std::function<bool()> is_in_cluster;
     std::string report_mark;                                                // As in Reporter.
@@ -79,7 +79,7 @@ class OutgoingTls {
   const std::string contact_;
   const std::string data_folder_;
   net::DnsVoucher voucher_;
-  const deliver::tls_policy::HttpsWorld https_;
+  const net::http::HttpsTransport https_;
   deliver::tls_policy::Policies policies_;
   deliver::tls_policy::ReportSender reports_;
   std::uint64_t saved_version_ = 0;
