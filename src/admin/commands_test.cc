@@ -142,7 +142,7 @@ class CommandsTest : public testing::Test {
   const std::vector<std::string> domains_{"example.test", "xn--bcher-kva.example"};
   const std::uint64_t message_bytes_max_ = 50u << 20;
   const std::string recipient_delimiter_ = "+";
-  std::vector<net::ListenAddress> http_addresses_;
+  std::vector<QueuePageCommand::Address> http_addresses_;
   std::optional<Commands> commands_;
 };
 
@@ -498,9 +498,11 @@ TEST_F(CommandsTest, AKeyToTheQueuePageStandsBehindItsAddressOnThisMachine) {
               {"127.0.0.2", "http://127.0.0.2:2080/queue#key="},
               {"0.0.0.0", "http://127.0.0.1:2080/queue#key="},
               {"::1", "http://[::1]:2080/queue#key="},
-              {"::", "http://[::1]:2080/queue#key="}};
+              {"::", "http://[::1]:2080/queue#key="},
+              {"::", "https://[::1]:2080/queue#key="}};
   for (const auto& row : rows) {
-    http_addresses_ = {{.ip = "192.0.2.1", .port = 80}, {.ip = row.ip, .port = 2080}};
+    http_addresses_ = {{.socket = {.ip = "192.0.2.1", .port = 80}},
+                       {.socket = {.ip = row.ip, .port = 2080}, .is_tls = row.page.starts_with("https:")}};
     const json::object answer = Do({{"command", "queue.page"}});
     const std::string url(answer.at("url").as_string());
     ASSERT_TRUE(url.starts_with(row.page)) << url;

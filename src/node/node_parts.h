@@ -13,8 +13,6 @@
 #include "admin/commands/sender_commands.h"
 #include "admin/control/control_server.h"
 #include "admin/pages/cluster_pages.h"
-#include "admin/pages/http_pages.h"
-#include "admin/pages/http_server.h"
 #include "admin/pages/queue_pages.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
@@ -40,6 +38,7 @@
 #include "imap/server/recent_tracker.h"
 #include "mffs/volume.h"
 #include "mffs/write/buffer_pool.h"
+#include "net/http/server.h"
 #include "net/tls_context.h"
 #include "node/addresses/lost_domains.h"
 #include "node/cluster/join_gate.h"
@@ -166,8 +165,8 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::QueueControls> queue_controls;
   std::unique_ptr<admin::QueuePages> queue_pages;
   std::unique_ptr<admin::ClusterPages> cluster_pages;
-  std::unique_ptr<admin::HttpPages> pages;
-  std::unique_ptr<admin::HttpServer> http;
+  net::http::Router http_routes;
+  std::unique_ptr<net::http::Server> http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.

@@ -13,7 +13,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/arguments.h"
-#include "admin/pages/request_body.h"
+#include "admin/control/request_body.h"
 #include "async/asio.h"
 #include "base/result.h"
 

@@ -1,8 +1,7 @@
 #include "admin/pages/cluster_pages.h"
 
-#include <optional>
-
 #include "admin/control/json_values.h"
+#include "admin/pages/browser_page.h"
 #include "admin/pages/cluster_html.h"
 #include "admin/pages/page_assets.h"
 #include "base/scoped_count.h"
@@ -10,26 +9,20 @@
 namespace admin {
 namespace {
 
-constexpr std::string_view kClusterPath = "/cluster";
-constexpr std::string_view kClusterScriptPath = "/cluster/page.js";
-constexpr std::string_view kClusterStylePath = "/cluster/page.css";
 // Each is a question to the node that serves.
 constexpr std::uint32_t kClusterAnswersMax = 8;
 
 }  // namespace
 
-bool ClusterPages::Has(std::string_view path) {
-  return path == kClusterPath || path == kClusterScriptPath || path == kClusterStylePath;
+void ClusterPages::AddTo(net::http::Router* router) {
+  router->Add({"GET", "/cluster", queue_->Guarded([this](const net::http::Request&) { return Show(); })});
+  router->Add({"GET", "/cluster/page.js", queue_->Guarded(ServeScript(kClusterPageScript))});
+  router->Add({"GET", "/cluster/page.css", queue_->Guarded(ServeStyle(kClusterPageStyle))});
 }
 
-async::Task<HttpAnswer> ClusterPages::Answer(HttpRequest request) {
-  if (std::optional<HttpAnswer> refusal = queue_->Refusal(request)) co_return *std::move(refusal);
-  const std::string_view path = PathOf(request.target);
-  if (path == kClusterScriptPath)
-    co_return BrowserPage("text/javascript; charset=utf-8", std::string(kClusterPageScript));
-  if (path == kClusterStylePath) co_return BrowserPage("text/css; charset=utf-8", std::string(kClusterPageStyle));
+async::Task<net::http::Response> ClusterPages::Show() {
   if (answers_ >= kClusterAnswersMax) {
-    co_return PlainTextAnswer(503, "Too many requests for this page are in progress; try again in a moment.\n");
+    co_return net::http::TextResponse(503, "Too many requests for this page are in progress; try again in a moment.\n");
   }
   const base::ScopedCount counted(&answers_);
   const base::Result<boost::json::object> status = co_await commands_->Status(Arguments({}));

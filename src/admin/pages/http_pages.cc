@@ -1,11 +1,17 @@
 #include "admin/pages/http_pages.h"
 
+#include <string_view>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "admin/pages/cluster_pages.h"
 #include "admin/pages/queue_pages.h"
 
 namespace admin {
+
+namespace http = net::http;
+
 namespace {
 
 constexpr std::string_view kOpenMetrics = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -19,49 +25,40 @@ constexpr std::string_view kIndexOfQueue =
     "/queue    the mail that is not yet delivered, and why, for a browser (docs/reference/cli.md, \"The queue\")\n";
 constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their replicas and their load, for a browser\n";
 
-HttpAnswer MetricsAnswer(const base::MetricsRegistry& metrics, std::string_view accept) {
-  const bool wants_text = AcceptWeight(accept, "text/plain") > AcceptWeight(accept, "application/openmetrics-text");
-  return {.status = 200,
-          .content_type = std::string(wants_text ? kPrometheusText : kOpenMetrics),
-          .body = metrics.Render(wants_text ? base::MetricsFormat::kPrometheusText : base::MetricsFormat::kOpenMetrics),
-          .fields = "Vary: Accept\r\n"};
+http::Response MetricsResponse(const base::MetricsRegistry* metrics, const http::Request& request) {
+  const std::string_view accept = request.headers.Get("Accept");
+  const bool wants_text =
+      http::AcceptWeight(accept, "text/plain") > http::AcceptWeight(accept, "application/openmetrics-text");
+  return {
+      .headers = {{"Content-Type", std::string(wants_text ? kPrometheusText : kOpenMetrics)}, {"Vary", "Accept"}},
+      .body = metrics->Render(wants_text ? base::MetricsFormat::kPrometheusText : base::MetricsFormat::kOpenMetrics)};
+}
+
+http::Response ReadinessResponse(std::optional<std::string> why_not_ready) {
+  if (!why_not_ready) return http::TextResponse(200, "ready\n");
+  if (!why_not_ready->ends_with('\n')) why_not_ready->push_back('\n');
+  return http::TextResponse(503, *std::move(why_not_ready));
 }
 
 }  // namespace
 
-async::Task<HttpAnswer> HttpPages::Answer(HttpRequest request) const {
-  const std::string_view path = PathOf(request.target);
-  const std::string_view methods = MethodsOf(path);
-  if (methods.empty()) co_return PlainTextAnswer(404, "There is no such page; / lists all.\n");
-  const bool is_read = request.method == "GET" || request.method == "HEAD";
-  const bool is_allowed = methods == "POST" ? request.method == "POST" : is_read;
-  if (!is_allowed) {
-    HttpAnswer answer = PlainTextAnswer(405, "Method not allowed.\n");
-    answer.fields = fmt::format("Allow: {}\r\n", methods);
-    co_return answer;
-  }
-  if (path == "/") {
-    co_return PlainTextAnswer(200, fmt::format("{}{}{}", kIndex, queue_ != nullptr ? kIndexOfQueue : "",
-                                               cluster_ != nullptr ? kIndexOfCluster : ""));
-  }
-  if (path == "/metrics") co_return MetricsAnswer(*metrics_, request.accept);
-  if (path == "/healthz") co_return PlainTextAnswer(200, "ok\n");
-  if (path == "/readyz") co_return Ready();
-  if (ClusterPages::Has(path)) co_return co_await cluster_->Answer(std::move(request));
-  co_return co_await queue_->Answer(std::move(request));
-}
+http::Router RoutesOf(const HttpPages& pages) {
+  http::Router router("There is no such page; / lists all.\n");
+  const std::string index = fmt::format("{}{}{}", kIndex, pages.queue != nullptr ? kIndexOfQueue : "",
+                                        pages.cluster != nullptr ? kIndexOfCluster : "");
+  router.Add({"GET", "/", http::Immediate([index](const http::Request&) { return http::TextResponse(200, index); })});
 
-std::string_view HttpPages::MethodsOf(std::string_view path) const {
-  if (path == "/" || path == "/metrics" || path == "/healthz" || path == "/readyz") return "GET, HEAD";
-  if (cluster_ != nullptr && ClusterPages::Has(path)) return "GET, HEAD";
-  return queue_ != nullptr ? QueuePages::MethodsOf(path) : "";
-}
+  const auto add_on_node_shard = [&](std::string path, std::function<http::Response(const http::Request&)> respond) {
+    router.Add({"GET", std::move(path), http::OnShard(pages.node_shard, http::Immediate(std::move(respond)))});
+  };
+  add_on_node_shard("/metrics", std::bind_front(MetricsResponse, pages.metrics));
+  // This one reads nothing there, but a node whose main thread hangs must not look healthy.
+  add_on_node_shard("/healthz", [](const http::Request&) { return http::TextResponse(200, "ok\n"); });
+  add_on_node_shard("/readyz", [why = pages.why_not_ready](const http::Request&) { return ReadinessResponse(why()); });
 
-HttpAnswer HttpPages::Ready() const {
-  std::optional<std::string> reason = why_not_ready_();
-  if (!reason) return PlainTextAnswer(200, "ready\n");
-  if (!reason->ends_with('\n')) reason->push_back('\n');
-  return PlainTextAnswer(503, *reason);
+  if (pages.queue != nullptr) pages.queue->AddTo(&router);
+  if (pages.cluster != nullptr) pages.cluster->AddTo(&router);
+  return router;
 }
 
 }  // namespace admin

@@ -2,6 +2,7 @@
 // docs/design/mail-flow.md, "The queue page"
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,9 +10,9 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
-#include "admin/pages/http_message.h"
 #include "admin/queue/queue_keys.h"
 #include "async/asio.h"
+#include "net/http/message.h"
 
 namespace admin {
 
@@ -19,20 +20,23 @@ namespace admin {
 // from a browser on this machine that has a key, and only from the queue page itself: any site that the operator looks
 // at can make the browser send a request here.
 //
-// Thread: the node's shard. Borrows both, which outlive it; outlives the tasks that called Answer().
+// Thread: the node's shard. Borrows both, which outlive it; outlives the tasks that called Change().
 class QueueControls {
  public:
+  static constexpr std::array<std::string_view, 4> kVerbs{"hold", "release", "requeue", "remove"};
+
   QueueControls(const CommandTable* commands, QueueKeys* keys);
 
-  // Whether a path is one of these.
-  static bool Has(std::string_view path);
-  // The request came under a name of ours (QueuePages).
-  async::Task<HttpAnswer> Answer(HttpRequest request);
+  // These two rely on QueuePages to have checked the Host field.
+  // Exchanges the key in the Posthorn-Key field for a cookie. A change needs both.
+  net::http::Response TradeKey(const net::http::Request& request);
+  // Runs the command queue.VERB. `verb` is one of kVerbs.
+  async::Task<net::http::Response> Change(std::string_view verb, net::http::Request request);
   // For the page: whose key the browser has, and how long it holds: {"user_id": 0, "seconds": 28800}. Nothing: none.
-  std::optional<boost::json::object> AccessOf(const HttpRequest& request) const;
+  std::optional<boost::json::object> AccessOf(const net::http::Request& request) const;
 
  private:
-  HttpAnswer TradeKey(const HttpRequest& request);
+  std::string_view CookieOf(const net::http::Request& request) const;
 
   const CommandTable* commands_;
   QueueKeys* keys_;

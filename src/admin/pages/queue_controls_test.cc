@@ -17,12 +17,14 @@
 #include "admin/pages/queue_pages.h"
 #include "admin/queue/queue_changes.h"
 #include "base/log.h"
+#include "net/http/testing.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
 
 namespace admin {
 namespace {
 
+namespace http = net::http;
 namespace json = boost::json;
 using queue::RecipientState;
 using testing::Contains;
@@ -30,16 +32,21 @@ using testing::HasSubstr;
 
 std::vector<std::string> g_lines;  // A log sink is a plain function.
 
+void FlipLastBit(std::string_view field, http::Request* request) {
+  std::string value(request->headers.Get(field));
+  value.back() ^= 1;
+  request->headers.Set(field, value);
+}
+
 class QueueControlsTest : public testing::Test {
  protected:
   QueueControlsTest() {
     changes_.AddTo(&commands_);
     key_ = keys_.Make({.user_id = 4711, .process_id = 7});
-    const HttpAnswer answer = Ask(Post("/queue/key", ""));
+    const http::Response answer = Ask(Post("/queue/key", ""));
     EXPECT_EQ(answer.status, 200u) << answer.body;
-    cookie_ = answer.fields.substr(answer.fields.find(": ") + 2);
-    cookie_ = "other=1; " + cookie_.substr(0, cookie_.find(';'));
-    fields_of_key_ = answer.fields;
+    set_cookie_ = answer.headers.Get("Set-Cookie");
+    cookie_ = "other=1; " + set_cookie_.substr(0, set_cookie_.find(';'));
     g_lines.clear();
     base::SetLogSink([](std::string_view line) { g_lines.emplace_back(line); });
   }
@@ -50,22 +57,24 @@ class QueueControlsTest : public testing::Test {
   }
 
   // As the page sends it.
-  HttpRequest Post(std::string target, std::string body) const {
+  http::Request Post(std::string target, std::string body) const {
     return {.method = "POST",
             .target = std::move(target),
-            .host = "127.0.0.1:2080",
-            .is_from_loopback = true,
+            .headers = {{"Host", "127.0.0.1:2080"},
+                        {"Cookie", cookie_},
+                        {"Origin", "http://127.0.0.1:2080"},
+                        {"Sec-Fetch-Site", "same-origin"},
+                        {"Posthorn-Key", key_}},
             .body = std::move(body),
-            .cookie = cookie_,
-            .origin = "http://127.0.0.1:2080",
-            .fetch_site = "same-origin",
-            .queue_key = key_};
+            .peer = {.is_loopback = true}};
   }
-  HttpAnswer Ask(HttpRequest request) { return async::RunTask(rig_.context, pages_.Answer(std::move(request))); }
+  http::Response Ask(http::Request request) {
+    return async::RunTask(rig_.context, http::Dispatch(&routes_, std::move(request)));
+  }
   json::value Do(const std::string& verb, const std::string& body) {
-    const HttpAnswer answer = Ask(Post("/queue/" + verb, body));
+    const http::Response answer = Ask(Post("/queue/" + verb, body));
     EXPECT_EQ(answer.status, 200u) << answer.body;
-    EXPECT_EQ(answer.content_type, "application/json");
+    EXPECT_EQ(answer.headers.Get("Content-Type"), "application/json");
     return json::parse(answer.body);
   }
   queue::QueueId Add(std::vector<std::string> recipients) {
@@ -87,10 +96,13 @@ class QueueControlsTest : public testing::Test {
                           &controls_,
                           {.is_for_loopback_only = false, .hostname = "mx.example.test"}};
   base::MetricsRegistry metrics_;
-  HttpPages pages_{&metrics_, [] { return std::nullopt; }, &queue_pages_};
+  http::Router routes_ = RoutesOf({.node_shard = rig_.context.get_executor(),
+                                   .metrics = &metrics_,
+                                   .why_not_ready = [] { return std::nullopt; },
+                                   .queue = &queue_pages_});
   std::string key_;
   std::string cookie_;
-  std::string fields_of_key_;
+  std::string set_cookie_;
 };
 
 TEST_F(QueueControlsTest, EachOperationDoesWhatTheCommandDoes) {
@@ -110,7 +122,7 @@ TEST_F(QueueControlsTest, TheSubjectOfAMailIsForThoseWhoHaveAKey) {
   const std::string text = "To: a@x.test\r\nSubject: =?utf-8?q?Gr=C3=BC=C3=9Fe?= <b>\r\n\r\nSubject: no\r\n";
   const queue::QueueId id =
       async::RunTask(rig_.context, queue::EnqueueText(rig_.queue.get(), queue::EnvelopeTo({"a@x.test"}), text)).value();
-  HttpRequest look = Post("/queue/data?id=" + id.ToString(), "");
+  http::Request look = Post("/queue/data?id=" + id.ToString(), "");
   look.method = "GET";
   EXPECT_EQ(json::parse(Ask(look).body).at("mail").at("subject").as_string(),
             "Gr\xc3\xbc\xc3\x9f"
@@ -118,11 +130,11 @@ TEST_F(QueueControlsTest, TheSubjectOfAMailIsForThoseWhoHaveAKey) {
   look.target = "/queue?id=" + id.ToString();
   EXPECT_THAT(Ask(look).body, HasSubstr("<bdi>Gr\xc3\xbc\xc3\x9f"
                                         "e &lt;b&gt;</bdi>"));
-  HttpRequest list = look;
+  http::Request list = look;
   list.target = "/queue";
   for (int time = 0; time < 2; ++time) EXPECT_THAT(Ask(list).body, HasSubstr("e &lt;b&gt;</bdi></p>"));
-  for (HttpRequest without_key : {look, list}) {
-    without_key.cookie.clear();
+  for (http::Request without_key : {look, list}) {
+    without_key.headers.Set("Cookie", "");
     EXPECT_THAT(Ask(without_key).body, testing::Not(HasSubstr("subject")));
   }
 }
@@ -130,7 +142,7 @@ TEST_F(QueueControlsTest, TheSubjectOfAMailIsForThoseWhoHaveAKey) {
 TEST_F(QueueControlsTest, WhatThePageShowsIsWhatItsCriteriaChange) {
   const queue::QueueId wanted = Add({"a@x.test"});
   const queue::QueueId other = Add({"b@y.test"});
-  HttpRequest look = Post("/queue/data?recipient=%40x.test", "");
+  http::Request look = Post("/queue/data?recipient=%40x.test", "");
   look.method = "GET";
   const json::value shown = json::parse(Ask(look).body);
   EXPECT_EQ(shown.at("access").at("user_id").to_number<int>(), 4711);
@@ -151,7 +163,7 @@ TEST_F(QueueControlsTest, TheLogTellsWhoseKeyItWas) {
 }
 
 TEST_F(QueueControlsTest, TheCookieIsForThisPageAndNoScript) {
-  EXPECT_THAT(fields_of_key_, HasSubstr("; Path=/queue; Max-Age=28800; HttpOnly; SameSite=Strict\r\n"));
+  EXPECT_THAT(set_cookie_, testing::EndsWith("; Path=/queue; Max-Age=28800; HttpOnly; SameSite=Strict"));
   EXPECT_EQ(Ask(Post("/queue/key", "")).status, 403u) << "a key is traded once";
 }
 
@@ -160,38 +172,39 @@ TEST_F(QueueControlsTest, WhoeverIsNotThePageWithItsKeyIsRefused) {
   const struct {
     const char* what;
     unsigned status;
-    std::function<void(HttpRequest*)> change;
+    std::function<void(http::Request*)> change;
   } rows[] = {
-      {"no key", 403, [](HttpRequest* r) { r->queue_key.clear(); }},
-      {"a wrong key", 403, [](HttpRequest* r) { r->queue_key.back() ^= 1; }},
-      {"no cookie", 403, [](HttpRequest* r) { r->cookie.clear(); }},
-      {"a wrong cookie", 403, [](HttpRequest* r) { r->cookie.back() ^= 1; }},
-      {"another site", 403, [](HttpRequest* r) { r->origin = "http://evil.example"; }},
-      {"another port", 403, [](HttpRequest* r) { r->origin = "http://127.0.0.1:2081"; }},
-      {"a page without an origin", 403, [](HttpRequest* r) { r->origin = "null"; }},
-      {"no browser", 403, [](HttpRequest* r) { r->origin.clear(); }},
-      {"another site by Sec-Fetch-Site", 403, [](HttpRequest* r) { r->fetch_site = "same-site"; }},
+      {"no key", 403, [](http::Request* r) { r->headers.Set("Posthorn-Key", ""); }},
+      {"a wrong key", 403, [](http::Request* r) { FlipLastBit("Posthorn-Key", r); }},
+      {"no cookie", 403, [](http::Request* r) { r->headers.Set("Cookie", ""); }},
+      {"a wrong cookie", 403, [](http::Request* r) { FlipLastBit("Cookie", r); }},
+      {"another site", 403, [](http::Request* r) { r->headers.Set("Origin", "http://evil.example"); }},
+      {"the plain page, over TLS", 403, [](http::Request* r) { r->is_tls = true; }},
+      {"another port", 403, [](http::Request* r) { r->headers.Set("Origin", "http://127.0.0.1:2081"); }},
+      {"a page without an origin", 403, [](http::Request* r) { r->headers.Set("Origin", "null"); }},
+      {"no browser", 403, [](http::Request* r) { r->headers.Set("Origin", ""); }},
+      {"another site by Sec-Fetch-Site", 403, [](http::Request* r) { r->headers.Set("Sec-Fetch-Site", "same-site"); }},
       {"HTTP/1.0 without Host", 403,
-       [](HttpRequest* r) {
-         r->host.clear();
-         r->origin = "http://";
+       [](http::Request* r) {
+         r->headers.Set("Host", "");
+         r->headers.Set("Origin", "http://");
        }},
       {"a name that leads here", 421,
-       [](HttpRequest* r) {
-         r->host = "evil.example";
-         r->origin = "http://evil.example";
+       [](http::Request* r) {
+         r->headers.Set("Host", "evil.example");
+         r->headers.Set("Origin", "http://evil.example");
        }},
-      {"another machine", 403, [](HttpRequest* r) { r->is_from_loopback = false; }},
-      {"GET", 405, [](HttpRequest* r) { r->method = "GET"; }},
-      {"HEAD", 405, [](HttpRequest* r) { r->method = "HEAD"; }},
-      {"DELETE", 405, [](HttpRequest* r) { r->method = "DELETE"; }},
-      {"another command", 404, [](HttpRequest* r) { r->target = "/queue/cat"; }},
-      {"a POST to the page", 405, [](HttpRequest* r) { r->target = "/queue"; }},
+      {"another machine", 403, [](http::Request* r) { r->peer.is_loopback = false; }},
+      {"GET", 405, [](http::Request* r) { r->method = "GET"; }},
+      {"HEAD", 405, [](http::Request* r) { r->method = "HEAD"; }},
+      {"DELETE", 405, [](http::Request* r) { r->method = "DELETE"; }},
+      {"another command", 404, [](http::Request* r) { r->target = "/queue/cat"; }},
+      {"a POST to the page", 405, [](http::Request* r) { r->target = "/queue"; }},
   };
   for (const auto& row : rows) {
-    HttpRequest request = Post("/queue/remove", R"({"all":true})");
+    http::Request request = Post("/queue/remove", R"({"all":true})");
     row.change(&request);
-    const HttpAnswer answer = Ask(request);
+    const http::Response answer = Ask(request);
     EXPECT_EQ(answer.status, row.status) << row.what;
     EXPECT_GT(answer.body.size(), 10u) << row.what;
   }
@@ -204,7 +217,7 @@ TEST_F(QueueControlsTest, WhoeverIsNotThePageWithItsKeyIsRefused) {
 TEST_F(QueueControlsTest, ABadBodyIsRefusedWithASentence) {
   Add({"a@x.test"});
   for (const char* const body : {"", "all", "[]", "1", R"({"all":true)", "{\"all\":true}\xff"}) {
-    const HttpAnswer answer = Ask(Post("/queue/remove", body));
+    const http::Response answer = Ask(Post("/queue/remove", body));
     EXPECT_EQ(answer.status, 400u) << body;
     EXPECT_THAT(answer.body, HasSubstr("JSON object"));
   }
@@ -217,14 +230,14 @@ TEST_F(QueueControlsTest, ABadBodyIsRefusedWithASentence) {
 }
 
 TEST_F(QueueControlsTest, ThePageSaysHowToGetAKeyWhereThereIsNone) {
-  HttpRequest look = Post("/queue", "");
+  http::Request look = Post("/queue", "");
   look.method = "GET";
   EXPECT_THAT(Ask(look).body, HasSubstr(R"(<div id="controls"></div>)"));
-  look.cookie.clear();
+  look.headers.Set("Cookie", "");
   EXPECT_THAT(Ask(look).body, HasSubstr("<code>posthorn queue page</code>"));
   look = Post("/queue", "");
   look.method = "GET";
-  look.is_from_loopback = false;
+  look.peer.is_loopback = false;
   EXPECT_THAT(Ask(look).body, HasSubstr("<code>posthorn queue page</code>"));
 }
 

@@ -10,6 +10,7 @@
 
 #include "admin/commands/status_command.h"
 #include "admin/control/json_values.h"
+#include "admin/pages/browser_page.h"
 #include "admin/pages/page_assets.h"
 #include "admin/pages/queue_html.h"
 #include "admin/queue/queue_commands.h"
@@ -19,27 +20,11 @@
 
 namespace admin {
 
+namespace http = net::http;
 namespace json = boost::json;
 using async::Task;
 
 namespace {
-
-constexpr std::string_view kPagePath = "/queue";
-constexpr std::string_view kDataPath = "/queue/data";
-
-struct Asset {
-  std::string_view path;
-  std::string_view content_type;
-  const std::string_view* content;
-};
-constexpr Asset kAssets[] = {{"/queue/page.js", "text/javascript; charset=utf-8", &kQueuePageScript},
-                             {"/queue/controls.js", "text/javascript; charset=utf-8", &kQueueControlsScript},
-                             {"/queue/page.css", "text/css; charset=utf-8", &kQueuePageStyle}};
-
-const Asset* FindAsset(std::string_view path) {
-  const Asset* const found = std::ranges::find(kAssets, path, &Asset::path);
-  return found == std::end(kAssets) ? nullptr : found;
-}
 
 // Host without its port: "[::1]:80" is "[::1]".
 std::string_view WithoutPort(std::string_view host) {
@@ -79,52 +64,57 @@ void MarkAnswersOfTally(const json::object& tally, json::object* mail) {
 
 QueuePages::QueuePages(async::Executor executor, gateway::Queues queues, const base::Clock* clock,
                        QueueControls* controls, QueuePagesOptions options)
-    : queues_(queues),
+    : executor_(executor),
+      queues_(queues),
       clock_(clock),
       controls_(controls),
       options_(std::move(options)),
       tallies_(std::move(executor), queues, clock),
       subjects_(queues) {}
 
-std::string_view QueuePages::MethodsOf(std::string_view path) {
-  if (QueueControls::Has(path)) return "POST";
-  return path == kPagePath || path == kDataPath || FindAsset(path) != nullptr ? "GET, HEAD" : "";
+void QueuePages::AddTo(http::Router* router) {
+  router->Add({"GET", "/queue", Guarded(std::bind_front(&QueuePages::Show, this, Format::kHtml))});
+  router->Add({"GET", "/queue/data", Guarded(std::bind_front(&QueuePages::Show, this, Format::kJson))});
+  router->Add({"GET", "/queue/page.js", Guarded(ServeScript(kQueuePageScript))});
+  router->Add({"GET", "/queue/controls.js", Guarded(ServeScript(kQueueControlsScript))});
+  router->Add({"GET", "/queue/page.css", Guarded(ServeStyle(kQueuePageStyle))});
+  router->Add({"POST", "/queue/key", Guarded(http::Immediate(std::bind_front(&QueueControls::TradeKey, controls_)))});
+  for (const std::string_view verb : QueueControls::kVerbs) {
+    router->Add(
+        {"POST", "/queue/" + std::string(verb), Guarded(std::bind_front(&QueueControls::Change, controls_, verb))});
+  }
 }
 
-std::optional<HttpAnswer> QueuePages::Refusal(const HttpRequest& request) const {
-  if (options_.is_for_loopback_only && !request.is_from_loopback) {
-    return PlainTextAnswer(403,
-                           "This page is shown on the node's own machine only, unless http.queue_clients in the "
-                           "configuration is \"all\".\n");
-  }
-  if (IsOurName(request.host)) return std::nullopt;
-  return PlainTextAnswer(421, "Request this page by the node's own host name or address.\n");
+http::Handler QueuePages::Guarded(http::Handler handler) const {
+  return http::OnShard(executor_, std::bind_front(&QueuePages::CheckAndRun, this, std::move(handler)));
 }
 
-Task<HttpAnswer> QueuePages::Answer(HttpRequest request) {
-  if (std::optional<HttpAnswer> refusal = Refusal(request)) co_return *std::move(refusal);
-  const std::string_view path = PathOf(request.target);
-  if (QueueControls::Has(path)) co_return co_await controls_->Answer(std::move(request));
-  if (const Asset* const asset = FindAsset(path)) {
-    co_return BrowserPage(std::string(asset->content_type), std::string(*asset->content));
+Task<http::Response> QueuePages::CheckAndRun(http::Handler handler, http::Request request) const {
+  if (options_.is_for_loopback_only && !request.peer.is_loopback) {
+    co_return http::TextResponse(403,
+                                 "This page is shown on the node's own machine only, unless http.queue_clients in the "
+                                 "configuration is \"all\".\n");
   }
-  auto view = QueueView::Parse(request.target);
-  if (!view) co_return PlainTextAnswer(400, view.error().message() + "\n");
+  if (!IsOurName(request.headers.Get("Host"))) {
+    co_return http::TextResponse(421, "Request this page by the node's own host name or address.\n");
+  }
+  co_return co_await handler(std::move(request));
+}
+
+Task<http::Response> QueuePages::Show(Format format, http::Request request) {
+  const auto view = QueueView::Parse(request.target);
+  if (!view) co_return http::TextResponse(400, view.error().message() + "\n");
   if (answers_ >= options_.answers_max) {
-    co_return PlainTextAnswer(503, "Too many requests for this page are in progress; try again in a moment.\n");
+    co_return http::TextResponse(503, "Too many requests for this page are in progress; try again in a moment.\n");
   }
   const base::ScopedCount counted(&answers_);
-  co_return co_await AnswerWithData(std::move(request), *std::move(view));
-}
-
-Task<HttpAnswer> QueuePages::AnswerWithData(HttpRequest request, QueueView view) {
-  json::object data = co_await DataOf(view);
+  json::object data = co_await DataOf(*view);
   if (auto access = controls_->AccessOf(request)) {
     data["access"] = *std::move(access);
-    if (data.contains("mail")) co_await AddSubject(queues_, *view.mail, &data.at("mail").as_object());
+    if (data.contains("mail")) co_await AddSubject(queues_, *view->mail, &data.at("mail").as_object());
     if (data.contains("mails")) co_await subjects_.AddTo(&data.at("mails").as_array());
   }
-  if (PathOf(request.target) == kPagePath) co_return BrowserPage("text/html; charset=utf-8", QueueHtml(data, view));
+  if (format == Format::kHtml) co_return BrowserPage("text/html; charset=utf-8", QueueHtml(data, *view));
   co_return BrowserPage("application/json", json::serialize(data));
 }
 

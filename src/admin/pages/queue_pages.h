@@ -9,7 +9,6 @@
 
 #include <boost/json/object.hpp>
 
-#include "admin/pages/http_message.h"
 #include "admin/pages/queue_controls.h"
 #include "admin/queue/queue_subject.h"
 #include "admin/queue/queue_tally_cache.h"
@@ -17,6 +16,7 @@
 #include "async/asio.h"
 #include "base/clock.h"
 #include "gateway/queues.h"
+#include "net/http/router.h"
 
 namespace admin {
 
@@ -38,28 +38,31 @@ struct QueuePagesOptions {
 // A page asked for under a name that is not ours is refused: else a web site whose name an attacker lets lead to a
 // loopback address could read it in the operator's browser (DNS rebinding).
 //
-// Thread: the node's shard. Borrows queue, clock and controls, which outlive it; outlives the tasks that called
-// Answer().
+// Thread: the node's shard, to which its handlers hop. It borrows queue, clock and controls, which outlive it, and it
+// outlives the requests on its routes.
 class QueuePages {
  public:
   QueuePages(async::Executor executor, gateway::Queues queues, const base::Clock* clock, QueueControls* controls,
              QueuePagesOptions options);
 
-  // The methods that a path takes, as in a field Allow; empty: it is none of these pages.
-  static std::string_view MethodsOf(std::string_view path);
-  async::Task<HttpAnswer> Answer(HttpRequest request);
-  // Nothing: whoever asks so may see the pages.
-  std::optional<HttpAnswer> Refusal(const HttpRequest& request) const;
+  // Adds the routes of the controls too.
+  void AddTo(net::http::Router* router);
+  // `handler` on the node's shard, and only for clients that may see the queue.
+  net::http::Handler Guarded(net::http::Handler handler) const;
 
   // As in QueuePagesOptions.
   void SetForLoopbackOnly(bool is_for_loopback_only) { options_.is_for_loopback_only = is_for_loopback_only; }
 
  private:
-  async::Task<HttpAnswer> AnswerWithData(HttpRequest request, QueueView view);
+  enum class Format : std::uint8_t { kHtml, kJson };
+
+  async::Task<net::http::Response> CheckAndRun(net::http::Handler handler, net::http::Request request) const;
+  async::Task<net::http::Response> Show(Format format, net::http::Request request);
   async::Task<boost::json::object> DataOf(QueueView view);
   async::Task<void> AddList(QueueView view, boost::json::object* data);
   bool IsOurName(std::string_view host) const;
 
+  async::Executor executor_;
   gateway::Queues queues_;
   const base::Clock* clock_;
   QueueControls* controls_;

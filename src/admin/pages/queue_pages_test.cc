@@ -13,8 +13,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "admin/pages/queue_html.h"
 #include "async/task_group.h"
+#include "net/http/testing.h"
 #include "queue/queue_rig.h"
 #include "queue/testing.h"
 
@@ -33,6 +33,8 @@ class QueuePagesTest : public testing::Test {
   void MakePages(const QueuePagesOptions& options) {
     pages_ = std::make_unique<QueuePages>(rig_.context.get_executor(), gateway::Queues(rig_.queue.get(), nullptr),
                                           &clock_, &controls_, options);
+    routes_ = net::http::Router();
+    pages_->AddTo(&routes_);
   }
   template <class T>
   T Run(async::Task<T> task) {
@@ -45,13 +47,14 @@ class QueuePagesTest : public testing::Test {
     EXPECT_TRUE(id.has_value());
     return *id;
   }
-  HttpAnswer Get(const std::string& target, const std::string& host = "127.0.0.1:2080") {
-    return Run(pages_->Answer({.method = "GET", .target = target, .host = host, .is_from_loopback = true}));
+  net::http::Response Get(const std::string& target, const std::string& host = "127.0.0.1:2080") {
+    return Run(
+        net::http::Dispatch(&routes_, {.target = target, .headers = {{"Host", host}}, .peer = {.is_loopback = true}}));
   }
   json::object Data(const std::string& target) {
-    const HttpAnswer answer = Get(target);
+    const net::http::Response answer = Get(target);
     EXPECT_EQ(answer.status, 200u) << answer.body;
-    EXPECT_EQ(answer.content_type, "application/json");
+    EXPECT_EQ(answer.headers.Get("Content-Type"), "application/json");
     return json::parse(answer.body).as_object();
   }
 
@@ -61,12 +64,13 @@ class QueuePagesTest : public testing::Test {
   QueueKeys keys_{&clock_};
   QueueControls controls_{&commands_, &keys_};  // Nobody has a key here: queue_controls_test.cc.
   std::unique_ptr<QueuePages> pages_;
+  net::http::Router routes_;
 };
 
 TEST_F(QueuePagesTest, AnEmptyQueueSaysSo) {
-  const HttpAnswer answer = Get("/queue");
+  const net::http::Response answer = Get("/queue");
   EXPECT_EQ(answer.status, 200u);
-  EXPECT_EQ(answer.content_type, "text/html; charset=utf-8");
+  EXPECT_EQ(answer.headers.Get("Content-Type"), "text/html; charset=utf-8");
   EXPECT_THAT(answer.body, HasSubstr("The queue is empty"));
   EXPECT_THAT(answer.body, HasSubstr("Queue of mx.example.test"));
   EXPECT_THAT(Get("/queue?class=bulk").body, HasSubstr("No mail of the queue matches."));
@@ -75,9 +79,8 @@ TEST_F(QueuePagesTest, AnEmptyQueueSaysSo) {
 
 TEST_F(QueuePagesTest, TheOperatorIsToldWhatRunsShort) {
   EXPECT_FALSE(Data("/queue/data").contains("load"));
-  QueuePages pages(rig_.context.get_executor(), gateway::Queues(rig_.queue.get(), nullptr), &clock_, &controls_,
-                   {.load = [] { return std::optional<std::string>("too much for the <disk>"); }});
-  const HttpAnswer answer = Run(pages.Answer({.method = "GET", .target = "/queue", .is_from_loopback = true}));
+  MakePages({.load = [] { return std::optional<std::string>("too much for the <disk>"); }});
+  const net::http::Response answer = Get("/queue");
   EXPECT_THAT(answer.body, HasSubstr(R"(<p id="load" class="note">too much for the &lt;disk&gt;</p>)"));
 }
 
@@ -191,11 +194,12 @@ TEST_F(QueuePagesTest, WhatOthersWroteIsOnlyText) {
 TEST_F(QueuePagesTest, ThePolicyForbidsScriptsAndFramesOfOthers) {
   for (const char* const target :
        {"/queue", "/queue/data", "/queue/page.js", "/queue/controls.js", "/queue/page.css"}) {
-    const HttpAnswer answer = Get(target);
+    const net::http::Response answer = Get(target);
     EXPECT_EQ(answer.status, 200u) << target;
-    EXPECT_THAT(answer.fields, HasSubstr("Content-Security-Policy: default-src 'none'; script-src 'self'; "));
-    EXPECT_THAT(answer.fields, HasSubstr("frame-ancestors 'none'"));
-    EXPECT_THAT(answer.fields, Not(HasSubstr("unsafe")));
+    const std::string policy(answer.headers.Get("Content-Security-Policy"));
+    EXPECT_THAT(policy, testing::StartsWith("default-src 'none'; script-src 'self'; "));
+    EXPECT_THAT(policy, HasSubstr("frame-ancestors 'none'"));
+    EXPECT_THAT(policy, Not(HasSubstr("unsafe")));
     EXPECT_GT(answer.body.size(), 100u) << target;
   }
   const std::string page = Get("/queue").body;
@@ -229,17 +233,18 @@ TEST_F(QueuePagesTest, OnlyTheNodesOwnNamesAreServed) {
 }
 
 TEST_F(QueuePagesTest, OthersMachinesAreServedOnlyIfAsked) {
-  const HttpRequest request{.method = "GET", .target = "/queue", .host = "192.0.2.1", .is_from_loopback = false};
-  EXPECT_EQ(Run(pages_->Answer(request)).status, 403u);
+  const net::http::Request request{
+      .target = "/queue", .headers = {{"Host", "192.0.2.1"}}, .peer = {.is_loopback = false}};
+  EXPECT_EQ(Run(net::http::Dispatch(&routes_, request)).status, 403u);
   pages_->SetForLoopbackOnly(false);
-  EXPECT_EQ(Run(pages_->Answer(request)).status, 200u);
+  EXPECT_EQ(Run(net::http::Dispatch(&routes_, request)).status, 200u);
 }
 
 TEST_F(QueuePagesTest, ABadParameterIsRefusedWithASentence) {
   for (const char* const query :
        {"?class=first", "?by=colour", "?after=x", "?after=0-0.", "?after=0-0.h1", "?after=0-0.w1.x", "?id=x",
         "?older_than_seconds=1h", "?state=?", "?older_than_seconds=-1"}) {
-    const HttpAnswer answer = Get(std::string("/queue") + query);
+    const net::http::Response answer = Get(std::string("/queue") + query);
     EXPECT_EQ(answer.status, 400u) << query;
     EXPECT_GT(answer.body.size(), 10u);
   }
@@ -250,8 +255,8 @@ async::Task<void> Enqueue(queue::MailQueue* queue, std::string recipient) {
   EXPECT_TRUE(id.has_value()) << id.error().message();
 }
 
-async::Task<void> GetInto(QueuePages* pages, std::vector<unsigned>* statuses) {
-  const HttpAnswer answer = co_await pages->Answer({.method = "GET", .target = "/queue/data", .host = ""});
+async::Task<void> GetInto(const net::http::Router* routes, std::vector<unsigned>* statuses) {
+  const net::http::Response answer = co_await net::http::Dispatch(routes, {.target = "/queue/data"});
   statuses->push_back(answer.status);
 }
 
@@ -265,7 +270,7 @@ TEST_F(QueuePagesTest, ManyLooksAtOnceShareACountAndHaveALimit) {
   MakePages({.is_for_loopback_only = false, .answers_max = 4});
   std::vector<unsigned> statuses;
   async::TaskGroup looks(rig_.context.get_executor(), "looks");
-  for (int i = 0; i < 6; ++i) looks.Spawn(GetInto(pages_.get(), &statuses));
+  for (int i = 0; i < 6; ++i) looks.Spawn(GetInto(&routes_, &statuses));
   Run(looks.Join());
   EXPECT_EQ(statuses.size(), 6u);
   EXPECT_EQ(std::ranges::count(statuses, 200u), 4);
@@ -273,7 +278,7 @@ TEST_F(QueuePagesTest, ManyLooksAtOnceShareACountAndHaveALimit) {
   // One that is cancelled while it counts does not keep others from it.
   MakePages({.is_for_loopback_only = false, .answers_max = 4});
   async::TaskGroup cancelled(rig_.context.get_executor(), "cancelled looks");
-  cancelled.Spawn(GetInto(pages_.get(), &statuses));
+  cancelled.Spawn(GetInto(&routes_, &statuses));
   rig_.context.restart();
   rig_.context.poll_one();
   Run(cancelled.Stop());
@@ -293,40 +298,6 @@ TEST(QueueView, ParametersMakeTheViewAndItsLinks) {
   EXPECT_EQ(view->Link("after", "80000000-9"), "/queue?by=sender&recipient=a%2Bb%40x.test&state=held&after=80000000-9");
   EXPECT_EQ(view->Link("recipient", ""), "/queue?by=sender&state=held");
   EXPECT_EQ(QueueView{}.Link("after", ""), "/queue");
-}
-
-TEST(HttpMessage, ACookieIsFoundAmongOthers) {
-  const struct {
-    std::string field;
-    std::string value;
-  } rows[] = {{"", ""},          {"a", ""},         {"a=", ""},          {"a=1", "1"},         {"b=2; a=1", "1"},
-              {"a=1; a=2", "1"}, {"ba=2;a=1", "1"}, {"ab=2; b=a=3", ""}, {"; ;a=1=2;", "1=2"}, {"A=1", ""}};
-  for (const auto& row : rows) EXPECT_EQ(CookieIn(row.field, "a"), row.value) << row.field;
-}
-
-TEST(HttpMessage, ParametersAreReadByTheTable) {
-  using Parameters = std::vector<std::pair<std::string, std::string>>;
-  const struct {
-    std::string target;
-    Parameters parameters;
-  } rows[] = {{"/queue", {}},
-              {"/queue?", {}},
-              {"/queue?a", {{"a", ""}}},
-              {"/queue?a=", {{"a", ""}}},
-              {"/queue?a=1&b=2", {{"a", "1"}, {"b", "2"}}},
-              {"/queue?&&a=1&&", {{"a", "1"}}},
-              {"/queue?a=b=c", {{"a", "b=c"}}},
-              {"/queue?a=x+y%20z", {{"a", "x y z"}}},
-              {"/queue?a=%zz%4", {{"a", "%zz%4"}}},
-              {"/queue?a=%41%", {{"a", "A%"}}},
-              {"/queue?%61=%00", {{"a", std::string(1, '\0')}}},
-              {"/queue?a=1#b=2", {{"a", "1"}}},
-              {"/queue?a&b&c&d", {{"a", ""}, {"b", ""}, {"c", ""}}}};
-  for (const auto& row : rows) EXPECT_EQ(ParametersOf(row.target, 3), row.parameters) << row.target;
-  for (int c = 0; c < 256; ++c) {
-    const std::string text(3, static_cast<char>(c));
-    EXPECT_EQ(ParametersOf("?a=" + EscapeParameter(text), 1), (Parameters{{"a", text}}));
-  }
 }
 
 }  // namespace

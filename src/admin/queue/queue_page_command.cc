@@ -14,12 +14,12 @@ using base::Error;
 namespace {
 
 // The page for a browser on this machine, the only one that may change the queue. Nothing: it does not get there.
-std::optional<std::string> PageAt(const net::ListenAddress& address) {
-  if (address.ip == "0.0.0.0") return PageAt({.ip = "127.0.0.1", .port = address.port});
-  if (address.ip == "::") return PageAt({.ip = "::1", .port = address.port});
-  if (address.ip == "::1") return fmt::format("http://[::1]:{}/queue", address.port);
-  if (address.ip.starts_with("127.")) return fmt::format("http://{}:{}/queue", address.ip, address.port);
-  return std::nullopt;
+std::optional<std::string> PageAt(QueuePageCommand::Address address) {
+  std::string& ip = address.socket.ip;
+  if (ip == "0.0.0.0") ip = "127.0.0.1";
+  if (ip == "::") ip = "::1";
+  if (ip != "::1" && !ip.starts_with("127.")) return std::nullopt;
+  return fmt::format("{}://{}/queue", address.is_tls ? "https" : "http", net::ToText(address.socket));
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ void QueuePageCommand::AddTo(CommandTable* table) {
 
 // Behind '#' the key stays in the browser: no proxy and no log on the way sees it.
 async::Task<base::Result<boost::json::object>> QueuePageCommand::MakeKey(Arguments arguments) {
-  for (const net::ListenAddress& address : addresses_()) {
+  for (const Address& address : addresses_()) {
     const std::optional<std::string> page = PageAt(address);
     if (!page.has_value()) continue;
     co_return boost::json::object{{"url", fmt::format("{}#key={}", *page, keys_->Make(arguments.caller()))},

@@ -14,9 +14,13 @@ namespace admin {
 // Thread: the node's shard. Borrows the keys, which outlive it.
 class QueuePageCommand {
  public:
-  using Addresses = std::function<std::vector<net::ListenAddress>()>;
+  struct Address {
+    net::ListenAddress socket;
+    bool is_tls = false;
+  };
+  using Addresses = std::function<std::vector<Address>()>;
 
-  // `addresses` are where the page is served.
+  // `addresses` are where the page is served. The first that is reachable over loopback is used.
   QueuePageCommand(QueueKeys* keys, Addresses addresses) : keys_(keys), addresses_(std::move(addresses)) {}
 
   void AddTo(CommandTable* table);

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/arguments.h"
-#include "admin/pages/http_message.h"
+#include "net/http/target.h"
 
 namespace admin {
 
@@ -52,7 +52,7 @@ Result<json::object> ToArguments(const std::vector<std::pair<std::string, std::s
 }  // namespace
 
 Result<QueueView> QueueView::Parse(std::string_view target) {
-  const auto parameters = ParametersOf(target, kParametersMax);
+  const auto parameters = net::http::ParseQuery(target, kParametersMax);
   QueueView view;
   ASSIGN_OR_RETURN(json::object arguments, ToArguments(parameters));
   ASSIGN_OR_RETURN(view.selection, QueueSelection::Parse(Arguments(std::move(arguments))));
@@ -97,7 +97,7 @@ std::string QueueView::Link(std::string_view name, std::string_view value) const
   std::string link = "/queue";
   char separator = '?';
   for (const auto& [key, text] : parameters) {
-    link += fmt::format("{}{}={}", separator, key, EscapeParameter(text));
+    link += fmt::format("{}{}={}", separator, key, net::http::PercentEncode(text));
     separator = '&';
   }
   return link;

@@ -81,7 +81,7 @@ Response Router::Reject(const Request& request) const {
     if (route.method == "GET") allow("HEAD");
   }
   if (allowed.empty()) return TextResponse(404, not_found_text_);
-  Response response = TextResponse(405, "This method is not allowed for this page.\n");
+  Response response = TextResponse(405, "Method not allowed.\n");
   response.headers.Add("Allow", fmt::to_string(fmt::join(allowed, ", ")));
   return response;
 }

@@ -138,6 +138,7 @@ struct NodeConfig {
   std::vector<std::string> imap_listen;
   std::vector<std::string> imap_listen_tls;
   std::vector<std::string> http_listen;
+  std::vector<std::string> http_listen_tls;
   std::string http_queue_clients{"loopback"};
   std::vector<std::string> proxy_networks;
   std::vector<std::string> cluster_listen;

@@ -342,6 +342,8 @@ std::vector<ConfigKey> ListenKeys() {
       {"http.listen", &C::http_listen,
        "Listen addresses for `/metrics` (Prometheus), `/healthz`, `/readyz`, `/queue` and `/cluster`. There is no "
        "authentication, so keep them private."},
+      {"http.listen_tls", &C::http_listen_tls,
+       "Listen addresses for the same pages over HTTPS, with the node's certificate. Keep them private too."},
       OneOf({"loopback", "all"}, {"http.queue_clients", &C::http_queue_clients,
                                   "Who may view `/queue`, which shows mail addresses: `loopback` (the node's own "
                                   "machine) or `all`. Changing the queue there needs a key from `posthorn queue page`.",

@@ -122,10 +122,7 @@ Listeners::Listeners(async::Executor executor, const base::Clock* clock, const N
 base::Result<> Listeners::Bind(const NodeConfig& config) {
   for (const std::string& text : ListenAddressesOf(config)) {
     ASSIGN_OR_RETURN(const net::ListenAddress address, ParseListenAddress(text));
-    const auto is_in = [&text](const std::vector<std::string>& list) {
-      return std::ranges::find(list, text) != list.end();
-    };
-    const std::size_t count = SocketsFor(is_in(config.http_listen) || is_in(config.cluster_listen));
+    const std::size_t count = SocketsFor(std::ranges::find(config.cluster_listen, text) != config.cluster_listen.end());
     ASSIGN_OR_RETURN(Sockets sockets, net::ListenSocket::Bind(address, count));
     bound_.emplace(std::pair(text, count), std::move(sockets));
   }
@@ -139,12 +136,12 @@ base::Result<Listeners::Sockets> Listeners::TakeBound(const std::string& text, s
 }
 
 base::Result<> Listeners::Open(const Service& service) {
-  const bool is_on_node_shard = service.is_for_operators || service.is_for_nodes;
   for (const std::string& text : service.addresses) {
-    ASSIGN_OR_RETURN(Sockets sockets, TakeBound(text, SocketsFor(is_on_node_shard)));
+    ASSIGN_OR_RETURN(Sockets sockets, TakeBound(text, SocketsFor(service.is_for_nodes)));
+    addresses_.emplace_back(service.protocol, sockets.front().address());
     for (std::size_t i = 0; i < sockets.size(); ++i) {
       RETURN_IF_ERROR(sockets[i].Listen());
-      Listen(service, std::move(sockets[i]), is_on_node_shard ? places_.front().get() : session_places_[i]);
+      Listen(service, std::move(sockets[i]), service.is_for_nodes ? places_.front().get() : session_places_[i]);
     }
   }
   return {};
@@ -236,17 +233,6 @@ async::Task<void> Listeners::StopAccepting(Place* place) {
 async::Task<void> Listeners::StopSessions(Place* place) {
   for (const OpenListener& open : place->open) co_await open.listener->Stop();
   co_await place->sweep.Stop();
-}
-
-std::vector<std::pair<std::string, net::ListenAddress>> Listeners::addresses() const {
-  std::vector<std::pair<std::string, net::ListenAddress>> addresses;
-  const auto add_all = [&addresses](const Place& place) {
-    for (const OpenListener& open : place.open) addresses.emplace_back(open.protocol, open.listener->address());
-  };
-  // The others' are the same.
-  add_all(*session_places_.front());
-  if (session_places_.front() != places_.front().get()) add_all(*places_.front());
-  return addresses;
 }
 
 std::size_t Listeners::sessions(std::string_view protocol) const {

@@ -43,8 +43,10 @@ struct Service {
   std::function<async::Task<void>(std::unique_ptr<net::Connection>)> session;
   std::function<std::string(net::Refusal)> refusal_line;
   std::function<bool(const net::PeerAddress&)> goes_first = nullptr;  // As in net::ListenerOptions.
-  bool is_for_operators = false;  // It stays on the node's shard, whose parts it looks into.
-  bool is_for_nodes = false;      // Of the cluster: it stays there too, and no flood of clients takes their places.
+  // Its clients may use the connections that are reserved for known clients, and are never proxied to another node.
+  bool is_for_operators = false;
+  // It serves the other nodes of the cluster, on the node's shard, and has a connection limit of its own.
+  bool is_for_nodes = false;
 };
 
 // Each shard of sessions has its own socket for each address, and its own time-outs: the kernel spreads the
@@ -86,7 +88,7 @@ class Listeners {
   // Open ones, of all protocols together.
   std::uint32_t connections() { return limit_.connections(); }
   // "smtp 127.0.0.1:2525", in the order of opening; with the port that the kernel chose where 0 was asked for.
-  std::vector<std::pair<std::string, net::ListenAddress>> addresses() const;
+  std::vector<std::pair<std::string, net::ListenAddress>> addresses() const { return addresses_; }
   std::size_t sessions(std::string_view protocol) const;
   // The longest of all lobbies (net::Lobby::wait).
   std::chrono::steady_clock::duration LobbyWait() const;
@@ -121,6 +123,7 @@ class Listeners {
   std::function<bool(const net::PeerAddress&)> is_known_;
   std::vector<std::unique_ptr<Place>> places_;  // The node's own first.
   std::vector<Place*> session_places_;
+  std::vector<std::pair<std::string, net::ListenAddress>> addresses_;
   // By the text of the configuration and their number, until a service takes them.
   std::multimap<std::pair<std::string, std::size_t>, Sockets> bound_;
   bool has_started_ = false;

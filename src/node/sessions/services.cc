@@ -9,6 +9,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
+#include "admin/pages/http_pages.h"
 #include "async/hop.h"
 #include "base/log.h"
 #include "filter/dnsbl/list_monitor.h"
@@ -189,7 +190,7 @@ void RegisterReadings(Node::Parts* parts) {
   readings.history = [parts] { return parts->history->Status(); };
   readings.buffers_used_bytes = [parts] { return parts->buffers->used_bytes(); };
   for (const std::string_view protocol :
-       {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps", "http"}) {
+       {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps", "http", "https"}) {
     readings.sessions.push_back(
         {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
   }
@@ -257,10 +258,11 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   co_return notes;
 }
 
-std::vector<net::ListenAddress> HttpAddresses(const Node::Parts& parts) {
-  std::vector<net::ListenAddress> addresses;
+// The plain ones come first, because a browser warns of a certificate that does not name the loopback address.
+std::vector<admin::QueuePageCommand::Address> HttpAddresses(const Node::Parts& parts) {
+  std::vector<admin::QueuePageCommand::Address> addresses;
   for (const auto& [protocol, address] : parts.listeners->addresses()) {
-    if (protocol == "http") addresses.push_back(address);
+    if (protocol.starts_with("http")) addresses.push_back({.socket = address, .is_tls = protocol == "https"});
   }
   return addresses;
 }
@@ -337,16 +339,22 @@ base::Result<> OpenPages(Node::Parts* parts) {
                                .load = [parts] { return parts->load_watch->Warning(); }});
   parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
                                                                parts->world.clock, parts->config.HostName());
-  parts->pages = std::make_unique<admin::HttpPages>(
-      &parts->metrics, [parts] { return WhyNotReady(*parts); }, parts->queue_pages.get(), parts->cluster_pages.get());
-  parts->http = std::make_unique<admin::HttpServer>(parts->pages.get(), parts->world.clock, admin::HttpServerOptions{});
-  return parts->listeners->Open(
+  parts->http_routes = admin::RoutesOf({.node_shard = parts->executor(),
+                                        .metrics = &parts->metrics,
+                                        .why_not_ready = [parts] { return WhyNotReady(*parts); },
+                                        .queue = parts->queue_pages.get(),
+                                        .cluster = parts->cluster_pages.get()});
+  parts->http =
+      std::make_unique<net::http::Server>(&parts->http_routes, parts->world.clock, net::http::ServerOptions{});
+  return OpenPlainAndTls(
+      parts,
       {.protocol = "http",
        .addresses = parts->config.http_listen,
        .session = [parts](std::unique_ptr<net::Connection> c) { return parts->http->Serve(std::move(c)); },
        .refusal_line =
            [](net::Refusal) { return std::string("HTTP/1.1 503 Too many connections\r\nConnection: close\r\n\r\n"); },
-       .is_for_operators = true});
+       .is_for_operators = true},
+      parts->config.http_listen_tls);
 }
 
 void UseCallouts(Node::Parts* parts, const NodeConfig& config) {

@@ -1,4 +1,4 @@
-#include "admin/pages/http_server.h"
+#include "admin/pages/http_pages.h"
 
 #include <optional>
 #include <string>
@@ -7,6 +7,8 @@
 
 #include "async/testing.h"
 #include "net/connector.h"
+#include "net/http/server.h"
+#include "net/http/testing.h"
 #include "net/listener.h"
 #include "net/memory_connection.h"
 
@@ -15,17 +17,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using async::RunTask;
-using async::Task;
-
-Task<std::string> ReadAll(net::Connection* connection) {
-  std::string text;
-  char piece[1000];
-  for (;;) {
-    const auto size = co_await connection->Read(piece);
-    if (!size.has_value()) co_return text;
-    text.append(piece, *size);
-  }
-}
 
 std::string StatusLine(const std::string& answer) {
   return answer.substr(0, answer.find("\r\n"));
@@ -35,12 +26,12 @@ std::string BodyOf(const std::string& answer) {
   return end == std::string::npos ? "no end of the header" : answer.substr(end + 4);
 }
 
-class HttpServerTest : public testing::Test {
+class HttpPagesTest : public testing::Test {
  protected:
-  HttpServerTest() : sweep_(context_.get_executor(), &clock_), sessions_(context_.get_executor(), "http sessions") {
+  HttpPagesTest() : sweep_(context_.get_executor(), &clock_), sessions_(context_.get_executor(), "http sessions") {
     registry_.AddCounter("posthorn_smtp_bytes", "Bytes.").Add(5);
   }
-  ~HttpServerTest() override { RunTask(context_, sessions_.Stop()); }
+  ~HttpPagesTest() override { RunTask(context_, sessions_.Stop()); }
 
   // A session over a connection in memory.
   std::unique_ptr<net::MemoryConnection> Connect(const net::MemoryOptions& options = {}) {
@@ -52,7 +43,7 @@ class HttpServerTest : public testing::Test {
   std::string Exchange(std::string_view request, const net::MemoryOptions& options = {}) {
     const auto client = Connect(options);
     EXPECT_TRUE(RunTask(context_, client->Write(request)).has_value());
-    return RunTask(context_, ReadAll(client.get()));
+    return RunTask(context_, net::http::ReadUntilClosed(client.get()));
   }
 
   asio::io_context context_;
@@ -60,13 +51,13 @@ class HttpServerTest : public testing::Test {
   net::DeadlineSweep sweep_;
   base::MetricsRegistry registry_;
   std::optional<std::string> not_ready_;
-  HttpPages pages_{&registry_, [this] { return not_ready_; }};
-  HttpServer server_{
-      &pages_, &clock_, {.header_bytes_max = 2000, .body_bytes_max = 10, .requests_per_connection_max = 3}};
+  net::http::Router routes_ = RoutesOf(
+      {.node_shard = context_.get_executor(), .metrics = &registry_, .why_not_ready = [this] { return not_ready_; }});
+  net::http::Server server_{&routes_, &clock_, {.head_bytes_max = 2000, .body_bytes_max = 10}};
   async::TaskGroup sessions_;
 };
 
-TEST_F(HttpServerTest, AnswersInFull) {
+TEST_F(HttpPagesTest, AnswersInFull) {
   EXPECT_EQ(
       Exchange("GET /healthz HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n"),
       "HTTP/1.1 200 OK\r\nDate: Fri, 15 Jan 2027 08:00:00 GMT\r\nContent-Type: text/plain; charset=utf-8\r\n"
@@ -74,7 +65,7 @@ TEST_F(HttpServerTest, AnswersInFull) {
       "ok\n");
 }
 
-TEST_F(HttpServerTest, ServesMetricsAsOpenMetricsText) {
+TEST_F(HttpPagesTest, ServesMetricsAsOpenMetricsText) {
   const std::string answer = Exchange("GET /metrics HTTP/1.0\r\n\r\n");
   EXPECT_NE(answer.find("Content-Type: application/openmetrics-text; version=1.0.0; charset=utf-8\r\n"),
             std::string::npos);
@@ -83,7 +74,7 @@ TEST_F(HttpServerTest, ServesMetricsAsOpenMetricsText) {
       "# HELP posthorn_smtp_bytes Bytes.\n# TYPE posthorn_smtp_bytes counter\nposthorn_smtp_bytes_total 5\n# EOF\n");
 }
 
-TEST_F(HttpServerTest, ServesMetricsInTheOlderFormatWhereThatIsPreferred) {
+TEST_F(HttpPagesTest, ServesMetricsInTheOlderFormatWhereThatIsPreferred) {
   const struct {
     std::string accept;
     bool is_older;
@@ -103,7 +94,7 @@ TEST_F(HttpServerTest, ServesMetricsInTheOlderFormatWhereThatIsPreferred) {
   }
 }
 
-TEST_F(HttpServerTest, IsReadyOrSaysWhyNot) {
+TEST_F(HttpPagesTest, IsReadyOrSaysWhyNot) {
   const std::string request = "GET /readyz HTTP/1.0\r\n\r\n";
   std::string answer = Exchange(request);
   EXPECT_EQ(StatusLine(answer), "HTTP/1.1 200 OK");
@@ -114,7 +105,7 @@ TEST_F(HttpServerTest, IsReadyOrSaysWhyNot) {
   EXPECT_EQ(BodyOf(answer), "the volume is read-only: write failed\nthe queue is full\n");
 }
 
-TEST_F(HttpServerTest, AnswersEachRequestByTheTable) {
+TEST_F(HttpPagesTest, AnswersEachRequestByTheTable) {
   const std::string fields = "Host: node\r\nConnection: close\r\n\r\n";
   const struct {
     std::string request;
@@ -136,16 +127,6 @@ TEST_F(HttpServerTest, AnswersEachRequestByTheTable) {
       {"POST / HTTP/1.1\r\nContent-Length: 11\r\n" + fields + "hello", "413 Payload Too Large"},
       {"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n" + fields + "6\r\nhello \r\n5\r\nhello\r\n0\r\n\r\n",
        "413 Payload Too Large"},
-      {"POST / HTTP/1.1\r\nContent-Length: -1\r\n" + fields, "400 Bad Request"},
-      {"GET / HTTP/1.1\r\n\r\n", "400 Bad Request"},
-      {"GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", "400 Bad Request"},
-      {"GET / HTTP/1.1\r\nHost : node\r\n\r\n", "400 Bad Request"},
-      {"GET /\r\n\r\n", "400 Bad Request"},
-      {"GET / HTTP/3.7\r\n\r\n", "505 HTTP Version Not Supported"},
-      {"\x16\x03\x01\x02 hello TLS\r\n\r\n", "400 Bad Request"},
-      {"GET / HTTP/1.1\r\nHost: node\r\nX: " + std::string(3000, 'x') + "\r\n\r\n",
-       "431 Request Header Fields Too Large"},
-      {"GET /" + std::string(5000, 'x'), "431 Request Header Fields Too Large"},
   };
   for (const auto& row : rows) {
     EXPECT_EQ(StatusLine(Exchange(row.request)), "HTTP/1.1 " + row.status) << row.request;
@@ -154,39 +135,17 @@ TEST_F(HttpServerTest, AnswersEachRequestByTheTable) {
   }
 }
 
-TEST_F(HttpServerTest, NamesTheMethodsItAllows) {
+TEST_F(HttpPagesTest, NamesTheMethodsItAllows) {
   EXPECT_NE(Exchange("PUT / HTTP/1.0\r\n\r\n").find("Allow: GET, HEAD\r\n"), std::string::npos);
 }
 
-TEST_F(HttpServerTest, HeadHasTheLengthButNoBody) {
+TEST_F(HttpPagesTest, HeadHasTheLengthButNoBody) {
   const std::string answer = Exchange("HEAD /healthz HTTP/1.0\r\n\r\n");
   EXPECT_NE(answer.find("Content-Length: 3\r\n"), std::string::npos);
   EXPECT_EQ(BodyOf(answer), "");
 }
 
-TEST_F(HttpServerTest, KeepsAConnectionForAFewRequests) {
-  const std::string one = "GET /healthz HTTP/1.1\r\nHost: node\r\n\r\n";
-  const std::string answers = Exchange(one + one + one + one);
-  std::size_t count = 0;
-  for (std::size_t at = answers.find("HTTP/1.1 200"); at != std::string::npos;
-       at = answers.find("HTTP/1.1 200", at + 1)) {
-    ++count;
-  }
-  EXPECT_EQ(count, 3u);
-  EXPECT_LT(answers.find("Connection: keep-alive"), answers.find("Connection: close"));
-}
-
-TEST_F(HttpServerTest, ClosesAClientThatDoesNotFinishItsRequest) {
-  const auto client = Connect();
-  ASSERT_TRUE(RunTask(context_, client->Write("GET / HT")).has_value());
-  while (sessions_.size() == 1 && context_.poll() > 0) {
-  }
-  clock_.Advance(40s);
-  sweep_.Tick();
-  EXPECT_EQ(RunTask(context_, ReadAll(client.get())), "");
-}
-
-TEST_F(HttpServerTest, ServesOverALoopbackSocket) {
+TEST_F(HttpPagesTest, ServesOverALoopbackSocket) {
   net::ConnectionLimit limit({});
   auto sockets = net::ListenSocket::Open({.ip = "127.0.0.1", .port = 0}, 1);
   ASSERT_TRUE(sockets.has_value()) << sockets.error().message();
@@ -199,7 +158,7 @@ TEST_F(HttpServerTest, ServesOverALoopbackSocket) {
   ASSERT_TRUE(client.has_value());
   const std::string request = "GET /readyz HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
   ASSERT_TRUE(RunTask(context_, (*client)->Write(request)).has_value());
-  const std::string answer = RunTask(context_, ReadAll(client->get()));
+  const std::string answer = RunTask(context_, net::http::ReadUntilClosed(client->get()));
   EXPECT_EQ(BodyOf(answer), "ready\n");
   RunTask(context_, listener.Stop());
 }
