@@ -27,6 +27,16 @@ Body::Body(Body&&) noexcept = default;
 Body& Body::operator=(Body&&) noexcept = default;
 Body::~Body() = default;
 
+Body Body::Share() const {
+  Body shared;
+  shared.state_ = state_;
+  return shared;
+}
+
+bool Body::is_in_log() const {
+  return state_ != nullptr && state_->is_in_log;
+}
+
 std::uint64_t Body::size_bytes() const {
   return state_ == nullptr ? 0 : state_->size_bytes;
 }
@@ -257,7 +267,7 @@ Body BodyWriter::FinishSmall() {
   CHECK(is_small());
   Body body;
   if (state_->size_bytes == 0) return body;
-  body.state_ = std::make_unique<Body::State>();
+  body.state_ = std::make_shared<Body::State>();
   body.state_->size_bytes = state_->size_bytes;
   body.state_->pieces = std::exchange(state_->pieces, BodyPieces());
   return body;
@@ -270,7 +280,7 @@ async::Task<base::Result<Body>> BodyWriter::Finish() {
   CO_RETURN_IF_ERROR(co_await s->WriteHeld(s->held.size(), static_cast<std::uint32_t>(s->held.size())));
   CO_RETURN_IF_ERROR(co_await s->WritePart(&s->pieces, 0));
   Body body;
-  body.state_ = std::make_unique<Body::State>();
+  body.state_ = std::make_shared<Body::State>();
   body.state_->size_bytes = s->size_bytes;
   body.state_->open = std::move(s->open);
   body.state_->registry = s->registry;

@@ -37,6 +37,13 @@ class Body {
   Body& operator=(Body&&) noexcept;
   ~Body();
 
+  // A second handle to the same bytes, without a copy, so that a body whose proposal is refused can be proposed
+  // elsewhere. Its owner must leave it alone while the other handle is being proposed. The parts are released when the
+  // last handle is dropped.
+  Body Share() const;
+  // An entry has been written with this body, through any handle. It cannot be proposed again.
+  bool is_in_log() const;
+
   std::uint64_t size_bytes() const;
   // Each that is larger than a part has, and one of just that size may have.
   bool has_parts() const;
@@ -54,7 +61,7 @@ class Body {
   friend class Proposals;
   friend class ReplicaLog;
   struct State;
-  std::unique_ptr<State> state_;
+  std::shared_ptr<State> state_;  // Owners: this and the handles from Share().
 };
 
 // Collects a body.

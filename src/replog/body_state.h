@@ -24,6 +24,7 @@ struct Body::State {
   std::shared_ptr<OpenBody> TakeParts() { return std::move(open); }
 
   std::uint64_t size_bytes = 0;
+  bool is_in_log = false;
   BodyPieces pieces;
   std::optional<std::uint32_t> checksum;  // Of those, once somebody has asked.
   std::shared_ptr<OpenBody> open;

@@ -226,6 +226,7 @@ void Proposals::Encode(Pending* pending) {
   pending->extent_table.clear();
   pending->mail_header.clear();
   if (Body::State* body = draft.body.state_.get(); body != nullptr && body->size_bytes > 0) {
+    body->is_in_log = true;
     head.flags |= EntryHead::kHasMail;
     head.mail_bytes = body->size_bytes;
     head.mail_digest = draft.body.Digest();

@@ -372,7 +372,7 @@ bool ReplicaLog::HasMail(const BodyRef& body) const {
 
 Body ReplicaLog::WithoutBytes(BodyId id, std::uint64_t size_bytes, std::vector<Extent> parts) {
   Body body;
-  body.state_ = std::make_unique<Body::State>();
+  body.state_ = std::make_shared<Body::State>();
   body.state_->size_bytes = size_bytes;
   body.state_->open = context_->open_bodies->Open(id);
   for (Extent& part : parts) part.location = {};
