@@ -113,7 +113,7 @@ Task<Result<queue::QueueId>> Router::EnqueueHere(call::Enqueue::Arguments argume
 }
 
 bool Router::RefusesAccount(const Error& error) {
-  return error.code() == Errc::kNotFound || error.code() == Errc::kLimit;
+  return error.code() == Errc::kNotFound || error.code() == Errc::kMayBeFull;
 }
 
 bool Router::RefusesAll(const Error& error) {

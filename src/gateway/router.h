@@ -118,9 +118,10 @@ class Router {
   static bool RefusesAccount(const base::Error& error);
   // Whether it is of the partition, and not of one mail or account.
   static bool RefusesAll(const base::Error& error);
-  // Such a refusal of one attempt says nothing of an earlier one.
+  // Such a refusal of one attempt says nothing about an earlier one. For a client's mail no error does: it may come
+  // from the search for the earlier attempt, and a caller that believed it would store the mail a second time.
   static bool LeavesDoubt(const PendingCall& pending, const base::Error& error) {
-    return pending.is_repeat && RefusesAll(error);
+    return pending.is_repeat && (pending.has_mail_of_client || RefusesAll(error));
   }
   void NoteChange(replog::PartitionId partition);
   // All, or those at these positions.
@@ -180,6 +181,9 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     wire::Reader in(std::string_view(*said).substr(1));
     in.Get(answer);
     if (!in.AtEnd()) co_return wire::Unreadable();
+    if (std::is_same_v<Call, call::DeliverDirectly> && !answer && answer.error().code() == base::Errc::kLimit) {
+      answer = base::Error(base::Errc::kMayBeFull, answer.error().message());  // It travels as kLimit.
+    }
     Learn<Call>(arguments, answer, pending, before);
     if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
     co_return answer;

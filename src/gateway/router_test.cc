@@ -78,6 +78,12 @@ TEST_F(RouterTest, ARefusalOfTheSecondAttemptLeavesTheFirstInDoubt) {
   EXPECT_EQ(DeliverText("second").error().code(), Errc::kNoSpace);
 }
 
+TEST_F(RouterTest, NoErrorOfTheSecondAttemptClaimsThatAMailWasNotStored) {
+  fates_ = {Fate::kAnswerLost, Fate::kNotKnown};
+  EXPECT_EQ(DeliverText("text").error().code(), Errc::kTimeout);
+  EXPECT_EQ(Inbox().size(), 1U);
+}
+
 TEST_F(RouterTest, WhatWouldBeDoneTwiceIsNotAskedAgainUnlessNothingWasDone) {
   const auto append = [this] { return near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody("text"))); };
   fates_ = {Fate::kAnswerLost};
@@ -162,7 +168,10 @@ TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarA
 TEST_F(RouterTest, AMailboxThatHasBecomeFullIsAskedForAnewAndHoldsNoOtherUp) {
   near_.Do(client_.FindAccount(kAnn));
   far_.Do(far_.store().SetQuota(kAnn, {.bytes = 3}));
-  EXPECT_FALSE(DeliverText("7 bytes").has_value());
+  const base::Result<store::Delivered> refused = DeliverText("7 bytes");
+  ASSERT_FALSE(refused.has_value());
+  EXPECT_EQ(refused.error().code(), Errc::kMayBeFull);
+  EXPECT_EQ(last_answer_, Refusal(base::Error(Errc::kLimit, refused.error().message()))) << "as older nodes know it";
   EXPECT_FALSE(client_.IsHeldUp(partition()));
   EXPECT_FALSE(router_.far_accounts().Recall(kAnn).has_value());
 }

@@ -31,6 +31,8 @@ class FarPartition {
 
   Client* client() { return &client_; }
   void SetLeader(NodeNumber leader, bool has_copy = false) { near_.leaders().Set(partition_, leader, has_copy); }
+  // As when the coordinator changes.
+  void EndEra() { near_.leaders().EndEra(); }
   // Meanwhile questions wait.
   void SetStalls(bool stalls) {
     stalls_ = stalls;

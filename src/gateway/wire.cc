@@ -18,7 +18,9 @@ void Writer::Put(const mail::Envelope& envelope) {
 }
 
 void Writer::PutError(const base::Error& error) {
-  Put(error.code());
+  // Nodes of the first release do not know kMayBeFull, and would find the answer unreadable. Router::Ask translates
+  // back.
+  Put(error.code() == base::Errc::kMayBeFull ? base::Errc::kLimit : error.code());
   Put(error.message());
 }
 

@@ -233,7 +233,7 @@ class MailStore final : public replog::StateMachine {
   // an account may not have room. The positions of those targets that had none: they got nothing. Errors, where
   // nobody got anything: kNotFound (an account does not exist).
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(Delivery delivery);
-  // The same of a mail that its client waits with: one answer stands for all targets, so that it is kLimit if one of
+  // The same of a mail that its client waits with: one answer stands for all targets, so it is kMayBeFull if one of
   // them may have no room. Its targets need no delivery ids. The answer to it is open from then on.
   async::Task<base::Result<Delivered>> DeliverDirectly(Delivery delivery, DeliveryOrigin origin);
   // As of the entries committed so far.

@@ -175,7 +175,7 @@ async::Task<base::Result<Delivered>> MailStore::DeliverAs(Delivery delivery, std
   // A mail from its client has one answer for all targets: those who had got it would get it again with the next
   // attempt.
   if (!is_sure && origin.has_value()) {
-    co_return base::Error(base::Errc::kLimit, "a mailbox may have become full: nobody got the mail");
+    co_return base::Error(base::Errc::kMayBeFull, "a mailbox may have become full: nobody got the mail");
   }
   entry.quota = engine_->QuotaOfEntry(!is_sure);
   replog::Draft draft;
