@@ -1,6 +1,5 @@
 #include "front/far_mails.h"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,8 +17,8 @@ async::Task<net::Receipt> AskFront(std::shared_ptr<Talk> talk, std::uint64_t mai
 
 }  // namespace
 
-FarMails::FarMails(std::shared_ptr<Talk> talk, smtp::OpenAnswers* answers, gateway::Client* mail)
-    : talk_(std::move(talk)), answers_(answers), mail_(mail), finding_(mail->home(), "mails of a front") {}
+FarMails::FarMails(std::shared_ptr<Talk> talk, smtp::OpenAnswers* answers)
+    : talk_(std::move(talk)), answers_(answers), finding_(answers->executor(), "mails of a front") {}
 
 bool FarMails::Take(const word::Begin& begin, std::uint64_t question) {
   std::optional<smtp::MailMark> mark = smtp::MailMark::Decode(begin.mark);
@@ -73,17 +72,18 @@ async::Task<void> FarMails::End(bool looks_up) {
   mails_.clear();
 }
 
-// Once for all: each look costs an entry in every partition.
+// One search for all of them, because each search writes an entry to every partition.
 async::Task<bool> FarMails::LookUpUntold() {
-  const auto open = co_await mail_->SettledOpenAnswers();
-  if (!open) co_return false;
-  std::multimap<base::WallTime, const replog::OpenAnswer*> by_date;
-  for (const replog::OpenAnswer& answer : *open) by_date.emplace(answer.accepted, &answer);
+  std::vector<std::shared_ptr<smtp::Answer>> untold;
+  std::vector<smtp::OpenAnswers::EntryKey> keys;
   for (const auto& [number, mail] : mails_) {
-    const auto [begin, end] = by_date.equal_range(*mail.answer->date());
-    const std::string mark = mail.answer->EncodedMark();
-    const auto found = std::find_if(begin, end, [&mark](const auto& row) { return row.second->mark == mark; });
-    if (found != end) mail.answer->Stored(found->second->partition, found->second->index);
+    untold.push_back(mail.answer);
+    keys.push_back({.date = *mail.answer->date(), .mark = mail.answer->EncodedMark()});
+  }
+  const auto found = co_await answers_->FindStored(smtp::StoreAttempt::kAnyPartition, std::move(keys));
+  if (!found) co_return false;
+  for (std::size_t i = 0; i < untold.size(); ++i) {
+    if (const auto& entry = (*found)[i]) untold[i]->Stored(entry->partition, entry->index);
   }
   co_return true;
 }

@@ -8,7 +8,6 @@
 #include "async/asio.h"
 #include "async/task_group.h"
 #include "front/talk.h"
-#include "gateway/client.h"
 #include "smtp/intake/open_answers.h"
 
 namespace front {
@@ -16,10 +15,10 @@ namespace front {
 // They stand in one list with those of this node's own sessions and of all other fronts: so a mail that comes again is
 // known at whichever node it comes.
 //
-// Thread: the engine's. Borrows `answers` and `mail`. End() before destruction.
+// Thread: the engine's. Borrows `answers`. End() before destruction.
 class FarMails {
  public:
-  FarMails(std::shared_ptr<Talk> talk, smtp::OpenAnswers* answers, gateway::Client* mail);
+  FarMails(std::shared_ptr<Talk> talk, smtp::OpenAnswers* answers);
 
   // False: it is no such word.
   bool Take(const word::Begin& begin, std::uint64_t question);
@@ -44,7 +43,6 @@ class FarMails {
 
   const std::shared_ptr<Talk> talk_;
   smtp::OpenAnswers* const answers_;
-  gateway::Client* const mail_;
   std::map<std::uint64_t, Mail> mails_;
   async::TaskGroup finding_;
 };

@@ -60,9 +60,7 @@ class Home {
  private:
   struct Served {
     Served(std::shared_ptr<Talk> by, const World& world)
-        : talk(std::move(by)),
-          mails(talk, world.answers, world.parts.mail),
-          users(talk, &world.parts, world.recent, world.maildrops) {}
+        : talk(std::move(by)), mails(talk, world.answers), users(talk, &world.parts, world.recent, world.maildrops) {}
     const std::shared_ptr<Talk> talk;
     FarMails mails;
     UsersAtFront users;

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,7 +25,7 @@ struct OpenAnswer {
 };
 
 // In a cluster no two mails have one date and one mark. Null: that mail was not stored.
-inline const OpenAnswer* FindAnswer(const std::vector<OpenAnswer>& open, base::WallTime date, const std::string& mark) {
+inline const OpenAnswer* FindAnswer(std::span<const OpenAnswer> open, base::WallTime date, const std::string& mark) {
   for (const OpenAnswer& answer : open) {
     if (answer.accepted == date && answer.mark == mark) return &answer;
   }

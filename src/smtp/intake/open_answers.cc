@@ -8,6 +8,7 @@
 
 #include "async/hop.h"
 #include "base/log.h"
+#include "base/scoped_count.h"
 
 namespace smtp {
 
@@ -32,7 +33,7 @@ void OpenAnswers::Change(Use use) {
   bool must_write = false;
   shared_.With([&](Shared& shared) {
     use(shared.table);
-    is_awaited = shared.waiting > 0;
+    is_awaited = waiting_ > 0;
     must_write = shared.table.HasNews() && !shared.is_writing;
     if (must_write) shared.is_writing = true;
   });
@@ -119,16 +120,7 @@ std::size_t OpenAnswers::lost() const {
 // On the shard of the notifier: between a look at the table and the wait for its next change nothing is missed.
 async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
     AnswerTable::Mail* mail, std::vector<AnswerTable::Repeat>* repeats) {
-  struct Waiting {
-    base::Guarded<Shared>* shared;
-    explicit Waiting(base::Guarded<Shared>* in) : shared(in) {
-      shared->With([](Shared& s) { s.waiting += 1; });
-    }
-    ~Waiting() {
-      shared->With([](Shared& s) { s.waiting -= 1; });
-    }
-  };
-  const Waiting waiting(&shared_);
+  const base::ScopedCount waiting(&waiting_);
   const auto end = std::chrono::steady_clock::now() + options_.wait_max;
   for (;;) {
     const auto clients = shared_.With([&](const Shared& s) { return s.table.ClientsToAsk(*mail); });
@@ -148,15 +140,28 @@ async::Task<base::Result<std::vector<std::uint32_t>>> OpenAnswers::FindRepeated(
 }
 
 async::Task<base::Result<>> OpenAnswers::Resolve(AnswerTable::Doubt doubt) {
-  const replog::PartitionId partition = doubt.attempt.partition;
-  const auto open = co_await (partition == StoreAttempt::kAnyPartition ? client_->SettledOpenAnswers()
-                                                                       : client_->SettledOpenAnswersOf(partition));
-  if (!open) co_return base::Error(base::Errc::kBusy, open.error().message());
-  // Of two nodes the first may be alone with it again, and must not take mail then.
-  CO_RETURN_IF_ERROR(client_->Admit(mffs::Stream::kTransit, 0));
-  const replog::OpenAnswer* const found = FindAnswer(*open, doubt.attempt.date, doubt.mark.Encode());
-  Change([&](AnswerTable& table) { table.Resolve(doubt, found == nullptr ? std::nullopt : std::optional(*found)); });
+  std::vector<EntryKey> keys{{.date = doubt.attempt.date, .mark = doubt.mark.Encode()}};
+  ASSIGN_OR_CO_RETURN(const auto found, co_await FindStored(doubt.attempt.partition, std::move(keys)));
+  Change([&](AnswerTable& table) { table.Resolve(doubt, found.front()); });
   co_return base::Result<>();
+}
+
+async::Task<base::Result<std::vector<std::optional<replog::OpenAnswer>>>> OpenAnswers::FindStored(
+    replog::PartitionId partition, std::vector<EntryKey> keys) {
+  auto open = co_await (partition == StoreAttempt::kAnyPartition ? client_->SettledOpenAnswers()
+                                                                 : client_->SettledOpenAnswersOf(partition));
+  if (!open) co_return base::Error(base::Errc::kBusy, open.error().message());
+  // In a cluster of two nodes, an entry may be on this node only. While new mail is refused for that reason, the
+  // entry must not count as stored either.
+  CO_RETURN_IF_ERROR(client_->Admit(mffs::Stream::kTransit, 0));
+  std::ranges::sort(*open, {}, &replog::OpenAnswer::accepted);
+  std::vector<std::optional<replog::OpenAnswer>> found;
+  for (const EntryKey& key : keys) {
+    const auto of_that_date = std::ranges::equal_range(*open, key.date, {}, &replog::OpenAnswer::accepted);
+    const replog::OpenAnswer* const answer = replog::FindAnswer(of_that_date, key.date, key.mark);
+    found.push_back(answer == nullptr ? std::nullopt : std::optional(*answer));
+  }
+  co_return found;
 }
 
 async::Task<void> OpenAnswers::AskClient(AnswerTable::Present client) {

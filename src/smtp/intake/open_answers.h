@@ -3,10 +3,13 @@
 // docs/design/mail-flow.md, "Deduplication"
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "async/asio.h"
@@ -62,6 +65,17 @@ class OpenAnswers final : public Answers {
   // An answer that may count as lost was not.
   void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
 
+  // Identifies the entry that would have stored a mail.
+  struct EntryKey {
+    base::WallTime date;
+    std::string mark;
+  };
+  // Finds out which of these mails were stored in the partition, or anywhere with StoreAttempt::kAnyPartition. One that
+  // is not found never will be. On the shard of store and queue. Errors: that cannot be told now.
+  async::Task<base::Result<std::vector<std::optional<replog::OpenAnswer>>>> FindStored(replog::PartitionId partition,
+                                                                                       std::vector<EntryKey> keys);
+
+  const async::Executor& executor() const { return executor_; }
   std::size_t lost() const;
 
  private:
@@ -70,7 +84,6 @@ class OpenAnswers final : public Answers {
   struct Shared {
     Shared(const base::Clock* clock, AnswerTable::Limits limits) : table(clock, limits) {}
     AnswerTable table;
-    std::uint32_t waiting = 0;  // Calls of TakeRepeated() that hear of each change.
     bool is_writing = false;
     base::WallTime last_date{};
   };
@@ -92,6 +105,7 @@ class OpenAnswers final : public Answers {
   const base::Clock* clock_;
   OpenAnswersOptions options_;
   mutable base::Guarded<Shared> shared_;
+  std::atomic<std::uint32_t> waiting_{0};  // Calls of TakeRepeated() that hear of each change.
   async::Notifier changed_;
   bool is_stopping_ = false;
   std::multiset<replog::PartitionId> under_way_;  // Once for each entry that is being written.
