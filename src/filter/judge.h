@@ -39,9 +39,6 @@ class Inspection {
   virtual void Add(std::string_view bytes) = 0;
   // Before End(): where all of the mail can be read until that ends, for those who must see it whole.
   virtual void ReadFrom(guests::MailBytes*) {}
-  // Whether it has a use for a moment between the last byte and End(). Prepare() says that one begins.
-  virtual bool ComputesAhead() const { return false; }
-  virtual void Prepare() {}
   // Once, when all bytes are here and nothing is stored yet. Comes soon, whatever the DNS does; never fails.
   virtual async::Task<Judgement> End() = 0;
 };

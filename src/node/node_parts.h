@@ -87,7 +87,7 @@ struct Node::Parts : SessionWorld {
   StartProgress progress{world.clock, world.on_progress};
   base::MetricsRegistry metrics;
   base::Random random{base::SecureRandom64()};
-  std::optional<smtp::Company> company;  // Of the sessions on the engine's thread.
+  std::optional<smtp::MailBatcher> batcher;  // Of the sessions on the engine's thread.
 
   async::WorkerPool file_worker{{.name = "files"}};
   async::WorkerPool signing_worker{{.name = "signing"}};

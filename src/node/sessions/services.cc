@@ -98,24 +98,24 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
     return [parts, addresses] { parts->smtp_services.addresses = addresses; };
   });
   ASSIGN_OR_RETURN(auto addresses, ReadAddresses(parts->config, true));
-  parts->smtp_services = {
-      .addresses = std::move(addresses),
-      .mail = parts->mail.get(),
-      .answers = parts->open_answers.get(),
-      .notice_recipients = NoticeRecipientsOf(parts),
-      .is_lost_domain = [parts](const std::string& domain) { return parts->lost_domains->Contains(domain); },
-      .may_await_join = [parts] { return parts->join_gate->MayBeClosed(); },
-      .awaits_join = [parts] { return parts->join_gate->IsClosed(); },
-      .authenticator = parts->authenticator.get(),
-      .submission_limit = &parts->submission_limit,
-      .log_limit = &parts->log_limit,
-      .admission = parts->admission.get(),
-      .company = &parts->company.emplace(parts->executor(), parts->world.clock),
-      .is_in_cluster = &parts->is_in_cluster,
-      .tls = parts->tls.get(),
-      .clock = parts->world.clock,
-      .random = &parts->random,
-      .metrics = AddSmtpMetrics(&parts->metrics)};
+  smtp::Services& services = parts->smtp_services;
+  services.addresses = std::move(addresses);
+  services.mail = parts->mail.get();
+  services.answers = parts->open_answers.get();
+  services.notice_recipients = NoticeRecipientsOf(parts);
+  services.is_lost_domain = [parts](const std::string& domain) { return parts->lost_domains->Contains(domain); };
+  services.may_await_join = [parts] { return parts->join_gate->MayBeClosed(); };
+  services.awaits_join = [parts] { return parts->join_gate->IsClosed(); };
+  services.authenticator = parts->authenticator.get();
+  services.submission_limit = &parts->submission_limit;
+  services.log_limit = &parts->log_limit;
+  services.admission = parts->admission.get();
+  services.batcher = &parts->batcher.emplace(parts->executor(), parts->world.clock);
+  services.is_in_cluster = &parts->is_in_cluster;
+  services.tls = parts->tls.get();
+  services.clock = parts->world.clock;
+  services.random = &parts->random;
+  services.metrics = AddSmtpMetrics(&parts->metrics);
   const auto refusal_line = [](net::Refusal) {
     return std::string("421 4.7.0 Too many connections, try again later\r\n");
   };

@@ -22,8 +22,8 @@ SessionThreads::Thread::Thread(std::size_t number, std::uint64_t seed)
 void SessionThreads::Thread::Take(const SessionWorld& own) {
   world = own;
   world.smtp_services.random = &random;
-  if (!company) company.emplace(shard.executor(), own.smtp_services.clock);
-  world.smtp_services.company = &*company;
+  if (!batcher) batcher.emplace(shard.executor(), own.smtp_services.clock);
+  world.smtp_services.batcher = &*batcher;
   if (judge != nullptr) world.smtp_services.judge = judge;
 }
 

@@ -53,7 +53,7 @@ class SessionThreads {
 
     async::Shard shard;
     base::Random random;
-    std::optional<smtp::Company> company;
+    std::optional<smtp::MailBatcher> batcher;
     filter::Judge* judge = nullptr;
     SessionWorld world;
   };

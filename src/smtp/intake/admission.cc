@@ -163,20 +163,23 @@ void Admission::Learn(std::string_view client_ip, mail::Class cls) {
   clients_.With([&](Clients& clients) { clients.memory.Learn(client_ip, cls, Now()); });
 }
 
-bool Admission::Holding::GrowTo(std::uint64_t size_bytes) {
-  if (size_bytes > kHeldBytesMost || !admission_->is_busy() || admission_->lacks_memory_.load(kRelaxed)) return false;
-  const std::uint64_t more = size_bytes - std::exchange(bytes_, size_bytes);
-  return admission_->held_bytes_.fetch_add(more, kRelaxed) + more <=
-         std::min(kHeldBytesOfAll, admission_->receiving_bytes_most_ / 2);
+bool Admission::MayReceive(Reservation* reservation, std::uint64_t buffer_bytes, std::string_view client_ip) {
+  if (buffer_bytes <= reservation->bytes_) return true;
+  if (reservation->GrowTo(buffer_bytes, &receiving_bytes_) <= receiving_bytes_most_) return true;
+  if (!is_on_.load(kRelaxed) || StandingOf(client_ip) >= Standing::kKnown) return true;
+  Count(metrics_.refused_mails);
+  return false;
 }
 
-bool Admission::Receiving::Keeps(std::uint64_t buffer_bytes, std::string_view client_ip) {
-  if (buffer_bytes <= bytes_) return true;
-  const std::uint64_t more = buffer_bytes - std::exchange(bytes_, buffer_bytes);
-  if (admission_->receiving_bytes_.fetch_add(more, kRelaxed) + more <= admission_->receiving_bytes_most_) return true;
-  if (!admission_->is_on_.load(kRelaxed) || admission_->StandingOf(client_ip) >= Standing::kKnown) return true;
-  Count(admission_->metrics_.refused_mails);
-  return false;
+bool Admission::MayHold(Reservation* reservation, std::uint64_t size_bytes) {
+  if (size_bytes > kHeldBytesMost || !is_busy() || lacks_memory_.load(kRelaxed)) return false;
+  return reservation->GrowTo(size_bytes, &held_bytes_) <= std::min(kHeldBytesOfAll, receiving_bytes_most_ / 2);
+}
+
+std::uint64_t Admission::Reservation::GrowTo(std::uint64_t bytes, std::atomic<std::uint64_t>* total) {
+  total_ = total;
+  const std::uint64_t more = bytes - std::exchange(bytes_, bytes);
+  return total->fetch_add(more, kRelaxed) + more;
 }
 
 std::optional<Admission::Storing> Admission::BeginStoring(const MailToStore& mail) {

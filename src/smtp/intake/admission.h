@@ -114,37 +114,23 @@ class Admission {
     bool is_alone_ = false;
   };
 
-  // Of one mail that is not judged yet, and may be one that must leave the disk to others: while this lives, so much of
-  // it stays in memory.
-  class Holding {
+  // One mail's bytes in one of the memory budgets, for as long as this lives. It is used either with MayReceive() or
+  // with MayHold().
+  class Reservation {
    public:
-    explicit Holding(Admission* admission) : admission_(admission) {}
-    Holding(Holding&& other) noexcept : admission_(other.admission_), bytes_(std::exchange(other.bytes_, 0)) {}
-    Holding& operator=(Holding&&) = delete;
-    ~Holding() {
-      if (bytes_ > 0) admission_->held_bytes_.fetch_sub(bytes_, kRelaxed);
+    Reservation() = default;
+    Reservation(Reservation&& other) noexcept : total_(other.total_), bytes_(std::exchange(other.bytes_, 0)) {}
+    Reservation& operator=(Reservation&&) = delete;
+    ~Reservation() {
+      if (bytes_ > 0) total_->fetch_sub(bytes_, kRelaxed);
     }
-    // False: it is to be written.
-    bool GrowTo(std::uint64_t size_bytes);
 
    private:
-    Admission* admission_;
-    std::uint64_t bytes_ = 0;
-  };
+    friend class Admission;
+    // Returns the new total.
+    std::uint64_t GrowTo(std::uint64_t bytes, std::atomic<std::uint64_t>* total);
 
-  // Of one mail from another server whose last byte has not come. Such mails may have half of the buffers together, and
-  // a quarter for what is held of them: the rest is kept for those of known clients, and for all else.
-  class Receiving {
-   public:
-    explicit Receiving(Admission* admission) : admission_(admission) {}
-    Receiving(const Receiving&) = delete;
-    Receiving& operator=(const Receiving&) = delete;
-    ~Receiving() { admission_->receiving_bytes_.fetch_sub(bytes_, kRelaxed); }
-    // It has so many bytes of buffers now. False: it must give them back.
-    bool Keeps(std::uint64_t buffer_bytes, std::string_view client_ip);
-
-   private:
-    Admission* admission_;
+    std::atomic<std::uint64_t>* total_ = nullptr;
     std::uint64_t bytes_ = 0;
   };
 
@@ -173,6 +159,13 @@ class Admission {
   std::chrono::seconds PatienceWith(std::string_view client_ip, std::chrono::seconds usual);
   // What the judge made of a mail of the client; of ours it is known good.
   void Learn(std::string_view client_ip, mail::Class cls);
+  // For a mail from another server that is still being received, and now has `buffer_bytes` of buffers. Such mails may
+  // use half of the buffers together; the rest is kept for known clients and for other work. False: it must give its
+  // buffers back.
+  bool MayReceive(Reservation* reservation, std::uint64_t buffer_bytes, std::string_view client_ip);
+  // Whether a large mail may stay in memory until it is filtered, so that spam does not use a busy disk. Such mails may
+  // use a quarter of the buffers together. False: it must be written.
+  bool MayHold(Reservation* reservation, std::uint64_t size_bytes);
   // Nothing: the mail has to wait, or is refused; AwaitStoring() tells.
   std::optional<Storing> BeginStoring(const MailToStore& mail);
   // Two seconds at most. Nothing: the mail is refused for now.

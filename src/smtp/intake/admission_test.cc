@@ -403,16 +403,20 @@ TEST_F(AdmissionTest, KeepsTheLastSpaceForKnownClientsAndUsers) {
 
 TEST_F(AdmissionTest, MailThatIsComingLeavesHalfOfTheBuffersToKnownClients) {
   Learn("192.0.2.7", mail::Class::kNormal, 3);
-  std::optional<Admission::Receiving> stalled(&admission_);
-  EXPECT_TRUE(stalled->Keeps(128u << 20, stranger_));
-  EXPECT_FALSE(Admission::Receiving(&admission_).Keeps(1, stranger_));
-  EXPECT_TRUE(Admission::Receiving(&admission_).Keeps(1u << 20, "192.0.2.7"));
+  const auto may_receive = [this](std::uint64_t bytes, std::string_view ip) {
+    Admission::Reservation reservation;
+    return admission_.MayReceive(&reservation, bytes, ip);
+  };
+  std::optional<Admission::Reservation> stalled(std::in_place);
+  EXPECT_TRUE(admission_.MayReceive(&*stalled, 128u << 20, stranger_));
+  EXPECT_FALSE(may_receive(1, stranger_));
+  EXPECT_TRUE(may_receive(1u << 20, "192.0.2.7"));
   Tick({.memory = 0.55});
   EXPECT_FALSE(admission_.TakesConnection(stranger_, false));
   EXPECT_EQ(admission_.PatienceWith(stranger_, 300s), 10s);
   EXPECT_EQ(Taken("192.0.2.7", false, 10 * kAsked), 10 * kAsked);
   stalled.reset();
-  EXPECT_TRUE(Admission::Receiving(&admission_).Keeps(1u << 20, stranger_));
+  EXPECT_TRUE(may_receive(1u << 20, stranger_));
 }
 
 TEST_F(AdmissionTest, KnowsAfterAStartWhomTheFilterRemembers) {

@@ -191,17 +191,4 @@ async::Task<base::Result<>> IncomingBody::End() {
   co_return base::Result<>();
 }
 
-Refusal RefusalOf(const base::Error& error) {
-  switch (error.code()) {
-    case base::Errc::kNoSpace:
-      return {452, "4.3.1 Insufficient system storage, try again later"};
-    case base::Errc::kDenied:  // By the mailbox's quota.
-      return {452, "4.2.2 The mailbox is full, try again later"};
-    case base::Errc::kBusy:
-      return {451, "4.3.2 The system is busy, try again later"};
-    default:
-      return {451, "4.3.0 The mail could not be stored, try again later"};
-  }
-}
-
 }  // namespace smtp

@@ -15,16 +15,11 @@
 #include "mail/header_watch.h"
 #include "mail/line_ends.h"
 #include "replog/body.h"
+#include "smtp/intake/mail_intake.h"
 #include "smtp/proto/data_scanner.h"
 #include "smtp/server/submission_header.h"
 
 namespace smtp {
-
-// Why a mail can't be taken although its bytes are still read (the client only listens after the last one).
-struct Refusal {
-  int code = 0;
-  std::string text;
-};
 
 // Thread: the session's shard. Memory: that of its BodyWriter, and 16 KiB while it discards or holds back a header,
 // which is memory of its own.
@@ -35,9 +30,8 @@ class IncomingBody {
     std::uint64_t bytes_max = 0;
     bool mends_line_ends = false;    // A bare CR or LF becomes CRLF.
     mail::Digest* digest = nullptr;  // Begun anew and fed the mail's bytes without our trace; null: nobody asks for it.
-    bool is_for_mailbox = false;     // It began on the direct path.
     // The mail is one of our users' or of a trusted client: its header is held back, and gets these where it has none.
-    // It is written mended; header() and the digest see it as it came, so that a mail that is sent again is known
+    // It is written mended; the digest sees it as it came, so that a mail that is sent again is known
     // again.
     std::optional<MissingFields> submission{};
     bool takes_long_header = false;  // One that is too long to be held back is written as it came, not refused.
@@ -70,11 +64,7 @@ class IncomingBody {
   // The same, and its buffers are given back at once. The writer is gone then.
   void Abandon(Refusal refusal);
   const std::optional<Refusal>& refusal() const { return refusal_; }
-  bool is_for_mailbox() const { return options_.is_for_mailbox; }
   std::uint64_t received_bytes() const { return received_bytes_; }
-  std::size_t trace_bytes() const { return trace_bytes_; }
-  // What the mail's own header says, without our trace.
-  const mail::HeaderWatch& header() const { return header_; }
   // Of a submission, once its header was written; null: of other mail.
   const SubmissionHeader* submission() const { return submission_.has_value() ? &*submission_ : nullptr; }
   // After the last byte: a line ended in a bare CR or LF, and that is not mended.
@@ -82,10 +72,11 @@ class IncomingBody {
 
   // After the last byte: ends the last line if the client did not (in BDAT it may). Then the writer has all.
   async::Task<base::Result<>> End();
-  replog::BodyWriter& writer() { return writer_; }
-  // In place of both End() and the writer's Finish(), without waiting: for small bodies whose last line has ended.
-  bool is_small() const { return writer_.is_small() && !uses_scratch() && scanner_.at_line_start(); }
-  replog::Body FinishSmall() { return writer_.FinishSmall(); }
+  // False for a small mail whose last line has ended, which saves the call.
+  bool needs_end() const { return !writer_.is_small() || uses_scratch() || !scanner_.at_line_start(); }
+  std::uint64_t buffer_bytes() const { return writer_.buffer_bytes(); }
+  // The mail, once it has ended without a refusal. The writer is gone then.
+  ReceivedMail TakeMail() { return {std::move(writer_), trace_bytes_, header_.received_count(), options_.digest}; }
 
  private:
   // The first piece of a stranger's mail is read to where it stays: mostly it has the whole header, and nothing forged.
@@ -116,8 +107,5 @@ class IncomingBody {
   std::uint64_t received_bytes_ = 0;
   std::size_t trace_bytes_ = 0;
 };
-
-// What the client is told when the store fails it: always 4xx.
-Refusal RefusalOf(const base::Error& error);
 
 }  // namespace smtp

@@ -23,13 +23,13 @@ Session::Session(std::unique_ptr<net::Connection> connection, const Settings* se
       services_(services),
       era_(services->mail->era()),
       open_answers_(AnswersOf(*services)) {
-  if (services_->company != nullptr) services_->company->SessionBegins();
+  if (services_->batcher != nullptr) services_->batcher->SessionBegins();
 }
 
 // A session that is cancelled has had no time to ask.
 Session::~Session() {
   NoteArrival();
-  if (services_->company != nullptr) services_->company->SessionEnds();
+  if (services_->batcher != nullptr) services_->batcher->SessionEnds();
 }
 
 async::Task<void> Session::Run() {
@@ -40,7 +40,7 @@ async::Task<void> Session::Run() {
   }
   Reply(220, settings_->hostname + " ESMTP Posthorn");
   for (;;) {
-    if (GathersReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
+    if (BatchesReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
     base::Result<> flushed;
     if (!TryFlush()) flushed = co_await Flush();
     if (flushed) flushed = co_await Fill();
@@ -62,7 +62,7 @@ async::Task<void> Session::Run() {
 bool Session::MustTurnAway() {
   const auto admitted = services_->mail->Admit(mffs::Stream::kTransit, 0);
   if (admitted || admitted.error().code() != base::Errc::kReadOnly) return IsRefusedAtGreeting();
-  RefuseFor(admitted.error());
+  CountStoreRefusal(RefusalOf(admitted.error()));
   Reply(421, fmt::format("4.3.2 {} cannot accept mail now, try again later", settings_->hostname));
   return true;
 }
@@ -205,7 +205,8 @@ Session::Next Session::Handle(MailFrom&& from) {
   } else if (from.size_bytes > settings_->message_bytes_max) {
     RefuseSender(from, 552, "5.3.4 The mail is larger than this server accepts");
   } else if (const auto admitted = services_->mail->Admit(mffs::Stream::kTransit, from.size_bytes); !admitted) {
-    const Refusal refusal = RefuseFor(admitted.error());
+    const Refusal refusal = RefusalOf(admitted.error());
+    CountStoreRefusal(refusal);
     RefuseSender(from, refusal.code, refusal.text);
   } else if (!IsPutOff(from)) {
     transaction_.emplace(std::move(from), fmt::format("{:016x}", services_->random->Next()));
@@ -220,9 +221,7 @@ Session::Next Session::Handle(Data&&) {
   } else if (transaction_->recipients().empty()) {
     Reply(554, "5.5.1 No valid recipients");
   } else if (const auto limited = TakeFromAllowance()) {
-    CountRefusal(limited->code);
-    Reply(limited->code, limited->text);
-    ResetTransaction();
+    RefuseMail(*limited);
   } else {
     return Next::kData;
   }
@@ -329,18 +328,35 @@ void Session::CountRefusal(int code) const {
   if (counter != nullptr) counter->Add();
 }
 
+void Session::CountStoreRefusal(const Refusal& refusal) const {
+  if (!refusal.store_error) return;
+  const SessionMetrics& metrics = services_->metrics;
+  base::Counter* counter = metrics.refused_failed;
+  if (refusal.store_error == base::Errc::kNoSpace) counter = metrics.refused_no_space;
+  if (refusal.store_error == base::Errc::kReadOnly) counter = metrics.refused_read_only;
+  if (refusal.store_error == base::Errc::kBusy) counter = metrics.refused_busy;
+  if (refusal.store_error == base::Errc::kDenied) counter = metrics.refused_over_quota;
+  if (counter != nullptr) counter->Add();
+}
+
+// Ends the transaction.
+void Session::RefuseMail(const Refusal& refusal) {
+  CountRefusal(refusal.code);
+  CountStoreRefusal(refusal);
+  Reply(refusal.code, refusal.text);
+  ResetTransaction();
+}
+
 // Of what clients can cause as often as they like.
 bool Session::MayLog() const {
   return services_->log_limit->Take(connection_->peer().ip, services_->clock->SteadyNow());
 }
 
 void Session::ResetTransaction() {
-  transaction_.reset();
   body_.reset();
+  intake_.reset();
   receiving_.reset();
-  inspection_.reset();
-  answer_.reset();
-  judged_.reset();
+  transaction_.reset();
   special_recipient_.reset();
   pending_recipient_.reset();
 }

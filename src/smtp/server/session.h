@@ -1,5 +1,5 @@
-// Session: one SMTP connection, from the greeting to QUIT (RFC 5321). A thin shell: smtp/proto parses, this moves bytes
-// and decides.
+// Session: one SMTP connection, from the greeting to QUIT (RFC 5321). A thin shell: smtp/proto parses, this moves
+// bytes, and MailIntake decides what becomes of a mail.
 #pragma once
 
 #include <memory>
@@ -13,8 +13,7 @@
 #include "base/line_buffer.h"
 #include "base/result.h"
 #include "net/connection.h"
-#include "smtp/intake/answer.h"
-#include "smtp/intake/transaction.h"
+#include "smtp/intake/mail_intake.h"
 #include "smtp/proto/command.h"
 #include "smtp/server/incoming_body.h"
 #include "smtp/server/patience.h"
@@ -27,10 +26,10 @@ namespace smtp {
 // Thread: any one shard, which is the connection's. Owns the connection; borrows settings and services.
 // Durability: 250 after the last byte of a mail is sent when the mail is committed (promise 1), never before.
 // Errors of ours are 4xx (promise 2); past the time-outs of RFC 5321 §4.5.3.2 the client gets 421.
-class Session {
+class Session final : private MailSource {
  public:
   Session(std::unique_ptr<net::Connection> connection, const Settings* settings, const Services* services);
-  ~Session();
+  ~Session() override;
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
@@ -43,12 +42,6 @@ class Session {
   // What has to be awaited after a command line was handled.
   enum class Next : std::uint8_t { kNothing, kAskOfAddress, kFindAccounts, kData, kBdat, kAuth, kStartTls, kClose };
   enum class AccountState : std::uint8_t { kExists, kMissing, kNotKnown };
-  // What is left to do of a judgement.
-  struct Judged {
-    mail::Class before = mail::Class::kNormal;
-    filter::guests::Changes changes;
-    std::string fields_if_left;  // As in filter::Judgement.
-  };
   // A RCPT whose accounts are being looked up.
   struct PendingRecipient {
     RcptTo rcpt;
@@ -85,6 +78,8 @@ class Session {
   bool may_authenticate() const;
   bool MayLog() const;
   void CountRefusal(int code) const;
+  void CountStoreRefusal(const Refusal& refusal) const;
+  void RefuseMail(const Refusal& refusal);
   void RefuseSender(const MailFrom& from, int code, std::string_view text);
 
   // ---- session_submission.cc: what our users send (RFC 6409) ----
@@ -93,6 +88,7 @@ class Session {
   std::optional<MissingFields> FieldsForSubmission() const;
   bool ChecksAuthors() const;
   void CheckAuthors();
+  std::optional<Refusal> CheckPermission() override;
 
   // ---- session_release.cc: mail that lets held mail through ----
   bool IsForRelease(const RcptTo& rcpt) const;
@@ -104,6 +100,7 @@ class Session {
   Next Consider(RcptTo&& rcpt, routing::Expansion expansion);
   bool MayTake(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool may_relay() const;
+  async::Task<std::optional<Refusal>> AddRecipient(mail::Address address) override;
   async::Task<void> FindAccounts();
   async::Task<AccountState> LookUp(const std::string* account);
   bool MustBeChecked(const routing::Destination& destination) const;
@@ -114,39 +111,18 @@ class Session {
   bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original);
 
-  // ---- session_data.cc: the bytes of a mail and what becomes of them ----
-  base::Result<> BeginBody(DataScanner::Framing framing);
-  bool MendsLineEnds(DataScanner::Framing framing) const;
+  // ---- session_data.cc: DATA and BDAT ----
   async::Task<base::Result<>> ReceiveData();
   async::Task<base::Result<>> ReceiveChunk();
+  async::Task<void> BeginBody(DataScanner::Framing framing);
+  bool MendsLineEnds(DataScanner::Framing framing) const;
+  filter::SpamFields SpamFieldsOfClient() const;
   async::Task<base::Result<std::size_t>> ReadInto(std::span<char> space);
   async::Task<void> Complete();
-  async::Task<base::Result<replog::Body>> FinishBody();
-  void CheckHeader(const replog::Body& body);
-  void NoteNotStored(const base::Error& error);
-  async::Task<base::Result<>> Store(replog::Body body, base::SteadyTime began);
-  void LogDirectDeliveries(base::SteadyTime began) const;
-  async::Task<base::Result<>> DeliverDirectly(std::vector<store::DeliveryTarget> targets, replog::Body body);
-  async::Task<base::Result<>> EnqueueMail(replog::Body body);
+  void ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began);
+  void ReplyRefused(const Refusal& refusal);
+  ClientFacts DescribeClient() const;
   std::string TraceHeader() const;
-  mail::Envelope MakeEnvelope() const;
-  bool takes_direct_path() const;
-  void CheckRoom(std::uint64_t size_bytes);
-  std::string PrefixOf(const Accepted& accepted) const;
-  // The mailboxes that a mail of this size can be put into without the queue; empty: it goes through it.
-  std::vector<store::DeliveryTarget> DirectTargets(std::uint64_t size_bytes) const;
-  mffs::Stream StreamOfMail() const;
-  Refusal RefuseFor(const base::Error& error);
-  Refusal RefuseFull(bool is_too_large);
-
-  // ---- session_judgement.cc: how soon a mail goes ----
-  filter::Arrival ArrivalOfMail() const;
-  bool IsJudged() const;
-  void BeginInspection();
-  bool RefusesOurFields() const;
-  filter::SpamFields SpamFieldsOfClient() const;
-  async::Task<void> Judge(filter::guests::MailBytes* bytes);
-  async::Task<void> AwaitJudgement(replog::Body* body);
 
   // ---- session_admission.cc: whether the node has time for it ----
   bool IsRefusedAtGreeting();
@@ -158,33 +134,13 @@ class Session {
   async::Task<base::Result<std::size_t>> ReadPatiently(std::span<char> into, std::chrono::seconds usual);
   bool KeepBuffers();
   std::span<char> SpaceForMail();
-  MailToStore ToStore(const replog::Body& body) const;
-  MailToStore ToStore(std::uint64_t size_bytes, std::uint64_t unwritten_bytes) const;
-  void HoldUntilJudged(replog::BodyWriter* writer) const;
-  async::Task<void> WriteInSpareTime();
-  bool WaitsForCompany();
-  bool GathersReplies() const;
-  bool BeginStoring(const MailToStore& mail);
-  async::Task<void> AwaitStoring(MailToStore mail);
-
-  // ---- session_changes.cc: what other filters change ----
-  async::Task<base::Result<>> Apply(filter::guests::Changes changes, replog::Body* body);
-  void ChangeSender(const std::string& sender);
-  async::Task<base::Result<bool>> AddRecipient(std::string address);
-  void RemoveRecipients(const std::vector<std::string>& addresses, bool leads_nowhere);
-  async::Task<base::Result<>> Rewrite(const filter::guests::Changes* changes, replog::Body* body);
+  bool BatchesReplies() const;
 
   // ---- session_answers.cc: whether clients know that we have their mail ----
   static Answers* AnswersOf(const Services& services);
-  MailMark MarkOfMail();
-  bool BeginAnswer();
-  async::Task<void> LeaveOutRepeated();
-  void BeginAttempt(replog::PartitionId partition);
+  std::unique_ptr<Answer> BeginAnswer(MailMark mark) override;
   void NoteArrival();
   async::Task<void> AwaitArrival();
-
-  // ---- session_expanded.cc: word of aliases of several ----
-  async::Task<base::Result<>> TellExpanded(std::string header);
 
   // ---- session_auth.cc: STARTTLS and AUTH ----
   async::Task<bool> UpgradeToTls();
@@ -225,15 +181,11 @@ class Session {
   std::optional<Transaction> transaction_;
   std::optional<RcptTo> special_recipient_;  // Of whose address somebody else has to be asked.
   std::optional<PendingRecipient> pending_recipient_;
-  std::unique_ptr<filter::Inspection> inspection_;  // Null: nobody looks at the mail.
-  std::optional<Judged> judged_;
-  std::optional<IncomingBody> body_;
   std::optional<mail::Digest> digest_;  // Since the first mail.
-  std::optional<Admission::Receiving> receiving_;
-  std::optional<Admission::Storing> storing_;
-  // Behind the connection, which they ask: they end first.
-  std::unique_ptr<Answer> answer_;                // To the mail that is being stored.
-  StoreAttempt attempt_;                          // The last one.
+  std::optional<Admission::Reservation> receiving_;
+  std::optional<MailIntake> intake_;  // From DATA or the first BDAT on, like the body.
+  std::optional<IncomingBody> body_;
+  // Answers use the connection, so these and the intake are destroyed before it.
   std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.
 };
 

@@ -109,8 +109,8 @@ TEST_F(SessionAdmissionTest, PausesOfCalmTimesAreNotHeldAgainstAStranger) {
 }
 
 TEST_F(SessionAdmissionTest, AMailThatMayNotKeepItsBuffersGets451AfterItsLastByte) {
-  std::optional<Admission::Receiving> others(&admission_);
-  ASSERT_TRUE(others->Keeps((128u << 20) - 100'000, "198.51.100.1"));
+  std::optional<Admission::Reservation> others(std::in_place);
+  ASSERT_TRUE(admission_.MayReceive(&*others, (128u << 20) - 100'000, "198.51.100.1"));
   std::string text = "Subject: s\r\n\r\n";
   while (text.size() < 200'000) text += std::string(70, 'x') + "\r\n";
   TestClient& client = bed_.Connect();
@@ -305,11 +305,15 @@ TEST_F(LargeMailOnABusyDisk, IsNotJudgedWhenItComesAgain) {
 }
 
 TEST_F(LargeMailOnABusyDisk, IsHeldOnlyWhileOthersLeaveRoomForThat) {
-  std::list<Admission::Holding> others;
-  for (int i = 0; i < 8; ++i) EXPECT_TRUE(others.emplace_back(&admission_).GrowTo(4u << 20));
-  EXPECT_FALSE(Admission::Holding(&admission_).GrowTo(1));
+  const auto may_hold = [this](std::uint64_t bytes) {
+    Admission::Reservation reservation;
+    return admission_.MayHold(&reservation, bytes);
+  };
+  std::list<Admission::Reservation> others;
+  for (int i = 0; i < 8; ++i) EXPECT_TRUE(admission_.MayHold(&others.emplace_back(), 4u << 20));
+  EXPECT_FALSE(may_hold(1));
   others.pop_back();
-  EXPECT_TRUE(Admission::Holding(&admission_).GrowTo(4u << 20));
+  EXPECT_TRUE(may_hold(4u << 20));
 }
 
 TEST_F(LargeMailOnABusyDisk, IsWrittenAsItComesWhileMemoryIsShort) {

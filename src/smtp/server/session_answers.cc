@@ -1,8 +1,7 @@
 // Whether the client knows that we have its mail. docs/design/mail-flow.md, "Deduplication"
-#include <algorithm>
+#include <utility>
 
 #include "async/deadline.h"
-#include "base/log.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
@@ -12,47 +11,8 @@ Answers* Session::AnswersOf(const Services& services) {
   return far != nullptr ? far : services.answers;
 }
 
-// Once a mail, behind its last byte.
-MailMark Session::MarkOfMail() {
-  MailMark mark;
-  digest_->Update(std::string_view("\0", 1));
-  digest_->Update(transaction_->sender());
-  mark.digest = digest_->Finish();
-  for (const Accepted& accepted : transaction_->recipients()) {
-    mark.recipients.push_back(MailMark::ChecksumOf(accepted.recipient.address));
-  }
-  std::ranges::sort(mark.recipients);
-  const auto doubles = std::ranges::unique(mark.recipients);
-  mark.recipients.erase(doubles.begin(), doubles.end());
-  return mark;
-}
-
-// False: the mail may be one that comes again. That is found out before all that may have changed since it was
-// accepted, as its verdict and the room that its recipients have.
-bool Session::BeginAnswer() {
-  answer_ = open_answers_->Begin(MarkOfMail(), connection_.get());
-  return answer_->IsFirst();
-}
-
-// The recipients who have the mail, because it was accepted before and its client has sent it again.
-async::Task<void> Session::LeaveOutRepeated() {
-  const auto found = co_await answer_->TakeRepeated();
-  if (!found) co_return body_->Refuse(RefuseFor(found.error()));
-  const std::vector<std::uint32_t>& repeated = *found;
-  if (repeated.empty()) co_return;
-  transaction_->RemoveRecipients([&repeated](const Accepted& accepted) {
-    return std::ranges::binary_search(repeated, MailMark::ChecksumOf(accepted.recipient.address));
-  });
-  base::LogInfo("mail_repeated", {{"id", transaction_->id()},
-                                  {"from", transaction_->sender()},
-                                  {"client", connection_->peer().ip},
-                                  {"recipients", repeated.size()},
-                                  {"note", "duplicate of an accepted mail whose 250 the client had not received"}});
-}
-
-void Session::BeginAttempt(replog::PartitionId partition) {
-  const std::optional<base::WallTime> given = answer_->date();
-  attempt_ = {.partition = partition, .date = given ? *given : services_->clock->WallNow()};
+std::unique_ptr<Answer> Session::BeginAnswer(MailMark mark) {
+  return open_answers_->Begin(std::move(mark), connection_.get());
 }
 
 // The client has said more, or we are about to leave.

@@ -148,7 +148,7 @@ async::Task<void> Session::LoggedIn(std::string account) {
 // The operator has ended the session. This may be called at any of its waits.
 void Session::Disconnect() {
   // A mail that is being stored gets its reply first, or its client would send it again. The session ends after that.
-  if (answer_ != nullptr) return;
+  if (intake_ && intake_->may_store()) return;
   NoteArrival();
   // Otherwise a write may be under way, and have sent half a reply.
   if (out_.empty()) {

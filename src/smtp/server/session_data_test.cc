@@ -84,8 +84,6 @@ class JudgeBySubject final : public filter::Judge {
    public:
     explicit Look(JudgeBySubject* judge) : judge_(judge) {}
     void Add(std::string_view bytes) override { text_ += bytes; }
-    bool ComputesAhead() const override { return true; }
-    void Prepare() override { judge_->prepared.push_back(text_); }
     async::Task<filter::Judgement> End() override {
       judge_->texts.push_back(text_);
       const bool is_spam = text_.starts_with("Subject: buy");
@@ -110,7 +108,6 @@ class JudgeBySubject final : public filter::Judge {
   std::unique_ptr<filter::Inspection> Inspect(const filter::Arrival&) override { return std::make_unique<Look>(this); }
   void SeeUnknownRecipient(const filter::Arrival&) override { unknown_recipients += 1; }
   std::string recipient{kAlice};  // The one that it expects.
-  std::vector<std::string> prepared;
   std::vector<std::string> senders;
   std::vector<std::string> accounts;
   std::vector<std::string> texts;
@@ -177,25 +174,6 @@ TEST(Session, AServerOfOurNetworkHandsOnWhatItsFilterSaysAndNothingInOurName) {
   const std::string rest = "Subject: hello\r\nX-Spam-Flag: YES\r\n\r\nbody\r\n";
   ASSERT_THAT(bed.Connect().SendMail({kAlice}, forged + rest), StartsWith("250"));
   EXPECT_EQ(TestBed::OwnBytes(bed.Mails(kAlice).front()), rest);
-}
-
-TEST(Session, TheJudgeComputesAheadOnlyWhileAMailWaitsForCompany) {
-  JudgeBySubject judge;
-  const base::SimClock clock;
-  asio::io_context of_company;  // Its timer is never waited for.
-  Company company(of_company.get_executor(), &clock);
-  TestBed bed;
-  bed.services().judge = &judge;
-  bed.services().company = &company;
-  for (int i = 0; i < 8; ++i) company.SessionBegins();
-  TestClient& client = bed.Connect();
-  ASSERT_THAT(client.SendMail({kAlice}, "Subject: calm\r\n\r\n"), StartsWith("250"));
-  while (!company.MustWait()) {
-  }
-  for (int i = 0; i < 2; ++i) company.MustWait();
-  ASSERT_THAT(client.SendMail({kAlice}, "Subject: fourth\r\n\r\n"), StartsWith("250"));
-  EXPECT_THAT(judge.prepared, ::testing::ElementsAre("Subject: fourth\r\n\r\n"));
-  EXPECT_THAT(judge.texts, SizeIs(2));
 }
 
 TEST(Session, TheJudgeHearsOfRecipientsThatDoNotExist) {

@@ -141,11 +141,12 @@ TEST_F(HeldUpPartition, TheMailThatWaitsStaysOnItsWayAndTheNextIsQueued) {
   EXPECT_THAT(bed_.Queued(), SizeIs(1));
 }
 
-TEST_F(HeldUpPartition, AfterOneMailForWhichItHadNoRoomTheNextIsQueued) {
+TEST_F(HeldUpPartition, AMailForWhichItHasNoSpaceIsQueuedAndTheNextIsNotTriedThere) {
   far_.refusal = base::Error(base::Errc::kNoSpace, "two volumes are full");
-  EXPECT_THAT(Send(kAlice), StartsWith("452"));
   EXPECT_THAT(Send(kAlice), StartsWith("250"));
-  EXPECT_THAT(bed_.Queued(), SizeIs(1));
+  far_.refusal.reset();
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(2));
 }
 
 TEST_F(HeldUpPartition, AMailOfAnySizeIsQueuedWholeThoughItBeganForTheMailbox) {
@@ -193,7 +194,8 @@ TEST_F(HeldUpPartition, AMailThatWasQueuedAndComesAgainIsNotDelivered) {
 
 TEST_F(HeldUpPartition, ARecipientThatWasHeardOfWithinAnHourIsTakenWithoutAQuestion) {
   far_.refusal = base::Error(base::Errc::kBusy, "no answer");
-  EXPECT_THAT(Send(kAlice), StartsWith("451"));
+  EXPECT_THAT(Send(kAlice), StartsWith("250"));
+  EXPECT_THAT(bed_.Queued(), SizeIs(1));
   EXPECT_THAT(AnswerTo(kAlice), StartsWith("250"));
   EXPECT_THAT(AnswerTo(kCarol), StartsWith("451"));
   LoseLeader();
@@ -319,7 +321,8 @@ TEST_F(PartitionBehind, IsAskedOnceItHasRefusedAMail) {
     Pass();
     ASSERT_TRUE(Knows(kCarol));
     if (is_direct) {
-      EXPECT_THAT(Send(kCarol), StartsWith("451"));
+      EXPECT_THAT(Send(kCarol), StartsWith("250"));
+      EXPECT_THAT(bed_.Queued(), SizeIs(1));
     } else {
       bed_.node().Run(Bring(kCarol, bed_.node().MakeBody("text")));
     }

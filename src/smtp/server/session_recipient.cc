@@ -58,7 +58,7 @@ bool IsNew(const routing::Expansion& expansion, const routing::Destination& dest
 }
 
 // RFC 3461 §5.2.7: an alias of one keeps what the sender asked for. Of several, the members do not report success,
-// which would tell the sender who they are; he hears that there are several (session_expanded.cc). Nor does a
+// which would tell the sender who they are; he hears that there are several (QueueExpansionNotice). Nor does a
 // spam trap report success, which would give it away.
 std::uint8_t NotifyOf(const RcptTo& rcpt, const routing::Expansion& expansion) {
   const bool may_report = expansion.destinations.size() == 1 && !expansion.destinations.front().is_spam_trap();
@@ -195,8 +195,11 @@ bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansi
 
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
   CountRefusal(code);
-  if (IsJudged() && text.starts_with(kUnknownRecipient)) {
-    services_->judge->SeeUnknownRecipient(ArrivalOfMail());
+  // A trusted client that has not logged in answers for what it sends.
+  const bool is_filtered = !account_.empty() || !may_relay();
+  if (is_filtered && text.starts_with(kUnknownRecipient)) {
+    const ClientFacts client = DescribeClient();
+    services_->judge->SeeUnknownRecipient(ArrivalOf(*transaction_, client));
   }
   if (MayLog()) {
     base::LogInfo("recipient_refused", {{"client", connection_->peer().ip},
@@ -240,6 +243,23 @@ async::Task<bool> Session::AskForRecipients(PendingRecipient* pending) {
     }
   }
   co_return true;
+}
+
+// The address goes the way of a RCPT, and the reply to that is taken back before the client can see it.
+async::Task<std::optional<Refusal>> Session::AddRecipient(mail::Address address) {
+  const std::size_t replies_bytes = out_.size();
+  routing::Expansion expansion = services_->addresses->Resolve(address);
+  RcptTo rcpt{.recipient = std::move(address)};
+  if (!RefusesTable(rcpt, expansion)) {
+    pending_recipient_ = {std::move(rcpt), std::move(expansion), services_->addresses};
+    co_await FindAccounts();
+  }
+  const std::string reply = out_.substr(replies_bytes);
+  out_.resize(replies_bytes);
+  if (reply.starts_with("250")) co_return std::nullopt;
+  constexpr std::size_t kCodeBytes = 3;
+  co_return Refusal{std::stoi(reply.substr(0, kCodeBytes)),
+                    std::string(mail::Trim(std::string_view(reply).substr(kCodeBytes)))};
 }
 
 // Looks up all accounts of the pending RCPT. What has none goes to its domain's catch-all; an alias reaches those of
@@ -302,7 +322,9 @@ bool Session::RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansio
   const auto is_too_large = [&](const routing::Destination& destination) {
     return services_->mail->IsTooLarge(destination.account, size_bytes);
   };
-  const Refusal refusal = RefuseFull(std::ranges::all_of(expansion.destinations, is_too_large));
+  const Refusal refusal =
+      RefusalOfFullMailbox(settings_->when_full, std::ranges::all_of(expansion.destinations, is_too_large));
+  CountStoreRefusal(refusal);
   RefuseRecipient(rcpt, refusal.code, refusal.text);
   return true;
 }

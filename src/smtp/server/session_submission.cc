@@ -44,7 +44,7 @@ std::optional<Refusal> Session::TakeFromAllowance() {
 // it is (RFC 5321 §6.4).
 std::optional<MissingFields> Session::FieldsForSubmission() const {
   // Of trusted clients the filter looks only at those that hand on mail of strangers.
-  const bool is_handed_on = account_.empty() && inspection_ != nullptr;
+  const bool is_handed_on = account_.empty() && intake_->inspection() != nullptr;
   if (!may_relay() || is_handed_on) return std::nullopt;
   const base::WallTime now = services_->clock->WallNow();
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
@@ -71,6 +71,11 @@ void Session::CheckAuthors() {
     if (services_->addresses->MaySendAs(account_, author)) continue;
     return body_->Refuse({550, fmt::format("5.7.1 {} may not send mail with this From field", account_)});
   }
+}
+
+std::optional<Refusal> Session::CheckPermission() {
+  if (!user_.is_ended()) return std::nullopt;
+  return Refusal{451, "4.7.0 Not sent: " + std::string(user_.reason())};
 }
 
 }  // namespace smtp

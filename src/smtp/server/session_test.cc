@@ -164,8 +164,8 @@ TEST(Session, AMailThatBeganOnTheWayOfTheQueueEndsOnIt) {
 
 // ---- A lost 250 ----
 
-// Who had got it would get it again with the client's next attempt.
-TEST(Session, NobodyGetsAMailThatOneRecipientHasNoRoomForByNow) {
+// A direct delivery is for all recipients or for none. The queue has an outcome for each.
+TEST(Session, AMailThatOneRecipientHasNoRoomForByNowIsQueuedForAll) {
   TestBedOptions options;
   options.node.store.apply_backlog_bytes_max = 1;
   options.quota.limits.bytes = 3000;
@@ -187,10 +187,8 @@ TEST(Session, NobodyGetsAMailThatOneRecipientHasNoRoomForByNow) {
   EXPECT_EQ(second.ReadLine(20ms), "<silence>");
   bed.node().store().HoldWorkers(false);
   EXPECT_THAT(first.ReadReply(), StartsWith("250"));
-  EXPECT_EQ(second.ReadReply(), "451 4.3.2 The system is busy, try again later");
-  EXPECT_THAT(bed.Mails(kCarol), IsEmpty());
-  // Now the queue has an answer for each.
-  EXPECT_THAT(second.SendMail({kAlice, kCarol}, mail), StartsWith("250"));
+  EXPECT_THAT(second.ReadReply(), StartsWith("250"));
+  EXPECT_THAT(bed.Mails(kAlice), SizeIs(1));
   EXPECT_THAT(bed.Mails(kCarol), IsEmpty());
   EXPECT_THAT(bed.Queued(), SizeIs(1));
 }

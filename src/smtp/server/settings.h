@@ -1,7 +1,6 @@
 // What an SMTP session is told: limits, policy, and whom it works with.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -10,41 +9,31 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
-#include "base/clock.h"
 #include "base/metrics.h"
 #include "base/random.h"
-#include "filter/judge.h"
-#include "gateway/client.h"
 #include "mail/address.h"
-#include "mail/envelope.h"
 #include "net/tls_context.h"
 #include "routing/address_book.h"
-#include "smtp/intake/admission.h"
-#include "smtp/intake/company.h"
+#include "smtp/intake/intake_context.h"
 #include "smtp/intake/open_answers.h"
 #include "smtp/server/log_limit.h"
 #include "smtp/server/recipient_check.h"
 #include "smtp/server/submission_limit.h"
-#include "store/quota.h"
 
 namespace smtp {
 
 enum class LineEnds : std::uint8_t { kRefuse, kNormalize };
-enum class Path : std::uint8_t { kAuto, kQueue };  // kQueue: always through the queue (for the benchmark of that path).
 
-struct Settings {
-  std::string hostname = "localhost";
+struct Settings : IntakeSettings {
   std::string domain_of_names = "localhost";  // Completes addresses without one in the mail of our users.
   std::set<std::string, std::less<>>
       auto_create_domains;  // Accounts are made at their first RCPT; only with dev = true.
   std::uint64_t message_bytes_max = 50u << 20;
   std::uint32_t recipients_max = 1000;  // RFC 5321 §4.5.3.1.8: at least 100. Aliases count with all they lead to.
   std::uint32_t bad_commands_max = 20;
-  std::uint32_t hops_max = 100;               // RFC 5321 §6.3.
   std::chrono::seconds command_timeout{300};  // RFC 5321 §4.5.3.2.
   std::chrono::seconds data_timeout{180};
   LineEnds line_ends = LineEnds::kRefuse;
@@ -56,11 +45,7 @@ struct Settings {
   bool check_sender = true;                 // MAIL FROM must be an address that the account may send as.
   bool check_from = false;                  // So must the addresses in the From field.
   SubmissionLimit::Rates submission_rates;  // An account's.
-  Path path = Path::kAuto;
   bool takes_unchecked = false;  // Recipients whose server cannot be asked (RecipientCheck); else they get 451.
-  store::WhenFull when_full = store::WhenFull::kTempfail;
-  // Mail of trusted clients is shown to the judge too, since some of them hand on what strangers have sent.
-  bool judges_trusted = true;
   friend bool operator==(const Settings&, const Settings&) = default;
 };
 
@@ -84,18 +69,14 @@ struct SessionMetrics {
 };
 
 // All borrowed; they outlive every session. `random` makes mail ids.
-struct Services {
+struct Services : IntakeServices {
   // Never null. A reload puts another one here, on the sessions' shard; whoever waits in between keeps the one it began
   // with.
   std::shared_ptr<const routing::AddressBook> addresses;
-  gateway::Client* mail = nullptr;
   Answers* answers = nullptr;
   // Those of the node that serves, while this one is a front of it: they count for a session that begins then.
   std::function<Answers*()> far_answers{};
-  filter::Judge* judge = nullptr;             // Of the sessions' thread.
   RecipientCheck* recipient_check = nullptr;  // Null: the recipients of relay domains are not asked for.
-  // Who gets a notice for a sender's address, which may be an alias; at least one. Null: the address itself.
-  std::function<async::Task<std::vector<mail::Recipient>>(std::string address)> notice_recipients{};
   // Whose notices come to this recipient, a sender that forwarded mail has got here. Nothing: it is none. An error: it
   // only looks like one; kBusy: that is not known now. Asked of what begins as such a sender does. Null: it never is.
   std::function<async::Task<std::optional<base::Result<mail::Address>>>(mail::Address recipient)> original_sender{};
@@ -111,11 +92,7 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   SubmissionLimit* submission_limit = nullptr;
   LogLimit* log_limit = nullptr;
-  Admission* admission = nullptr;                    // Null: there is time for all.
-  Company* company = nullptr;                        // Of the sessions' thread. Null: no mail waits for others.
-  const std::atomic<bool>* is_in_cluster = nullptr;  // Null: it never is.
-  net::TlsContext* tls = nullptr;                    // Null: no STARTTLS.
-  const base::Clock* clock = nullptr;
+  net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   base::Random* random = nullptr;
   SessionMetrics metrics{};
 };

@@ -162,18 +162,15 @@ class TestBed {
     }
     CHECK(node_.store().PartitionOf(kAlice) != node_.store().PartitionOf(kBob));
     CHECK(node_.store().PartitionOf(kAlice) == node_.store().PartitionOf(kCarol));
-    services_ = {.addresses = *routing::AddressBook::Load(options_.addresses),
-                 .mail = nullptr,
-                 .answers = nullptr,
-                 .judge = &judge_,
-                 .recipient_check = options_.recipient_answers.empty() ? nullptr : &check_,
-                 .authenticator = &authenticator_,
-                 .submission_limit = &submission_limit_,
-                 .log_limit = &log_limit_,
-                 .tls = options_.tls ? tls_.get() : nullptr,
-                 .clock = &node_.clock(),
-                 .random = &random_,
-                 .metrics = {}};
+    services_.addresses = *routing::AddressBook::Load(options_.addresses);
+    services_.judge = &judge_;
+    services_.recipient_check = options_.recipient_answers.empty() ? nullptr : &check_;
+    services_.authenticator = &authenticator_;
+    services_.submission_limit = &submission_limit_;
+    services_.log_limit = &log_limit_;
+    services_.tls = options_.tls ? tls_.get() : nullptr;
+    services_.clock = &node_.clock();
+    services_.random = &random_;
     Begin();
   }
   ~TestBed() {

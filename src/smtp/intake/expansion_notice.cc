@@ -1,0 +1,57 @@
+#include "smtp/intake/expansion_notice.h"
+
+#include <utility>
+
+#include "base/random.h"
+#include "filter/sender/forged_sender.h"
+#include "mail/delivery_status.h"
+
+namespace smtp {
+namespace {
+
+bool MayNotifySender(const Transaction& transaction, const ClientFacts& client) {
+  if (transaction.sender().empty()) return false;  // RFC 5321 §4.5.5.
+  // The sender of spam is usually forged, so the notification would be backscatter.
+  const bool is_spam = transaction.cls() == mail::Class::kSuspect || transaction.cls() == mail::Class::kHeld;
+  if (is_spam && client.account.empty()) return false;
+  return !filter::sender::IsSenderForged(transaction.verdict_fields(), transaction.sender());
+}
+
+}  // namespace
+
+async::Task<base::Result<>> QueueExpansionNotice(const IntakeContext* context, std::string header) {
+  const Transaction& transaction = *context->transaction;
+  const IntakeServices& services = *context->services;
+  if (!MayNotifySender(transaction, context->client)) co_return base::Result<>();
+  const base::WallTime now = services.clock->WallNow();
+  mail::DeliveryStatus status{.hostname = context->settings->hostname,
+                              .to = transaction.sender(),
+                              .id = base::RandomHex(8),
+                              .now = now,
+                              .arrival = now,
+                              .mail_id = transaction.id(),
+                              .envelope_id = transaction.from().envelope_id,
+                              .original = header};
+  for (const Expanded& expanded : transaction.expanded()) {
+    status.recipients.push_back(
+        {.address = expanded.alias, .original = expanded.original, .action = mail::DsnAction::kExpanded});
+  }
+  const mail::DeliveryNotice composed = mail::ComposeNotice(status);
+  mail::Envelope envelope;
+  envelope.id = status.id;
+  if (services.notice_recipients) {
+    envelope.recipients = co_await services.notice_recipients(status.to);
+  } else {
+    envelope.recipients.push_back({.address = status.to});
+  }
+  envelope.smtputf8 = composed.smtputf8;
+  envelope.body = composed.body;
+  envelope.received = now;
+  replog::BodyWriter writer = services.mail->NewNoticeBody();
+  CO_RETURN_IF_ERROR(co_await writer.Write(composed.text));
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  CO_RETURN_IF_ERROR(co_await services.mail->Enqueue(std::move(envelope), std::move(body)));
+  co_return base::Result<>();
+}
+
+}  // namespace smtp

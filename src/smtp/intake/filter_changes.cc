@@ -1,0 +1,89 @@
+#include "smtp/intake/filter_changes.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/log.h"
+#include "mail/ascii.h"
+
+namespace smtp {
+namespace {
+
+void ChangeSender(const std::string& sender, Transaction* transaction) {
+  const auto address = mail::Address::Parse(sender, mail::kStoredAddress);
+  if (sender.empty() || address) return transaction->set_sender(sender.empty() ? sender : address->ToString());
+  base::LogWarning("milter_sender_ignored", {{"id", transaction->id()},
+                                             {"sender", sender},
+                                             {"reason", address.error().message()},
+                                             {"do", "look at the milter that changes senders"}});
+}
+
+// False: there is no such recipient.
+async::Task<base::Result<bool>> AddMilterRecipient(std::string address, const Transaction* transaction,
+                                                   MailSource* source) {
+  std::string reason = "this is no address";
+  if (auto recipient = mail::Address::Parse(address, mail::kStoredAddress)) {
+    const std::optional<Refusal> refusal = co_await source->AddRecipient(*std::move(recipient));
+    if (!refusal) co_return true;
+    reason = fmt::format("{} {}", refusal->code, refusal->text);
+    if (refusal->code < 500) {
+      co_return base::Error(base::Errc::kBusy, fmt::format("a milter adds {}: {}", address, reason));
+    }
+  }
+  base::LogWarning("milter_recipient_ignored", {{"id", transaction->id()},
+                                                {"to", address},
+                                                {"reason", reason},
+                                                {"do", "look at the milter that adds recipients"}});
+  co_return false;
+}
+
+}  // namespace
+
+async::Task<base::Result<>> ChangeEnvelope(const filter::Judgement* judgement, Transaction* transaction,
+                                           MailSource* source) {
+  const filter::guests::Changes& changes = judgement->changes;
+  if (changes.sender) ChangeSender(*changes.sender, transaction);
+  bool is_any_added = false;
+  for (const std::string& address : changes.added) {
+    ASSIGN_OR_CO_RETURN(const bool is_added, co_await AddMilterRecipient(address, transaction, source));
+    is_any_added = is_any_added || is_added;
+  }
+  const auto is_removed = [&changes](const Accepted& accepted) {
+    return std::ranges::any_of(changes.removed, [&accepted](const std::string& address) {
+      return mail::EqualsIgnoreCase(address, accepted.recipient.address);
+    });
+  };
+  // No accepted mail may disappear (promise 2), not even if a filter redirects it to addresses that do not exist.
+  const bool is_redirected_to_nobody = !changes.added.empty() && !is_any_added && !changes.removed.empty();
+  if (is_redirected_to_nobody || std::ranges::all_of(transaction->recipients(), is_removed)) {
+    transaction->set_cls(mail::Class::kHeld);
+    transaction->set_verdict_fields(judgement->fields_if_left);
+  } else {
+    transaction->RemoveRecipients(is_removed);
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> RewriteBody(const filter::guests::Changes* changes, replog::BodyWriter writer,
+                                        PendingBody* body) {
+  const std::uint64_t body_bytes = changes->body ? changes->body->size() : body->size_bytes() - changes->header_bytes;
+  writer.Expect(body->trace_bytes() + changes->header->size() + body_bytes);
+  const std::string trace = body->CopyHead().substr(0, body->trace_bytes());
+  CO_RETURN_IF_ERROR(co_await writer.Write(trace));
+  CO_RETURN_IF_ERROR(co_await writer.Write(*changes->header));
+  if (changes->body) CO_RETURN_IF_ERROR(co_await writer.Write(*changes->body));
+  for (std::uint64_t offset = changes->header_bytes; !changes->body && offset < body->size_bytes();) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await body->Read(offset));
+    if (piece.empty()) co_return base::Error(base::Errc::kCorrupt, "the mail is shorter than it should be");
+    CO_RETURN_IF_ERROR(co_await writer.Write(piece));
+    offset += piece.size();
+  }
+  ASSIGN_OR_CO_RETURN(replog::Body rewritten, co_await writer.Finish());
+  body->Replace(std::move(rewritten));
+  co_return base::Result<>();
+}
+
+}  // namespace smtp

@@ -1,0 +1,65 @@
+// What MailIntake is given for one mail: settings, services, the envelope and facts about the client.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/clock.h"
+#include "filter/judge.h"
+#include "gateway/client.h"
+#include "mail/envelope.h"
+#include "smtp/intake/admission.h"
+#include "smtp/intake/mail_batcher.h"
+#include "smtp/intake/transaction.h"
+#include "store/quota.h"
+
+namespace smtp {
+
+enum class Path : std::uint8_t { kAuto, kQueue };  // kQueue: always through the queue (for the benchmark of that path).
+
+struct IntakeSettings {
+  std::string hostname = "localhost";
+  std::uint32_t hops_max = 100;  // RFC 5321 §6.3.
+  Path path = Path::kAuto;
+  store::WhenFull when_full = store::WhenFull::kTempfail;
+  // Mail of trusted clients is filtered too, because some of them are gateways that pass on mail from outside.
+  bool judges_trusted = true;
+  friend bool operator==(const IntakeSettings&, const IntakeSettings&) = default;
+};
+
+// All are borrowed and outlive every mail.
+struct IntakeServices {
+  gateway::Client* mail = nullptr;
+  filter::Judge* judge = nullptr;  // The filter of the caller's thread.
+  // Resolves a sender's address, which may be an alias, to at least one recipient of a delivery status notification.
+  // Null: the address itself gets it.
+  std::function<async::Task<std::vector<mail::Recipient>>(std::string address)> notice_recipients{};
+  Admission* admission = nullptr;                    // Null: there is no admission control.
+  MailBatcher* batcher = nullptr;                    // Of the caller's thread. Null: no mail waits for others.
+  const std::atomic<bool>* is_in_cluster = nullptr;  // Null: the node never is.
+  const base::Clock* clock = nullptr;
+};
+
+// Who sends the mail.
+struct ClientFacts {
+  std::string ip;
+  std::string helo;
+  std::string account;     // The client has logged in as this account. Empty: it has not logged in.
+  bool may_relay = false;  // It has logged in, or its address is trusted.
+  std::string protocol;    // As the Received field names it (RFC 3848).
+  std::uint32_t era = 0;   // gateway::Client::era() when the client connected.
+};
+
+// The pointers are borrowed and never null. A reload may change settings and services between two steps.
+struct IntakeContext {
+  const IntakeSettings* settings = nullptr;
+  const IntakeServices* services = nullptr;
+  Transaction* transaction = nullptr;  // The envelope. Deduplication and the filter change it.
+  ClientFacts client;
+};
+
+}  // namespace smtp

@@ -1,0 +1,57 @@
+#include "smtp/intake/pending_body.h"
+
+#include <string_view>
+#include <utility>
+
+#include "base/check.h"
+
+namespace smtp {
+
+PendingBody::PendingBody(gateway::Client* mail, replog::BodyWriter writer, std::size_t trace_bytes)
+    : mail_(mail), trace_bytes_(trace_bytes) {
+  if (writer.is_small()) {
+    body_ = writer.FinishSmall();
+  } else {
+    writer_ = std::move(writer);
+  }
+}
+
+async::Task<base::Result<>> PendingBody::Finish() {
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer_->Finish());
+  Replace(std::move(body));
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<std::string>> PendingBody::Read(std::uint64_t offset) {
+  offset += trace_bytes_;
+  if (offset >= stored_bytes()) co_return std::string();
+  if (!is_finished()) co_return std::string(writer_->ReadHeld(offset).substr(0, kPieceBytesMax));
+  if (body_.has_parts()) co_return co_await mail_->ReadParts(&body_, offset, kPieceBytesMax);
+  for (const std::string_view view : body_.in_memory()) {
+    if (offset < view.size()) co_return std::string(view.substr(offset, kPieceBytesMax));
+    offset -= view.size();
+  }
+  co_return std::string();
+}
+
+std::string PendingBody::CopyHead() const {
+  if (is_finished()) return body_.CopyHead();
+  // A held body has at least one full part, which is larger than the head.
+  CHECK(is_held());
+  constexpr std::size_t kHeadBytes = replog::BodyPieces::kHeadBytes;
+  std::string head;
+  while (head.size() < kHeadBytes) head += writer_->ReadHeld(head.size()).substr(0, kHeadBytes - head.size());
+  return head;
+}
+
+void PendingBody::Replace(replog::Body body) {
+  writer_.reset();
+  body_ = std::move(body);
+}
+
+replog::Body PendingBody::Take() {
+  CHECK(is_finished());
+  return std::move(body_);
+}
+
+}  // namespace smtp

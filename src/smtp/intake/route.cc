@@ -1,0 +1,52 @@
+#include "smtp/intake/route.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "mail/trace.h"
+
+namespace smtp {
+namespace {
+
+bool RequiresQueue(const Transaction& transaction) {
+  // Quarantined and unfiltered mail waits in the queue. Spam and bulk mail does not: it has waited at admission, and
+  // writing it twice would take twice as much of the disk from good mail.
+  if (transaction.cls() == mail::Class::kHeld || transaction.cls() == mail::Class::kUnjudged) return true;
+  // Only the queue sends notifications of success (RFC 3461 §4.1).
+  const auto wants_notification = [](const Accepted& accepted) {
+    return (accepted.recipient.notify & mail::kNotifySuccess) != 0;
+  };
+  if (std::ranges::any_of(transaction.recipients(), wants_notification)) return true;
+  // A direct delivery is a single entry in the log of a single mailbox partition.
+  return !transaction.CommonPartition().has_value() || !transaction.HasRoomForPrefixes();
+}
+
+}  // namespace
+
+Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
+  const Transaction& transaction = *context.transaction;
+  const gateway::Client& mailboxes = *context.services->mail;
+  if (context.settings->path == Path::kQueue || RequiresQueue(transaction)) return {Route::Kind::kQueueRequired};
+  if (mailboxes.IsHeldUp(*transaction.CommonPartition())) return {Route::Kind::kQueueFallback};
+  if (!body.has_value()) return {Route::Kind::kDirect};
+  // The forecast was the queue. Its streams are for short-lived data, so a mailbox must not keep a body there.
+  if (!body->is_in_mailbox_stream) return {Route::Kind::kQueueFallback};
+  Route route{Route::Kind::kDirect};
+  for (const Accepted& accepted : transaction.recipients()) {
+    store::DeliveryTarget target;
+    target.address = accepted.account;
+    target.prefix = DirectPrefix(transaction, accepted);
+    // A direct delivery succeeds for all recipients or for none, whereas the queue has an outcome for each.
+    if (!mailboxes.SurelyHasRoom(target.address, body->size_bytes + target.prefix.size())) {
+      return {Route::Kind::kQueueFallback};
+    }
+    route.targets.push_back(std::move(target));
+  }
+  return route;
+}
+
+std::string DirectPrefix(const Transaction& transaction, const Accepted& recipient) {
+  return mail::DeliveryPrefix(transaction.return_path(), recipient.recipient.address) + transaction.verdict_fields();
+}
+
+}  // namespace smtp
