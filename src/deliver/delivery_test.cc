@@ -121,7 +121,7 @@ class HeldUpDeliveryTest : public DeliveryTest {
 TEST_F(HeldUpDeliveryTest, OtherMailboxesGetTheirMailThoughAllWorkersWentThere) {
   for (int i = 0; i < 30; ++i) bed_.Enqueue({kAlice});
   far_.AwaitStalled(2);
-  bed_.node().clock().Advance(gateway::HoldUps::kLongWait);
+  bed_.node().clock().Advance(base::slow::kPartitionWait);
   for (int i = 0; i < 10; ++i) bed_.Enqueue({kAlice, kBob});
   ASSERT_TRUE(RunUntil([&] { return bed_.Mails(kBob).size() == 10; })) << Waiting();
   // Those two, and one since it is held up.

@@ -14,7 +14,7 @@ bool HoldUps::IsHeldUp(replog::PartitionId partition) const {
   const Duration wait = WaitAt(rows_[RowOf(partition)], now);
   // Another queue can take its mail.
   if (wait == Duration::max() && replog::IsOfNodeQueue(partition)) return true;
-  return wait >= kLongWait && wait / kSlowerBy > WaitAtQueues(now);
+  return wait >= base::slow::kPartitionWait && wait / base::slow::kSlowerThanPeersBy > WaitAtQueues(now);
 }
 
 std::size_t HoldUps::RowOf(replog::PartitionId partition) const {
@@ -45,21 +45,22 @@ HoldUps::Passage::Passage(HoldUps* hold_ups, replog::PartitionId partition, std:
     : hold_ups_(hold_ups),
       row_(&hold_ups->rows_[hold_ups->RowOf(partition)]),
       begun_(row_->begun.insert(hold_ups->clock_->SteadyNow() +
-                                kForAPart * static_cast<std::int64_t>(size_bytes / replog::BodyWriter::kPartBytes))) {
+                                base::slow::kWaitPerPart *
+                                    static_cast<std::int64_t>(size_bytes / replog::BodyWriter::kPartBytes))) {
   row_->oldest = *row_->begun.begin();
 }
 
 HoldUps::Passage::~Passage() {
   const SteadyTime now = hold_ups_->clock_->SteadyNow();
   row_->last_took = now - *begun_;
-  if (now - *begun_ >= kShortWait) hold_ups_->late_until_ = now + std::chrono::seconds(1);
-  row_->last_counts_until = now + kRemembered;
+  if (now - *begun_ >= base::slow::kMailLate) hold_ups_->late_until_ = now + base::slow::kMailLateFor;
+  row_->last_counts_until = now + base::slow::kPartitionSlowFor;
   row_->begun.erase(begun_);
   row_->oldest = row_->begun.empty() ? SteadyTime::max() : *row_->begun.begin();
 }
 
 void HoldUps::Passage::WasRefused() {
-  row_->refuses_until = hold_ups_->clock_->SteadyNow() + kRemembered;
+  row_->refuses_until = hold_ups_->clock_->SteadyNow() + base::slow::kPartitionSlowFor;
 }
 
 }  // namespace gateway

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/slow_thresholds.h"
 #include "replog/types.h"
 
 namespace gateway {
@@ -22,18 +23,11 @@ class HoldUps {
   struct Row;
 
  public:
-  static constexpr std::chrono::milliseconds kShortWait{200};
-  static constexpr std::chrono::seconds kLongWait{1};
-  static constexpr int kSlowerBy = 4;  // Than the queue.
-  static constexpr std::chrono::seconds kRemembered{10};
-  // So much more a mail may take for each of its parts.
-  static constexpr std::chrono::milliseconds kForAPart{250};
-
   HoldUps(const base::Clock* clock, std::uint32_t partitions) : clock_(clock), rows_(partitions + kQueueRows) {}
 
   // Of mailboxes, or of a node's queue.
   bool IsHeldUp(replog::PartitionId partition) const;
-  // Within the last second a mail has ended that had waited for kShortWait, wherever it went.
+  // A mail to any partition has recently taken slow::kMailLate or longer.
   bool IsMailLate() const { return clock_->SteadyNow() < late_until_.load(); }
 
   // While it lives a mail is on its way. The partitions of the site's queue count as one.

@@ -38,7 +38,7 @@ TEST_F(HoldUpsTest, ALateMailCountsUntilAQuickOneComesOrItIsForgotten) {
   Pass(kOne, 10ms);
   EXPECT_FALSE(hold_ups_.IsHeldUp(kOne));
   Pass(kOne, 1s);
-  clock_.Advance(HoldUps::kRemembered - 1ms);
+  clock_.Advance(base::slow::kPartitionSlowFor - 1ms);
   EXPECT_TRUE(hold_ups_.IsHeldUp(kOne));
   clock_.Advance(1ms);
   EXPECT_FALSE(hold_ups_.IsHeldUp(kOne));

@@ -63,7 +63,7 @@ TEST_F(QueueChoiceTest, ANodeWithTimeKeepsItsMailAndPartsItByClass) {
 TEST_F(QueueChoiceTest, APartitionThatKeepsAMailWaitingGetsNoMore) {
   Offer(1, 0);
   const HoldUps::Passage waits(&hold_ups_, queues_[0].partition, 100);
-  clock_.Advance(HoldUps::kLongWait);
+  clock_.Advance(base::slow::kPartitionWait);
   const HoldUps::Passage quick(&hold_ups_, queues_[1].partition, 100);
   EXPECT_THAT(Spread(Class::kNormal, false, 1), ElementsAre(Key(5), Key(6)));
 }

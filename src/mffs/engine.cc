@@ -218,10 +218,12 @@ VolumeStatus Volume::Engine::Status() const {
   status.read_only = writer_.read_only();
   status.read_only_reason = writer_.read_only_reason();
   status.durable_lsn = writer_.durable_lsn();
-  status.commits = writer_.commits();
+  status.commits = writer_.load().commits();
   status.records = writer_.records();
-  status.bytes_written = writer_.bytes_written();
-  status.writing_time = writer_.writing_time();
+  status.bytes_written = writer_.load().bytes_written();
+  status.writing_time = writer_.load().writing_time();
+  status.write_bytes_per_second = writer_.load().bytes_per_second();
+  status.is_saturated = writer_.load().IsSaturated();
   status.segments_cleaned = cleaner_.segments_cleaned();
   status.corrupt_blocks = report_.corruptions.size() + corrupt_reads_;
   for (std::size_t i = 0; i < kStreamCount; ++i) {
@@ -240,7 +242,7 @@ void Volume::Engine::OnBlockDurable() {
 bool Volume::Engine::CheckpointIsDue() const {
   if (checkpoints_served_ < checkpoints_asked_) return true;
   if (writer_.read_only() || !MayRetryCheckpoint()) return false;
-  const std::uint64_t written = writer_.bytes_written() - bytes_at_checkpoint_;
+  const std::uint64_t written = writer_.load().bytes_written() - bytes_at_checkpoint_;
   if (written >= options_.checkpoint_bytes) return true;
   const std::int64_t scarce =
       SmallOrLarge(geometry_, GroupCommitWriter::kReserveForMeta + GroupCommitWriter::kReserveForCleaning, 8);
@@ -292,7 +294,7 @@ async::Task<void> Volume::Engine::RunCheckpoint() {
     base::LogError("mffs_checkpoint_failed", {{"reason", last_checkpoint_.error().message()}});
   }
   // Its own blocks are no reason for another one.
-  bytes_at_checkpoint_ = writer_.bytes_written();
+  bytes_at_checkpoint_ = writer_.load().bytes_written();
   last_checkpoint_at_ = clock_->SteadyNow();
   free_at_checkpoint_ = table_.free_count();
   checkpoints_served_ = asked;
@@ -377,17 +379,13 @@ async::Task<void> Volume::Engine::ReplaceNext() {
   next.done->Set(std::move(replaced));
 }
 
-bool Volume::Engine::IsDiskBehind() {
-  return disk_watch_.IsBehind({clock_->SteadyNow(), writer_.commits(), writer_.writing_time()});
-}
-
 // Returns how long to wait before the next step.
 async::Task<std::chrono::milliseconds> Volume::Engine::CleanOnce() {
   if (owner_ == nullptr || writer_.read_only()) co_return kLookAgain;
   SealMetaIfMostlyDead();
   const bool pressure = IsUnderPressure();
   const bool can_wait = !pressure && AvailableSegments() * 100 >= kCleaningWaitsFromFree * geometry_.segment_count;
-  if (IsDiskBehind() && can_wait) co_return kLookAgain;
+  if (can_wait && writer_.load().IsBehind()) co_return kLookAgain;
   const auto victim = cleaner_.Victim(pressure ? kCleanBelowUnderPressure : options_.clean_below_live_percent);
   if (!victim.has_value() || !cleaner_.HasRoomFor(*victim)) co_return kLookAgain;
   is_cleaning_ = true;

@@ -18,7 +18,6 @@
 #include "mffs/space_watch.h"
 #include "mffs/volume.h"
 #include "mffs/write/checkpointer.h"
-#include "mffs/write/disk_watch.h"
 #include "mffs/write/group_commit_writer.h"
 #include "mffs/write/segment_sealer.h"
 #include "mffs/write/wake_signal.h"
@@ -54,7 +53,7 @@ class Volume::Engine {
   async::Task<base::Result<>> Checkpoint();
   async::Task<void> AwaitRoom(std::chrono::milliseconds patience);
   VolumeStatus Status() const;
-  bool HasSpareTime() const { return writer_.has_spare_time(); }
+  bool HasSpareTime() const { return writer_.load().has_spare_time(); }
   async::Task<base::Result<>> Grow();
   Scrubber& scrubber() { return scrubber_; }
   std::function<void()> ClaimRetry();
@@ -104,7 +103,6 @@ class Volume::Engine {
   void OnSpaceWanted();
   void ResolveStall();
   async::Task<void> CleanLoop();
-  bool IsDiskBehind();
   async::Task<std::chrono::milliseconds> CleanOnce();
   async::Task<void> ReplaceNext();
   void OnBlockDurable();
@@ -122,8 +120,8 @@ class Volume::Engine {
   RecordReader patient_reader_;  // Before Start().
   Checkpointer checkpointer_;
   Cleaner cleaner_;
-  DiskWatch disk_watch_{clock_->SteadyNow()};
-  ReadGate read_gate_{executor_, options_.write_deadline, [this] { return IsDiskBehind(); }};  // For the owner's reads.
+  // For the owner's reads.
+  ReadGate read_gate_{executor_, options_.write_deadline, [this] { return writer_.load().IsBehind(); }};
   SegmentSealer sealer_;
   Scrubber scrubber_;
   RecordOwner* owner_ = nullptr;  // Null before Start().

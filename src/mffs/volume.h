@@ -149,6 +149,8 @@ struct VolumeStatus {
   std::uint64_t segments_cleaned = 0;
   std::uint64_t corrupt_blocks = 0;  // Found since opening, recovery included.
   std::array<std::uint64_t, kStreamCount> live_bytes_by_stream{};
+  std::uint64_t write_bytes_per_second = 0;  // The recent throughput of the device while it writes; 0: not known yet.
+  bool is_saturated = false;                 // The device is writing nearly all the time, and its commits are slow.
 };
 
 // What recovery found, for the log and `posthorn mffs check`.

@@ -19,7 +19,6 @@ using replog::PartitionId;
 
 namespace {
 
-constexpr std::chrono::milliseconds kTick{100};  // As Replicas::Tick() wants it.
 constexpr std::uint32_t kTicksBetweenLooks = 5;  // At copies with which all was well.
 constexpr std::uint32_t kTicksBetweenQuestions = 30;
 constexpr std::uint32_t kTicksBetweenCandidates = 3;
@@ -90,7 +89,7 @@ Task<void> Copies::Stop() {
 Task<void> Copies::Run() {
   bool has_work = true;
   for (std::uint32_t tick = 1;; ++tick) {
-    co_await async::Sleep(kTick);
+    co_await async::Sleep(replica::kTickInterval);
     const std::vector<Host> hosts = peers_->Hosts();
     ListPartitions(hosts);
     replicas_->SetSlow(SlowOf(hosts));
@@ -282,7 +281,7 @@ Task<void> Copies::HandOver(NodeId heir) {
   };
   const auto end = std::chrono::steady_clock::now() + kHandOverMax;
   while (std::ranges::any_of(partitions_, is_led_here) && std::chrono::steady_clock::now() < end) {
-    co_await replicas_->AwaitNews(kTick);
+    co_await replicas_->AwaitNews(replica::kTickInterval);
   }
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/slow_thresholds.h"
+
 namespace cluster::member {
 
 namespace {
@@ -11,7 +13,7 @@ namespace {
 bool IsFarBehind(const Load& own, std::vector<std::uint64_t> others) {
   std::erase(others, 0);
   const auto is_much_quicker = [&own](std::uint64_t other) {
-    return other / DiskJudge::kSlowerBy > own.disk_bytes_per_second;
+    return other / base::slow::kSlowerThanPeersBy > own.disk_bytes_per_second;
   };
   return own.disk_holds_up && others.size() >= 2 &&
          2 * static_cast<std::size_t>(std::ranges::count_if(others, is_much_quicker)) > others.size();
@@ -22,12 +24,13 @@ bool IsFarBehind(const Load& own, std::vector<std::uint64_t> others) {
 DiskPace DiskJudge::Look(base::SteadyTime now, const Load& own, std::vector<std::uint64_t> others) {
   if (!IsFarBehind(own, std::move(others))) {
     behind_since_.reset();
-    if (now - slow_last_ >= (pace_ == DiskPace::kTooSlow ? kTooSlowHeld : kSlowHeld)) pace_ = DiskPace::kWell;
+    const auto held = pace_ == DiskPace::kTooSlow ? base::slow::kNodeTooSlowFor : base::slow::kNodeSlowFor;
+    if (now - slow_last_ >= held) pace_ = DiskPace::kWell;
     return pace_;
   }
   if (!behind_since_) behind_since_ = now;
   if (pace_ == DiskPace::kWell) {
-    if (now - *behind_since_ < kSlowAfter) return pace_;
+    if (now - *behind_since_ < base::slow::kNodeSlowAfter) return pace_;
     pace_ = DiskPace::kSlow;
     slow_since_ = now;
   }

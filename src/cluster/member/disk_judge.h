@@ -17,11 +17,6 @@ namespace cluster::member {
 // A value: no I/O, no clock.
 class DiskJudge {
  public:
-  static constexpr std::uint64_t kSlowerBy = 4;
-  static constexpr std::chrono::seconds kSlowAfter{5};
-  static constexpr std::chrono::seconds kSlowHeld{60};
-  static constexpr std::chrono::hours kTooSlowHeld{1};
-
   // `too_slow_after`: of being slow.
   explicit DiskJudge(std::chrono::seconds too_slow_after) : too_slow_after_(too_slow_after) {}
 

@@ -21,7 +21,9 @@ constexpr std::uint32_t kRoomlessTicksMax = 30;  // Cleaning may make room meanw
 
 // So long mail waits. Then it is refused. Room is told anew within moments, and cleaning may have made some.
 std::uint32_t TicksMax(Verdict verdict) {
-  return verdict == Verdict::kNoRoom ? 10 : 100;
+  constexpr std::uint32_t kNoRoomTicks = 10;
+  constexpr std::uint32_t kLateTicks = base::slow::kApplyWaitMax / kTickInterval;
+  return verdict == Verdict::kNoRoom ? kNoRoomTicks : kLateTicks;
 }
 
 Error RefusalFor(Verdict verdict) {

@@ -15,6 +15,7 @@
 #include "async/asio.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "base/slow_thresholds.h"
 #include "cluster/peer/link.h"
 #include "raft/driver.h"
 #include "replog/log.h"
@@ -59,6 +60,9 @@ struct CopyEnd {
   friend auto operator<=>(const CopyEnd&, const CopyEnd&) = default;
 };
 
+// How often Replicas::Tick() is called.
+inline constexpr std::chrono::milliseconds kTickInterval{100};
+
 struct ReplicasOptions {
   raft::DriverOptions driver;
   // queue::ChangeBodies and store::ChangeBodies, by the kind of the partition. Without it a member can only join a
@@ -71,7 +75,7 @@ struct ReplicasOptions {
   // The first version of the cluster (Replicas::SetVersion) whose programs know such an entry. Empty: all know all.
   std::function<std::uint32_t(replog::PartitionId partition, std::uint8_t type, std::string_view meta)> version_of{};
   // An entry that has waited so long for its state machine: mail waits unless most voters are quicker.
-  std::uint32_t apply_ticks_max = 10;
+  std::uint32_t apply_ticks_max = base::slow::kApplyLag / kTickInterval;
 };
 
 // The seam between the log and a cluster. Queue and store propose to their Log as on a node alone; the entry, with its
@@ -186,7 +190,7 @@ class Replicas final : public replog::Replicator {
   static constexpr char kMessageMark = 1;
   // This node has forgotten what it told the others: it must not speak of its copies any more.
   void FallSilent();
-  // Every 100 ms.
+  // Every kTickInterval.
   void Tick();
 
   // --- replog::Replicator ---

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "async/side_by_side.h"
+#include "base/slow_thresholds.h"
 #include "deliver/local/local_courier_lookup.h"
 #include "mail/delivery_status.h"
 #include "mail/trace.h"
@@ -25,7 +26,6 @@ constexpr std::size_t kTargetBytesMax = 192u << 10;
 constexpr std::size_t kTargetIdBytes = 24;  // What a target takes beside its prefix, at most: docs/format/store.md.
 constexpr std::uint64_t kCopiesAtOnceMin = 8;
 constexpr std::uint64_t kCopiesAtOnceMax = 32;  // Of mails so small that all of them take no more than a piece.
-constexpr std::uint64_t kParkedBytesAtOnce = 48u << 10;  // Of the copies of a mail that may wait.
 constexpr std::chrono::seconds kRestAfterFailure{1};
 
 // Copies that are made at the same time share the next write to the disk: one after the other each would wait for one
@@ -37,7 +37,7 @@ std::size_t CopiesAtOnce(const queue::Claim& claim) {
       claim.body.size_bytes > kPieceBytes || queue::Scheduler::IsLarge(recipients, claim.body.size_bytes);
   if (takes_much) return 1;
   if (mail::IsParked(claim.cls)) {
-    return std::clamp<std::uint64_t>(kParkedBytesAtOnce / (claim.body.size_bytes + 1), 1, kCopiesAtOnceMax);
+    return std::clamp<std::uint64_t>(base::slow::kBytesInAnyWrite / (claim.body.size_bytes + 1), 1, kCopiesAtOnceMax);
   }
   return std::clamp(kPieceBytes / (claim.body.size_bytes + 1), kCopiesAtOnceMin, kCopiesAtOnceMax);
 }
@@ -364,7 +364,7 @@ async::Task<base::Result<replog::Body>> LocalCourier::CopyBody(const queue::Clai
 
 // What is small goes along with any write. Half of the time is left to serve what has become old.
 bool LocalCourier::MayWait(const queue::Claim& claim) const {
-  const bool is_small = claim.body.size_bytes * claim.recipients.size() <= kParkedBytesAtOnce;
+  const bool is_small = claim.body.size_bytes * claim.recipients.size() <= base::slow::kBytesInAnyWrite;
   return await_spare_time_ && mail::IsParked(claim.cls) && !is_small &&
          clock_->WallNow() - claim.queued_at < queue_->served_within() / 2;
 }

@@ -10,16 +10,15 @@
 #include <utility>
 
 #include "async/asio.h"
+#include "base/slow_thresholds.h"
 
 namespace mffs {
 
-// While the disk is behind, no read begins as long as kBytesMax are being read. Those that wait begin in their order.
+// While the disk is behind, no read begins while slow::kReadBytesMax are being read. Reads start in their order.
 //
 // Thread: one shard. Outlives its turns.
 class ReadGate {
  public:
-  static constexpr std::uint64_t kBytesMax = 1u << 20;  // As a full block of writes.
-
   // Of one read, from the wish for it to its end or its cancellation.
   class Turn {
    public:
@@ -48,7 +47,7 @@ class ReadGate {
   bool is_reading() const { return bytes_ > 0; }
 
  private:
-  bool HasRoom() const { return bytes_ < kBytesMax || !is_disk_behind_(); }
+  bool HasRoom() const { return bytes_ < base::slow::kReadBytesMax || !is_disk_behind_(); }
 
   const async::Executor executor_;
   const std::chrono::milliseconds patience_;

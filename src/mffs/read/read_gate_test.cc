@@ -22,15 +22,15 @@ class ReadGateTest : public testing::Test {
 
 TEST_F(ReadGateTest, AReadOfAnySizeBeginsAlone) {
   EXPECT_FALSE(gate_.is_reading());
-  EXPECT_TRUE(Ask(10 * ReadGate::kBytesMax).has_come());
+  EXPECT_TRUE(Ask(10 * base::slow::kReadBytesMax).has_come());
   EXPECT_TRUE(gate_.is_reading());
   turns_.clear();
   EXPECT_FALSE(gate_.is_reading());
 }
 
 TEST_F(ReadGateTest, NoReadPassesOneThatWaits) {
-  Ask(ReadGate::kBytesMax);
-  const ReadGate::Turn& large = Ask(ReadGate::kBytesMax);
+  Ask(base::slow::kReadBytesMax);
+  const ReadGate::Turn& large = Ask(base::slow::kReadBytesMax);
   const ReadGate::Turn& small = Ask(1);
   turns_.pop_front();
   EXPECT_TRUE(large.has_come());
@@ -43,8 +43,8 @@ TEST_F(ReadGateTest, NoReadPassesOneThatWaits) {
 }
 
 TEST_F(ReadGateTest, OneThatIsGivenUpLeavesTheLine) {
-  Ask(ReadGate::kBytesMax);
-  Ask(ReadGate::kBytesMax);
+  Ask(base::slow::kReadBytesMax);
+  Ask(base::slow::kReadBytesMax);
   turns_.pop_back();
   const ReadGate::Turn& next = Ask(1);
   EXPECT_FALSE(next.has_come());
@@ -54,7 +54,7 @@ TEST_F(ReadGateTest, OneThatIsGivenUpLeavesTheLine) {
 
 // Else each reader of a disk that hangs would wait for the deadlines of all before it.
 TEST_F(ReadGateTest, NobodyWaitsForEver) {
-  Ask(ReadGate::kBytesMax);
+  Ask(base::slow::kReadBytesMax);
   ReadGate::Turn& second = Ask(1);
   async::RunTask(context_, second.Await());
   EXPECT_TRUE(second.has_come());

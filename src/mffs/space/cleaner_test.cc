@@ -4,8 +4,8 @@
 
 #include "async/deadline.h"
 #include "base/random.h"
+#include "base/slow_thresholds.h"
 #include "mffs/volume_testing.h"
-#include "mffs/write/disk_watch.h"
 
 namespace mffs {
 namespace {
@@ -181,9 +181,9 @@ class CleaningOnSlowDisk : public testing::Test {
 
 TEST_F(CleaningOnSlowDisk, WaitsUntilTheDiskHasKeptUpForAWhile) {
   EXPECT_FALSE(Cleans());
-  machine_.clock.Advance(DiskWatch::kCalmFor / 2);
+  machine_.clock.Advance(base::slow::kBehindFor / 2);
   EXPECT_FALSE(Cleans());
-  machine_.clock.Advance(DiskWatch::kCalmFor / 2);
+  machine_.clock.Advance(base::slow::kBehindFor / 2);
   EXPECT_TRUE(Cleans());
 }
 

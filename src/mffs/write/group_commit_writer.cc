@@ -47,7 +47,7 @@ void GroupCommitWriter::Append(AppendRequest* request) {
   SetPendingBytes(pending_bytes_ + padded_bytes);
   lane.queue_bytes += padded_bytes;
   if (WaitsForOthers(*request)) {
-    waiting_room_.Add(NumberOf(lane), request);
+    low_priority_.Add(NumberOf(lane), request);
   } else {
     Enqueue(lane, request);
   }
@@ -66,12 +66,12 @@ void GroupCommitWriter::Append(AppendRequest* request) {
 
 void GroupCommitWriter::SetPendingBytes(std::uint64_t bytes) {
   pending_bytes_ = bytes;
-  has_spare_time_.store(bytes <= waiting_room_.BytesUnnoticed(), std::memory_order_relaxed);
+  load_.SetBacklog(bytes);
 }
 
 // Where space is scarce cleaning and checkpoints make room, and have no time to wait.
 bool GroupCommitWriter::WaitsForOthers(const AppendRequest& request) const {
-  return (request.yields || request.patient) && waiting_room_.IsNeeded() && !read_only_ && !SavesSpace();
+  return (request.yields || request.patient) && low_priority_.IsNeeded() && !read_only_ && !SavesSpace();
 }
 
 void GroupCommitWriter::Enqueue(Lane& lane, AppendRequest* request) {
@@ -95,7 +95,7 @@ bool GroupCommitWriter::IsStalled() const {
 
 async::Task<void> GroupCommitWriter::Drain() {
   const auto pending = [this] {
-    return InFlight() || pump_scheduled_ || !waiting_room_.empty() ||
+    return InFlight() || pump_scheduled_ || !low_priority_.empty() ||
            std::ranges::any_of(lanes_, [](const Lane& lane) { return !lane.filled.empty() || !lane.queue.empty(); });
   };
   patience_over_ = true;
@@ -220,7 +220,7 @@ void GroupCommitWriter::Pump() {
 void GroupCommitWriter::StartRound(bool cover) {
   CHECK(!InFlight());
   if (read_only_) return;
-  waiting_room_.LetIn([this](std::size_t lane, AppendRequest* request) { Enqueue(lanes_[lane], request); });
+  low_priority_.LetIn([this](std::size_t lane, AppendRequest* request) { Enqueue(lanes_[lane], request); });
   for (Lane& lane : lanes_) Fill(lane);
   const bool company = std::ranges::any_of(lanes_, [](const Lane& lane) { return lane.has_impatient; });
   bool patient_left = false;
@@ -239,7 +239,7 @@ void GroupCommitWriter::StartRound(bool cover) {
   if (patient_left) ArmPatienceTimer();
   if (round_.empty()) {
     // Those who were let in wait for a segment: others may have one.
-    if (!waiting_room_.empty()) SchedulePump();
+    if (!low_priority_.empty()) SchedulePump();
     return;
   }
   for (std::size_t i = 0; i < round_.size(); ++i) StartWrite(blocks_finished_ + i);
@@ -249,10 +249,10 @@ void GroupCommitWriter::StartRound(bool cover) {
   Join(false);
 }
 
-// A lane that is always full does not hold up the others, nor who is in the waiting room: while one of them has
+// A lane that is always full does not hold up the others, nor the low-priority queue: while one of them has
 // something to write, nothing joins, and the round ends.
 bool GroupCommitWriter::MayJoin(const Lane& lane, bool half) const {
-  if (!waiting_room_.empty()) return false;
+  if (!low_priority_.empty()) return false;
   if (!options_->gathering || lane.filled.empty() || !FitsItsSegment(lane)) return false;
   if (!IsNearlyFull(lane) && !(half && JoinsAsHalf(lane))) return false;
   const auto of_lane = [&lane](const Block& block) { return block.lane == &lane; };
@@ -291,7 +291,7 @@ void GroupCommitWriter::Join(bool half) {
   StartWrite(blocks_finished_ + round_.size() - 1);
   device_->Submit();
   ArmDeadlineTimer();
-  ++commits_;
+  load_.CountCommit();
   Fill(*lane);
 }
 
@@ -381,13 +381,11 @@ void GroupCommitWriter::StartWrite(std::uint64_t number) {
   lane.next_sector += builder.sector_count();
   lane.next_ordinal += builder.record_count();
   lane.summary_bytes += builder.summary_bytes();
-  block.operation = std::make_shared<WriteOperation>(this, block.buffer, number, place.segment, clock_->SteadyNow());
+  block.operation =
+      std::make_shared<WriteOperation>(this, block.buffer, number, place.segment, bytes.size(), clock_->SteadyNow());
   device_->Write(geometry_.SectorOffset(place.segment, with_header ? 0 : place.first_sector), bytes, Sync::kYes,
-                 [operation = block.operation, size_bytes = bytes.size()](base::Result<> result) {
-                   if (operation->writer == nullptr) return;
-                   // At its end, as its time is: the two together tell how quick the disk is.
-                   operation->writer->bytes_written_ += size_bytes;
-                   operation->writer->OnWriteEnd(operation, std::move(result));
+                 [operation = block.operation](base::Result<> result) {
+                   if (operation->writer != nullptr) operation->writer->OnWriteEnd(operation, std::move(result));
                  });
 }
 
@@ -402,10 +400,8 @@ void GroupCommitWriter::OnWriteEnd(const std::shared_ptr<WriteOperation>& operat
     return;
   }
   if (!result.has_value()) return OnFailure(operation->block, result.error().message());
-  const base::SteadyTime now = clock_->SteadyNow();
-  writing_time_ += now - std::max(operation->begun, std::exchange(last_written_, now));
-  split_.Written(operation->buffer->builder.record_count(), operation->begun, now);
-  waiting_room_.Written(operation->buffer->builder.used_bytes(), operation->begun, now);
+  const std::chrono::nanoseconds took = load_.Written(operation->bytes, operation->begun);
+  split_.Written(operation->buffer->builder.record_count(), took);
   BlockAt(operation->block).is_done = true;
   FinishBlocks();
 }
@@ -419,7 +415,7 @@ void GroupCommitWriter::FinishBlocks() {
     ++blocks_finished_;
   }
   if (round_.empty()) {
-    ++commits_;
+    load_.CountCommit();
     // A full block gains nothing by waiting for the writers that are woken now.
     if (std::ranges::any_of(lanes_, [this](const Lane& lane) { return IsNearlyFull(lane) && !lane.stalled; })) {
       StartRound(false);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <deque>
 #include <expected>
 #include <functional>
@@ -17,9 +16,10 @@
 #include "mffs/format/block_builder.h"
 #include "mffs/space/segment_table.h"
 #include "mffs/volume.h"
+#include "mffs/write/disk_load.h"
+#include "mffs/write/low_priority_queue.h"
 #include "mffs/write/request_list.h"
 #include "mffs/write/split_rule.h"
-#include "mffs/write/waiting_room.h"
 #include "mffs/write/write_buffers.h"
 
 namespace mffs {
@@ -41,7 +41,7 @@ struct SealedSegment {
 // new records are copied into the next round's blocks. Each stream has a lane: its open segment, its next block, and
 // the queue of what does not fit into that. A next block that is full gains nothing by waiting: it joins the round, so
 // that the device finds it as soon as it is done with the one before. Where SplitRule says so, half of a block does
-// too. Records that yield come into a round through the WaitingRoom.
+// too. Records that yield come into a round through the LowPriorityQueue.
 //
 // Thread: one shard. Borrows device, table and options. Durability: `done` is called when the record's block and all
 // blocks with lower LSNs are durable.
@@ -117,12 +117,8 @@ class GroupCommitWriter {
   Lsn durable_lsn() const { return durable_lsn_; }
   // Queued or in flight.
   std::uint64_t pending_bytes() const { return pending_bytes_; }
-  // Volume::HasSpareTime. Thread: any.
-  bool has_spare_time() const { return has_spare_time_.load(std::memory_order_relaxed); }
-  std::uint64_t commits() const { return commits_; }
+  const DiskLoad& load() const { return load_; }
   std::uint64_t records() const { return records_; }
-  std::uint64_t bytes_written() const { return bytes_written_; }
-  std::chrono::nanoseconds writing_time() const { return writing_time_; }
   // Null: the stream has none.
   const Segment* OpenSegmentOf(Stream stream) const {
     const std::optional<std::uint32_t>& segment = lanes_[static_cast<std::size_t>(stream)].segment;
@@ -165,7 +161,7 @@ class GroupCommitWriter {
     WriteBuffers::Ref filling;
     RequestList filled;             // The records in `filling`.
     RequestList queue;              // What found no room there.
-    std::uint64_t queue_bytes = 0;  // Of its records, and of those in the waiting room, padded.
+    std::uint64_t queue_bytes = 0;  // Of its records, and of those in the low-priority queue, padded.
     bool has_impatient = false;     // Among both.
     bool wants_fresh = false;       // The block being filled does not fit into the rest of the segment.
     bool stalled = false;
@@ -177,6 +173,7 @@ class GroupCommitWriter {
     WriteBuffers::Ref buffer;
     std::uint64_t block = 0;  // Its number: see BlockAt().
     std::uint32_t segment = 0;
+    std::size_t bytes = 0;
     base::SteadyTime begun;
     int ticks = 0;         // Of the deadline timer.
     bool overdue = false;  // Given up. The segment is held until the write has ended.
@@ -265,7 +262,8 @@ class GroupCommitWriter {
   Hooks hooks_;
   WriteBuffers buffers_;
   std::array<Lane, kLaneCount> lanes_;
-  WaitingRoom waiting_room_{kLaneCount};
+  DiskLoad load_{clock_};
+  LowPriorityQueue low_priority_{&load_, kLaneCount};
   std::deque<Block> round_;  // In LSN order, without those that are handed out. Empty: idle.
   std::uint64_t blocks_finished_ = 0;
   std::vector<std::shared_ptr<WriteOperation>> overdue_;
@@ -286,12 +284,7 @@ class GroupCommitWriter {
   std::string read_only_reason_;
   bool fell_silent_ = false;
   std::uint64_t pending_bytes_ = 0;
-  std::atomic<bool> has_spare_time_{true};
-  std::uint64_t commits_ = 0;
   std::uint64_t records_ = 0;
-  std::uint64_t bytes_written_ = 0;
-  std::chrono::nanoseconds writing_time_{0};
-  base::SteadyTime last_written_{};
 
   async::SteadyTimer deadline_timer_;
   async::SteadyTimer cover_timer_;

@@ -73,7 +73,7 @@ void GroupCommitWriter::FailEverything(base::Errc code, const std::string& reaso
   for (Lane& lane : lanes_) {
     lists.push_back(std::move(lane.filled));
     lists.push_back(std::move(lane.queue));
-    lists.push_back(waiting_room_.TakeAll(NumberOf(lane)));
+    lists.push_back(low_priority_.TakeAll(NumberOf(lane)));
     lane.queue_bytes = 0;
     if (lane.filling) lane.filling->builder.Clear();
     lane.has_impatient = false;
@@ -98,7 +98,7 @@ void GroupCommitWriter::FailStalled(Lane& lane) {
   lane.wants_fresh = false;
   RequestList filled = std::move(lane.filled);
   RequestList queue = std::move(lane.queue);
-  RequestList waiting = waiting_room_.TakeAll(NumberOf(lane));
+  RequestList waiting = low_priority_.TakeAll(NumberOf(lane));
   lane.queue_bytes = 0;
   SetPendingBytes(pending_bytes_ - lane.filling->builder.padded_record_bytes());
   lane.filling->builder.Clear();
@@ -142,7 +142,7 @@ void GroupCommitWriter::OnDeadlineTick() {
 void GroupCommitWriter::ArmCoverTimer() {
   if (cover_armed_ || covering_ended_) return;
   cover_armed_ = true;
-  commits_at_cover_ = commits_;
+  commits_at_cover_ = load_.commits();
   cover_timer_.expires_after(options_->cover_after / 2);
   cover_timer_.async_wait([self = self_](boost::system::error_code ec) {
     if (!ec && *self != nullptr) (*self)->OnCoverTimer();
@@ -157,7 +157,7 @@ void GroupCommitWriter::EndCovering() {
 void GroupCommitWriter::OnCoverTimer() {
   cover_armed_ = false;
   if (covering_ended_ || covered_ || InFlight() || read_only_) return;
-  if (commits_ != commits_at_cover_) return ArmCoverTimer();
+  if (load_.commits() != commits_at_cover_) return ArmCoverTimer();
   StartRound(true);
 }
 

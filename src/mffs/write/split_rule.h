@@ -1,11 +1,11 @@
 // SplitRule: whether writers who come back after a commit are better written in two halves, one behind the other.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 
 #include "base/clock.h"
+#include "base/moving_average.h"
 
 namespace mffs {
 
@@ -18,6 +18,8 @@ namespace mffs {
 // Pure; thread: one. Times are those of the volume's clock: a clock that stands never splits.
 class SplitRule {
  public:
+  using Nanoseconds = std::chrono::duration<double, std::nano>;
+
   // `records` are about to be handed out.
   void HandingOut(std::size_t records, base::SteadyTime now) {
     records_ = records;
@@ -25,13 +27,15 @@ class SplitRule {
   }
   // Those who were woken by that have queued what they have.
   void WokenHadTheirTurn(base::SteadyTime now) {
-    if (records_ >= kRecordsMin / 2) Weigh(&cost_of_record_, (now - begun_) / static_cast<double>(records_));
+    if (records_ >= kRecordsMin / 2) {
+      const Nanoseconds cost = (now - begun_) / static_cast<double>(records_);
+      cost_of_record_ = base::MovingAverage(cost_of_record_, cost, kSamples);
+    }
     records_ = 0;
   }
-  // The write of a block of so many records has ended. The device came to it when it was done with the one before.
-  void Written(std::size_t records, base::SteadyTime begun, base::SteadyTime now) {
-    if (records >= kRecordsMin / 2) Weigh(&write_, now - std::max(begun, written_));
-    written_ = now;
+  // The write of a block of so many records has ended. `took` is its service time, from DiskLoad::Written().
+  void Written(std::size_t records, Nanoseconds took) {
+    if (records >= kRecordsMin / 2) write_ = base::MovingAverage(write_, took, kSamples);
   }
   // Of so many records, that are handed out or on their way.
   bool PaysOff(std::size_t records) const {
@@ -39,20 +43,13 @@ class SplitRule {
   }
 
  private:
-  using Nanoseconds = std::chrono::duration<double, std::nano>;
-
   static constexpr std::size_t kRecordsMin = 32;
-
-  // A moving average of about the last eight.
-  static void Weigh(Nanoseconds* average, Nanoseconds value) {
-    *average = average->count() == 0 ? value : *average * 0.875 + value * 0.125;
-  }
+  static constexpr int kSamples = 8;
 
   Nanoseconds cost_of_record_{0};
   Nanoseconds write_{0};
   base::SteadyTime begun_;
-  base::SteadyTime written_;  // The last one.
-  std::size_t records_ = 0;   // Being handed out.
+  std::size_t records_ = 0;  // Being handed out.
 };
 
 }  // namespace mffs

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "mffs/volume_testing.h"
+#include "mffs/write/disk_load.h"
 
 namespace mffs {
 namespace {
@@ -17,7 +18,7 @@ SplitRule After(std::chrono::nanoseconds a_record, std::chrono::nanoseconds a_wr
   SplitRule rule;
   base::SteadyTime now;
   for (int i = 0; i < 10; ++i) {
-    rule.Written(records, now, now + a_write);
+    rule.Written(records, a_write);
     now += a_write;
     rule.HandingOut(records, now);
     now += a_record * records;
@@ -50,14 +51,17 @@ TEST(SplitRule, FewRecordsAreNeverSplit) {
 
 TEST(SplitRule, FollowsADeviceThatBecomesSlow) {
   SplitRule rule = After(5us, 200us);
-  for (auto now = base::SteadyTime(1s); now < base::SteadyTime(1100ms); now += 5ms) rule.Written(64, now, now + 5ms);
+  for (int i = 0; i < 20; ++i) rule.Written(64, 5ms);
   EXPECT_FALSE(rule.PaysOff(64));
 }
 
 TEST(SplitRule, AWriteThatWaitsForTheOneBeforeDoesNotCountThat) {
   SplitRule rule = After(5us, 200us);
-  for (auto now = base::SteadyTime(1s); now < base::SteadyTime(1100ms); now += 200us) {
-    rule.Written(32, now - 200us, now + 200us);
+  base::SimClock clock;
+  DiskLoad load(&clock);
+  for (int i = 0; i < 500; ++i) {
+    clock.Advance(200us);
+    rule.Written(32, load.Written(32'000, clock.SteadyNow() - 400us));
   }
   EXPECT_TRUE(rule.PaysOff(64));
 }

@@ -16,40 +16,27 @@ LoadMeter::LoadMeter(const Node::Parts* parts) : parts_(parts), before_(TotalsNo
 LoadMeter::Totals LoadMeter::TotalsNow() const {
   timespec used{};
   ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
-  const mffs::VolumeStatus volume = parts_->volume->Status();
-  return {.disk = {parts_->world.clock->SteadyNow(), volume.commits, volume.writing_time},
+  return {.at = parts_->world.clock->SteadyNow(),
           .processor = std::chrono::seconds(used.tv_sec) + std::chrono::nanoseconds(used.tv_nsec),
-          .changes = parts_->log->Status().entries_committed,
-          .bytes_written = volume.bytes_written};
-}
-
-void LoadMeter::ReadDisk(const Totals& now) {
-  const std::chrono::duration<double> writing = now.disk.writing_time - before_.disk.writing_time;
-  if (writing.count() == 0) {
-    // It is idle, or in the middle of a very long write.
-    load_.disk_holds_up = load_.disk_holds_up && !parts_->volume->HasSpareTime();
-    return;
-  }
-  load_.disk_bytes_per_second =
-      static_cast<std::uint64_t>(static_cast<double>(now.bytes_written - before_.bytes_written) / writing.count());
-  load_.disk_holds_up = mffs::HoldsWritesUp(before_.disk, now.disk);
+          .changes = parts_->log->Status().entries_committed};
 }
 
 cluster::member::Load LoadMeter::Read() {
   const Totals now = TotalsNow();
-  const std::chrono::duration<double> passed = now.disk.at - before_.disk.at;
+  const std::chrono::duration<double> passed = now.at - before_.at;
   if (passed >= std::chrono::milliseconds(500)) {
     const double busy =
         (now.processor - before_.processor) / passed / std::max(std::thread::hardware_concurrency(), 1u);
     load_.busy_percent = static_cast<std::uint32_t>(std::lround(100 * std::min(busy, 1.0)));
     load_.changes_per_second =
         static_cast<std::uint64_t>(std::llround(static_cast<double>(now.changes - before_.changes) / passed.count()));
-    ReadDisk(now);
     before_ = now;
   }
-  const mffs::SpaceStatus space = parts_->volume->Status().space;
-  load_.volume_used_bytes = space.live_bytes;
-  load_.volume_bytes = space.capacity_bytes;
+  const mffs::VolumeStatus volume = parts_->volume->Status();
+  load_.disk_bytes_per_second = volume.write_bytes_per_second;
+  load_.disk_holds_up = volume.is_saturated;
+  load_.volume_used_bytes = volume.space.live_bytes;
+  load_.volume_bytes = volume.space.capacity_bytes;
   load_.overload = parts_->load_watch->LastingWarning().value_or("");
   load_.connections = 0;
   for (const char* const protocol : {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps"}) {

@@ -6,7 +6,6 @@
 
 #include "base/clock.h"
 #include "cluster/member/words.h"
-#include "mffs/write/disk_watch.h"
 #include "node/node.h"
 #include "store/mail_store.h"
 
@@ -22,13 +21,11 @@ class LoadMeter {
 
  private:
   struct Totals {
-    mffs::Writing disk;
+    base::SteadyTime at;
     std::chrono::nanoseconds processor{};
     std::uint64_t changes = 0;
-    std::uint64_t bytes_written = 0;
   };
   Totals TotalsNow() const;
-  void ReadDisk(const Totals& now);
 
   const Node::Parts* parts_;
   Totals before_;

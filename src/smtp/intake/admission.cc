@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "async/deadline.h"
+#include "base/moving_average.h"
 #include "base/scoped_count.h"
+#include "base/slow_thresholds.h"
 
 namespace smtp {
 namespace {
@@ -32,11 +34,6 @@ constexpr std::chrono::duration<double> kBacklogMost = std::chrono::minutes(15);
 constexpr double kSpaceBegin = 0.9;
 constexpr double kSpaceMost = 0.92;
 
-constexpr microseconds kBusyFrom = milliseconds(20);
-constexpr std::uint64_t kBusyFromTimesAlone = 3;
-constexpr microseconds kStallFrom = milliseconds(100);
-constexpr double kOverloadedFrom = 10;  // Times as much.
-constexpr int kSilentTicksMost = 10;
 // From half of its time on the queue gives suspect mail as much as normal mail: before that none comes in any more.
 constexpr double kSuspectWait = 0.25;
 constexpr double kSuspectWaitOfRepeated = 0.4;
@@ -45,7 +42,6 @@ constexpr double kUsualCopiesBytes = 32u << 10;
 constexpr std::uint64_t kPlaceBytes = 8u << 10;
 // So much of small mails makes a write of others longer by next to nothing. Nine in ten mails are small.
 constexpr std::uint64_t kSmallBytes = 16u << 10;
-constexpr std::uint64_t kBytesInAnyWrite = 48u << 10;
 constexpr std::uint64_t kBytesBesideAMail = 1u << 10;  // Its entry and its verdict.
 constexpr std::uint32_t kWaitingMost = 500;
 constexpr std::uint64_t kHeldBytesMost = 4u << 20;  // Hardly any spam is larger.
@@ -209,7 +205,8 @@ double Admission::RefusedOf(const MailToStore& mail, bool is_repeated) const {
 
 std::optional<Admission::Storing> Admission::GoAlong(const MailToStore& mail) {
   const std::uint64_t bytes = mail.bytes + kBytesBesideAMail;
-  if (mail.bytes > kSmallBytes || along_bytes_.load(kRelaxed) + bytes > kBytesInAnyWrite) return std::nullopt;
+  const bool fits = along_bytes_.load(kRelaxed) + bytes <= base::slow::kBytesInAnyWrite;
+  if (mail.bytes > kSmallBytes || !fits) return std::nullopt;
   along_bytes_.fetch_add(bytes, kRelaxed);
   Storing storing(this, 0, false);
   storing.along_bytes_ = bytes;
@@ -274,34 +271,35 @@ void Admission::End(const Storing& storing) {
   if (!storing.is_alone_) return;
   const std::uint64_t before = alone_us_.load(kRelaxed);
   // In the overload that follows a stall no mail is alone, so nothing would put the figure right.
-  const std::uint64_t usual_us = std::min(us, std::max<std::uint64_t>(kStallFrom.count(), 2 * before));
-  alone_us_.store(before == 0 ? usual_us : (before * 15 + usual_us) / 16, kRelaxed);
+  const std::uint64_t usual_us =
+      std::min(us, std::max<std::uint64_t>(microseconds(base::slow::kStoreStall).count(), 2 * before));
+  alone_us_.store(base::MovingAverage(before, usual_us, base::slow::kSamples), kRelaxed);
 }
 
 // ---- The node ----
 
-double Admission::DiskLoad() {
+double Admission::StoreLoad() {
   const std::uint64_t stored = stored_.exchange(0, kRelaxed);
   const std::uint64_t us = stored_us_.exchange(0, kRelaxed);
   silent_ticks_ = stored == 0 && storing_.load(kRelaxed) > 0 ? silent_ticks_ + 1 : 0;
   if (stored > 0) {
     storing_us_.store(us / stored, kRelaxed);
-  } else if (silent_ticks_ == 0 || silent_ticks_ > kSilentTicksMost) {
+  } else if (silent_ticks_ == 0 || silent_ticks_ > base::slow::kStoreSilence / Pressure::kTick) {
     // A disk that says nothing is no busy one, and refusing mail would not help it.
     storing_us_.store(0, kRelaxed);
   }
-  const std::uint64_t busy_from =
-      std::max<std::uint64_t>(kBusyFrom.count(), kBusyFromTimesAlone * alone_us_.load(kRelaxed));
+  const std::uint64_t busy_from = std::max<std::uint64_t>(microseconds(base::slow::kCommit).count(),
+                                                          base::slow::kStoreSlowerBy * alone_us_.load(kRelaxed));
   return static_cast<double>(storing_us_.load(kRelaxed)) / static_cast<double>(busy_from);
 }
 
 void Admission::Tick(const LoadReadings& readings) {
-  const double load = DiskLoad();
+  const double load = StoreLoad();
   const bool is_on = is_on_.load(kRelaxed);
   is_slow_.store(load > 1, kRelaxed);
   limit_.Tick(load, places_taken_.load(kRelaxed));
   if (ticks_of_waiting_.load(kRelaxed) > 0) ticks_of_waiting_.fetch_sub(1, kRelaxed);
-  disk_.Tick(load / kOverloadedFrom);
+  disk_.Tick(load / base::slow::kStoreOverloadedBy);
   processor_.Tick(readings.processor);
   memory_.Tick(readings.memory);
   const double receiving =

@@ -231,8 +231,8 @@ class Admission {
   std::optional<Storing> TakePlaces(const MailToStore& mail, bool has_waited);
   // The part that is refused of such mail, since the queue has too much of it.
   double RefusedOf(const MailToStore& mail, bool is_repeated) const;
-  // In parts of where the disk begins to be busy.
-  double DiskLoad();
+  // The average time to store a mail since the last tick, as a multiple of the time from which that counts as slow.
+  double StoreLoad();
   void End(const Storing& storing);
   filter::known::Minute Now() const { return filter::known::MinuteOf(clock_->WallNow()); }
 

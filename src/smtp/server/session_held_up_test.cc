@@ -245,8 +245,8 @@ TEST_F(HeldUpPartition, AMailboxThatWasFullIsAskedAboutAgain) {
 class PartitionBehind : public HeldUpPartition {
  protected:
   // Until what the leader has said is old, and a mail for alice has waited so long.
-  void Pass(std::chrono::milliseconds waited = gateway::HoldUps::kShortWait) {
-    bed_.Advance(gateway::HoldUps::kRemembered);
+  void Pass(std::chrono::milliseconds waited = base::slow::kMailLate) {
+    bed_.Advance(base::slow::kPartitionSlowFor);
     const int earlier = far_.stalled();
     replog::Body body = bed_.node().MakeBody("text");
     async::TaskGroup beside(bed_.node().executor(), "test");
@@ -272,7 +272,7 @@ class PartitionBehind : public HeldUpPartition {
 };
 
 TEST_F(PartitionBehind, IsNotAskedAgainForARecipientWithinAnHour) {
-  Pass(gateway::HoldUps::kShortWait - 1ms);
+  Pass(base::slow::kMailLate - 1ms);
   EXPECT_FALSE(Knows(kAlice));
   Pass();
   EXPECT_TRUE(Knows(kAlice));

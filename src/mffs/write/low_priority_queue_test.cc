@@ -1,4 +1,4 @@
-#include "mffs/write/waiting_room.h"
+#include "mffs/write/low_priority_queue.h"
 
 #include <algorithm>
 #include <deque>
@@ -23,7 +23,7 @@ struct Speed {
 };
 constexpr Speed kSlow{.flush = 1ms, .a_kib = 32us};  // 32 MB/s.
 
-class WaitingRoomTest : public ::testing::Test {
+class LowPriorityQueueTest : public ::testing::Test {
  protected:
   static constexpr std::size_t kLanes = 3;
 
@@ -31,67 +31,68 @@ class WaitingRoomTest : public ::testing::Test {
   void Learn(const Speed& speed, int writes = 100) {
     for (int i = 0; i < writes; ++i) {
       const std::size_t bytes = 4096 + random_.Below(256u << 10);
-      const base::SteadyTime begun = now_;
-      now_ += speed.For(bytes);
-      room_.Written(bytes, begun, now_);
+      const base::SteadyTime begun = clock_.SteadyNow();
+      clock_.Advance(std::chrono::duration_cast<std::chrono::microseconds>(speed.For(bytes)));
+      load_.Written(bytes, begun);
     }
   }
   void Add(std::size_t lane, std::size_t bytes) {
     bodies_.emplace_back(bytes, 'b');
     requests_.emplace_back(AppendRequest{.body = {bodies_.back()}});
-    room_.Add(lane, &requests_.back());
+    queue_.Add(lane, &requests_.back());
   }
   // The lanes of those that the next write takes with it.
   std::vector<std::size_t> LetIn() {
     std::vector<std::size_t> lanes;
-    room_.LetIn([&lanes](std::size_t lane, AppendRequest*) { lanes.push_back(lane); });
+    queue_.LetIn([&lanes](std::size_t lane, AppendRequest*) { lanes.push_back(lane); });
     return lanes;
   }
 
   base::Random random_{1};
-  base::SteadyTime now_{1s};
-  WaitingRoom room_{kLanes};
+  base::SimClock clock_;
+  DiskLoad load_{&clock_};
+  LowPriorityQueue queue_{&load_, kLanes};
   std::deque<std::string> bodies_;
   std::deque<AppendRequest> requests_;
 };
 
-TEST_F(WaitingRoomTest, IsNeededWhereALargeWriteTakesMuchLongerThanASmallOne) {
+TEST_F(LowPriorityQueueTest, IsNeededWhereALargeWriteTakesMuchLongerThanASmallOne) {
   struct Case {
     const char* what;
     Speed speed;
     bool is_needed;
   };
-  EXPECT_FALSE(room_.IsNeeded()) << "nothing was measured";
+  EXPECT_FALSE(queue_.IsNeeded()) << "nothing was measured";
   for (const Case& test :
        {Case{"a slow disk", kSlow, true}, Case{"a fast disk", {50us, 1us}, false},
         Case{"a rotating disk", {8ms, 7us}, false}, Case{"a slow flush", {30ms, 0ns}, false},
         Case{"a disk that became slow", kSlow, true}, Case{"a clock that stands", {0ns, 0ns}, false}}) {
     Learn(test.speed);
-    EXPECT_EQ(room_.IsNeeded(), test.is_needed) << test.what;
+    EXPECT_EQ(queue_.IsNeeded(), test.is_needed) << test.what;
   }
 }
 
-TEST_F(WaitingRoomTest, LetsInWhatIsWrittenInTwoMillisecondsButOneAtLeast) {
+TEST_F(LowPriorityQueueTest, LetsInWhatIsWrittenInTwoMillisecondsButOneAtLeast) {
   Learn(kSlow);
   for (int i = 0; i < 6; ++i) Add(0, 20'000);
   EXPECT_EQ(LetIn().size(), 3u);
   EXPECT_EQ(LetIn().size(), 3u);
-  EXPECT_TRUE(room_.empty());
+  EXPECT_TRUE(queue_.empty());
   for (int i = 0; i < 2; ++i) Add(0, 500'000);
   EXPECT_EQ(LetIn().size(), 1u);
   EXPECT_EQ(LetIn().size(), 1u);
   EXPECT_THAT(LetIn(), testing::IsEmpty());
 }
 
-TEST_F(WaitingRoomTest, NobodyNoticesWhatTakesAMillisecondOrNoLongerThanAFlush) {
-  EXPECT_GT(room_.BytesUnnoticed(), 1u << 30) << "nothing was measured";
+TEST_F(LowPriorityQueueTest, NobodyNoticesWhatTakesAMillisecondOrNoLongerThanAFlush) {
+  EXPECT_GT(load_.BytesUnnoticed(), 1u << 30) << "nothing was measured";
   Learn({50us, 32us});
-  EXPECT_NEAR(static_cast<double>(room_.BytesUnnoticed()), 32'000, 2'000);
+  EXPECT_NEAR(static_cast<double>(load_.BytesUnnoticed()), 32'000, 2'000);
   Learn({8ms, 8us}, 300);
-  EXPECT_NEAR(static_cast<double>(room_.BytesUnnoticed()), 1'024'000, 50'000);
+  EXPECT_NEAR(static_cast<double>(load_.BytesUnnoticed()), 1'024'000, 50'000);
 }
 
-TEST_F(WaitingRoomTest, ALaneWithMuchKeepsNoOtherWaiting) {
+TEST_F(LowPriorityQueueTest, ALaneWithMuchKeepsNoOtherWaiting) {
   Learn(kSlow);
   for (int i = 0; i < 9; ++i) Add(0, 300'000);
   Add(1, 300'000);
@@ -101,24 +102,24 @@ TEST_F(WaitingRoomTest, ALaneWithMuchKeepsNoOtherWaiting) {
   EXPECT_THAT(first, testing::UnorderedElementsAre(0, 1, 2));
 }
 
-TEST_F(WaitingRoomTest, LetsAllInWhenTheDeviceIsFastAgain) {
+TEST_F(LowPriorityQueueTest, LetsAllInWhenTheDeviceIsFastAgain) {
   Learn(kSlow);
   for (int i = 0; i < 20; ++i) Add(i % kLanes, 300'000);
   Learn({50us, 1us}, 200);
   EXPECT_EQ(LetIn().size(), 20u);
 }
 
-TEST_F(WaitingRoomTest, GivesAwayWhatWillNotBeWritten) {
+TEST_F(LowPriorityQueueTest, GivesAwayWhatWillNotBeWritten) {
   Learn(kSlow);
   Add(0, 10);
   Add(1, 10);
   Add(1, 10);
-  RequestList list = room_.TakeAll(1);
+  RequestList list = queue_.TakeAll(1);
   EXPECT_EQ(list.PopFront(), &requests_[1]);
   EXPECT_EQ(list.PopFront(), &requests_[2]);
   EXPECT_TRUE(list.empty());
   EXPECT_EQ(LetIn(), (std::vector<std::size_t>{0}));
-  EXPECT_TRUE(room_.empty());
+  EXPECT_TRUE(queue_.empty());
 }
 
 // A volume whose device ends a write when the test says so.
