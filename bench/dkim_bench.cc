@@ -15,7 +15,7 @@
 #include "filter/sender/dkim/dkim_signer.h"
 #include "filter/sender/dkim/dkim_verifier.h"
 #include "mail/header.h"
-#include "net/dns_rdata.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver.h"
 
 namespace {

@@ -5,7 +5,8 @@ include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 add_library(mffs STATIC
-  $<TARGET_OBJECTS:posthorn_base> $<TARGET_OBJECTS:posthorn_async> $<TARGET_OBJECTS:posthorn_mffs_device> $<TARGET_OBJECTS:posthorn_mffs>)
+  $<TARGET_OBJECTS:posthorn_base> $<TARGET_OBJECTS:posthorn_async> $<TARGET_OBJECTS:posthorn_mffs_device> $<TARGET_OBJECTS:posthorn_mffs>
+  $<TARGET_OBJECTS:posthorn_mffs_device_testing>)  # SimDevice is part of the interface, for the tests of other programs.
 set_target_properties(mffs PROPERTIES LINKER_LANGUAGE CXX)
 target_compile_features(mffs INTERFACE cxx_std_23)
 target_compile_definitions(mffs INTERFACE BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)

@@ -87,7 +87,7 @@ posthorn_e2e(mail_load incoming/mail_load_test.py)
 set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.
 add_executable(dkim_tool e2e/outgoing/dkim_tool.cc)
-target_link_libraries(dkim_tool PRIVATE posthorn_filter_sender)
+target_link_libraries(dkim_tool PRIVATE posthorn_net_testing posthorn_filter_sender)
 posthorn_precompile(dkim_tool cold)
 posthorn_e2e(dkim_peers outgoing/dkim_peers_test.py)
 set_tests_properties(e2e_dkim_peers PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;DKIM_TOOL=$<TARGET_FILE:dkim_tool>")

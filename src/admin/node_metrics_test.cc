@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "admin/metrics_page.h"
+#include "admin/metrics_page_testing.h"
 
 namespace admin {
 namespace {

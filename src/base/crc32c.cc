@@ -116,8 +116,4 @@ std::uint32_t JoinCrc32c(std::uint32_t first, std::uint32_t second, std::size_t 
   return Shift(first, second_bytes) ^ second;
 }
 
-std::uint32_t Crc32cOfZeroes(std::size_t bytes) {
-  return JoinCrc32c(0xffffffffu, 0xffffffffu, bytes);
-}
-
 }  // namespace base

@@ -22,7 +22,5 @@ std::uint32_t CopyWithCrc32c(std::byte* to, std::span<const std::byte> from, std
 
 // The checksum of A and B, one after the other, from that of A (with any seed) and that of B (with seed 0).
 std::uint32_t JoinCrc32c(std::uint32_t first, std::uint32_t second, std::size_t second_bytes);
-// With seed 0.
-std::uint32_t Crc32cOfZeroes(std::size_t bytes);
 
 }  // namespace base

@@ -47,7 +47,7 @@ TEST(Crc32c, JoinsWhatWasComputedApart) {
     const std::string_view second = std::string_view(text).substr(cut);
     EXPECT_EQ(JoinCrc32c(Crc32c(AsBytes(first), 77), Crc32c(AsBytes(second)), second.size()), Crc32c(AsBytes(text), 77))
         << cut;
-    EXPECT_EQ(Crc32cOfZeroes(cut), BitwiseCrc32c(std::string(cut, '\0'), 0)) << cut;
+    EXPECT_EQ(JoinCrc32c(0xffffffffu, 0xffffffffu, cut), BitwiseCrc32c(std::string(cut, '\0'), 0)) << cut;
   }
 }
 

@@ -1,6 +1,5 @@
 #include "net/dns_rdata.h"
 
-#include <algorithm>
 #include <array>
 
 #include <arpa/inet.h>
@@ -14,12 +13,9 @@ namespace {
 
 constexpr std::size_t kLabelBytesMax = 63;  // RFC 1035 §2.3.4.
 constexpr std::size_t kNameBytesMax = 255;  // With the length of each label and the root's.
-constexpr std::size_t kTextBytesMax = 255;  // RFC 1035 §3.3: of one string of a TXT record.
 
 bool IsHostByte(char c);
 std::uint16_t ReadNumber(base::Decoder* in);
-void AppendNumber(std::uint16_t number, std::string* out);
-void AppendName(std::string_view name, std::string* out);
 std::optional<std::string> ReadHostName(base::Decoder* in);
 
 }  // namespace
@@ -76,37 +72,6 @@ std::optional<std::string> ParseIp(DnsType type, std::string_view rdata) {
   return std::string(text.data());
 }
 
-std::string EncodeMx(const MxRecord& record) {
-  std::string out;
-  AppendNumber(record.preference, &out);
-  AppendName(record.exchange, &out);
-  return out;
-}
-
-std::string EncodeSrv(const SrvRecord& record) {
-  std::string out;
-  for (const std::uint16_t number : {record.priority, record.weight, record.port}) AppendNumber(number, &out);
-  AppendName(record.target, &out);
-  return out;
-}
-
-std::string EncodePtr(std::string_view host) {
-  std::string out;
-  AppendName(host, &out);
-  return out;
-}
-
-std::string EncodeTxt(std::string_view text) {
-  std::string out;
-  do {
-    const std::string_view part = text.substr(0, kTextBytesMax);
-    out.push_back(static_cast<char>(part.size()));
-    out.append(part);
-    text.remove_prefix(part.size());
-  } while (!text.empty());
-  return out;
-}
-
 std::string EncodeIp(std::string_view ip) {
   const bool is_v6 = ip.contains(':');
   std::string out(is_v6 ? sizeof(in6_addr) : sizeof(in_addr), '\0');
@@ -124,22 +89,6 @@ bool IsHostByte(char c) {
 std::uint16_t ReadNumber(base::Decoder* in) {
   const std::uint8_t high = in->U8();
   return static_cast<std::uint16_t>(high << 8U | in->U8());
-}
-
-void AppendNumber(std::uint16_t number, std::string* out) {
-  out->push_back(static_cast<char>(number >> 8U));
-  out->push_back(static_cast<char>(number & 0xffU));
-}
-
-void AppendName(std::string_view name, std::string* out) {
-  while (!name.empty()) {
-    const std::string_view label = name.substr(0, name.find('.'));
-    CHECK(!label.empty() && label.size() <= kLabelBytesMax);
-    out->push_back(static_cast<char>(label.size()));
-    out->append(label);
-    name.remove_prefix(std::min(name.size(), label.size() + 1));
-  }
-  out->push_back('\0');
 }
 
 // A name up to the root's empty label. A pointer (RFC 1035 §4.1.4) reads as a label too long: the resolver has

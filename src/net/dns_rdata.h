@@ -44,12 +44,7 @@ std::optional<std::string> ParseTxt(std::string_view rdata);
 // check of IPv4 addresses.
 std::optional<std::string> ParseIp(DnsType type, std::string_view rdata);
 
-// For tests and scripted answers: the RDATA of what those above read. `ip` is an address, `exchange`, `target` and
-// `host` are names.
-std::string EncodeMx(const MxRecord& record);
-std::string EncodeSrv(const SrvRecord& record);
-std::string EncodePtr(std::string_view host);
-std::string EncodeTxt(std::string_view text);
+// The RDATA of an A or AAAA record. `ip` must be an address.
 std::string EncodeIp(std::string_view ip);
 
 }  // namespace net

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "net/dns_rdata.h"
+#include "net/dns_rdata_testing.h"
 #include "net/tlsa_record.h"
 
 namespace {

@@ -9,6 +9,7 @@
 #include <boost/asio/ip/udp.hpp>
 
 #include "async/asio.h"
+#include "net/dns_rdata_testing.h"
 #include "net/dns_signer_testing.h"
 #include "net/resolver_testing.h"
 

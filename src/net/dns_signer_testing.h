@@ -14,6 +14,7 @@
 #include "base/base64.h"
 #include "base/bytes.h"
 #include "base/check.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace net {

@@ -14,7 +14,7 @@
 #include "async/asio.h"
 #include "async/deadline.h"
 #include "async/notifier.h"
-#include "net/dns_rdata.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver.h"
 
 namespace net {

@@ -20,14 +20,6 @@ std::optional<TlsaRecord> ParseTlsa(std::string_view rdata) {
                     .data = std::string(rdata.substr(kNumbersBytes))};
 }
 
-std::string EncodeTlsa(const TlsaRecord& record) {
-  std::string rdata;
-  for (const std::uint8_t number : {record.usage, record.selector, record.matching}) {
-    rdata.push_back(static_cast<char>(number));
-  }
-  return rdata + record.data;
-}
-
 std::string ToText(const TlsaRecord& record) {
   return fmt::format("{} {} {} {}", record.usage, record.selector, record.matching,
                      base::ToHex(base::AsBytes(record.data)));

@@ -22,7 +22,6 @@ struct TlsaRecord {
 
 // Nothing when the record is cut off or has no data.
 std::optional<TlsaRecord> ParseTlsa(std::string_view rdata);
-std::string EncodeTlsa(const TlsaRecord& record);
 // "3 1 1 8cb0...", as a zone file has it.
 std::string ToText(const TlsaRecord& record);
 

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "net/dns_rdata_testing.h"
+
 namespace net {
 namespace {
 

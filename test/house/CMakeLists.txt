@@ -29,6 +29,7 @@ function(house_program_test name)
 endfunction()
 house_program_test(man)
 house_program_test(systemd)
+house_program_test(no_test_code)
 
 if(POSTHORN_PROFILE STREQUAL "use" AND NOT POSTHORN_SANITIZE)
   house_program_test(profile)

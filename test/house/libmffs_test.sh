@@ -14,6 +14,8 @@ fail() {
 
 cmake --install "$build" --component mffs --prefix "$scratch/prefix" >/dev/null
 ! grep -rqF "$PWD" "$scratch/prefix/lib/cmake" || fail "the CMake package names the checkout"
+symbols=$(nm --demangle --defined-only "$scratch"/prefix/lib*/libmffs.a)
+grep -q ' T mffs::SimDevice::CutPowerNow' <<<"$symbols" || fail "the library lacks the simulated device"
 # Copied, so that no header is found by way of the checkout.
 cp -r examples/mffs_example "$scratch/project"
 cmake -S "$scratch/project" -B "$scratch/build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER="$compiler" \

@@ -3,7 +3,7 @@ file(GLOB whole_node_test_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/
 add_executable(whole_node_test ${whole_node_test_sources})
 posthorn_compile_in_pieces(whole_node_test ${whole_node_test_sources})
 target_include_directories(whole_node_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
-target_link_libraries(whole_node_test PRIVATE posthorn_app GTest::gtest GTest::gmock GTest::gtest_main)
+target_link_libraries(whole_node_test PRIVATE posthorn_app_testing posthorn_app GTest::gtest GTest::gmock GTest::gtest_main)
 posthorn_precompile(whole_node_test tests)
 posthorn_test(whole_node_test $<TARGET_FILE:whole_node_test>)
 set_tests_properties(whole_node_test PROPERTIES LABELS sim TIMEOUT 600)

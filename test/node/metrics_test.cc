@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "admin/metrics_page.h"
+#include "admin/metrics_page_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"
 

@@ -14,6 +14,7 @@
 
 #include "deliver/signing/key_ring_testing.h"
 #include "filter/sender/dkim/signature_testing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/dns_server_testing.h"
 #include "node/client.h"
 #include "node/node_rig.h"

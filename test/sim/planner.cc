@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "cluster/map/membership.h"
+#include "cluster/map/membership_testing.h"
 
 namespace sim {
 

@@ -1,11 +1,10 @@
-#include "cluster/map/membership.h"
-
 #include <algorithm>
 #include <set>
 
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "cluster/map/membership_testing.h"
 
 namespace cluster::map {
 namespace {

@@ -5,6 +5,7 @@
 
 #include "deliver/remote/remote_testing.h"
 #include "deliver/tls_policy/policy_testing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/tlsa_record.h"
 
 namespace deliver {

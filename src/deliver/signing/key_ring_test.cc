@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "deliver/signing/key_ring_testing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 #include "store/testing.h"
 

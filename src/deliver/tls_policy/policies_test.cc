@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "deliver/tls_policy/policy_testing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/tlsa_record.h"
 
 namespace deliver::tls_policy {

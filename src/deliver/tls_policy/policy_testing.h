@@ -7,6 +7,7 @@
 #include "async/testing.h"
 #include "base/metrics.h"
 #include "deliver/tls_policy/policies.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace deliver::tls_policy {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "net/dns_rdata.h"
+#include "net/dns_rdata_testing.h"
 
 namespace deliver::tls_policy {
 namespace {

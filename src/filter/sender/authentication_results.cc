@@ -131,10 +131,6 @@ std::string WriteResults(const AuthenticationResults& results) {
   return text.Take();
 }
 
-std::string WriteResultsOnOneLine(const AuthenticationResults& results) {
-  return mail::Unfold(std::string_view(WriteResults(results)).substr(kField.size() + 1));
-}
-
 Result<AuthenticationResults> ParseResults(std::string_view body) {
   mail::Lexer in(body);
   in.SkipSpace();

@@ -56,8 +56,6 @@ void Add(const ArcResult& chain, AuthenticationResults* results);
 // The whole field with its name, folded, with CRLF at its end. Bytes of strangers are quoted, and control characters
 // become spaces, so that no value can end the field or stand for another.
 std::string WriteResults(const AuthenticationResults& results);
-// The same on one line without the field's name, as it goes into an ARC set (RFC 8617 §4.1.1).
-std::string WriteResultsOnOneLine(const AuthenticationResults& results);
 
 // Reads a field's body, folded as it is. For fields of a server that we trust. Errors: kInvalid.
 base::Result<AuthenticationResults> ParseResults(std::string_view body);

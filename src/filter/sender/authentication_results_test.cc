@@ -4,9 +4,16 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "mail/header.h"
 
 namespace filter::sender {
 namespace {
+
+// The field's body, unfolded.
+std::string WriteResultsOnOneLine(const AuthenticationResults& results) {
+  const std::string field = WriteResults(results);
+  return mail::Unfold(std::string_view(field).substr(field.find(':') + 1));
+}
 
 using Entry = AuthenticationResults::Entry;
 

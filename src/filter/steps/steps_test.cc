@@ -9,6 +9,7 @@
 #include "filter/steps/dns_steps.h"
 #include "filter/steps/header_step.h"
 #include "filter/testing.h"
+#include "net/dns_rdata_testing.h"
 
 namespace filter {
 namespace {

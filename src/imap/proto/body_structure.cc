@@ -161,12 +161,6 @@ std::size_t ShownChildren(const mail::MimePart& part) {
 
 }  // namespace
 
-void AppendEnvelope(std::string& out, const mail::EnvelopeFields& envelope) {
-  EnvelopeWriter writer(&envelope);
-  while (writer.Step(out)) {
-  }
-}
-
 bool EnvelopeWriter::Step(std::string& out) {
   using Fields = mail::EnvelopeFields;
   static constexpr std::variant<std::optional<std::string> Fields::*, std::vector<mail::ListedAddress> Fields::*>

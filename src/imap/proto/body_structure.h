@@ -11,9 +11,7 @@
 
 namespace imap {
 
-void AppendEnvelope(std::string& out, const mail::EnvelopeFields& envelope);
-
-// The same step by step, for a caller that must not compute for long in one go. Borrows the fields.
+// Writes an ENVELOPE step by step, for a caller that must not compute for long in one go. Borrows the fields.
 class EnvelopeWriter {
  public:
   explicit EnvelopeWriter(const mail::EnvelopeFields* envelope) : envelope_(envelope) {}

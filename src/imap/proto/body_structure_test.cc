@@ -5,6 +5,12 @@
 namespace imap {
 namespace {
 
+void AppendEnvelope(std::string& out, const mail::EnvelopeFields& envelope) {
+  EnvelopeWriter writer(&envelope);
+  while (writer.Step(out)) {
+  }
+}
+
 std::string Structure(std::string_view message, bool extended) {
   const mail::MimePart root = mail::ScanMime(message);
   std::string out;

@@ -1,6 +1,5 @@
 #include "node/config/config_page.h"
 
-#include <algorithm>
 #include <vector>
 
 #include <fmt/format.h>
@@ -40,18 +39,6 @@ struct KindText {
   std::string operator()(std::vector<std::uint64_t> NodeConfig::*) const { return "list of numbers"; }
 };
 
-// "smtp" of "smtp.listen"; empty of "hostname".
-std::string_view TableOf(const ConfigKey& key) {
-  const std::size_t dot = key.name.find('.');
-  return dot == std::string_view::npos ? std::string_view() : key.name.substr(0, dot);
-}
-
-std::string RowOf(const ConfigKey& key) {
-  const bool reloads = key.takes_effect == ConfigKey::TakesEffect::kReload;
-  return fmt::format("| `{}` | {} | `{}` | {} | {} |\n", key.name, KindOf(key), DefaultOf(key),
-                     reloads ? "reload" : "restart", key.meaning);
-}
-
 }  // namespace
 
 std::string KindOf(const ConfigKey& key) {
@@ -61,23 +48,6 @@ std::string KindOf(const ConfigKey& key) {
 
 std::string DefaultOf(const ConfigKey& key) {
   return std::visit(DefaultText{NodeConfig{}, key.form}, key.member);
-}
-
-std::string KeyTables() {
-  std::vector<std::string_view> tables;
-  for (const ConfigKey& key : ConfigKeys()) tables.push_back(TableOf(key));
-  std::ranges::sort(tables);
-  tables.erase(std::ranges::unique(tables).begin(), tables.end());
-  std::string page;
-  for (const std::string_view table : tables) {
-    page += table.empty() ? std::string("### Top level") : fmt::format("### [{}]", table);
-    page += "\n\n| Key | Type | Default | Applied by | Meaning |\n| --- | --- | --- | --- | --- |\n";
-    for (const ConfigKey& key : ConfigKeys()) {
-      if (TableOf(key) == table) page += RowOf(key);
-    }
-    page += "\n";
-  }
-  return page;
 }
 
 }  // namespace node

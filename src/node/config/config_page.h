@@ -10,7 +10,5 @@ namespace node {
 // "list of texts", and the value when nothing is set: "[]".
 std::string KindOf(const ConfigKey& key);
 std::string DefaultOf(const ConfigKey& key);
-// All keys, a table for each of the file's: what `make docs` writes into docs/reference/configuration.md.
-std::string KeyTables();
 
 }  // namespace node

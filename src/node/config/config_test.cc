@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "node/config/config_page.h"
+#include "node/config/config_page_testing.h"
 
 namespace node {
 namespace {

@@ -8,6 +8,7 @@
 #include "async/testing.h"
 #include "base/hex.h"
 #include "filter/sender/keys/key_signing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 #include "net/self_signed.h"
 #include "net/tlsa_record.h"

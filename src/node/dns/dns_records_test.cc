@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "net/dns_rdata.h"
+#include "net/dns_rdata_testing.h"
 
 namespace node {
 namespace {

@@ -19,6 +19,7 @@
 #include "filter/sender/dkim/dkim_signer.h"
 #include "filter/sender/dkim/dkim_verifier.h"
 #include "mail/header.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace {

@@ -3,7 +3,7 @@ add_executable(copies_test checked_copies_test.cc mail_copies_test.cc mail_troub
   ${CMAKE_SOURCE_DIR}/src/cluster/replica/replica_rig_test.cc)
 set_target_properties(copies_test PROPERTIES UNITY_BUILD OFF RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
 target_include_directories(copies_test PRIVATE ${CMAKE_SOURCE_DIR}/test)
-target_link_libraries(copies_test PRIVATE posthorn_cluster_replica posthorn_gateway posthorn_salvage GTest::gtest
+target_link_libraries(copies_test PRIVATE posthorn_salvage_testing posthorn_cluster_replica posthorn_gateway posthorn_salvage GTest::gtest
   GTest::gtest_main)
 posthorn_precompile(copies_test tests)
 posthorn_uses_raft_engine(copies_test)

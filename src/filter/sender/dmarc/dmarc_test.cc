@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace filter::sender {

@@ -10,6 +10,7 @@
 
 #include "async/testing.h"
 #include "filter/sender/spf/spf.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace filter::sender {

@@ -6,6 +6,7 @@
 #include "async/testing.h"
 #include "base/random.h"
 #include "filter/sender/spf/spf_evaluation.h"
+#include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
 
 namespace filter::sender {

@@ -1,10 +1,9 @@
-#include "mffs/device/sim_cut.h"
-
 #include <array>
 #include <cstring>
 #include <functional>
 
 #include "base/check.h"
+#include "mffs/device/sim_cut.h"
 
 namespace mffs {
 namespace {

@@ -1,4 +1,4 @@
-#include "admin/metrics_page.h"
+#include "admin/metrics_page_testing.h"
 
 #include <fmt/format.h>
 

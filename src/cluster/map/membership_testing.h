@@ -1,4 +1,4 @@
-// What a partition's leader changes next, so that its group comes to lie where the user map says.
+// For simulations: what a partition's leader changes next, so that its group comes to lie where the user map says.
 #pragma once
 
 #include <cstdint>

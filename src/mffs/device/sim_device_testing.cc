@@ -1,5 +1,3 @@
-#include "mffs/device/sim_device.h"
-
 #include <algorithm>
 #include <cstring>
 #include <utility>
@@ -9,6 +7,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "mffs/device/device_request.h"
+#include "mffs/device/sim_device.h"
 
 namespace mffs {
 namespace {

@@ -1,10 +1,9 @@
-#include "net/memory_connection.h"
-
 #include <algorithm>
 #include <array>
 
 #include "async/notifier.h"
 #include "base/check.h"
+#include "net/memory_connection.h"
 
 namespace net {
 

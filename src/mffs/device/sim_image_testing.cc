@@ -1,9 +1,8 @@
-#include "mffs/device/sim_image.h"
-
 #include <algorithm>
 #include <cstring>
 
 #include "base/check.h"
+#include "mffs/device/sim_image.h"
 
 namespace mffs {
 namespace {

@@ -1,4 +1,4 @@
-#include "cluster/map/membership.h"
+#include "cluster/map/membership_testing.h"
 
 #include <algorithm>
 
