@@ -164,26 +164,16 @@ std::optional<base::WallTime> Scheduler::NextDue() const {
 
 std::size_t Scheduler::NextHeap(Lane lane) const {
   const LaneState& state = lanes_[static_cast<std::size_t>(lane)];
-  std::size_t next = kHeaps;
-  std::uint64_t least = 0;
-  for (std::size_t heap = 0; heap < kHeaps; ++heap) {
-    if (state.ready[heap].empty() || !MayClaim(lane, heap)) continue;
-    const std::uint64_t after = state.shares.AfterTurn(heap, StrideOf(heap, IsOld(state, heap)));
-    if (next != kHeaps && after >= least) continue;
-    next = heap;
-    least = after;
-  }
-  return next;
+  return state.shares.Next(
+      kHeaps, [&](std::size_t heap) { return !state.ready[heap].empty() && MayClaim(lane, heap); },
+      [&](std::size_t heap) { return StrideOf(heap, IsOld(state, heap)); });
 }
 
 // The lane's turns cannot decide: a class has used them up with mail for other destinations, which waits for nothing.
 std::size_t Scheduler::TakeTurnAt(Destination* destination) {
   const auto stride = [&](std::size_t heap) { return StrideOf(heap, IsOld(*destination->listed[heap])); };
-  const auto after = [&](std::size_t heap) { return destination->shares.AfterTurn(heap, stride(heap)); };
-  std::size_t next = kHeaps;
-  for (std::size_t heap = 0; heap < kHeaps; ++heap) {
-    if (destination->listed[heap].has_value() && (next == kHeaps || after(heap) < after(next))) next = heap;
-  }
+  const auto is_waiting = [&](std::size_t heap) { return destination->listed[heap].has_value(); };
+  const std::size_t next = destination->shares.Next(kHeaps, is_waiting, stride);
   destination->shares.TakeTurn(next, stride(next));
   return next;
 }
@@ -192,9 +182,8 @@ bool Scheduler::IsOld(const LaneState& state, std::size_t heap) const {
   return !state.ready[heap].empty() && IsOld(state.ready[heap].begin()->first);
 }
 
-// Half of the time is left to serve what has become old.
 bool Scheduler::IsOld(base::WallTime due) const {
-  return now_ - due >= served_within_ / 2;
+  return IsOldAfter(now_ - due, served_within_);
 }
 
 // Where something may not be claimed a claim is under way, and whoever ends it looks for more.

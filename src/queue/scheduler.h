@@ -57,6 +57,11 @@ class Scheduler {
     return recipients >= kLargeRecipients || (recipients > 1 && recipients * mail_bytes > kLargeBytes);
   }
 
+  // Old mail stops yielding to other mail, which leaves half of `served_within` to deliver it.
+  static constexpr bool IsOldAfter(std::chrono::microseconds waited, std::chrono::seconds served_within) {
+    return waited >= served_within / 2;
+  }
+
   explicit Scheduler(DestinationLimits limits, std::chrono::seconds served_within = std::chrono::hours(4))
       : limits_(limits), served_within_(served_within) {}
 

@@ -23,10 +23,8 @@ TEST(Shares, EachKindThatAlwaysWaitsHasItsPart) {
   Shares shares;
   std::array<std::uint32_t, 4> turns{};
   for (int turn = 0; turn < 53'000; ++turn) {
-    std::size_t next = 0;
-    for (std::size_t kind = 1; kind < kStrides.size(); ++kind) {
-      if (shares.AfterTurn(kind, kStrides[kind]) < shares.AfterTurn(next, kStrides[next])) next = kind;
-    }
+    const std::size_t next = shares.Next(
+        kStrides.size(), [](std::size_t) { return true; }, [&](std::size_t kind) { return kStrides[kind]; });
     shares.TakeTurn(next, kStrides[next]);
     turns[next] += 1;
   }

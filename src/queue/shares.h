@@ -21,6 +21,20 @@ class Shares {
   void Begin(std::size_t kind) { at_[kind] = std::max(at_[kind], now_); }
   // How far on the kind would stand after a turn: the least has the next one.
   std::uint64_t AfterTurn(std::size_t kind, std::uint32_t stride) const { return BeforeTurn(kind, stride) + stride; }
+  // Which of the first `kinds` has the next turn; `kinds` if none is waiting. Of equal ones it is the first.
+  template <class IsWaiting, class StrideOf>
+  std::size_t Next(std::size_t kinds, IsWaiting is_waiting, StrideOf stride_of) const {
+    std::size_t next = kinds;
+    std::uint64_t least = 0;
+    for (std::size_t kind = 0; kind < kinds; ++kind) {
+      if (!is_waiting(kind)) continue;
+      const std::uint64_t after = AfterTurn(kind, stride_of(kind));
+      if (next != kinds && after >= least) continue;
+      next = kind;
+      least = after;
+    }
+    return next;
+  }
   void TakeTurn(std::size_t kind, std::uint32_t stride) {
     const std::uint64_t before = BeforeTurn(kind, stride);
     now_ = std::max(now_, before);

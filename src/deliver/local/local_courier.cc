@@ -362,11 +362,11 @@ async::Task<base::Result<replog::Body>> LocalCourier::CopyBody(const queue::Clai
   co_return co_await writer.Finish();
 }
 
-// What is small goes along with any write. Half of the time is left to serve what has become old.
+// What is small goes along with any write.
 bool LocalCourier::MayWait(const queue::Claim& claim) const {
   const bool is_small = claim.body.size_bytes * claim.recipients.size() <= base::slow::kBytesInAnyWrite;
   return await_spare_time_ && mail::IsParked(claim.cls) && !is_small &&
-         clock_->WallNow() - claim.queued_at < queue_->served_within() / 2;
+         !queue::Scheduler::IsOldAfter(clock_->WallNow() - claim.queued_at, queue_->served_within());
 }
 
 }  // namespace deliver

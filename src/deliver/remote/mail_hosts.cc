@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "async/deadline.h"
+#include "async/outcome.h"
 #include "async/side_by_side.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
@@ -22,6 +23,7 @@ using base::Result;
 using net::DnsAnswer;
 using net::DnsType;
 using std::chrono::steady_clock;
+using PendingAnswer = async::Outcome<Result<DnsAnswer>>;
 
 // A host that the DNS names for the domain.
 struct Candidate {
@@ -54,7 +56,7 @@ class Search {
   void DropOwnNames();
   async::Task<void> FindAddresses();
   async::Task<Pool> AskPool(std::span<const Candidate> candidates);
-  void TakeHost(const std::string& name, std::span<const DnsType> types, std::span<const Result<DnsAnswer>> answers,
+  void TakeHost(const std::string& name, std::span<const DnsType> types, std::span<const PendingAnswer> answers,
                 Pool* pool);
   void PassOver(std::string why);
   void AddPool(std::vector<MailHost> pool);
@@ -189,10 +191,6 @@ async::Task<void> Search::FindAddresses() {
   }
 }
 
-async::Task<void> Fill(async::Task<Result<DnsAnswer>> question, Result<DnsAnswer>* answer) {
-  *answer = co_await std::move(question);
-}
-
 // A few hosts at a time, all families of each.
 async::Task<Pool> Search::AskPool(std::span<const Candidate> candidates) {
   const std::span<const DnsType> types = AddressTypes(options_->ip_versions);
@@ -200,10 +198,12 @@ async::Task<Pool> Search::AskPool(std::span<const Candidate> candidates) {
   while (!candidates.empty() && pool.addresses.size() < options_->addresses_max) {
     const auto some = candidates.first(std::min(candidates.size(), options_->hosts_at_once));
     candidates = candidates.subspan(some.size());
-    std::vector<Result<DnsAnswer>> answers(some.size() * types.size());
+    std::vector<PendingAnswer> answers(some.size() * types.size());
     std::vector<async::Task<void>> questions;
     for (const Candidate& candidate : some) {
-      for (const DnsType type : types) questions.push_back(Fill(Ask(candidate.name, type), &answers[questions.size()]));
+      for (const DnsType type : types) {
+        questions.push_back(async::RunInto(Ask(candidate.name, type), &answers[questions.size()]));
+      }
     }
     co_await async::SideBySide(std::move(questions));
     for (std::size_t i = 0; i < some.size(); ++i) {
@@ -214,26 +214,27 @@ async::Task<Pool> Search::AskPool(std::span<const Candidate> candidates) {
 }
 
 // `answers`: to the questions for these types of the host.
-void Search::TakeHost(const std::string& name, std::span<const DnsType> types,
-                      std::span<const Result<DnsAnswer>> answers, Pool* pool) {
+void Search::TakeHost(const std::string& name, std::span<const DnsType> types, std::span<const PendingAnswer> answers,
+                      Pool* pool) {
   std::vector<MailHost> found;
   bool is_alias = false;
   bool is_missing = false;
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    if (!answers[i].has_value()) {
+    const Result<DnsAnswer>& answer = *answers[i];
+    if (!answer.has_value()) {
       is_missing = true;
       continue;
     }
-    is_alias = is_alias || answers[i]->is_alias();
-    for (const std::string& rdata : answers[i]->records) {
+    is_alias = is_alias || answer->is_alias();
+    for (const std::string& rdata : answer->records) {
       auto ip = net::ParseIp(types[i], rdata);
       if (!ip.has_value()) continue;
       pool->is_own = pool->is_own || IsOwn(*ip, *options_);
       found.push_back({.name = name,
                        .ip = *std::move(ip),
                        .port = options_->port,
-                       .is_secure = mx_is_secure_ && answers[i]->is_secure,
-                       .target = answers[i]->target});
+                       .is_secure = mx_is_secure_ && answer->is_secure,
+                       .target = answer->target});
     }
   }
   if (is_alias && !is_implicit_ && !options_->takes_aliases) {
