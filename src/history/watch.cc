@@ -19,15 +19,13 @@ void Watch::AddEvent(Event event, std::string_view header, Entry entry) {
 }
 
 void MailboxWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
-  const std::string header = std::exchange(header_, {});
   if (history_->Wants(entry.partition, entry.index)) {
-    if (auto event = EventOfMailboxEntry(entry); event.has_value()) AddEvent(*std::move(event), header);
+    if (auto event = EventOfMailboxEntry(entry); event.has_value()) AddEvent(*std::move(event), entry.mail_header);
   }
   machine_->Apply(entry, std::move(done));
 }
 
 void QueueWatch::Apply(const replog::EntryView& entry, std::function<void(base::Result<std::string>)> done) {
-  const std::string header = std::exchange(header_, {});
   if (!history_->Wants(entry.partition, entry.index)) {
     machine_->Apply(entry, std::move(done));
     return;
@@ -38,8 +36,8 @@ void QueueWatch::Apply(const replog::EntryView& entry, std::function<void(base::
   // The mail may have left the queue just before: then nothing is done to it.
   const bool is_idle = control != nullptr && !queue_->Contains({entry.partition, control->mail});
   if (event.has_value() && !is_idle)
-    AddEvent(*std::move(event), header, notice.has_value() ? Entry::kGoesOn : Entry::kEnds);
-  if (notice.has_value()) AddEvent(*std::move(notice), header);
+    AddEvent(*std::move(event), entry.mail_header, notice.has_value() ? Entry::kGoesOn : Entry::kEnds);
+  if (notice.has_value()) AddEvent(*std::move(notice), entry.mail_header);
   machine_->Apply(entry, std::move(done));
 }
 

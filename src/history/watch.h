@@ -10,14 +10,13 @@
 
 #include "history/history.h"
 #include "queue/mail_queue.h"
-#include "replog/header_observer.h"
 #include "replog/state_machine.h"
 
 namespace history {
 
 // Thread: the log's shard. Borrows the state machine and the history, which outlive it. Passes everything on; a
 // snapshot is told as written only when the events of all entries that it covers are durable, or counted as lost.
-class Watch : public replog::StateMachine, public replog::HeaderObserver {
+class Watch : public replog::StateMachine {
  public:
   Watch(replog::StateMachine* machine, History* history) : machine_(machine), history_(history) {}
 
@@ -57,15 +56,12 @@ class Watch : public replog::StateMachine, public replog::HeaderObserver {
   }
   async::Task<base::Result<>> Recovered() override { return machine_->Recovered(); }
 
-  void ObserveHeader(std::string header) override { header_ = std::move(header); }
-
  protected:
   // Gives an arrival the headline of `header`.
   void AddEvent(Event event, std::string_view header, Entry entry = Entry::kEnds);
 
   replog::StateMachine* machine_;
   History* history_;
-  std::string header_;  // Of the mail whose entry is applied next; each Apply() takes it.
 };
 
 class MailboxWatch final : public Watch {

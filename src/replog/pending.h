@@ -28,7 +28,7 @@ struct Pending {
   Until until = Until::kCommitted;
   std::string head;
   std::string extent_table;
-  std::string mail_header;  // For a HeaderObserver: the mail's buffers may be gone by the time it is applied.
+  std::string mail_header;  // For EntryView: the mail's buffers may be gone by the time it is applied.
   BodyRef body;
   std::shared_ptr<OpenBody> parts;  // Of the mail, until the entry is committed.
   bool durable = false;

@@ -8,7 +8,6 @@
 #include "base/log.h"
 #include "mail/header.h"
 #include "replog/body_state.h"
-#include "replog/header_observer.h"
 
 namespace replog {
 namespace {
@@ -326,15 +325,16 @@ void Proposals::Apply(Pending* pending) {
     Complete(pending, Committed{pending->epoch, pending->index, {}, {}});
     return;
   }
+  const std::string mail_header = std::move(pending->mail_header);
   EntryView entry{.partition = partition->id,
                   .epoch = pending->epoch,
                   .index = pending->index,
                   .type = pending->draft.type,
                   .cls = pending->draft.cls,
                   .meta = pending->draft.meta,
-                  .body = {}};
+                  .body = {},
+                  .mail_header = mail_header};
   StateMachine* machine = context_->MachineOf(partition->id);
-  ShowHeaderTo(machine, std::move(pending->mail_header));
   if (pending->until == Until::kApplied) {
     entry.body = pending->body;
     machine->Apply(entry, [this, pending](base::Result<std::string> result) { ApplyDone(pending, std::move(result)); });

@@ -8,7 +8,6 @@
 #include "replog/body_state.h"
 #include "replog/following_read.h"
 #include "replog/found_records.h"
-#include "replog/header_observer.h"
 
 namespace replog {
 namespace {
@@ -258,7 +257,7 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
   if (pending.waiter.has_value()) committed.body = pending.body;
   if (draft.type == 0) return Answer(executor, entry, std::move(committed));
   partition->last_told = pending.index;
-  ShowHeaderTo(machine, std::move(pending.mail_header));
+  const std::string mail_header = std::move(pending.mail_header);
   const EntryView view{.partition = partition->id,
                        .epoch = pending.epoch,
                        .index = pending.index,
@@ -266,7 +265,8 @@ void ReplicaLog::ApplyOne(Partition* partition, const ReplicaEntryPtr& entry) {
                        .cls = draft.cls,
                        .meta = draft.meta,
                        .body = pending.body,
-                       .is_copy = !pending.waiter.has_value()};
+                       .is_copy = !pending.waiter.has_value(),
+                       .mail_header = mail_header};
   const std::uint64_t counted = PartitionTable::IsQueue(partition->id) ? 0 : 1;
   entries_given_ += counted;
   if (!pending.waiter.has_value() || pending.until == Until::kCommitted) {
@@ -305,8 +305,7 @@ async::Task<base::Result<StoredEntry>> ReplicaLog::Read(PartitionId id, Index in
     return entry == nullptr ? mffs::Location() : context_->moved.Resolve(entry->location);
   };
   if (place_now().IsNowhere()) co_return base::Error(base::Errc::kNotFound, "the entry is no longer in the log");
-  const base::Result<mffs::Record> record =
-      co_await FollowingRead(place_now, std::bind_front(&mffs::Volume::Read, context_->volume));
+  const base::Result<mffs::Record> record = co_await ReadFollowing(context_->volume, place_now);
   CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place_now(), .entry = index}, record));
   ASSIGN_OR_CO_RETURN(const EntryHead head, EntryHead::Decode(record->head));
   const std::string_view bytes = record->body;
@@ -350,8 +349,7 @@ std::vector<mffs::Location> ReplicaLog::StateOf(PartitionId id) const {
 
 async::Task<base::Result<std::string>> ReplicaLog::ReadPiece(PartitionId id, mffs::Location place) {
   const auto place_now = [this, place] { return context_->moved.Resolve(place); };
-  base::Result<mffs::Record> record =
-      co_await FollowingRead(place_now, std::bind_front(&mffs::Volume::Read, context_->volume));
+  base::Result<mffs::Record> record = co_await ReadFollowing(context_->volume, place_now);
   CO_RETURN_IF_ERROR(NoteDamage(id, {.place = place_now()}, record));
   co_return std::move(record->body);
 }

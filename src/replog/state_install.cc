@@ -78,7 +78,7 @@ async::Task<base::Result<mffs::Record>> StateInstall::ReadPiece(std::size_t numb
   const auto where = [&pieces = partition_->in_force.pieces, number] {
     return number < pieces.size() ? pieces[number].location : mffs::Location();
   };
-  return FollowingRead(where, std::bind_front(&mffs::Volume::Read, context_->volume));
+  return ReadFollowing(context_->volume, where);
 }
 
 base::Result<> StateInstall::FindMailsIn(std::string_view piece) {

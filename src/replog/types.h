@@ -61,6 +61,9 @@ struct EntryView {
   BodyRef body;
   bool is_replay = false;  // Read back at start, not proposed now.
   bool is_copy = false;    // Another node has proposed it, and serves those who ask for it.
+  // The mail's header, or its first 64 KiB. Empty if the log does not have the mail in memory: in a replay, and for a
+  // mail in parts that another node has sent.
+  std::string_view mail_header{};
 };
 
 }  // namespace replog
