@@ -179,11 +179,8 @@ Result<> BookLoader::TakeAlias(std::string_view text, Place place) {
   const auto parsed = mail::Address::Parse(name.ToString(), {.utf8 = true});
   if (!parsed) return Invalid(Quoted(alias.name) + ": " + parsed.error().message());
   std::vector<std::string> left_out;
-  const TargetRules rules{.default_domain = book_->default_domain_,
-                          .includes = true,
-                          .targets_max = sources_.limits.targets_max,
-                          .left_out = &left_out};
-  Result<std::vector<Target>> targets = ParseTargets(alias.targets, rules);
+  Result<std::vector<Target>> targets =
+      ParseAliasTargets(alias, book_->default_domain_, sources_.limits.targets_max, &left_out);
   if (!targets && !sources_.is_start) return std::move(targets).error();
   const Result<> read = targets ? ExpandIncludes(&*targets) : std::unexpected(targets.error());
   if (!read) {

@@ -18,9 +18,9 @@ std::set<std::string> FilesIncludedBy(const std::string& alias_file) {
     const base::Result<AliasLine> alias = SplitAlias(line.text);
     if (!alias) continue;
     std::vector<std::string> left_out;
-    const TargetRules rules{
-        .default_domain = "any.invalid", .includes = true, .targets_max = limits.targets_max, .left_out = &left_out};
-    for (Target& target : ParseTargets(alias->targets, rules).value_or(std::vector<Target>())) {
+    auto targets = ParseAliasTargets(*alias, "any.invalid", limits.targets_max, &left_out);
+    if (!targets) continue;
+    for (Target& target : *targets) {
       if (target.kind == TargetKind::kInclude) paths.insert(std::move(target.text));
     }
   }

@@ -291,6 +291,13 @@ Result<AliasLine> SplitAlias(std::string_view line) {
   return alias;
 }
 
+base::Result<std::vector<Target>> ParseAliasTargets(const AliasLine& alias, std::string_view default_domain,
+                                                    std::size_t targets_max, std::vector<std::string>* left_out) {
+  return ParseTargets(
+      alias.targets,
+      {.default_domain = default_domain, .includes = true, .targets_max = targets_max, .left_out = left_out});
+}
+
 TwoColumns SplitColumns(std::string_view line) {
   const std::size_t field = SavedFieldBytes(line);
   if (line.substr(0, field).contains('@')) {

@@ -94,6 +94,10 @@ struct AliasLine {
 };
 base::Result<AliasLine> SplitAlias(std::string_view line);
 
+// The targets of such a line, which may be includes. `left_out` and errors: as for ParseTargets().
+base::Result<std::vector<Target>> ParseAliasTargets(const AliasLine& alias, std::string_view default_domain,
+                                                    std::size_t targets_max, std::vector<std::string>* left_out);
+
 // "key  value" of virtual(5); the value may be empty. The key ends at the first white space outside of quotes; an
 // address may have a colon, comma, semicolon or equals sign there instead, or before it, as other tables have. Columns
 // in quotes, as spreadsheets save them, come without these.

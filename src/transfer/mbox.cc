@@ -130,6 +130,12 @@ bool IsQuotedFrom(std::string_view line) {
 
 // ---- MboxScanner ----
 
+std::vector<MboxPlace> MboxScanner::Scan(std::string_view piece) {
+  Add(piece);
+  if (piece.empty()) Finish();
+  return Take();
+}
+
 void MboxScanner::Add(std::string_view piece) {
   while (!piece.empty()) {
     const std::string_view part = TakeLine(piece);

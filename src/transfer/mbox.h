@@ -30,6 +30,9 @@ struct MboxPlace {
 // others are text that was not quoted. The empty line in front belongs to neither mail.
 class MboxScanner {
  public:
+  // Takes the next piece of a file, or an empty one at its end, and returns the mails that it completes.
+  std::vector<MboxPlace> Scan(std::string_view piece);
+  // The steps of Scan(), for pieces that may be empty.
   void Add(std::string_view piece);
   void Finish();
   // What was found since the last call; the last mail only after Finish().

@@ -116,9 +116,7 @@ Result<std::vector<MboxPlace>> MboxSource::Scan() {
   for (std::uint64_t offset = 0;;) {
     auto piece = ReadFile(offset, kMboxReadBytes);
     if (!piece.has_value()) return std::move(piece).error().In(options_.path);
-    scanner.Add(*piece);
-    if (piece->empty()) scanner.Finish();
-    for (const MboxPlace& place : scanner.Take()) places.push_back(place);
+    for (const MboxPlace& place : scanner.Scan(*piece)) places.push_back(place);
     if (places.size() > options_.mails_max) {
       return Error(Errc::kNoSpace, options_.path + " has more mails than can be imported");
     }

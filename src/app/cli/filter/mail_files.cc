@@ -131,9 +131,7 @@ Result<> MailFileReader::ReadPiece() {
     is_mbox_ = transfer::ReadFromLine(first_line).kind != transfer::FromLine::Kind::kText;
   }
   if (!is_mbox_) return {};
-  scanner_.Add(*piece);
-  if (is_at_end_) scanner_.Finish();
-  for (const transfer::MboxPlace& place : scanner_.Take()) found_.push_back(place);
+  for (const transfer::MboxPlace& place : scanner_.Scan(*piece)) found_.push_back(place);
   return {};
 }
 
