@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "base/sample_testing.h"
+#include "base/seed_testing.h"
 #include "node/ledger.h"
 #include "node/load.h"
 
@@ -19,15 +20,9 @@ namespace {
 
 constexpr std::uint64_t kNever = ~std::uint64_t{0} >> 1;
 
-std::optional<std::uint64_t> FromEnvironment(const char* name) {
-  const char* const text = std::getenv(name);
-  if (text == nullptr) return std::nullopt;
-  return std::strtoull(text, nullptr, 10);
-}
-
 // Each operation is cut with both fates of the index: the parity of the seed decides which.
 std::vector<std::uint64_t> Seeds() {
-  const auto given = FromEnvironment("POSTHORN_SEED");
+  const auto given = base::GivenSeed();
   return given.has_value() ? std::vector<std::uint64_t>{*given} : std::vector<std::uint64_t>{1, 2};
 }
 
@@ -93,7 +88,7 @@ TEST(NodePowerCut, ALoadWithoutACutIsAllThere) {
 }
 
 TEST(NodePowerCut, WhatWasAcknowledgedSurvivesACutAtEveryOperation) {
-  const std::optional<std::uint64_t> only = FromEnvironment("POSTHORN_CUT_AT");
+  const std::optional<std::uint64_t> only = base::NumberFromEnvironment("POSTHORN_CUT_AT");
   // An odd stride, so that the sample meets both fates of the index.
   const std::uint64_t stride = base::SampleOrWhole(15, 1);
   for (const std::uint64_t seed : Seeds()) {

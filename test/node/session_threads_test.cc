@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "node/client.h"
 #include "node/load.h"
 #include "node/node_rig.h"
@@ -29,11 +30,6 @@ const std::vector<std::string> kAddresses = {"alice@example.test", "bob@example.
 // Clients that send the very same mail mean as many mails, whichever threads they come to.
 constexpr std::string_view kSame = "Message-ID: <same@example.org>\r\nX-Token: same\r\n\r\nThe same.\r\n";
 constexpr std::size_t kLargeBytes = 700'000;  // More than two parts.
-
-std::uint64_t SeedOfTest() {
-  const char* const seed = std::getenv("POSTHORN_SEED");
-  return seed != nullptr ? std::strtoull(seed, nullptr, 10) : base::SecureRandom64();
-}
 
 // How many mails with a token each address must have.
 using Expected = std::map<std::pair<std::string, std::string>, std::uint64_t>;
@@ -165,7 +161,7 @@ TEST_F(NodeSessionThreads, ANoopTellsOfAppliedMailWhileLaterMailWaitsForTheIndex
 }
 
 TEST_F(NodeSessionThreads, EachMailOfAMixedLoadIsThereOnce) {
-  const std::uint64_t seed = SeedOfTest();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("replay: POSTHORN_SEED={}", seed));
   base::Random random(seed);
   std::vector<Sender> senders(6);

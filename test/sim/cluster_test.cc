@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "base/sample_testing.h"
+#include "base/seed_testing.h"
 #include "raft/engine_testing.h"
-#include "sim/seeds.h"
 
 namespace sim {
 namespace {
@@ -50,7 +50,7 @@ class SimulatedCluster : public raft::WithEngine {
 };
 
 TEST_F(SimulatedCluster, KeepsEveryRuleUnderFaults) {
-  Seeds seeds(base::SampleOrWhole(kSeeds / 5, kSeeds));
+  base::Seeds seeds(base::SampleOrWhole(kSeeds / 5, kSeeds));
   Outcome sum;
   std::uint64_t runs = 0;
   std::uint64_t failures = 0;
@@ -77,7 +77,7 @@ TEST_F(SimulatedCluster, KeepsEveryRuleUnderFaults) {
 
 // What the leader of the user map plans, other nodes do, who may have heard of it late or are down meanwhile.
 TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
-  Seeds seeds(base::SampleOrWhole(kMapSeeds / 5, kMapSeeds));
+  base::Seeds seeds(base::SampleOrWhole(kMapSeeds / 5, kMapSeeds));
   std::uint64_t runs = 0;
   std::uint64_t moved = 0;
   std::uint64_t failures = 0;
@@ -93,7 +93,7 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
 }
 
 TEST_F(SimulatedCluster, OneBrokenLinkStopsNoGroupAndMoreStopThemOnlyUntilTheyHeal) {
-  Seeds seeds(base::SampleOrWhole(kLinkSeeds / 5, kLinkSeeds));
+  base::Seeds seeds(base::SampleOrWhole(kLinkSeeds / 5, kLinkSeeds));
   std::uint64_t runs = 0;
   std::uint64_t asleep = 0;
   std::uint64_t failures = 0;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "cluster/replica/replicas_testing.h"
 
 namespace cluster::replica {
@@ -131,10 +132,9 @@ class Trouble {
 
 // POSTHORN_SEED=N takes another seed than those of each build, and POSTHORN_SEEDS=COUNT so many from there on.
 TEST_F(ReplicasTest, KeepsAllThatWasAnsweredWhateverFails) {
-  const char* const only = std::getenv("POSTHORN_SEED");
-  const std::uint64_t first = only == nullptr ? 1 : std::stoull(only);
-  const char* const count = std::getenv("POSTHORN_SEEDS");
-  const std::uint64_t last = first - 1 + (count != nullptr ? std::stoull(count) : only == nullptr ? 4 : 1);
+  const std::optional<std::uint64_t> given = base::GivenSeed();
+  const std::uint64_t first = given.value_or(1);
+  const std::uint64_t last = first - 1 + base::NumberFromEnvironment("POSTHORN_SEEDS").value_or(given ? 1 : 4);
   std::size_t answered = 0;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     SCOPED_TRACE("POSTHORN_SEED=" + std::to_string(seed));

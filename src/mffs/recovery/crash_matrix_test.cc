@@ -9,6 +9,7 @@
 
 #include "base/random.h"
 #include "base/sample_testing.h"
+#include "base/seed_testing.h"
 #include "mffs/recovery/crash_matrix_testing.h"
 
 namespace mffs {
@@ -138,7 +139,7 @@ TEST_F(CrashMatrix, RecoveryCutAgainAfterUpToTwoOperationsKeepsEveryPromise) {
 // The first two cuts by seed, the third at every write. POSTHORN_SEED=N replays those of one seed.
 TEST_F(CrashMatrix, ThreeCutsInARowKeepEveryPromise) {
   CutExplorer last;
-  const auto only = NumberFromEnvironment("POSTHORN_SEED");
+  const auto only = base::GivenSeed();
   const std::uint64_t first = only.value_or(kSeed);
   const std::uint64_t samples = only.has_value() ? 1 : request_.is_full ? 1000 : 8;
   for (std::uint64_t seed = first; seed < first + samples; ++seed) {

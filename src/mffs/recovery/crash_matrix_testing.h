@@ -17,12 +17,6 @@
 
 namespace mffs {
 
-inline std::optional<std::uint64_t> NumberFromEnvironment(const char* name) {
-  const char* const value = std::getenv(name);
-  if (value == nullptr) return std::nullopt;
-  return std::stoull(value);
-}
-
 // A disk, what its owner was told, and how it came to be so.
 struct DiskState {
   SimImage image{kSectorBytes};

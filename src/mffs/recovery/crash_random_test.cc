@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mffs/recovery/crash_matrix_testing.h"
 
 namespace mffs {
@@ -53,8 +54,8 @@ std::uint64_t LiveBySeed(std::uint64_t seed, std::vector<std::string>* failures)
 }
 
 TEST(CrashRandom, LivesInARowKeepEveryPromise) {
-  const auto only = NumberFromEnvironment("POSTHORN_SEED");
-  const auto seconds = NumberFromEnvironment("POSTHORN_RANDOM_SECONDS");
+  const auto only = base::GivenSeed();
+  const auto seconds = base::NumberFromEnvironment("POSTHORN_RANDOM_SECONDS");
   // The short run of `make test` is the same each time; a long one tries what no one tried before.
   const std::uint64_t first = only.value_or(seconds.has_value() ? base::SecureRandom64() % 1'000'000'000 : 1);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(seconds.value_or(3));

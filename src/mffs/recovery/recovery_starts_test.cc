@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mffs/recovery/crash_matrix_testing.h"
 #include "mffs/volume_testing.h"
 
@@ -91,7 +92,7 @@ async::Task<void> Live(ModelOwner* owner, std::uint64_t* next, base::Random* ran
 // Segments are taken, given up and taken again; some lives end before their first checkpoint.
 TEST(LargeVolume, LosesNothingByPowerCutsInARow) {
   constexpr std::uint64_t kSegments = RecoveryStarts::kAllUpTo + 500;
-  const std::uint64_t first_seed = NumberFromEnvironment("POSTHORN_SEED").value_or(base::SecureRandom64() % 1'000'000);
+  const std::uint64_t first_seed = base::GivenSeed().value_or(base::SecureRandom64() % 1'000'000);
   for (std::uint64_t seed = first_seed; seed < first_seed + 3 && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     base::Random random(seed);

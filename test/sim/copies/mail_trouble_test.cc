@@ -8,8 +8,8 @@
 
 #include "base/random.h"
 #include "base/sample_testing.h"
+#include "base/seed_testing.h"
 #include "mail_copies.h"
-#include "sim/seeds.h"
 
 namespace cluster::replica {
 namespace {
@@ -206,7 +206,7 @@ class MailTrouble : public MailCopies {
 };
 
 TEST_F(MailTrouble, EachReadShowsAllThatWasToldWhateverFails) {
-  sim::Seeds seeds(base::SampleOrWhole<std::uint64_t>(2, kSeeds));
+  base::Seeds seeds(base::SampleOrWhole<std::uint64_t>(2, kSeeds));
   std::uint64_t runs = 0;
   for (std::uint64_t seed = 0; !HasFailure() && seeds.Next(seed); ++runs) {
     fmt::print(stderr, "POSTHORN_SEED={}\n", seed);  // Also for a crash.

@@ -14,8 +14,8 @@
 
 #include "async/side_by_side.h"
 #include "base/sample_testing.h"
+#include "base/seed_testing.h"
 #include "sim/fronts/site.h"
-#include "sim/seeds.h"
 
 namespace sim {
 namespace {
@@ -189,7 +189,7 @@ class Story {
 };
 
 void TellStories(Kind kind) {
-  Seeds seeds(base::SampleOrWhole(kSeeds / 4, kSeeds));
+  base::Seeds seeds(base::SampleOrWhole(kSeeds / 4, kSeeds));
   Counts counts;
   std::uint64_t runs = 0;
   for (std::uint64_t seed = 0; !testing::Test::HasFailure() && seeds.Next(seed); ++runs) {
