@@ -44,7 +44,7 @@ async::Task<base::Result<Disposition>> MailCommit::Run(Route route, replog::Body
 // looked for the mail and found nothing, so storing it now would deliver it twice.
 base::Result<> MailCommit::CheckEra() const {
   if (mail_->era() == client_.era) return {};
-  return base::Error(base::Errc::kBusy, "another node serves now");
+  return base::Error(base::Errc::kBusy, "the coordinator has changed");
 }
 
 // gateway::Router gives these codes only if none of its attempts can have taken effect; otherwise it gives kTimeout.

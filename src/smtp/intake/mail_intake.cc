@@ -140,14 +140,14 @@ MailIntake::Step MailIntake::FinishBody() {
 
 std::optional<Refusal> MailIntake::CheckLoop(std::uint32_t received_fields) const {
   const std::uint32_t hops = received_fields + 1;  // Our own Received field counts too.
-  if (hops > context_.settings->hops_max) return Refusal{554, "5.4.6 Too many hops: the mail goes in circles"};
+  if (hops > context_.settings->hops_max) return Refusal{554, "5.4.6 Too many hops: mail loop detected"};
   const std::string_view forwarder = transaction_.forwarded_from();
   if (forwarder.empty()) return std::nullopt;
   const std::string head = body_->CopyHead();
   const std::string_view header = std::string_view(head).substr(body_->trace_bytes());
   for (const std::string_view address : mail::FindHeaders(header, kDeliveredTo)) {
     if (!mail::EqualsIgnoreCase(mail::Trim(address), forwarder)) continue;
-    return Refusal{554, "5.4.6 The mail has been forwarded from here already: it goes in circles"};
+    return Refusal{554, "5.4.6 The mail has been forwarded from here already: mail loop detected"};
   }
   return std::nullopt;
 }
@@ -166,7 +166,7 @@ MailIntake::Step MailIntake::Deduplicate(mail::Digest* digest) {
                                   {"from", transaction_.sender()},
                                   {"client", context_.client.ip},
                                   {"recipients", repeated->size()},
-                                  {"note", "accepted before; its client had no answer"}});
+                                  {"note", "duplicate of an accepted mail whose 250 the client had not received"}});
   co_return std::nullopt;
 }
 

@@ -18,7 +18,7 @@ Refusal RefusalOf(const base::Error& error) {
 Refusal RefusalOfFullMailbox(store::WhenFull when_full, bool is_too_large) {
   constexpr base::Errc kOverQuota = base::Errc::kDenied;
   // A retry cannot help such a mail, so the refusal is permanent whatever the setting says (RFC 3463 §3.3).
-  if (is_too_large) return {552, "5.2.3 The mail is larger than all that the mailbox may hold", kOverQuota};
+  if (is_too_large) return {552, "5.2.3 The mail is larger than the mailbox's whole quota", kOverQuota};
   if (when_full == store::WhenFull::kReject) return {552, "5.2.2 The mailbox is full", kOverQuota};
   return RefusalOf(base::Error(kOverQuota, "the mailbox is full"));
 }

@@ -17,7 +17,7 @@ struct Refusal {
 };
 
 // The text for a client that is deferred because the node is overloaded.
-inline constexpr std::string_view kOverloaded = "4.3.2 Too much to do for now, try again later";
+inline constexpr std::string_view kOverloaded = "4.3.2 The server is overloaded, try again later";
 
 // For a failure of the store. It is always a 4xx (promise 2).
 Refusal RefusalOf(const base::Error& error);
