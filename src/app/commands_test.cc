@@ -47,7 +47,7 @@ TEST(CommandLine, KnowsWhichCommandWasMeant) {
 TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
   EXPECT_EQ(RunPosthorn({"user", "--config", "x.toml", "rename", "a", "b"}).err,
             "posthorn: `posthorn user` has no subcommand \"rename\"; it has: add, passwd, remove, quota, list, "
-            "sessions, kick\n");
+            "values, sessions, kick\n");
   for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
     const Ran ran = RunPosthorn({"--json", group, "lock"});
     EXPECT_EQ(ran.exit_code, 2) << group;

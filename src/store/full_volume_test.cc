@@ -23,6 +23,7 @@ TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
   node.Do(store.CreateMailbox(alice, "Old"));
   const MailboxId inbox = node.Do(store.FindMailbox(alice, "INBOX")).id;
   const MailboxId old = node.Do(store.FindMailbox(alice, "Old")).id;
+  node.Do(store.ChangeValues(alice, store.NewValueBatch({{"old", "bytes"}})));
   ASSERT_NO_FATAL_FAILURE(FillReserves(node));
 
   const auto copied = node.Run(store.Copy(inbox, {4}, old));
@@ -34,6 +35,8 @@ TEST(FullVolume, TakesEveryWayOfRemovingMailAndNoOtherChange) {
   EXPECT_EQ(node.Do(store.Expunge(inbox, {}, true)), (std::vector<std::uint32_t>{1, 2}));
   EXPECT_TRUE(node.Run(store.Move(inbox, {3}, old)).has_value());
   EXPECT_TRUE(node.Run(store.DeleteMailbox(alice, "Old")).has_value());
+  EXPECT_FALSE(node.Run(store.ChangeValues(alice, store.NewValueBatch({{"new", "bytes"}, {"old"}}))).has_value());
+  EXPECT_TRUE(node.Run(store.ChangeValues(alice, store.NewValueBatch({{"old"}}))).has_value());
   EXPECT_TRUE(node.Run(store.RemoveAccount("alice@example.test")).has_value());
 }
 

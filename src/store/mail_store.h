@@ -18,6 +18,7 @@
 #include "mail/delivery_id.h"
 #include "replog/log.h"
 #include "replog/open_answer.h"
+#include "store/account_value.h"
 #include "store/cache/uid_blocks.h"
 #include "store/site_value.h"
 #include "store/types.h"
@@ -209,6 +210,20 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<std::vector<Account>>> ListAccountsOf(std::vector<replog::PartitionId> partitions,
                                                                  std::string after, std::uint32_t limit);
 
+  // ---- Account values (account_value.h). kNotFound: there is no such account. ----
+  // Nothing: the account has no value of this name.
+  async::Task<base::Result<std::optional<AccountValue>>> GetValue(AccountId account, std::string name);
+  // Those whose names begin with `prefix`.
+  async::Task<base::Result<ValueListing>> ListValues(AccountId account, std::string prefix);
+  // From any thread.
+  ValueBatch NewValueBatch(std::vector<ValueChange> changes) const;
+  // Applies all changes or none, and returns the account's new revision. Errors: kExists (a value does not have the
+  // expected revision), kInvalid (a name is invalid or given twice), kLimit (a limit of account_value.h).
+  async::Task<base::Result<std::uint64_t>> ChangeValues(AccountId account, ValueBatch batch);
+  // The same for a batch whose first attempt may have taken effect. If it did, this changes nothing and returns the
+  // revision of that attempt. Errors: also kTimeout (too many batches came in between to tell).
+  async::Task<base::Result<std::uint64_t>> RetryChangeValues(AccountId account, ValueBatch batch);
+
   // ---- Quotas. docs/design/storage.md, "Quotas" ----
   // What is configured for all accounts; for calls from now on.
   void SetQuotaRule(const QuotaRule& rule);
@@ -384,6 +399,7 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<std::string>> ProposeCredentials(std::string address, CredentialsChange change,
                                                             Credentials credentials);
   async::Task<base::Result<Delivered>> DeliverAs(Delivery delivery, std::optional<DeliveryOrigin> origin);
+  async::Task<base::Result<std::uint64_t>> ProposeValues(AccountId account, ValueBatch batch, bool is_retry);
   explicit MailStore(std::unique_ptr<Engine> engine);
   std::unique_ptr<Engine> engine_;
 };

@@ -89,7 +89,7 @@ TEST(Quota, TakesItsOwnLimitsBeforeTheConfiguredOnes) {
 constexpr AccountId kAccount{std::uint64_t{3} << 32 | 9};
 
 Effects::QuotaChange Change(std::uint64_t bytes, std::uint64_t index) {
-  return {.partition = PartitionOf(kAccount), .account = 9, .usage = {bytes, 1}, .own = {}, .index = index};
+  return {.partition = PartitionOf(kAccount), .account = 9, .row = {.usage = {bytes, 1}, .own = {}}, .index = index};
 }
 
 TEST(QuotaLedger, CountsWhatIsOnItsWay) {

@@ -56,6 +56,7 @@ struct Account {
   OwnQuota own_quota;
   bool has_special_mailboxes = false;  // They were made, or found, once; the user may have deleted them since.
   bool has_scram_keys = false;
+  std::uint64_t values_revision = 0;  // See Recipient.
 };
 
 // What RCPT needs to know of an account.
@@ -63,9 +64,14 @@ struct Recipient {
   AccountId id;
   Usage usage;
   OwnQuota own_quota;
+  // The revision of its values (account_value.h). A cache of them is stale if it was filled at another revision.
+  std::uint64_t values_revision = 0;
 };
 inline Recipient RecipientOf(const Account& account) {
-  return {.id = account.id, .usage = account.usage, .own_quota = account.own_quota};
+  return {.id = account.id,
+          .usage = account.usage,
+          .own_quota = account.own_quota,
+          .values_revision = account.values_revision};
 }
 
 // What a mailbox is for (RFC 6154). In the log and the index: never renumber.

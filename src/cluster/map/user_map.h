@@ -29,9 +29,9 @@ inline std::string SettingThatOpens(PartitionId id) {
   return "open." + std::to_string(id.value());
 }
 
-// Raised with each new kind of entry and each new field, of the map or of a partition (node/cluster/entry_versions.cc).
-// A node writes none that is newer than UserMap::Version().
-inline constexpr std::uint32_t kNewestVersion = 3;
+// Raised with each new RPC (gateway/calls.h), kind of entry and field, of the map or of a partition
+// (node/cluster/entry_versions.cc). A node writes none that is newer than UserMap::Version().
+inline constexpr std::uint32_t kNewestVersion = 4;
 
 // From this one on nodes answer for the partitions that they lead, and know the entry Force.
 inline constexpr std::uint32_t kVersionThatSpreads = 2;

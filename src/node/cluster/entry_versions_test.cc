@@ -44,5 +44,13 @@ TEST(EntryVersions, NoVersionKnowsAnEntryOfMailboxesThatIsNewerThanThisProgram) 
   EXPECT_FALSE(is_known(1, store::kEntryVersion + 1));
 }
 
+TEST(EntryVersions, AccountValuesAreWrittenOnlyWhenAllNodesHaveVersion4) {
+  const auto version_of = [](store::EntryType type) {
+    return VersionOfEntry(replog::PartitionId(0), static_cast<std::uint8_t>(type), "\1");
+  };
+  EXPECT_EQ(version_of(store::EntryType::kSiteValue), 1U);
+  EXPECT_EQ(version_of(store::EntryType::kChangeValues), 4U);
+}
+
 }  // namespace
 }  // namespace node

@@ -26,7 +26,7 @@ QuotaRule QuotaLedger::rule() const {
 void QuotaLedger::Applied(const Effects::QuotaChange& change) {
   const std::uint64_t id = IdOf(change.partition, change.account);
   books_.With([&change, id](Books& books) {
-    if (!change.is_gone) return books.Put(AccountId(id), change.usage, change.own, change.index);
+    if (!change.is_gone) return books.Put(AccountId(id), change.row, change.index);
     // Nobody delivers to it any more, and its number does not come back.
     if (const auto known = books.accounts.find(id); known != books.accounts.end()) books.Drop(known);
   });
@@ -55,7 +55,7 @@ void QuotaLedger::Keep(AccountId account, const QuotaRow& row, std::uint64_t ind
     if (evictions_before != books.evictions) return;
     const Known* const known = books.Find(account);
     if (known != nullptr && known->index >= index) return;
-    books.Put(account, row.usage, row.own, index);
+    books.Put(account, row, index);
   });
 }
 
@@ -63,7 +63,10 @@ std::optional<Recipient> QuotaLedger::Describe(AccountId account) const {
   return books_.With([account](const Books& books) -> std::optional<Recipient> {
     const Known* const known = books.Find(account);
     if (known == nullptr) return std::nullopt;
-    return Recipient{.id = account, .usage = known->usage + known->set_aside, .own_quota = known->own};
+    return Recipient{.id = account,
+                     .usage = known->usage + known->set_aside,
+                     .own_quota = known->own,
+                     .values_revision = known->values_revision};
   });
 }
 
@@ -122,12 +125,13 @@ const QuotaLedger::Known* QuotaLedger::Books::Find(AccountId account) const {
   return found == accounts.end() ? nullptr : &found->second;
 }
 
-void QuotaLedger::Books::Put(AccountId account, const Usage& usage, const OwnQuota& own, std::uint64_t index) {
+void QuotaLedger::Books::Put(AccountId account, const QuotaRow& row, std::uint64_t index) {
   if (accounts_max == 0) return;
   if (!accounts.contains(account.value())) MakeRoom();
   Known& known = accounts[account.value()];
-  known.usage = usage;
-  known.own = own;
+  known.usage = row.usage;
+  known.own = row.own;
+  known.values_revision = row.values_revision;
   known.index = index;
   CountFull(&known);
 }

@@ -71,6 +71,7 @@ class QuotaLedger {
   struct Known {
     Usage usage;
     OwnQuota own;
+    std::uint64_t values_revision = 0;
     std::uint64_t index = 0;
     Usage set_aside;
     bool is_full = false;
@@ -82,7 +83,7 @@ class QuotaLedger {
   // What the lock is in front of.
   struct Books {
     explicit Books(std::uint32_t most) : accounts_max(most) {}
-    void Put(AccountId account, const Usage& usage, const OwnQuota& own, std::uint64_t index);
+    void Put(AccountId account, const QuotaRow& row, std::uint64_t index);
     void CountFull(Known* known);
     void MakeRoom();
     void Drop(std::unordered_map<std::uint64_t, Known>::iterator known);

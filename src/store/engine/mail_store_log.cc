@@ -56,6 +56,10 @@ std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const 
       return MessagesIn<StoreFlagsEntry>(meta);
     case EntryType::kExpunge:
       return 2 * MessagesIn<ExpungeEntry>(meta);
+    case EntryType::kChangeValues: {
+      ChangeValuesEntry entry;
+      return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(entry.changes.size() - 1) : 0;
+    }
     default:
       return 0;
   }
@@ -81,6 +85,10 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
       // Most mail clients delete by a move to Trash.
       CopyEntry entry;
       return DecodeEntry(meta, entry) && entry.move;
+    }
+    case EntryType::kChangeValues: {
+      ChangeValuesEntry entry;
+      return DecodeEntry(meta, entry) && entry.OnlyRemoves();
     }
     default:
       return false;

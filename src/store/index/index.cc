@@ -130,7 +130,9 @@ rocksdb::Status Index::OpenDatabase(const std::string& folder) {
   if (status.ok()) {
     if (version == std::to_string(kFormatVersion)) return status;
     if (version == std::to_string(kFormatWithoutQuotas)) return Upgrade();
-    if (version == std::to_string(kFormatWithoutListFields)) return PutVersion();
+    if (version == std::to_string(kFormatWithoutListFields) || version == std::to_string(kFormatWithoutAccountValues)) {
+      return PutVersion();
+    }
     return rocksdb::Status::NotSupported("index format version " + version + ", this program reads " +
                                          std::to_string(kFormatVersion));
   }

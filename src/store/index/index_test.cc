@@ -11,14 +11,14 @@ namespace {
 
 constexpr std::uint64_t kMemoryBytes = 1u << 20;
 
-TEST(Index, OfAnOlderVersionGoesOnWithItsRows) {
+void ExpectToGoOnFrom(std::uint32_t older) {
   const TestFolder folder;
   const std::string path = (folder / "index").string();
   const std::string key = RowKey(replog::PartitionId(1), RowKind::kWarning).U32(7).text();
   {
     const auto index = Index::Open(path, kMemoryBytes);
     ASSERT_TRUE(index.has_value()) << index.error().message();
-    const std::string version = std::to_string(Index::kFormatWithoutListFields);
+    const std::string version = std::to_string(older);
     ASSERT_TRUE((*index)->db().Put(UnloggedWrites(), IndexVersionKey().text(), version).ok());
     ASSERT_TRUE((*index)->db().Put(UnloggedWrites(), key, "x").ok());
   }
@@ -29,6 +29,11 @@ TEST(Index, OfAnOlderVersionGoesOnWithItsRows) {
   EXPECT_EQ(value, "x");
   EXPECT_TRUE((*index)->db().Get(rocksdb::ReadOptions(), IndexVersionKey().text(), &value).ok());
   EXPECT_EQ(value, std::to_string(Index::kFormatVersion));
+}
+
+TEST(Index, OfAnOlderVersionGoesOnWithItsRows) {
+  ExpectToGoOnFrom(Index::kFormatWithoutListFields);
+  ExpectToGoOnFrom(Index::kFormatWithoutAccountValues);
 }
 
 }  // namespace

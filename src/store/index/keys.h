@@ -28,6 +28,7 @@ enum class RowKind : char {
   kRelease = 'R',          // log index -> bodies that its apply released
   kSiteValue = 'S',        // name -> SiteValueRow
   kSiteValueComing = 'T',  // name -> SiteValueRow: of a value whose last piece has not come
+  kAccountValue = 'U',     // account, name -> ValueRow; without a name, ValueSummaryRow (account_values.h)
   kWatermark = 'W',        // queue partition -> Watermark
 };
 

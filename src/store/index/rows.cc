@@ -81,6 +81,7 @@ void QuotaRow::EncodeTo(std::string& text) const {
   out.Varint(usage.mails);
   own.Write(out);
   out.U8(warned);
+  if (values_revision != 0) out.Varint(values_revision);
 }
 
 bool QuotaRow::DecodeFrom(std::string_view text) {
@@ -89,6 +90,7 @@ bool QuotaRow::DecodeFrom(std::string_view text) {
   usage.mails = in.Varint();
   own.Read(in);
   warned = in.U8();
+  values_revision = in.remaining() > 0 ? in.Varint() : 0;
   return in.AtEnd();
 }
 

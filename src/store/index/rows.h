@@ -54,6 +54,8 @@ struct QuotaRow {
   Usage usage;
   OwnQuota own;
   std::uint8_t warned = 0;  // The greatest percentage that its owner was warned of, while the usage stays above it.
+  // A copy of ValueSummaryRow::revision(), because this is the row that is kept in memory for RCPT.
+  std::uint64_t values_revision = 0;
 
   void EncodeTo(std::string& out) const;
   bool DecodeFrom(std::string_view in);

@@ -7,6 +7,7 @@
 #include <rocksdb/db.h>
 
 #include "store/flags.h"
+#include "store/index/account_values.h"
 #include "store/index/index.h"
 #include "store/index/keys.h"
 #include "store/index/queries.h"
@@ -151,6 +152,8 @@ bool SalvagedIndex::IsSound(std::string_view key, std::string_view value) {
     case RowKind::kSiteValueComing:
     case RowKind::kSitePiece:
       return IsSiteValueRow(key, value);
+    case RowKind::kAccountValue:
+      return IsAccountValueRow(key, value);
     case RowKind::kRelease:
       return key.size() == 9;  // Only in a snapshot that a repair has made of an index.
   }
@@ -311,6 +314,19 @@ base::Result<SalvagedAccount> SalvagedIndex::FindAccount(const std::string& addr
   return base::Error(base::Errc::kNotFound, "there is no account " + address);
 }
 
+std::string SalvagedIndex::AddressOf(AccountId account) const {
+  const auto row = parts_->Find<AccountRow>(RowKey(PartitionOf(account), RowKind::kAccount).U32(NumberOf(account)));
+  return row.has_value() ? row->address : std::string();
+}
+
+base::Result<std::vector<AccountId>> SalvagedIndex::AccountsWithValues() const {
+  return QueryAccountsWithValues(ReadView(&parts_->index->db()));
+}
+
+base::Result<std::vector<AccountValue>> SalvagedIndex::ValuesOf(AccountId account) const {
+  return QueryValueRows(ReadView(&parts_->index->db()), account, "");
+}
+
 replog::PartitionId SalvagedIndex::SitePartition() {
   return kSitePartition;
 }
@@ -337,8 +353,7 @@ void SalvagedIndex::EnterMailbox(std::string_view key) {
   if (keywords.has_value() && !DecodeKeywords(*keywords, parts_->keywords)) parts_->keywords.clear();
   parts_->address.clear();
   if (!parts_->mailbox.has_value()) return;
-  const auto account = parts_->Find<AccountRow>(RowKey(partition, RowKind::kAccount).U32(parts_->mailbox->account));
-  if (account.has_value()) parts_->address = account->address;
+  parts_->address = AddressOf(MakeId<AccountId>(partition, parts_->mailbox->account));
 }
 
 base::Result<std::optional<SalvagedMessage>> SalvagedIndex::ReadMessage(std::string_view key, std::string_view value) {

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "replog/types.h"
+#include "store/account_value.h"
 #include "store/log/gap_replay.h"
 #include "store/site_value.h"
 #include "store/types.h"
@@ -87,6 +88,13 @@ class SalvagedIndex {
 
   // By its canonical address; without mailboxes if one of their rows is lost. Errors: kNotFound.
   base::Result<SalvagedAccount> FindAccount(const std::string& address) const;
+  // Empty: the account's row is lost.
+  std::string AddressOf(AccountId account) const;
+
+  // The accounts that have or had values.
+  base::Result<std::vector<AccountId>> AccountsWithValues() const;
+  // As far as the entries tell that are left: a lost one may have changed or removed any of them.
+  base::Result<std::vector<AccountValue>> ValuesOf(AccountId account) const;
 
   // The partition that keeps the site values.
   static replog::PartitionId SitePartition();

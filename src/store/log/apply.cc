@@ -1,6 +1,7 @@
 #include "store/log/apply.h"
 
 #include "store/flags.h"
+#include "store/index/account_values.h"
 #include "store/index/message_rows.h"
 #include "store/index/quota_rows.h"
 #include "store/index/site_values.h"
@@ -114,6 +115,8 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApplyWithBody<QuotaWarningEntry>(changes, view);
     case EntryType::kSiteValue:
       return DecodeAndApply<SiteValueEntry>(changes, view);
+    case EntryType::kChangeValues:
+      return DecodeAndApply<ChangeValuesEntry>(changes, view);
   }
   return TooNew(changes, view);
 }

@@ -151,6 +151,11 @@ class IndexRig {
     return Propose(EntryType::kCreateMailbox,
                    CreateMailboxEntry{.account = Number(account), .name = name, .names_max = names_max});
   }
+  // The account's new revision.
+  base::Result<std::uint64_t> ChangeValues(const ChangeValuesEntry& entry) {
+    ASSIGN_OR_RETURN(const std::string applied, Propose(EntryType::kChangeValues, entry));
+    return DecodeRevision(applied);
+  }
   Mailbox MailboxOf(AccountId account, std::string name) {
     auto mailbox = Ask([&](const ReadView& view) { return QueryMailboxByName(view, account, name); });
     CHECK(mailbox.has_value());

@@ -97,8 +97,7 @@ void Changeset::WriteChangedQuotas() {
     }
     effects_.quotas.push_back({.partition = partition,
                                .account = account,
-                               .usage = loaded.row.usage,
-                               .own = loaded.row.own,
+                               .row = loaded.row,
                                .index = partitions_[partition.value()].row.index,
                                .is_gone = loaded.is_gone});
   }

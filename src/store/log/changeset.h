@@ -51,8 +51,7 @@ struct Effects {
   struct QuotaChange {
     replog::PartitionId partition;
     std::uint32_t account = 0;
-    Usage usage;
-    OwnQuota own;
+    QuotaRow row;
     std::uint64_t index = 0;  // Of the partition's last entry that it includes.
     bool is_gone = false;     // The account was removed.
   };

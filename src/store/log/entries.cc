@@ -1,7 +1,9 @@
 #include "store/log/entries.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "store/account_value.h"
 #include "store/engine/fresh_ids.h"
 #include "store/index/rows.h"
 #include "store/site_value.h"
@@ -45,6 +47,16 @@ bool ReadMailboxes(base::Decoder& in, DeliverEntry& entry) {
     if (!ReadU32(in, target.mailbox)) return false;
   }
   return HasMailboxes(entry);
+}
+
+bool ReadValueChange(base::Decoder& in, ChangeValuesEntry::Change& change) {
+  bool has_bytes = false;
+  bool has_condition = false;
+  if (!ReadText(in, change.name) || change.name.size() > kValueNameBytesMax || !ReadBool(in, has_bytes)) return false;
+  if (has_bytes) change.bytes = in.Text();
+  if (change.bytes.value_or("").size() > kValueBytesMax || !ReadBool(in, has_condition)) return false;
+  if (has_condition) change.expected_revision = in.Varint();
+  return in.ok();
 }
 
 }  // namespace
@@ -517,6 +529,43 @@ bool SiteValueEntry::Read(base::Decoder& in) {
   if (!ReadU32(in, piece)) return false;
   bytes_max = in.Varint();
   return ReadText(in, bytes) && bytes.size() <= kSitePieceBytes;
+}
+
+bool ChangeValuesEntry::OnlyRemoves() const {
+  return std::ranges::none_of(changes, [](const Change& change) { return change.bytes.has_value(); });
+}
+
+void ChangeValuesEntry::Write(base::Encoder& out) const {
+  out.Varint(account);
+  out.U64(id);
+  out.Varint(created_us);
+  out.U8(is_retry ? 1 : 0);
+  out.Varint(count_max);
+  out.Varint(bytes_max);
+  out.Varint(changes.size());
+  for (const Change& change : changes) {
+    out.Text(change.name);
+    out.U8(change.bytes.has_value() ? 1 : 0);
+    if (change.bytes.has_value()) out.Text(*change.bytes);
+    out.U8(change.expected_revision.has_value() ? 1 : 0);
+    if (change.expected_revision.has_value()) out.Varint(*change.expected_revision);
+  }
+}
+
+bool ChangeValuesEntry::Read(base::Decoder& in) {
+  changes.clear();
+  if (!ReadU32(in, account)) return false;
+  id = in.U64();
+  created_us = in.Varint();
+  if (std::cmp_greater(created_us, kBatchTimeMax) || !ReadBool(in, is_retry)) return false;
+  count_max = in.Varint();
+  bytes_max = in.Varint();
+  const std::uint64_t count = in.Varint();
+  if (count == 0 || count > kBatchChangesMax) return false;
+  for (std::string_view previous; changes.size() < count; previous = changes.back().name) {
+    if (!ReadValueChange(in, changes.emplace_back()) || changes.back().name <= previous) return false;
+  }
+  return true;
 }
 
 }  // namespace store

@@ -45,8 +45,9 @@ enum class EntryType : std::uint8_t {
   kRaiseIds = 23,
   kCloseAnswers = 24,
   kSiteValue = 25,
+  kChangeValues = 26,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kSiteValue;
+inline constexpr EntryType kNewestEntryType = EntryType::kChangeValues;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
 inline constexpr std::uint8_t kEntryVersion = 8;
@@ -342,6 +343,29 @@ struct SiteValueEntry {
   std::uint32_t piece = 0;      // Counts from 0.
   std::uint64_t bytes_max = 0;  // Of all values together (kSiteBytesMax).
   std::string_view bytes;
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Revisions stay below 2^53, so that every JSON parser reads them exactly. This is a time in the year 2112.
+inline constexpr std::int64_t kBatchTimeMax = std::int64_t{1} << 52;
+
+// A ValueBatch (account_value.h) with the limits that apply to it. It may hold secrets, so it is never shown or logged.
+struct ChangeValuesEntry {
+  struct Change {
+    std::string_view name;
+    std::optional<std::string_view> bytes{};
+    std::optional<std::uint64_t> expected_revision{};
+  };
+  std::uint32_t account = 0;
+  std::uint64_t id = 0;
+  std::uint64_t created_us = 0;  // kBatchTimeMax at most.
+  bool is_retry = false;         // An earlier entry with this id may have been applied.
+  std::uint64_t count_max = 0;
+  std::uint64_t bytes_max = 0;
+  std::vector<Change> changes;  // At least one, ascending by name, none twice.
+
+  bool OnlyRemoves() const;
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "store/index/account_values.h"
 #include "store/index/rows.h"
 #include "store/index/site_values.h"
 #include "store/log/entries.h"
@@ -46,7 +47,7 @@ void TryWatermark(std::string_view text) {
 }
 
 // The first byte of an input says which: new ones go last, so that the corpus keeps its meaning.
-constexpr std::array<void (*)(std::string_view), 36> kTries = {TryEntry<store::CreateAccountEntry>,
+constexpr std::array<void (*)(std::string_view), 39> kTries = {TryEntry<store::CreateAccountEntry>,
                                                                TryEntry<store::SetPasswordEntry>,
                                                                TryEntry<store::RemoveAccountEntry>,
                                                                TryEntry<store::DeliverEntry>,
@@ -81,7 +82,10 @@ constexpr std::array<void (*)(std::string_view), 36> kTries = {TryEntry<store::C
                                                                TryRow<store::UidValidityRow>,
                                                                TryEntry<store::CloseAnswersEntry>,
                                                                TryEntry<store::SiteValueEntry>,
-                                                               TryRow<store::SiteValueRow>};
+                                                               TryRow<store::SiteValueRow>,
+                                                               TryEntry<store::ChangeValuesEntry>,
+                                                               TryRow<store::ValueRow>,
+                                                               TryRow<store::ValueSummaryRow>};
 
 }  // namespace
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "store/account_value.h"
 #include "store/engine/fresh_ids.h"
 #include "store/flags.h"
 #include "store/index/rows.h"
@@ -331,6 +332,33 @@ TEST(Entries, OfSiteValuesNameThemByVisibleAsciiAlone) {
   EXPECT_TRUE(DecodeEntry(EncodeEntry(SiteValueEntry{.name = longest}), decoded));
   const std::string piece(kSitePieceBytes + 1, 'x');
   EXPECT_FALSE(DecodeEntry(EncodeEntry(SiteValueEntry{.name = "a", .bytes = piece}), decoded));
+}
+
+TEST(Entries, OfAccountValuesNameEachValueOnceAndKeepToTheirSizes) {
+  const auto of = [](std::vector<ChangeValuesEntry::Change> changes, std::uint64_t created_us = kBatchTimeMax) {
+    return ChangeValuesEntry{.account = 5,
+                             .id = UINT64_MAX,
+                             .created_us = created_us,
+                             .is_retry = true,
+                             .count_max = 6,
+                             .bytes_max = 7,
+                             .changes = std::move(changes)};
+  };
+  const std::string longest(kValueNameBytesMax, 'n');
+  const std::string too_long = longest + "n";
+  const std::string too_large(kValueBytesMax + 1, 'x');
+  ExpectRoundTrip("account values", of({{"a", "", kNoRevision}, {"b", std::nullopt, 9}, {longest, "bytes"}}));
+  const std::pair<const char*, ChangeValuesEntry> refused[] = {
+      {"no change", of({})},
+      {"an empty name", of({{""}})},
+      {"a long name", of({{too_long}})},
+      {"a name twice", of({{"a"}, {"a"}})},
+      {"names that descend", of({{"b"}, {"a"}})},
+      {"a large value", of({{"a", too_large}})},
+      {"a time too late", of({{"a"}}, kBatchTimeMax + 1)},
+  };
+  ChangeValuesEntry decoded;
+  for (const auto& [label, entry] : refused) EXPECT_FALSE(DecodeEntry(EncodeEntry(entry), decoded)) << label;
 }
 
 TEST(Uids, HostileRangesAreRefused) {

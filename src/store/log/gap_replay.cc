@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/result.h"
+#include "store/index/account_values.h"
 #include "store/index/site_values.h"
 #include "store/log/apply.h"
 #include "store/open_answers.h"
@@ -58,10 +59,23 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
       return ApplyAs<RaiseIdsEntry>(changes, view);
     case EntryType::kSiteValue:
       return ApplyAs<SiteValueEntry>(changes, view);
-    default:
-      // They make accounts and mailboxes, or speak of names, which the lost entries may have given to others.
-      return false;
+    case EntryType::kChangeValues:
+      return ApplyAs<ChangeValuesEntry>(changes, view);
+    // These make accounts and mailboxes, or use names, which the lost entries may have given to others.
+    case EntryType::kCreateAccount:
+    case EntryType::kSetPassword:
+    case EntryType::kCredentials:
+    case EntryType::kSetQuota:
+    case EntryType::kCreateMailbox:
+    case EntryType::kDeleteMailbox:
+    case EntryType::kRenameMailbox:
+    case EntryType::kSubscribe:
+    case EntryType::kSpecialMailboxes:
+    // Whether a warning is due depends on a usage that is not known.
+    case EntryType::kQuotaWarning:
+      break;
   }
+  return false;
 }
 
 template <class Entry>
@@ -145,6 +159,18 @@ bool GapReplay::Limit(Changeset&, const replog::EntryView&, CloseAnswersEntry&) 
 // Its name is nobody else's, and pieces of a value that has lost one are refused.
 bool GapReplay::Limit(Changeset&, const replog::EntryView&, SiteValueEntry&) {
   return true;
+}
+
+// A revision above the account's known one was given by a lost entry, and its writer has seen it: the condition is
+// taken to have held. Any other condition is checked as usual, so a change that was refused does not bring a value
+// back.
+bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, ChangeValuesEntry& entry) {
+  const std::uint64_t known = changes.Quota(view.partition, entry.account).values_revision;
+  for (ChangeValuesEntry::Change& change : entry.changes) {
+    if (change.expected_revision > known) change.expected_revision.reset();
+  }
+  // The INBOX has the number of its account.
+  return Knows(changes, view.partition, entry.account);
 }
 
 // All else names a mailbox, and messages only by what they were elsewhere.

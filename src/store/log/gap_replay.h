@@ -47,6 +47,7 @@ class GapReplay {
   bool Limit(Changeset& changes, const replog::EntryView& view, RaiseIdsEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, CloseAnswersEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, SiteValueEntry& entry);
+  bool Limit(Changeset& changes, const replog::EntryView& view, ChangeValuesEntry& entry);
   template <class Entry>
   bool Limit(Changeset& changes, const replog::EntryView& view, Entry& entry);
   bool Purge(Changeset& changes, const replog::EntryView& view);

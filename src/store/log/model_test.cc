@@ -39,7 +39,7 @@ class ModelRun {
   }
 
   void Step() {
-    switch (random_.Below(18)) {
+    switch (random_.Below(20)) {
       case 0:
       case 1:
       case 2:
@@ -81,6 +81,10 @@ class ModelRun {
       case 16:
         site_values_.Change();
         break;
+      case 17:
+      case 18:
+        account_values_.Change(accounts_.front());
+        break;
       default:
         Disturb();
         break;
@@ -100,6 +104,7 @@ class ModelRun {
     for (const auto& [id, model] : mailboxes_) ExpectMailbox(&rig_, id, model, random_.Below(model.modseq + 2));
     for (const AccountId account : accounts_) CheckUsage(account);
     site_values_.Check();
+    account_values_.Check(accounts_.front());
     // Released is what no message refers to, each body once.
     rig_.Flush();
     std::set<std::uint64_t> live;
@@ -438,6 +443,7 @@ class ModelRun {
   std::uint64_t origins_ = 1;
   std::set<std::uint64_t> seen_;
   SiteValuesModel site_values_{&rig_, &random_};
+  AccountValuesModel account_values_{&rig_, &random_};
 };
 
 TEST(StoreModel, RandomOperationsAgreeWithTheModel) {

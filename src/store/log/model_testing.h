@@ -1,8 +1,9 @@
-// What the index must say after each operation, kept in simple maps: the mailboxes, and the values of the site.
+// What the index must say after each operation, kept in simple maps: the mailboxes, site values and account values.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 
 #include "base/random.h"
 #include "store/flags.h"
+#include "store/index/account_values.h"
 #include "store/index/site_values.h"
 #include "store/log/apply_testing.h"
 
@@ -140,6 +142,71 @@ class SiteValuesModel {
   IndexRig* const rig_;
   base::Random* const random_;
   std::map<std::string, std::string> values_;
+};
+
+// Batches of several writers on one account, some with stale revisions and some sent again. Borrows rig and generator.
+class AccountValuesModel {
+ public:
+  AccountValuesModel(IndexRig* rig, base::Random* random) : rig_(rig), random_(random) {}
+
+  void Change(AccountId account) {
+    if (!applied_.empty() && random_->OneIn(4)) return Retry();
+    ChangeValuesEntry entry{.account = NumberOf(account),
+                            .id = random_->Next(),
+                            .created_us = random_->Below(1000),
+                            .count_max = 3,
+                            .bytes_max = 12,
+                            .changes = {}};
+    Values next = values_;
+    bool has_conflict = false;
+    for (const std::string_view name : {"a", "a/b", "b", "c"}) {
+      if (!random_->OneIn(3) && (name != "c" || !entry.changes.empty())) continue;
+      ChangeValuesEntry::Change& change = entry.changes.emplace_back(name);
+      const std::uint64_t revision = values_.contains(name) ? values_.at(name).first : kNoRevision;
+      if (random_->OneIn(2)) change.expected_revision = random_->OneIn(4) ? random_->Below(revision + 2) : revision;
+      has_conflict = has_conflict || change.expected_revision.value_or(revision) != revision;
+      if (!random_->OneIn(4)) change.bytes = std::string_view("vwxyz").substr(random_->Below(6));
+      next.erase(name);
+      if (change.bytes) next[name] = {std::max(revision_ + 1, entry.created_us), *change.bytes};
+    }
+    std::size_t bytes = 0;
+    for (const auto& [name, value] : next) bytes += name.size() + value.second.size();
+    const auto result = rig_->ChangeValues(entry);
+    ASSERT_EQ(result.has_value(), !has_conflict && next.size() <= entry.count_max && bytes <= entry.bytes_max);
+    if (!result) return;
+    ASSERT_GT(*result, revision_);
+    revision_ = *result;
+    values_ = std::move(next);
+    applied_.emplace_back(std::move(entry), revision_);
+  }
+
+  void Check(AccountId account) const {
+    const auto listing = rig_->Ask([account](const ReadView& view) { return QueryValues(view, account, ""); });
+    ASSERT_TRUE(listing.has_value());
+    Values found;
+    for (const AccountValue& value : listing->values) found[value.name] = {value.revision, value.bytes};
+    EXPECT_EQ(found, values_);
+    EXPECT_EQ(listing->revision, revision_);
+    EXPECT_EQ(rig_->Ask([account](const ReadView& view) { return QueryAccountById(view, account); })->values_revision,
+              revision_);
+  }
+
+ private:
+  using Values = std::map<std::string_view, std::pair<std::uint64_t, std::string_view>>;  // Revision and bytes.
+
+  void Retry() {
+    const std::size_t age = random_->Below(applied_.size());
+    auto [entry, revision] = applied_[applied_.size() - 1 - age];
+    entry.is_retry = true;
+    const auto result = rig_->ChangeValues(entry);
+    EXPECT_EQ(result.value_or(kNoRevision), age < ValueSummaryRow::kBatchesRemembered ? revision : kNoRevision);
+  }
+
+  IndexRig* const rig_;
+  base::Random* const random_;
+  Values values_;
+  std::uint64_t revision_ = kNoRevision;
+  std::vector<std::pair<ChangeValuesEntry, std::uint64_t>> applied_;
 };
 
 }  // namespace store

@@ -35,6 +35,19 @@ base::Result<std::uint32_t> DecodeNextMailbox(std::string_view text) {
   return DecodeAccountResult(text);
 }
 
+std::string EncodeRevision(std::uint64_t revision) {
+  std::string text;
+  base::Encoder(text).U64(revision);
+  return text;
+}
+
+base::Result<std::uint64_t> DecodeRevision(std::string_view text) {
+  base::Decoder in(text);
+  const std::uint64_t revision = in.U64();
+  if (!in.AtEnd()) return Unreadable();
+  return revision;
+}
+
 std::string EncodeRefused(const std::vector<std::uint32_t>& targets) {
   std::string text;
   base::Encoder out(text);

@@ -18,6 +18,9 @@ base::Result<std::uint32_t> DecodeAccountResult(std::string_view text);
 std::string EncodeNextMailbox(std::uint32_t mailbox);
 base::Result<std::uint32_t> DecodeNextMailbox(std::string_view text);
 
+std::string EncodeRevision(std::uint64_t revision);
+base::Result<std::uint64_t> DecodeRevision(std::string_view text);
+
 // Positions of the targets that were refused; empty text: none.
 std::string EncodeRefused(const std::vector<std::uint32_t>& targets);
 base::Result<std::vector<std::uint32_t>> DecodeRefused(std::string_view text);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "store/index/keys.h"
 
 namespace store {
 
@@ -14,6 +15,7 @@ bool PiecePacker::Add(std::string_view key, std::string_view value) {
   } else if (piece_.size() + key.size() + value.size() + kLengthsMax > bytes_max_) {
     return false;
   }
+  if (key.starts_with(static_cast<char>(RowKind::kAccountValue))) piece_.front() = kSnapshotVersionWithValues;
   out.Text(key);
   out.Text(value);
   return true;

@@ -10,6 +10,12 @@ namespace store {
 
 inline constexpr std::size_t kSnapshotPieceBytes = 256u << 10;
 inline constexpr std::uint8_t kSnapshotVersion = 1;
+// Of a piece with account values. An older program must refuse it, since it would ignore them: a lock, for example.
+inline constexpr std::uint8_t kSnapshotVersionWithValues = 2;
+
+inline bool IsKnownSnapshotVersion(std::uint8_t version) {
+  return version == kSnapshotVersion || version == kSnapshotVersionWithValues;
+}
 
 // Thread: one. A value.
 class PiecePacker {

@@ -137,7 +137,7 @@ void SnapshotLoader::Begin(Changeset& changes, replog::PartitionId partition) {
 
 base::Result<> SnapshotLoader::Load(Changeset& changes, std::string_view piece) {
   base::Decoder in(piece);
-  if (in.U8() != kSnapshotVersion) {
+  if (!IsKnownSnapshotVersion(in.U8())) {
     return base::Error(base::Errc::kUnsupported, "the snapshot of partition " + std::to_string(partition_.value()) +
                                                      " has another version: start the version that wrote it");
   }

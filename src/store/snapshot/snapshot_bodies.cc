@@ -9,13 +9,14 @@ namespace store {
 
 base::Result<std::string> ChangeBodies(std::string_view piece, const std::function<void(replog::BodyRef&)>& change) {
   base::Decoder in(piece);
-  if (in.U8() != kSnapshotVersion) {
+  const std::uint8_t version = in.U8();
+  if (!IsKnownSnapshotVersion(version)) {
     return base::Error(base::Errc::kUnsupported,
                        "the piece of a snapshot has a version that this program does not know");
   }
   std::string changed;
   base::Encoder out(changed);
-  out.U8(kSnapshotVersion);
+  out.U8(version);
   while (in.remaining() > 0) {
     const std::string_view key = in.Text();
     const std::string_view value = in.Text();

@@ -1,0 +1,105 @@
+// MailStore: the values of accounts.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/printable.h"
+#include "base/random.h"
+#include "store/engine/engine.h"
+#include "store/index/account_values.h"
+#include "store/log/results.h"
+#include "store/mail_store.h"
+
+namespace store {
+namespace {
+
+// A larger batch needs free space as new mail does. A small one, such as the lock of an account, may use the reserve
+// that is kept for changes.
+constexpr std::size_t kSmallBatchBytesMax = 4u << 10;
+
+base::Result<> CheckValueChange(const ValueChange& change) {
+  const bool has_valid_size = !change.name.empty() && change.name.size() <= kValueNameBytesMax;
+  if (!has_valid_size || base::ReplaceUnprintable(change.name, "") != change.name) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("the name of a value must be 1 to {} bytes of printable UTF-8", kValueNameBytesMax));
+  }
+  if (change.bytes.has_value() && change.bytes->size() > kValueBytesMax) {
+    return base::Error(base::Errc::kLimit, fmt::format("the value {} has {} bytes; at most {} KiB are allowed",
+                                                       change.name, change.bytes->size(), kValueBytesMax >> 10));
+  }
+  return {};
+}
+
+std::size_t BytesOfBatch(const ValueBatch& batch) {
+  std::size_t bytes = 0;
+  for (const ValueChange& change : batch.changes) {
+    bytes += change.name.size() + (change.bytes.has_value() ? change.bytes->size() : 0);
+  }
+  return bytes;
+}
+
+// The entry points into the batch.
+base::Result<ChangeValuesEntry> EntryOfBatch(AccountId account, const ValueBatch& batch) {
+  if (batch.changes.empty()) return base::Error(base::Errc::kInvalid, "no change of a value is given");
+  const std::int64_t created_us = std::clamp<std::int64_t>(base::MicrosOf(batch.created), 0, kBatchTimeMax);
+  ChangeValuesEntry entry{.account = NumberOf(account),
+                          .id = batch.id,
+                          .created_us = static_cast<std::uint64_t>(created_us),
+                          .count_max = kAccountValuesMax,
+                          .bytes_max = kAccountValueBytesMax,
+                          .changes = {}};
+  for (const ValueChange& change : batch.changes) {
+    RETURN_IF_ERROR(CheckValueChange(change));
+    entry.changes.push_back({change.name, change.bytes, change.expected_revision});
+  }
+  if (entry.changes.size() > kBatchChangesMax || BytesOfBatch(batch) > kBatchBytesMax) {
+    return base::Error(base::Errc::kLimit, fmt::format("at most {} values with {} KiB in all can be changed at once",
+                                                       kBatchChangesMax, kBatchBytesMax >> 10));
+  }
+  std::ranges::sort(entry.changes, {}, &ChangeValuesEntry::Change::name);
+  const auto twice = std::ranges::adjacent_find(entry.changes, {}, &ChangeValuesEntry::Change::name);
+  if (twice != entry.changes.end()) {
+    return base::Error(base::Errc::kInvalid, fmt::format("the value {} is changed twice in one batch", twice->name));
+  }
+  return entry;
+}
+
+}  // namespace
+
+async::Task<base::Result<std::optional<AccountValue>>> MailStore::GetValue(AccountId account, std::string name) {
+  return engine_->Read(store::PartitionOf(account), [account, name = std::move(name)](const ReadView& view) {
+    return QueryValue(view, account, name);
+  });
+}
+
+async::Task<base::Result<ValueListing>> MailStore::ListValues(AccountId account, std::string prefix) {
+  return engine_->Read(store::PartitionOf(account), [account, prefix = std::move(prefix)](const ReadView& view) {
+    return QueryValues(view, account, prefix);
+  });
+}
+
+ValueBatch MailStore::NewValueBatch(std::vector<ValueChange> changes) const {
+  return {.id = base::SecureRandom64(), .created = engine_->clock().WallNow(), .changes = std::move(changes)};
+}
+
+async::Task<base::Result<std::uint64_t>> MailStore::ChangeValues(AccountId account, ValueBatch batch) {
+  return ProposeValues(account, std::move(batch), false);
+}
+
+async::Task<base::Result<std::uint64_t>> MailStore::RetryChangeValues(AccountId account, ValueBatch batch) {
+  return ProposeValues(account, std::move(batch), true);
+}
+
+async::Task<base::Result<std::uint64_t>> MailStore::ProposeValues(AccountId account, ValueBatch batch, bool is_retry) {
+  ASSIGN_OR_CO_RETURN(ChangeValuesEntry entry, EntryOfBatch(account, batch));
+  entry.is_retry = is_retry;
+  if (const std::size_t bytes = BytesOfBatch(batch); bytes > kSmallBatchBytesMax && !entry.OnlyRemoves()) {
+    CO_RETURN_IF_ERROR(engine_->log().Admit(mffs::Stream::kMailbox, bytes));
+  }
+  ASSIGN_OR_CO_RETURN(const std::string applied,
+                      co_await engine_->Propose(store::PartitionOf(account), EntryType::kChangeValues, entry));
+  co_return DecodeRevision(applied);
+}
+
+}  // namespace store
