@@ -8,7 +8,7 @@
 
 namespace filter {
 
-// For gateway::wire.
+// For base/fields.h.
 constexpr Label LastOf(Label /*any*/) {
   return Label::kRead;
 }
@@ -20,11 +20,11 @@ constexpr ImplicitLesson::Source LastOf(ImplicitLesson::Source /*any*/) {
 
 namespace auth {
 
-// For gateway::wire.
+// For base/fields.h.
 constexpr EndReason LastOf(EndReason /*any*/) {
   return EndReason::kAccountRemoved;
 }
-auto Fields(gateway::wire::Of<SessionFacts> auto& v) {
+auto Fields(base::Of<SessionFacts> auto& v) {
   return std::tie(v.key, v.account, v.protocol, v.client_ip, v.is_tls, v.since, v.node);
 }
 
@@ -33,7 +33,7 @@ auto Fields(gateway::wire::Of<SessionFacts> auto& v) {
 namespace front {
 namespace {
 
-using gateway::wire::Of;
+using base::Of;
 
 // Never reorder.
 auto FieldsOf(Of<word::Begin> auto& v) {
@@ -156,14 +156,14 @@ bool IsReply(const Word& word) {
 
 std::string Encode(const Word& word) {
   std::string bytes;
-  gateway::wire::Writer out(bytes);
+  base::FieldWriter out(bytes);
   out.Put(word.index());
   std::visit([&out](const auto& one) { out.PutAll(FieldsOf(one)); }, word);
   return bytes;
 }
 
 base::Result<Word> DecodeWord(std::string_view bytes) {
-  gateway::wire::Reader in(bytes);
+  base::FieldReader in(bytes);
   std::uint64_t number = 0;
   in.Get(number);
   std::optional<Word> word = base::AlternativeAt<Word>(number);

@@ -1,6 +1,9 @@
-// The calls that one node makes at another, and which of them may be made twice. docs/format/rpc.md
+// The RPCs that one node makes at the leader of a partition. Each is a struct that declares all that Router and
+// RpcServer need to know of it. docs/format/rpc.md
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -13,6 +16,8 @@
 
 namespace gateway {
 
+class Router;
+
 enum class Nature : std::uint8_t {
   kReads,
   kWaits,         // Reads, and may take long: no hand-over waits for it.
@@ -20,18 +25,49 @@ enum class Nature : std::uint8_t {
   kChangesAgain,  // It would: then its caller hears that nobody knows the outcome.
 };
 
-// `kMethod`: of the store, the Host or its QueueHost. Its first argument tells the partition. `kRepeat` is called in
-// its place when an earlier attempt may have taken effect.
-template <auto kMethod, Nature kNature, auto kRepeat = kMethod>
+// What a call does to the caller's cache of remote accounts (FarAccounts).
+enum class CachePolicy : std::uint8_t {
+  kKeeps,         // It changes nothing that a store::Recipient holds.
+  kFills,         // Its argument is an address, and its answer is cached. It is also what refuses an unknown recipient.
+  kAddsUsage,     // Its delivery is added to the cached usage. Each node counts its own.
+  kDropsRefused,  // As kInvalidates, and the recipients that its delivery could not reach are dropped.
+  kInvalidates,   // The accounts of its partition become stale, here and on the fronts.
+};
+
+// The cluster version (cluster::map::kNewestVersion) that brought RPCs: every leader knows the calls of this version.
+inline constexpr std::uint32_t kFirstRpcVersion = 2;
+
+// The answer of a call that the leader does not know, and that has no fallback.
+base::Error LeaderIsTooOld(std::uint32_t version_needed);
+
+// `method`: of the store, the Host or its QueueHost. Its first argument tells the partition. `version`: the first
+// cluster version in which every program knows the call. `repeat` is called in the place of `method` when an earlier
+// attempt may have taken effect.
+template <auto method, Nature nature, CachePolicy cache, std::uint32_t version, auto repeat = method>
 struct Call;
 
-template <class Part, class T, class... Params, async::Task<base::Result<T>> (Part::*kMethod)(Params...),
-          Nature kNature, auto kRepeat>
-struct Call<kMethod, kNature, kRepeat> {
+template <class Part, class T, class... Params, async::Task<base::Result<T>> (Part::*method)(Params...), Nature nature,
+          CachePolicy cache, std::uint32_t version, auto repeat>
+struct Call<method, nature, cache, version, repeat> {
   using Arguments = std::tuple<Params...>;
   using Answer = base::Result<T>;
-  static constexpr Nature nature = kNature;
-  static constexpr bool is_of_queue = std::is_same_v<Part, QueueHost>;
+  static constexpr Nature kNature = nature;
+  static constexpr CachePolicy kCache = cache;
+  static constexpr std::uint32_t kVersion = version;
+
+  // ---- Defaults, which a call overrides by declaring its own ----
+  // The leader answers only if a quorum has confirmed its lead a moment ago.
+  static constexpr bool kNeedsConfirmation = nature == Nature::kReads;
+  // It reads only the bytes of messages. Those never change and no UID is given twice, so any replica may answer.
+  static constexpr bool kReadsAnyReplica = false;
+  // It stores the mail of a waiting client, and so leaves an open answer.
+  static constexpr bool kHasMailOfClient = false;
+  // It can fail with kMayBeFull, which travels as kLimit, and never with kLimit itself.
+  static constexpr bool kMayBeFull = false;
+  // What is done instead if the leader runs a program that does not know the call (fallbacks.cc).
+  static async::Task<Answer> Fallback(Router* /*router*/, Arguments /*arguments*/) {
+    co_return LeaderIsTooOld(version);
+  }
 
   // The arguments are moved from.
   static async::Task<Answer> Make(Host* host, bool is_repeat, Arguments* arguments) {
@@ -44,8 +80,8 @@ struct Call<kMethod, kNature, kRepeat> {
     }
   }
   static async::Task<Answer> MakeAt(Part* part, Arguments* arguments, bool is_repeat = false) {
-    const auto method = is_repeat ? kRepeat : kMethod;
-    return std::apply([&](Params&... one) { return (part->*method)(std::move(one)...); }, *arguments);
+    const auto chosen = is_repeat ? repeat : method;
+    return std::apply([&](Params&... one) { return (part->*chosen)(std::move(one)...); }, *arguments);
   }
 };
 
@@ -53,71 +89,98 @@ namespace call {
 
 using store::MailStore;
 using enum Nature;
+using enum CachePolicy;
 template <class Key>
 using AccountFinder = async::Task<base::Result<store::Account>> (MailStore::*)(Key);
 
-using FindAccount = Call<AccountFinder<std::string>(&MailStore::FindAccount), kReads>;
-using FindAccountById = Call<AccountFinder<store::AccountId>(&MailStore::FindAccount), kReads>;
-using FindRecipient = Call<&MailStore::FindRecipient, kReads>;
-using FindCredentials = Call<&MailStore::FindCredentials, kReads>;
-using ListAccounts = Call<&Host::ListAccounts, kWaits>;
-using CreateAccount = Call<&MailStore::CreateAccount, kChangesAgain>;
-using SetCredentials = Call<&MailStore::SetCredentials, kChanges>;
-using AddScramKeys = Call<&MailStore::AddScramKeys, kChanges>;
-using SetQuota = Call<&MailStore::SetQuota, kChanges>;
-using RemoveAccount = Call<&MailStore::RemoveAccount, kChangesAgain>;
+struct FindAccount : Call<AccountFinder<std::string>(&MailStore::FindAccount), kReads, kFills, 2> {};
+struct FindAccountById : Call<AccountFinder<store::AccountId>(&MailStore::FindAccount), kReads, kKeeps, 2> {};
+struct FindRecipient : Call<&MailStore::FindRecipient, kReads, kFills, 4> {
+  // That a recipient exists is cached for seconds anyway, and its mail goes through the log.
+  static constexpr bool kNeedsConfirmation = false;
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct FindCredentials : Call<&MailStore::FindCredentials, kReads, kKeeps, 2> {};
+struct ListAccounts : Call<&Host::ListAccounts, kWaits, kKeeps, 2> {};
+struct CreateAccount : Call<&MailStore::CreateAccount, kChangesAgain, kInvalidates, 2> {};
+struct SetCredentials : Call<&MailStore::SetCredentials, kChanges, kInvalidates, 2> {};
+struct AddScramKeys : Call<&MailStore::AddScramKeys, kChanges, kInvalidates, 2> {};
+struct SetQuota : Call<&MailStore::SetQuota, kChanges, kInvalidates, 2> {};
+struct RemoveAccount : Call<&MailStore::RemoveAccount, kChangesAgain, kInvalidates, 2> {};
 
-using Deliver = Call<&MailStore::Deliver, kChanges>;
-using DeliverDirectly = Call<&Host::DeliverDirectly, kChanges, &Host::DeliverUnlessDone>;
-using OpenAnswers = Call<&Host::OpenAnswers, kWaits>;
-using CloseAnswers = Call<&MailStore::CloseAnswers, kChanges>;
+struct GetValue : Call<&MailStore::GetValue, kReads, kKeeps, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct ListValues : Call<&MailStore::ListValues, kReads, kKeeps, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct ChangeValues : Call<&MailStore::ChangeValues, kChanges, kInvalidates, 4, &MailStore::RetryChangeValues> {};
 
-using ListMailboxes = Call<&MailStore::ListMailboxes, kReads>;
-using FindMailbox = Call<&MailStore::FindMailbox, kReads>;
-using FindMailboxWithUids = Call<&MailStore::FindMailboxWithUids, kReads>;
-using MailboxState = Call<&MailStore::MailboxState, kReads>;
-using DeletedUsage = Call<&MailStore::DeletedUsage, kReads>;
-using CreateMailbox = Call<&MailStore::CreateMailbox, kChangesAgain>;
-using DeleteMailbox = Call<&MailStore::DeleteMailbox, kChangesAgain>;
-using RenameMailbox = Call<&MailStore::RenameMailbox, kChangesAgain>;
-using MakeSpecialMailboxes = Call<&MailStore::MakeSpecialMailboxes, kChanges>;
-using Subscribe = Call<&MailStore::Subscribe, kChanges>;
+struct Deliver : Call<&MailStore::Deliver, kChanges, kDropsRefused, 2> {};
+struct DeliverDirectly : Call<&Host::DeliverDirectly, kChanges, kAddsUsage, 2, &Host::DeliverUnlessDone> {
+  static constexpr bool kMayBeFull = true;
+  static constexpr bool kHasMailOfClient = true;
+};
+struct OpenAnswers : Call<&Host::OpenAnswers, kWaits, kKeeps, 2> {};
+struct CloseAnswers : Call<&MailStore::CloseAnswers, kChanges, kKeeps, 2> {};
 
-using ListMessages = Call<&MailStore::ListMessages, kReads>;
-using ListUids = Call<&MailStore::ListUids, kReads>;
-using ListStates = Call<&MailStore::ListStates, kReads>;
-using CountFrom = Call<&MailStore::CountFrom, kReads>;
-using ReadMany = Call<&MailStore::ReadMany, kReads>;
-using Sift = Call<&Host::Sift, kReads>;
-using ReadMessage = Call<&MailStore::ReadMessage, kReads>;
-using Append = Call<&MailStore::Append, kChangesAgain>;
+struct ListMailboxes : Call<&MailStore::ListMailboxes, kReads, kKeeps, 2> {};
+struct FindMailbox : Call<&MailStore::FindMailbox, kReads, kKeeps, 2> {};
+struct FindMailboxWithUids : Call<&MailStore::FindMailboxWithUids, kReads, kKeeps, 2> {};
+struct MailboxState : Call<&MailStore::MailboxState, kReads, kKeeps, 2> {};
+struct DeletedUsage : Call<&MailStore::DeletedUsage, kReads, kKeeps, 2> {};
+struct CreateMailbox : Call<&MailStore::CreateMailbox, kChangesAgain, kInvalidates, 2> {};
+struct DeleteMailbox : Call<&MailStore::DeleteMailbox, kChangesAgain, kInvalidates, 2> {};
+struct RenameMailbox : Call<&MailStore::RenameMailbox, kChangesAgain, kInvalidates, 2> {};
+struct MakeSpecialMailboxes : Call<&MailStore::MakeSpecialMailboxes, kChanges, kInvalidates, 2> {};
+struct Subscribe : Call<&MailStore::Subscribe, kChanges, kInvalidates, 2> {};
+
+struct ListMessages : Call<&MailStore::ListMessages, kReads, kKeeps, 2> {};
+struct ListUids : Call<&MailStore::ListUids, kReads, kKeeps, 2> {};
+struct ListStates : Call<&MailStore::ListStates, kReads, kKeeps, 2> {};
+struct CountFrom : Call<&MailStore::CountFrom, kReads, kKeeps, 2> {};
+struct ReadMany : Call<&MailStore::ReadMany, kReads, kKeeps, 2> {
+  static constexpr bool kReadsAnyReplica = true;
+};
+struct Sift : Call<&Host::Sift, kReads, kKeeps, 3> {
+  static constexpr bool kReadsAnyReplica = true;
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct ReadMessage : Call<&MailStore::ReadMessage, kReads, kKeeps, 2> {
+  static constexpr bool kReadsAnyReplica = true;
+};
+struct Append : Call<&MailStore::Append, kChangesAgain, kInvalidates, 2> {};
 // The second answer of these would not tell what the first attempt has changed.
-using StoreFlags = Call<&MailStore::StoreFlags, kChangesAgain>;
-using StoreFlagsIf = Call<&MailStore::StoreFlagsIf, kChangesAgain>;
-using Expunge = Call<&MailStore::Expunge, kChangesAgain>;
-using Move = Call<&MailStore::Move, kChangesAgain>;
-using Copy = Call<&MailStore::Copy, kChangesAgain>;
+struct StoreFlags : Call<&MailStore::StoreFlags, kChangesAgain, kKeeps, 2> {};
+struct StoreFlagsIf : Call<&MailStore::StoreFlagsIf, kChangesAgain, kKeeps, 2> {};
+struct Expunge : Call<&MailStore::Expunge, kChangesAgain, kInvalidates, 2> {};
+struct Move : Call<&MailStore::Move, kChangesAgain, kInvalidates, 2> {};
+struct Copy : Call<&MailStore::Copy, kChangesAgain, kInvalidates, 2> {};
 
-using ChangesSince = Call<&MailStore::ChangesSince, kReads>;
-using ChangedUids = Call<&MailStore::ChangedUids, kReads>;
-using WaitForChange = Call<&Host::WaitForChange, kWaits>;
+struct ChangesSince : Call<&MailStore::ChangesSince, kReads, kKeeps, 2> {};
+struct ChangedUids : Call<&MailStore::ChangedUids, kReads, kKeeps, 2> {};
+struct WaitForChange : Call<&Host::WaitForChange, kWaits, kKeeps, 2> {};
 
-using Import = Call<&MailStore::Import, kChanges>;
-using ImportFlags = Call<&MailStore::ImportFlags, kChanges>;
-using SetUids = Call<&MailStore::SetUids, kChangesAgain>;
-using FindOrigins = Call<&MailStore::FindOrigins, kReads>;
+struct Import : Call<&MailStore::Import, kChanges, kInvalidates, 2> {};
+struct ImportFlags : Call<&MailStore::ImportFlags, kChanges, kInvalidates, 2> {};
+struct SetUids : Call<&MailStore::SetUids, kChangesAgain, kInvalidates, 2> {};
+struct FindOrigins : Call<&MailStore::FindOrigins, kReads, kKeeps, 2> {};
 
-using Enqueue = Call<&QueueHost::Enqueue, kChangesAgain>;
-using EnqueueInto = Call<&QueueHost::EnqueueInto, kChanges, &QueueHost::EnqueueUnlessDone>;
-using OpenQueueAnswers = Call<&QueueHost::OpenAnswers, kWaits>;
-using CloseQueueAnswers = Call<&QueueHost::CloseAnswers, kChanges>;
+struct Enqueue : Call<&QueueHost::Enqueue, kChangesAgain, kKeeps, 3> {
+  static constexpr bool kHasMailOfClient = true;
+};
+struct EnqueueInto : Call<&QueueHost::EnqueueInto, kChanges, kKeeps, 3, &QueueHost::EnqueueUnlessDone> {
+  static constexpr bool kHasMailOfClient = true;
+};
+struct OpenQueueAnswers : Call<&QueueHost::OpenAnswers, kWaits, kKeeps, 3> {};
+struct CloseQueueAnswers : Call<&QueueHost::CloseAnswers, kChanges, kKeeps, 3> {};
 // What an operator looks at needs no confirmation of the lead.
-using ListQueued = Call<&QueueHost::List, kWaits>;
-using ShowQueued = Call<&QueueHost::Show, kWaits>;
-using ReadQueued = Call<&QueueHost::ReadBody, kWaits>;
-using QueueStatus = Call<&QueueHost::Status, kWaits>;
-using ChangeQueued = Call<&QueueHost::Change, kChanges>;
-using EndPause = Call<&QueueHost::EndPause, kChanges>;
+struct ListQueued : Call<&QueueHost::List, kWaits, kKeeps, 3> {};
+struct ShowQueued : Call<&QueueHost::Show, kWaits, kKeeps, 3> {};
+struct ReadQueued : Call<&QueueHost::ReadBody, kWaits, kKeeps, 3> {};
+struct QueueStatus : Call<&QueueHost::Status, kWaits, kKeeps, 3> {};
+struct ChangeQueued : Call<&QueueHost::Change, kChanges, kKeeps, 3> {};
+struct EndPause : Call<&QueueHost::EndPause, kChanges, kKeeps, 3> {};
 
 // A call's number is its place here, from 1: never put one between others.
 using All =
@@ -127,12 +190,14 @@ using All =
                MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
                ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
-               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient>;
+               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
+               ListValues, ChangeValues>;
 
-// Those that leave an open answer.
-template <class Call>
-inline constexpr bool kHasMailOfClient =
-    std::is_same_v<Call, DeliverDirectly> || std::is_same_v<Call, Enqueue> || std::is_same_v<Call, EnqueueInto>;
+// The version of each call, in the order of their numbers.
+inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
+  return std::array{Calls::kVersion...};
+}(static_cast<All*>(nullptr));
+static_assert(std::ranges::is_sorted(kVersionsOfCalls), "a new call goes to the end of All, with the newest version");
 
 template <class One, std::size_t kPlace = 0>
 constexpr std::uint8_t NumberOf() {
@@ -143,22 +208,10 @@ constexpr std::uint8_t NumberOf() {
   }
 }
 
-// The bytes of a message never change, and no UID is given twice: any copy that has them is as good as the leader's.
-template <class One>
-constexpr bool kReadsBytes =
-    std::is_same_v<One, ReadMessage> || std::is_same_v<One, ReadMany> || std::is_same_v<One, Sift>;
-
-// That a recipient exists is believed for seconds anyway, and its mail goes by the log.
-template <class One>
-constexpr bool kAwaitsConfirmation = One::nature == kReads && !std::is_same_v<One, FindRecipient>;
-
-template <class One>
-constexpr bool kFindsAddress = std::is_same_v<One, FindAccount> || std::is_same_v<One, FindRecipient>;
-
 // A mail is refused for good by it, so it never rests on an earlier confirmation of the lead.
 template <class One>
 bool IsFinalNo(const typename One::Answer& answer) {
-  return kFindsAddress<One> && !answer && answer.error().code() == base::Errc::kNotFound;
+  return One::kCache == kFills && !answer && answer.error().code() == base::Errc::kNotFound;
 }
 
 // ---- The partition that a first argument names. One that there is not, for an argument that names none. ----

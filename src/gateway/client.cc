@@ -7,10 +7,10 @@
 #include "async/deadline.h"
 #include "async/given.h"
 #include "async/side_by_side.h"
-#include "async/turn.h"
 #include "gateway/calls.h"
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
+#include "gateway/sifting.h"
 #include "mail/text_sieve.h"
 #include "store/cache/known_mailboxes.h"
 
@@ -305,11 +305,7 @@ Task<Result<store::Account>> Client::FindAccount(AccountId account) {
 }
 
 Task<Result<store::Recipient>> Client::FindRecipient(std::string address) {
-  Result<store::Recipient> found = co_await Ask<call::FindRecipient>(address);
-  // A leader with an older program does not know the call.
-  if (found || found.error().code() != base::Errc::kUnsupported) co_return found;
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(std::move(address)));
-  co_return store::RecipientOf(account);
+  return Ask<call::FindRecipient>(std::move(address));
 }
 
 Task<Result<store::Account>> Client::CreateAccount(std::string address, store::Credentials credentials) {
@@ -341,6 +337,20 @@ Task<Result<>> Client::RemoveAccount(std::string address) {
   Result<> removed = co_await Ask<call::RemoveAccount>(address);
   if (engine_.router != nullptr) engine_.router->DropAccount(address);
   co_return removed;
+}
+
+// ---- Account values ----
+
+Task<Result<std::optional<store::AccountValue>>> Client::GetValue(AccountId account, std::string name) {
+  return Ask<call::GetValue>(account, std::move(name));
+}
+
+Task<Result<store::ValueListing>> Client::ListValues(AccountId account, std::string prefix) {
+  return Ask<call::ListValues>(account, std::move(prefix));
+}
+
+Task<Result<std::uint64_t>> Client::ChangeValues(AccountId account, std::vector<store::ValueChange> changes) {
+  return Ask<call::ChangeValues>(account, engine_.store->NewValueBatch(std::move(changes)));
 }
 
 // ---- Mailboxes ----
@@ -417,19 +427,11 @@ Task<Result<std::vector<store::SiftedMail>>> Client::Sift(MailboxId mailbox, Uid
     co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(sieve));
   }
   if (uids.size() >= kSiftedByStoreMin) {
-    auto sifted = co_await AskPart(engine_.router, &Router::Ask<call::Sift>, std::tuple(mailbox, uids, sieve->texts()));
-    // A leader with an older program does not know the call.
-    if (sifted || sifted.error().code() != base::Errc::kUnsupported) co_return sifted;
+    co_return co_await AskPart(engine_.router, &Router::Ask<call::Sift>,
+                               std::tuple(mailbox, std::move(uids), sieve->texts()));
   }
   ASSIGN_OR_CO_RETURN(auto texts, co_await ReadMany(mailbox, std::move(uids), store::MailPart::kWhole));
-  std::vector<store::SiftedMail> mails(texts.size());
-  async::Turn turn;
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    mails[i].is_ruled_out = texts[i].has_value() && sieve->RulesOut(*texts[i]);
-    if (!mails[i].is_ruled_out) mails[i].text = std::move(texts[i]);
-    if (turn.IsOver()) co_await turn.Pass();
-  }
-  co_return mails;
+  co_return co_await SiftTexts(std::move(texts), std::move(sieve));
 }
 
 Task<Result<std::string>> Client::ReadMessage(MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,

@@ -141,6 +141,14 @@ class Client {
   async::Task<base::Result<>> SetQuota(std::string address, store::OwnQuota own);
   async::Task<base::Result<>> RemoveAccount(std::string address);
 
+  // ---- Account values. account_records.h reads and changes them as structs. ----
+  async::Task<base::Result<std::optional<store::AccountValue>>> GetValue(store::AccountId account, std::string name);
+  async::Task<base::Result<store::ValueListing>> ListValues(store::AccountId account, std::string prefix);
+  // One batch, which takes effect at most once, also if it is retried after a failover. While a node of the cluster
+  // runs an older program it fails with kUnsupported (that node leads) or kBusy.
+  async::Task<base::Result<std::uint64_t>> ChangeValues(store::AccountId account,
+                                                        std::vector<store::ValueChange> changes);
+
   // ---- Mailboxes ----
   async::Task<base::Result<std::vector<store::Mailbox>>> ListMailboxes(store::AccountId account);
   async::Task<base::Result<store::Mailbox>> FindMailbox(store::AccountId account, std::string name);

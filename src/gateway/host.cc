@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 #include <utility>
+
+#include "gateway/sifting.h"
 
 namespace gateway {
 
@@ -45,9 +46,7 @@ Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modse
 
 Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox, std::vector<std::uint32_t> uids,
                                                         std::vector<mail::TextSieve::Text> texts) {
-  auto sieve = std::make_shared<mail::TextSieve>();
-  for (const mail::TextSieve::Text& one : texts) sieve->Add(one.text, one.in_header);
-  return store_->Sift(mailbox, std::move(uids), std::move(sieve));
+  return store_->Sift(mailbox, std::move(uids), SieveOf(texts));
 }
 
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {

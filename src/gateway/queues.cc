@@ -32,7 +32,7 @@ Task<typename Call::Answer> Queues::Ask(typename Call::Arguments arguments) cons
   if (replog::IsOfNodeQueue(partition)) {
     if (router_ == nullptr || !router_->leaders().Knows(partition)) co_return Error(Errc::kNotFound, "no such queue");
     const Leaders& leaders = router_->leaders();
-    const bool is_read_here = Call::nature < Nature::kChanges && leaders.Of(partition) == kNobody;
+    const bool is_read_here = Call::kNature < Nature::kChanges && leaders.Of(partition) == kNobody;
     if (!is_read_here || !leaders.HasCopy(partition)) co_return co_await router_->Ask<Call>(std::move(arguments));
   }
   QueueHost own(queue_, nullptr);

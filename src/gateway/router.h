@@ -105,12 +105,9 @@ class Router {
   };
   struct Wait;
 
-  // Mail from clients is not among them: each node counts its own.
   template <class Call>
   static constexpr bool kChangesAccounts =
-      Call::nature >= Nature::kChanges && !std::is_same_v<Call, call::DeliverDirectly> &&
-      !std::is_same_v<Call, call::StoreFlags> && !std::is_same_v<Call, call::StoreFlagsIf> && !Call::is_of_queue &&
-      !std::is_same_v<Call, call::CloseAnswers>;
+      Call::kCache == CachePolicy::kInvalidates || Call::kCache == CachePolicy::kDropsRefused;
 
   template <class Answer>
   async::Task<Answer> Watch(replog::PartitionId partition, std::uint64_t size_bytes, async::Task<Answer> bringing);
@@ -160,12 +157,12 @@ template <class Call>
 async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments arguments) {
   PendingCall pending{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
                       .call = call::NumberOf<Call>(),
-                      .nature = Call::nature,
+                      .nature = Call::kNature,
                       .mail = call::MailIn(&arguments),
-                      .has_mail_of_client = call::kHasMailOfClient<Call>,
+                      .has_mail_of_client = Call::kHasMailOfClient,
                       .era = leaders_.era(),
-                      .lacks_confirmation = call::kAwaitsConfirmation<Call>};
-  if constexpr (call::kReadsBytes<Call>) {
+                      .lacks_confirmation = Call::kNeedsConfirmation};
+  if constexpr (Call::kReadsAnyReplica) {
     if (!leaders_.MayRead(pending.partition) && leaders_.IsInStep(pending.partition)) {
       typename Call::Arguments the_same = arguments;
       typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
@@ -173,15 +170,19 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     }
   }
   while (!IsForHere(pending)) {
-    if (pending.arguments.empty()) wire::Writer(pending.arguments).PutAll(arguments);
+    if (pending.arguments.empty()) base::FieldWriter(pending.arguments).PutAll(arguments);
     const FarAccounts::Moment before = far_accounts_.Now(pending.partition);
     ASSIGN_OR_CO_RETURN(const std::optional<std::string> said, co_await AskLeader(&pending));
     if (!said) continue;
+    // The leader's refusal decides, and not the version in the user map, which may be out of date on this node.
+    if constexpr (Call::kVersion > kFirstRpcVersion) {
+      if (*said == UnknownCallAnswer()) co_return co_await Call::Fallback(this, std::move(arguments));
+    }
     typename Call::Answer answer;
-    wire::Reader in(std::string_view(*said).substr(1));
+    base::FieldReader in(std::string_view(*said).substr(1));
     in.Get(answer);
     if (!in.AtEnd()) co_return wire::Unreadable();
-    if (std::is_same_v<Call, call::DeliverDirectly> && !answer && answer.error().code() == base::Errc::kLimit) {
+    if (Call::kMayBeFull && !answer && answer.error().code() == base::Errc::kLimit) {
       answer = base::Error(base::Errc::kMayBeFull, answer.error().message());  // It travels as kLimit.
     }
     Learn<Call>(arguments, answer, pending, before);
@@ -189,7 +190,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
     co_return answer;
   }
   std::optional<Leaders::Visit> visit;
-  if (Call::nature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
+  if (Call::kNature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
     visit.emplace(&leaders_, pending.partition, pending.has_mail_of_client);
   }
   typename Call::Answer answer = co_await Call::Make(&host_, pending.is_repeat, &arguments);
@@ -225,10 +226,10 @@ async::Task<Answer> Router::Watch(replog::PartitionId partition, std::uint64_t s
 template <class Call>
 void Router::Learn(const typename Call::Arguments& arguments, const typename Call::Answer& answer,
                    const PendingCall& pending, FarAccounts::Moment before) {
-  if constexpr (call::kFindsAddress<Call>) {
+  if constexpr (Call::kCache == CachePolicy::kFills) {
     if (answer) return far_accounts_.Keep(std::get<0>(arguments), *answer, before);
     if (answer.error().code() == base::Errc::kNotFound) far_accounts_.Drop(std::get<0>(arguments));
-  } else if constexpr (std::is_same_v<Call, call::DeliverDirectly>) {
+  } else if constexpr (Call::kCache == CachePolicy::kAddsUsage) {
     const auto& delivery = std::get<store::Delivery>(arguments);
     if (!answer) {
       if (RefusesAccount(answer.error())) DropTargets(delivery);
@@ -241,7 +242,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
                              before);
     }
   } else if constexpr (kChangesAccounts<Call>) {
-    if constexpr (std::is_same_v<Call, call::Deliver>) {
+    if constexpr (Call::kCache == CachePolicy::kDropsRefused) {
       const auto& delivery = std::get<store::Delivery>(arguments);
       if (answer) DropTargets(delivery, *answer);
       if (!answer && RefusesAccount(answer.error())) DropTargets(delivery);

@@ -191,7 +191,7 @@ TEST_F(RouterTest, NoQuestionThatIsCutShortOrTooLongDoesAnything) {
   const std::string whole = questions_.at(0);
   for (std::size_t size = 0; size <= whole.size(); ++size) {
     const std::string question = size < whole.size() ? whole.substr(0, size) : whole + '\0';
-    EXPECT_EQ(far_.Run(far_router_.server().Answer(question)), Refusal(wire::Unreadable())) << size;
+    EXPECT_EQ(far_.Run(far_router_.server().Answer(question)), UnknownCallAnswer()) << size;
   }
   EXPECT_EQ(Inbox().size(), 1U);
 }
@@ -204,6 +204,22 @@ TEST_F(RouterTest, TheBytesOfACallAndOfItsAnswerStayAsTheyAre) {
   EXPECT_EQ(hex(questions_.at(0)), "1e00000000016d81808080300101016b0200000000000000");
   near_.Do(client_.ListMessages(inbox_, 1, 1, 1));
   EXPECT_EQ(hex(last_answer_), "0001010102000101016b02000000000000000100000301");
+}
+
+// A call that is added to a released version would be sent to leaders that are expected to know it, and do not.
+TEST(Calls, EachClusterVersionKeepsItsCalls) {
+  const auto count_of = [](std::uint32_t version) { return std::ranges::count(call::kVersionsOfCalls, version); };
+  EXPECT_EQ(std::tuple(count_of(2), count_of(3), count_of(4)), std::tuple(42, 11, 4));
+  EXPECT_EQ(call::NumberOf<call::ChangeValues>(), 57);
+}
+
+TEST(Calls, WhatVersion3SaysAndExpectsStaysAsItIs) {
+  EXPECT_EQ(UnknownCallAnswer(),
+            std::string("\0\0\x0c\x44", 4) + "another node of the cluster said something that this one cannot read");
+  const store::Account account{
+      .id = store::AccountId(7), .address = "a", .usage = {8, 9}, .own_quota = {}, .has_scram_keys = true};
+  EXPECT_EQ(Answered(Result<store::Account>(account)), std::string("\0\1\7\1a\x08\x09\0\0\0\1", 11));
+  EXPECT_EQ(Answered(Result<store::Recipient>(RecipientOf(account))), std::string("\0\1\7\x08\x09\0\0", 7));
 }
 
 Task<Result<std::string>> NoAnswer(async::Notifier* never) {
@@ -297,6 +313,11 @@ TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
   EXPECT_EQ(std::ranges::count(sifted, true, &store::SiftedMail::is_ruled_out), 63);
   EXPECT_THAT(sifted.at(9).text.value(), testing::HasSubstr("needle"));
   EXPECT_LT(last_answer_.size(), 2000U);
+
+  fates_ = {Fate::kNotKnown};
+  const std::vector<store::SiftedMail> of_older_leader = near_.Do(client_.Sift(inbox_, uids, sieve));
+  EXPECT_EQ(std::ranges::count(of_older_leader, true, &store::SiftedMail::is_ruled_out), 63);
+  EXPECT_EQ(of_older_leader.at(9).text, sifted.at(9).text);
 }
 
 TEST_F(RouterTest, TheBytesOfAMailComeFromTheOwnCopyIfThatIsInStepAndHasThem) {

@@ -56,7 +56,7 @@ class RouterTest : public testing::Test {
     if (fate == Fate::kNotSent) co_return base::Error(base::Errc::kBusy, "no link");
     if (fate == Fate::kQuestionLost) co_return base::Error(base::Errc::kClosed, "the link has ended");
     if (fate == Fate::kRefused) co_return Refusal(base::Error(base::Errc::kNoSpace, "the volume is full"));
-    if (fate == Fate::kNotKnown) co_return Refusal(wire::Unreadable());
+    if (fate == Fate::kNotKnown) co_return UnknownCallAnswer();
     questions_.push_back(question);
     last_answer_ = far_.Run(far_router_.server().Answer(std::move(question)));
     if (fate == Fate::kAnswerLost) co_return base::Error(base::Errc::kClosed, "the link has ended");

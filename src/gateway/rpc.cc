@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kHeadBytesMax = 32;
 
-auto HeadOf(wire::Of<Question> auto& question) {
+auto HeadOf(base::Of<Question> auto& question) {
   return std::tie(question.call, question.is_repeat, question.need, question.upload, question.offset);
 }
 
@@ -23,7 +23,7 @@ std::string Encode(const Question& question, std::span<const std::string_view> m
   for (const std::string_view piece : mail) mail_bytes += piece.size();
   std::string bytes;
   bytes.reserve(kHeadBytesMax + mail_bytes + question.arguments.size());
-  wire::Writer(bytes).PutAll(HeadOf(question));
+  base::FieldWriter(bytes).PutAll(HeadOf(question));
   base::Encoder(bytes).Varint(mail_bytes);
   for (const std::string_view piece : mail) bytes += piece;
   bytes += question.arguments;
@@ -31,13 +31,20 @@ std::string Encode(const Question& question, std::span<const std::string_view> m
 }
 
 base::Result<Question> DecodeQuestion(std::string_view bytes) {
-  wire::Reader in(bytes);
+  base::FieldReader in(bytes);
   Question question;
   in.GetAll(HeadOf(question));
   question.mail = in.Text();
   question.arguments = in.Rest();
   if (!in.ok()) return wire::Unreadable();
   return question;
+}
+
+// Callers tell it from other errors of this code by its bytes, so the text is part of the protocol and never changes.
+const std::string& UnknownCallAnswer() {
+  static const std::string answer = Refusal(
+      base::Error(base::Errc::kUnsupported, "another node of the cluster said something that this one cannot read"));
+  return answer;
 }
 
 }  // namespace gateway

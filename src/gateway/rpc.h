@@ -43,13 +43,22 @@ enum class Verdict : char {
 template <class T>
 std::string Answered(const base::Result<T>& result) {
   std::string answer(1, static_cast<char>(Verdict::kAnswered));
-  wire::Writer(answer).Put(result);
+  base::FieldWriter out(answer);
+  // Nodes of cluster version 3 cannot decode kMayBeFull. Router::Ask translates it back.
+  if (!result && result.error().code() == base::Errc::kMayBeFull) {
+    out.Put(base::Result<>(base::Error(base::Errc::kLimit, result.error().message())));
+  } else {
+    out.Put(result);
+  }
   return answer;
 }
 
 inline std::string Refusal(base::Error error) {
   return Answered(base::Result<>(std::move(error)));
 }
+
+// The answer to a call that the leader does not know or cannot decode. It has done nothing.
+const std::string& UnknownCallAnswer();
 
 // Whether the end of a lead can be the cause.
 inline bool IsOfLeads(const base::Error& error) {

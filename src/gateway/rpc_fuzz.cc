@@ -18,12 +18,12 @@ void Check(std::string_view bytes) {
   std::string before;
   for (const bool is_again : {false, true}) {
     Values values;
-    wire::Reader in(is_again ? std::string_view(before) : bytes);
+    base::FieldReader in(is_again ? std::string_view(before) : bytes);
     in.GetAll(values);
     CHECK(in.AtEnd() || !is_again);
     if (!in.AtEnd()) return;
     std::string written;
-    wire::Writer(written).PutAll(values);
+    base::FieldWriter(written).PutAll(values);
     CHECK(!is_again || written == before);
     before = written;
   }

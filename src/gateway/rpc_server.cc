@@ -27,7 +27,7 @@ std::string Say(Verdict verdict) {
 Task<std::string> RpcServer::Answer(std::string question) {
   const Result<Question> read = DecodeQuestion(question);
   const Answerer answerer = read ? AnswererOf(read->call) : nullptr;
-  if (answerer == nullptr) co_return Refusal(wire::Unreadable());
+  if (answerer == nullptr) co_return UnknownCallAnswer();
   co_return co_await (this->*answerer)(&*read);
 }
 
@@ -41,21 +41,21 @@ RpcServer::Answerer RpcServer::AnswererOf(std::uint8_t call) {
 template <class Call>
 Task<std::string> RpcServer::AnswerCall(const Question* question) {
   typename Call::Arguments arguments;
-  wire::Reader in(question->arguments);
+  base::FieldReader in(question->arguments);
   in.GetAll(arguments);
-  if (!in.AtEnd()) co_return Refusal(wire::Unreadable());
+  if (!in.AtEnd()) co_return UnknownCallAnswer();
   if (replog::Body* const body = call::MailIn(&arguments).body) {
     Result<replog::Body> mail = co_await TakeMail(question);
     if (!mail) co_return Refusal(std::move(mail).error());
     *body = *std::move(mail);
   }
   const replog::PartitionId partition = call::PartitionIn(*host_->store(), std::get<0>(arguments));
-  if (call::kAwaitsConfirmation<Call> && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
+  if (Call::kNeedsConfirmation && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
   }
   if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);
   std::optional<Leaders::Visit> visit;
-  if (Call::nature != Nature::kWaits) visit.emplace(leaders_, partition, call::kHasMailOfClient<Call>);
+  if (Call::kNature != Nature::kWaits) visit.emplace(leaders_, partition, Call::kHasMailOfClient);
   const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);
   if (call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);

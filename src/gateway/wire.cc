@@ -1,54 +1,70 @@
 #include "gateway/wire.h"
 
-namespace gateway::wire {
+#include <cstdint>
+#include <string>
+#include <utility>
 
-void Writer::Put(const store::UidList& uids) {
-  Put(uids.size());
+namespace mail {
+
+void PutField(base::FieldWriter& out, const Envelope& envelope) {
+  std::string text;
+  Encode(envelope, text);
+  out.Put(text);
+}
+
+void GetField(base::FieldReader& in, Envelope& envelope) {
+  in.Require(DecodeEnvelope(in.Text(), &envelope).has_value());
+}
+
+}  // namespace mail
+
+namespace store {
+
+void PutField(base::FieldWriter& out, const UidList& uids) {
+  out.Put(uids.size());
   std::uint32_t last = 0;
   uids.VisitFrom(0, [&](std::uint32_t uid) {
-    Put(uid - std::exchange(last, uid));
+    out.Put(uid - std::exchange(last, uid));
     return true;
   });
 }
 
-void Writer::Put(const mail::Envelope& envelope) {
-  std::string text;
-  mail::Encode(envelope, text);
-  Put(text);
-}
-
-void Writer::PutError(const base::Error& error) {
-  // Nodes of the first release do not know kMayBeFull, and would find the answer unreadable. Router::Ask translates
-  // back.
-  Put(error.code() == base::Errc::kMayBeFull ? base::Errc::kLimit : error.code());
-  Put(error.message());
-}
-
-void Reader::Get(store::UidList& uids) {
+void GetField(base::FieldReader& in, UidList& uids) {
   uids = {};
   std::uint32_t last = 0;
-  for (std::uint64_t left = UpTo(in_.remaining()); left > 0 && ok(); --left) {
-    const auto gap = static_cast<std::uint32_t>(UpTo(UINT32_MAX - last));
-    is_sound_ = is_sound_ && gap > 0;
-    if (ok()) uids.Put(last += gap);
+  for (std::uint64_t left = in.UpTo(in.remaining()); left > 0 && in.ok(); --left) {
+    const auto gap = static_cast<std::uint32_t>(in.UpTo(UINT32_MAX - last));
+    in.Require(gap > 0);
+    if (in.ok()) uids.Put(last += gap);
   }
 }
 
-void Reader::Get(mail::Envelope& envelope) {
-  is_sound_ = mail::DecodeEnvelope(in_.Text(), &envelope).has_value() && is_sound_;
+// Accounts also travel in lists, where no field can be appended. So the revision shares a number with the last flag.
+void PutField(base::FieldWriter& out, const Account& account) {
+  out.PutAll(std::tie(account.id, account.address, account.usage, account.own_quota, account.has_special_mailboxes));
+  out.Put(2 * account.values_revision + (account.has_scram_keys ? 1 : 0));
 }
 
-std::uint64_t Reader::UpTo(std::uint64_t most) {
-  const std::uint64_t value = in_.Varint();
-  is_sound_ = is_sound_ && value <= most;
-  return ok() ? value : 0;
+void GetField(base::FieldReader& in, Account& account) {
+  in.GetAll(std::tie(account.id, account.address, account.usage, account.own_quota, account.has_special_mailboxes));
+  const std::uint64_t number = in.UpTo(UINT64_MAX);
+  account.values_revision = number / 2;
+  account.has_scram_keys = number % 2 == 1;
 }
 
-base::Error Reader::GetError() {
-  base::Errc code{};
-  Get(code);
-  return {code, std::string(in_.Text())};
+void PutField(base::FieldWriter& out, const Recipient& recipient) {
+  out.PutAll(std::tie(recipient.id, recipient.usage, recipient.own_quota));
+  if (recipient.values_revision != kNoRevision) out.Put(recipient.values_revision);
 }
+
+void GetField(base::FieldReader& in, Recipient& recipient) {
+  in.GetAll(std::tie(recipient.id, recipient.usage, recipient.own_quota));
+  recipient.values_revision = in.remaining() > 0 ? in.UpTo(UINT64_MAX) : kNoRevision;
+}
+
+}  // namespace store
+
+namespace gateway::wire {
 
 base::Error Unreadable() {
   return {base::Errc::kUnsupported, "another node of the cluster sent a message that this node cannot read"};

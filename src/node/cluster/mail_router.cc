@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/map/user_map.h"
 #include "gateway/router.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/fronts.h"
@@ -15,6 +16,9 @@ namespace node {
 namespace {
 
 using replog::PartitionId;
+
+static_assert(gateway::call::kVersionsOfCalls.back() <= cluster::map::kNewestVersion,
+              "an RPC of a new version needs cluster::map::kNewestVersion raised");
 
 async::Task<base::Result<std::string>> SendTo(Node::Parts* parts, gateway::NodeNumber node, std::string question) {
   cluster::member::Member* const member = parts->cluster->member();

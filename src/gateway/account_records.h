@@ -1,0 +1,120 @@
+// Account records: account values that are read and changed as structs. docs/format/account-values.md, "Records"
+//
+//   struct Vacation {
+//     static constexpr std::string_view kName = "vacation";
+//     static constexpr std::uint8_t kRecordVersion = 1;
+//     std::string subject;
+//     friend auto Fields(base::Of<Vacation> auto& v) { return std::tie(v.subject); }
+//   };
+//
+// A kName that ends in '/' stands for any number of records, each with a key of its own: "sieve/scripts/" and "main".
+// Any other kName stands for one record, whose key is empty. A record that holds a secret has a name below "secret/".
+//
+// Thread: any. Each function borrows the client, which outlives the task. Errors of each, beside those of the client:
+// kInvalid (the key), and those of base::DecodeRecord.
+#pragma once
+
+#include <concepts>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/record.h"
+#include "base/result.h"
+#include "gateway/client.h"
+#include "store/account_value.h"
+
+namespace gateway {
+
+template <class T>
+concept AccountRecord = base::Record<T> && (!T::kName.empty());
+
+// Of the writers that compete for a record one succeeds in each round, so this many can change it at the same moment.
+inline constexpr int kRecordUpdateAttemptsMax = 16;
+
+template <AccountRecord T>
+base::Result<std::string> NameOfRecord(std::string_view key) {
+  const std::string name(T::kName);
+  if (name.ends_with('/') != key.empty()) return name + std::string(key);
+  return base::Error(base::Errc::kInvalid, "the record " + name + (key.empty() ? " needs a key" : " takes no key"));
+}
+
+template <AccountRecord T>
+base::Result<base::DecodedRecord<T>> DecodeValue(const store::AccountValue& value) {
+  auto decoded = base::DecodeRecord<T>(value.bytes);
+  if (!decoded) return std::move(decoded).error().In("read the account value " + value.name);
+  return decoded;
+}
+
+// Nothing: the account has no such record.
+template <AccountRecord T>
+async::Task<base::Result<std::optional<T>>> ReadRecord(Client* client, store::AccountId account, std::string key = {}) {
+  ASSIGN_OR_CO_RETURN(std::string name, NameOfRecord<T>(key));
+  ASSIGN_OR_CO_RETURN(const auto value, co_await client->GetValue(account, std::move(name)));
+  if (!value) co_return std::nullopt;
+  ASSIGN_OR_CO_RETURN(auto decoded, DecodeValue<T>(*value));
+  co_return std::move(decoded.record);
+}
+
+// All records of this kind, by key.
+template <AccountRecord T>
+  requires(T::kName.ends_with('/'))
+async::Task<base::Result<std::map<std::string, T>>> ListRecords(Client* client, store::AccountId account) {
+  ASSIGN_OR_CO_RETURN(const store::ValueListing listing, co_await client->ListValues(account, std::string(T::kName)));
+  std::map<std::string, T> records;
+  for (const store::AccountValue& value : listing.values) {
+    ASSIGN_OR_CO_RETURN(auto decoded, DecodeValue<T>(value));
+    records.emplace(value.name.substr(T::kName.size()), std::move(decoded.record));
+  }
+  co_return records;
+}
+
+// Gets the record as it is stored, or nothing, and leaves what is to be stored; nothing removes it. It runs again after
+// each conflict, so it must have no other effect. Its error ends the update, and nothing is written.
+template <AccountRecord T>
+using RecordEdit = std::function<base::Result<>(std::optional<T>& record)>;
+
+// The change that `edit` makes of the stored value. Nothing: it leaves the value as it is.
+template <AccountRecord T>
+base::Result<std::optional<store::ValueChange>> EditValue(const std::string& name,
+                                                          const std::optional<store::AccountValue>& stored,
+                                                          const RecordEdit<T>& edit) {
+  std::optional<T> record;
+  std::string unknown_fields;
+  if (stored) {
+    ASSIGN_OR_RETURN(auto decoded, DecodeValue<T>(*stored));
+    record = std::move(decoded.record);
+    unknown_fields = std::move(decoded.unknown_fields);
+  }
+  RETURN_IF_ERROR(edit(record));
+  store::ValueChange change{.name = name, .expected_revision = stored ? stored->revision : store::kNoRevision};
+  if (record) change.bytes = base::EncodeRecord(*record, unknown_fields);
+  const bool is_unchanged = stored ? change.bytes == stored->bytes : !record;
+  if (is_unchanged) return std::nullopt;
+  return change;
+}
+
+// Read-modify-write: no change of another writer is lost. Errors: also kBusy (others keep changing the record).
+template <AccountRecord T>
+async::Task<base::Result<>> UpdateRecord(Client* client, store::AccountId account, std::string key,
+                                         RecordEdit<T> edit) {
+  ASSIGN_OR_CO_RETURN(const std::string name, NameOfRecord<T>(key));
+  for (int attempt = 0; attempt < kRecordUpdateAttemptsMax; ++attempt) {
+    ASSIGN_OR_CO_RETURN(const auto stored, co_await client->GetValue(account, name));
+    ASSIGN_OR_CO_RETURN(auto change, EditValue<T>(name, stored, edit));
+    if (!change) co_return base::Result<>();
+    std::vector<store::ValueChange> changes;
+    changes.push_back(*std::move(change));
+    auto changed = co_await client->ChangeValues(account, std::move(changes));
+    if (changed) co_return base::Result<>();
+    if (changed.error().code() != base::Errc::kExists) co_return std::move(changed).error();
+  }
+  co_return base::Error(base::Errc::kBusy, "other writers keep changing the account value " + name + "; try again");
+}
+
+}  // namespace gateway

@@ -1,0 +1,56 @@
+// What a call does when the leader runs an older program that does not know it, as during a rolling upgrade.
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "gateway/calls.h"
+#include "gateway/router.h"
+#include "gateway/sifting.h"
+
+namespace gateway {
+
+base::Error LeaderIsTooOld(std::uint32_t version_needed) {
+  return {base::Errc::kUnsupported,
+          fmt::format("the node that leads this partition runs an older Posthorn, and this needs cluster version {}; "
+                      "upgrade all nodes (`posthorn cluster status --json` lists their versions)",
+                      version_needed)};
+}
+
+namespace call {
+namespace {
+
+// No value can be written while an older node is in the cluster. The account's revision is checked all the same: the
+// node that refused may have been removed from the cluster without this one knowing.
+async::Task<base::Result<>> ConfirmNoValues(Router* router, store::AccountId id) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await router->Ask<FindAccountById>({id}));
+  if (account.values_revision == store::kNoRevision) co_return base::Result<>();
+  co_return base::Error(base::Errc::kBusy, "the leader of this account has just changed; try again");
+}
+
+}  // namespace
+
+async::Task<FindRecipient::Answer> FindRecipient::Fallback(Router* router, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await router->Ask<FindAccount>(std::move(arguments)));
+  co_return store::RecipientOf(account);
+}
+
+async::Task<Sift::Answer> Sift::Fallback(Router* router, Arguments arguments) {
+  auto& [mailbox, uids, sought] = arguments;
+  ReadMany::Arguments whole_mails(mailbox, std::move(uids), store::MailPart::kWhole);
+  ASSIGN_OR_CO_RETURN(auto texts, co_await router->Ask<ReadMany>(std::move(whole_mails)));
+  co_return co_await SiftTexts(std::move(texts), SieveOf(sought));
+}
+
+async::Task<GetValue::Answer> GetValue::Fallback(Router* router, Arguments arguments) {
+  CO_RETURN_IF_ERROR(co_await ConfirmNoValues(router, std::get<store::AccountId>(arguments)));
+  co_return std::nullopt;
+}
+
+async::Task<ListValues::Answer> ListValues::Fallback(Router* router, Arguments arguments) {
+  CO_RETURN_IF_ERROR(co_await ConfirmNoValues(router, std::get<store::AccountId>(arguments)));
+  co_return store::ValueListing();
+}
+
+}  // namespace call
+}  // namespace gateway

@@ -1,0 +1,21 @@
+// The parts of a search that the caller, the leader and the fallback for an older leader share.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "mail/text_sieve.h"
+#include "store/mail_store.h"
+
+namespace gateway {
+
+std::shared_ptr<const mail::TextSieve> SieveOf(const std::vector<mail::TextSieve::Text>& texts);
+
+// What MailStore::Sift gives, made of the whole mails that MailStore::ReadMany gives. Other tasks run in between.
+async::Task<std::vector<store::SiftedMail>> SiftTexts(std::vector<std::optional<std::string>> texts,
+                                                      std::shared_ptr<const mail::TextSieve> sieve);
+
+}  // namespace gateway
