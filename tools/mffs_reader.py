@@ -78,12 +78,13 @@ def read(options, image):
 
 def read_logs(options, log, result):
     """Adds entries and mails to the result, writes the mails that are asked for, and gives what is wrong."""
-    mails, reached, site = read_mails(log)
+    mails, reached, site, values = read_mails(log)
     result["partitions"] = {f"{partition:08x}": index for partition, index in reached.items()}
     if options.entries:
         result["entries"] = [describe_entry(log, log.entries[partition][index])
                              for partition in log.partitions() for index in sorted(log.entries[partition])]
     result["mails"], result["site"] = [mail.described for mail in mails], site
+    result["values"] = values
     if options.eml:
         result["written"] = write_mails(options, mails, log)
     return log.problems
@@ -95,8 +96,8 @@ Mail = collections.namedtuple("Mail", "described prefix body")
 
 
 def read_mails(log):
-    """All mails that the logs hold now, each verified, how far each partition's log goes, and what is kept for the whole site."""
-    mails, reached, site = [], {}, []
+    """All mails that the logs hold now, each verified, how far each partition's log goes, the site values and the account values."""
+    mails, reached, site, values = [], {}, [], []
     for partition in log.partitions():
         is_queue = partition >= replog.FIRST_QUEUE_PARTITION
         machine = queue.QueueState(partition) if is_queue else store.StoreState(partition)
@@ -104,7 +105,15 @@ def read_mails(log):
         for described, prefix, body in queued_mails(machine) if is_queue else mailbox_mails(machine):
             mails.append(Mail(verify(log, described, prefix, body), prefix, body))
         site += [] if is_queue else [{"name": name, "size": value.size()} for name, value in sorted(machine.site.items())]
-    return mails, reached, site
+        values += [] if is_queue else account_values(machine)
+    return mails, reached, site, values
+
+
+def account_values(machine: store.StoreState) -> list[dict]:
+    """A secret has no digest here, since a short one could be guessed from it."""
+    return [{"account": account.address, "name": name.decode("utf-8", "replace"), "revision": revision, "size": len(text),
+             "sha256": None if name.startswith(b"secret/") else hashlib.sha256(text).hexdigest()}
+            for _, account in sorted(machine.accounts.items()) for name, (revision, text) in sorted(account.values.items())]
 
 
 def queued_mails(machine):
@@ -214,6 +223,8 @@ def print_text(result):
             print(kind + ": " + " ".join(f"{name}={value}" for name, value in described.items()))
     for value in result.get("site", ()):
         print(printable(f"site value {value['name']}, {value['size']} bytes"))     # What it holds may be a secret.
+    for value in result.get("values", ()):
+        print(printable(f"value {value['name']} of {value['account']}, {value['size']} bytes"))
     if "mails" in result:
         for mail in result["mails"]:
             print(printable(mail_line(mail)))

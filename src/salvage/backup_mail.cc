@@ -11,7 +11,6 @@
 #include "mffs/finding.h"
 #include "mffs/recovery/recovery.h"
 #include "replog/slot_map.h"
-#include "salvage/mail_state.h"
 
 namespace salvage {
 
@@ -87,6 +86,7 @@ Result<> BackupMail::TakeAccount(MailState* state, const std::string& address) {
     return Error(Errc::kCorrupt, fmt::format("the log that would have the account {} is damaged", address));
   }
   ASSIGN_OR_RETURN(account_, std::move(account));
+  ASSIGN_OR_RETURN(values_, state->ValuesOf(account_.id));
   state->mailboxes().Rewind();
   for (;;) {
     ASSIGN_OR_RETURN(auto message, state->mailboxes().Next());

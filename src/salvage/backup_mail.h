@@ -16,11 +16,10 @@
 #include "salvage/body_source.h"
 #include "salvage/left_replicas.h"
 #include "salvage/log_records.h"
+#include "salvage/mail_state.h"
 #include "store/index/salvaged_index.h"
 
 namespace salvage {
-
-class MailState;
 
 struct BackupMailOptions {
   std::string address;         // Canonical.
@@ -38,6 +37,7 @@ class BackupMail {
   static async::Task<base::Result<std::unique_ptr<BackupMail>>> Load(BackupDevice* backup, BackupMailOptions options);
 
   const store::SalvagedAccount& account() const { return account_; }
+  const SalvagedValues& values() const { return values_; }
   // False: the log of its partition is damaged in the backup, so mail or changes may be missing.
   bool is_complete() const { return is_complete_; }
   // The listed senders of all accounts (docs/format/known.md). Nothing: this node of a cluster had no replica of them.
@@ -61,6 +61,7 @@ class BackupMail {
   LeftReplicas left_;
   replog::OwnerState checkpoint_;
   store::SalvagedAccount account_;
+  SalvagedValues values_;
   bool is_complete_ = true;
   std::optional<base::Result<std::string>> sender_lists_;
   std::vector<store::SalvagedMessage> messages_;

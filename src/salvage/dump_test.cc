@@ -127,6 +127,28 @@ TEST(Dump, NamesAValueOfTheSiteAndDoesNotShowIt) {
   }
 }
 
+// The second value of the largest size begins a piece of the snapshot, and a dump shows how a record begins.
+TEST(Dump, NamesAccountValuesAndDoesNotShowThem) {
+  MailRig rig;
+  const store::AccountId alice = rig.node.AddAccount("alice@example.test").id;
+  const std::string large = ("topsecret" + std::string(store::kValueBytesMax, 'x')).substr(0, store::kValueBytesMax);
+  for (const char* const name : {"secret/a", "secret/b"}) rig.ChangeValues({{name, large}});
+  rig.ChangeValues({{"gone"}, {"secret/c", "topsecret"}});
+  rig.node.Do(rig.node.log().SnapshotNow(store::PartitionOf(alice)));
+  const mffs::SimImage image = rig.Image();
+  std::string meanings;
+  for (std::uint32_t segment = 0; segment < 30; ++segment) {
+    const auto dump = DumpImage(image, DumpOfSegment{segment}, 100'000);
+    ASSERT_TRUE(dump) << dump.error().message();
+    meanings += Meanings(*dump);
+    for (const DumpedRecord& record : dump->records) {
+      EXPECT_FALSE((record.head + record.body_start + record.meaning).contains("topsecret")) << record.meaning;
+    }
+  }
+  EXPECT_THAT(meanings, HasSubstr("change account values of account 1, gone (removed), secret/c (9 bytes)"));
+  EXPECT_THAT(meanings, HasSubstr("piece 1 of a snapshot"));
+}
+
 TEST(Dump, RotIsShownWhereItIs) {
   MailRig rig;
   rig.Fill();

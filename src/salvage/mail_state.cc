@@ -305,6 +305,19 @@ bool MailState::IsKeptInParts(replog::BodyId body) const {
   return std::ranges::any_of(kept_in_parts_, [body](const auto& kept) { return kept.second.contains(body); });
 }
 
+base::Result<SalvagedValues> MailState::ValuesOf(store::AccountId account) const {
+  ASSIGN_OR_RETURN(std::vector<store::AccountValue> values, mailboxes_->ValuesOf(account));
+  SalvagedValues salvaged;
+  for (store::AccountValue& value : values) {
+    if (store::IsSecretName(value.name) && !IsComplete(store::PartitionOf(account))) {
+      salvaged.withheld.push_back(std::move(value.name));
+    } else {
+      salvaged.values.push_back(std::move(value));
+    }
+  }
+  return salvaged;
+}
+
 void MailState::ReportMissing(replog::PartitionId partition, replog::Index first, replog::Index last) {
   const std::string which = first == last ? fmt::format("entry {}", first.value())
                                           : fmt::format("entries {} to {}", first.value(), last.value());

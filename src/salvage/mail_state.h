@@ -24,6 +24,12 @@ inline BodyKey KeyOfBody(replog::PartitionId partition, replog::BodyId body) {
   return {replog::IsInParts(body) ? 0 : partition.value(), body.value()};
 }
 
+// The values of an account, as far as they may be given out.
+struct SalvagedValues {
+  std::vector<store::AccountValue> values;
+  std::vector<std::string> withheld;  // The names of secrets that a lost entry may have revoked or replaced.
+};
+
 struct MailStateOptions {
   std::string index_folder;  // For a RocksDB of this tool's own; whatever is there is dropped.
   std::uint64_t index_memory_bytes = 64u << 20;
@@ -52,6 +58,8 @@ class MailState {
   std::optional<store::BodyFate> FateOf(replog::PartitionId partition, replog::BodyId body) const;
   // A snapshot says that the log keeps the parts of this mail: some entry needs them, or one that the disk has lost.
   bool IsKeptInParts(replog::BodyId body) const;
+  // If the account's partition is incomplete, its values may be out of date, and its secrets are withheld.
+  base::Result<SalvagedValues> ValuesOf(store::AccountId account) const;
 
   store::SalvagedIndex& mailboxes() { return *mailboxes_; }
   const QueueReplay& queues() const { return queues_; }

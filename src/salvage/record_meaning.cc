@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 
 #include <fmt/format.h>
 
 #include "base/bytes.h"
+#include "base/printable.h"
 #include "history/format.h"
 #include "queue/entry.h"
 #include "replog/format.h"
@@ -54,7 +56,8 @@ std::string_view EntryName(replog::PartitionId partition, std::uint8_t type) {
                                          "set quota",      "warning of a full mailbox",
                                          "credentials",    "deliver directly",
                                          "raise ids",      "close answers",
-                                         "site value"};
+                                         "site value",     "change account values"};
+  static_assert(std::size(kNames) == static_cast<std::size_t>(store::kNewestEntryType), "each entry type needs a name");
   return type <= std::size(kNames) ? kNames[type - 1] : "of a type that is not known";
 }
 
@@ -71,8 +74,28 @@ std::string MeaningOfSiteValue(std::string_view meta) {
   return fmt::format(" {}, piece {} of {} bytes", entry.name, entry.piece, entry.bytes.size());
 }
 
-bool IsSiteValue(replog::PartitionId partition, std::uint8_t type) {
-  return !IsQueue(partition) && type == static_cast<std::uint8_t>(store::EntryType::kSiteValue);
+// The same, of the first few changes.
+std::string MeaningOfValueChanges(std::string_view meta) {
+  constexpr std::size_t kChangesNamedMax = 8;
+  store::ChangeValuesEntry entry;
+  if (!store::DecodeEntry(meta, entry)) return {};
+  std::string text = fmt::format(" of account {}", entry.account);
+  const std::size_t named = std::min(entry.changes.size(), kChangesNamedMax);
+  for (const store::ChangeValuesEntry::Change& change : std::span(entry.changes).first(named)) {
+    text += fmt::format(", {} ({})", base::ReplaceUnprintable(change.name, "?"),
+                        change.bytes ? fmt::format("{} bytes", change.bytes->size()) : "removed");
+  }
+  if (named < entry.changes.size()) text += fmt::format(" and {} more", entry.changes.size() - named);
+  return text;
+}
+
+bool IsOfType(replog::PartitionId partition, const replog::EntryHead& head, store::EntryType type) {
+  return !IsQueue(partition) && head.type == static_cast<std::uint8_t>(type);
+}
+
+bool MayHoldSecrets(replog::PartitionId partition, const replog::EntryHead& head) {
+  return IsOfType(partition, head, store::EntryType::kSiteValue) ||
+         IsOfType(partition, head, store::EntryType::kChangeValues);
 }
 
 std::string MeaningOfEntry(const mffs::RecordKey& key, std::string_view head_bytes, std::string_view body) {
@@ -82,7 +105,8 @@ std::string MeaningOfEntry(const mffs::RecordKey& key, std::string_view head_byt
   const auto head = replog::EntryHead::Decode(head_bytes);
   if (!head.has_value()) return fmt::format("{}: its head cannot be read ({})", place, head.error().message());
   std::string text = fmt::format("{}: {}", place, EntryName(partition, head->type));
-  if (IsSiteValue(partition, head->type)) text += MeaningOfSiteValue(MetaOf(*head, body));
+  if (IsOfType(partition, *head, store::EntryType::kSiteValue)) text += MeaningOfSiteValue(MetaOf(*head, body));
+  if (IsOfType(partition, *head, store::EntryType::kChangeValues)) text += MeaningOfValueChanges(MetaOf(*head, body));
   if (head->has_mail()) {
     text += fmt::format(", brings a mail of {} bytes, class {}, body {:x}, digest {:08x}", head->mail_bytes,
                         mail::ToString(head->cls), head->body.value(), head->mail_digest);
@@ -91,15 +115,18 @@ std::string MeaningOfEntry(const mffs::RecordKey& key, std::string_view head_byt
   return text + fmt::format("; committed up to {} when written", head->committed.value());
 }
 
-// How much of a snapshot's piece lies before the first site value in it.
-std::size_t BytesBeforeSiteValue(std::string_view piece) {
+// How much of a snapshot's piece lies before the first site value or account value in it.
+std::size_t BytesBeforeValues(std::string_view piece) {
   base::Decoder in(piece);
   in.U8();
   while (in.ok() && in.remaining() > 0) {
     const std::size_t at = piece.size() - in.remaining();
     const std::string_view row = in.Text();
     // A row that is cut off may be one, too.
-    if (!in.ok() || row.starts_with(static_cast<char>(store::RowKind::kSitePiece))) return at;
+    if (!in.ok() || row.starts_with(static_cast<char>(store::RowKind::kSitePiece)) ||
+        row.starts_with(static_cast<char>(store::RowKind::kAccountValue))) {
+      return at;
+    }
     in.Text();
   }
   return piece.size();
@@ -270,12 +297,12 @@ OpenBytes OpenBytesOf(const mffs::RecordKey& key, std::string_view head, std::st
   const replog::PartitionId partition(key.partition);
   const bool is_of_mailboxes = !replog::IsGuestType(key.type) && !IsQueue(partition);
   if (is_of_mailboxes && static_cast<RecordType>(key.type) == RecordType::kSnapshotPiece) {
-    return {.head = head.size(), .body = BytesBeforeSiteValue(body)};
+    return {.head = head.size(), .body = BytesBeforeValues(body)};
   }
   if (!is_of_mailboxes || static_cast<RecordType>(key.type) != RecordType::kEntry) return {head.size(), body.size()};
   const auto entry = replog::EntryHead::Decode(head);
   // Nobody knows what one is whose head cannot be read.
-  if (entry.has_value() && !IsSiteValue(partition, entry->type)) return {head.size(), body.size()};
+  if (entry.has_value() && !MayHoldSecrets(partition, *entry)) return {head.size(), body.size()};
   return {.head = std::min(head.size(), replog::EntryHead::kFixedBytes), .body = 0};
 }
 

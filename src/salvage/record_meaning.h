@@ -35,8 +35,8 @@ struct MailNames {
 // A sentence about the record; never fails. `body` is empty when it cannot be read.
 std::string MeaningOf(const mffs::RecordKey& key, std::string_view head, std::string_view body);
 
-// How many bytes of a record, from its beginning, may be shown to people: what is kept for the whole site may be a
-// secret (store/site_value.h).
+// How many bytes of a record, from its beginning, may be shown to people: site values and account values may be
+// secrets (store/site_value.h, store/account_value.h).
 struct OpenBytes {
   std::size_t head = 0;
   std::size_t body = 0;

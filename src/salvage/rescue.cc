@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "base/base64.h"
 #include "mffs/check/image_geometry.h"
 #include "mffs/device/image/image_device.h"
 #include "mffs/recovery/recovery.h"
@@ -71,6 +72,7 @@ class RescueJob {
     CO_RETURN_IF_ERROR(co_await WriteMailboxes(&source));
     CO_RETURN_IF_ERROR(co_await WriteQueues(&source));
     CO_RETURN_IF_ERROR(WriteSiteValues());
+    CO_RETURN_IF_ERROR(WriteAccountValues());
     std::ranges::sort(placed_);
     CO_RETURN_IF_ERROR(co_await WriteOtherEntries(&reader, &source));
     CO_RETURN_IF_ERROR(co_await WriteOtherParts(&source));
@@ -224,6 +226,34 @@ class RescueJob {
       const std::string file = fmt::format("site/{:05}", ++report_.site_values);
       RETURN_IF_ERROR(folder_->WriteFile(file, *bytes));
       site_values_.push_back(json::object{{"file", file}, {"name", value.name}, {"size", bytes->size()}});
+    }
+    return {};
+  }
+
+  // A file for each account, with a line for each value.
+  base::Result<> WriteAccountValues() {
+    ASSIGN_OR_RETURN(const std::vector<store::AccountId> accounts, state_->mailboxes().AccountsWithValues());
+    for (const store::AccountId account : accounts) {
+      ASSIGN_OR_RETURN(const SalvagedValues salvaged, state_->ValuesOf(account));
+      const replog::PartitionId partition = store::PartitionOf(account);
+      const json::string address = JsonText(state_->mailboxes().AddressOf(account));
+      std::string lines;
+      for (const store::AccountValue& value : salvaged.values) {
+        lines += json::serialize(json::object{{"account", address},
+                                              {"name", JsonText(value.name)},
+                                              {"revision", value.revision},
+                                              {"certain", state_->IsComplete(partition)},
+                                              {"base64", base::EncodeBase64(value.bytes)}});
+        lines += '\n';
+      }
+      for (const std::string& name : salvaged.withheld) {
+        lines +=
+            json::serialize(json::object{{"account", address}, {"name", JsonText(name)}, {"withheld", true}}) + '\n';
+      }
+      report_.account_values += salvaged.values.size();
+      report_.secrets_withheld += salvaged.withheld.size();
+      const std::string file = fmt::format("values/{:05}/{:08x}.jsonl", partition.value(), store::NumberOf(account));
+      if (!lines.empty()) RETURN_IF_ERROR(folder_->WriteFile(file, lines));
     }
     return {};
   }

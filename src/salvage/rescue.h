@@ -34,9 +34,11 @@ struct RescueReport {
   std::uint64_t damaged = 0;          // Written as .partial.eml; counted nowhere else.
   std::uint64_t deleted = 0;          // Written, with `with_deleted`.
   std::uint64_t deleted_left_out = 0;
-  std::uint64_t site_values = 0;    // What was kept for the whole site, as signing keys.
-  std::uint64_t already_there = 0;  // Of all these, by an earlier run.
-  std::uint64_t bytes = 0;          // Written by this one.
+  std::uint64_t site_values = 0;  // What was kept for the whole site, as signing keys.
+  std::uint64_t account_values = 0;
+  std::uint64_t secrets_withheld = 0;  // Account values that a lost entry may have revoked.
+  std::uint64_t already_there = 0;     // Of all these, by an earlier run.
+  std::uint64_t bytes = 0;             // Written by this one.
   // The volume was longer: nothing tells of the mail whose log entries lay behind the end of the image.
   bool is_cut_short = false;
   bool AllWhole(const mffs::Findings& findings) const {

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/base64.h"
 #include "base/random.h"
 #include "base/sample_testing.h"
 #include "salvage/salvage_rig.h"
@@ -127,6 +128,40 @@ TEST(Rescue, GivesWhatIsKeptForTheWholeSite) {
   const auto mode = std::filesystem::status(out / "site/00001").permissions();
   EXPECT_EQ(mode & (std::filesystem::perms::group_all | std::filesystem::perms::others_all),
             std::filesystem::perms::none);
+}
+
+// By name: the bytes, with a '?' behind them if they are not certain, or "withheld".
+std::map<std::string, std::string> RescuedValuesOfAlice(const mffs::SimImage& image) {
+  const store::TestFolder folder;
+  EXPECT_TRUE(RescueImage(image, {.directory = (folder / "out").string()}).report);
+  std::map<std::string, std::string> values;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder / "out/values")) {
+    std::istringstream lines(entry.is_regular_file() ? ReadFile(entry.path()) : "");
+    for (std::string line; std::getline(lines, line);) {
+      const boost::json::object value = boost::json::parse(line).as_object();
+      EXPECT_EQ(value.at("account"), "alice@example.test");
+      std::string& text = values[std::string(value.at("name").as_string())];
+      text = value.contains("withheld") ? "withheld" : base::DecodeBase64(value.at("base64").as_string()).value();
+      if (value.contains("certain") && !value.at("certain").as_bool()) text += '?';
+    }
+  }
+  return values;
+}
+
+TEST(Rescue, GivesAccountValuesButNoSecretThatALostEntryMayHaveRevoked) {
+  using testing::Pair;
+  MailRig rig;
+  const store::AccountId alice = rig.node.AddAccount("alice@example.test").id;
+  rig.ChangeValues({{"plain", "old"}, {"secret/kept", "k"}, {"secret/revoked", "r"}});
+  rig.node.Do(rig.node.log().SnapshotNow(store::PartitionOf(alice)));
+  rig.ChangeValues({{"name in the lost entry"}, {"secret/revoked"}});
+  for (const char* const text : {"newer", "newest"}) rig.ChangeValues({{"plain", text}});
+  mffs::SimImage image = rig.Image();
+  EXPECT_THAT(RescuedValuesOfAlice(image), testing::ElementsAre(Pair("plain", "newest"), Pair("secret/kept", "k")));
+  for (const std::uint64_t at : FindText(image, "name in the lost entry")) image.FlipBit(at, 0);
+  EXPECT_THAT(RescuedValuesOfAlice(image),
+              testing::ElementsAre(Pair("plain", "newest?"), Pair("secret/kept", "withheld"),
+                                   Pair("secret/revoked", "withheld")));
 }
 
 TEST(Rescue, DeletedMailComesOnlyWhenAskedFor) {

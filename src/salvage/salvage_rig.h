@@ -70,6 +70,11 @@ class MailRig {
   static constexpr const char* kSiteValueName = "dkim/example.test/s1";
   static std::string SiteSecret() { return MailText("sitesecret", 150'000); }
   void PutSiteSecret() { node.Do(node.store().PutSiteValue(kSiteValueName, SiteSecret())); }
+  // Of alice's account values.
+  void ChangeValues(std::vector<store::ValueChange> changes) {
+    const store::AccountId alice = node.Do(node.store().FindAccount("alice@example.test")).id;
+    node.Do(node.store().ChangeValues(alice, node.store().NewValueBatch(std::move(changes))));
+  }
   // Mails of all sizes and fates.
   void Fill() {
     const store::Account alice = node.AddAccount("alice@example.test");

@@ -9,7 +9,8 @@ from mffs_read.wire import Cursor, Damaged
 
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
- CLOSE_ANSWERS, SITE_VALUE) = range(1, 26)
+ CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES) = range(1, 27)
+NEWEST_TYPE = CHANGE_VALUES
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
@@ -30,6 +31,8 @@ PERCENTAGES_MAX = 10
 ERA = 1 << 28       # MODSEQs of one.
 STEP = 1 << 20
 RAISED_AT_ONCE = 1000
+BATCH_CHANGES_MAX = 1000
+BATCHES_REMEMBERED = 32
 NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: 3, DELETE_MAILBOX: 3, RENAME_MAILBOX: 3, DELIVER: 6, APPEND: 2, CREDENTIALS: 8}
 
 
@@ -107,6 +110,8 @@ class Account:
     own: tuple = (0, 0)     # Bytes and mails: 0 is as configured, else the limit and 1.
     warned: int = 0
     names: dict = dataclasses.field(default_factory=dict)
+    values: dict = dataclasses.field(default_factory=dict)      # Name (bytes) -> (revision, bytes).
+    batches: list = dataclasses.field(default_factory=list)     # (id, revision) of the last ones that changed them, the oldest first.
 
     def in_tree(self, name):
         return name in self.names and self.names[name].in_tree()
@@ -125,6 +130,11 @@ class Account:
 
 def size_of(message):
     return len(message.prefix) + (message.body.size if message.body is not None else 0)
+
+
+def usage_of(values: dict) -> tuple[int, int]:
+    """The count and the bytes of an account's values."""
+    return len(values), sum(len(name) + len(text) for name, (_, text) in values.items())
 
 
 def raised(following, least):
@@ -218,7 +228,7 @@ class StoreState:
 
     def load(self, piece):
         cursor = Cursor(piece, "a piece of the store's snapshot")
-        cursor.version()
+        cursor.version(1, 2)
         while cursor.left():
             self._load_row(cursor.text(), Cursor(cursor.text(), "a row of the store's snapshot"))
         self._join_rows()
@@ -256,6 +266,8 @@ class StoreState:
             self.delivered.add((number(), int.from_bytes(fields.take(8), "big"), number()))
         elif kind == b"V":
             self.warnings[number()] = value.u8()
+        elif kind == b"U":
+            self._load_value_row(self._account(number()), fields.take(fields.left()), value)
         elif kind == b"I":
             self.uid_validities[fields.take(fields.left()).decode("utf-8", "surrogateescape")] = [value.varint() for _ in range(3)]
         elif kind == b"W":
@@ -266,6 +278,14 @@ class StoreState:
             name, put = fields.take(fields.left()).decode("ascii"), value.u64()
             found = [self._pieces.get((put, piece), b"") for piece in range(min(value.varint(), len(self._pieces)))]
             (self.site if kind == b"S" else self.coming)[name] = SiteValue(put, found)
+
+    @staticmethod
+    def _load_value_row(account: Account, name: bytes, value: Cursor) -> None:
+        if name:
+            account.values[name] = value.varint(), value.take(value.left())
+        else:
+            value.varint(), value.varint()
+            account.batches = [(value.u64(), value.varint()) for _ in range(value.count(BATCHES_REMEMBERED))]
 
     def _load_mailbox_row(self, number, kind, fields, value):
         if kind == b"":
@@ -736,9 +756,29 @@ class StoreState:
         if sum(max(size, LEAST_CHARGE) for size in [*others, coming.size()]) <= bytes_max:
             (self.site if change == LAST_PIECE else self.coming)[name] = coming
 
+    def _change_values(self, cursor: Cursor, _: object) -> None:
+        """docs/format/account-values.md"""
+        owner, batch, created, is_retry = self.accounts.get(cursor.varint()), cursor.u64(), cursor.varint(), cursor.u8()
+        limits = cursor.varint(), cursor.varint()
+        changes = [(cursor.text(), cursor.text() if cursor.u8() else None, cursor.varint() if cursor.u8() else None)
+                   for _ in range(cursor.count(BATCH_CHANGES_MAX, 4))]
+        cursor.end()
+        if owner is None or batch in dict(owner.batches):
+            return
+        if is_retry and len(owner.batches) == BATCHES_REMEMBERED and created < owner.batches[0][1]:
+            return
+        if any(expected not in (None, owner.values.get(name, (0,))[0]) for name, _, expected in changes):
+            return
+        revision = max(owner.batches[-1][1] + 1 if owner.batches else 1, created)
+        changed = {**owner.values, **{name: (revision, text) for name, text, _ in changes}}
+        values = {name: value for name, value in changed.items() if value[1] is not None}
+        if all(after <= max(limit, before) for after, limit, before in zip(usage_of(values), limits, usage_of(owner.values))):
+            owner.values, owner.batches = values, [*owner.batches, (batch, revision)][-BATCHES_REMEMBERED:]
+
     _HANDLERS = {CREATE_ACCOUNT: _create_account, SET_PASSWORD: _set_password, REMOVE_ACCOUNT: _remove_account, DELIVER: _deliver, DELIVER_DIRECT: _deliver_direct,
                  CREATE_MAILBOX: _create_mailbox, DELETE_MAILBOX: _delete_mailbox, RENAME_MAILBOX: _rename_mailbox, SUBSCRIBE: _subscribe,
                  APPEND: _append, STORE_FLAGS: _store_flags, COPY: _copy, EXPUNGE: _expunge, PURGE: _purge,
                  IMPORT: _import, SET_UIDS: _set_uids, IMPORT_FLAGS: _import_flags, STORE_FLAGS_IF: _store_flags,
                  SPECIAL_MAILBOXES: _special_mailboxes, SET_QUOTA: _set_quota, QUOTA_WARNING: _quota_warning,
-                 CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value}
+                 CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value,
+                 CHANGE_VALUES: _change_values}

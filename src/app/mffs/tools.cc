@@ -97,6 +97,8 @@ json::object ToJson(const salvage::RescueReport& report, const mffs::Findings& f
   out["damaged"] = report.damaged;
   out["deleted"] = report.deleted;
   out["deleted_left_out"] = report.deleted_left_out;
+  out["account_values"] = report.account_values;
+  out["secrets_withheld"] = report.secrets_withheld;
   out["already_there"] = report.already_there;
   out["bytes"] = report.bytes;
   out["segments_used"] = report.scan.segments_used;
@@ -112,6 +114,11 @@ void PrintRescue(const Invocation& invocation, const salvage::RescueReport& repo
                  const std::string& directory) {
   for (const std::string& note : report.notes) invocation.Print("note: " + Printable(note) + "\n");
   PrintFindings(invocation, findings, true);
+  if (report.account_values + report.secrets_withheld > 0) {
+    invocation.Print(
+        fmt::format("values  {} of accounts; {} secrets withheld, because a lost entry may have revoked them\n",
+                    report.account_values, report.secrets_withheld));
+  }
   invocation.Print(
       fmt::format("mails   {} from mailboxes, {} from the queue, {} whose place is not known\n"
                   "damaged {} (.partial.eml; the .json beside it says what is missing)\n"

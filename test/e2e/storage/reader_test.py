@@ -3,6 +3,7 @@
 READER_SEED=N replays one hostile image, READER_SECONDS=N tries more of them. WRITE_GOLDEN=1 writes the golden volume of mail anew, for a new format version.
 """
 
+import base64
 import contextlib
 import glob
 import hashlib
@@ -216,6 +217,10 @@ def make_volume(node, keep, large=1 << 20, queued=40):
     client.rename('"top/child"', "moved")
     assert client.rename("moved", "top")[0] == "OK"
     client.logout()
+    for name, text in (("site/a", "first"), ("site/a", "second"), ("site/gone", ""), ("secret/b", "hidden")):
+        node.run("user", "values", BOB, "--set", name, stdin=text)
+    node.run("user", "values", BOB, "--remove", "site/gone")
+    node.run("user", "values", BOB, "--set", "site/a", "--if-revision", "1", stdin="refused", check=False)
     # Whatever of these is delivered before the kill, the others are in the queue.
     with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as client:
         for number in range(queued):
@@ -224,6 +229,16 @@ def make_volume(node, keep, large=1 << 20, queued=40):
         client.sendmail(BOB, [ALICE, BOB], message("tell me", body_of(500, "t")), (), ["NOTIFY=SUCCESS"])
     node.kill()
     shutil.copyfile(os.path.join(node.folder, "volume.mffs"), keep)
+
+
+def rescued_values(folder):
+    """The account values that `mffs rescue` wrote, as this reader describes them."""
+    for path in sorted(glob.glob(os.path.join(folder, "values/*/*.jsonl"))):
+        with open(path) as file:
+            for value in map(json.loads, file):
+                text = base64.b64decode(value["base64"])
+                digest = None if value["name"].startswith("secret/") else hashlib.sha256(text).hexdigest()
+                yield {key: value[key] for key in ("account", "name", "revision")} | {"size": len(text), "sha256": digest}
 
 
 class Comparison(Folder):
@@ -248,6 +263,7 @@ class Comparison(Folder):
         with open(os.path.join(target, "rescue.json")) as file:
             site = json.load(file).get("site", [])
         self.assertEqual(result["site"], [{"name": value["name"], "size": value["size"]} for value in site])
+        self.assertEqual(result["values"], list(rescued_values(target)))
         in_queue = sum(mail["name"].startswith("queue/") for mail in result["mails"])
         return len(result["mails"]) - in_queue, in_queue, result
 
@@ -325,6 +341,7 @@ class LiveVolumeTest(Comparison):
         in_mailboxes, in_queue, result = self.compare(self.image)
         print(f"{in_mailboxes} mails in mailboxes, {in_queue} in the queue")
         self.assertGreaterEqual(in_mailboxes + in_queue, 10)
+        self.assertEqual([(value["name"], value["size"]) for value in result["values"]], [("secret/b", 6), ("site/a", 6)])
         self.assertEqual(result["volume"]["superblock_copies_valid"], 4)
         # One mail alone.
         name = result["mails"][0]["name"]
