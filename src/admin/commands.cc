@@ -20,6 +20,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
               .is_bypassed = parts.is_bypassed,
               .aliases_of = parts.aliases_of,
               .remote_sessions = parts.remote_sessions}),
+      values_(parts.mail, &users_),
       mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,
                             .volume_id = parts.volume_id,
@@ -45,6 +46,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
       dkim_(parts.signing_keys, parts.domains, parts.is_configured_domain),
       learn_(parts.teacher, parts.mail) {
   users_.AddTo(&table_);
+  values_.AddTo(&table_);
   mailboxes_.AddTo(&table_);
   queue_.AddTo(&table_);
   queue_changes_.AddTo(&table_);

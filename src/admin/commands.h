@@ -14,6 +14,7 @@
 #include "admin/commands/scrub_commands.h"
 #include "admin/commands/status_command.h"
 #include "admin/commands/user_commands.h"
+#include "admin/commands/value_commands.h"
 #include "admin/control/command_table.h"
 #include "admin/queue/queue_changes.h"
 #include "admin/queue/queue_commands.h"
@@ -81,6 +82,7 @@ class Commands {
 
  private:
   UserCommands users_;
+  ValueCommands values_;
   MailboxCommands mailboxes_;
   QueueCommands queue_;
   QueueChanges queue_changes_;

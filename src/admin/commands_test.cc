@@ -203,6 +203,17 @@ TEST_F(CommandsTest, ShowsAndSetsAnAccountsQuota) {
             "not_found: there is no account bob@example.test; `posthorn user list` shows all");
 }
 
+TEST_F(CommandsTest, ListsTheValuesOfAnAccountInPages) {
+  const store::AccountId alice = Must(Run(store_->CreateAccount("alice@example.test", {}))).id;
+  Must(Run(mail_->ChangeValues(alice, {{"a", "1"}, {"b", "2"}, {"c", "3"}})));
+  const json::object first = Do({{"command", "user.values"}, {"address", "alice@example.test"}, {"limit", 2}});
+  EXPECT_EQ(first.at("values").as_array().size(), 2U);
+  const json::object last =
+      Do({{"command", "user.values"}, {"address", "alice@example.test"}, {"after", first.at("next")}});
+  EXPECT_EQ(last.at("values").at(0).at("preview"), "3");
+  EXPECT_FALSE(last.contains("next"));
+}
+
 TEST_F(CommandsTest, SaysWhatIsWrongWithAnAccountAndWhatToDo) {
   Do({{"command", "user.add"}, {"address", "alice@example.test"}, {"password", "x"}});
   const struct {

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -46,16 +45,6 @@ Result<std::vector<std::size_t>> SizesIn(const Arguments& arguments) {
                    NumberIn(arguments.members(), kBodyBytesArgument, kRequestBodyBytesMax));
   if (announced != sum) return Error(Errc::kInvalid, "the sizes of the mails are not those of the body");
   return sizes;
-}
-
-async::Task<Result<std::string>> ReadMail(std::size_t size, RequestBody* body) {
-  std::string mail(size, '\0');
-  for (std::size_t at = 0; at < size;) {
-    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await body->Read(std::span(mail).subspan(at)));
-    if (got == 0) co_return Error(Errc::kClosed, "the mail ended early");
-    at += got;
-  }
-  co_return mail;
 }
 
 struct ImportedLabel {
@@ -106,7 +95,7 @@ async::Task<Result<json::object>> LearnCommand::Learn(Arguments arguments, Reque
   std::uint64_t learned = 0;
   std::uint64_t surprising = 0;
   for (const std::size_t size : sizes) {
-    ASSIGN_OR_CO_RETURN(std::string mail, co_await ReadMail(size, body));
+    ASSIGN_OR_CO_RETURN(std::string mail, co_await ReadFromBody(body, size));
     const filter::learn::Lesson lesson =
         co_await teacher_->Learn(std::move(mail), is_spam ? filter::Label::kSpam : filter::Label::kGood);
     if (!lesson.is_new) continue;

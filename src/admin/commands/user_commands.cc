@@ -190,6 +190,12 @@ UserCommands::Answer UserCommands::Kick(Arguments arguments) {
   co_return answer;
 }
 
+async::Task<Result<store::Account>> UserCommands::FindNamedAccount(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(std::string address, co_await NameOf(text));
+  co_return co_await FindAccount(std::move(address));
+}
+
 async::Task<Result<store::Account>> UserCommands::FindAccount(std::string address) const {
   auto account = co_await parts_.mail->FindAccount(address);
   if (!account) co_return OfAccount(account.error(), address);

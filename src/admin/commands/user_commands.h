@@ -37,6 +37,9 @@ class UserCommands {
 
   void AddTo(CommandTable* table);
 
+  // The account that the argument "address" names. Errors: kInvalid, kNotFound.
+  async::Task<base::Result<store::Account>> FindNamedAccount(Arguments arguments) const;
+
  private:
   using Answer = async::Task<base::Result<boost::json::object>>;
   Answer Add(Arguments arguments);

@@ -1,6 +1,7 @@
 #include "admin/control/command_table.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <boost/json/parse.hpp>
@@ -83,6 +84,16 @@ void LogChange(std::string_view command, std::string_view target, const Caller& 
 }
 
 }  // namespace
+
+async::Task<Result<std::string>> ReadFromBody(RequestBody* body, std::size_t size) {
+  std::string bytes(size, '\0');
+  for (std::size_t at = 0; at < size;) {
+    ASSIGN_OR_CO_RETURN(const std::size_t got, co_await body->Read(std::span(bytes).subspan(at)));
+    if (got == 0) co_return Error(Errc::kClosed, "the body of the request ended early");
+    at += got;
+  }
+  co_return bytes;
+}
 
 void CommandTable::Add(std::string_view name, Command command) {
   CHECK(commands_.emplace(name, std::move(command)).second);

@@ -33,6 +33,9 @@ using BodyHandler = std::function<async::Task<base::Result<boost::json::object>>
 inline constexpr std::string_view kBodyBytesArgument = "body_bytes";
 inline constexpr std::uint64_t kRequestBodyBytesMax = 4ull << 30;
 
+// The next `size` bytes of the body, for what is small enough to be held in memory. Errors: kClosed, kTimeout.
+async::Task<base::Result<std::string>> ReadFromBody(RequestBody* body, std::size_t size);
+
 struct Command {
   Effect effect = Effect::kReads;
   std::vector<std::string_view> arguments;  // All it knows; others are refused, so that a misspelt one is not ignored.

@@ -44,7 +44,7 @@ std::string DefaultNameOf(store::SpecialUse use) {
 
 bool RestoreReport::HasChanges() const {
   return account_created || quota_restored || !mailboxes_created.empty() ||
-         mail.imported + mail.flags_changed + subscriptions + senders > 0;
+         mail.imported + mail.flags_changed + subscriptions + senders + values > 0;
 }
 
 json::object ToJson(const RestoreReport& report) {
@@ -56,6 +56,7 @@ json::object ToJson(const RestoreReport& report) {
   out["subscriptions"] = report.subscriptions;
   out["quota_restored"] = report.quota_restored;
   out["senders"] = report.senders;
+  out["values"] = report.values;
   return out;
 }
 
@@ -65,6 +66,10 @@ Result<RestoreReport> AccountRestore::Run() {
   ASSIGN_OR_RETURN(pop3::UidlFormat uidl_format, pop3::UidlFormat::Parse(before.uidl_format));
   source_->set_uidl_format(std::move(uidl_format));
   const Relation relation = RelationOf(before);
+  // Before the mail: a value may restrict who can log in and read it.
+  if (report_.account_created || (source_->selects_all() && relation != Relation::kSame)) {
+    RETURN_IF_ERROR(RestoreValues());
+  }
   for (const store::Mailbox& mailbox : saved().mailboxes) {
     if (mailbox.use == store::SpecialUse::kNone || !IsSelected(mailbox.name)) continue;
     RETURN_IF_ERROR(Tolerate("the special use of " + mailbox.name, RestoreSpecialUse(mailbox, relation)));
@@ -104,6 +109,37 @@ AccountRestore::Relation AccountRestore::RelationOf(const AccountListing& accoun
 
 bool AccountRestore::IsSelected(const std::string& mailbox) const {
   return std::ranges::binary_search(source_->selected(), mailbox, {}, &BackupSource::Selected::mailbox);
+}
+
+Result<> AccountRestore::RestoreValues() {
+  const salvage::SalvagedValues& salvaged = source_->contents().values();
+  for (const store::AccountValue& value : salvaged.values) {
+    RETURN_IF_ERROR(Tolerate("the value " + value.name, RestoreValue(value)));
+  }
+  for (const std::string& name : salvaged.withheld) {
+    RETURN_IF_ERROR(
+        Tolerate("the value " + name,
+                 Error(Errc::kCorrupt,
+                       "the backup's log is damaged, and a lost entry may have revoked this secret; set it again")));
+  }
+  return {};
+}
+
+Result<> AccountRestore::RestoreValue(const store::AccountValue& value) {
+  json::object arguments{{"address", address()}, {"name", value.name}};
+  const Result<json::object> present = node_->Call("user.values.get", arguments);
+  if (present) return {};
+  if (present.error().code() != Errc::kNotFound) return Error(present.error());
+  // Like the password: the account may have revoked it since, or belong to somebody else.
+  if (store::IsSecretName(value.name) && !report_.account_created) {
+    tell_(
+        Printable(fmt::format("the secret value {} is not restored into an account that existed before", value.name)));
+    return {};
+  }
+  arguments["if_revision"] = store::kNoRevision;
+  const Result<json::object> set = node_->CallWithBody("user.values.set", arguments, {value.bytes});
+  if (set) report_.values += 1;
+  return set || set.error().code() == Errc::kExists ? Result<>() : Result<>(Error(set.error()));
 }
 
 // The store gives a use to a mailbox that is created under the default name, and the use follows a rename. So a user's

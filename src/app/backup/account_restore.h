@@ -22,6 +22,7 @@ struct RestoreReport {
   std::uint64_t subscriptions = 0;
   bool quota_restored = false;
   std::uint64_t senders = 0;
+  std::uint64_t values = 0;
 
   bool HasChanges() const;
 };
@@ -50,6 +51,8 @@ class AccountRestore {
   base::Result<> CreateAccount();
   Relation RelationOf(const AccountListing& account) const;
   bool IsSelected(const std::string& mailbox) const;
+  base::Result<> RestoreValues();
+  base::Result<> RestoreValue(const store::AccountValue& value);
   base::Result<> RestoreSpecialUse(const store::Mailbox& saved, Relation relation);
   base::Result<> RestoreMail(Relation relation);
   base::Result<> RestoreSubscriptions();

@@ -42,6 +42,7 @@ std::string Summary(const RestoreReport& report, const std::string& run) {
   }
   if (report.subscriptions > 0) text += fmt::format("restored {} subscriptions\n", report.subscriptions);
   if (report.quota_restored) text += "restored the account's quota\n";
+  if (report.values > 0) text += fmt::format("restored {} account values\n", report.values);
   if (report.senders > 0) text += fmt::format("restored {} listed senders\n", report.senders);
   return text;
 }

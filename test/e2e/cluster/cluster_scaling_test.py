@@ -70,6 +70,8 @@ class SpreadTest(ClusterCase):
     def test_nodes_that_join_take_their_share_and_no_client_is_refused(self):
         nodes = self.make_cluster(5, formed=3)
         ledger = self.start_users(nodes[:3])
+        for user in USERS[:6]:
+            nodes[0].run("user", "values", user, "--set", "site/moves", stdin=user)
         with contextlib.ExitStack() as stack:
             idlers = [open_inbox(nodes[0], user)[0] for user in USERS]
             for client in idlers:
@@ -90,6 +92,8 @@ class SpreadTest(ClusterCase):
                 self.assertIn(news, (line.strip() for line in iter(client.readline, b"")))
         self.assertEqual(ledger.refusals, [])
         self.assertEqual(ledger.faults(home), [])
+        for user in USERS[:6]:
+            self.assertEqual(nodes[4].run("user", "values", user, "--get", "site/moves").stdout, user)
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
         # The last ones have calls that nobody is left to commit.
         ledger.start()

@@ -56,9 +56,14 @@ class ClusterTest(ClusterCase):
             self.assertEqual(len(ledger.nodes[0].ask("token")["token"]), 104)
             victim.start()
 
+        revision = 0
         for _ in range(2):
             home = settle(nodes)
             await_fronts(self.without(nodes, home))
+            # The second compare-and-set succeeds only if the first has survived the failover.
+            change = ("user", "values", ALICE, "--set", "site/leader", "--if-revision", str(revision), "--json")
+            changed = self.without(nodes, home)[0].run(*change, stdin=str(home.number))
+            revision = json.loads(changed.stdout)["revision"]
             go_on_without(home, home.kill)
         follower = self.without(nodes, settle(nodes))[0]
         go_on_without(follower, follower.kill)
@@ -83,6 +88,7 @@ class ClusterTest(ClusterCase):
                 victim.start()
             ledger.await_progress()
         self.assert_kept(ledger, settle(nodes))
+        self.assertEqual([json.loads(node.run("user", "values", ALICE, "--json").stdout)["revision"] for node in nodes], [revision] * 3)
         wait_until(lambda: len({node.ask("map")["digest"] for node in nodes}) == 1, "one map on all nodes", PATIENCE)
 
     def test_the_second_of_two_nodes_follows_and_can_take_over(self):

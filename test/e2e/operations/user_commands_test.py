@@ -104,6 +104,29 @@ class UserCommandsTest(unittest.TestCase):
 class UserCommandsWithThreadsTest(UserCommandsTest):
     threads = 2
 
+    def test_values_are_set_shown_and_removed_and_secrets_are_never_shown(self):
+        def refusal(*words, stdin=""):
+            done = self.user("values", *words, stdin=stdin, check=False)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            return done.stderr
+
+        text = "Grüße\0\x1b[2J\n" + "x" * 100_000
+        revision = json.loads(self.user("values", CAROL, "--set", "site/note", "--json", stdin=text).stdout)["revision"]
+        self.user("values", CAROL, "--set", "site/empty", "--if-revision", "0", stdin="")
+        shown = self.user("values", CAROL, "--set", "secret/key", stdin="hunter2").stdout
+        self.assertEqual(self.user("values", CAROL.title(), "--get", "site/note").stdout, text)
+        for words in ((), ("--json",), ("--get", "secret/key", "--json")):
+            shown += self.user("values", CAROL, *words).stdout
+        self.assertRegex(shown, r"secret/key +7 B +\d+ +\(secret\)")
+        self.assertNotRegex(shown + self.node.log(), "hunter2|aHVudGVyMg|\x1b")
+        self.assertIn("never shown", refusal(CAROL, "--get", "secret/key"))
+        self.assertIn("somebody else has changed it", refusal(CAROL, "--remove", "site/note", "--if-revision", str(revision - 1)))
+        self.assertIn("at most 128 KiB", refusal(CAROL, "--set", "site/note", stdin="x" * 131_073))
+        self.assertIn("has no value typo", refusal(CAROL, "--remove", "typo"))
+        self.assertIn("there is no account", refusal("nobody@example.test"))
+        self.user("values", CAROL, "--remove", "site/note", "--if-revision", str(revision))
+        self.assertEqual(json.loads(self.user("values", CAROL, "--prefix", "site/", "--json").stdout)["name"], "site/empty")
+
     def test_a_hash_is_refused_as_a_password_and_blanks_get_a_warning(self):
         for command, address in (("add", "dave@example.test"), ("passwd", CAROL)):
             refused = self.user(command, address, "--password-stdin", stdin="{SHA512-CRYPT}$6$salt$" + "x" * 86 + "\n", check=False)

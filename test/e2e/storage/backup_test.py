@@ -181,6 +181,8 @@ class BackupTest(unittest.TestCase):
         pop.quit()
         seen["quota"] = self.posthorn("user", "quota", ALICE)
         seen["senders"] = self.node.run("filter", "senders", "--user", ALICE).stdout
+        values = map(json.loads, self.node.run("user", "values", ALICE, "--json").stdout.splitlines())
+        seen["values"] = {value["name"]: (value["bytes"], value.get("preview")) for value in values}
         return seen
 
     def fill_account(self):
@@ -206,6 +208,8 @@ class BackupTest(unittest.TestCase):
                 client.append(name, "(\\Seen $Label1 todo)", '"01-Feb-2020 09:00:00 +0000"', message("in " + name).encode())
         self.posthorn("user", "quota", ALICE, "--bytes", "50MiB", "--mails", "none")
         self.posthorn("filter", "bad", "news@x.test", "--user", ALICE)
+        for name in ("site/office", "secret/token"):
+            self.node.run("user", "values", ALICE, "--set", name, stdin=f"of {name}")
 
     def test_an_account_comes_back_with_all_that_it_had(self):
         self.node.start()
@@ -229,11 +233,16 @@ class BackupTest(unittest.TestCase):
         self.assertNotIn(ALICE, self.node.run("user", "list").stdout)
         report = self.posthorn("restore", self.backups, "--account", ALICE)
         self.assertEqual([report[key] for key in ("account_created", "quota_restored", "senders", "imported")], [True, True, 1, 7])
+        self.assertEqual(report["values"], 2)
         after = self.account()
         # An address takes an imported UIDVALIDITY only once, so this mailbox has new UIDs. Its UIDLs are the old ones.
         self.assertEqual([text for _, text in after.pop("INBOX")[1]], [text for _, text in before.pop("INBOX")[1]])
         self.assertEqual(after, before)
-        self.assertIn("nothing to restore", self.node.run("restore", self.backups, "--account", ALICE).stdout)
+        # A secret that was revoked since does not come back.
+        self.posthorn("user", "values", ALICE, "--remove", "secret/token")
+        done = self.node.run("restore", self.backups, "--account", ALICE)
+        self.assertIn("nothing to restore", done.stdout)
+        self.assertIn("secret/token is not restored", done.stderr)
         with self.imap() as client:
             self.assertNotEqual(client.append("Drafts", None, None, message("new").encode())[1], lost_uid)
 
@@ -276,6 +285,7 @@ class BackupTest(unittest.TestCase):
         with self.imap() as client:
             for subject in ("one", "the damaged one", "three"):
                 client.append("INBOX", None, None, message(subject).encode())
+        self.node.run("user", "values", ALICE, "--set", "secret/token", stdin="token")
         self.posthorn("backup", self.backups)
         segments = [os.path.join(folder, name) for folder, _, names in os.walk(os.path.join(self.backups, "volumes")) for name in names]
         for path in segments:
@@ -285,6 +295,9 @@ class BackupTest(unittest.TestCase):
                     file.write(bytes(4096))
         self.assertIn("is damaged in backup", self.node.run("restore", self.backups, "--account", ALICE, check=False).stderr)
         self.posthorn("restore", self.backups, "--account", ALICE, code=1)
+        self.posthorn("user", "remove", ALICE, "--yes")
+        self.assertIn("may have revoked this secret", self.node.run("restore", self.backups, "--account", ALICE, check=False).stderr)
+        self.assertEqual(self.node.run("user", "values", ALICE, "--json").stdout, "")
 
         self.node.stop()
         files = sorted(os.listdir(self.node.folder))

@@ -30,6 +30,8 @@ def state_of(node):
              "history": [traced(mail) for mail in rows(node, "trace", "--since", EVER, "--limit", "1000") if not still_changes(mail["recipients"])],
              "senders": rows(node, "filter", "senders"),
              "keys": [{name: key[name] for name in ("domain", "selector", "record")} for key in rows(node, "dkim", "list")]}
+    if values := {account["address"]: found for account in accounts if (found := values_of(node, account["address"]))}:
+        state["values"] = values
     if os.path.exists(os.path.join(node.folder, "cluster-memory")):
         state["cluster"] = {name: value for name, value in rows(node, "cluster", "map")[0].items() if name != "index"}
         for row in state["cluster"]["partitions"]:
@@ -39,6 +41,10 @@ def state_of(node):
 
 def rows(node, *arguments):
     return [json.loads(line) for line in node.run(*arguments, "--json").stdout.splitlines()]
+
+
+def values_of(node, account):
+    return {row["name"]: rows(node, "user", "values", account, "--get", row["name"])[0] for row in rows(node, "user", "values", account)}
 
 
 # Mailboxes

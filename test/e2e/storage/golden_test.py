@@ -144,7 +144,8 @@ def messages_of_older_programs():
 
 
 def versions_in(text):
-    """Of a source file: the greatest number, and texts."""
+    """Of a source file: the greatest number, and texts. Account records have golden samples of their own."""
+    text = text.replace("kRecordVersion", "")
     found = re.findall(r'constexpr [\w:]+ k(?:\w*Version\w*|\w*Magic|FirstLine) = (?:"((?:[^"\\]|\\.)*)"|(\d+));', text)
     numbers = [int(number) for _, number in found if number]
     return {one.removesuffix("\\n") for one, _ in found if one} | ({str(max(numbers))} if numbers else set())
@@ -173,9 +174,14 @@ class GoldenFormats(unittest.TestCase):
                 cls.files |= set(os.listdir(node.folder)) - before
 
     def test_all_types_of_log_entries_are_there_in_their_newest_versions(self):
-        mailbox = {f"mailbox entry {kind}.{store.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, store.SITE_VALUE + 1) if kind not in FIRST_MAILBOX_ENTRIES}
+        mailbox = {f"mailbox entry {kind}.{store.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, store.NEWEST_TYPE + 1) if kind not in FIRST_MAILBOX_ENTRIES}
         queued = {f"queue entry {kind}.{queue.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, queue.DIGEST + 1)}
         self.assertEqual((mailbox | queued) - self.formats, set())
+
+    def test_the_second_reader_knows_the_newest_type_of_mailbox_entries(self):
+        with open(os.path.join(ROOT, "src/store/log/entries.h")) as file:
+            types = re.search(r"enum class EntryType .*?};", file.read(), re.DOTALL)[0]
+        self.assertEqual(store.NEWEST_TYPE, max(map(int, re.findall(r"= (\d+),", types))))
 
     def test_all_formats_of_the_sources_are_there_in_their_newest_versions(self):
         table = {source: (newest, golden) for newest, source, golden in table_of_versions()}

@@ -120,6 +120,7 @@ def live(node):
     keep_mailboxes(node)
     bring_mail(node)
     keep_accounts(node)
+    keep_values(node)
     node.stop()  # Writes what is known of senders, and the counts for reports.
     os.remove(os.path.join(node.folder, "epochs"))  # As after a restore: ids are raised.
     node.start()
@@ -206,6 +207,17 @@ def keep_accounts(node):
     submit(node, "friend@far.test", "friend@remote.test")
 
 
+def keep_values(node):
+    """Account values that are set, replaced and removed, and some that go with their account."""
+    node.run("user", "add", "erin@example.test", "--password-stdin", stdin="posthorn\n")
+    for account in (ALICE, DORA, "erin@example.test"):
+        for name, text in (("site/Büro 1", "first"), ("site/Büro 1", "second\0\n"), ("site/empty", ""), ("site/gone", "gone"),
+                           ("secret/token", "throwaway")):
+            node.run("user", "values", account, "--set", name, stdin=text)
+        node.run("user", "values", account, "--remove", "site/gone")
+    node.run("user", "remove", "--yes", "erin@example.test")
+
+
 def hold_mail(node):
     """Digests tell of it, one user has it released, the other one's waits."""
     path = os.path.join(node.folder, "letter.eml")
@@ -256,6 +268,7 @@ def fold(node):
                 user.client.select("INBOX")
                 user.client.uid("STORE", ",".join(uids_of(node, account, "large")), "+FLAGS.SILENT", r"(\Deleted)")
                 user.client.expunge()
+    node.run("user", "values", DORA, "--set", "site/late", "--if-revision", "0", stdin="in an entry behind the snapshot")
 
 
 def uids_of(node, account, subject):

@@ -81,7 +81,7 @@ std::string WarningOfAliases(const json::object& removed) {
 
 UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const group =
-      root->add_subcommand("user", "Manage accounts: add, passwd, remove, quota, list, sessions, kick");
+      root->add_subcommand("user", "Manage accounts: add, passwd, remove, quota, values, list, sessions, kick");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn user add alice@example.test");
   CLI::App* const add = AddCommand(group, "add", "Create an account; asks for its password",
@@ -114,6 +114,7 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
   invocation->SetAction(remove, [this] { return Remove(); });
   invocation->SetAction(quota, [this] { return Quota(); });
   invocation->SetAction(list, [this] { return List(); });
+  values_.AddTo(group);
   AddSessionCommands(group);
 }
 

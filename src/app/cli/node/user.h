@@ -1,4 +1,4 @@
-// posthorn user add|passwd|remove|quota|list|sessions|kick
+// posthorn user add|passwd|remove|quota|values|list|sessions|kick
 #pragma once
 
 #include <string>
@@ -6,6 +6,7 @@
 #include <CLI/App.hpp>
 
 #include "app/cli/invocation.h"
+#include "app/cli/node/user_values.h"
 #include "base/result.h"
 
 namespace app {
@@ -35,6 +36,7 @@ class UserSubcommands {
   base::Result<boost::json::object> CallWithPassword(const char* command) const;
 
   Invocation* invocation_;
+  UserValuesSubcommand values_{invocation_};
   std::string address_;
   std::string bytes_max_;
   std::string mails_max_;
