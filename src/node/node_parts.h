@@ -167,6 +167,8 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::ClusterPages> cluster_pages;
   net::http::Router http_routes;
   std::unique_ptr<net::http::Server> http;
+  net::http::Router public_routes;
+  std::unique_ptr<net::http::Server> public_http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.

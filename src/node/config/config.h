@@ -140,6 +140,8 @@ struct NodeConfig {
   std::vector<std::string> http_listen;
   std::vector<std::string> http_listen_tls;
   std::string http_queue_clients{"loopback"};
+  std::vector<std::string> public_listen;
+  std::vector<std::string> public_listen_tls;
   std::vector<std::string> proxy_networks;
   std::vector<std::string> cluster_listen;
   std::vector<std::string> cluster_addresses;  // Empty: those of cluster_listen.
@@ -178,6 +180,16 @@ struct NodeConfig {
 
   std::string tls_certificate;  // Empty: a self-signed one in data_folder, made when missing.
   std::string tls_key;
+  std::string acme_directory;  // Empty: ACME is off.
+  bool acme_agree_to_terms = false;
+  std::string acme_contact;
+  std::vector<std::string> acme_names;
+  std::string acme_challenge = "http-01";
+  std::vector<std::string> acme_dns_command;
+  std::chrono::seconds acme_dns_command_timeout{600};
+  std::string acme_ca_file;
+  std::string acme_eab_key_id;
+  std::string acme_eab_key_file;
   bool auth_plaintext_on_loopback = false;
   std::uint64_t hashing_threads = 1;
   std::chrono::seconds auth_cache_ttl{600};

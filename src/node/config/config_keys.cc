@@ -348,6 +348,10 @@ std::vector<ConfigKey> ListenKeys() {
                                   "Who may view `/queue`, which shows mail addresses: `loopback` (the node's own "
                                   "machine) or `all`. Changing the queue there needs a key from `posthorn queue page`.",
                                   kReload}),
+      {"public.listen", &C::public_listen,
+       "Listen addresses of the public listener, for plain HTTP on port 80. It serves none of the pages of "
+       "`http.listen`."},
+      {"public.listen_tls", &C::public_listen_tls, "Listen addresses of the public listener, for HTTPS on port 443."},
       {"proxy.networks", &C::proxy_networks,
        "Addresses or networks of load balancers. Their connections must start with a PROXY protocol header (version 1 "
        "or 2), on every port except `cluster.listen`. They are trusted to report any client address.",

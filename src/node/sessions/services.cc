@@ -37,6 +37,7 @@
 #include "node/filter/mail_filter.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_resolver.h"
+#include "node/public/public_listener.h"
 #include "node/sessions/admission.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
@@ -189,8 +190,8 @@ void RegisterReadings(Node::Parts* parts) {
   readings.index_failed = [parts] { return parts->store->index_failure().has_value(); };
   readings.history = [parts] { return parts->history->Status(); };
   readings.buffers_used_bytes = [parts] { return parts->buffers->used_bytes(); };
-  for (const std::string_view protocol :
-       {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps", "http", "https"}) {
+  for (const std::string_view protocol : {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps", "http",
+                                          "https", "public-http", "public-https"}) {
     readings.sessions.push_back(
         {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
   }
@@ -527,7 +528,8 @@ base::Result<> OpenServices(Node::Parts* parts) {
   RegisterReadings(parts);
   RETURN_IF_ERROR(OpenCluster(parts));
   RETURN_IF_ERROR(OpenControl(parts));
-  return OpenPages(parts);
+  RETURN_IF_ERROR(OpenPages(parts));
+  return OpenPublicListener(parts);
 }
 
 void StartServices(Node::Parts* parts) {
