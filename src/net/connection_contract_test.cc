@@ -11,11 +11,15 @@
 #include "async/deadline.h"
 #include "async/testing.h"
 #include "async/worker_pool.h"
+#include "base/descriptor.h"
 #include "base/random.h"
 #include "net/connector.h"
+#include "net/listen_socket.h"
 #include "net/memory_connection.h"
 #include "net/network.h"
 #include "net/self_signed.h"
+#include "net/unix_connector.h"
+#include "net/unix_socket_file.h"
 
 namespace net {
 namespace {
@@ -26,7 +30,7 @@ using async::Task;
 using base::Errc;
 using base::Result;
 
-enum class Kind { kTcp, kTls12, kTls13, kMemory };
+enum class Kind { kTcp, kTls12, kTls13, kMemory, kUnix };
 
 struct ReadToEndResult {
   std::string text;
@@ -97,6 +101,8 @@ class ConnectionContract : public testing::TestWithParam<Kind> {
       auto pair = MemoryConnection::MakePair(context_.get_executor(), &sweep_);
       server_ = std::move(pair.server);
       client_ = std::move(pair.client);
+    } else if (GetParam() == Kind::kUnix) {
+      ConnectOverUnixSocket();
     } else {
       ConnectOverTcp();
     }
@@ -113,9 +119,20 @@ class ConnectionContract : public testing::TestWithParam<Kind> {
         context_.get_executor(), asio::ip::tcp::endpoint(asio::ip::address_v4::loopback(), 0));
     client_ =
         RunTask(context_, Connect({.ip = "127.0.0.1", .port = acceptor.local_endpoint().port()}, &sweep_)).value();
+    Accept(acceptor.native_handle());
+  }
+
+  void ConnectOverUnixSocket() {
+    const UnixSocketFile file{.path = dir_ + "/socket"};
+    const base::Descriptor listening(ListenSocket::OpenUnix(file, 1).value().front().Release());
+    client_ = ConnectUnix(context_.get_executor(), file.path, &sweep_).value();
+    Accept(listening.get());
+  }
+
+  void Accept(int listening) {
     sockaddr_storage address{};
     socklen_t size = sizeof address;
-    const int fd = ::accept(acceptor.native_handle(), reinterpret_cast<sockaddr*>(&address), &size);
+    const int fd = ::accept(listening, reinterpret_cast<sockaddr*>(&address), &size);
     ASSERT_GE(fd, 0);
     TcpSocket socket(context_.get_executor());
     socket.assign(asio::ip::tcp::v4(), fd);
@@ -311,7 +328,7 @@ TEST_P(ConnectionContract, CancellationUnwindsTheTask) {
 TEST_P(ConnectionContract, TellsWhoThePeerIsAndWhatTlsItHas) {
   EXPECT_EQ(server_->peer().ip, "127.0.0.1");
   EXPECT_TRUE(server_->peer().is_loopback);
-  EXPECT_NE(server_->peer().port, 0);
+  EXPECT_EQ(server_->peer().port == 0, GetParam() == Kind::kUnix);
   const bool is_tls = GetParam() == Kind::kTls12 || GetParam() == Kind::kTls13;
   EXPECT_EQ(server_->is_tls(), is_tls);
   EXPECT_EQ(server_->tls().cipher.empty(), !is_tls);
@@ -413,12 +430,14 @@ std::string KindName(const testing::TestParamInfo<Kind>& info) {
       return "Tls13";
     case Kind::kMemory:
       return "Memory";
+    case Kind::kUnix:
+      return "Unix";
   }
   return "";
 }
 
 INSTANTIATE_TEST_SUITE_P(All, ConnectionContract,
-                         testing::Values(Kind::kTcp, Kind::kTls12, Kind::kTls13, Kind::kMemory), KindName);
+                         testing::Values(Kind::kTcp, Kind::kTls12, Kind::kTls13, Kind::kMemory, Kind::kUnix), KindName);
 INSTANTIATE_TEST_SUITE_P(All, HandshakeContract, testing::Values(Kind::kTcp), KindName);
 INSTANTIATE_TEST_SUITE_P(All, StartTlsContract, testing::Values(Kind::kTcp, Kind::kMemory), KindName);
 

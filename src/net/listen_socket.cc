@@ -4,10 +4,14 @@
 #include <cstring>
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "base/descriptor.h"
+#include "net/unix_socket_file.h"
 
 namespace net {
 
@@ -16,6 +20,7 @@ using base::Error;
 using base::Result;
 
 std::string ToText(const ListenAddress& address) {
+  if (!address.path.empty()) return address.path;
   const bool is_v6 = address.ip.find(':') != std::string::npos;
   return (is_v6 ? "[" + address.ip + "]" : address.ip) + ":" + std::to_string(address.port);
 }
@@ -141,7 +146,30 @@ Result<std::vector<ListenSocket>> ListenSocket::Bind(const ListenAddress& addres
   return sockets;
 }
 
+Result<std::vector<ListenSocket>> ListenSocket::OpenUnix(const UnixSocketFile& file, std::size_t count) {
+  ASSIGN_OR_RETURN(const sockaddr_un raw, UnixAddressOf(file.path));
+  RETURN_IF_ERROR(RemoveStaleSocket(file.path));
+  const base::Descriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (socket.get() < 0) return base::ErrnoError("open a Unix socket", errno);
+  if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&raw), sizeof raw) != 0) {
+    const int code = errno;
+    return base::ErrnoError("create the socket " + file.path + " (its directory must exist and be writable)", code);
+  }
+  // No client can connect before listen(2), whatever mode the umask has given the file.
+  RETURN_IF_ERROR(SetSocketPermissions(file));
+  if (::listen(socket.get(), kBacklog) != 0) return base::ErrnoError("listen on " + file.path, errno);
+  // Unix sockets have no SO_REUSEPORT, so the shards accept from one queue.
+  std::vector<ListenSocket> sockets;
+  for (std::size_t i = 0; i < count; ++i) {
+    const int descriptor = ::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0);
+    if (descriptor < 0) return base::ErrnoError("duplicate the descriptor of " + file.path, errno);
+    sockets.push_back(ListenSocket(descriptor, {.ip = {}, .port = 0, .path = file.path}));
+  }
+  return sockets;
+}
+
 Result<> ListenSocket::Listen() {
+  if (!address_.path.empty()) return {};
   if (::listen(descriptor_, kBacklog) != 0) return BindError(address_, errno);
   // Our answer acknowledges a command. Else the first one of each connection gets a segment for that alone. Accepted
   // sockets take the option over, but listen(2) forgets it.

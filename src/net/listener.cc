@@ -120,8 +120,8 @@ Listener::Accepted Listener::AcceptOne(std::uint32_t before) {
     PeerAddress peer = ToPeerAddress(address);
     if (options_.is_proxy && options_.is_proxy(peer)) {
       AcceptFromProxy(descriptor, std::move(peer), before);
-    } else if (auto client = Admit(descriptor, std::move(peer))) {
-      BeginOrWait(*std::move(client), before);
+    } else {
+      AdmitIfAllowed(descriptor, std::move(peer), before);
     }
     return Accepted::kOne;
   }
@@ -154,9 +154,7 @@ Task<void> Listener::AdmitProxiedClient(Admitted proxy, std::uint32_t before) {
       in_time ? *in_time : base::Error(base::Errc::kTimeout, "the PROXY header did not arrive in time");
   if (!header) co_return LogBadProxyHeader(proxy.peer, header.error());
   slot.reset();
-  if (auto client = Admit(socket->release(), ProxiedClient(*header, proxy.peer))) {
-    BeginOrWait(*std::move(client), before);
-  }
+  AdmitIfAllowed(socket->release(), ProxiedClient(*header, proxy.peer), before);
 }
 
 void Listener::LogBadProxyHeader(const PeerAddress& proxy, const base::Error& error) {
@@ -171,6 +169,14 @@ void Listener::LogBadProxyHeader(const PeerAddress& proxy, const base::Error& er
 
 void Listener::Take(int descriptor, PeerAddress peer) {
   if (auto client = Admit(descriptor, std::move(peer))) Begin(*std::move(client), nullptr);
+}
+
+void Listener::AdmitIfAllowed(int descriptor, PeerAddress peer, std::uint32_t before) {
+  if (options_.is_allowed && !options_.is_allowed(peer)) {
+    SendAndClose(descriptor, peer, options_.denial_line, "client_not_allowed");
+  } else if (auto client = Admit(descriptor, std::move(peer))) {
+    BeginOrWait(*std::move(client), before);
+  }
 }
 
 std::optional<Listener::Admitted> Listener::Admit(int descriptor, PeerAddress peer) {
@@ -213,14 +219,18 @@ std::optional<TcpSocket> Listener::MakeSocket(int descriptor) {
 }
 
 void Listener::Refuse(int descriptor, const PeerAddress& peer, Refusal refusal) {
-  if (options_.implicit_tls == nullptr && options_.refusal_line) {
-    const std::string line = options_.refusal_line(refusal);
+  SendAndClose(descriptor, peer, options_.refusal_line ? options_.refusal_line(refusal) : "", ToText(refusal));
+}
+
+void Listener::SendAndClose(int descriptor, const PeerAddress& peer, std::string_view line,
+                            std::string_view reason) const {
+  if (options_.implicit_tls == nullptr && !line.empty()) {
     // A new socket's buffer has room for a line; a client that is gone already does not need it.
     (void)::send(descriptor, line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
   ::close(descriptor);
-  base::LogWarning("connection_refused", {LogField("protocol", options_.protocol), LogField("client", peer.ip),
-                                          LogField("reason", ToText(refusal))});
+  base::LogWarning("connection_refused",
+                   {LogField("protocol", options_.protocol), LogField("client", peer.ip), LogField("reason", reason)});
 }
 
 void Listener::CloseSessions() {

@@ -40,6 +40,9 @@ struct ListenerOptions {
   // Asked first. A connection from a proxy must begin with a PROXY header, and all else here then sees the client that
   // the header names. Null: there are no proxies.
   std::function<bool(const PeerAddress&)> is_proxy = nullptr;
+  // Asked next. Other clients get `denial_line` and are closed. Null: all clients are allowed.
+  std::function<bool(const PeerAddress&)> is_allowed = nullptr;
+  std::string denial_line{};
 
   std::string protocol;                                // For log lines: "smtp".
   TlsContext* implicit_tls = nullptr;                  // TLS from the first byte (RFC 8314); null: plain. Borrowed.
@@ -89,6 +92,7 @@ class Listener {
   void AcceptFromProxy(int descriptor, PeerAddress proxy, std::uint32_t before);
   async::Task<void> AdmitProxiedClient(Admitted proxy, std::uint32_t before);
   void LogBadProxyHeader(const PeerAddress& proxy, const base::Error& error);
+  void AdmitIfAllowed(int descriptor, PeerAddress peer, std::uint32_t before);
   // Nothing: it is refused, and closed.
   std::optional<Admitted> Admit(int descriptor, PeerAddress peer);
   std::expected<ConnectionLimit::Slot, Refusal> TakePlace(const PeerAddress& peer);
@@ -97,6 +101,7 @@ class Listener {
   // Nothing: it is closed.
   std::optional<TcpSocket> MakeSocket(int descriptor);
   void Refuse(int descriptor, const PeerAddress& peer, Refusal refusal);
+  void SendAndClose(int descriptor, const PeerAddress& peer, std::string_view line, std::string_view reason) const;
   async::Task<void> RunSession(std::unique_ptr<TcpConnection> connection, ConnectionLimit::Slot slot);
 
   using Acceptor = asio::basic_socket_acceptor<asio::ip::tcp, async::Executor>;

@@ -53,6 +53,7 @@ Task<void> Echo(std::unique_ptr<Connection> connection) {
 }
 
 constexpr const char* kKnownClient = "127.0.0.9";
+constexpr const char* kDeniedClient = "127.0.0.77";
 constexpr const char* kProxy = "127.0.0.8";
 
 std::string ProxyLineOf(const std::string& client) {
@@ -79,6 +80,8 @@ class ListenerTest : public testing::Test {
                             .goes_first = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
                             .has_kept_place = [](const PeerAddress& peer) { return peer.ip == kKnownClient; },
                             .is_proxy = [](const PeerAddress& peer) { return peer.ip == kProxy; },
+                            .is_allowed = [](const PeerAddress& peer) { return peer.ip != kDeniedClient; },
+                            .denial_line = "421 not you\r\n",
                             .protocol = "echo",
                             .implicit_tls = implicit_tls,
                             .proxy_header_max = proxy_header_max_,
@@ -119,6 +122,12 @@ class ListenerTest : public testing::Test {
   std::unique_ptr<ConnectionLimit> limit_;
   std::unique_ptr<Listener> listener_;
 };
+
+TEST_F(ListenerTest, AClientThatIsNotAllowedGetsNoSession) {
+  Listen();
+  EXPECT_EQ(RunTask(context_, ReadAll(Connect(kDeniedClient).get())), "421 not you\r\n");
+  EXPECT_TRUE(begun_.empty());
+}
 
 TEST_F(ListenerTest, HandsEachConnectionToASession) {
   Listen();

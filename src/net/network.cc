@@ -50,6 +50,9 @@ PeerAddress ToPeerAddress(const sockaddr_storage& address) {
       peer.ip = IpText(AF_INET6, &v6.sin6_addr);
       peer.is_loopback = IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
     }
+  } else if (address.ss_family == AF_UNIX) {
+    // A client on this machine. It needs an address, because mail without one counts as written by the node itself.
+    peer = {.ip = "127.0.0.1", .port = 0, .is_loopback = true};
   }
   return peer;
 }

@@ -61,8 +61,11 @@ Task<Result<std::size_t>> TcpConnection::Read(std::span<char> into) {
   if (HasEnded()) co_return EndedError();
   if (tls_ != nullptr) co_return co_await ReadTls(into);
   const auto [code, size] = co_await socket_.async_read_some(asio::buffer(into.data(), into.size()), async::as_result);
-  if (code) co_return Failure(code);
-  co_return size;
+  if (!code) co_return size;
+  Error failure = Failure(code);
+  // A Unix socket reports a reset only once, and ReceiptOfWritten() must still know of it.
+  if (code == asio::error::connection_reset) Close();
+  co_return failure;
 }
 
 Task<Result<>> TcpConnection::Write(std::string_view text) {

@@ -7,6 +7,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "net/unix_socket_file.h"
+
 namespace net {
 namespace {
 
@@ -34,13 +36,7 @@ Error Failed(const std::string& path, int code) {
 
 base::Result<std::unique_ptr<TcpConnection>> ConnectUnix(async::Executor executor, const std::string& path,
                                                          DeadlineSweep* sweep) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.empty() || path.size() >= sizeof address.sun_path) {
-    return Error(Errc::kInvalid, "the path of a socket has 1 to " + std::to_string(sizeof address.sun_path - 1) +
-                                     " bytes, not " + std::to_string(path.size()));
-  }
-  path.copy(address.sun_path, path.size());
+  ASSIGN_OR_RETURN(const sockaddr_un address, UnixAddressOf(path));
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0) return Failed(path, errno);
   if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "net/unix_socket_file.h"
 
 namespace admin {
 
@@ -46,26 +47,21 @@ std::string FolderOf(const std::string& path) {
 }
 
 // Removes the socket file of a dead node.
-Result<> RemoveStale(const std::string& path, const sockaddr_un& address) {
-  struct stat status{};
-  if (::lstat(path.c_str(), &status) != 0) return {};  // Nothing there; what else is wrong, bind() tells.
-  if (!S_ISSOCK(status.st_mode)) {
-    return Error(Errc::kInvalid, fmt::format("{} is not a socket; move it away or set another control_socket", path));
+Result<> RemoveStale(const std::string& path) {
+  Result<bool> removed = net::RemoveStaleSocket(path);
+  if (removed) {
+    if (*removed) base::LogInfo("stale_control_socket_removed", {LogField("path", path)});
+    return {};
   }
-  const int probe = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  if (probe < 0) return base::ErrnoError("open a Unix socket", errno);
-  const int code = ::connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ? 0 : errno;
-  ::close(probe);
-  // EAGAIN: somebody listens whose backlog is full.
-  if (code == 0 || code == EAGAIN) {
+  if (removed.error().code() == Errc::kInvalid) {
+    return Error(Errc::kInvalid, removed.error().message() + "; move it away or set another control_socket");
+  }
+  if (removed.error().code() == Errc::kBusy) {
     return Error(
         Errc::kBusy,
         fmt::format("a node listens on {} already; stop it or set another control_socket and data_folder", path));
   }
-  if (code != ECONNREFUSED) return base::ErrnoError("check whether a node listens on " + path, code);
-  if (::unlink(path.c_str()) != 0) return base::ErrnoError("remove the old control socket " + path, errno);
-  base::LogInfo("stale_control_socket_removed", {LogField("path", path)});
-  return {};
+  return std::move(removed).error();
 }
 
 // The folder's owner and group may use the socket, whoever the node runs as.
@@ -93,8 +89,8 @@ std::vector<gid_t> GroupsOf(int descriptor) {
 }  // namespace
 
 Result<ControlSocket> ControlSocket::Open(const std::string& path) {
-  ASSIGN_OR_RETURN(const sockaddr_un address, ToAddress(path));
-  RETURN_IF_ERROR(RemoveStale(path, address));
+  RETURN_IF_ERROR(ToAddress(path));
+  RETURN_IF_ERROR(RemoveStale(path));
   const int descriptor = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0) return base::ErrnoError("open a Unix socket", errno);
   ControlSocket socket(descriptor, path);
