@@ -48,10 +48,11 @@ struct IntakeServices {
 struct ClientFacts {
   std::string ip;
   std::string helo;
-  std::string account;     // The client has logged in as this account. Empty: it has not logged in.
-  bool may_relay = false;  // It has logged in, or its address is trusted.
-  std::string protocol;    // As the Received field names it (RFC 3848).
-  std::uint32_t era = 0;   // gateway::Client::era() when the client connected.
+  std::string account;      // The client has logged in as this account. Empty: it has not logged in.
+  bool is_trusted = false;  // It has logged in, its address is trusted, or it speaks LMTP.
+  std::string protocol;     // As the Received field names it (RFC 3848).
+  std::uint32_t era = 0;    // gateway::Client::era() when the client connected.
+  bool marks_spam = false;  // Its own filter marks spam in the header. That counts if ours does not look at the mail.
 };
 
 // The pointers are borrowed and never null. A reload may change settings and services between two steps.

@@ -10,9 +10,11 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "filter/external/spam_mark.h"
 #include "filter/verdict_log.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
+#include "mail/verdict_fields.h"
 #include "queue/delivery_log.h"
 #include "queue/scheduler.h"
 #include "smtp/intake/expansion_notice.h"
@@ -29,17 +31,18 @@ IntakeOutcome Refused(std::optional<Refusal> refusal) {
   return {.disposition = Disposition::kRefused, .refusal = *std::move(refusal)};
 }
 
-MailMark MarkOf(const Transaction& transaction, mail::Digest* digest) {
-  MailMark mark;
+MailMark::Digest FinishDigest(const Transaction& transaction, mail::Digest* digest) {
   digest->Update(std::string_view("\0", 1));
   digest->Update(transaction.sender());
-  mark.digest = digest->Finish();
+  return digest->Finish();
+}
+
+MailMark MarkOf(const Transaction& transaction, const MailMark::Digest& digest) {
+  MailMark mark{.digest = digest, .recipients = {}};
   for (const Accepted& accepted : transaction.recipients()) {
     mark.recipients.push_back(MailMark::ChecksumOf(accepted.recipient.address));
   }
-  std::ranges::sort(mark.recipients);
-  const auto doubles = std::ranges::unique(mark.recipients);
-  mark.recipients.erase(doubles.begin(), doubles.end());
+  mark.SortRecipients();
   return mark;
 }
 
@@ -62,7 +65,7 @@ async::Task<IntakeOutcome> MailIntake::Accept(ReceivedMail received) {
 
   // Deduplication comes first: a mail that was accepted once must be accepted again, even if its verdict or the
   // recipient's quota has changed since.
-  if (auto refusal = co_await Deduplicate(received.digest)) co_return Refused(std::move(refusal));
+  if (auto refusal = co_await Deduplicate(received.digest, received.replies)) co_return Refused(std::move(refusal));
   if (transaction_.recipients().empty()) {
     co_return IntakeOutcome{.disposition = Disposition::kDuplicate, .answer = std::move(answer_)};
   }
@@ -116,7 +119,7 @@ replog::BodyWriter MailIntake::NewBody() const {
                                   ? services_.mail->NewBodyFor(*transaction_.CommonPartition(), MailboxStream())
                                   : services_.mail->NewQueuedBody(transaction_.cls());
   writer.Expect(transaction_.from().size_bytes + kUsualTraceBytes);
-  if (services_.admission == nullptr || inspection_ == nullptr || context_.client.may_relay) return writer;
+  if (services_.admission == nullptr || inspection_ == nullptr || context_.client.is_trusted) return writer;
   // On a busy disk, the parts of a large spam would delay good mail before the filter has seen them.
   writer.HoldWhile([admission = services_.admission, held = Admission::Reservation()](std::uint64_t bytes) mutable {
     return admission->MayHold(&held, bytes);
@@ -153,8 +156,13 @@ std::optional<Refusal> MailIntake::CheckLoop(std::uint32_t received_fields) cons
 }
 
 // Removes the recipients who got the mail from an earlier attempt, whose reply did not reach the client.
-MailIntake::Step MailIntake::Deduplicate(mail::Digest* digest) {
-  answer_ = source_->BeginAnswer(MarkOf(transaction_, digest));
+MailIntake::Step MailIntake::Deduplicate(mail::Digest* digest, RecipientReplies* replies) {
+  const MailMark::Digest finished = FinishDigest(transaction_, digest);
+  if (replies != nullptr) {
+    co_await replies->RemoveUndeliverable(&context_, body_->stored_bytes(), source_, finished);
+    if (transaction_.recipients().empty()) co_return replies->FirstRefusal();
+  }
+  answer_ = source_->BeginAnswer(MarkOf(transaction_, finished));
   if (answer_->IsFirst()) co_return std::nullopt;
   const base::Result<std::vector<std::uint32_t>> repeated = co_await answer_->TakeRepeated();
   if (!repeated) co_return RefusalOf(repeated.error());
@@ -171,7 +179,7 @@ MailIntake::Step MailIntake::Deduplicate(mail::Digest* digest) {
 }
 
 MailIntake::Step MailIntake::Filter() {
-  if (inspection_ == nullptr) co_return std::nullopt;
+  if (inspection_ == nullptr) co_return context_.client.marks_spam ? FollowSpamMark() : std::nullopt;
   inspection_->ReadFrom(&*body_);
   filter::Judgement judgement = co_await inspection_->End();
   const bool is_space_checked = mail::IsParked(transaction_.cls());
@@ -191,6 +199,24 @@ MailIntake::Step MailIntake::Filter() {
   co_return is_space_checked ? std::nullopt : CheckSpaceFor(body_->size_bytes());
 }
 
+// The server in front of us has filtered the mail and relies on us to file its spam into Junk.
+std::optional<Refusal> MailIntake::FollowSpamMark() {
+  if (transaction_.is_release()) return std::nullopt;
+  const std::string head = body_->CopyHead();
+  mail::HeaderReader reader(std::string_view(head).substr(body_->trace_bytes()));
+  while (const auto field = reader.Next()) {
+    if (!filter::guests::IsSpamMarkField(field->name, field->body)) continue;
+    const mail::Reason reason{.name = "upstream_spam", .weight = 0, .detail = std::string(field->name)};
+    const mail::Verdict verdict{.score = 0, .cls = mail::Class::kSuspect, .reasons = {reason}};
+    transaction_.set_cls(verdict.cls);
+    // Our verdict goes without X-Spam fields, because the mail has those of the other filter.
+    transaction_.set_verdict_fields(mail::FieldsForClass(mail::MakeVerdictFields(verdict, 0), mail::Class::kNormal));
+    filter::LogVerdict(transaction_.id(), verdict);
+    return CheckSpaceFor(body_->size_bytes());
+  }
+  return std::nullopt;
+}
+
 MailIntake::Step MailIntake::ApplyChanges(const filter::Judgement* judgement) {
   base::Result<> applied = co_await ChangeEnvelope(judgement, &transaction_, source_);
   if (applied && judgement->changes.header) {
@@ -207,7 +233,7 @@ MailIntake::Step MailIntake::ApplyChanges(const filter::Judgement* judgement) {
 // users get the bounce, because a mail client has no queue from which it could retry.
 std::optional<Refusal> MailIntake::CheckQuota() const {
   const std::vector<Accepted>& recipients = transaction_.recipients();
-  if (route_.kind != Route::Kind::kQueueFallback || recipients.size() != 1 || context_.client.may_relay) {
+  if (route_.kind != Route::Kind::kQueueFallback || recipients.size() != 1 || context_.client.is_trusted) {
     return std::nullopt;
   }
   const std::string& account = recipients.front().account;
@@ -284,14 +310,14 @@ MailToStore MailIntake::LoadOf(std::uint64_t unwritten_bytes) const {
   if (!load.is_for_queue) return load;
   const auto recipients = static_cast<std::uint32_t>(transaction_.recipients().size());
   load.copies_bytes = body_->stored_bytes() * recipients;
-  load.is_to_many = queue::Scheduler::IsLarge(recipients, body_->stored_bytes()) && !context_.client.may_relay;
+  load.is_to_many = queue::Scheduler::IsLarge(recipients, body_->stored_bytes()) && !context_.client.is_trusted;
   return load;
 }
 
 // False: AwaitAdmission() has to decide.
 bool MailIntake::TryAdmission(const MailToStore& load) {
   if (services_.admission == nullptr) return true;
-  services_.admission->Learn(context_.client.ip, context_.client.may_relay ? mail::Class::kKnown : load.cls);
+  services_.admission->Learn(context_.client.ip, context_.client.is_trusted ? mail::Class::kKnown : load.cls);
   admitted_ = services_.admission->BeginStoring(load);
   return admitted_.has_value();
 }
@@ -335,7 +361,7 @@ filter::Arrival ArrivalOf(const Transaction& transaction, const ClientFacts& cli
   filter::Arrival arrival{.client_ip = client.ip,
                           .helo = client.helo,
                           .account = client.account,
-                          .is_trusted = client.may_relay,
+                          .is_trusted = client.is_trusted,
                           .sender = transaction.sender(),
                           .recipients = {},
                           .cls = transaction.cls(),

@@ -17,6 +17,7 @@
 #include "smtp/intake/mail_commit.h"
 #include "smtp/intake/mail_source.h"
 #include "smtp/intake/pending_body.h"
+#include "smtp/intake/recipient_replies.h"
 #include "smtp/intake/refusal.h"
 #include "smtp/intake/route.h"
 
@@ -27,19 +28,20 @@ inline constexpr std::string_view kDeliveredTo = "Delivered-To";
 
 // A mail after its last byte.
 struct ReceivedMail {
-  replog::BodyWriter writer;          // From MailIntake::NewBody(): our trace fields, then the mail.
-  std::size_t trace_bytes = 0;        // The size of those fields.
-  std::uint32_t received_fields = 0;  // How many Received fields the client's header has.
-  mail::Digest* digest = nullptr;     // Borrowed and never null. It has been fed the bytes that the client sent.
+  replog::BodyWriter writer;            // From MailIntake::NewBody(): our trace fields, then the mail.
+  std::size_t trace_bytes = 0;          // The size of those fields.
+  std::uint32_t received_fields = 0;    // How many Received fields the client's header has.
+  mail::Digest* digest = nullptr;       // Borrowed and never null. It has been fed the bytes that the client sent.
+  RecipientReplies* replies = nullptr;  // Borrowed. Null: the protocol has one reply for all recipients.
 };
 
-// A mail is stored for all its recipients or for none, so the outcome holds for each of them. A protocol with a reply
-// for each recipient repeats it. What can fail for one recipient of several is left to the queue.
+// A mail is stored for all its recipients or for none, so the outcome holds for each of them, except for those that
+// ReceivedMail::replies has taken out. What else can fail for one recipient of several is left to the queue.
 struct IntakeOutcome {
   Disposition disposition = Disposition::kRefused;
   Refusal refusal{};  // Of a refused mail.
   // Of any other mail. The protocol calls Arrived() when its client has the reply; if it drops the answer without
-  // that, the same mail is a duplicate the next time.
+  // that, the same mail is a duplicate the next time. Null if ReceivedMail::replies has the only answer.
   std::unique_ptr<Answer> answer{};
 
   bool is_accepted() const { return disposition != Disposition::kRefused; }
@@ -74,7 +76,7 @@ class MailIntake {
   using Step = async::Task<std::optional<Refusal>>;
 
   std::optional<Refusal> CheckLoop(std::uint32_t received_fields) const;
-  Step Deduplicate(mail::Digest* digest);
+  Step Deduplicate(mail::Digest* digest, RecipientReplies* replies);
   Step Filter();
   std::optional<Refusal> CheckQuota() const;
   Step Admit();
@@ -84,6 +86,7 @@ class MailIntake {
   mffs::Stream MailboxStream() const;
   std::optional<Refusal> CheckSpaceFor(std::uint64_t size_bytes) const;
   Step FinishBody();
+  std::optional<Refusal> FollowSpamMark();
   Step ApplyChanges(const filter::Judgement* judgement);
   Step WriteHeldBody();
   std::optional<async::Task<void>> JoinBatch() const;

@@ -125,7 +125,7 @@ class MailIntakeTest : public ::testing::Test, public MailSource {
   async::Task<void> Receive(Letter letter) {
     Transaction transaction = TransactionOf(letter);
     const ClientFacts client{
-        .ip = "192.0.2.7", .helo = "client.test", .may_relay = may_relay_, .era = services_.mail->era()};
+        .ip = "192.0.2.7", .helo = "client.test", .is_trusted = is_trusted_, .era = services_.mail->era()};
     MailIntake intake({&settings_, &services_, &transaction, client}, this);
     mail::Digest digest;
     digest.Update(letter.text);
@@ -170,7 +170,7 @@ class MailIntakeTest : public ::testing::Test, public MailSource {
   ScriptedFilter filter_;
   IntakeSettings settings_;
   IntakeServices services_;
-  bool may_relay_ = false;
+  bool is_trusted_ = false;
   std::function<std::optional<Refusal>()> before_storing_ = [] { return std::nullopt; };
   std::uint64_t mails_ = 0;
   std::optional<IntakeOutcome> outcome_;
@@ -245,7 +245,7 @@ TEST_F(MailIntakeTest, AFullMailboxRefusesOnlyMailFromOutsideForItAlone) {
   EXPECT_EQ(Send({}), Disposition::kRefused);
   EXPECT_THAT(Reply(), StartsWith("552 5.2.2"));
   EXPECT_EQ(Send({.to = {kAlice, kCarol}}), Disposition::kQueued);
-  may_relay_ = true;
+  is_trusted_ = true;
   EXPECT_EQ(Send({}), Disposition::kQueued);
 }
 

@@ -11,6 +11,12 @@ std::uint32_t MailMark::ChecksumOf(std::string_view address) {
   return base::Crc32c(base::AsBytes(address));
 }
 
+void MailMark::SortRecipients() {
+  std::ranges::sort(recipients);
+  const auto doubles = std::ranges::unique(recipients);
+  recipients.erase(doubles.begin(), doubles.end());
+}
+
 std::string MailMark::Encode() const {
   std::string text(digest.size() + recipients.size() * sizeof(std::uint32_t), '\0');
   std::ranges::copy(digest, text.begin());

@@ -17,6 +17,8 @@ struct MailMark {
   std::vector<std::uint32_t> recipients;  // ChecksumOf each address, ascending: the digest does the rest.
 
   static std::uint32_t ChecksumOf(std::string_view address);
+  // Puts `recipients` in order and removes repetitions.
+  void SortRecipients();
 
   // docs/format/store.md "mark". Never empty.
   std::string Encode() const;

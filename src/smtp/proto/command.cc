@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "mail/ascii.h"
@@ -15,12 +16,13 @@ struct Verb {
   Command (*parse)(std::string_view arguments);
 };
 
-Command ParseHelo(std::string_view arguments, bool extended);
+Command ParseHelo(std::string_view arguments, std::string_view verb);
 Command ParseMail(std::string_view arguments);
 Command ParseRcpt(std::string_view arguments);
 Command ParseBdat(std::string_view arguments);
 Command ParseAuth(std::string_view arguments);
 Command RefuseHttp(std::string_view arguments);
+Command RefuseSmtpHello(std::string_view arguments);
 
 // A command that takes no argument (RFC 5321 §4.3.2: 501 when it has one).
 template <class Plain>
@@ -34,8 +36,8 @@ constexpr Verb kVerbs[] = {
     {"RCPT", ParseRcpt},
     {"DATA", ParsePlain<Data>},
     {"BDAT", ParseBdat},
-    {"EHLO", [](std::string_view a) { return ParseHelo(a, true); }},
-    {"HELO", [](std::string_view a) { return ParseHelo(a, false); }},
+    {"EHLO", [](std::string_view a) { return ParseHelo(a, "EHLO"); }},
+    {"HELO", [](std::string_view a) { return ParseHelo(a, "HELO"); }},
     {"QUIT", ParsePlain<Quit>},
     {"RSET", ParsePlain<Rset>},
     // RFC 5321 §4.1.1.9: a parameter of NOOP is ignored; VRFY, EXPN and HELP have one too.
@@ -55,9 +57,15 @@ constexpr Verb kVerbs[] = {
     {"PUT", RefuseHttp},
 };
 
-}  // namespace
+constexpr Verb kLmtpVerbs[] = {
+    {"LHLO", [](std::string_view a) { return ParseHelo(a, "LHLO"); }},
+    {"EHLO", RefuseSmtpHello},
+    {"HELO", RefuseSmtpHello},
+    {"AUTH", [](std::string_view) -> Command { return BadCommand{502, "5.5.1 AUTH is not offered"}; }},
+};
 
-Command ParseCommand(std::string_view line) {
+// The verbs of `dialect` take precedence over those of SMTP.
+Command ParseLine(std::string_view line, std::span<const Verb> dialect) {
   for (const char c : line) {
     // RFC 5321 §4.1.2: no control bytes in commands. A NUL or a bare CR is never meant well.
     if ((static_cast<unsigned char>(c) < ' ' && c != '\t') || c == 0x7f)
@@ -68,19 +76,36 @@ Command ParseCommand(std::string_view line) {
   const std::string_view word = line.substr(0, end);
   std::string_view arguments = end == std::string_view::npos ? std::string_view() : line.substr(end + 1);
   while (!arguments.empty() && arguments.front() == ' ') arguments.remove_prefix(1);
-  for (const Verb& verb : kVerbs) {
-    if (mail::EqualsIgnoreCase(word, verb.name)) return verb.parse(arguments);
+  for (const std::span<const Verb> verbs : {dialect, std::span<const Verb>(kVerbs)}) {
+    for (const Verb& verb : verbs) {
+      if (mail::EqualsIgnoreCase(word, verb.name)) return verb.parse(arguments);
+    }
   }
   return BadCommand{500, "5.5.1 Command not recognized"};
 }
 
+}  // namespace
+
+Command ParseCommand(std::string_view line) {
+  return ParseLine(line, {});
+}
+
+Command ParseLmtpCommand(std::string_view line) {
+  return ParseLine(line, kLmtpVerbs);
+}
+
 namespace {
 
-Command ParseHelo(std::string_view arguments, bool extended) {
+Command ParseHelo(std::string_view arguments, std::string_view verb) {
   if (arguments.empty() || arguments.size() > 255 || arguments.contains('\t')) {
-    return BadCommand{501, extended ? "5.5.4 Say EHLO and your host name" : "5.5.4 Say HELO and your host name"};
+    return BadCommand{501, "5.5.4 Say " + std::string(verb) + " and your host name"};
   }
-  return Helo{extended, std::string(arguments)};
+  return Helo{verb != "HELO", std::string(arguments)};
+}
+
+// An SMTP client would take the several replies to one mail for replies to its next commands.
+Command RefuseSmtpHello(std::string_view) {
+  return BadCommand{500, "5.5.1 This is LMTP; say LHLO"};
 }
 
 // The first of `marks` outside quotes; npos: none.

@@ -109,6 +109,7 @@ void Set(std::string_view key, std::string_view value, TestBedOptions* options) 
       {"tls", [&] { options->tls = true; }},
       {"scram_keys", [&] { options->scram_keys = true; }},
       {"submission", [&] { settings.submission = true; }},
+      {"lmtp", [&] { settings.lmtp = true; }},
       {"plaintext_auth_on_loopback", [&] { settings.plaintext_auth_on_loopback = true; }},
       {"client", [&] { options->connection.client = {std::string(value), 4711, value.starts_with("127.")}; }},
       {"normalize", [&] { settings.line_ends = LineEnds::kNormalize; }},

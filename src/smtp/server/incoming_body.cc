@@ -1,8 +1,11 @@
 #include "smtp/server/incoming_body.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
+#include <vector>
 
+#include "mail/delivery_fields.h"
 #include "mail/header.h"
 
 namespace smtp {
@@ -22,7 +25,7 @@ IncomingBody::IncomingBody(replog::BodyWriter writer, Options options)
     submission_.emplace(*std::move(options_.submission));
     holds_header_ = true;
   }
-  holds_header_ = holds_header_ || options_.forged_server != nullptr;
+  holds_header_ = holds_header_ || options_.forged_server != nullptr || options_.removes_delivery_fields;
 }
 
 async::Task<base::Result<>> IncomingBody::WriteTrace(std::string_view header) {
@@ -78,7 +81,7 @@ async::Task<DataScanner::Step> IncomingBody::Take(std::size_t bytes) {
   // Only pieces that have a bare line end are copied for it.
   if (!is_in_scratch && (!normalizer_ || (!step.cr_before && normalizer_->TakeUnchanged(kept)))) {
     Show(kept);
-    holds_header_ = holds_header_ && (!header_.is_over() || header_.has_verdict());
+    holds_header_ = holds_header_ && (!header_.is_over() || may_lose_fields());
     if (!holds_header_) {
       writer_.Commit(kept.size());
     } else if (const auto written = co_await WriteOrHold(kept); !written) {
@@ -138,7 +141,7 @@ void IncomingBody::Count(const DataScanner::Step& step, std::string_view kept) {
 void IncomingBody::Show(std::string_view kept) {
   header_.Add(kept);
   // What was written already cannot be taken out any more. No honest header is so long.
-  if (has_cut_header_ && header_.has_verdict()) Refuse({552, std::string(kLongHeader)});
+  if (has_hidden_verdict()) Refuse({552, std::string(kLongHeader)});
   if (options_.inspection != nullptr) options_.inspection->Add(kept);
 }
 
@@ -146,13 +149,19 @@ void IncomingBody::Show(std::string_view kept) {
 async::Task<base::Result<>> IncomingBody::WriteForeignHeader() {
   holds_header_ = false;
   const std::string held = std::exchange(foreign_header_, {});
-  if (!header_.has_verdict()) co_return co_await writer_.Write(held);
-  if (has_cut_header_) Refuse({552, std::string(kLongHeader)});
+  if (!may_lose_fields()) co_return co_await writer_.Write(held);
+  if (has_hidden_verdict()) Refuse({552, std::string(kLongHeader)});
   std::string honest;
   std::size_t from = 0;
   const std::string_view header = std::string_view(held).substr(0, mail::HeaderSize(held));
-  for (const mail::HeaderField& field :
-       filter::FindForgedFields(header, *options_.forged_server, options_.spam_fields)) {
+  std::vector<mail::HeaderField> removed;
+  if (options_.removes_delivery_fields) removed = mail::FindDeliveryFields(header);
+  if (options_.forged_server != nullptr) {
+    // These come after the delivery fields, which stand at the top.
+    std::ranges::copy(filter::FindForgedFields(header, *options_.forged_server, options_.spam_fields),
+                      std::back_inserter(removed));
+  }
+  for (const mail::HeaderField& field : removed) {
     honest.append(held, from, field.offset - from);
     from = field.offset + field.raw.size();
   }

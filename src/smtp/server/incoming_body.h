@@ -40,6 +40,8 @@ class IncomingBody {
     // it is.
     const std::string* forged_server = nullptr;
     filter::SpamFields spam_fields = filter::SpamFields::kForged;
+    // The header is held back, and loses what mail::FindDeliveryFields() finds, because we write those fields too.
+    bool removes_delivery_fields = false;
   };
   IncomingBody(replog::BodyWriter writer, Options options);
 
@@ -85,6 +87,10 @@ class IncomingBody {
     return refusal_.has_value() || (holds_header_ && !may_stay);
   }
   DataScanner::Step Scan(std::span<char> bytes);
+  bool may_lose_fields() const { return header_.has_verdict() || options_.removes_delivery_fields; }
+  bool has_hidden_verdict() const {
+    return has_cut_header_ && header_.has_verdict() && options_.forged_server != nullptr;
+  }
   void BeginMending();
   async::Task<base::Result<>> WriteOrHold(std::string_view bytes);
   void Count(const DataScanner::Step& step, std::string_view kept);

@@ -38,7 +38,7 @@ async::Task<void> Session::Run() {
     co_await connection_->Shutdown();
     co_return;
   }
-  Reply(220, settings_->hostname + " ESMTP Posthorn");
+  Reply(220, settings_->hostname + (settings_->lmtp ? " LMTP Posthorn" : " ESMTP Posthorn"));
   for (;;) {
     if (BatchesReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
     base::Result<> flushed;
@@ -131,7 +131,7 @@ async::Task<void> Session::SayGoodbye(base::Error error) {
 
 Session::Next Session::HandleLine(std::string_view line) {
   return std::visit([this](auto&& command) { return Handle(std::forward<decltype(command)>(command)); },
-                    ParseCommand(line));
+                    settings_->lmtp ? ParseLmtpCommand(line) : ParseCommand(line));
 }
 
 async::Task<bool> Session::Await(Next next) {
@@ -185,6 +185,8 @@ Session::Next Session::Handle(Helo&& helo) {
                                     "CHUNKING",
                                     "DSN",
                                     "ENHANCEDSTATUSCODES"};
+  // An LMTP client has the queue, so it sends the notifications itself.
+  if (settings_->lmtp) std::erase(lines, "DSN");
   if (services_->tls != nullptr && !connection_->is_tls()) lines.emplace_back("STARTTLS");
   if (may_authenticate()) lines.emplace_back("AUTH " + Mechanisms());
   lines.emplace_back("HELP");
@@ -194,8 +196,8 @@ Session::Next Session::Handle(Helo&& helo) {
 
 Session::Next Session::Handle(MailFrom&& from) {
   // Door phones and scripts say none; what strangers are is still asked.
-  if (helo_.empty() && !services_->addresses->IsTrusted(connection_->peer().ip)) {
-    Reply(503, "5.5.1 Say EHLO first");
+  if (helo_.empty() && (settings_->lmtp || !services_->addresses->IsTrusted(connection_->peer().ip))) {
+    Reply(503, settings_->lmtp ? "5.5.1 Say LHLO first" : "5.5.1 Say EHLO first");
   } else if (transaction_) {
     Reply(503, "5.5.1 A transaction is already in progress; use RSET to start over");
   } else if (settings_->submission && account_.empty()) {
@@ -210,6 +212,7 @@ Session::Next Session::Handle(MailFrom&& from) {
     RefuseSender(from, refusal.code, refusal.text);
   } else if (!IsPutOff(from)) {
     transaction_.emplace(std::move(from), fmt::format("{:016x}", services_->random->Next()));
+    if (settings_->lmtp) replies_.emplace();
     Reply(250, "2.1.0 Ok");
   }
   return Next::kNothing;
@@ -219,7 +222,7 @@ Session::Next Session::Handle(Data&&) {
   if (!transaction_ || body_) {  // RFC 3030 §2: DATA and BDAT do not mix.
     Reply(503, body_ ? "5.5.1 BDAT has begun; end it with LAST" : "5.5.1 Say MAIL first");
   } else if (transaction_->recipients().empty()) {
-    Reply(554, "5.5.1 No valid recipients");
+    Reply(settings_->lmtp ? 503 : 554, "5.5.1 No valid recipients");  // RFC 2033 §4.2.
   } else if (const auto limited = TakeFromAllowance()) {
     RefuseMail(*limited);
   } else {
@@ -323,19 +326,17 @@ void Session::RefuseSender(const MailFrom& from, int code, std::string_view text
 
 // Of a mail, or of one of its recipients.
 void Session::CountRefusal(int code) const {
-  const SessionMetrics& metrics = services_->metrics;
-  base::Counter* const counter = code < 500 ? metrics.refused_temporary : metrics.refused_permanent;
+  base::Counter* const counter = code < 500 ? metrics().refused_temporary : metrics().refused_permanent;
   if (counter != nullptr) counter->Add();
 }
 
 void Session::CountStoreRefusal(const Refusal& refusal) const {
   if (!refusal.store_error) return;
-  const SessionMetrics& metrics = services_->metrics;
-  base::Counter* counter = metrics.refused_failed;
-  if (refusal.store_error == base::Errc::kNoSpace) counter = metrics.refused_no_space;
-  if (refusal.store_error == base::Errc::kReadOnly) counter = metrics.refused_read_only;
-  if (refusal.store_error == base::Errc::kBusy) counter = metrics.refused_busy;
-  if (refusal.store_error == base::Errc::kDenied) counter = metrics.refused_over_quota;
+  base::Counter* counter = metrics().refused_failed;
+  if (refusal.store_error == base::Errc::kNoSpace) counter = metrics().refused_no_space;
+  if (refusal.store_error == base::Errc::kReadOnly) counter = metrics().refused_read_only;
+  if (refusal.store_error == base::Errc::kBusy) counter = metrics().refused_busy;
+  if (refusal.store_error == base::Errc::kDenied) counter = metrics().refused_over_quota;
   if (counter != nullptr) counter->Add();
 }
 
@@ -355,6 +356,7 @@ bool Session::MayLog() const {
 void Session::ResetTransaction() {
   body_.reset();
   intake_.reset();
+  replies_.reset();
   receiving_.reset();
   transaction_.reset();
   special_recipient_.reset();
@@ -362,7 +364,7 @@ void Session::ResetTransaction() {
 }
 
 bool Session::may_authenticate() const {
-  return auth::MayLogIn(*connection_, settings_->plaintext_auth_on_loopback);
+  return !settings_->lmtp && auth::MayLogIn(*connection_, settings_->plaintext_auth_on_loopback);
 }
 
 }  // namespace smtp

@@ -1,5 +1,5 @@
-// Session: one SMTP connection, from the greeting to QUIT (RFC 5321). A thin shell: smtp/proto parses, this moves
-// bytes, and MailIntake decides what becomes of a mail.
+// Session: one SMTP or LMTP connection, from the greeting to QUIT (RFC 5321, 2033). A thin shell: smtp/proto parses,
+// this moves bytes, and MailIntake decides what becomes of a mail.
 #pragma once
 
 #include <memory>
@@ -77,6 +77,7 @@ class Session final : private MailSource {
   void ResetTransaction();
   bool may_authenticate() const;
   bool MayLog() const;
+  const SessionMetrics& metrics() const { return settings_->lmtp ? services_->lmtp_metrics : services_->metrics; }
   void CountRefusal(int code) const;
   void CountStoreRefusal(const Refusal& refusal) const;
   void RefuseMail(const Refusal& refusal);
@@ -99,13 +100,15 @@ class Session final : private MailSource {
   async::Task<std::optional<routing::Expansion>> ExpandForwarded(const mail::Address* recipient);
   Next Consider(RcptTo&& rcpt, routing::Expansion expansion);
   bool MayTake(const RcptTo& rcpt, const routing::Expansion& expansion);
-  bool may_relay() const;
+  bool is_trusted() const;
+  bool IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& expansion) const;
   async::Task<std::optional<Refusal>> AddRecipient(mail::Address address) override;
   async::Task<void> FindAccounts();
   async::Task<AccountState> LookUp(const std::string* account);
   bool MustBeChecked(const routing::Destination& destination) const;
   async::Task<bool> AskForRecipients(PendingRecipient* pending);
   void AddRecipients(const RcptTo& rcpt, const routing::Expansion& expansion);
+  void AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations);
   void RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text);
   bool RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
@@ -121,6 +124,8 @@ class Session final : private MailSource {
   async::Task<void> Complete();
   void ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began);
   void ReplyRefused(const Refusal& refusal);
+  void ReplyOk();
+  void ReplyToEachRcpt(const std::optional<Refusal>& of_mail);
   ClientFacts DescribeClient() const;
   std::string TraceHeader() const;
 
@@ -183,7 +188,8 @@ class Session final : private MailSource {
   std::optional<PendingRecipient> pending_recipient_;
   std::optional<mail::Digest> digest_;  // Since the first mail.
   std::optional<Admission::Reservation> receiving_;
-  std::optional<MailIntake> intake_;  // From DATA or the first BDAT on, like the body.
+  std::optional<RecipientReplies> replies_;  // Of LMTP, like the transaction.
+  std::optional<MailIntake> intake_;         // From DATA or the first BDAT on, like the body.
   std::optional<IncomingBody> body_;
   // Answers use the connection, so these and the intake are destroyed before it.
   std::vector<std::unique_ptr<Answer>> answers_;  // Given, and perhaps not yet with the client.

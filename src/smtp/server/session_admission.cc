@@ -18,7 +18,7 @@ constexpr std::chrono::seconds kLookAgainAfter{10};
 bool Session::IsRefusedAtGreeting() {
   if (services_->admission == nullptr || settings_->submission) return false;
   const std::string& ip = connection_->peer().ip;
-  if (services_->admission->TakesConnection(ip, may_relay()) && IsWithinRateLimit(true)) return false;
+  if (services_->admission->TakesConnection(ip, is_trusted()) && IsWithinRateLimit(true)) return false;
   TurnAway();
   return true;
 }
@@ -26,7 +26,7 @@ bool Session::IsRefusedAtGreeting() {
 // Not 454: the client would go on in plain text (RFC 3207 §4).
 bool Session::IsRefusedAtStartTls() {
   if (services_->admission == nullptr || settings_->submission) return false;
-  if (services_->admission->TakesHandshake(connection_->peer().ip, may_relay())) return false;
+  if (services_->admission->TakesHandshake(connection_->peer().ip, is_trusted())) return false;
   TurnAway();
   return true;
 }
@@ -38,14 +38,14 @@ void Session::TurnAway() {
 
 bool Session::IsWithinRateLimit(bool is_connection) const {
   const std::string& ip = connection_->peer().ip;
-  return services_->admission->IsWithinRateLimit(ip, may_relay() || services_->judge->KnowsClient(ip), is_connection);
+  return services_->admission->IsWithinRateLimit(ip, is_trusted() || services_->judge->KnowsClient(ip), is_connection);
 }
 
 // The rate limit has counted the first mail with its connection.
 bool Session::IsPutOff(const MailFrom& from) {
   if (services_->admission == nullptr) return false;
   const bool follows_handshake = !has_begun_mail_ && connection_->is_tls() && !settings_->submission;
-  if (services_->admission->TakesSender(connection_->peer().ip, may_relay(), follows_handshake) &&
+  if (services_->admission->TakesSender(connection_->peer().ip, is_trusted(), follows_handshake) &&
       (!has_begun_mail_ || IsWithinRateLimit(false))) {
     has_begun_mail_ = true;
     return false;
@@ -55,7 +55,7 @@ bool Session::IsPutOff(const MailFrom& from) {
 }
 
 std::chrono::seconds Session::PatienceFor(std::chrono::seconds usual) const {
-  if (services_->admission == nullptr || !services_->admission->lacks_places() || may_relay()) return usual;
+  if (services_->admission == nullptr || !services_->admission->lacks_places() || is_trusted()) return usual;
   return services_->admission->PatienceWith(connection_->peer().ip, usual);
 }
 

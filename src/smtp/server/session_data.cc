@@ -67,9 +67,13 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
     Reply(501, "5.5.4 Say BDAT, a size, and LAST or nothing");
     bad_commands_ += 1;
   } else if (!in_order) {
-    Reply(503, "5.5.1 Say MAIL and RCPT first");
+    // RFC 2033 §4.3: the last chunk has a reply for each accepted recipient, and there is none.
+    if (!settings_->lmtp || !chunk_.last) Reply(503, "5.5.1 Say MAIL and RCPT first");
   } else if (chunk_.last) {
     co_await Complete();
+  } else if (body_->refusal() && settings_->lmtp) {
+    // The transaction stays, because a client that has pipelined the last chunk waits for all its replies.
+    Reply(body_->refusal()->code, body_->refusal()->text);
   } else if (body_->refusal()) {
     RefuseMail(*body_->refusal());
   } else {
@@ -83,7 +87,7 @@ async::Task<void> Session::BeginBody(DataScanner::Framing framing) {
   MailSource* const source = this;
   intake_.emplace(IntakeContext{settings_, services_, &*transaction_, DescribeClient()}, source);
   if (!digest_) digest_.emplace();
-  if (services_->admission != nullptr && !may_relay()) receiving_.emplace();
+  if (services_->admission != nullptr && !is_trusted()) receiving_.emplace();
   // A user may forward a mail together with the verdict fields that we gave it.
   const bool removes_our_fields = intake_->inspection() != nullptr && account_.empty();
   body_.emplace(intake_->NewBody(),
@@ -95,7 +99,8 @@ async::Task<void> Session::BeginBody(DataScanner::Framing framing) {
                                       .takes_long_header = account_.empty(),
                                       .inspection = intake_->inspection(),
                                       .forged_server = removes_our_fields ? &settings_->hostname : nullptr,
-                                      .spam_fields = SpamFieldsOfClient()});
+                                      .spam_fields = SpamFieldsOfClient(),
+                                      .removes_delivery_fields = settings_->lmtp});
   if (auto refusal = intake_->CheckSpace()) co_return body_->Refuse(*std::move(refusal));
   const base::Result<> written = co_await body_->WriteTrace(TraceHeader());
   if (!written) body_->Refuse(RefusalOf(written.error()));
@@ -104,13 +109,13 @@ async::Task<void> Session::BeginBody(DataScanner::Framing framing) {
 // Nothing can be smuggled behind a line end of a chunk, whose size is known, and Exchange Online sends mail with bare
 // ones to servers that offer BDAT. Clients who may send everywhere need not smuggle.
 bool Session::MendsLineEnds(DataScanner::Framing framing) const {
-  return framing == DataScanner::Framing::kChunk || settings_->line_ends == LineEnds::kNormalize || may_relay() ||
+  return framing == DataScanner::Framing::kChunk || settings_->line_ends == LineEnds::kNormalize || is_trusted() ||
          settings_->normalize_clients.contains(connection_->peer().ip);
 }
 
 // A filter in front of us, which sends from this machine or its network, has written them.
 filter::SpamFields Session::SpamFieldsOfClient() const {
-  const bool is_stranger = !may_relay() && filter::IsPublicAddress(connection_->peer().ip);
+  const bool is_stranger = !is_trusted() && filter::IsPublicAddress(connection_->peer().ip);
   if (!is_stranger) return filter::SpamFields::kHonest;
   const bool is_forwarded = std::ranges::any_of(transaction_->recipients(), [](const Accepted& accepted) {
     return !accepted.is_local() && !accepted.alias.empty();
@@ -146,7 +151,9 @@ async::Task<void> Session::Complete() {
   if (body_->refusal()) {
     outcome.refusal = *body_->refusal();
   } else {
-    outcome = co_await intake_->Accept(body_->TakeMail());
+    ReceivedMail received = body_->TakeMail();
+    if (replies_) received.replies = &*replies_;
+    outcome = co_await intake_->Accept(std::move(received));
   }
   if (outcome.is_accepted()) {
     ReplyAccepted(std::move(outcome), began);
@@ -161,16 +168,19 @@ async::Task<void> Session::Complete() {
 }
 
 void Session::ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began) {
-  const SessionMetrics& metrics = services_->metrics;
   base::Counter* const mails =
-      outcome.disposition == Disposition::kDelivered ? metrics.mails_direct : metrics.mails_queued;
+      outcome.disposition == Disposition::kDelivered ? metrics().mails_direct : metrics().mails_queued;
   if (mails != nullptr && outcome.disposition != Disposition::kDuplicate) mails->Add();
-  if (metrics.bytes != nullptr) metrics.bytes->Add(body_->received_bytes());
-  if (metrics.commit_seconds != nullptr) {
-    metrics.commit_seconds->Observe(std::chrono::duration<double>(services_->clock->SteadyNow() - began).count());
+  if (metrics().bytes != nullptr) metrics().bytes->Add(body_->received_bytes());
+  if (metrics().commit_seconds != nullptr) {
+    metrics().commit_seconds->Observe(std::chrono::duration<double>(services_->clock->SteadyNow() - began).count());
   }
-  Reply(250, fmt::format("2.0.0 Ok: {}", transaction_->id()));
-  answers_.push_back(std::move(outcome.answer));
+  if (replies_) {
+    ReplyToEachRcpt(std::nullopt);
+  } else {
+    ReplyOk();
+  }
+  if (outcome.answer != nullptr) answers_.push_back(std::move(outcome.answer));
   patience_.NoteMailAccepted();
   ResetTransaction();
 }
@@ -182,16 +192,36 @@ void Session::ReplyRefused(const Refusal& refusal) {
                                  {"client", connection_->peer().ip},
                                  {"reply", fmt::format("{} {}", refusal.code, refusal.text)},
                                  {"to", recipients.empty() ? "" : recipients.front().recipient.address}});
-  RefuseMail(refusal);
+  if (!replies_) return RefuseMail(refusal);
+  ReplyToEachRcpt(refusal);
+  ResetTransaction();
+}
+
+void Session::ReplyOk() {
+  Reply(250, fmt::format("2.0.0 Ok: {}", transaction_->id()));
+}
+
+// RFC 2033 §4.2.
+void Session::ReplyToEachRcpt(const std::optional<Refusal>& of_mail) {
+  for (RecipientReplies::Reply& reply : replies_->Replies(of_mail)) {
+    if (!reply.refusal) {
+      ReplyOk();
+      continue;
+    }
+    CountStoreRefusal(*reply.refusal);
+    RefuseRecipient(RcptTo{.recipient = std::move(reply.recipient)}, reply.refusal->code, reply.refusal->text);
+  }
+  if (std::unique_ptr<Answer> answer = replies_->TakeAnswer()) answers_.push_back(std::move(answer));
 }
 
 ClientFacts Session::DescribeClient() const {
   return {.ip = connection_->peer().ip,
           .helo = helo_,
           .account = account_,
-          .may_relay = may_relay(),
+          .is_trusted = is_trusted(),
           .protocol = std::string(protocol()),
-          .era = era_};
+          .era = era_,
+          .marks_spam = settings_->lmtp};
 }
 
 std::string Session::TraceHeader() const {
@@ -223,6 +253,7 @@ std::string_view Session::protocol() const {
   if (!extended_) return "SMTP";
   const bool utf8 = transaction_ && transaction_->from().smtputf8;
   const bool tls = connection_->is_tls();
+  if (settings_->lmtp) return utf8 ? (tls ? "UTF8LMTPS" : "UTF8LMTP") : (tls ? "LMTPS" : "LMTP");
   if (!account_.empty()) return utf8 ? (tls ? "UTF8SMTPSA" : "UTF8SMTPA") : (tls ? "ESMTPSA" : "ESMTPA");
   return utf8 ? (tls ? "UTF8SMTPS" : "UTF8SMTP") : (tls ? "ESMTPS" : "ESMTP");
 }

@@ -158,7 +158,7 @@ async::Task<std::optional<routing::Expansion>> Session::ExpandForwarded(const ma
 
 // Says no itself, for all that is known without the accounts.
 bool Session::MayTake(const RcptTo& rcpt, const routing::Expansion& expansion) {
-  const bool is_foreign = expansion.outcome == routing::Outcome::kNotOurs && !may_relay();
+  const bool is_foreign = IsRelayAttempt(rcpt, expansion);
   if (is_foreign && services_->is_lost_domain && services_->is_lost_domain(rcpt.recipient.domain)) {
     RefuseRecipient(rcpt, 451, "4.3.5 The domain is misconfigured here, try again later");
   } else if (is_foreign) {
@@ -174,9 +174,16 @@ bool Session::MayTake(const RcptTo& rcpt, const routing::Expansion& expansion) {
   return false;
 }
 
-// Mail for others is sent on for those only who are known to us.
-bool Session::may_relay() const {
-  return !account_.empty() || services_->addresses->IsTrusted(connection_->peer().ip);
+// LMTP is for final delivery: it takes no mail for other servers, not even for relay domains.
+bool Session::IsRelayAttempt(const RcptTo& rcpt, const routing::Expansion& expansion) const {
+  if (!settings_->lmtp) return expansion.outcome == routing::Outcome::kNotOurs && !is_trusted();
+  const std::string& domain = rcpt.recipient.domain;  // Empty only for "postmaster".
+  return !domain.empty() && !services_->addresses->IsOwnDomain(domain);
+}
+
+// A trusted client may relay, except over LMTP. It is exempt from what protects us from unknown clients.
+bool Session::is_trusted() const {
+  return settings_->lmtp || !account_.empty() || services_->addresses->IsTrusted(connection_->peer().ip);
 }
 
 // What the operator has to mend, who finds it in the log.
@@ -196,7 +203,7 @@ bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansi
 void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text) {
   CountRefusal(code);
   // A trusted client that has not logged in answers for what it sends.
-  const bool is_filtered = !account_.empty() || !may_relay();
+  const bool is_filtered = !account_.empty() || !is_trusted();
   if (is_filtered && text.starts_with(kUnknownRecipient)) {
     const ClientFacts client = DescribeClient();
     services_->judge->SeeUnknownRecipient(ArrivalOf(*transaction_, client));
@@ -213,7 +220,7 @@ void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view tex
 
 // Strangers only: one of ours hears of a refusal in a bounce, which is sent to nobody else, and can send at any time.
 bool Session::MustBeChecked(const routing::Destination& destination) const {
-  return services_->recipient_check != nullptr && !destination.is_local() && !may_relay() &&
+  return services_->recipient_check != nullptr && !destination.is_local() && !is_trusted() &&
          services_->addresses->IsRelayDomain(destination.address.domain);
 }
 
@@ -310,9 +317,9 @@ async::Task<Session::AccountState> Session::LookUp(const std::string* account) {
 
 // Better said before the client has sent its bytes. Where only some of an alias's members are full, their mail waits in
 // the queue, and the others get theirs. So does all mail of ours: a mail program has no queue, and one that is refused
-// a recipient sends to none.
+// a recipient sends to none. LMTP checks each quota after the mail, when its size is known.
 bool Session::RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion) {
-  if (may_relay()) return false;
+  if (is_trusted()) return false;
   // What is declared (RFC 1870) is nearly what will be stored; the smallest mail has a byte.
   const std::uint64_t size_bytes = std::max<std::uint64_t>(transaction_->from().size_bytes, 1);
   const auto is_full = [&](const routing::Destination& destination) {
@@ -374,6 +381,16 @@ void Session::AddRecipients(const RcptTo& rcpt, const routing::Expansion& expans
     transaction_->AddExpanded({.alias = rcpt.recipient.ToString(), .original = rcpt.original});
   }
   AddAliases(rcpt, expansion, &*transaction_);
+  AcceptRcpt(rcpt, expansion.destinations);
+}
+
+void Session::AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations) {
+  // A recipient that comes after the body is a milter's, for which the client expects no reply.
+  if (replies_ && !body_) {
+    std::vector<std::string> addresses;
+    for (const routing::Destination& destination : destinations) addresses.push_back(destination.address.ToString());
+    replies_->AddRcpt(rcpt.recipient, std::move(addresses));
+  }
   Reply(250, "2.1.5 Ok");
 }
 

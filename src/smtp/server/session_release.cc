@@ -34,7 +34,7 @@ async::Task<void> Session::TakeRelease(RcptTo rcpt) {
   accepted.is_release = true;
   transaction_->CountRcpt();
   transaction_->Add(std::move(accepted));
-  Reply(250, "2.1.5 Ok");
+  AcceptRcpt(rcpt, {});
 }
 
 }  // namespace smtp

@@ -44,8 +44,8 @@ std::optional<Refusal> Session::TakeFromAllowance() {
 // it is (RFC 5321 §6.4).
 std::optional<MissingFields> Session::FieldsForSubmission() const {
   // Of trusted clients the filter looks only at those that hand on mail of strangers.
-  const bool is_handed_on = account_.empty() && intake_->inspection() != nullptr;
-  if (!may_relay() || is_handed_on) return std::nullopt;
+  const bool is_handed_on = settings_->lmtp || (account_.empty() && intake_->inspection() != nullptr);
+  if (!is_trusted() || is_handed_on) return std::nullopt;
   const base::WallTime now = services_->clock->WallNow();
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
   const std::string& sender = transaction_->sender();

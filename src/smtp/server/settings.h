@@ -41,6 +41,7 @@ struct Settings : IntakeSettings {
       normalize_clients;  // IPs whose bare CR and LF are normalised whatever line_ends says.
   bool plaintext_auth_on_loopback = false;
   bool submission = false;  // RFC 6409: nothing without AUTH.
+  bool lmtp = false;        // RFC 2033. The listener admits only clients that are trusted to use it.
   // Of clients that have logged in, wherever they did:
   bool check_sender = true;                 // MAIL FROM must be an address that the account may send as.
   bool check_from = false;                  // So must the addresses in the From field.
@@ -95,6 +96,7 @@ struct Services : IntakeServices {
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   base::Random* random = nullptr;
   SessionMetrics metrics{};
+  SessionMetrics lmtp_metrics{};
 };
 
 }  // namespace smtp
