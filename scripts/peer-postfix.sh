@@ -7,7 +7,8 @@
 # the accounts `daemon` and `mail` that every Debian has stand in for `postfix` and `postdrop`.
 # With RELAY_PORT all other mail goes to 127.0.0.1:RELAY_PORT by SMTP. With TRANSPORT in the environment, as
 # lmtp:unix:PATH, mail for bench.test goes there, and MILTER, as inet:HOST:PORT, sees all mail that comes. With TLS_FILES,
-# PEM files of a key and its certificate each, it offers STARTTLS.
+# PEM files of a key and its certificate each, it offers STARTTLS. MAIN_CF and MASTER_CF change those files, with one argument of
+# `postconf -e` or `postconf -Me` in each line.
 # Usage: peer-postfix.sh start DIR PORT USERS [RELAY_PORT]
 #        peer-postfix.sh left DIR     prints how many mails are in the queue
 #        peer-postfix.sh stop DIR     stops it; the files stay
@@ -76,6 +77,11 @@ CF
     "$root/usr/share/postfix/master.cf.dist" >"$1/etc/master.cf"
 }
 
+# A second entry of the same name would cause warnings, on which postlogd blocks.
+edit_configuration() { # DIR OPTION LINES
+  sed '/^$/d' <<<"$3" | xargs -r -d '\n' "$bin/postconf" -c "$1/etc" "$2"
+}
+
 # The maildirs belong to nobody (65534), as virtual_uid_maps says.
 make_mailboxes() { # DIR USERS
   awk -v users="$2" 'BEGIN {
@@ -98,6 +104,8 @@ start() { # DIR PORT USERS [RELAY_PORT]
   write_configuration "$1" "$2" "${4:-}"
   cp -r "$root"/etc/postfix/{postfix-files,postfix-files.d,postfix-script,post-install,dynamicmaps.cf.d} "$1/etc/"
   cp "$root/usr/share/postfix/dynamicmaps.cf" "$1/etc/"
+  edit_configuration "$1" -e "${MAIN_CF:-}"
+  edit_configuration "$1" -Me "${MASTER_CF:-}"
   make_mailboxes "$1" "$3"
   chown daemon "$1/data"
   "$bin/postfix" -c "$1/etc" start >"$1/log/start" 2>&1 || fail "Postfix did not start: $(tail -n 3 "$1/log/start")"

@@ -27,6 +27,7 @@
 #include "node/filter/mail_filter.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
+#include "node/sessions/lmtp_service.h"
 #include "node/sessions/services.h"
 #include "node/storage/kept_state.h"
 #include "replog/stopwatch.h"
@@ -145,6 +146,7 @@ async::Task<base::Result<>> OpenWhatRootMay(Node::Parts* parts) {
   parts->listeners = std::make_unique<Listeners>(parts->executor(), parts->world.clock, parts->config,
                                                  parts->session_threads.executors());
   CO_RETURN_IF_ERROR(parts->listeners->Bind(parts->config));
+  CO_RETURN_IF_ERROR(BindLmtpSocket(parts));
   if (parts->world.device == nullptr) {
     ASSIGN_OR_CO_RETURN(parts->volume_file, OpenVolumeFile(parts->executor(), parts->config));
     CO_RETURN_IF_ERROR(co_await FormatIfNew(&parts->volume_file, &parts->config));

@@ -115,7 +115,7 @@ bool IsOfReaders(std::string_view protocol) {
 // Until no session may bring mail.
 Task<void> AwaitSenders(Node::Parts* parts, std::chrono::milliseconds most) {
   constexpr std::chrono::milliseconds kBetweenLooks{2};
-  constexpr std::array<std::string_view, 3> kMailProtocols = {"smtp", "submission", "submissions"};
+  constexpr std::array<std::string_view, 4> kMailProtocols = {"smtp", "submission", "submissions", "lmtp"};
   const auto brings_mail = [parts](std::string_view protocol) { return parts->listeners->sessions(protocol) > 0; };
   const auto end = std::chrono::steady_clock::now() + most;
   while (std::ranges::any_of(kMailProtocols, brings_mail) && std::chrono::steady_clock::now() < end) {

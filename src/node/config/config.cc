@@ -338,6 +338,26 @@ base::Result<> CheckSessionThreads(std::string_view text) {
   return Bad("session_threads", fmt::format("must be \"auto\" or 0 to {}", kSessionThreadsMax));
 }
 
+base::Result<> CheckLmtpListen(const NodeConfig& config) {
+  if (std::ranges::any_of(config.lmtp_listen, [](const std::string& text) { return text.ends_with(":25"); })) {
+    return Bad("lmtp.listen", "must not use port 25 (RFC 2033); the usual port is 24");
+  }
+  if (config.lmtp_listen.empty() || !config.lmtp_networks.empty()) return {};
+  return Bad("lmtp.listen", "needs lmtp.networks, the addresses of the servers that may deliver mail there");
+}
+
+base::Result<> CheckLmtpSocket(const std::string& path) {
+  if (path.empty() || (path.starts_with('/') && path.size() < sizeof(sockaddr_un::sun_path))) return {};
+  return Bad("lmtp.socket",
+             fmt::format("must be an absolute path of at most {} bytes", sizeof(sockaddr_un::sun_path) - 1));
+}
+
+void CheckLmtp(const NodeConfig& config, Findings& findings) {
+  findings.Add("lmtp.listen", CheckLmtpListen(config));
+  findings.Add("lmtp.networks", CheckNetworks("lmtp.networks", config.lmtp_networks));
+  findings.Add("lmtp.socket", CheckLmtpSocket(config.lmtp_socket));
+}
+
 // What no single key shows.
 void Check(NodeConfig& config, Findings& findings) {
   const auto check = [&](std::string_view key, const base::Result<>& result) { findings.Add(key, result); };
@@ -437,6 +457,7 @@ NodeConfig ReadConfig(std::string_view text, std::string_view name, routing::Pro
     Findings findings(name, problems);
     ReadTable(table, "", config, findings);
     Check(config, findings);
+    CheckLmtp(config, findings);
   } catch (const toml::parse_error& error) {
     const std::uint32_t line = error.source().begin.line;
     const std::string hint = HintAtLine(toml, line);

@@ -132,6 +132,11 @@ struct NodeConfig {
   std::vector<std::string> smtp_listen;
   std::vector<std::string> submission_listen;
   std::vector<std::string> submission_listen_tls;
+  std::vector<std::string> lmtp_listen;
+  std::vector<std::string> lmtp_networks;
+  std::string lmtp_socket;        // Empty: none.
+  std::string lmtp_socket_group;  // A name or a number. Empty: the group that a new file gets.
+  std::string lmtp_socket_mode = "0660";
   std::vector<std::string> pop3_listen;
   std::vector<std::string> pop3_listen_tls;
   std::string pop3_uidl_format{pop3::UidlFormat::kDefault};

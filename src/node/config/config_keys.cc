@@ -323,6 +323,24 @@ std::vector<ConfigKey> ForwardKeys() {
   };
 }
 
+std::vector<ConfigKey> LmtpKeys() {
+  return {
+      {"lmtp.listen", &C::lmtp_listen,
+       "Listen addresses for [LMTP](protocols.md#lmtp) from a mail server in front, such as Postfix, usually port 24. "
+       "It needs `lmtp.networks`."},
+      {"lmtp.networks", &C::lmtp_networks,
+       "The addresses or networks that may connect to `lmtp.listen`. They can deliver to every account, and cannot "
+       "relay."},
+      {"lmtp.socket", &C::lmtp_socket,
+       "Absolute path of a Unix socket for LMTP. Its directory must exist. Whoever may write to the socket can deliver "
+       "to every account."},
+      {"lmtp.socket_group", &C::lmtp_socket_group,
+       "Group of `lmtp.socket`, by name or number. If it is empty, the socket has the group that any new file gets in "
+       "its directory."},
+      OneOf({"0600", "0660", "0666"}, {"lmtp.socket_mode", &C::lmtp_socket_mode, "Permissions of `lmtp.socket`."}),
+  };
+}
+
 // Where it listens.
 std::vector<ConfigKey> ListenKeys() {
   return {
@@ -513,8 +531,8 @@ const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
     for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
-                      FilterPolicyKeys(), ListenKeys(), SubmissionKeys(), ServiceKeys(), OutgoingKeys(), ForwardKeys(),
-                      ClusterKeys()}) {
+                      FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SubmissionKeys(), ServiceKeys(), OutgoingKeys(),
+                      ForwardKeys(), ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

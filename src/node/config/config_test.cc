@@ -85,6 +85,10 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
   };
   for (const Row& row : {
            Row{"x = ", "test:1: "},
+           Row{"lmtp.listen = [\"127.0.0.1:24\"]", "lmtp.listen: needs lmtp.networks"},
+           Row{"lmtp.listen = [\"127.0.0.1:25\"]", "must not use port 25"},
+           Row{"lmtp.networks = [\"0.0.0.0/0\"]", "lmtp.networks: "},
+           Row{"lmtp.socket = \"lmtp\"", "must be an absolute path"},
            Row{"colour = 1", "no such key; docs/reference/configuration.md lists all"},
            Row{"[Mail]\ndomain = [\"a.test\"]", "no such key; it is mail.domains"},
            Row{"mail-domains = 1", "no such key"},

@@ -80,7 +80,8 @@ bool IsReached(std::initializer_list<const std::vector<std::string>*> lists) {
 void WarnOfListeners(const NodeConfig& config, std::vector<Problem>* warnings) {
   const bool takes_mail = !config.domains.empty() || !config.relay_domains.empty();
   if (config.dev || !takes_mail) return;
-  if (!IsReached({&config.smtp_listen})) {
+  const bool has_lmtp = !config.lmtp_listen.empty() || !config.lmtp_socket.empty();
+  if (!has_lmtp && !IsReached({&config.smtp_listen})) {
     warnings->push_back(
         {"smtp.listen", 0,
          "no other machine reaches it: mail from other servers does not come in; listen on \"[::]:25\""});

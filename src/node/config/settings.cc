@@ -49,6 +49,8 @@ constexpr std::tuple kOfSessions{
               if (parts->judges.empty()) parts->smtp_settings.judges_trusted = true;
               parts->submission_settings = parts->smtp_settings;
               parts->submission_settings.submission = true;
+              parts->lmtp_settings = parts->smtp_settings;
+              parts->lmtp_settings.lmtp = true;
             }},
     Setting{[](const NodeConfig& config) { return config.auth_plaintext_on_loopback; },
             [](Node::Parts* parts, bool is_allowed) {

@@ -11,6 +11,7 @@
 
 #include "async/hop.h"
 #include "async/side_by_side.h"
+#include "net/unix_socket_file.h"
 
 namespace node {
 namespace {
@@ -129,6 +130,13 @@ base::Result<> Listeners::Bind(const NodeConfig& config) {
   return {};
 }
 
+base::Result<> Listeners::BindUnix(const net::UnixSocketFile& file) {
+  const std::size_t count = SocketsFor(false);
+  ASSIGN_OR_RETURN(Sockets sockets, net::ListenSocket::OpenUnix(file, count));
+  bound_.emplace(std::pair(file.path, count), std::move(sockets));
+  return {};
+}
+
 base::Result<Listeners::Sockets> Listeners::TakeBound(const std::string& text, std::size_t count) {
   if (auto bound = bound_.extract(std::pair(text, count))) return std::move(bound.mapped());
   ASSIGN_OR_RETURN(const net::ListenAddress address, ParseListenAddress(text));
@@ -155,9 +163,13 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
   options.protocol = service.protocol;
   options.implicit_tls = service.implicit_tls;
   const bool is_for_clients = !service.is_for_operators && !service.is_for_nodes;
-  if (is_for_clients) options.has_kept_place = is_known_;
+  if (is_for_clients && !service.is_allowed) options.has_kept_place = is_known_;
+  // The permissions of its file decide who may use a Unix socket.
+  const bool is_tcp = socket.address().path.empty();
+  if (is_tcp) options.is_allowed = service.is_allowed;
+  options.denial_line = service.denial_line;
   // Nodes connect to each other directly, and a proxy may share its machine with one of them.
-  if (!service.is_for_nodes) {
+  if (is_tcp && !service.is_for_nodes) {
     options.is_proxy = [this](const net::PeerAddress& peer) {
       return proxies_.With([&peer](const routing::Networks& proxies) { return proxies.Contains(peer.ip); });
     };

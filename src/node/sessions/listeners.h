@@ -47,6 +47,9 @@ struct Service {
   bool is_for_operators = false;
   // It serves the other nodes of the cluster, on the node's shard, and has a connection limit of its own.
   bool is_for_nodes = false;
+  // As in net::ListenerOptions, for TCP. If it is set, all clients of the service may use the reserved connections.
+  std::function<bool(const net::PeerAddress&)> is_allowed = nullptr;
+  std::string denial_line{};
 };
 
 // Each shard of sessions has its own socket for each address, and its own time-outs: the kernel spreads the
@@ -62,6 +65,8 @@ class Listeners {
   // Takes all addresses of the configuration, without listening yet: before root's rights are given up, and before
   // anything that takes long. Errors: one sentence that names the address.
   base::Result<> Bind(const NodeConfig& config);
+  // The same for a Unix socket, whose path a service can then have among its addresses.
+  base::Result<> BindUnix(const net::UnixSocketFile& file);
   // Of the services that are opened afterwards only these clients get the last places; those for operators get them
   // anyway. Asked on the shards of sessions.
   void KeepPlacesFor(std::function<bool(const net::PeerAddress&)> is_known) { is_known_ = std::move(is_known); }

@@ -39,6 +39,7 @@
 #include "node/outgoing/outgoing_resolver.h"
 #include "node/public/public_listener.h"
 #include "node/sessions/admission.h"
+#include "node/sessions/lmtp_service.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
 #include "node/storage/last_backup.h"
@@ -190,8 +191,8 @@ void RegisterReadings(Node::Parts* parts) {
   readings.index_failed = [parts] { return parts->store->index_failure().has_value(); };
   readings.history = [parts] { return parts->history->Status(); };
   readings.buffers_used_bytes = [parts] { return parts->buffers->used_bytes(); };
-  for (const std::string_view protocol : {"smtp", "submission", "submissions", "pop3", "pop3s", "imap", "imaps", "http",
-                                          "https", "public-http", "public-https"}) {
+  for (const std::string_view protocol : {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps",
+                                          "http", "https", "public-http", "public-https"}) {
     readings.sessions.push_back(
         {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
   }
@@ -518,6 +519,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   MakeAdmission(parts);
   MakeCluster(parts);
   RETURN_IF_ERROR(OpenSmtp(parts));
+  RETURN_IF_ERROR(OpenLmtp(parts));
   RETURN_IF_ERROR(OpenPop3(parts));
   RETURN_IF_ERROR(OpenImap(parts));
   RETURN_IF_ERROR(MakeOutgoing(parts));

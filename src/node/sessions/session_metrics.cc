@@ -56,6 +56,17 @@ smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry) {
           .login_failures = AddLogins(registry, "smtp", "wrong")};
 }
 
+smtp::SessionMetrics AddLmtpMetrics(base::MetricsRegistry* registry, smtp::SessionMetrics of_smtp) {
+  const store::RefusalCounters by_store = AddRefusals(registry, "lmtp");
+  smtp::SessionMetrics metrics = of_smtp;
+  metrics.refused_no_space = by_store.no_space;
+  metrics.refused_read_only = by_store.read_only;
+  metrics.refused_busy = by_store.busy;
+  metrics.refused_over_quota = by_store.over_quota;
+  metrics.refused_failed = by_store.failed;
+  return metrics;
+}
+
 imap::SessionMetrics AddImapMetrics(base::MetricsRegistry* registry) {
   return {.logins = AddLogins(registry, "imap", "ok"),
           .login_failures = AddLogins(registry, "imap", "wrong"),

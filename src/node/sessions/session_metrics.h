@@ -9,6 +9,8 @@
 namespace node {
 
 smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry);
+// LMTP shares the metrics of SMTP, except for those that have the label `protocol`.
+smtp::SessionMetrics AddLmtpMetrics(base::MetricsRegistry* registry, smtp::SessionMetrics of_smtp);
 imap::SessionMetrics AddImapMetrics(base::MetricsRegistry* registry);
 pop3::SessionMetrics AddPop3Metrics(base::MetricsRegistry* registry);
 

@@ -35,6 +35,10 @@ SessionStart StartOfSubmission(const SessionThreads* threads) {
   return StartOf<smtp::Session>(threads, &SessionWorld::submission_settings, &SessionWorld::smtp_services);
 }
 
+SessionStart StartOfLmtp(const SessionThreads* threads) {
+  return StartOf<smtp::Session>(threads, &SessionWorld::lmtp_settings, &SessionWorld::smtp_services);
+}
+
 SessionStart StartOfPop3(const SessionThreads* threads) {
   return StartOf<pop3::Session>(threads, &SessionWorld::pop3_settings, &SessionWorld::pop3_services);
 }

@@ -15,6 +15,7 @@ namespace node {
 using SessionStart = std::function<async::Task<void>(std::unique_ptr<net::Connection>)>;
 SessionStart StartOfSmtp(const SessionThreads* threads);
 SessionStart StartOfSubmission(const SessionThreads* threads);
+SessionStart StartOfLmtp(const SessionThreads* threads);
 SessionStart StartOfPop3(const SessionThreads* threads);
 SessionStart StartOfImap(const SessionThreads* threads);
 

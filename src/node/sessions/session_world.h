@@ -12,6 +12,7 @@ namespace node {
 struct SessionWorld {
   smtp::Settings smtp_settings;
   smtp::Settings submission_settings;
+  smtp::Settings lmtp_settings;
   smtp::Services smtp_services;
   pop3::Settings pop3_settings;
   pop3::Services pop3_services;
