@@ -49,6 +49,7 @@ posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_rou
 posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_proto posthorn_net posthorn_store posthorn_auth posthorn_filter)
 posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_net posthorn_store posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
+posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy PkgConfig::XML2)
 posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
@@ -69,7 +70,7 @@ target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/pa
 posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public storage cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
-  posthorn_campaign
+  posthorn_campaign posthorn_discovery
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/dns cli/queue cli/filter cli/node backup mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)

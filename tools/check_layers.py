@@ -29,7 +29,7 @@ LEVELS = [
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
      "cluster/member"],
     ["smtp/intake"],
-    ["smtp/server", "imap/server", "pop3/server", "deliver", "campaign", "salvage", "transfer"],
+    ["smtp/server", "imap/server", "pop3/server", "deliver", "campaign", "discovery", "salvage", "transfer"],
     ["admin", "front"],
     ["node"],
     ["app"],
@@ -44,7 +44,7 @@ IMPURE = [folder for folder in LEVEL_OF if folder not in PURE]
 CONTAINED = [
     (r"rocksdb/", ["store"]),
     (r"gmime/|glib", ["mail"]),
-    (r"libxml/", ["mail/html.cc"]),
+    (r"libxml/", ["mail/html.cc", "discovery/autodiscover_request.cc"]),
     (r"spdlog/", ["base/log.cc"]),
     (r"liburing", ["mffs/device"]),
     (r"dlfcn\.h$", ["raft"]),

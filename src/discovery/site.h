@@ -1,0 +1,61 @@
+// Site: what this server tells the public about itself. Every document of this module is a function of it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "deliver/tls_policy/sts_policy.h"
+#include "mail/address.h"
+
+namespace discovery {
+
+// Each of these, followed by a domain, is a host name that clients or other servers ask.
+inline constexpr std::string_view kAutoconfigPrefix = "autoconfig.";
+inline constexpr std::string_view kAutodiscoverPrefix = "autodiscover.";
+inline constexpr std::string_view kStsPrefix = "mta-sts.";
+
+inline constexpr std::string_view kStsPolicyPath = "/.well-known/mta-sts.txt";
+inline constexpr std::uint16_t kHttpsPort = 443;
+
+enum class Protocol : std::uint8_t { kImap, kPop3, kSubmission };
+
+// A port that mail clients can reach.
+struct Endpoint {
+  Protocol protocol = Protocol::kImap;
+  std::uint16_t port = 0;
+  bool has_implicit_tls = true;  // Otherwise it has STARTTLS. No document ever recommends plain text.
+  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+};
+
+// A value. It knows no accounts, so no document can reveal whether one exists. Names are lower-case A-labels.
+struct Site {
+  std::string host{};  // Mail clients connect to this name.
+  std::uint16_t https_port = kHttpsPort;
+  std::vector<Endpoint> endpoints{};  // The best first: IMAP before POP3, and implicit TLS before STARTTLS (RFC 8314).
+  // Each domain whose users have their mailboxes here, and the domain of their accounts, which differs for an alias
+  // domain.
+  std::map<std::string, std::string, std::less<>> domains{};
+  std::optional<deliver::tls_policy::StsPolicy> sts_policy{};  // One for all domains.
+
+  // The best endpoint of a protocol, or the best for reading mail.
+  std::optional<Endpoint> Best(Protocol protocol) const;
+  std::optional<Endpoint> BestIncoming() const;
+  // Clients reject a configuration that does not let them both read and send.
+  bool ServesMailClients() const { return BestIncoming() && Best(Protocol::kSubmission); }
+
+  // The name with which the owner of an address logs in. Nothing if its domain is not ours.
+  std::optional<std::string> LoginOf(const mail::Address& address) const;
+  // `path` begins with a slash.
+  std::string HttpsUrl(std::string_view path) const;
+
+  friend bool operator==(const Site&, const Site&) = default;
+};
+
+// The id for the TXT record of a policy (RFC 8461 §3.1). It depends on the text alone, so all nodes give the same one.
+std::string StsPolicyId(const deliver::tls_policy::StsPolicy& policy);
+
+}  // namespace discovery
