@@ -24,6 +24,7 @@
 #include "deliver/signing/forwarding.h"
 #include "deliver/signing/key_ring.h"
 #include "deliver/signing/mail_signer.h"
+#include "discovery/pages.h"
 #include "filter/filter.h"
 #include "filter/learn/classifier.h"
 #include "filter/reputation/known_keeper.h"
@@ -167,6 +168,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::ClusterPages> cluster_pages;
   net::http::Router http_routes;
   std::unique_ptr<net::http::Server> http;
+  discovery::Pages site_pages{world.clock, {}};
   net::http::Router public_routes;
   std::unique_ptr<net::http::Server> public_http;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,

@@ -18,13 +18,15 @@ struct Change {
   void operator()(std::uint64_t NodeConfig::* member) const { config->*member += 1; }
   void operator()(std::chrono::seconds NodeConfig::* member) const { config->*member += std::chrono::seconds(1); }
   void operator()(std::vector<std::uint64_t> NodeConfig::* member) const { (config->*member).assign(1, 7); }
-  void operator()(std::vector<std::string> NodeConfig::* member) const { (config->*member).assign(1, "/nonexistent"); }
+  void operator()(std::vector<std::string> NodeConfig::* member) const {
+    (config->*member).assign(1, name == "public.ports" ? "imaps=1" : "/nonexistent");
+  }
   void operator()(std::string NodeConfig::* member) const {
     // Of keys whose values are fixed words: one that is not the default.
     static const std::map<std::string_view, std::string> words{
         {"auth.scram", "off"},         {"callout.without_answer", "accept"}, {"deliver.ip_versions", "ipv4"},
         {"http.queue_clients", "all"}, {"quota.when_full", "reject"},        {"smtp.bare_line_ends", "normalize"},
-        {"smtp.path", "queue"}};
+        {"smtp.path", "queue"},        {"mta_sts.mode", "enforce"}};
     const auto word = words.find(name);
     config->*member = word == words.end() ? "/nonexistent" : word->second;
   }

@@ -27,6 +27,7 @@
 #include "node/config/config_hint.h"
 #include "node/config/config_text.h"
 #include "node/config/mailname.h"
+#include "node/public/public_site.h"
 #include "routing/networks.h"
 #include "store/quota.h"
 
@@ -209,14 +210,14 @@ base::Result<> CanonicalizeDomains(std::string_view key, std::vector<std::string
 }
 
 // Other servers refuse an EHLO with anything else.
-base::Result<> CanonicalizeHostname(NodeConfig& config) {
-  if (config.hostname.empty()) return {};
-  auto canonical = mail::CanonicalDomain(mail::TypedAddress(config.hostname), {.utf8 = true, .underscores = true});
+base::Result<> CanonicalizeHostname(std::string_view key, std::string& hostname) {
+  if (hostname.empty()) return {};
+  auto canonical = mail::CanonicalDomain(mail::TypedAddress(hostname), {.utf8 = true, .underscores = true});
   if (!canonical) {
-    return Bad("hostname", fmt::format("\"{}\" is not a host name, such as \"mx.example.org\": {}", config.hostname,
-                                       canonical.error().message()));
+    return Bad(key, fmt::format("\"{}\" is not a host name, such as \"mx.example.org\": {}", hostname,
+                                canonical.error().message()));
   }
-  config.hostname = *std::move(canonical);
+  hostname = *std::move(canonical);
   return {};
 }
 
@@ -358,6 +359,18 @@ void CheckLmtp(const NodeConfig& config, Findings& findings) {
   findings.Add("lmtp.socket", CheckLmtpSocket(config.lmtp_socket));
 }
 
+void CheckSiteKeys(NodeConfig& config, Findings& findings) {
+  const auto check = [&findings](std::string_view key, const base::Result<>& result) {
+    if (!result) findings.Add(key, Bad(key, result.error().message()));
+  };
+  findings.Add("public.hostname", CanonicalizeHostname("public.hostname", config.public_hostname));
+  check("public.ports", CheckPublicPorts(config.public_ports));
+  check("mta_sts.mx", CanonicalizeStsMx(&config.mta_sts_mx));
+  if (config.mta_sts_max_age > std::chrono::seconds(31'557'600)) {
+    findings.Add("mta_sts.max_age", Bad("mta_sts.max_age", "must be at most 31557600 (RFC 8461 §3.2)"));
+  }
+}
+
 // What no single key shows.
 void Check(NodeConfig& config, Findings& findings) {
   const auto check = [&](std::string_view key, const base::Result<>& result) { findings.Add(key, result); };
@@ -396,7 +409,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.filter_milters.size() <= 8, "filter.milters", "takes 8 at most");
   must(config.filter_others_wait.count() > 0 && config.filter_others_wait.count() <= 240, "filter.others_wait",
        "must be 1 to 240: clients wait ten minutes at most (RFC 5321 §4.5.3.2.6)");
-  check("hostname", CanonicalizeHostname(config));
+  check("hostname", CanonicalizeHostname("hostname", config.hostname));
   check("mail.domains", CanonicalizeDomains("mail.domains", config.domains));
   check("mail.relay_domains", CanonicalizeDomains("mail.relay_domains", config.relay_domains));
   check("mail.auto_create_accounts", CanonicalizeDomains("mail.auto_create_accounts", config.auto_create_accounts));
@@ -458,6 +471,7 @@ NodeConfig ReadConfig(std::string_view text, std::string_view name, routing::Pro
     ReadTable(table, "", config, findings);
     Check(config, findings);
     CheckLmtp(config, findings);
+    CheckSiteKeys(config, findings);
   } catch (const toml::parse_error& error) {
     const std::uint32_t line = error.source().begin.line;
     const std::string hint = HintAtLine(toml, line);

@@ -147,6 +147,11 @@ struct NodeConfig {
   std::string http_queue_clients{"loopback"};
   std::vector<std::string> public_listen;
   std::vector<std::string> public_listen_tls;
+  std::string public_hostname;            // Empty: hostname.
+  std::vector<std::string> public_ports;  // "imaps=993". Empty: those of the listeners.
+  std::string mta_sts_mode = "testing";
+  std::chrono::seconds mta_sts_max_age{7 * 24 * 3600};
+  std::vector<std::string> mta_sts_mx;  // Empty: hostname, unless the node may be in a cluster.
   std::vector<std::string> proxy_networks;
   std::vector<std::string> cluster_listen;
   std::vector<std::string> cluster_addresses;  // Empty: those of cluster_listen.

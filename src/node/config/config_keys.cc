@@ -377,6 +377,33 @@ std::vector<ConfigKey> ListenKeys() {
   };
 }
 
+// What the public listener tells mail clients and other servers.
+std::vector<ConfigKey> SiteKeys() {
+  return {
+      {"public.hostname", &C::public_hostname,
+       "The server name that autoconfig and the SRV records give to mail clients. In a cluster, set it to a name that "
+       "leads to all nodes. Empty: `hostname`.",
+       kReload},
+      {"public.ports", &C::public_ports,
+       "The ports that mail clients are told, if a load balancer changes them: `[\"imaps=993\", \"submissions=465\"]`. "
+       "The other services are `imap`, `pop3s`, `pop3`, `submission` and `https`. Empty: the ports of the listen "
+       "addresses, except those on loopback.",
+       kReload},
+      OneOf({"testing", "enforce", "none", "off"},
+            {"mta_sts.mode", &C::mta_sts_mode,
+             "Mode of the MTA-STS policy that `public.listen_tls` serves for your domains. With `testing` senders only "
+             "report TLS failures, and with `enforce` they do not deliver after one. `none` withdraws an earlier "
+             "policy, and `off` serves none.",
+             kReload}),
+      {"mta_sts.max_age", &C::mta_sts_max_age, "How long senders may cache the policy; at most 31557600, a year.",
+       kReload},
+      {"mta_sts.mx", &C::mta_sts_mx,
+       "All MX hosts of your domains, backup MX included; `*.example.org` matches one label. Empty: `hostname`, but a "
+       "node with `cluster.listen` then serves no policy.",
+       kReload},
+  };
+}
+
 // How clients are served.
 std::vector<ConfigKey> ServiceKeys() {
   return {
@@ -531,8 +558,8 @@ const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
     for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
-                      FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SubmissionKeys(), ServiceKeys(), OutgoingKeys(),
-                      ForwardKeys(), ClusterKeys()}) {
+                      FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SiteKeys(), SubmissionKeys(), ServiceKeys(),
+                      OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

@@ -22,6 +22,7 @@
 #include "node/config/config_files.h"
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
+#include "node/public/public_site.h"
 #include "node/sessions/listeners.h"
 #include "node/storage/volume_space_risk.h"
 #include "routing/networks.h"
@@ -239,6 +240,7 @@ std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   std::vector<Problem> warnings;
   WarnOfListeners(config, &warnings);
   WarnOfProxyNetworks(config, &warnings);
+  std::ranges::move(SiteWarnings(config), std::back_inserter(warnings));
   WarnOfVolumeSize(config, &warnings);
   WarnOfFiles(config, &warnings);
   WarnOfCertificate(config, &warnings);

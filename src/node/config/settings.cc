@@ -12,6 +12,7 @@
 #include "node/filter/campaigns.h"
 #include "node/filter/implicit_labels.h"
 #include "node/filter/mail_filter.h"
+#include "node/public/public_site.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -105,6 +106,7 @@ constexpr std::tuple kOfParts{
             [](Node::Parts* parts, std::uint32_t copies) {
               if (parts->replicas != nullptr) parts->replicas->SetCopiesMin(copies);
             }},
+    Setting{SiteOf, [](Node::Parts* parts, const auto& site) { parts->site_pages.SetSite(site); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{IsQueuePageForLoopbackOnly,
             [](Node::Parts* parts, bool is_so) { parts->queue_pages->SetForLoopbackOnly(is_so); }},

@@ -8,6 +8,7 @@
 #include "deliver/signing/key_ring.h"
 #include "net/tls_proof.h"
 #include "node/dns/dns_check_mx.h"
+#include "node/dns/dns_check_public.h"
 #include "node/dns/dns_check_sender.h"
 
 namespace node {
@@ -42,6 +43,10 @@ async::Task<DnsFinding> CheckDnsRecord(net::Resolver* resolver, const CheckedSer
       co_return CheckDkimRecords(needed, *answer);
     case Purpose::kDane:
       co_return CheckTlsaRecords(*server->config, needed, *answer);
+    case Purpose::kPublicName:
+      co_return co_await CheckPublicName(resolver, server, std::move(needed), *std::move(answer));
+    case Purpose::kSts:
+      co_return co_await CheckStsRecord(resolver, server, std::move(needed), *std::move(answer));
     default:
       co_return JudgeDnsAnswer(needed, answer);
   }

@@ -2,6 +2,7 @@
 // their records.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct CheckedServer {
   const NodeConfig* config = nullptr;
   std::vector<std::string> addresses;        // Public ones, as inet_ntop writes them; empty: unknown.
   std::vector<std::string> cluster_hosts{};  // The host names of its cluster's nodes.
+  // The text of a domain's MTA-STS policy, as a sender fetches it. Needed for kSts records only.
+  std::function<async::Task<base::Result<std::string>>(std::string domain)> fetch_sts_policy{};
 };
 
 // `answer` is the DNS answer for the name and type of `needed`; includes, MX hosts and parent domains are looked up

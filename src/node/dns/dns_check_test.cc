@@ -1,5 +1,6 @@
 #include "node/dns/dns_check.h"
 
+#include <functional>
 #include <span>
 
 #include <gmock/gmock.h>
@@ -28,6 +29,11 @@ struct Zone {
   State state;
   std::string advice{};  // A part of it; empty: there is none.
 };
+
+async::Task<base::Result<std::string>> ServedPolicy(const std::string* text, std::string) {
+  if (text->empty()) co_return base::Error(base::Errc::kClosed, "connection refused");
+  co_return *text;
+}
 
 class DnsCheckTest : public testing::Test {
  protected:
@@ -174,6 +180,78 @@ TEST_F(DnsCheckTest, VerifiesTheCertificateAgainstTlsaRecords) {
   Expect<net::TlsaRecord>(needed, net::EncodeTlsa, {{{current}, State::kOk, "DNSSEC"}});
   config_.tls_certificate += ".gone";
   Expect<net::TlsaRecord>(needed, net::EncodeTlsa, {{{current}, State::kUnknown}});
+}
+
+TEST_F(DnsCheckTest, FindsAPublicNameByItsAliasOrByItsAddresses) {
+  const auto check = [this](const std::string& name) {
+    return Check({Purpose::kPublicName, name, DnsType::kCname, "mx.a.test."}, dns_).state;
+  };
+  EXPECT_EQ(check("mail.a.test"), State::kOk);
+  EXPECT_EQ(check("autoconfig.a.test"), State::kMissing);
+  EXPECT_EQ(check("mx.old.test"), State::kUnknown);
+}
+
+class StsCheckTest : public DnsCheckTest {
+ protected:
+  StsCheckTest() {
+    config_.public_listen_tls = {"[::]:443"};
+    config_.tls_certificate = net::MakeSelfSigned(folder_.Path("."), "mx.a.test").value().certificate;
+    server_.fetch_sts_policy = std::bind_front(ServedPolicy, &served_);
+    dns_.AddMx("a.test", 10, "mx.a.test");
+    Serve("enforce");
+  }
+
+  void Serve(const std::string& mode) {
+    config_.mta_sts_mode = mode;
+    served_ = "version: STSv1\nmode: " + mode + "\nmx: mx.a.test\nmax_age: 604800\n";
+  }
+  DnsRecord Needed() const { return PublicDnsRecords(config_).back(); }
+  void ExpectPublished(State state, const std::string& advice) {
+    Expect<std::string>(Needed(), net::EncodeTxt, {{{Needed().value}, state, advice}});
+  }
+
+  const routing::TableFolder folder_;
+  std::string served_;  // Empty: the policy host cannot be reached.
+};
+
+TEST_F(StsCheckTest, WantsOneRecordWithTheIdOfThePolicy) {
+  Expect<std::string>(Needed(), net::EncodeTxt,
+                      {{{Needed().value}, State::kOk},
+                       {{}, State::kMissing, Needed().value},
+                       {{"v=spf1 -all"}, State::kMissing, Needed().value},
+                       {{"v=STSv1; id=1"}, State::kOther, "cached policy"},
+                       {{"v=STSv1"}, State::kOther, "senders ignore it"},
+                       {{Needed().value, "v=STSv1; id=1"}, State::kOther, "exactly one"}});
+}
+
+TEST_F(StsCheckTest, ReportsAnMxThatThePolicyLeavesOut) {
+  dns_.AddMx("a.test", 20, "mx2.a.test");
+  ExpectPublished(State::kOther,
+                  "senders refuse to deliver: the policy allows mx.a.test, but not the MX host mx2.a.test");
+  Serve("testing");
+  ExpectPublished(State::kOk, "before you enforce it");
+  Serve("none");
+  ExpectPublished(State::kOk, "");
+}
+
+TEST_F(StsCheckTest, ReportsAnMxThatOurCertificateDoesNotCover) {
+  config_.tls_certificate.clear();
+  ExpectPublished(State::kOther, "no certificate from a public authority for the MX host mx.a.test");
+}
+
+TEST_F(StsCheckTest, ReportsThePolicyOfAnEarlierProviderAlsoIfWeServeNone) {
+  served_ = "version: STSv1\nmode: enforce\nmx: *.old.test\nmax_age: 86400\n";
+  for (const char* mode : {"testing", "off"}) {
+    config_.mta_sts_mode = mode;
+    Expect<std::string>(Needed(), net::EncodeTxt, {{{"v=STSv1; id=7"}, State::kOther, "allows *.old.test, but not"}});
+  }
+}
+
+TEST_F(StsCheckTest, JudgesTheConfiguredPolicyIfNoneCanBeFetched) {
+  served_.clear();
+  ExpectPublished(State::kUnknown, "connection refused");
+  config_.mta_sts_mx = {"typo.a.test"};
+  ExpectPublished(State::kOther, "senders refuse to deliver");
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "net/dns_rdata.h"
 #include "net/self_signed.h"
 #include "net/tlsa_record.h"
+#include "node/public/public_site.h"
 #include "node/sessions/listeners.h"
 #include "routing/networks.h"
 
@@ -34,26 +35,21 @@ std::string HostOf(const NodeConfig& config) {
   return mail::LowerAscii(config.HostName());
 }
 
-// RFC 8314 §5.1: the names for TLS from the first byte, which is the better of the two ways.
-void AddMailPrograms(const NodeConfig& config, const std::string& domain, std::vector<DnsRecord>* records) {
-  const struct {
-    const char* tls_name;
-    const std::vector<std::string>* tls_listen;
-    const char* name;
-    const std::vector<std::string>* listen;
-  } services[] = {
-      {"_submissions", &config.submission_listen_tls, "_submission", &config.submission_listen},
-      {"_imaps", &config.imap_listen_tls, "_imap", &config.imap_listen},
-      {"_pop3s", &config.pop3_listen_tls, "_pop3", &config.pop3_listen},
-  };
-  for (const auto& service : services) {
-    const auto tls_port = PublicPort(*service.tls_listen);
-    const auto port = tls_port ? tls_port : PublicPort(*service.listen);
-    if (!port) continue;
+// RFC 8314 §5.1: the names for TLS from the first byte, which is the better of the two ways. With the public listener
+// clients have other ways to find the server.
+void AddMailPrograms(const NodeConfig& config, const discovery::Site& site, const std::string& domain,
+                     std::vector<DnsRecord>* records) {
+  using discovery::Protocol;
+  constexpr std::pair<Protocol, std::string_view> kServices[] = {
+      {Protocol::kSubmission, "submission"}, {Protocol::kImap, "imap"}, {Protocol::kPop3, "pop3"}};
+  for (const auto& [protocol, name] : kServices) {
+    const auto endpoint = site.Best(protocol);
+    if (!endpoint) continue;
     records->push_back({.purpose = Purpose::kMailProgram,
-                        .name = fmt::format("{}._tcp.{}", tls_port ? service.tls_name : service.name, domain),
+                        .name = fmt::format("_{}{}._tcp.{}", name, endpoint->has_implicit_tls ? "s" : "", domain),
                         .type = DnsType::kSrv,
-                        .value = fmt::format("0 1 {} {}.", *port, HostOf(config))});
+                        .value = fmt::format("0 1 {} {}.", endpoint->port, site.host),
+                        .is_optional = ServesSite(config)});
   }
 }
 
@@ -62,24 +58,15 @@ DnsRecord MxOf(const NodeConfig& config, const std::string& domain) {
       .purpose = Purpose::kMx, .name = domain, .type = DnsType::kMx, .value = fmt::format("10 {}.", HostOf(config))};
 }
 
-void AddDomain(const NodeConfig& config, const std::string& domain, std::vector<DnsRecord>* records) {
+void AddDomain(const NodeConfig& config, const discovery::Site& site, const std::string& domain,
+               std::vector<DnsRecord>* records) {
   records->push_back(MxOf(config, domain));
   records->push_back({.purpose = Purpose::kSpf, .name = domain, .type = DnsType::kTxt, .value = "v=spf1 mx -all"});
   records->push_back({.purpose = Purpose::kDmarc,
                       .name = "_dmarc." + domain,
                       .type = DnsType::kTxt,
                       .value = "v=DMARC1; p=none; rua=mailto:postmaster@" + domain});
-  AddMailPrograms(config, domain, records);
-}
-
-// The other names of domains: the text before "=".
-std::vector<std::string> AliasDomains(const NodeConfig& config) {
-  std::vector<std::string> domains;
-  for (const std::string& alias : config.domain_aliases) {
-    const auto domain = mail::CanonicalDomain(mail::Trim(alias.substr(0, alias.find('='))), {.utf8 = true});
-    if (domain) domains.push_back(*domain);
-  }
-  return domains;
+  AddMailPrograms(config, site, domain, records);
 }
 
 // RFC 1035 §3.5, RFC 3596 §2.5.
@@ -146,6 +133,7 @@ std::string_view CommonName(const DnsRecord& record) {
   if (record.purpose == Purpose::kSpf) return "SPF";
   if (record.purpose == Purpose::kDmarc) return "DMARC";
   if (record.purpose == Purpose::kDkim) return "DKIM";
+  if (record.purpose == Purpose::kSts) return "MTA-STS";
   return net::ToString(record.type);
 }
 
@@ -155,8 +143,9 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
     records.push_back({.name = HostOf(config), .type = IsV6(ip) ? DnsType::kAaaa : DnsType::kA, .value = ip});
   }
   if (addresses.empty()) records.push_back({.name = HostOf(config)});
-  for (const std::string& domain : config.domains) AddDomain(config, domain, &records);
-  for (const std::string& domain : AliasDomains(config)) AddDomain(config, domain, &records);
+  const discovery::Site site = SiteOf(config);
+  for (const std::string& domain : config.domains) AddDomain(config, site, domain, &records);
+  for (const DomainAlias& alias : DomainAliasesOf(config)) AddDomain(config, site, alias.name, &records);
   // RFC 7208 §2.4: a bounce has no sender domain, so receivers check the HELO name. That of a smarthost is its own.
   const auto is_spf_of_host = [&](const DnsRecord& r) {
     return r.purpose == Purpose::kSpf && r.name == HostOf(config);
@@ -167,6 +156,31 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
   }
   // Somebody else's mail goes out elsewhere, perhaps: only what brings it here.
   for (const std::string& domain : config.relay_domains) records.push_back(MxOf(config, domain));
+  return records;
+}
+
+std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config) {
+  std::vector<DnsRecord> records;
+  if (!ServesSite(config)) return records;
+  const discovery::Site site = SiteOf(config);
+  const auto add = [&records](Purpose purpose, std::string name, DnsType type, std::string value) {
+    records.push_back({purpose, std::move(name), type, std::move(value), true});
+  };
+  const auto add_name = [&](std::string_view prefix, const std::string& domain) {
+    const std::string name = std::string(prefix) + domain;
+    if (name != site.host) add(Purpose::kPublicName, name, DnsType::kCname, site.host + ".");
+  };
+  for (const auto& [domain, account_domain] : site.domains) {
+    if (site.ServesMailClients()) {
+      add_name(discovery::kAutoconfigPrefix, domain);
+      add_name(discovery::kAutodiscoverPrefix, domain);
+      add(Purpose::kMailProgram, "_autodiscover._tcp." + domain, DnsType::kSrv,
+          fmt::format("0 1 {} {}.", site.https_port, site.host));
+    }
+    if (site.sts_policy) add_name(discovery::kStsPrefix, domain);
+    add(Purpose::kSts, "_mta-sts." + domain, DnsType::kTxt,
+        site.sts_policy ? "v=STSv1; id=" + discovery::StsPolicyId(*site.sts_policy) : "");
+  }
   return records;
 }
 
@@ -187,11 +201,23 @@ std::string CertificatePathOf(const NodeConfig& config) {
   return net::SelfSignedFilesIn(config.data_folder).certificate;
 }
 
+std::vector<DomainAlias> DomainAliasesOf(const NodeConfig& config) {
+  const auto canonical = [](std::string_view text) { return mail::CanonicalDomain(mail::Trim(text), {.utf8 = true}); };
+  std::vector<DomainAlias> aliases;
+  for (const std::string_view text : config.domain_aliases) {
+    const std::size_t equals = text.find('=');
+    const auto name = canonical(text.substr(0, equals));
+    if (name) aliases.push_back({*name, canonical(text.substr(equals + 1)).value_or("")});
+  }
+  return aliases;
+}
+
 bool HasUseForKey(const NodeConfig& config, const std::string& domain) {
   // A key also signs for the subdomains of its domain.
   const auto is_covered = [&domain](const std::string& own) { return filter::sender::IsWithin(own, domain); };
   return domain == HostOf(config) || std::ranges::any_of(config.domains, is_covered) ||
-         std::ranges::any_of(config.relay_domains, is_covered) || std::ranges::any_of(AliasDomains(config), is_covered);
+         std::ranges::any_of(config.relay_domains, is_covered) ||
+         std::ranges::any_of(DomainAliasesOf(config), is_covered, &DomainAlias::name);
 }
 
 std::vector<std::string> PublicAddresses(const NodeConfig& config, const std::vector<std::string>& of_machine) {

@@ -23,26 +23,39 @@ struct DnsRecord {
     kReverse,      // The name of an address.
     kDkim,         // RFC 6376: a key that signs mail. The running node knows them, and not the configuration.
     kDane,         // RFC 7672: the certificate that senders must find. Optional.
+    kPublicName,   // A host name of the public listener.
+    kSts,          // RFC 8461: the domain has an MTA-STS policy.
   };
   Purpose purpose = Purpose::kAddress;
   std::string name;  // Without the last dot.
   net::DnsType type = net::DnsType::kA;
   std::string value;  // As a zone file has it; of a TXT record the bare text. Empty: an address that is not known here.
+  bool is_optional = false;  // It may be missing.
   friend bool operator==(const DnsRecord&, const DnsRecord&) = default;
 };
 
-// "MX", "SPF", "DMARC", "PTR", else the type: as operators call it.
+// "MX", "SPF", "DMARC", "DKIM", "MTA-STS", else the type: as operators call it.
 std::string_view CommonName(const DnsRecord& record);
 
 // In the order in which they are best made. `addresses` are those by which others know this machine; empty where none
 // is known, as behind a router.
 std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vector<std::string>& addresses);
+// Those that lead to the public listener; none without it. All are optional. A node that has no MTA-STS policy has
+// kSts records without a value, since one that is published all the same must be checked.
+std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config);
 // The PTR record of an address, which leads to the host name.
 DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip);
 // The TLSA record for the key of the node's certificate. Its value is empty if that cannot be read. Blocks on the file.
 DnsRecord DaneRecord(const NodeConfig& config);
 // The file of tls.certificate, else that of the self-signed certificate.
 std::string CertificatePathOf(const NodeConfig& config);
+
+// An entry of mail.domain_aliases, in A-labels. An invalid target is empty.
+struct DomainAlias {
+  std::string name;
+  std::string target;
+};
+std::vector<DomainAlias> DomainAliasesOf(const NodeConfig& config);
 
 // Whether a DKIM key of this domain would sign for the host name or for a domain of the configuration.
 bool HasUseForKey(const NodeConfig& config, const std::string& domain);

@@ -51,6 +51,21 @@ TEST(NeededDnsRecords, BringMailHereAndNameOnlyPortsThatOthersReach) {
                           "_imap._tcp.example.test SRV 0 1 143 mx.example.test.", "mx.example.test TXT v=spf1 a -all"));
 }
 
+TEST(PublicDnsRecords, AreOptionalAndThereOnlyWithTheListener) {
+  EXPECT_THAT(PublicDnsRecords(ConfigOf(kConfig)), ElementsAre());
+  const NodeConfig config =
+      ConfigOf(std::string(kConfig) + "[public]\nlisten_tls = ['[::]:443']\nhostname = 'mail.example.test'\n");
+  EXPECT_THAT(TextsOf(PublicDnsRecords(config)),
+              ElementsAre("autoconfig.example.test CNAME mail.example.test.",
+                          "autodiscover.example.test CNAME mail.example.test.",
+                          "_autodiscover._tcp.example.test SRV 0 1 443 mail.example.test.",
+                          "mta-sts.example.test CNAME mail.example.test.",
+                          testing::MatchesRegex("_mta-sts.example.test TXT v=STSv1; id=[0-9a-f]{8}")));
+  EXPECT_THAT(PublicDnsRecords(config), testing::Each(testing::Field(&DnsRecord::is_optional, true)));
+  EXPECT_THAT(TextsOf(NeededDnsRecords(config, {})),
+              testing::Contains("_imap._tcp.example.test SRV 0 1 143 mail.example.test."));
+}
+
 TEST(NeededDnsRecords, OfOtherDomainsAreThoseOfTheirUse) {
   const NodeConfig config = ConfigOf(
       "hostname = \"mx.example.test\"\n[mail]\ndomains = [\"a.test\"]\ndomain_aliases = [\"b.test = a.test\"]\n"

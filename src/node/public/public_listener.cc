@@ -3,12 +3,15 @@
 #include <memory>
 #include <utility>
 
+#include "node/dns/dns_records.h"
 #include "node/node_parts.h"
+#include "node/public/public_site.h"
 
 namespace node {
 
 base::Result<> OpenPublicListener(Node::Parts* parts) {
   // All routes are added here, before the server is made.
+  if (ServesSite(parts->config)) parts->site_pages.AddTo(&parts->public_routes);
   parts->public_http =
       std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, net::http::ServerOptions{});
   Service service{
@@ -26,9 +29,9 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
 
 std::vector<std::string> PublicHostNames(const NodeConfig& config) {
   std::vector<std::string> names;
-  if (config.public_listen_tls.empty()) return names;
-  for (const std::string& domain : config.domains) {
-    for (const char* const label : {"autoconfig.", "autodiscover.", "mta-sts."}) names.push_back(label + domain);
+  if (!config.public_hostname.empty()) names.push_back(config.public_hostname);
+  for (DnsRecord& record : PublicDnsRecords(config)) {
+    if (record.purpose == DnsRecord::Purpose::kPublicName) names.push_back(std::move(record.name));
   }
   return names;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -38,17 +39,18 @@ std::string_view WordOf(State state) {
 }
 
 json::object ToJson(const DnsRecord& record) {
-  return {{"record", node::CommonName(record)},
-          {"name", record.name},
-          {"type", net::ToString(record.type)},
-          {"value", record.value}};
+  json::object object{{"record", node::CommonName(record)},
+                      {"name", record.name},
+                      {"type", net::ToString(record.type)},
+                      {"value", record.value}};
+  if (record.is_optional) object["optional"] = true;
+  return object;
 }
 
 // "MX of example.org".
 std::string Title(const DnsRecord& record) {
-  constexpr std::string_view kPolicy = "_dmarc.";
   std::string_view name = record.name;
-  if (name.starts_with(kPolicy)) name.remove_prefix(kPolicy.size());
+  if (name.starts_with("_dmarc.") || name.starts_with("_mta-sts.")) name.remove_prefix(name.find('.') + 1);
   return fmt::format("{} of {}", node::CommonName(record), name);
 }
 
@@ -102,7 +104,7 @@ DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocatio
       "  posthorn dns\n"
       "  posthorn dns --check\n"
       "  posthorn dns --address 192.0.2.1 --json\n"
-      "Exit codes of --check: 0 all correct or not determinable, 1 a record is missing or wrong.");
+      "Exit codes of --check: 0 all correct or not determinable, 1 a required record is missing, or one is wrong.");
   invocation->SetAction(command, [this] { return Run(); });
 }
 
@@ -126,12 +128,15 @@ int DnsSubcommand::Run() {
 int DnsSubcommand::Print(const node::NodeConfig& config, const std::vector<std::string>& addresses) const {
   if (!invocation_->is_json()) {
     invocation_->out() << DnsInstructions(config, addresses) << DkimInstructions(AskForDkimRecords(*invocation_))
-                       << TlsPolicyInstructions(config);
+                       << PublicInstructions(config) << TlsPolicyInstructions(config);
     return kExitOk;
   }
   for (const DnsRecord& record : node::NeededDnsRecords(config, addresses)) invocation_->PrintJson(ToJson(record));
   for (const std::string& ip : addresses) invocation_->PrintJson(ToJson(node::ReverseRecord(config, ip)));
   for (const DnsRecord& record : AskForDkimRecords(*invocation_).records) invocation_->PrintJson(ToJson(record));
+  for (const DnsRecord& record : node::PublicDnsRecords(config)) {
+    if (!record.value.empty()) invocation_->PrintJson(ToJson(record));
+  }
   return kExitOk;
 }
 
@@ -156,6 +161,7 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
   std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
   std::ranges::move(AskForDkimRecords(*invocation_).records, std::back_inserter(records));
   records.push_back(node::DaneRecord(config));
+  std::ranges::move(node::PublicDnsRecords(config), std::back_inserter(records));
   const auto answers = lookup->Ask(records);
   const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });
   if (is_silent && !invocation_->is_json()) {
@@ -164,13 +170,16 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
     return Tell("all records", nullptr, silence);
   }
   const std::vector<std::string> named = AddressesToName(addresses, records.front(), answers.front());
-  const node::CheckedServer server{
-      .config = &config, .addresses = named, .cluster_hosts = AskForClusterHosts(*invocation_)};
+  const node::CheckedServer server{.config = &config,
+                                   .addresses = named,
+                                   .cluster_hosts = AskForClusterHosts(*invocation_),
+                                   .fetch_sts_policy = std::bind_front(&DnsLookup::FetchStsPolicy, lookup, &config)};
   const std::vector<DnsFinding> findings = lookup->Check(server, records, answers);
   bool has_key_record = false;
   for (std::size_t i = 0; i < records.size(); ++i) {
-    const bool is_optional = records[i].purpose == DnsRecord::Purpose::kDane;
-    if (is_optional && findings[i].state == State::kMissing) continue;
+    const bool is_unasked =
+        records[i].purpose == DnsRecord::Purpose::kDane || (records[i].is_optional && records[i].value.empty());
+    if (is_unasked && findings[i].state == State::kMissing) continue;
     has_key_record |= records[i].purpose == DnsRecord::Purpose::kDkim && findings[i].state == State::kOk;
     Tell(Title(records[i]), &records[i], findings[i]);
   }
@@ -184,7 +193,8 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
 }
 
 void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const DnsFinding& finding) {
-  if (IsBad(finding)) exit_code_ = kExitFailed;
+  const bool may_be_missing = record != nullptr && record->is_optional && finding.state == State::kMissing;
+  if (IsBad(finding) && !may_be_missing) exit_code_ = kExitFailed;
   if (invocation_->is_json()) {
     json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
     object["state"] = WordOf(finding.state);
@@ -195,6 +205,7 @@ void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const
   }
   constexpr std::size_t kIndent = 9;
   std::string text = fmt::format("{:<8} {}", WordOf(finding.state), what);
+  if (may_be_missing) text += " (optional)";
   if (!finding.found.empty()) text += ": " + finding.found;
   invocation_->out() << WrapParagraph(text, kIndent);
   if (!finding.advice.empty()) {

@@ -1,12 +1,17 @@
 #include "app/cli/dns/dns_lookup.h"
 
 #include <exception>
+#include <functional>
 #include <utility>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
+#include "async/deadline.h"
+#include "deliver/tls_policy/https_get.h"
+#include "discovery/site.h"
 #include "net/client_socket.h"
+#include "net/connector.h"
 #include "net/dns_rdata.h"
 #include "node/addresses/routes.h"
 #include "node/outgoing/outgoing_resolver.h"
@@ -60,6 +65,13 @@ Result<std::string> AddressOf(const std::string& host, const node::NodeConfig& c
   return Error(Errc::kNotFound, host + " has no address; name another server with --mail-server");
 }
 
+async::Task<Result<std::unique_ptr<net::Connection>>> ConnectToPolicyHost(net::DeadlineSweep* sweep, std::string ip,
+                                                                          std::uint16_t port) {
+  const net::ConnectOptions options{.ip = std::move(ip), .port = port};
+  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await net::Connect(options, sweep));
+  co_return connection;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<DnsLookup>> DnsLookup::Make(const node::NodeConfig& config) {
@@ -82,6 +94,21 @@ std::vector<DnsFinding> DnsLookup::Check(const node::CheckedServer& server, cons
     tasks.push_back(node::CheckDnsRecord(resolver_.get(), &server, records[i], answers[i]));
   }
   return RunConcurrently(&context_, std::move(tasks));
+}
+
+async::Task<Result<std::string>> DnsLookup::FetchStsPolicy(const node::NodeConfig* config, std::string domain) {
+  // It is not started, because one deadline covers the whole fetch.
+  net::DeadlineSweep sweep(context_.get_executor(), &clock_);
+  const net::http::HttpsTransport transport{.resolver = resolver_.get(),
+                                            .connect = std::bind_front(ConnectToPolicyHost, &sweep),
+                                            .refuses_loopback = !config->dev};
+  ASSIGN_OR_CO_RETURN(
+      Result<std::string> text,
+      co_await async::WithDeadline(
+          deliver::tls_policy::GetText(&transport, std::string(discovery::kStsPrefix) + domain,
+                                       std::string(discovery::kStsPolicyPath), deliver::tls_policy::kPolicyBytesMax),
+          kConnectMax));
+  co_return text;
 }
 
 DnsFinding CheckWayOut(const std::string& server, const node::NodeConfig& config, DnsLookup* lookup) {

@@ -28,6 +28,8 @@ class DnsLookup {
   // What other servers make of `answers`, which Ask() gave for `records`. All at once, and in the same order.
   std::vector<node::DnsFinding> Check(const node::CheckedServer& server, const std::vector<node::DnsRecord>& records,
                                       const std::vector<base::Result<net::DnsAnswer>>& answers);
+  // For CheckedServer::fetch_sts_policy. `config` outlives the task. Errors: kTimeout, and those of GetText().
+  async::Task<base::Result<std::string>> FetchStsPolicy(const node::NodeConfig* config, std::string domain);
 
  private:
   DnsLookup() = default;

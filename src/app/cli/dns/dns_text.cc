@@ -54,4 +54,13 @@ std::string DnsInstructions(const node::NodeConfig& config, const std::vector<st
   return out;
 }
 
+std::string PublicInstructions(const node::NodeConfig& config) {
+  const std::string zone = ZoneText(node::PublicDnsRecords(config));
+  if (zone.empty()) return {};
+  return WrapParagraph(
+             "These optional records lead to the public listener. With them mail clients find their settings, and other "
+             "servers your MTA-STS policy:") +
+         zone;
+}
+
 }  // namespace app

@@ -16,4 +16,7 @@ std::string ZoneText(const std::vector<node::DnsRecord>& records);
 // All that an operator has to do at those who serve his domains and who give him addresses.
 std::string DnsInstructions(const node::NodeConfig& config, const std::vector<std::string>& addresses);
 
+// The optional records of the public listener. Empty if there are none.
+std::string PublicInstructions(const node::NodeConfig& config);
+
 }  // namespace app

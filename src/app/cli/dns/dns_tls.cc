@@ -6,11 +6,10 @@
 
 #include "app/cli/dns/dns_text.h"
 #include "app/cli/text.h"
-#include "base/bytes.h"
-#include "base/crc32c.h"
 #include "deliver/tls_policy/sts_policy.h"
 #include "mail/ascii.h"
 #include "node/dns/dns_records.h"
+#include "node/public/public_site.h"
 
 namespace app {
 namespace {
@@ -40,13 +39,14 @@ std::string TlsPolicyInstructions(const node::NodeConfig& config) {
   if (config.domains.empty()) return {};
   const StsPolicy policy{
       .mode = StsPolicy::Mode::kTesting, .max_age = kMaxAge, .mx = {mail::LowerAscii(config.HostName())}};
-  // Another text has another id, which is all that it has to be.
-  const std::string id = fmt::format("{:08x}", base::Crc32c(base::AsBytes(policy.ToString())));
+  const bool serves_policy = node::ServesSite(config);
   std::vector<node::DnsRecord> records;
   for (const std::string& domain : config.domains) {
-    records.push_back(Txt("_mta-sts." + domain, "v=STSv1; id=" + id));
+    if (!serves_policy) records.push_back(Txt("_mta-sts." + domain, "v=STSv1; id=" + discovery::StsPolicyId(policy)));
     records.push_back(Txt("_smtp._tls." + domain, "v=TLSRPTv1; rua=mailto:postmaster@" + domain));
   }
+  if (serves_policy)
+    return "And for reports of TLS failures (TLSRPT):\n" + ZoneText(records) + DaneInstructions(config);
   std::string text =
       WrapParagraph(fmt::format("If you have a web server, others can make sure that their mail reaches yours over TLS "
                                 "(MTA-STS). Serve this text at https://mta-sts.{}/.well-known/mta-sts.txt:",
