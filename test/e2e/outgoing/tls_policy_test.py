@@ -3,6 +3,7 @@ signed zone, web server and mail servers at loopback addresses, in a network and
 
 import hashlib
 import http.server
+import json
 import os
 import pathlib
 import re
@@ -14,8 +15,9 @@ import threading
 import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.authority import Authority, context_of, openssl
 from fixtures.cluster_case import require_raft_engine
-from fixtures.outgoing_mail import queue_is_empty, submit
+from fixtures.outgoing_mail import inbox, queue_is_empty, submit
 from fixtures.posthorn_node import Node, wait_until
 from fixtures import remote_server
 from fixtures.remote_server import RemoteServer, make_certificate
@@ -24,35 +26,6 @@ from fixtures.signed_dns import SignedDns
 
 ANCHOR = "/usr/share/dns/root.key"
 WEB = "127.0.0.2"
-
-
-def openssl(*arguments):
-    return subprocess.run(["openssl", *arguments], check=True, capture_output=True).stdout
-
-
-class Authority:
-    """Makes certificates that whoever trusts `file` takes."""
-
-    def __init__(self, folder):
-        self.folder = folder
-        make_certificate(folder, "Authority")
-        self.file = f"{folder}/cert.pem"
-
-    def certify(self, *names):
-        """A server's context with a certificate for these names."""
-        folder = tempfile.mkdtemp(dir=self.folder)
-        with open(f"{folder}/names", "w") as file:
-            file.write("subjectAltName=" + ",".join("DNS:" + name for name in names))
-        openssl("req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=server", "-keyout", f"{folder}/key.pem", "-out", f"{folder}/request.pem")
-        openssl("x509", "-req", "-in", f"{folder}/request.pem", "-CA", self.file, "-CAkey", f"{self.folder}/key.pem", "-CAcreateserial", "-days", "2",
-                "-extfile", f"{folder}/names", "-out", f"{folder}/cert.pem")
-        return context_of(folder)
-
-
-def context_of(folder):
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(f"{folder}/cert.pem", f"{folder}/key.pem")
-    return context
 
 
 def tlsa(folder):
@@ -194,6 +167,43 @@ class TlsPolicyTest(unittest.TestCase):
         self.waits(node, "again@forged.test", "hostname mismatch")
         self.assertEqual(forged.mails, [])
         self.assertFalse(queue_is_empty(node))
+
+    def test_a_second_node_enforces_the_policy_that_a_node_serves(self):
+        files = self.authority.issue("mx.example.test", "mta-sts.far.test")
+        far = Node(domain="far.test", deliver='ip_versions = "ipv4"', top=f"""dns.servers = ["{self.dns.server}"]
+            tls = {{certificate = "{files}/cert.pem", key = "{files}/key.pem"}}
+            public.listen_tls = ["{WEB}:443"]
+            mta_sts = {{mode = "enforce", mx = ["old.example.test"]}}""")
+        far.change_config('[smtp]\nlisten = ["127.0.0.1:0"]', f'[smtp]\nlisten = ["{WEB}:25"]')
+        self.enterContext(far)
+        self.dns.add_mail_host("far.test", WEB, "mx.example.test")
+        self.dns.add("mta-sts.far.test", "A", WEB)
+        self.dns.ttl = 1
+
+        def record(*options):
+            rows = map(json.loads, far.run("dns", "--json", "--address", WEB, *options, check=False).stdout.splitlines())
+            return next(row for row in rows if row["record"] == "MTA-STS")
+
+        def publish_and_check():
+            self.dns.remove("_mta-sts.far.test")
+            self.dns.add("_mta-sts.far.test", "TXT", record()["value"])
+            return record("--check", "--mail-server", WEB)
+        wrong = publish_and_check()
+        self.assertEqual(wrong["state"], "other")
+        self.assertIn("senders refuse to deliver: the policy allows old.example.test, but not the MX host mx.example.test", wrong["advice"])
+        sender = Node(top=f'dns.servers = ["{self.dns.server}"]', deliver='ip_versions = "ipv4"', queue="retry_min = 1\nretry_max = 1")
+        sender.change_config('hostname = "mx.example.test"', 'hostname = "sender.example.test"')
+        self.enterContext(sender)
+        submit(sender, ["bob@far.test"])
+        self.is_traced(sender, "bob@far.test", r"4\.7\.5 MTA-STS")
+        self.assertEqual(inbox(far, "bob@far.test"), [])
+
+        far.change_config(', mx = ["old.example.test"]', "")
+        far.run("reload")
+        right = publish_and_check()
+        self.assertEqual((right["state"], right["advice"]), ("ok", ""))
+        self.assertNotEqual(right["value"], wrong["value"])
+        self.is_traced(sender, "bob@far.test", r"TLSv1\.3 \S+, MTA-STS")
 
     def test_a_node_of_a_cluster_keeps_policies_and_counts_for_itself(self):
         require_raft_engine()
