@@ -18,6 +18,7 @@
 #include "mail/charset.h"
 #include "net/dns_rdata.h"
 #include "net/interface_addresses.h"
+#include "node/cluster/shared_config/shared_keys.h"
 #include "node/outgoing/outgoing_tls.h"
 #include "routing/networks.h"
 
@@ -81,6 +82,23 @@ std::vector<std::string> AskForClusterHosts(const Invocation& invocation) {
   return hosts;
 }
 
+// The public listener serves the cluster's values, which this node's file may lack. The id of the MTA-STS policy must
+// not depend on the node at which the command runs.
+base::Result<node::NodeConfig> LoadWithSiteOfCluster(const Invocation& invocation) {
+  ASSIGN_OR_RETURN(node::NodeConfig config, node::LoadConfig(invocation.ConfigPath()));
+  if (config.cluster_listen.empty()) return config;
+  auto node = invocation.ConnectToNode();
+  if (!node) return config;
+  const auto answer = node->Call("cluster.config", {});
+  if (!answer) return config;
+  node::SharedKeys shared;
+  for (const json::object& item : RowsOf(*answer, "keys")) {
+    const std::string key = TextOf(item, "key");
+    if (key.starts_with("public.") || key.starts_with("mta_sts.")) shared.items[key] = TextOf(item, "text");
+  }
+  return node::WithSharedKeys(std::move(config), shared, {});
+}
+
 }  // namespace
 
 std::vector<std::string> KnownAddresses(const node::NodeConfig& config) {
@@ -109,7 +127,7 @@ DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocatio
 }
 
 int DnsSubcommand::Run() {
-  const auto config = node::LoadConfig(invocation_->ConfigPath());
+  const auto config = LoadWithSiteOfCluster(*invocation_);
   if (!config) return invocation_->Fail(config.error());
   if (config->domains.empty() && config->relay_domains.empty()) {
     return invocation_->Fail(
