@@ -35,7 +35,7 @@ GOLDEN = os.path.join(ROOT, "test/golden/nodes")
 DORA = "dora.sauer@example.test"  # In partition 0, where the site's values are.
 PORT_OF_NOBODY = 9
 YEARS = 10  # For so long mail waits and its history is kept, however old the volume is.
-DATED = "Date: Thu, 24 Dec 2026 06:00:00 +0000\r\n"
+DATED = f"Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nTo: {ALICE}\r\n"  # With these, spam scores for Junk and not for the quarantine.
 
 # What of a data folder is kept. The rest is of the machine, or made anew by every start.
 KEPT = ("volume.mffs", "index", "epochs", "known-clients", "scram.secret", "cluster-memory")
