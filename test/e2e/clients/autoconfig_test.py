@@ -1,4 +1,7 @@
-"""Mail clients find their settings at the public listener, and the settings work. In a network of its own, with the ports that real servers have."""
+"""Mail clients find their settings at the public listener, and the settings work.
+
+It runs in a network of its own, with the ports that real servers have.
+"""
 
 import http.client
 import imaplib
@@ -29,7 +32,8 @@ HOST = "mx.example.test"
 NAMES = (HOST, "example.test", "autoconfig.example.test", "autodiscover.example.test", "mta-sts.example.test", "autoconfig.alias.test")
 AUTODISCOVER = """<?xml version="1.0" encoding="utf-8"?>
 <Autodiscover xmlns="http://schemas.microsoft.com/exchange/autodiscover/outlook/requestschema/2006"><Request><EMailAddress>{}</EMailAddress>
-<AcceptableResponseSchema>http://schemas.microsoft.com/exchange/autodiscover/outlook/responseschema/2006a</AcceptableResponseSchema></Request></Autodiscover>"""
+<AcceptableResponseSchema>http://schemas.microsoft.com/exchange/autodiscover/outlook/responseschema/2006a</AcceptableResponseSchema>
+</Request></Autodiscover>"""
 
 # What the account wizard does with an address: by autoconfig, and by Autodiscover.
 WIZARD = """
@@ -45,7 +49,8 @@ WIZARD = """
   load("AccountConfig").AccountConfig.replaceVariables(found, "Alice", address, "");
   const sockets = {[Ci.nsMsgSocketType.SSL]: "TLS", [Ci.nsMsgSocketType.alwaysSTARTTLS]: "STARTTLS"};
   return [found.subSource, ...[found.incoming, found.outgoing].map((server) => [
-    server.type, server.hostname, server.port, sockets[server.socketType], server.username, server.auth == Ci.nsMsgAuthMethod.passwordCleartext])];
+    server.type, server.hostname, server.port, sockets[server.socketType], server.username,
+    server.auth == Ci.nsMsgAuthMethod.passwordCleartext])];
 """
 
 
@@ -164,7 +169,8 @@ class AutoconfigTest(unittest.TestCase):
         self.node.change_config("[volume]", 'mta_sts = {mode = "enforce", mx = ["old.example.test"]}\n[volume]')
         checked = self.node.run(*check, check=False)
         self.assertEqual(checked.returncode, 1)
-        self.assertRegex(checked.stdout, r"(?s)ok +CNAME of autoconfig.example.test.*other +MTA-STS of example.test.*senders refuse to deliver")
+        self.assertRegex(checked.stdout, r"ok +CNAME of autoconfig.example.test")
+        self.assertRegex(checked.stdout, r"other +MTA-STS of example.test.*\s+senders refuse to deliver")
 
     @long_test
     def test_thunderbird_finds_its_settings(self):
@@ -174,7 +180,8 @@ class AutoconfigTest(unittest.TestCase):
         authority = "".join(pathlib.Path(AUTHORITY.file).read_text().split("-----")[2].split())
         servers = [["imap", HOST, 993, "TLS", ALICE, True], ["smtp", HOST, 465, "TLS", ALICE, True]]
         with Thunderbird(self.node, ALICE, PASSWORD) as thunderbird:
-            for address, how, source in ((ALICE, "autoconfig", "xml-from-isp-https"), ("alice@alias.test", "autoconfig", "xml-from-isp-https"),
+            for address, how, source in ((ALICE, "autoconfig", "xml-from-isp-https"),
+                                         ("alice@alias.test", "autoconfig", "xml-from-isp-https"),
                                          (ALICE, "autodiscover", "exchange-from-url1")):
                 self.assertEqual(thunderbird.run(WIZARD, authority, address, how), [source, *servers])
 
