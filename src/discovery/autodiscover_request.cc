@@ -25,8 +25,10 @@ XmlDocument ReadXmlWithoutDtd(std::string_view xml) {
   parser->sax->internalSubset = [](void* context, const xmlChar*, const xmlChar*, const xmlChar*) {
     xmlStopParser(static_cast<xmlParserCtxt*>(context));
   };
-  // The encoding is fixed, because libxml2 prints the errors of its converters on standard error, which is our log.
-  constexpr int kOptions = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_IGNORE_ENC;
+  // libxml2 would print errors, with the client's bytes, on standard error, which is our log. XML_PARSE_NOERROR does
+  // not cover all of them, and this handler does not get those of the converters, so the encoding is fixed.
+  parser->sax->serror = [](void*, auto*) {};
+  constexpr int kOptions = XML_PARSE_NONET | XML_PARSE_IGNORE_ENC;
   return {xmlCtxtReadMemory(parser.get(), xml.data(), static_cast<int>(xml.size()), nullptr, "UTF-8", kOptions),
           xmlFreeDoc};
 }
