@@ -10,7 +10,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.posthorn_node import message, wait_until
+from fixtures.posthorn_node import await_log, message, wait_until
 from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
@@ -78,6 +78,7 @@ class SlowTest(ClusterCase):
         self.assertLess(time.monotonic() - began, len(apart) * len(LARGE) / speed / 2, "half of what that disk would need")
         for account in apart:
             self.assertCountEqual(self.inbox(home, account), ["large", "apart"])
+        await_log(slow, "cluster_disk_slow")
 
     @long_test
     def test_writes_that_wait_longer_than_an_election_cost_no_lead(self):
