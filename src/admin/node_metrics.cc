@@ -101,7 +101,8 @@ void RegisterNodeMetrics(base::MetricsRegistry* registry, NodeReadings readings)
   RegisterOldestQueued(registry, readings.oldest_queued);
   RegisterHistory(registry, readings.history);
   registry->AddCallback("posthorn_tls_certificate_expiry_time_seconds",
-                        "Unix time at which the TLS certificate in use expires.", [read = readings.certificate_expiry] {
+                        "Unix time at which the first of the TLS certificates in use expires.",
+                        [read = readings.certificate_expiry] {
                           return std::chrono::duration<double>(read().time_since_epoch()).count();
                         });
   registry->AddCounterCallback("posthorn_log_entries_committed", "Entries committed to the storage log.",

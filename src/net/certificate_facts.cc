@@ -1,40 +1,50 @@
 #include "net/certificate_facts.h"
 
+#include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstddef>
 #include <ctime>
-#include <memory>
 
-#include <fcntl.h>
-#include <openssl/bio.h>
-#include <openssl/err.h>
-#include <openssl/pem.h>
+#include <fmt/format.h>
 #include <openssl/sha.h>
 #include <openssl/x509v3.h>
-#include <unistd.h>
 
 #include "base/hex.h"
+#include "net/certificate_chain.h"
+#include "net/resolver.h"
 
 namespace net {
 namespace {
 
-struct Free {
-  void operator()(BIO* bio) const { BIO_free(bio); }
-  void operator()(X509* certificate) const { X509_free(certificate); }
-};
-
 // Renewed in time, a certificate of 90 days has 30 left, one of 6 days has 2.
-bool EndsSoon(const X509* certificate) {
-  constexpr int kShareLeft = 6;
-  constexpr int kSecondsOfDay = 86'400;
-  const ASN1_TIME* const last = X509_get0_notAfter(certificate);
-  int days = 0;
-  int seconds = 0;
-  if (ASN1_TIME_diff(&days, &seconds, X509_get0_notBefore(certificate), last) != 1) return false;
-  const std::int64_t lifetime = std::int64_t{days} * kSecondsOfDay + seconds;
-  if (ASN1_TIME_diff(&days, &seconds, nullptr, last) != 1) return false;
-  return std::int64_t{days} * kSecondsOfDay + seconds < lifetime / kShareLeft;
+constexpr int kShareLeftWhenLate = 6;
+
+std::string HostNameIn(const ASN1_STRING* text) {
+  return PlainName(
+      {reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)), static_cast<std::size_t>(ASN1_STRING_length(text))});
+}
+
+std::vector<std::string> DnsNamesOf(X509* certificate) {
+  std::vector<std::string> names;
+  auto* const listed =
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr));
+  for (int i = 0; i < sk_GENERAL_NAME_num(listed); ++i) {
+    const GENERAL_NAME* const name = sk_GENERAL_NAME_value(listed, i);
+    if (name->type == GEN_DNS) names.push_back(HostNameIn(name->d.dNSName));
+  }
+  GENERAL_NAMES_free(listed);
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  const int common = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (names.empty() && common >= 0) {
+    names.push_back(HostNameIn(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, common))));
+  }
+  return names;
+}
+
+base::WallTime FromAsn1(const ASN1_TIME* time) {
+  std::tm parts{};
+  if (ASN1_TIME_to_tm(time, &parts) != 1) return {};
+  return base::WallTime(std::chrono::seconds(::timegm(&parts)));
 }
 
 std::string KeyDigestOf(const X509* certificate) {
@@ -47,29 +57,50 @@ std::string KeyDigestOf(const X509* certificate) {
   return base::ToHex(digest);
 }
 
-std::string DayText(const ASN1_TIME* time) {
-  std::tm parts{};
-  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unreadable date";
-  char text[16];
-  std::strftime(text, sizeof text, "%Y-%m-%d", &parts);
-  return text;
-}
-
 }  // namespace
 
+bool CoversName(std::string_view pattern, std::string_view name) {
+  if (pattern == name) return !name.empty();
+  const std::size_t dot = name.find('.');
+  return pattern.starts_with("*.") && dot != 0 && dot != std::string_view::npos &&
+         name.substr(dot) == pattern.substr(1);
+}
+
+bool CoversName(const std::vector<std::string>& patterns, std::string_view name) {
+  return std::ranges::any_of(patterns, [name](std::string_view pattern) { return CoversName(pattern, name); });
+}
+
+bool CertificateFacts::IsValidFor(std::string_view server_name) const {
+  return CoversName(names, PlainName(server_name));
+}
+
+CertificateFacts FactsOfCertificate(X509* certificate) {
+  const base::WallTime first = FromAsn1(X509_get0_notBefore(certificate));
+  const base::WallTime last = FromAsn1(X509_get0_notAfter(certificate));
+  return {.names = DnsNamesOf(certificate),
+          .not_before = first,
+          .not_after = last,
+          .last_day = CalendarDayOf(last),
+          .ends_soon = last - base::SystemClock().WallNow() < (last - first) / kShareLeftWhenLate,
+          .key_digest = KeyDigestOf(certificate)};
+}
+
 base::Result<CertificateFacts> ReadCertificateFacts(const std::string& path, const std::string& server_name) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (file < 0) return base::ErrnoError("read the certificate " + path, errno);
-  const std::unique_ptr<BIO, Free> bio(BIO_new_fd(file, BIO_CLOSE));
-  char no_passphrase[] = "";  // OpenSSL would ask for it on the terminal.
-  const std::unique_ptr<X509, Free> certificate(PEM_read_bio_X509(bio.get(), nullptr, nullptr, no_passphrase));
-  ERR_clear_error();
-  if (certificate == nullptr) return base::Error(base::Errc::kInvalid, path + " has no PEM certificate");
-  return CertificateFacts{.last_day = DayText(X509_get0_notAfter(certificate.get())),
-                          .ends_soon = EndsSoon(certificate.get()),
-                          .names_server = X509_check_host(certificate.get(), server_name.data(), server_name.size(),
-                                                          X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, nullptr) == 1,
-                          .key_digest = KeyDigestOf(certificate.get())};
+  ASSIGN_OR_RETURN(const std::vector<CertificateChain> chains, ReadChains(path));
+  return chains[ChooseChain(chains, server_name)].facts;
+}
+
+base::Result<std::vector<CertificateFacts>> ReadAllCertificateFacts(const std::string& path) {
+  ASSIGN_OR_RETURN(const std::vector<CertificateChain> chains, ReadChains(path));
+  std::vector<CertificateFacts> all;
+  for (const CertificateChain& chain : chains) all.push_back(chain.facts);
+  return all;
+}
+
+std::string CalendarDayOf(base::WallTime time) {
+  const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(time));
+  return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(day.year()), static_cast<unsigned>(day.month()),
+                     static_cast<unsigned>(day.day()));
 }
 
 }  // namespace net

@@ -34,8 +34,8 @@ TEST_F(CertificateFactsTest, TellWhetherItIsTimeToRenew) {
 }
 
 TEST_F(CertificateFactsTest, TellWhetherClientsOfTheServerTakeIt) {
-  EXPECT_TRUE(FactsOf(days(90), "MX.example.test").names_server);
-  EXPECT_FALSE(FactsOf(days(90), "mail.example.test").names_server);
+  EXPECT_TRUE(FactsOf(days(90), "mx.example.test").IsValidFor("MX.example.test"));
+  EXPECT_FALSE(FactsOf(days(90), "mail.example.test").IsValidFor("mail.example.test"));
 }
 
 TEST_F(CertificateFactsTest, AreNotWaitedForAtAPipe) {

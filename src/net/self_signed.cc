@@ -3,23 +3,20 @@
 #include <memory>
 #include <string_view>
 
+#include <openssl/ec.h>
 #include <openssl/evp.h>
-#include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "base/random.h"
 #include "base/replace_file.h"
+#include "net/pem.h"
 
 namespace net {
 namespace {
 
 using base::Result;
-
-using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
-using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
-using Memory = std::unique_ptr<BIO, decltype(&BIO_free)>;
 
 void AddExtension(X509* certificate, int nid, const std::string& value) {
   X509V3_CTX context;
@@ -36,8 +33,8 @@ bool IsHostname(std::string_view name) {
   return !name.empty() && name.size() <= 255 && name.find_first_not_of(kLetters) == std::string_view::npos;
 }
 
-Certificate Sign(EVP_PKEY* key, const std::string& hostname, std::chrono::days lifetime) {
-  Certificate certificate(X509_new(), X509_free);
+Owned<X509> Sign(EVP_PKEY* key, const std::string& hostname, std::chrono::days lifetime) {
+  Owned<X509> certificate(X509_new());
   CHECK(X509_set_version(certificate.get(), X509_VERSION_3) == 1);
   // Positive and unique, as RFC 5280 §4.1.2.2 asks.
   CHECK(ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate.get()), base::SecureRandom64() >> 1 | 1) == 1);
@@ -59,12 +56,6 @@ Certificate Sign(EVP_PKEY* key, const std::string& hostname, std::chrono::days l
   return certificate;
 }
 
-std::string Contents(BIO* memory) {
-  char* data = nullptr;
-  const long size = BIO_get_mem_data(memory, &data);
-  return {data, static_cast<std::size_t>(size)};
-}
-
 }  // namespace
 
 Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostname, std::chrono::days lifetime) {
@@ -72,18 +63,14 @@ Result<TlsFiles> MakeSelfSigned(const std::string& dir, const std::string& hostn
     return base::Error(base::Errc::kInvalid,
                        "cannot make a certificate for \"" + hostname + "\": it is not a host name");
   }
-  const Key key(EVP_EC_gen("P-256"), EVP_PKEY_free);
+  const Owned<EVP_PKEY> key(EVP_EC_gen("P-256"));
   CHECK(key != nullptr);
-  const Certificate certificate = Sign(key.get(), hostname, lifetime);
-  const Memory key_text(BIO_new(BIO_s_mem()), BIO_free);
-  const Memory certificate_text(BIO_new(BIO_s_mem()), BIO_free);
-  CHECK(PEM_write_bio_PrivateKey(key_text.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr) == 1);
-  CHECK(PEM_write_bio_X509(certificate_text.get(), certificate.get()) == 1);
+  const Owned<X509> certificate = Sign(key.get(), hostname, lifetime);
 
   const TlsFiles files = SelfSignedFilesIn(dir);
   // The certificate last: a start cut off between the two makes both anew.
-  RETURN_IF_ERROR(base::ReplaceFile(files.key, Contents(key_text.get())));
-  RETURN_IF_ERROR(base::ReplaceFile(files.certificate, Contents(certificate_text.get()), {.mode = 0644}));
+  RETURN_IF_ERROR(base::ReplaceFile(files.key, ToPem(key.get())));
+  RETURN_IF_ERROR(base::ReplaceFile(files.certificate, ToPem(certificate.get()), {.mode = 0644}));
   return files;
 }
 

@@ -1,14 +1,16 @@
 #include "net/tls_context.h"
 
-#include <ctime>
+#include <algorithm>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include "base/check.h"
+#include "net/certificate_chain.h"
 #include "net/tls_file.h"
 #include "net/tls_proof.h"
+#include "net/tls_sni.h"
 
 namespace net {
 namespace {
@@ -48,30 +50,16 @@ std::shared_ptr<SSL_CTX> NewSettings(const SSL_METHOD* method, Suites suites) {
   return {settings, SSL_CTX_free};
 }
 
-std::string DayOf(const ASN1_TIME* time) {
-  std::tm parts{};
-  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unreadable date";
-  char text[16];
-  std::strftime(text, sizeof text, "%Y-%m-%d", &parts);
-  return text;
-}
-
-Result<> CheckValidity(const X509* certificate, const std::string& path) {
-  const ASN1_TIME* last = X509_get0_notAfter(certificate);
-  if (X509_cmp_current_time(last) < 0) {
-    return Error(Errc::kInvalid, "the certificate " + path + " expired on " + DayOf(last) + ": renew it");
+Result<> CheckValidity(const CertificateFacts& facts, const std::string& path) {
+  const base::WallTime now = base::SystemClock().WallNow();
+  if (facts.not_after <= now) {
+    return Error(Errc::kInvalid, "the certificate " + path + " expired on " + facts.last_day + ": renew it");
   }
-  const ASN1_TIME* first = X509_get0_notBefore(certificate);
-  if (X509_cmp_current_time(first) > 0) {
-    return Error(Errc::kInvalid,
-                 "the certificate " + path + " is not valid before " + DayOf(first) + ": check the machine's clock");
+  if (facts.not_before > now) {
+    return Error(Errc::kInvalid, "the certificate " + path + " is not valid before " + CalendarDayOf(facts.not_before) +
+                                     ": check the machine's clock");
   }
   return {};
-}
-
-// Answers OpenSSL's question for a pass phrase with none, where its default would ask on the terminal.
-int NoPassphrase(char*, int, int, void*) {
-  return 0;
 }
 
 // What OpenSSL would refuse when it is too late for an error.
@@ -91,39 +79,23 @@ void ExpectServer(SSL* ssl, const std::string& name) {
   CHECK(SSL_set_tlsext_host_name(ssl, name.c_str()) == 1);
 }
 
-Result<std::shared_ptr<SSL_CTX>> LoadSettings(const TlsFiles& files, std::string* out_of_date) {
-  RETURN_IF_ERROR(CheckTlsFile(TlsFileKind::kCertificate, files.certificate));
-  RETURN_IF_ERROR(CheckTlsFile(TlsFileKind::kKey, files.key));
-  std::shared_ptr<SSL_CTX> settings = NewSettings(TLS_server_method(), Suites::kForwardSecret);
-  SSL_CTX_set_default_passwd_cb(settings.get(), NoPassphrase);
-  ERR_clear_error();
-  if (SSL_CTX_use_certificate_chain_file(settings.get(), files.certificate.c_str()) != 1) {
-    return TlsFileError(TlsFileKind::kCertificate, files.certificate, TlsErrorText());
+// Those that have their keys. OpenSSL is asked now whether it finds them strong enough, and not at a handshake.
+Result<std::vector<CertificateChain>> ReadUsableChains(const TlsFiles& files) {
+  ASSIGN_OR_RETURN(std::vector<CertificateChain> chains, ReadChainsWithKeys(files));
+  std::erase_if(chains, [](const CertificateChain& chain) { return chain.key == nullptr; });
+  const std::shared_ptr<SSL_CTX> trial = NewSettings(TLS_server_method(), Suites::kForwardSecret);
+  for (const CertificateChain& chain : chains) {
+    if (SSL_CTX_use_cert_and_key(trial.get(), chain.leaf.get(), chain.key.get(), chain.issuers.get(), 1) != 1) {
+      return TlsFileError(TlsFileKind::kCertificate, files.certificate, TlsErrorText());
+    }
   }
-  if (SSL_CTX_use_PrivateKey_file(settings.get(), files.key.c_str(), SSL_FILETYPE_PEM) != 1) {
-    const bool is_of_another = ERR_GET_REASON(ERR_peek_last_error()) == X509_R_KEY_VALUES_MISMATCH;
-    const std::string reason = TlsErrorText();
-    if (is_of_another) return TlsPairError(files.certificate, files.key);
-    return TlsFileError(TlsFileKind::kKey, files.key, reason);
-  }
-  if (SSL_CTX_check_private_key(settings.get()) != 1) {
-    ERR_clear_error();
-    return TlsPairError(files.certificate, files.key);
-  }
-  const auto valid = CheckValidity(SSL_CTX_get0_certificate(settings.get()), files.certificate);
-  if (!valid.has_value() && out_of_date == nullptr) return Error(valid.error());
-  if (!valid.has_value()) *out_of_date = valid.error().message();
-  return settings;
+  return chains;
 }
 
-// For whoever would go without TLS, with the certificate and key of `strict`.
-std::shared_ptr<SSL_CTX> Loosen(SSL_CTX* strict) {
-  std::shared_ptr<SSL_CTX> loose = NewSettings(TLS_server_method(), Suites::kBetterThanNone);
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(strict, &chain);
-  CHECK(SSL_CTX_use_cert_and_key(loose.get(), SSL_CTX_get0_certificate(strict), SSL_CTX_get0_privatekey(strict), chain,
-                                 1) == 1);
-  return loose;
+std::shared_ptr<SSL_CTX> ServerSettings(Suites suites, std::shared_ptr<const std::vector<CertificateChain>> chains) {
+  std::shared_ptr<SSL_CTX> settings = NewSettings(TLS_server_method(), suites);
+  OfferChains(settings.get(), std::move(chains));
+  return settings;
 }
 
 }  // namespace
@@ -152,10 +124,22 @@ TlsContext::TlsContext(bool is_client, std::shared_ptr<SSL_CTX> settings, std::s
     : is_client_(is_client), server_name_(std::move(server_name)), settings_(std::move(settings)) {}
 
 Result<std::unique_ptr<TlsContext>> TlsContext::Load(const TlsFiles& files, std::string* out_of_date) {
-  ASSIGN_OR_RETURN(std::shared_ptr<SSL_CTX> settings, LoadSettings(files, out_of_date));
-  std::shared_ptr<SSL_CTX> loose = Loosen(settings.get());
-  std::unique_ptr<TlsContext> context(new TlsContext(false, std::move(settings)));
-  context->opportunistic_.reset(new TlsContext(false, std::move(loose)));
+  return LoadAll({files}, out_of_date);
+}
+
+Result<std::unique_ptr<TlsContext>> TlsContext::LoadAll(const std::vector<TlsFiles>& files, std::string* out_of_date) {
+  const auto chains = std::make_shared<std::vector<CertificateChain>>();
+  for (std::size_t number = 0; number < files.size(); ++number) {
+    ASSIGN_OR_RETURN(std::vector<CertificateChain> of_file, ReadUsableChains(files[number]));
+    for (CertificateChain& chain : of_file) chains->emplace_back(std::move(chain)).file_number = number;
+  }
+  CHECK(!chains->empty());
+  if (const Result<> valid = CheckValidity(chains->front().facts, files.front().certificate); !valid) {
+    if (out_of_date == nullptr) return Error(valid.error());
+    *out_of_date = valid.error().message();
+  }
+  std::unique_ptr<TlsContext> context(new TlsContext(false, ServerSettings(Suites::kForwardSecret, chains)));
+  context->opportunistic_.reset(new TlsContext(false, ServerSettings(Suites::kBetterThanNone, chains)));
   return context;
 }
 
@@ -195,12 +179,16 @@ void TlsContext::Adopt(TlsContext* next) {
   if (opportunistic_ != nullptr) opportunistic_->Adopt(next->opportunistic_.get());
 }
 
-base::WallTime TlsContext::CertificateExpiry() {
+std::vector<CertificateFacts> TlsContext::Certificates() {
   CHECK(!is_client_);
   const std::shared_ptr<SSL_CTX> settings = settings_.With([](auto& current) { return current; });
-  std::tm not_after{};
-  if (ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(settings.get())), &not_after) != 1) return {};
-  return base::WallTime(std::chrono::seconds(::timegm(&not_after)));
+  std::vector<CertificateFacts> all;
+  for (const CertificateChain& chain : OfferedChains(settings.get())) all.push_back(chain.facts);
+  return all;
+}
+
+base::WallTime TlsContext::CertificateExpiry() {
+  return std::ranges::min(Certificates(), {}, &CertificateFacts::not_after).not_after;
 }
 
 void TlsContext::RunHandshakesOn(async::WorkerPool* workers) {

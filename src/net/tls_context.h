@@ -3,12 +3,14 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <openssl/types.h>
 
 #include "base/clock.h"
 #include "base/guarded.h"
 #include "base/result.h"
+#include "net/certificate_facts.h"
 
 namespace async {
 class WorkerPool;
@@ -18,7 +20,7 @@ namespace net {
 
 class TlsSessionCache;
 
-// PEM files: the certificate with its chain, leaf first, and the private key.
+// PEM files: one or more certificates, each followed by its chain, and their private keys.
 struct TlsFiles {
   std::string certificate;
   std::string key;
@@ -41,8 +43,11 @@ class TlsContext {
  public:
   // A server's. Errors are sentences for the operator: kIo (a file cannot be read), kInvalid (not PEM, the key does not
   // belong to the certificate, expired or not yet valid). With `out_of_date`, the last of these is no error: it gets
-  // the sentence.
+  // the sentence. Only the first certificate must have its key and be in date; a later one without a key is left out.
   static base::Result<std::unique_ptr<TlsContext>> Load(const TlsFiles& files, std::string* out_of_date = nullptr);
+  // The same with the certificates of several files. ChooseChain() says which one a client gets.
+  static base::Result<std::unique_ptr<TlsContext>> LoadAll(const std::vector<TlsFiles>& files,
+                                                           std::string* out_of_date = nullptr);
   // Of a server's: the same certificate for clients that would go without TLS, as other mail servers do. Lives and
   // changes with this one.
   TlsContext* opportunistic() { return opportunistic_.get(); }
@@ -63,7 +68,9 @@ class TlsContext {
   // Takes over the certificate of `next`, a server's just loaded. It cannot fail: for a reload of several things, which
   // loads all of them first and changes something only when all are there.
   void Adopt(TlsContext* next);
-  // Of a server's: of the certificate that new connections get, whatever its file holds by now.
+  // Of a server's: the certificates that new connections get, whatever their files hold by now.
+  std::vector<CertificateFacts> Certificates();
+  // The earliest of theirs.
   base::WallTime CertificateExpiry();
 
   // Of a server's, before connections come: each step of a handshake may use the private key, which takes longer than

@@ -11,15 +11,15 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <openssl/bio.h>
 #include <openssl/err.h>
-#include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 #include <openssl/pkcs7.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "net/pem.h"
 
 namespace net {
 namespace {
@@ -33,17 +33,6 @@ constexpr std::string_view kKeyAlone =
 constexpr std::string_view kCertificateAlone =
     "has a certificate and no private key: are the two files swapped? Name the key's here";
 constexpr std::size_t kBytesLooked = 1u << 20;  // A chain has some KiB, a bundle of authorities 200.
-
-struct Free {
-  void operator()(BIO* bio) const { BIO_free(bio); }
-  void operator()(X509* certificate) const { X509_free(certificate); }
-  void operator()(EVP_PKEY* key) const { EVP_PKEY_free(key); }
-  void operator()(PKCS12* pair) const { PKCS12_free(pair); }
-  void operator()(PKCS7* list) const { PKCS7_free(list); }
-  void operator()(X509_SIG* key) const { X509_SIG_free(key); }
-};
-template <class T>
-using Owned = std::unique_ptr<T, Free>;
 
 std::string_view NameOf(TlsFileKind kind) {
   return kind == TlsFileKind::kCertificate ? "certificate" : "private key";
@@ -64,29 +53,6 @@ std::string ReadBeginning(const std::string& path) {
   file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
   bytes.resize(static_cast<std::size_t>(file.gcount()));
   return bytes;
-}
-
-Owned<BIO> Reader(std::string_view bytes) {
-  return Owned<BIO>(BIO_new_mem_buf(bytes.data(), static_cast<int>(bytes.size())));
-}
-
-// OpenSSL would ask for it on the terminal.
-int NoPassphrase(char*, int, int, void*) {
-  return 0;
-}
-
-std::vector<Owned<X509>> CertificatesOf(std::string_view pem) {
-  std::vector<Owned<X509>> certificates;
-  const Owned<BIO> bio = Reader(pem);
-  while (X509* const one = PEM_read_bio_X509(bio.get(), nullptr, NoPassphrase, nullptr)) certificates.emplace_back(one);
-  ERR_clear_error();
-  return certificates;
-}
-
-Owned<EVP_PKEY> KeyOf(std::string_view pem) {
-  Owned<EVP_PKEY> key(PEM_read_bio_PrivateKey(Reader(pem).get(), nullptr, NoPassphrase, nullptr));
-  ERR_clear_error();
-  return key;
 }
 
 // What OpenSSL makes of the bytes in DER, read by `read`.
@@ -189,7 +155,8 @@ std::string WithPlainLines(std::string_view bytes) {
 
 Finding InOddLines(TlsFileKind kind, std::string_view bytes, const std::string& file) {
   const std::string plain = WithPlainLines(bytes);
-  const bool is_mended = kind == TlsFileKind::kCertificate ? !CertificatesOf(plain).empty() : KeyOf(plain) != nullptr;
+  const bool is_mended =
+      kind == TlsFileKind::kCertificate ? ParseCertificates(plain).has_value() : ParsePrivateKeys(plain).has_value();
   if (!is_mended) return std::nullopt;
   return fmt::format(
       "has lines that are indented, quoted, empty or ended by CR alone: `tr '\\r' '\\n' < {} | sed 's/^[ \\t>]*//; "
@@ -228,10 +195,10 @@ Error TlsFileError(TlsFileKind kind, const std::string& path, std::string_view r
 }
 
 Error TlsPairError(const std::string& certificate, const std::string& key) {
-  const Owned<EVP_PKEY> private_key = KeyOf(ReadBeginning(key));
-  const std::vector<Owned<X509>> chain = CertificatesOf(ReadBeginning(certificate));
+  const auto keys = ParsePrivateKeys(ReadBeginning(key));
+  const auto chain = ParseCertificates(ReadBeginning(certificate)).value_or(std::vector<Owned<X509>>());
   const auto own = std::ranges::find_if(chain, [&](const Owned<X509>& one) {
-    return private_key != nullptr && X509_check_private_key(one.get(), private_key.get()) == 1;
+    return keys.has_value() && X509_check_private_key(one.get(), keys->front().get()) == 1;
   });
   ERR_clear_error();
   // The key of the authority itself is another mistake.

@@ -21,7 +21,7 @@ namespace {
 using testing::HasSubstr;
 
 template <class T>
-using Owned = std::unique_ptr<T, void (*)(T*)>;
+using Freed = std::unique_ptr<T, void (*)(T*)>;
 
 class TlsFileTest : public testing::Test {
  protected:
@@ -51,8 +51,8 @@ class TlsFileTest : public testing::Test {
                                                     BIO_free);
       return from_pem(bio.get(), nullptr, nullptr, nullptr);
     };
-    const Owned<X509> x509(read(certificate, PEM_read_bio_X509), X509_free);
-    const Owned<EVP_PKEY> pkey(read(key, PEM_read_bio_PrivateKey), EVP_PKEY_free);
+    const Freed<X509> x509(read(certificate, PEM_read_bio_X509), X509_free);
+    const Freed<EVP_PKEY> pkey(read(key, PEM_read_bio_PrivateKey), EVP_PKEY_free);
     const std::string path = dir_ + "/" + name;
     const std::unique_ptr<BIO, int (*)(BIO*)> out(BIO_new_file(path.c_str(), "w"), BIO_free);
     EXPECT_EQ(write(out.get(), x509.get(), pkey.get()), 1) << name;
@@ -82,7 +82,7 @@ TEST_F(TlsFileTest, OfWindowsAndAuthoritiesGetTheCommandThatMendsThem) {
       Made("key.der", [](BIO* out, X509*, EVP_PKEY* key) { return i2d_PrivateKey_bio(out, key); });
   EXPECT_THAT(KeyError(der_key), HasSubstr("`openssl pkey -inform DER -in " + der_key + " -out key.pem`"));
   const std::string pfx = Made("my pair.pfx", [](BIO* out, X509* one, EVP_PKEY* key) {
-    const Owned<PKCS12> pair(PKCS12_create("secret", "mx", key, one, nullptr, 0, 0, 0, 0, 0), PKCS12_free);
+    const Freed<PKCS12> pair(PKCS12_create("secret", "mx", key, one, nullptr, 0, 0, 0, 0, 0), PKCS12_free);
     return i2d_PKCS12_bio(out, pair.get());
   });
   EXPECT_THAT(CertificateError(pfx), HasSubstr("`openssl pkcs12 -in '" + pfx + "' -nokeys -out certificate.pem`"));

@@ -1,15 +1,13 @@
 #include "net/tls_proof.h"
 
-#include <cerrno>
 #include <utility>
 
-#include <fcntl.h>
 #include <openssl/err.h>
-#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
 #include "base/check.h"
+#include "net/certificate_chain.h"
 
 namespace net {
 namespace {
@@ -64,25 +62,6 @@ int Expect(SSL* session, const DaneServer& server) {
   return AddRecords(session, server.records);
 }
 
-struct FreeChain {
-  void operator()(STACK_OF(X509) * chain) const { sk_X509_pop_free(chain, X509_free); }
-};
-using PemChain = std::unique_ptr<STACK_OF(X509), FreeChain>;
-
-Result<PemChain> ReadPemChain(const std::string& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (file < 0) return Error(Errc::kIo, base::ErrnoError("read the certificate " + path, errno).message());
-  const std::unique_ptr<BIO, int (*)(BIO*)> bio(BIO_new_fd(file, BIO_CLOSE), BIO_free);
-  PemChain chain(sk_X509_new_null());
-  char no_passphrase[] = "";  // OpenSSL would prompt for one.
-  while (X509* const certificate = PEM_read_bio_X509(bio.get(), nullptr, nullptr, no_passphrase)) {
-    CHECK(sk_X509_push(chain.get(), certificate) > 0);
-  }
-  ERR_clear_error();
-  if (sk_X509_num(chain.get()) <= 0) return Error(Errc::kIo, path + " has no PEM certificate");
-  return chain;
-}
-
 }  // namespace
 
 Result<std::unique_ptr<TlsContext>> MakeDaneContext(DaneServer server) {
@@ -99,13 +78,16 @@ Result<std::unique_ptr<TlsContext>> MakeDaneContext(DaneServer server) {
 }
 
 Result<> VerifyByDane(DaneServer server, const std::string& chain_path) {
+  const std::string host = server.host;
   ASSIGN_OR_RETURN(const std::unique_ptr<TlsContext> context, MakeDaneContext(std::move(server)));
-  ASSIGN_OR_RETURN(const PemChain chain, ReadPemChain(chain_path));
+  const auto chains = ReadChains(chain_path);
+  if (!chains) return Error(Errc::kIo, chains.error().message());
+  const CertificateChain& chain = (*chains)[ChooseChain(*chains, host)];
   // The same verification that a handshake of this session would run.
   const Session session(context->NewSession(), SSL_free);
   const std::unique_ptr<X509_STORE_CTX, void (*)(X509_STORE_CTX*)> check(X509_STORE_CTX_new(), X509_STORE_CTX_free);
   X509_STORE* const trusted = SSL_CTX_get_cert_store(SSL_get_SSL_CTX(session.get()));
-  CHECK(X509_STORE_CTX_init(check.get(), trusted, sk_X509_value(chain.get(), 0), chain.get()) == 1);
+  CHECK(X509_STORE_CTX_init(check.get(), trusted, chain.leaf.get(), chain.issuers.get()) == 1);
   CHECK(X509_STORE_CTX_set_default(check.get(), "ssl_server") == 1);
   CHECK(X509_VERIFY_PARAM_set1(X509_STORE_CTX_get0_param(check.get()), SSL_get0_param(session.get())) == 1);
   X509_STORE_CTX_set0_dane(check.get(), SSL_get0_dane(session.get()));

@@ -27,7 +27,8 @@ struct DaneServer {
 // name).
 base::Result<std::unique_ptr<TlsContext>> MakeDaneContext(DaneServer server);
 
-// Whether a client with that context would accept the certificate chain in a PEM file. Needs no private key. Blocks.
+// Whether a client with that context would accept the chain in a PEM file that it gets for the host's name. Needs no
+// private key. Blocks.
 // Errors: kDenied (it would not), those of MakeDaneContext(), kIo (the file has no readable certificate).
 base::Result<> VerifyByDane(DaneServer server, const std::string& chain_path);
 

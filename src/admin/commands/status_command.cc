@@ -28,6 +28,11 @@ json::object ServingJson(const Serving& serving) {
   out["awaits_join"] = serving.awaits_join;
   out["certificate"] = JsonText(serving.certificate);
   if (!serving.certificate_until.empty()) out["certificate_until"] = JsonText(serving.certificate_until);
+  json::array certificates;
+  for (const Serving::Certificate& one : serving.certificates) {
+    certificates.push_back(json::object{{"names", JsonTexts(one.names)}, {"until", one.until}});
+  }
+  out["certificates"] = std::move(certificates);
   return out;
 }
 

@@ -35,7 +35,12 @@ struct Serving {
   bool has_more_accounts = false;           // Than were counted.
   bool awaits_join = false;                 // It is empty, and defers all mail until it is in a cluster.
   std::string certificate{};                // Its file; empty: a self-signed one.
-  std::string certificate_until{};          // "2027-03-24"; empty: not known.
+  std::string certificate_until{};          // "2027-03-24", of the one that expires first; empty: not known.
+  struct Certificate {
+    std::vector<std::string> names;
+    std::string until;
+  };
+  std::vector<Certificate> certificates{};  // Those in use.
 };
 
 // Thread: the node's shard. Answers from memory, whatever the disk does; whom it serves and the warnings are left out

@@ -19,10 +19,10 @@ async::Task<admin::Serving> FindServing(Node::Parts* parts) {
   }
   serving.awaits_join = co_await parts->join_gate->IsClosed();
   serving.certificate = parts->config.tls_certificate;
-  if (serving.certificate.empty()) co_return serving;
-  const auto facts = co_await parts->file_worker.Run(
-      [path = serving.certificate, host = parts->config.HostName()] { return net::ReadCertificateFacts(path, host); });
-  if (facts && *facts) serving.certificate_until = (*facts)->last_day;
+  for (net::CertificateFacts& facts : parts->tls->Certificates()) {
+    serving.certificates.push_back({.names = std::move(facts.names), .until = std::move(facts.last_day)});
+  }
+  if (!serving.certificate.empty()) serving.certificate_until = net::CalendarDayOf(parts->tls->CertificateExpiry());
   co_return serving;
 }
 

@@ -7,7 +7,7 @@
 
 namespace node {
 
-// By the configuration in force and the accounts there are now. Reads the index and the certificate's file.
+// By the configuration in force and the accounts there are now. Reads the index.
 async::Task<admin::Serving> FindServing(Node::Parts* parts);
 
 }  // namespace node

@@ -19,7 +19,7 @@ constexpr std::chrono::seconds kTlsaWaitMax{2};
 
 bool CertificateNamesHost(const NodeConfig& config) {
   const auto facts = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
-  return facts && facts->names_server;
+  return facts && facts->IsValidFor(config.HostName());
 }
 
 std::string LostNameText(const NodeConfig& config) {

@@ -434,10 +434,11 @@ std::vector<ConfigKey> ServiceKeys() {
       {"deliver.workers", &C::deliver_workers,
        "Maximum number of concurrent deliveries from the queue to local mailboxes.", kReload},
       {"tls.certificate", &C::tls_certificate,
-       "PEM file with the certificate and its chain. Empty: a self-signed certificate is created in `data_folder` at "
-       "the first start.",
+       "PEM file with the certificate and its chain. It may hold several, which are chosen by SNI; the first is the "
+       "default (Postfix: `tls_server_sni_maps`). Empty: a self-signed certificate is created in `data_folder` at the "
+       "first start.",
        kReload},
-      {"tls.key", &C::tls_key, "PEM file with the private key.", kReload},
+      {"tls.key", &C::tls_key, "PEM file with the private key of each certificate, in any order.", kReload},
       {"auth.plaintext_on_loopback", &C::auth_plaintext_on_loopback,
        "Allows clients on a loopback address to log in without TLS.", kReload},
       {"auth.hashing_threads", &C::hashing_threads, "Number of threads that verify password hashes."},

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "mffs/format/format.h"
+#include "net/certificate_chain.h"
 #include "net/certificate_facts.h"
 #include "net/interface_addresses.h"
 #include "net/listen_socket.h"
@@ -167,21 +168,38 @@ void WarnOfFiles(const NodeConfig& config, std::vector<Problem>* warnings) {
   }
 }
 
-void WarnOfCertificate(const NodeConfig& config, std::vector<Problem>* warnings) {
+// The file's name is enough if it has only one.
+std::string TitleOfCertificate(const NodeConfig& config, const net::CertificateFacts& facts, std::size_t count) {
+  if (count == 1 || facts.names.empty()) return config.tls_certificate;
+  return fmt::format("the certificate for {} in {}", facts.names.front(), config.tls_certificate);
+}
+
+void WarnOfCertificates(const NodeConfig& config, std::vector<Problem>* warnings) {
   if (config.tls_certificate.empty()) return;
-  const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
-  if (!facts || !facts->ends_soon) return;
-  warnings->push_back({"tls.certificate", 0,
-                       fmt::format("{} expires on {}, so it should have been renewed: see why it was not (with "
-                                   "certbot: `certbot renew`), or whether a hook has copied the new one to this place",
-                                   config.tls_certificate, facts->last_day)});
+  const auto with_keys = net::ReadChainsWithKeys({config.tls_certificate, config.tls_key});
+  const auto chains = with_keys ? with_keys : net::ReadChains(config.tls_certificate);
+  if (!chains) return;
+  for (const net::CertificateChain& chain : *chains) {
+    const std::string title = TitleOfCertificate(config, chain.facts, chains->size());
+    if (with_keys && chain.key == nullptr) {
+      warnings->push_back({"tls.certificate", 0,
+                           fmt::format("{} is not used, because {} lacks its private key: append the key to that file",
+                                       title, config.tls_key)});
+    } else if (chain.facts.ends_soon) {
+      warnings->push_back(
+          {"tls.certificate", 0,
+           fmt::format("{} expires on {}, so it should have been renewed: see why it was not (with "
+                       "certbot: `certbot renew`), or whether a hook has copied the new one to this place",
+                       title, chain.facts.last_day)});
+    }
+  }
 }
 
 // Others may have to know the server by another name, so this is told to who asks for a check only.
 void WarnOfNameInCertificate(const NodeConfig& config, std::vector<Problem>* warnings) {
   if (config.dev || config.tls_certificate.empty()) return;
   const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
-  if (!facts || facts->names_server) return;
+  if (!facts || facts->IsValidFor(config.HostName())) return;
   warnings->push_back({"tls.certificate", 0,
                        fmt::format("{} is not valid for {}: mail clients that connect to that name reject it",
                                    config.tls_certificate, config.HostName())});
@@ -243,7 +261,7 @@ std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   std::ranges::move(SiteWarnings(config), std::back_inserter(warnings));
   WarnOfVolumeSize(config, &warnings);
   WarnOfFiles(config, &warnings);
-  WarnOfCertificate(config, &warnings);
+  WarnOfCertificates(config, &warnings);
   return warnings;
 }
 

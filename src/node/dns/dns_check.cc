@@ -53,7 +53,8 @@ async::Task<DnsFinding> CheckDnsRecord(net::Resolver* resolver, const CheckedSer
 }
 
 DnsFinding CheckTlsaRecords(const NodeConfig& config, const DnsRecord& needed, const net::DnsAnswer& answer) {
-  net::DaneServer server{.host = config.HostName(), .domain = config.domains.empty() ? "" : config.domains.front()};
+  const std::string host = needed.name.substr(kTlsaPrefix.size());
+  net::DaneServer server{.host = host, .domain = config.domains.empty() ? "" : config.domains.front()};
   std::vector<std::string> texts;
   for (const std::string& rdata : answer.records) {
     auto record = net::ParseTlsa(rdata);

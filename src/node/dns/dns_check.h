@@ -29,7 +29,7 @@ async::Task<DnsFinding> CheckDnsRecord(net::Resolver* resolver, const CheckedSer
                                        base::Result<net::DnsAnswer> answer);
 
 // Whether senders that use DANE accept the node's certificate; kMissing: the host has no TLSA records, and needs none.
-// `needed` is DaneRecord(). Blocks on the certificate file.
+// `needed` is DaneRecord() or one of OtherDaneRecords(). Blocks on the certificate file.
 DnsFinding CheckTlsaRecords(const NodeConfig& config, const DnsRecord& needed, const net::DnsAnswer& answer);
 
 }  // namespace node

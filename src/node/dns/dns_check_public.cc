@@ -51,7 +51,7 @@ async::Task<std::vector<std::string>> FindMxNames(net::Resolver* resolver, const
 bool HasCertificateForMx(const NodeConfig& config, const std::string& name) {
   if (config.tls_certificate.empty()) return false;
   const auto facts = net::ReadCertificateFacts(config.tls_certificate, name);
-  return !facts || facts->names_server;
+  return !facts || facts->IsValidFor(name);
 }
 
 // Why a sender that enforces the policy refuses an MX host of the domain. Empty if it refuses none.

@@ -127,6 +127,13 @@ DnsFinding JudgeValues(const DnsRecord& needed, const std::vector<std::string>& 
   return {State::kOther, found, WhatToMake(needed)};
 }
 
+DnsRecord TlsaOf(const std::string& host, const std::string& key_digest) {
+  return {.purpose = Purpose::kDane,
+          .name = std::string(kTlsaPrefix) + host,
+          .type = net::kTlsaType,
+          .value = key_digest.empty() ? "" : "3 1 1 " + key_digest};
+}
+
 }  // namespace
 
 std::string_view CommonName(const DnsRecord& record) {
@@ -190,10 +197,24 @@ DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip) {
 
 DnsRecord DaneRecord(const NodeConfig& config) {
   const auto facts = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
-  return {.purpose = Purpose::kDane,
-          .name = "_25._tcp." + HostOf(config),
-          .type = net::kTlsaType,
-          .value = facts && !facts->key_digest.empty() ? "3 1 1 " + facts->key_digest : ""};
+  return TlsaOf(HostOf(config), facts ? facts->key_digest : "");
+}
+
+std::vector<DnsRecord> OtherDaneRecords(const NodeConfig& config) {
+  const auto own = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
+  if (!own) return {};
+  const auto all = net::ReadAllCertificateFacts(CertificatePathOf(config));
+  if (!all) return {};
+  std::vector<DnsRecord> records;
+  for (const net::CertificateFacts& facts : *all) {
+    if (facts.names == own->names && facts.key_digest == own->key_digest) continue;
+    const bool is_for_host = facts.IsValidFor(HostOf(config)) && facts.key_digest != own->key_digest;
+    if (is_for_host) records.push_back(TlsaOf(HostOf(config), facts.key_digest));
+    for (const std::string& name : facts.names) {
+      if (name != HostOf(config) && mail::CanonicalDomain(name, {})) records.push_back(TlsaOf(name, facts.key_digest));
+    }
+  }
+  return records;
 }
 
 std::string CertificatePathOf(const NodeConfig& config) {

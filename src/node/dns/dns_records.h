@@ -45,8 +45,13 @@ std::vector<DnsRecord> NeededDnsRecords(const NodeConfig& config, const std::vec
 std::vector<DnsRecord> PublicDnsRecords(const NodeConfig& config);
 // The PTR record of an address, which leads to the host name.
 DnsRecord ReverseRecord(const NodeConfig& config, const std::string& ip);
-// The TLSA record for the key of the node's certificate. Its value is empty if that cannot be read. Blocks on the file.
+// What stands before the host name in the name of a mail server's TLSA record.
+inline constexpr std::string_view kTlsaPrefix = "_25._tcp.";
+// The TLSA record for the key of the host name's certificate. Its value is empty if that cannot be read. Blocks on the
+// file.
 DnsRecord DaneRecord(const NodeConfig& config);
+// Those for the names of the node's other certificates, which matter if an MX record has such a name. Blocks likewise.
+std::vector<DnsRecord> OtherDaneRecords(const NodeConfig& config);
 // The file of tls.certificate, else that of the self-signed certificate.
 std::string CertificatePathOf(const NodeConfig& config);
 

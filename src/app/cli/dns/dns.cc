@@ -179,6 +179,9 @@ void DnsSubcommand::CheckRecords(const node::NodeConfig& config, const std::vect
   std::vector<DnsRecord> records = node::NeededDnsRecords(config, addresses);
   std::ranges::move(AskForDkimRecords(*invocation_).records, std::back_inserter(records));
   records.push_back(node::DaneRecord(config));
+  for (DnsRecord& other : node::OtherDaneRecords(config)) {
+    if (std::ranges::count(records, other.name, &DnsRecord::name) == 0) records.push_back(std::move(other));
+  }
   std::ranges::move(node::PublicDnsRecords(config), std::back_inserter(records));
   const auto answers = lookup->Ask(records);
   const bool is_silent = std::ranges::none_of(answers, [](const auto& answer) { return answer.has_value(); });

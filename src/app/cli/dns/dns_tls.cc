@@ -27,10 +27,13 @@ std::string DaneInstructions(const node::NodeConfig& config) {
   if (config.tls_certificate.empty()) return {};
   const node::DnsRecord record = node::DaneRecord(config);
   if (record.value.empty()) return {};
+  const std::vector<node::DnsRecord> others = node::OtherDaneRecords(config);
+  const std::string of_others =
+      others.empty() ? "" : "For your other certificates, if an MX record has their name:\n" + ZoneText(others);
   return WrapParagraph(
              "If your zone is signed with DNSSEC, this makes other servers insist on the key of your certificate "
              "(DANE). Renewals must then keep the key, as those of `posthorn setup --certbot` do:") +
-         ZoneText({record});
+         ZoneText({record}) + of_others;
 }
 
 }  // namespace

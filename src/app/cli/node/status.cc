@@ -43,6 +43,8 @@ std::string ServingLine(const json::object& serving) {
   }
   if (TextOf(serving, "certificate").empty()) return line + "; self-signed certificate";
   const std::string until = TextOf(serving, "certificate_until");
+  const std::size_t count = RowsOf(serving, "certificates").size();
+  if (count > 1) return line + fmt::format("; {} certificates, the next expires on {}", count, until);
   return until.empty() ? line : line + "; certificate until " + until;
 }
 

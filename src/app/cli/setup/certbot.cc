@@ -41,7 +41,7 @@ std::optional<std::string> FindLineage(const std::string& hostname) {
   for (const auto& entry : std::filesystem::directory_iterator(fmt::format("{}/live", kCertbotFolder), error)) {
     const std::string name = entry.path().filename().string();
     const auto facts = net::ReadCertificateFacts((entry.path() / "fullchain.pem").string(), hostname);
-    if (!facts || !facts->names_server || facts->ends_soon) continue;
+    if (!facts || !facts->IsValidFor(hostname) || facts->ends_soon) continue;
     if (!std::filesystem::exists(RenewalConfigOf(name), error)) continue;
     candidates.emplace_back(in_use && in_use->key_digest == facts->key_digest, name == hostname, name);
   }
