@@ -9,6 +9,7 @@ posthorn_test_apart(mffs_test mffs_cuts CrashTest.*:*CrashLoops*)
 posthorn_module(raft DEPS posthorn_base ${CMAKE_DL_LIBS})
 posthorn_module(net DEPS posthorn_async OpenSSL::SSL OpenSSL::Crypto unbound::unbound)
 posthorn_module(net/http DEPS posthorn_net posthorn_mail)
+posthorn_module(acme COLD DEPS posthorn_net_http Boost::json)
 posthorn_module(smtp/proto DEPS posthorn_mail)
 posthorn_module(imap/proto DEPS posthorn_mail)
 posthorn_module(pop3/proto DEPS posthorn_base)
@@ -67,10 +68,10 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public storage cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public tls storage cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
-  posthorn_campaign posthorn_discovery
+  posthorn_campaign posthorn_discovery posthorn_acme
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
 posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/dns cli/queue cli/filter cli/node backup mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)

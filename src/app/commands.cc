@@ -15,6 +15,7 @@
 #include "app/cli/hint.h"
 #include "app/cli/invocation.h"
 #include "app/cli/man_pages.h"
+#include "app/cli/node/acme.h"
 #include "app/cli/node/cluster.h"
 #include "app/cli/node/config.h"
 #include "app/cli/node/reload.h"
@@ -84,6 +85,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   SetupSubcommand setup(&root, &invocation);
   DnsSubcommand dns(&root, &invocation);
   DkimSubcommands dkim(&root, &invocation);
+  AcmeSubcommands acme(&root, &invocation);
   TlsReportsSubcommand tls_reports(&root, &invocation);
   UserSubcommands users(&root, &invocation);
   QueueSubcommands queue(&root, &invocation);

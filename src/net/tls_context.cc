@@ -191,6 +191,11 @@ base::WallTime TlsContext::CertificateExpiry() {
   return std::ranges::min(Certificates(), {}, &CertificateFacts::not_after).not_after;
 }
 
+void TlsContext::SetAcmeChallenge(std::shared_ptr<const CertificateChain> challenge) {
+  CHECK(!is_client_);
+  acme_challenge_.With([&challenge](auto& current) { current.swap(challenge); });
+}
+
 void TlsContext::RunHandshakesOn(async::WorkerPool* workers) {
   handshake_workers_ = workers;
   if (opportunistic_ != nullptr) opportunistic_->RunHandshakesOn(workers);
@@ -212,6 +217,8 @@ SSL* TlsContext::NewSession() {
     ExpectDaneServer(ssl);
   } else {
     SSL_set_accept_state(ssl);
+    auto challenge = acme_challenge_.With([](auto& current) { return current; });
+    if (challenge != nullptr) OfferAcmeChallenge(ssl, std::move(challenge));
   }
   return ssl;
 }

@@ -18,6 +18,7 @@ class WorkerPool;
 
 namespace net {
 
+struct CertificateChain;
 class TlsSessionCache;
 
 // PEM files: one or more certificates, each followed by its chain, and their private keys.
@@ -72,6 +73,8 @@ class TlsContext {
   std::vector<CertificateFacts> Certificates();
   // The earliest of theirs.
   base::WallTime CertificateExpiry();
+  // Of a server's: the answer to a TLS-ALPN-01 challenge, for new connections. Null: none. Adopt() does not change it.
+  void SetAcmeChallenge(std::shared_ptr<const CertificateChain> challenge);
 
   // Of a server's, before connections come: each step of a handshake may use the private key, which takes longer than
   // all else that a session does at once. `workers` are borrowed; without them the connection's own thread does it.
@@ -99,6 +102,7 @@ class TlsContext {
   async::WorkerPool* handshake_workers_ = nullptr;    // Null: none.
   std::shared_ptr<TlsSessionCache> sessions_;         // Shared with connections, which may outlive this.
   std::string session_scope_;
+  base::Guarded<std::shared_ptr<const CertificateChain>> acme_challenge_;
 };
 
 // The reason OpenSSL gives for the failure of the last call on this thread; clears its error queue.

@@ -12,5 +12,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const std::string name = net::ParseServerName(bytes);
   CHECK(net::PlainName(std::string(bytes) + ".").contains(name));
+  CHECK(!net::ListsProtocol(bytes, "acme-tls/1") || bytes.contains("\nacme-tls/1"));
   return 0;
 }

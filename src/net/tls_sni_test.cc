@@ -144,6 +144,28 @@ TEST_F(TlsSniTest, DaneIsCheckedAgainstTheCertificateOfTheHost) {
   EXPECT_FALSE(VerifyByDane({.host = "mx.first.test", .domain = "", .records = {record}}, path).has_value());
 }
 
+TEST_F(TlsSniTest, OnlyAValidationOfItsNameGetsTheChallenge) {
+  const auto context = TlsContext::Load(Write(chains_, keys_)).value();
+  const TestCertificate challenge({.names = {"challenge.test", "third.test"}});
+  context->SetAcmeChallenge(
+      std::make_shared<CertificateChain>(ReadChainsWithKeys(Write(challenge.Pem(), challenge.KeyPem()))->front()));
+  const auto answer = [&](const std::string& name, const std::string& protocol) {
+    Ssl client = Client(name);
+    const std::string list = static_cast<char>(protocol.size()) + protocol;
+    SSL_set_alpn_protos(client.get(), reinterpret_cast<const unsigned char*>(list.data()), protocol.size() + 1);
+    client = Connect(context.get(), std::move(client));
+    const unsigned char* chosen = nullptr;
+    unsigned size = 0;
+    SSL_get0_alpn_selected(client.get(), &chosen, &size);
+    return FirstName(client) + " " + std::string(chosen, chosen + size);
+  };
+  EXPECT_EQ(answer("third.test", "acme-tls/1"), "challenge.test acme-tls/1");
+  EXPECT_EQ(answer("third.test", "http/1.1"), "mail.second.test ");
+  EXPECT_EQ(answer("mx.first.test", "acme-tls/1"), "mx.first.test ");
+  context->SetAcmeChallenge(nullptr);
+  EXPECT_EQ(answer("third.test", "acme-tls/1"), "mail.second.test ");
+}
+
 TEST(TlsServerName, IsReadOnlyFromAWholeExtension) {
   const std::string extension(
       "\0\x09\0\0\x06"

@@ -12,7 +12,6 @@
 #include "front/home.h"
 #include "gateway/router.h"
 #include "mail/address.h"
-#include "net/self_signed.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
 #include "node/cluster/cluster.h"
@@ -30,6 +29,8 @@
 #include "node/sessions/lmtp_service.h"
 #include "node/sessions/services.h"
 #include "node/storage/kept_state.h"
+#include "node/tls/acme_service.h"
+#include "node/tls/certificate_files.h"
 #include "replog/stopwatch.h"
 #include "salvage/record_meaning.h"
 
@@ -92,6 +93,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
   if (parts->front) parts->front->Start();
+  parts->acme->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
 }
@@ -284,18 +286,9 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   co_return base::Result<>();
 }
 
-base::Result<std::unique_ptr<net::TlsContext>> ReadCertificate(const NodeConfig& config,
-                                                               std::string* out_of_date = nullptr) {
-  net::TlsFiles files{config.tls_certificate, config.tls_key};
-  if (files.certificate.empty()) {
-    ASSIGN_OR_RETURN(files, net::EnsureSelfSigned(config.data_folder, config.HostName()));
-  }
-  return net::TlsContext::Load(files, out_of_date);
-}
-
 base::Result<> LoadTls(Node::Parts* parts) {
   std::string out_of_date;
-  ASSIGN_OR_RETURN(parts->tls, ReadCertificate(parts->config, &out_of_date));
+  ASSIGN_OR_RETURN(parts->tls, LoadCertificates(parts->config, &out_of_date));
   parts->tls->RunHandshakesOn(&parts->handshake_workers);
   // It may have been in force for long, and other servers do not ask for more: a node that did not start would serve
   // nobody.
@@ -304,7 +297,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
                    {{"why", out_of_date}, {"do", "then reload; until then clients refuse it"}});
   }
   parts->reloader.Add("certificate", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
-    ASSIGN_OR_RETURN(std::unique_ptr<net::TlsContext> read, ReadCertificate(effective));
+    ASSIGN_OR_RETURN(std::unique_ptr<net::TlsContext> read, LoadCertificates(effective));
     // Shared by the copies of the function that takes it over.
     return [parts, next = std::shared_ptr<net::TlsContext>(std::move(read))] { parts->tls->Adopt(next.get()); };
   });
@@ -314,6 +307,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->acme) co_await parts->acme->Stop();
   if (parts->join_gate) co_await parts->join_gate->Stop();
   if (parts->shared_config) co_await parts->shared_config->Stop();
   if (parts->cluster) co_await parts->cluster->Withdraw();

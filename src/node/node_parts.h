@@ -75,6 +75,7 @@ class Router;
 
 namespace node {
 
+class AcmeService;
 class Campaigns;
 class QueueRunner;
 
@@ -171,6 +172,7 @@ struct Node::Parts : SessionWorld {
   discovery::Pages site_pages{world.clock, {}};
   net::http::Router public_routes;
   std::unique_ptr<net::http::Server> public_http;
+  std::unique_ptr<AcmeService> acme;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.

@@ -32,9 +32,10 @@ struct Change {
   }
 };
 
-// Keys whose effect only others see: of a relay domain its clients, of the log level who reads the log.
+// Keys whose effect only others see: of a relay domain its clients, of the log level who reads the log, of ACME a CA.
 bool IsSeenElsewhere(std::string_view name) {
-  return name == "log.level" || name == "mail.relay_domains" || name == "dns.from_root" || name == "dns.validate";
+  return name == "log.level" || name == "mail.relay_domains" || name == "dns.from_root" || name == "dns.validate" ||
+         name.starts_with("acme.");
 }
 
 TEST(NodeReload, ReadsEachKeyThatItIsSaidToChange) {

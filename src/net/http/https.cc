@@ -57,7 +57,11 @@ async::Task<base::Result<>> VerifyServer(Connection* connection, TlsContext* con
 
 async::Task<base::Result<Response>> SendHttps(const HttpsTransport* transport, std::string host, Request request,
                                               HttpsOptions options) {
-  ASSIGN_OR_CO_RETURN(const std::unique_ptr<TlsContext> context, TlsContext::ForVerifyingClient(host, options.ca_file));
+  if (options.authorities == nullptr) {
+    ASSIGN_OR_CO_RETURN(options.authorities, LoadAuthorities(options.ca_file));
+  }
+  ASSIGN_OR_CO_RETURN(const std::unique_ptr<TlsContext> context,
+                      TlsContext::ForClientTrusting(options.authorities, host));
   ASSIGN_OR_CO_RETURN(const std::unique_ptr<Connection> connection,
                       co_await ConnectToHost(transport, host, options.port, options.addresses_max));
   CO_RETURN_IF_ERROR(co_await VerifyServer(connection.get(), context.get(), options.handshake_timeout));

@@ -12,6 +12,7 @@
 #include "net/connection.h"
 #include "net/http/client.h"
 #include "net/resolver.h"
+#include "net/tls_context.h"
 
 namespace net::http {
 
@@ -33,6 +34,7 @@ struct HttpsOptions {
   std::size_t addresses_max = 4;  // They are tried in turn, until one accepts the connection.
   std::chrono::seconds handshake_timeout{10};
   ClientOptions client{};
+  TlsAuthorities authorities{};  // If they are loaded already; `ca_file` is not read then.
 };
 
 // As Send(), on a new connection to `host`, whose certificate must be valid for that name. It adds Host and User-Agent.

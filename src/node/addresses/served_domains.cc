@@ -6,6 +6,8 @@
 
 #include "net/certificate_facts.h"
 #include "node/node_parts.h"
+#include "node/tls/acme_service.h"
+#include "node/tls/certificate_files.h"
 
 namespace node {
 
@@ -19,6 +21,10 @@ async::Task<admin::Serving> FindServing(Node::Parts* parts) {
   }
   serving.awaits_join = co_await parts->join_gate->IsClosed();
   serving.certificate = parts->config.tls_certificate;
+  if (serving.certificate.empty() && parts->acme->is_on() &&
+      parts->acme->state().CertificateOf(acme::kMainCertificate).facts.IsValidFor(parts->config.HostName())) {
+    serving.certificate = AcmeFilesOf(parts->config).certificate;
+  }
   for (net::CertificateFacts& facts : parts->tls->Certificates()) {
     serving.certificates.push_back({.names = std::move(facts.names), .until = std::move(facts.last_day)});
   }

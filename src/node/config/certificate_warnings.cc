@@ -11,6 +11,7 @@
 #include "net/certificate_facts.h"
 #include "node/dns/dns_check.h"
 #include "node/node_parts.h"
+#include "node/tls/certificate_files.h"
 
 namespace node {
 namespace {
@@ -30,7 +31,8 @@ std::string LostNameText(const NodeConfig& config) {
 }
 
 async::Task<std::optional<std::string>> FindTlsaWarning(Node::Parts* parts) {
-  if (parts->config.dev || parts->config.tls_certificate.empty()) co_return std::nullopt;
+  if (parts->config.dev || (parts->config.tls_certificate.empty() && parts->config.acme_directory.empty()))
+    co_return std::nullopt;
   const auto needed = co_await parts->file_worker.Run([config = parts->config] { return DaneRecord(config); });
   if (!needed) co_return std::nullopt;
   const auto answer =

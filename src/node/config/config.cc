@@ -28,6 +28,7 @@
 #include "node/config/config_text.h"
 #include "node/config/mailname.h"
 #include "node/public/public_site.h"
+#include "node/tls/acme_config.h"
 #include "routing/networks.h"
 #include "store/quota.h"
 
@@ -460,6 +461,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.volume_scrub_days <= 3650, "volume.scrub_days", "must be at most 3650");
   must(config.tls_certificate.empty() == config.tls_key.empty(), config.tls_key.empty() ? "tls.certificate" : "tls.key",
        "tls.certificate and tls.key are given together or not at all");
+  for (const routing::Problem& problem : CheckAcmeKeys(&config)) must(false, problem.where, problem.text);
 }
 
 NodeConfig ReadConfig(std::string_view text, std::string_view name, routing::Problems* problems) {

@@ -27,6 +27,8 @@ std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config) {
   files.emplace_back("filter.rules", &config->filter_rules);
   files.emplace_back("filter.domain_lists", &config->filter_domain_lists);
   files.emplace_back("filter.dns_list_keys", &config->filter_dns_list_keys);
+  files.emplace_back("acme.ca_file", &config->acme_ca_file);
+  files.emplace_back("acme.eab_key_file", &config->acme_eab_key_file);
   for (NextHopConfig& hop : config->next_hops) {
     files.emplace_back("next_hop", &hop.password_file);
     files.emplace_back("next_hop", &hop.ca_file);

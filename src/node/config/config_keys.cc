@@ -435,8 +435,8 @@ std::vector<ConfigKey> ServiceKeys() {
        "Maximum number of concurrent deliveries from the queue to local mailboxes.", kReload},
       {"tls.certificate", &C::tls_certificate,
        "PEM file with the certificate and its chain. It may hold several, which are chosen by SNI; the first is the "
-       "default (Postfix: `tls_server_sni_maps`). Empty: a self-signed certificate is created in `data_folder` at the "
-       "first start.",
+       "default (Postfix: `tls_server_sni_maps`). Empty: those from ACME, or else a self-signed certificate "
+       "that is created in `data_folder`.",
        kReload},
       {"tls.key", &C::tls_key, "PEM file with the private key of each certificate, in any order.", kReload},
       {"auth.plaintext_on_loopback", &C::auth_plaintext_on_loopback,
@@ -553,6 +553,38 @@ std::vector<ConfigKey> ClusterKeys() {
   };
 }
 
+// Certificates that the node obtains by itself. docs/reference/certificates.md
+std::vector<ConfigKey> AcmeKeys() {
+  return {
+      {"acme.directory", &C::acme_directory,
+       "Directory URL of the ACME CA from which the node obtains and renews its certificates. Let's Encrypt has "
+       "`https://acme-v02.api.letsencrypt.org/directory`. Empty: ACME is off.",
+       kReload},
+      {"acme.agree_to_terms", &C::acme_agree_to_terms,
+       "States that you accept the terms of service of that CA. ACME requires it.", kReload},
+      {"acme.contact", &C::acme_contact, "Mail address at which the CA can reach you. Some CAs require one.", kReload},
+      {"acme.names", &C::acme_names,
+       "More names for the main certificate, besides the host names of all nodes. A wildcard needs `dns-01`.", kReload},
+      OneOf({"http-01", "tls-alpn-01", "dns-01"},
+            {"acme.challenge", &C::acme_challenge,
+             "How the CA validates a name: `http-01` at `public.listen`, `tls-alpn-01` at `public.listen_tls`, or "
+             "`dns-01` through `acme.dns_command`.",
+             kReload}),
+      {"acme.dns_command", &C::acme_dns_command,
+       "Program for `dns-01`, with its first arguments. It is run without a shell, and also gets `present` or "
+       "`cleanup`, the name of a TXT record, and its value.",
+       kReload},
+      {"acme.dns_command_timeout", &C::acme_dns_command_timeout, "Time after which that program is killed.", kReload},
+      {"acme.ca_file", &C::acme_ca_file,
+       "PEM file with the certificate authorities to trust for the ACME server's own HTTPS. Empty: the system's.",
+       kReload},
+      {"acme.eab_key_id", &C::acme_eab_key_id, "Key id for external account binding (EAB), if the CA requires that.",
+       kReload},
+      {"acme.eab_key_file", &C::acme_eab_key_file, "File whose first line is the HMAC key for EAB, in base64url.",
+       kReload},
+  };
+}
+
 }  // namespace
 
 const std::vector<ConfigKey>& ConfigKeys() {
@@ -560,7 +592,7 @@ const std::vector<ConfigKey>& ConfigKeys() {
     std::vector<ConfigKey> all;
     for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
                       FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SiteKeys(), SubmissionKeys(), ServiceKeys(),
-                      OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
+                      AcmeKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

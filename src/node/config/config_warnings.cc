@@ -26,6 +26,7 @@
 #include "node/public/public_site.h"
 #include "node/sessions/listeners.h"
 #include "node/storage/volume_space_risk.h"
+#include "node/tls/acme_config.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -197,7 +198,7 @@ void WarnOfCertificates(const NodeConfig& config, std::vector<Problem>* warnings
 
 // Others may have to know the server by another name, so this is told to who asks for a check only.
 void WarnOfNameInCertificate(const NodeConfig& config, std::vector<Problem>* warnings) {
-  if (config.dev || config.tls_certificate.empty()) return;
+  if (config.dev || config.tls_certificate.empty() || !config.acme_directory.empty()) return;
   const auto facts = net::ReadCertificateFacts(config.tls_certificate, config.HostName());
   if (!facts || facts->IsValidFor(config.HostName())) return;
   warnings->push_back({"tls.certificate", 0,
@@ -262,6 +263,7 @@ std::vector<Problem> ReachWarnings(const NodeConfig& config) {
   WarnOfVolumeSize(config, &warnings);
   WarnOfFiles(config, &warnings);
   WarnOfCertificates(config, &warnings);
+  std::ranges::move(AcmeConfigWarnings(config), std::back_inserter(warnings));
   return warnings;
 }
 

@@ -10,6 +10,7 @@
 #include "node/dns/dns_check_mx.h"
 #include "node/dns/dns_check_public.h"
 #include "node/dns/dns_check_sender.h"
+#include "node/tls/certificate_files.h"
 
 namespace node {
 
@@ -64,7 +65,7 @@ DnsFinding CheckTlsaRecords(const NodeConfig& config, const DnsRecord& needed, c
   }
   if (texts.empty()) return {State::kMissing, {}, {}};
   const std::string found = fmt::format("{}", fmt::join(texts, "; "));
-  const auto verified = net::VerifyByDane(std::move(server), CertificatePathOf(config));
+  const auto verified = net::VerifyByDane(std::move(server), CertificatePathOf(config, host));
   if (verified) {
     const bool is_unsigned = (config.dns_validate || config.dns_from_root) && !answer.is_secure;
     return {State::kOk, found, is_unsigned ? "senders ignore it until the zone is signed with DNSSEC" : ""};

@@ -10,7 +10,9 @@
 #include "deliver/tls_policy/text_record.h"
 #include "net/certificate_facts.h"
 #include "net/dns_rdata.h"
+#include "net/self_signed.h"
 #include "node/public/public_site.h"
+#include "node/tls/certificate_files.h"
 
 namespace node {
 
@@ -49,8 +51,9 @@ async::Task<std::vector<std::string>> FindMxNames(net::Resolver* resolver, const
 
 // A self-signed certificate does not count (RFC 8461 §4.2).
 bool HasCertificateForMx(const NodeConfig& config, const std::string& name) {
-  if (config.tls_certificate.empty()) return false;
-  const auto facts = net::ReadCertificateFacts(config.tls_certificate, name);
+  const std::string path = CertificatePathOf(config, name);
+  if (path == net::SelfSignedFilesIn(config.data_folder).certificate) return false;
+  const auto facts = net::ReadCertificateFacts(path, name);
   return !facts || facts->IsValidFor(name);
 }
 

@@ -12,10 +12,10 @@
 #include "mail/ascii.h"
 #include "net/certificate_facts.h"
 #include "net/dns_rdata.h"
-#include "net/self_signed.h"
 #include "net/tlsa_record.h"
 #include "node/public/public_site.h"
 #include "node/sessions/listeners.h"
+#include "node/tls/certificate_files.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -203,23 +203,18 @@ DnsRecord DaneRecord(const NodeConfig& config) {
 std::vector<DnsRecord> OtherDaneRecords(const NodeConfig& config) {
   const auto own = net::ReadCertificateFacts(CertificatePathOf(config), config.HostName());
   if (!own) return {};
-  const auto all = net::ReadAllCertificateFacts(CertificatePathOf(config));
-  if (!all) return {};
+  const std::vector<DnsRecord> of_web = PublicDnsRecords(config);
   std::vector<DnsRecord> records;
-  for (const net::CertificateFacts& facts : *all) {
+  for (const net::CertificateFacts& facts : ReadCertificates(config)) {
     if (facts.names == own->names && facts.key_digest == own->key_digest) continue;
     const bool is_for_host = facts.IsValidFor(HostOf(config)) && facts.key_digest != own->key_digest;
     if (is_for_host) records.push_back(TlsaOf(HostOf(config), facts.key_digest));
     for (const std::string& name : facts.names) {
-      if (name != HostOf(config) && mail::CanonicalDomain(name, {})) records.push_back(TlsaOf(name, facts.key_digest));
+      const bool may_be_mx = mail::CanonicalDomain(name) && std::ranges::count(of_web, name, &DnsRecord::name) == 0;
+      if (name != HostOf(config) && may_be_mx) records.push_back(TlsaOf(name, facts.key_digest));
     }
   }
   return records;
-}
-
-std::string CertificatePathOf(const NodeConfig& config) {
-  if (!config.tls_certificate.empty()) return config.tls_certificate;
-  return net::SelfSignedFilesIn(config.data_folder).certificate;
 }
 
 std::vector<DomainAlias> DomainAliasesOf(const NodeConfig& config) {

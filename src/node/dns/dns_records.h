@@ -52,8 +52,6 @@ inline constexpr std::string_view kTlsaPrefix = "_25._tcp.";
 DnsRecord DaneRecord(const NodeConfig& config);
 // Those for the names of the node's other certificates, which matter if an MX record has such a name. Blocks likewise.
 std::vector<DnsRecord> OtherDaneRecords(const NodeConfig& config);
-// The file of tls.certificate, else that of the self-signed certificate.
-std::string CertificatePathOf(const NodeConfig& config);
 
 // An entry of mail.domain_aliases, in A-labels. An invalid target is empty.
 struct DomainAlias {

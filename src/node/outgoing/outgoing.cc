@@ -113,6 +113,12 @@ base::Result<> Outgoing::Prepare(const NodeConfig& config) {
   return {};
 }
 
+net::http::Connector Outgoing::Connector() {
+  return [this](const std::string& ip, std::uint16_t port) {
+    return deliver::DialNetwork(&sweep_, dial_)({.name = ip, .ip = ip, .port = port});
+  };
+}
+
 void Outgoing::MakeTls(const NodeConfig& config) {
   OutgoingTls::World world{.executor = world_.executor,
                            .resolver = resolver_.get(),
@@ -121,10 +127,7 @@ void Outgoing::MakeTls(const NodeConfig& config) {
                            .mail = world_.mail,
                            .store = world_.store,
                            .worker = world_.worker,
-                           .connect =
-                               [this](std::string ip, std::uint16_t port) {
-                                 return deliver::DialNetwork(&sweep_, dial_)({.name = ip, .ip = ip, .port = port});
-                               },
+                           .connect = Connector(),
                            .is_in_cluster = world_.is_in_cluster,
                            .report_mark = world_.report_mark,
                            .source_of = [this](const std::string& ip) { return deliver::SourceAddressOf(dial_, ip); }};

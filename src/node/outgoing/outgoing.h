@@ -80,6 +80,8 @@ class Outgoing {
   const deliver::RemoteCourier& courier() const { return *courier_; }
   // The one that is in force, also after SetResolver().
   net::Resolver* resolver() { return resolver_.get(); }
+  // Connects as deliveries do, with their source addresses and timeout.
+  net::http::Connector Connector();
   // What sessions ask of recipients of relay domains.
   smtp::RecipientCheck* recipient_check() { return &check_.value(); }
 

@@ -44,6 +44,8 @@
 #include "node/sessions/session_starts.h"
 #include "node/storage/last_backup.h"
 #include "node/storage/volume_growth.h"
+#include "node/tls/acme_commands.h"
+#include "node/tls/acme_service.h"
 #include "node/version.h"
 
 namespace node {
@@ -241,6 +243,7 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   if (co_await parts->join_gate->IsClosed()) warnings.push_back({"cluster.listen", std::string(kAwaitsJoin)});
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
+  for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
   for (routing::Problem& warning : co_await FindWarnings(parts)) {
     warnings.push_back({std::move(warning.where), std::move(warning.text)});
   }
@@ -314,6 +317,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .is_configured_domain = std::bind_front(HasUseForKey, std::cref(parts->config))});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
+  AddAcmeCommands(parts);
   AddFilterCheck(parts);
   AddSharedConfigCommands(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
@@ -528,6 +532,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   MakeDmarcReports(parts, NoticeRecipientsOf(parts));
   MakeFronts(parts);
   RegisterReadings(parts);
+  ASSIGN_OR_RETURN(parts->acme, AcmeService::Make(parts));
   RETURN_IF_ERROR(OpenCluster(parts));
   RETURN_IF_ERROR(OpenControl(parts));
   RETURN_IF_ERROR(OpenPages(parts));

@@ -10,6 +10,7 @@
 #include "mail/ascii.h"
 #include "node/dns/dns_records.h"
 #include "node/public/public_site.h"
+#include "node/tls/certificate_files.h"
 
 namespace app {
 namespace {
@@ -24,7 +25,7 @@ node::DnsRecord Txt(std::string name, std::string value) {
 
 // A certificate of our own making is another one on each machine.
 std::string DaneInstructions(const node::NodeConfig& config) {
-  if (config.tls_certificate.empty()) return {};
+  if (node::UsesSelfSigned(config)) return {};
   const node::DnsRecord record = node::DaneRecord(config);
   if (record.value.empty()) return {};
   const std::vector<node::DnsRecord> others = node::OtherDaneRecords(config);
@@ -32,7 +33,7 @@ std::string DaneInstructions(const node::NodeConfig& config) {
       others.empty() ? "" : "For your other certificates, if an MX record has their name:\n" + ZoneText(others);
   return WrapParagraph(
              "If your zone is signed with DNSSEC, this makes other servers insist on the key of your certificate "
-             "(DANE). Renewals must then keep the key, as those of `posthorn setup --certbot` do:") +
+             "(DANE). Renewals must then keep the key, as those by ACME and by `posthorn setup --certbot` do:") +
          ZoneText({record}) + of_others;
 }
 

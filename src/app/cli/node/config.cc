@@ -25,6 +25,7 @@
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
 #include "node/sessions/listeners.h"
+#include "node/tls/acme_config.h"
 
 namespace app {
 namespace {
@@ -106,6 +107,8 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
   if (const auto is_ready = node::CheckFirstStart(*config); !is_ready) return {{path, 0, is_ready.error().message()}};
   std::ranges::move(node::CheckListenAddresses(*config), std::back_inserter(problems));
   CheckCertificate(*config, &problems);
+  if (const auto access = node::ReadAcmeAccess(*config); !access)
+    problems.push_back({path, 0, access.error().message()});
   if (const auto routes = node::ReadRoutes(*config); !routes) problems.push_back({path, 0, routes.error().message()});
   if (const auto files = node::ReadSenderFiles(*config); !files) problems.push_back({path, 0, files.error().message()});
   if (const auto lists = node::LoadDomainLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});

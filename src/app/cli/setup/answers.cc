@@ -92,6 +92,8 @@ Result<> AskForVolume(const Questions& questions, const SetupOptions& given, Set
 }
 
 Result<> AskForCertificate(const Questions& questions, const SetupOptions& given, SetupAnswers* answers) {
+  if (!given.acme_directory.empty()) answers->acme_directory = given.acme_directory;
+  if (!answers->acme_directory.empty() && answers->certificate.empty() && given.certificate.empty()) return {};
   const bool is_found = answers->certificate.empty() && HasHookedCertificate();
   ASSIGN_OR_RETURN(answers->certificate,
                    questions.Ask({.text = "Certificate, a PEM file; it can come later",

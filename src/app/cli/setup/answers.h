@@ -19,6 +19,7 @@ struct SetupOptions {
   std::string smarthost_user;
   std::string smarthost_password_file;
   std::string dns_lists;
+  std::string acme_directory;  // Only after the operator has agreed to that CA's terms.
 };
 
 // Where the package's certbot hook puts a certificate. Whether one is there.

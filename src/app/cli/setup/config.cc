@@ -59,6 +59,20 @@ std::string SmarthostLines(const SetupAnswers& answers) {
                              Quoted(answers.smarthost_password_file));
 }
 
+// Appended, and no part of the packaged file, so that a file that an earlier release has written is still recognised.
+std::string AcmeLines(const SetupAnswers& answers) {
+  if (answers.acme_directory.empty()) return {};
+  const auto addresses = [&answers](int port) {
+    return answers.has_ipv6 ? fmt::format("[\"0.0.0.0:{0}\", \"[::]:{0}\"]", port)
+                            : fmt::format("[\"0.0.0.0:{}\"]", port);
+  };
+  return fmt::format(
+      "\n[public]\n# For ACME challenges, the settings of mail clients and the MTA-STS policy.\nlisten = {}\n"
+      "listen_tls = {}\n\n[acme]\n# The node obtains and renews its certificates: posthorn acme status\n"
+      "directory = {}\nagree_to_terms = true\n",
+      addresses(80), addresses(443), Quoted(answers.acme_directory));
+}
+
 }  // namespace
 
 std::string ComposeConfig(const SetupAnswers& answers) {
@@ -71,7 +85,7 @@ std::string ComposeConfig(const SetupAnswers& answers) {
   Set("\"\"", "certificate", Quoted(answers.certificate), &config);
   Set("\"\"", "key", Quoted(answers.key), &config);
   if (!answers.has_ipv6) LeaveOutIpv6(&config);
-  config += DnsListSection(answers.dns_lists);
+  config += DnsListSection(answers.dns_lists) + AcmeLines(answers);
   if (!answers.smarthost.empty()) config += SmarthostLines(answers);
   return config;
 }
@@ -81,7 +95,7 @@ std::string ConfigLinesOf(const SetupAnswers& answers) {
   if (!answers.hostname.empty()) lines += "hostname = " + Quoted(answers.hostname) + "\n";
   if (answers.volume_bytes != 0)
     lines += "\n[volume]\nsize = " + Quoted(node::FormatBytes(answers.volume_bytes)) + "\n";
-  lines += DnsListSection(answers.dns_lists);
+  lines += DnsListSection(answers.dns_lists) + AcmeLines(answers);
   return answers.smarthost.empty() ? lines : lines + SmarthostLines(answers);
 }
 
@@ -95,6 +109,7 @@ std::optional<SetupAnswers> ReadAnswers(std::string_view text) {
                        .key = config->tls_key};
   answers.has_ipv6 = std::ranges::count(config->smtp_listen, "[::]:25") > 0;
   answers.dns_lists = DnsListChoiceOf(*config);
+  answers.acme_directory = config->acme_directory;
   answers.smarthost = node::SmarthostOf(*config);
   if (!config->next_hops.empty()) {
     answers.smarthost_user = config->next_hops.front().username;

@@ -19,14 +19,15 @@ struct SetupAnswers {
   std::string smarthost;  // As in deliver.routes: "smtp:relay.example.org:587".
   std::string smarthost_user;
   std::string smarthost_password_file;
-  std::string dns_lists;  // A choice of commands_setup_dns_lists.h: "spamhaus,dnswl".
-  bool has_ipv6 = true;   // The machine; without it "[::]" is no address.
+  std::string dns_lists;       // A choice of commands_setup_dns_lists.h: "spamhaus,dnswl".
+  std::string acme_directory;  // The operator has agreed to the terms of this CA.
+  bool has_ipv6 = true;        // The machine; without it "[::]" is no address.
   friend bool operator==(const SetupAnswers&, const SetupAnswers&) = default;
 };
 
 std::string ComposeConfig(const SetupAnswers& answers);
 
-// Only the lines for the host name, the volume size, the DNS lists and the smarthost, where these are set.
+// Only the lines for the host name, the volume size, the DNS lists, the smarthost and ACME, where these are set.
 std::string ConfigLinesOf(const SetupAnswers& answers);
 
 // The answers that a configuration was written with. Nothing when somebody has edited it since, or wrote it himself.

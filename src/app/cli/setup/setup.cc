@@ -18,6 +18,7 @@
 #include "app/cli/node/config.h"
 #include "app/cli/pages.h"
 #include "app/cli/password.h"
+#include "app/cli/setup/acme_setup.h"
 #include "app/cli/setup/certbot.h"
 #include "app/cli/setup/machine.h"
 #include "app/cli/text.h"
@@ -90,6 +91,7 @@ SetupSubcommand::SetupSubcommand(CLI::App* root, Invocation* invocation) : invoc
       "Examples:\n"
       "  posthorn setup alice@example.org\n"
       "  posthorn setup alice@example.org --hostname mx.example.org --volume-size 40GiB --password-stdin < password\n"
+      "  posthorn setup --acme\n"
       "  posthorn setup --certbot\n"
       "After an interruption, run it again to resume. To change an answer, give its option.\n"
       "Exit code 75: the configuration is written; start the node and run this again to create the account.");
@@ -108,6 +110,13 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
   text("--key", &given_.key, "Private key of the certificate, in PEM format", "FILE");
   command->add_flag("--certbot", uses_certbot_, "Get a certificate with certbot, once the host name is in the DNS")
       ->excludes("--certificate", "--key");
+  command->add_flag("--acme", uses_acme_, "Let the node obtain and renew certificates itself, on ports 80 and 443")
+      ->excludes("--certbot");
+  command->add_flag("--agree-to-terms", agrees_to_terms_, "Accept the terms of service of the ACME CA")
+      ->needs("--acme");
+  command->add_option("--acme-directory", given_.acme_directory, "Directory of the ACME CA (default: Let's Encrypt)")
+      ->type_name("URL")
+      ->needs("--acme");
   text("--smarthost", &given_.smarthost, "Relay host (smarthost) for all outgoing mail", "HOST[:PORT]");
   text("--smarthost-user", &given_.smarthost_user, "User name at the relay host", "NAME");
   text("--smarthost-password-file", &given_.smarthost_password_file,
@@ -121,11 +130,12 @@ void SetupSubcommand::AddOptions(CLI::App* command) {
 }
 
 int SetupSubcommand::Run() {
-  if (account_.empty() && !uses_certbot_) {
+  if (account_.empty() && !uses_certbot_ && !uses_acme_) {
     invocation_->Warn("posthorn: ADDRESS is required: `posthorn setup you@your-domain`\n");
     return kExitUsage;
   }
   auto done = uses_certbot_ ? GetCertificate() : Result<>();
+  if (uses_acme_) done = ChooseAcme();
   if (done) done = SetUp();
   return done ? kExitOk : invocation_->Fail(done.error());
 }
@@ -160,12 +170,25 @@ Result<> SetupSubcommand::SetUp() {
                                           path));
 }
 
-Result<> SetupSubcommand::GetCertificate() {
+Result<node::NodeConfig> SetupSubcommand::ReadEarlierSetup() {
   const std::string path = invocation_->ConfigPath();
   RETURN_IF_ERROR(CheckMayWrite(path));
-  const auto config = IsThere(path) ? node::LoadConfig(path) : node::NodeConfig();
+  auto config = IsThere(path) ? node::LoadConfig(path) : node::NodeConfig();
+  if (config && account_.empty()) account_ = config->postmaster;
+  return config;
+}
+
+Result<> SetupSubcommand::ChooseAcme() {
+  ASSIGN_OR_RETURN(const node::NodeConfig config, ReadEarlierSetup());
+  if (account_.empty()) return Error(Errc::kInvalid, "name the first account: `posthorn setup you@your-domain --acme`");
+  std::string& directory = given_.acme_directory;
+  if (directory.empty()) directory = config.acme_directory.empty() ? kLetsEncryptDirectory : config.acme_directory;
+  return PrepareAcme(Questions(invocation_->terminal(), MayAsk()), directory, agrees_to_terms_, config);
+}
+
+Result<> SetupSubcommand::GetCertificate() {
+  const auto config = ReadEarlierSetup();
   RETURN_IF_ERROR(config);
-  if (account_.empty()) account_ = config->postmaster;
   if (config->domains.empty() || account_.empty()) {
     return Error(
         Errc::kInvalid,
@@ -207,7 +230,7 @@ Result<std::string> SetupSubcommand::Compose(const Before& before) const {
   SetupAnswers answers = before.answers.value_or(SetupAnswers());
   answers.account = account_;
   // What was answered once is not asked again; an option changes it.
-  const Questions questions(invocation_->terminal(), !before.answers && !password_stdin_ && !invocation_->is_json());
+  const Questions questions(invocation_->terminal(), !before.answers && MayAsk());
   ASSIGN_OR_RETURN(answers, AskForAnswers(questions, given_, std::move(answers)));
   return ComposeConfig(answers);
 }
@@ -216,7 +239,7 @@ Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
   const std::string path = invocation_->ConfigPath();
   const bool has_other_options = !given_.hostname.empty() || !given_.volume_size.empty() || !given_.smarthost.empty() ||
                                  !given_.smarthost_user.empty() || !given_.smarthost_password_file.empty() ||
-                                 !given_.dns_lists.empty();
+                                 !given_.dns_lists.empty() || uses_acme_;
   if (has_other_options) {
     ASSIGN_OR_RETURN(const std::string lines, LinesToAdd(own));
     return Error(Errc::kExists,
@@ -226,7 +249,9 @@ Result<std::string> SetupSubcommand::FillIn(const std::string& own) const {
   }
   Say(path + " is left unchanged, because it differs from what this command would write.");
   const bool is_given = !given_.certificate.empty();
-  if (!is_given && !HasHookedCertificate()) return own;
+  ASSIGN_OR_RETURN(const node::NodeConfig config, node::ParseConfig(own, path));
+  // A file that certbot has left would take the place of the certificates from ACME.
+  if (!is_given && (!HasHookedCertificate() || !config.acme_directory.empty())) return own;
   const auto filled =
       FillInCertificate(own, is_given ? given_.certificate : kHookedCertificate, is_given ? given_.key : kHookedKey);
   if (filled) Say("Only its empty tls.certificate and tls.key are filled in.");
@@ -384,10 +409,21 @@ void SetupSubcommand::TellWarnings() const {
 }
 
 void SetupSubcommand::TellOfCertificate(const node::NodeConfig& config) const {
-  if (!config.tls_certificate.empty()) return;
+  const bool has_file = !config.tls_certificate.empty();
+  if (has_file && config.acme_directory.empty()) return;
   invocation_->out() << '\n';
-  Say("There is no certificate yet, so mail clients will warn. Once the DNS has " + config.HostName() +
-      ", `posthorn setup --certbot` gets one and installs the hook for its renewals.");
+  if (config.acme_directory.empty()) {
+    return Say("There is no certificate yet, so mail clients will warn. Once the DNS has " + config.HostName() +
+               ", `posthorn setup --acme` lets the node obtain and renew one. If a web server has port 80, use "
+               "`posthorn setup --certbot`.");
+  }
+  Say("The node obtains its certificates once the DNS has " + config.HostName() +
+      " and port 80 is open. `posthorn acme status` shows them.");
+  if (has_file) {
+    Say(config.tls_certificate +
+        " stays in use, but certbot cannot renew it on port 80. When the new certificate is "
+        "there, and in your TLSA records if you have any, switch with `posthorn setup --acme --certificate none`.");
+  }
 }
 
 void SetupSubcommand::Say(const std::string& text) const {

@@ -32,6 +32,11 @@ class SetupSubcommand {
   base::Result<> SetUp();
   // For a node that has been set up: afterwards the options name its certificate, and the account is known.
   base::Result<> GetCertificate();
+  // Afterwards the options name the CA, and the account is known.
+  base::Result<> ChooseAcme();
+  // The configuration that is there, or the default one. Takes the account from it, if none was given.
+  base::Result<node::NodeConfig> ReadEarlierSetup();
+  bool MayAsk() const { return !password_stdin_ && !invocation_->is_json(); }
 
   // Errors: kExists (it is for something else), and what keeps it from being read.
   base::Result<Before> LookAtConfig() const;
@@ -63,6 +68,8 @@ class SetupSubcommand {
   SetupOptions given_;
   bool password_stdin_ = false;
   bool uses_certbot_ = false;
+  bool uses_acme_ = false;
+  bool agrees_to_terms_ = false;
   bool starts_not_ = false;
   bool forces_ = false;
 };

@@ -1,0 +1,170 @@
+#include "acme/messages.h"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+
+#include "base/printable.h"
+#include "mail/address.h"
+#include "mail/date.h"
+
+namespace acme {
+namespace {
+
+using JsonValue = boost::json::value;
+
+constexpr std::size_t kDetailBytesMax = 500;
+constexpr std::size_t kTokenBytesMax = 200;
+constexpr std::chrono::seconds kRetryAfterMax = std::chrono::days(7);
+
+// Null if it is not JSON.
+JsonValue ParseJson(std::string_view body) {
+  boost::json::error_code not_json;
+  return boost::json::parse(body, not_json);
+}
+
+const JsonValue& MemberOf(const JsonValue& object, std::string_view name) {
+  static const JsonValue kNone;
+  const JsonValue* const member = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  return member == nullptr ? kNone : *member;
+}
+
+std::string StringOf(const JsonValue& value) {
+  return value.is_string() ? std::string(value.get_string()) : "";
+}
+
+std::string StringIn(const JsonValue& object, std::string_view name) {
+  return StringOf(MemberOf(object, name));
+}
+
+std::string PrintableIn(const JsonValue& object, std::string_view name) {
+  return base::ReplaceUnprintable(StringIn(object, name).substr(0, kDetailBytesMax), " ");
+}
+
+// What `read` makes of each element of an array.
+template <class Read>
+auto ListIn(const JsonValue& object, std::string_view name, Read read) {
+  std::vector<decltype(read(object))> list;
+  if (const boost::json::array* const array = MemberOf(object, name).if_array()) {
+    for (const JsonValue& element : *array) list.push_back(read(element));
+  }
+  return list;
+}
+
+std::string IdentifierOf(const JsonValue& object) {
+  return PrintableIn(MemberOf(object, "identifier"), "value");
+}
+
+Problem ProblemOf(const JsonValue& object) {
+  const std::string type = PrintableIn(object, "type");
+  return {.type = type.substr(type.rfind(':') + 1),
+          .detail = PrintableIn(object, "detail"),
+          .names = ListIn(object, "subproblems", IdentifierOf)};
+}
+
+Authorization::Offer OfferOf(const JsonValue& object) {
+  constexpr std::string_view kAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  std::string token = StringIn(object, "token");
+  if (token.size() > kTokenBytesMax || token.find_first_not_of(kAlphabet) != std::string::npos) token.clear();
+  return {.type = StringIn(object, "type"),
+          .url = StringIn(object, "url"),
+          .token = std::move(token),
+          .status = PrintableIn(object, "status"),
+          .error = ProblemOf(MemberOf(object, "error"))};
+}
+
+base::Error NotAcme(std::string_view what) {
+  return {base::Errc::kInvalid, fmt::format("the response is not an ACME {}", what)};
+}
+
+template <class Number>
+bool ReadNumber(std::string_view digits, Number* number) {
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), *number);
+  return error == std::errc() && end == digits.data() + digits.size();
+}
+
+}  // namespace
+
+base::Result<Url> ParseUrl(std::string_view text) {
+  constexpr std::string_view kScheme = "https://";
+  base::Error invalid(base::Errc::kInvalid,
+                      fmt::format("\"{}\" is not an https URL with a host name",
+                                  base::ReplaceUnprintable(text.substr(0, kDetailBytesMax), " ")));
+  const auto is_odd = [](unsigned char c) { return c <= ' ' || c > '~'; };
+  if (!text.starts_with(kScheme) || std::ranges::any_of(text, is_odd)) return invalid;
+  text.remove_prefix(kScheme.size());
+  const std::string_view authority = text.substr(0, text.find('/'));
+  const std::string_view host = authority.substr(0, authority.find(':'));
+  Url url;
+  if (authority.size() < text.size()) url.target = text.substr(authority.size());
+  if (host.size() < authority.size() && !ReadNumber(authority.substr(host.size() + 1), &url.port)) return invalid;
+  const bool is_address = host.starts_with('[') || host.find_first_not_of("0123456789.") == std::string_view::npos;
+  if (is_address || url.port == 0 || !mail::CanonicalDomain(host)) return invalid;
+  url.host = host;
+  return url;
+}
+
+std::string Problem::ToString() const {
+  const std::string text = detail.empty() ? "no reason was given" : detail;
+  return type.empty() ? text : fmt::format("{} ({})", text, type);
+}
+
+Problem ParseProblem(std::string_view body) {
+  return ProblemOf(ParseJson(body));
+}
+
+base::Result<Directory> ParseDirectory(std::string_view body) {
+  const JsonValue object = ParseJson(body);
+  Directory directory{.new_nonce = StringIn(object, "newNonce"),
+                      .new_account = StringIn(object, "newAccount"),
+                      .new_order = StringIn(object, "newOrder")};
+  if (directory.new_nonce.empty() || directory.new_account.empty() || directory.new_order.empty()) {
+    return NotAcme("directory; check acme.directory");
+  }
+  return directory;
+}
+
+base::Result<Order> ParseOrder(std::string_view body) {
+  const JsonValue object = ParseJson(body);
+  Order order{.status = PrintableIn(object, "status"),
+              .authorizations = ListIn(object, "authorizations", StringOf),
+              .finalize = StringIn(object, "finalize"),
+              .certificate = StringIn(object, "certificate"),
+              .error = ProblemOf(MemberOf(object, "error"))};
+  if (order.status.empty()) return NotAcme("order");
+  return order;
+}
+
+base::Result<Authorization> ParseAuthorization(std::string_view body) {
+  const JsonValue object = ParseJson(body);
+  Authorization authorization{.status = PrintableIn(object, "status"),
+                              .name = IdentifierOf(object),
+                              .is_wildcard = MemberOf(object, "wildcard") == JsonValue(true),
+                              .challenges = ListIn(object, "challenges", OfferOf)};
+  // RFC 8555 §7.1.4 forbids the prefix here, but some servers send it.
+  if (authorization.name.starts_with("*.")) {
+    authorization.name.erase(0, 2);
+    authorization.is_wildcard = true;
+  }
+  if (authorization.status.empty() || authorization.name.empty()) return NotAcme("authorization");
+  return authorization;
+}
+
+std::vector<std::string> ParseContacts(std::string_view body) {
+  return ListIn(ParseJson(body), "contact", StringOf);
+}
+
+std::optional<base::WallTime> ParseRetryAfter(std::string_view field, base::WallTime now) {
+  if (std::uint32_t seconds = 0; ReadNumber(field, &seconds)) {
+    return now + std::min(std::chrono::seconds(seconds), kRetryAfterMax);
+  }
+  const std::optional<mail::HeaderDate> date = mail::ParseDate(field);
+  if (!date) return std::nullopt;
+  return std::clamp<base::WallTime>(date->time, now, now + kRetryAfterMax);
+}
+
+}  // namespace acme

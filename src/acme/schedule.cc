@@ -1,0 +1,77 @@
+#include "acme/schedule.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace acme {
+namespace {
+
+constexpr std::chrono::days kShortLifetime{10};
+constexpr std::chrono::seconds kFirstBackOff = std::chrono::minutes(5);
+constexpr std::chrono::seconds kLongestBackOff = std::chrono::days(1);
+constexpr std::uint32_t kDoublingsMax = 10;
+
+std::chrono::seconds LifetimeOf(const net::CertificateFacts& facts) {
+  return std::chrono::floor<std::chrono::seconds>(facts.not_after - facts.not_before);
+}
+
+// Whether at most one part in `parts` of its lifetime is left.
+bool IsInLastPart(const net::CertificateFacts& facts, int parts, base::WallTime now) {
+  return facts.not_after - now <= LifetimeOf(facts) / parts;
+}
+
+}  // namespace
+
+std::vector<Wanted> WantedCertificates(std::vector<std::string> required, const std::vector<std::string>& optional) {
+  const std::set<std::string> all(required.begin(), required.end());
+  required.clear();
+  for (const std::string& name : all) {
+    // Let's Encrypt refuses a name beside a wildcard that covers it.
+    const auto is_wider = [&name](const std::string& other) { return other != name && net::CoversName(other, name); };
+    if (name.contains('.') && std::ranges::none_of(all, is_wider)) required.push_back(name);
+  }
+  std::vector<Wanted> wanted;
+  if (!required.empty()) wanted.push_back({.id = kMainCertificate, .names = required});
+  std::set<std::string> seen;
+  for (const std::string& name : optional) {
+    if (seen.size() == kOptionalNamesMax) break;
+    if (!name.contains('.') || net::CoversName(required, name) || !seen.insert(name).second) continue;
+    wanted.push_back({.id = name, .names = {name}});
+  }
+  return wanted;
+}
+
+base::WallTime RenewalTime(const net::CertificateFacts& facts) {
+  const std::chrono::seconds lifetime = LifetimeOf(facts);
+  return facts.not_after - lifetime / (lifetime < kShortLifetime ? 2 : 3);
+}
+
+bool IsDue(const Certificate& certificate, const Demand& demand, base::WallTime now) {
+  const auto is_covered = [&certificate](const std::string& name) { return certificate.facts.IsValidFor(name); };
+  return certificate.issued_by != demand.directory || certificate.key != demand.key ||
+         now >= RenewalTime(certificate.facts) || !std::ranges::all_of(demand.names, is_covered);
+}
+
+std::chrono::seconds BackOff(const Certificate& certificate) {
+  const std::uint32_t doublings = std::clamp(certificate.attempts, 1u, kDoublingsMax) - 1;
+  const std::chrono::seconds pause = std::min(kFirstBackOff * (1 << doublings), kLongestBackOff);
+  if (certificate.chain.empty()) return pause;
+  return std::clamp(LifetimeOf(certificate.facts) / 24, std::chrono::seconds(1), pause);
+}
+
+std::vector<std::string> NamesToSettleFor(const Certificate& certificate, Demand demand,
+                                          const std::vector<std::string>& failed, base::WallTime now) {
+  const auto is_served = [&certificate](const std::string& name) { return certificate.facts.IsValidFor(name); };
+  if (std::ranges::any_of(failed, is_served) && !IsInLastPart(certificate.facts, 12, now)) return {};
+  std::erase_if(demand.names, [&failed](const std::string& name) { return std::ranges::count(failed, name) > 0; });
+  if (failed.empty() || !IsDue(certificate, demand, now)) return {};
+  return std::move(demand.names);
+}
+
+bool IsFailing(const std::string& id, const Certificate& certificate, base::WallTime now) {
+  if (certificate.chain.empty()) return id == kMainCertificate && !certificate.error.empty();
+  return !certificate.error.empty() || IsInLastPart(certificate.facts, 6, now);
+}
+
+}  // namespace acme

@@ -1,0 +1,224 @@
+#include "node/tls/acme_service.h"
+
+#include <functional>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "acme/dns_command.h"
+#include "async/deadline.h"
+#include "base/log.h"
+#include "cluster/map/node_settings.h"
+#include "net/http/https.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenAcmeUpdates{500};
+// Each node has read a challenge by then, unless it is behind. A validation that fails over that is tried again.
+constexpr auto kChallengeSpreadTime = 4 * kBetweenAcmeUpdates;
+constexpr std::chrono::seconds kBetweenAcmeSteps{1};
+constexpr std::chrono::seconds kAfterAcmeTrouble{5};
+constexpr std::chrono::seconds kCaAnswersWithin{60};
+
+class SiteValueStorage final : public acme::Storage {
+ public:
+  explicit SiteValueStorage(store::MailStore* store) : store_(store) {}
+
+  async::Task<base::Result<Stamps>> List(std::string prefix) override {
+    ASSIGN_OR_CO_RETURN(const std::vector<store::SiteValue> values, co_await store_->ListSiteValues(std::move(prefix)));
+    Stamps stamps;
+    for (const store::SiteValue& value : values) stamps[value.name] = value.stamp;
+    co_return stamps;
+  }
+  async::Task<base::Result<std::string>> Get(std::string name) override {
+    return store_->GetSiteValue(std::move(name));
+  }
+  async::Task<base::Result<>> Put(std::string name, std::string value) override {
+    return store_->PutSiteValue(std::move(name), std::move(value));
+  }
+  async::Task<base::Result<>> Remove(std::string name) override { return store_->RemoveSiteValue(std::move(name)); }
+
+ private:
+  store::MailStore* const store_;
+};
+
+async::Task<base::Result<bool>> HasAddressInDns(Node::Parts* parts, std::string name) {
+  for (const net::DnsType type : {net::DnsType::kA, net::DnsType::kAaaa}) {
+    ASSIGN_OR_CO_RETURN(const net::DnsAnswer answer, co_await parts->outgoing->resolver()->LookUp(name, type));
+    if (!answer.records.empty()) co_return true;
+  }
+  co_return false;
+}
+
+// Logs a trouble when it begins. A failover or a busy index passes by itself.
+template <class T>
+void NoteAcmeTrouble(std::string* trouble, const base::Result<T>& result) {
+  const std::string now = result || cluster::member::MayPass(result.error()) ? "" : result.error().message();
+  if (std::exchange(*trouble, now) == now || now.empty()) return;
+  base::LogError("acme_stalled",
+                 {{"why", now}, {"do", "fix that; certificates are not renewed or installed until then"}});
+}
+
+std::string FailureText(const acme::Certificate& certificate, const std::string& id, std::string_view challenge) {
+  const std::string advice = acme::AdviceFor(challenge);
+  if (certificate.chain.empty()) return fmt::format("there is no certificate yet: {}; {}", certificate.error, advice);
+  const std::string title = id == acme::kMainCertificate ? "the main certificate" : "the certificate for " + id;
+  if (certificate.error.empty()) {
+    return fmt::format("{} expires on {}, and nobody renews it: see `posthorn acme status`", title,
+                       certificate.facts.last_day);
+  }
+  return fmt::format("{} expires on {}, and its last order failed: {}; {}", title, certificate.facts.last_day,
+                     certificate.error, advice);
+}
+
+}  // namespace
+
+base::Result<std::unique_ptr<AcmeService>> AcmeService::Make(Node::Parts* parts) {
+  ASSIGN_OR_RETURN(AcmeAccess first, ReadAcmeAccess(parts->config));
+  std::unique_ptr<AcmeService> service(new AcmeService(parts, std::move(first)));
+  AcmeService* const self = service.get();
+  parts->reloader.Add("acme", [self](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
+    ASSIGN_OR_RETURN(AcmeAccess access, ReadAcmeAccess(effective));
+    return [self, effective, access] {
+      self->config_ = effective;
+      self->access_ = access;
+      self->installer_.NoteReload();
+      self->Wake();
+    };
+  });
+  parts->metrics.AddCallback("posthorn_acme_renewal_failing",
+                             "ACME certificates that cannot be obtained, renewed or installed.",
+                             [self] { return static_cast<double>(self->Warnings().size()); });
+  service->installer_.AddTo(&parts->public_routes);
+  return service;
+}
+
+AcmeService::AcmeService(Node::Parts* parts, AcmeAccess access)
+    : parts_(parts),
+      config_(parts->config),
+      access_(std::move(access)),
+      storage_(std::make_unique<SiteValueStorage>(parts->store.get())),
+      state_(parts->executor(), storage_.get()),
+      installer_(parts->executor(), &state_, parts->tls.get(), &parts->file_worker),
+      renewer_(RenewerWorld()),
+      wake_(parts->executor()),
+      tasks_(parts->executor(), "acme") {}
+
+acme::Renewer::World AcmeService::RenewerWorld() {
+  const auto counter = [this](const char* labels) {
+    return &parts_->metrics.AddCounter("posthorn_acme_orders", "Attempts of this node to get a certificate.", labels);
+  };
+  return {.state = &state_,
+          .responder = this,
+          .clock = parts_->world.clock,
+          .transport = std::bind_front(&AcmeService::Send, this),
+          .sleep = async::Sleep,
+          .has_address = std::bind_front(HasAddressInDns, parts_),
+          .issued = counter("outcome=\"issued\""),
+          .failed = counter("outcome=\"failed\"")};
+}
+
+void AcmeService::Start() {
+  tasks_.Spawn(Follow());
+  tasks_.Spawn(Renew());
+}
+
+// A node that waits to join a cluster must stay empty.
+async::Task<bool> AcmeService::IsInCharge() const {
+  if (parts_->replicas != nullptr) co_return parts_->replicas->serves();
+  const bool awaits_join = co_await parts_->join_gate->IsClosed();
+  co_return !awaits_join && parts_->replicas == nullptr;
+}
+
+std::vector<acme::Wanted> AcmeService::WantedNow() const {
+  std::vector<std::string> hosts;
+  if (const cluster::member::Member* const member = parts_->cluster->member()) {
+    const cluster::map::UserMap& map = member->map().map();
+    for (const auto& [id, row] : map.nodes) {
+      const bool is_other = id != member->self() && row.state != cluster::map::Node::State::kRemoved;
+      if (is_other) hosts.push_back(cluster::map::HostNameOf(map, id));
+    }
+  }
+  return WantedCertificatesOf(config_, std::move(hosts));
+}
+
+std::vector<std::string> AcmeService::Warnings() const {
+  std::vector<std::string> warnings;
+  if (!is_on()) return warnings;
+  for (const auto& [id, certificate] : state_.certificates()) {
+    if (!acme::IsFailing(id, certificate, parts_->world.clock->WallNow())) continue;
+    warnings.push_back(FailureText(certificate, id, config_.acme_challenge));
+  }
+  const std::string& trouble = follow_trouble_.empty() ? renew_trouble_ : follow_trouble_;
+  if (!trouble.empty()) warnings.push_back("certificates are not renewed or installed: " + trouble);
+  return warnings;
+}
+
+async::Task<void> AcmeService::Follow() {
+  for (;;) {
+    while (!is_on()) co_await wake_.Wait();
+    const base::Result<> updated = co_await Update();
+    NoteAcmeTrouble(&follow_trouble_, updated);
+    co_await wake_.WaitFor(follow_trouble_.empty() ? kBetweenAcmeUpdates : kAfterAcmeTrouble);
+  }
+}
+
+async::Task<void> AcmeService::Renew() {
+  for (;;) {
+    while (!is_on()) co_await wake_.Wait();
+    base::Result<bool> has_worked = false;
+    if (co_await IsInCharge() && is_on()) {
+      acme::Plan plan{
+          .account = access_.account, .challenge_type = config_.acme_challenge, .certificates = WantedNow()};
+      has_worked = co_await renewer_.Step(std::move(plan));
+    } else {
+      renewer_.ForgetForced();
+    }
+    NoteAcmeTrouble(&renew_trouble_, has_worked);
+    if (!has_worked) renewer_.ForgetForced();
+    if (!has_worked.value_or(false)) co_await wake_.WaitFor(has_worked ? kBetweenAcmeSteps : kAfterAcmeTrouble);
+  }
+}
+
+// The operator has named the CA, so it may be on this machine.
+async::Task<base::Result<net::http::Response>> AcmeService::Send(acme::Url url, net::http::Request request) {
+  const bool is_in_charge = co_await IsInCharge();
+  if (!is_in_charge || !is_on())
+    co_return base::Error(base::Errc::kBusy, "this node has stopped ordering certificates");
+  const net::http::HttpsTransport transport{
+      .resolver = parts_->outgoing->resolver(), .connect = parts_->outgoing->Connector(), .refuses_loopback = false};
+  net::http::HttpsOptions options{
+      .port = url.port, .client = {.timeout = kCaAnswersWithin}, .authorities = access_.authorities};
+  co_return co_await net::http::SendHttps(&transport, std::move(url.host), std::move(request), std::move(options));
+}
+
+async::Task<base::Result<>> AcmeService::Publish(acme::Challenge challenge) {
+  if (challenge.type == acme::kDns01) co_return co_await ChangeRecord("present", std::move(challenge));
+  CO_RETURN_IF_ERROR(co_await state_.SetChallenge(std::move(challenge)));
+  // The challenge is answered even if this fails over the certificate files, which Follow() tells.
+  base::Ignore(co_await Update());
+  if (parts_->replicas != nullptr) co_await async::Sleep(kChallengeSpreadTime);
+  co_return base::Result<>();
+}
+
+async::Task<void> AcmeService::Withdraw(acme::Challenge challenge) {
+  if (challenge.type != acme::kDns01) {
+    base::Ignore(co_await state_.SetChallenge(std::nullopt));  // Else the renewer's next step removes it.
+    co_return;
+  }
+  const base::Result<> removed = co_await ChangeRecord("cleanup", challenge);
+  if (removed) co_return;
+  base::LogWarning("acme_cleanup_failed", {{"name", "_acme-challenge." + challenge.name},
+                                           {"why", removed.error().message()},
+                                           {"do", "remove the TXT record by hand, and fix acme.dns_command"}});
+}
+
+async::Task<base::Result<>> AcmeService::ChangeRecord(std::string action, acme::Challenge challenge) {
+  return acme::RunDnsCommand(&parts_->file_worker, {config_.acme_dns_command, config_.acme_dns_command_timeout},
+                             std::move(action), std::move(challenge));
+}
+
+}  // namespace node
