@@ -4,9 +4,9 @@
 #include <chrono>
 
 #include <boost/json/array.hpp>
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "base/utc_time.h"
 #include "mail/charset.h"
 #include "mail/header.h"
 #include "mail/system_flags.h"
@@ -84,11 +84,7 @@ json::string JsonText(std::string_view bytes) {
 }
 
 json::string JsonTime(base::WallTime time) {
-  // What a damaged entry says may be no time that a calendar knows.
-  constexpr auto kFirst = base::WallTime(std::chrono::sys_days(std::chrono::year(1) / 1 / 1));
-  constexpr auto kLast = base::WallTime(std::chrono::sys_days(std::chrono::year(9999) / 12 / 31));
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(std::clamp(time, kFirst, kLast));
-  return json::string(fmt::format("{:%FT%TZ}", seconds));
+  return json::string(base::FormatUtc(std::chrono::floor<std::chrono::seconds>(time)));
 }
 
 json::object DescribeMailboxMail(const store::SalvagedMessage& message, bool place_is_certain) {

@@ -2,8 +2,7 @@
 
 #include <chrono>
 
-#include <fmt/chrono.h>
-
+#include "base/utc_time.h"
 #include "mail/charset.h"
 
 namespace admin {
@@ -19,7 +18,7 @@ boost::json::array JsonTexts(const std::vector<std::string>& texts) {
 }
 
 boost::json::string JsonTime(base::WallTime time) {
-  return boost::json::string(fmt::format("{:%FT%TZ}", std::chrono::floor<std::chrono::seconds>(time)));
+  return boost::json::string(base::FormatUtc(std::chrono::floor<std::chrono::seconds>(time)));
 }
 
 std::uint64_t CountIn(const boost::json::object& object, std::string_view name) {

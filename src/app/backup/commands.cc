@@ -1,13 +1,13 @@
 #include "app/backup/commands.h"
 
 #include <cerrno>
+#include <ctime>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include <boost/json/array.hpp>
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -19,6 +19,7 @@
 #include "app/privileges.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
+#include "base/utc_time.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
@@ -37,9 +38,21 @@ using base::Result;
 
 namespace {
 
-// In the order of time, and the same wherever it is read.
+constexpr const char* kRunNameFormat = "%Y-%m-%dT%H%M%SZ";
+
 std::string NameOfRun(base::WallTime now) {
-  return fmt::format("{:%Y-%m-%dT%H%M%SZ}", std::chrono::floor<std::chrono::seconds>(now));
+  return base::FormatUtc(std::chrono::floor<std::chrono::seconds>(now), kRunNameFormat);
+}
+
+// A restore takes the run whose name sorts last, and --keep removes those that sort first. An older run can have a
+// later name: the clock was set back, or release 15f171fa named it in local time.
+std::string NameOfNextRun(base::WallTime now, const std::vector<std::string>& runs) {
+  for (const std::string& name : runs) {
+    std::tm parts{};
+    if (name < NameOfRun(now) || ::strptime(name.c_str(), kRunNameFormat, &parts) == nullptr) continue;
+    now = base::WallTime(std::chrono::seconds(::timegm(&parts) + 1));
+  }
+  return NameOfRun(now);
 }
 
 // What root has brought back belongs to the node's user: systemd starts the node as that one, not as root.
@@ -167,7 +180,7 @@ int BackupSubcommands::Backup() {
 
   const QuietLog quiet;
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
-  salvage::BackupOptions options{.name = NameOfRun(clock_.WallNow()), .now = clock_.WallNow()};
+  salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
   options.files = FilesToCopy(invocation_->ConfigPath(), *config);
   options.keep = keep_;

@@ -7,8 +7,9 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <fmt/chrono.h>
 #include <fmt/format.h>
+
+#include "base/utc_time.h"
 
 namespace deliver::tls_policy {
 namespace {
@@ -49,7 +50,7 @@ json::object ToJson(const AppliedPolicy& policy, const std::string& domain) {
 }
 
 std::string TimeText(std::int64_t seconds) {
-  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", std::chrono::sys_seconds(std::chrono::seconds(seconds)));
+  return base::FormatUtc(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
 std::int64_t SecondsOf(base::WallTime time) {

@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include "async/deadline.h"
 #include "base/log.h"
+#include "base/utc_time.h"
 #include "mail/ascii.h"
 #include "net/http/reader.h"
 #include "net/http/target.h"
@@ -171,7 +171,7 @@ async::Task<Server::Transaction::Next> Server::Transaction::Respond(Response res
 Head Server::Transaction::HeadOf(const Response& response, bool has_content) {
   Head head{.status = response.status, .reason = response.reason};
   const auto now = std::chrono::floor<std::chrono::seconds>(server_->clock_->WallNow());
-  head.headers.Add("Date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", fmt::gmtime(now.time_since_epoch().count())));
+  head.headers.Add("Date", base::FormatUtc(now, "%a, %d %b %Y %H:%M:%S GMT"));
   head.headers.Append(response.headers);
   const OutgoingBody body{response.body, response.body_stream.get()};
   if (request_head_.is_http_1_0 && !body.size_bytes()) {

@@ -11,8 +11,9 @@ import subprocess
 import sys
 import tempfile
 import threading
-
+import time
 import unittest
+import unittest.mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.posthorn_node import POSTHORN, ROOT, Node, free_port, message, wait_until
@@ -123,14 +124,22 @@ class BackupTest(unittest.TestCase):
         for subject in ("one", "two", "three"):
             with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
                 client.sendmail("ann@x.test", [ALICE], message(subject))
-            # Runs are named by the second.
-            wait_until(lambda: not names or self.next_name() != names[-1], "the next second")
             names.append(self.posthorn("backup", self.backups, "--keep", "2")["name"])
         self.assertEqual(self.posthorn("restore", self.backups, "--list")["runs"], names[1:])
         self.lose_the_machine()
         self.posthorn("restore", self.backups, "--run", names[1])
         self.node.start()
         self.assertEqual(set(self.mails()), {"one", "two"})
+
+    def test_backups_are_named_in_utc_and_the_newest_sorts_last(self):
+        self.node.start()
+        before = time.strftime("%Y-%m-%dT%H%M%SZ", time.gmtime())
+        with unittest.mock.patch.dict(os.environ, TZ="XXX+8"):
+            first = self.posthorn("backup", self.backups)["name"]
+        self.assertGreaterEqual(first, before)
+        os.rename(f"{self.backups}/{first}.backup.json", f"{self.backups}/2099-01-01T000000Z.backup.json")
+        self.posthorn("backup", self.backups, "--keep", "1")
+        self.assertEqual(self.posthorn("restore", self.backups, "--list")["runs"], ["2099-01-01T000001Z"])
 
     def test_one_mail_or_one_account_comes_back_into_the_running_node(self):
         self.node.start()
@@ -258,7 +267,6 @@ class BackupTest(unittest.TestCase):
             client.select("Hidden")
             client.store("1", "+FLAGS", "\\Deleted")
             client.expunge()
-        wait_until(lambda: self.next_name() != older, "the next second")
         newer = self.posthorn("backup", self.backups)["name"]
 
         restore = ("restore", self.backups, "--account", ALICE)
@@ -314,10 +322,6 @@ class BackupTest(unittest.TestCase):
         self.assertEqual(os.stat(os.path.join(self.backups, "configuration")).st_mode & 0o77, 0)
         self.node.run("export", "maildir", ALICE, mount_point("maildir"))
         self.node.run("mffs", "rescue", self.backups, mount_point("rescued"))
-
-    @staticmethod
-    def next_name():
-        return subprocess.run(["date", "-u", "+%Y-%m-%dT%H%M%SZ"], capture_output=True, text=True, check=True).stdout.strip()
 
     def test_a_running_node_and_a_wrong_folder_are_told(self):
         self.node.start()
