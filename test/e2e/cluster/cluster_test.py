@@ -19,6 +19,7 @@ import unittest
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.browser import Browser
 from fixtures.cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.monitoring import unknown_names
 from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import long_test
@@ -116,6 +117,8 @@ class ClusterTest(ClusterCase):
         form(nodes)
         wait_until(lambda: not first.ask("status")["has_one_copy"], "two copies", PATIENCE)
         self.send(first, ALICE, "on both")
+        # The alert rules and the dashboard work with the coordinator and with any other node.
+        self.assertEqual([unknown_names(self.page(node, "/metrics")) for node in nodes], [[], []])
         with self.frozen(second):
             self.send(first, ALICE, "on one")
             self.assertIn("no other replica is in sync", first.run("cluster", "status").stdout)

@@ -133,6 +133,7 @@ class DebTest(unittest.TestCase):
         self.assertIn(f"{CONFIG[len(SYSTEM):]} ", inside("dpkg-query", "-W", "-f", "${Conffiles}", "posthorn").stdout)
         self.assertTrue(os.access(SYSTEM + "/usr/share/posthorn/certbot-hook", os.X_OK))
         self.assertTrue(os.path.exists(SYSTEM + "/usr/lib/posthorn/posthorn-raft.so"))
+        self.assertCountEqual(os.listdir(SYSTEM + "/usr/share/posthorn/monitoring"), ["prometheus-alerts.yml", "grafana-dashboard.json"])
         self.assertEqual(inside("newaliases").returncode, 0)
         self.assertEqual(inside(SENDMAIL, "root", stdin="Subject: x\n\n", check=False).returncode, 75)
         self.assertTrue(inside("dpkg-query", "-W", "-f", "${Provides}", "posthorn").stdout.count("mail-transport-agent"))

@@ -1,0 +1,245 @@
+# Prometheus alert rules for Posthorn. /usr/share/doc/posthorn/guide/monitoring.md says how to load them.
+#
+# The scrape job must be called "posthorn". Severity "critical" needs attention at once, and "warning" can wait for
+# working hours. The annotation "guide" names a section in /usr/share/doc/posthorn/guide.
+groups:
+  - name: posthorn-node
+    rules:
+      - alert: PosthornDown
+        expr: up{job="posthorn"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }}.
+          description: Run `systemctl status posthorn` there. If the node is running, check `http.listen` and the firewall.
+          guide: queue.md, "The node does not start"
+
+      - alert: PosthornIsOverloaded
+        expr: posthorn_overload_pressure > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} defers mail because of overload ({{ $labels.of }}).
+          description: Run `posthorn status` to see which resource is short. If this happens regularly, add that resource or more nodes.
+          guide: queue.md, "The server is overloaded"
+
+      # The median is used because the time includes the filter's DNS lookups, of which a few are always slow.
+      - alert: PosthornCommitsAreSlow
+        expr: histogram_quantile(0.5, rate(posthorn_smtp_commit_seconds_bucket[10m])) > 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Most messages at {{ $labels.instance }} wait more than a second for their 250 reply.
+          description: >-
+            If the dashboard shows a long time to store, look for competing I/O, a failing disk or a dead RAID battery.
+            Otherwise check the DNS resolvers and the external filters.
+          guide: queue.md, "The server is overloaded"
+
+      - alert: PosthornCertificateExpires
+        expr: posthorn_tls_certificate_expiry_time_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: A TLS certificate of {{ $labels.instance }} expires within 14 days.
+          description: Renew the certificate and run `posthorn reload`.
+          guide: install.md, "Get a TLS certificate"
+
+  - name: posthorn-storage
+    rules:
+      - alert: PosthornVolumeFillsUp
+        expr: posthorn_volume_bytes{kind="live"} / ignoring (kind) posthorn_volume_bytes{kind="capacity"} > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The volume of {{ $labels.instance }} is {{ $value | humanizePercentage }} full.
+          description: Grow it with `posthorn mffs grow SIZE` before the node starts to defer mail at 88 %.
+          guide: backup.md, "Grow the volume"
+
+      - alert: PosthornVolumeIsFull
+        expr: posthorn_volume_refuses{mail="suspect"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} defers mail because its volume is nearly full.
+          description: Grow the volume with `posthorn mffs grow SIZE`. Spam and bulk mail are deferred from 88 %, and all mail from 93 %.
+          guide: backup.md, "Grow the volume"
+
+      - alert: PosthornIndexFails
+        expr: posthorn_index_failed == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Mailboxes at {{ $labels.instance }} are unavailable because the index cannot be written.
+          description: Free some space in /var/lib/posthorn. Restart the node if the mailboxes are not back within ten seconds.
+          guide: backup.md, "Grow the volume"
+
+      - alert: PosthornDiskFails
+        expr: >-
+          posthorn_volume_read_only == 1
+          or posthorn_volume_corrupt_blocks_total > 0
+          or posthorn_scrub_bad_sectors_total > 0
+          or posthorn_log_damaged_entries > 0
+          or posthorn_log_mails_mended_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} has refused writes or returned corrupt data.
+          description: Run `posthorn status` and `posthorn mffs scrub --status` to see what is affected, and replace the disk.
+          guide: backup.md, "Recover from a disk failure"
+
+      # The wait is longer than the range, so that one short burst, such as during a failover, does not fire the alert.
+      - alert: PosthornCannotStoreMail
+        expr: increase(posthorn_store_refusals_total{reason="failed"}[15m]) > 0
+        for: 20m
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} keeps failing to store mail that arrives over {{ $labels.protocol }}.
+          description: The clients get a temporary error. Find the cause with `journalctl -u posthorn -p warning`.
+          guide: monitoring.md, "Read the log"
+
+      # This allows a week more than the default of volume.scrub_days. Adjust it if you change that key.
+      - alert: PosthornScrubIsOld
+        expr: time() - (posthorn_scrub_last_pass_time_seconds != 0) > 21 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} has not completed a scrub for three weeks.
+          description: Corruption would be detected late. Run `posthorn mffs scrub`, and look for frequent restarts or a busy disk.
+          guide: backup.md, "Recover from a disk failure"
+
+      # This assumes a nightly backup.
+      - alert: PosthornBackupIsOld
+        expr: time() - (posthorn_backup_last_success_time_seconds != 0) > 26 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: The last complete backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
+          description: >-
+            Run `posthorn backup DIRECTORY` by hand to see why it fails. If you have moved the backups to another node of
+            the cluster, delete /var/lib/posthorn/last-backup on this one and restart it.
+          guide: backup.md, "Back up"
+
+      # A backup of one node is enough for a cluster of up to three. If you have more nodes, or several independent
+      # servers, delete the line with "unless".
+      - alert: PosthornBackupIsMissing
+        expr: >-
+          posthorn_backup_last_success_time_seconds == 0
+          unless on (job) posthorn_backup_last_success_time_seconds != 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} has never been backed up.
+          description: Run `posthorn backup DIRECTORY`, and schedule it nightly.
+          guide: backup.md, "Back up"
+
+  - name: posthorn-delivery
+    rules:
+      - alert: PosthornMailIsStuck
+        expr: posthorn_queue_oldest_mail_age_seconds{state="waiting"} > 4 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: A message has been in the queue of {{ $labels.instance }} for {{ $value | humanizeDuration }}.
+          description: Run `posthorn queue list --by destination` to see the last reply of each destination.
+          guide: queue.md, "See why mail is waiting"
+
+      - alert: PosthornMailBounces
+        expr: >-
+          sum without (action) (increase(posthorn_notices_total{action="failed"}[1h])) > 10
+          and sum without (action) (increase(posthorn_notices_total{action="failed"}[1h]))
+          > 0.2 * sum without (to, outcome) (increase(posthorn_deliveries_total{outcome="delivered"}[1h]))
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} has bounced more than one recipient for every five deliveries from its queue in the last hour.
+          description: Search the log for `status=rejected` and `status=expired`, and run `posthorn dns --check`.
+          guide: queue.md, "Outgoing mail is stuck or lands in spam"
+
+      - alert: PosthornDnsFails
+        expr: >-
+          rate(posthorn_dns_questions_total{result="failed"}[10m])
+          > ignoring (result) rate(posthorn_dns_questions_total{result="answered"}[10m])
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Most DNS queries of {{ $labels.instance }} fail.
+          description: No mail goes out without the DNS. Check the resolvers in /etc/resolv.conf or `dns.servers`.
+          guide: queue.md, "Outgoing mail is stuck or lands in spam"
+
+      - alert: PosthornTlsPoliciesFail
+        expr: >-
+          increase(posthorn_next_hop_tls_policies_total{result="failed"}[1h]) > 10
+          and ignoring (result) increase(posthorn_next_hop_tls_policies_total{result="failed"}[1h])
+          > ignoring (result) increase(posthorn_next_hop_tls_policies_total{result="verified"}[1h])
+        labels: {severity: warning}
+        annotations:
+          summary: Most outgoing connections of {{ $labels.instance }} that have a TLS policy ({{ $labels.policy }}) fail its check.
+          description: Run `posthorn queue list --by destination`. If many domains are affected, suspect your DNS or your network.
+          guide: sending.md, "Verify TLS on outgoing mail"
+
+  - name: posthorn-abuse
+    rules:
+      - alert: PosthornAccountIsCompromised
+        expr: increase(posthorn_filter_stopped_accounts_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} has quarantined the outgoing mail of an account that seems to send spam.
+          description: Search the log for `account_stopped`, change that account's password, and review its mail in the queue.
+          guide: spam.md, "Handle a compromised account"
+
+      - alert: PosthornLoginsFail
+        expr: sum without (protocol, result) (increase(posthorn_logins_total{result="wrong"}[1h])) > 1000
+        labels: {severity: warning}
+        annotations:
+          summary: More than 1,000 logins have failed at {{ $labels.instance }} in the last hour.
+          description: Someone is probably guessing passwords. Search the log for `login_failed`, and enable the fail2ban jail.
+          guide: accounts.md, "Stop brute force attacks"
+
+      - alert: PosthornDnsblFails
+        expr: posthorn_filter_dns_lists{state!~"working|untested"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} ignores a DNSBL that fails its health check ({{ $labels.state }}).
+          description: Run `posthorn status` to see which list it is. Use your own resolver if the list refuses queries, or remove the list.
+          guide: spam.md, "Enable DNSBLs"
+
+      - alert: PosthornExternalFilterFails
+        expr: sum without (outcome) (increase(posthorn_filter_others_total{outcome=~"failed|silent|not_asked"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Mail at {{ $labels.instance }} was scored without an external filter ({{ $labels.filter }}).
+          description: Check that the filter is running and answers within `filter.others_wait`.
+          guide: spam.md, "Add Rspamd, ClamAV or a milter"
+
+  # These never fire on a single node.
+  - name: posthorn-cluster
+    rules:
+      - alert: PosthornNodeIsMissing
+        expr: posthorn_cluster_nodes_silent > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} cannot reach {{ $value }} of the other nodes.
+          description: Run `posthorn cluster status` to see which. Restart them or repair the network, or replace them if they are lost.
+          guide: cluster.md, "Add, replace or remove a node"
+
+      - alert: PosthornMailHasOneReplica
+        expr: posthorn_cluster_one_copy == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The node {{ $labels.instance }} has no second replica for new mail.
+          description: New mail is stored on one disk only, or deferred. Run `posthorn cluster status`, and bring the other node back.
+          guide: cluster.md, "Replication, quorum and failover"
+
+      - alert: PosthornLeadersKeepChanging
+        expr: increase(posthorn_cluster_elections_total[10m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} has seen leader elections for half an hour.
+          description: Unless you are restarting, adding or removing nodes, run `posthorn cluster status` and look for a disk or network that stalls.
+          guide: cluster.md, "Replication, quorum and failover"
+
+      - alert: PosthornConfigurationDiffers
+        expr: posthorn_cluster_config_differences > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The configuration files of {{ $labels.instance }} differ from the settings that the cluster uses.
+          description: Copy the values of `posthorn cluster config` into this node's files, and run `posthorn reload`.
+          guide: cluster.md, "Change the configuration"
