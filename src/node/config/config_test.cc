@@ -135,7 +135,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[auth]\nhashing_threads = 0", "auth.hashing_threads: must be 1 to 256"},
            Row{"[memory]\nmail_buffers = \"100KiB\"", "memory.mail_buffers: must be at least 1MiB"},
            Row{"[memory]\nmail_buffers = \"2TiB\"", "memory.mail_buffers: must be at most 1TiB"},
-           Row{"[dns]\nservers = [\"192.0.2.53\", \"127.0.0.1:53\"]", "dns.servers: '127.0.0.1:53' is no DNS server"},
+           Row{"[dns]\nservers = [\"192.0.2.53\", \"127.0.0.1:53\"]", "dns.servers: '127.0.0.1:53' is not a DNS"},
            Row{"control_socket = \"/run/a-very-long-name-of-a-folder/with-a-very-long-name-of-a-folder-in-it/"
                "and-another-one-in-that/control.sock\"",
                "control_socket: the path of the control socket"},
