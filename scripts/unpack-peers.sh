@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Unpacks the programs that tests and benchmarks use as peers into build/peers/root, with programs to call in build/peers/bin:
 # Postfix with smtp-source and smtp-sink, Dovecot, fail2ban, bogofilter, Rspamd, SpamAssassin, clamd, and OpenDKIM, dkimpy and
-# Mail::DKIM, which sign and verify mail; haproxy; and promtool of Prometheus.
+# Mail::DKIM, which sign and verify mail; haproxy; promtool of Prometheus; and Pebble, a test CA for ACME.
 # Nothing is installed and no daemon of the system is touched.
 # Idempotent: does nothing when build/peers/unpacked names the same packages.
 set -euo pipefail
@@ -11,7 +11,7 @@ root=$peers/root
 
 servers=(postfix dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd fail2ban opendkim python3-dkim libmail-dkim-perl bogofilter-bdb)
 servers+=(rspamd clamav-daemon spamassassin)
-servers+=(haproxy prometheus)
+servers+=(haproxy prometheus pebble)
 # Libraries these servers are linked with that a system may lack; only missing ones are unpacked.
 libraries=(libapparmor1 libbz2-1.0 libcap2 libcrypt1 libdb5.3 libexttextcat-2.0-0 libicu72 liblua5.4-0 liblz4-1 liblzma5
   libnsl2 libpam0g libsasl2-2 libsodium23 libssl3 libstemmer0d libsystemd0 libtirpc3 libunwind8 libwrap0 libzstd1 zlib1g)
@@ -28,7 +28,7 @@ libraries+=(libbsd0 libevent-2.1-7 libhashkit2 libldap-2.5-0 liblua5.3-0 libmd0 
   libmail-authenticationresults-perl libmailtools-perl libnet-dns-perl libscalar-list-utils-perl libtimedate-perl)
 programs=(usr/sbin/smtp-source usr/sbin/smtp-sink usr/sbin/postfix usr/sbin/postconf usr/sbin/dovecot usr/bin/doveconf usr/bin/doveadm
   usr/sbin/opendkim usr/bin/bogofilter-bdb usr/bin/rspamd usr/sbin/clamd)
-programs+=(usr/sbin/haproxy usr/bin/promtool)
+programs+=(usr/sbin/haproxy usr/bin/promtool usr/bin/pebble)
 
 fail() {
   echo "unpack-peers.sh: $*" >&2
@@ -77,6 +77,7 @@ write_wrapper opendkim "exec $root/usr/sbin/opendkim \"\$@\""
 write_wrapper clamd "exec $root/usr/sbin/clamd \"\$@\""
 write_wrapper haproxy "exec $root/usr/sbin/haproxy \"\$@\""
 write_wrapper promtool "exec $root/usr/bin/promtool \"\$@\""
+write_wrapper pebble "exec $root/usr/bin/pebble \"\$@\""
 # It finds its Lua by these, and would keep files where Debian has them.
 write_wrapper rspamd "export LANG=C SHAREDIR=$root/usr/share/rspamd LUALIBDIR=$root/usr/share/rspamd/lualib
 export RULESDIR=$root/usr/share/rspamd/rules PLUGINSDIR=$root/usr/share/rspamd/plugins

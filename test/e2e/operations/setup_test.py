@@ -200,6 +200,23 @@ class SetupTest(Folder):
         self.assertEqual(self.set_up("--no-start", "--dns-lists", "none").returncode, 0)
         self.assertNotIn("dns_lists", self.read())
 
+    def test_turns_acme_on_only_with_the_agreement_and_with_free_ports(self):
+        acme = ("--no-start", "--acme", "--acme-directory", "https://ca.test:14000/dir")
+        self.assertIn("`posthorn setup --acme`", " ".join(self.set_up("--no-start", "--password-stdin", "--volume-size", "256MiB").stdout.split()))
+        before = self.read()
+        self.assertIn("add --agree-to-terms", self.set_up(*acme, stdin="\n").stderr)
+        web_server = "import socket, sys; server = socket.create_server(('127.0.0.1', 80)); print(flush=True); sys.stdin.read()"
+        with subprocess.Popen(self.enter(sys.executable, "-c", web_server), stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
+            other.stdout.readline()
+            self.assertIn("another program listens on port 80", self.set_up(*acme, "--agree-to-terms").stderr)
+        self.assertEqual(self.read(), before)
+        agreed = self.set_up(*acme, stdin="yes\n")
+        self.assertEqual(agreed.returncode, 0, agreed.stderr)
+        written = self.read()
+        self.assertRegex(written.removeprefix(before), r'(?s)^\n\[public\].*"0.0.0.0:80".*directory = "https://ca.test:14000/dir"\nagree_to_terms = true\n$')
+        self.assertEqual(self.set_up("--no-start", "--hostname", "mail.example.test").returncode, 0, "setup still knows its own file")
+        self.assertEqual(self.read(), written.replace("mx.example.test", "mail.example.test"))
+
     def test_says_why_certbot_gave_no_certificate(self):
         def with_certbot(script):
             path = os.path.join(self.folder, "certbot")
