@@ -43,6 +43,15 @@ groups:
           description: Renew the certificate and run `posthorn reload`.
           guide: install.md, "Get a TLS certificate"
 
+      - alert: PosthornRenewalFails
+        expr: posthorn_acme_renewal_failing > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The node {{ $labels.instance }} cannot obtain or renew a certificate by ACME.
+          description: Run `posthorn acme status` to see why, correct the cause, and run `posthorn acme renew`.
+          guide: install.md, "Get a TLS certificate"
+
   - name: posthorn-storage
     rules:
       - alert: PosthornVolumeFillsUp
