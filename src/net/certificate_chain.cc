@@ -19,8 +19,8 @@ namespace {
 
 using CertificateSpan = std::span<const Owned<X509>>;
 
-bool HasIssued(const Owned<X509>& issuer, const Owned<X509>& subject) {
-  return X509_cmp(issuer.get(), subject.get()) != 0 && X509_check_issued(issuer.get(), subject.get()) == X509_V_OK;
+bool HasIssued(const Owned<X509>& issuer, X509* subject) {
+  return X509_cmp(issuer.get(), subject) != 0 && X509_check_issued(issuer.get(), subject) == X509_V_OK;
 }
 
 // `openssl req -x509` marks a server's certificate as an authority too, so its alternative names decide.
@@ -31,14 +31,15 @@ bool IsOfServer(const Owned<X509>& certificate) {
 // The certificates up to the next one that begins a chain.
 CertificateSpan FirstChainOf(CertificateSpan all) {
   std::size_t size = 1;
-  while (size < all.size() && (!IsOfServer(all[size]) || HasIssued(all[size], all[size - 1]))) ++size;
+  while (size < all.size() && (!IsOfServer(all[size]) || HasIssued(all[size], all[size - 1].get()))) ++size;
   return all.first(size);
 }
 
 CertificateSpan IssuersOfFirst(CertificateSpan all) {
   const CertificateSpan own = FirstChainOf(all).subspan(1);
   if (!own.empty()) return own;
-  const auto issuer = std::ranges::find_if(all, [all](const Owned<X509>& one) { return HasIssued(one, all.front()); });
+  const auto issuer =
+      std::ranges::find_if(all, [all](const Owned<X509>& one) { return HasIssued(one, all.front().get()); });
   return issuer == all.end() ? own : FirstChainOf(CertificateSpan(issuer, all.end()));
 }
 
@@ -54,6 +55,18 @@ CertificateChain MakeChain(X509* leaf, CertificateSpan issuers) {
   return chain;
 }
 
+// A bundle may be out of order, or have an unrelated server's certificate between the issuers.
+void AddMissingIssuers(CertificateSpan all, CertificateChain* chain) {
+  STACK_OF(X509)* const issuers = chain->issuers.get();
+  for (int i = -1; i < sk_X509_num(issuers); ++i) {
+    X509* const subject = i < 0 ? chain->leaf.get() : sk_X509_value(issuers, i);
+    for (const Owned<X509>& one : all) {
+      if (!HasIssued(one, subject)) continue;
+      CHECK(X509_add_cert(issuers, one.get(), X509_ADD_FLAG_UP_REF | X509_ADD_FLAG_NO_DUP) == 1);
+    }
+  }
+}
+
 }  // namespace
 
 base::Result<std::vector<CertificateChain>> ParseChains(std::string_view pem) {
@@ -62,6 +75,7 @@ base::Result<std::vector<CertificateChain>> ParseChains(std::string_view pem) {
   for (CertificateSpan rest = certificates; !rest.empty(); rest = rest.subspan(FirstChainOf(rest).size())) {
     chains.push_back(MakeChain(rest.front().get(), IssuersOfFirst(rest)));
   }
+  AddMissingIssuers(certificates, &chains.front());
   ERR_clear_error();
   return chains;
 }

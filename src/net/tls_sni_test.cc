@@ -130,6 +130,16 @@ TEST_F(TlsSniTest, ACertificateThatStandsTwiceKeepsItsChain) {
   EXPECT_EQ(X509_cmp(sk_X509_value(SSL_get_peer_cert_chain(client.get()), 1), authority_.x509.get()), 0);
 }
 
+TEST_F(TlsSniTest, TheFirstCertificateKeepsIssuersThatFollowAnotherServersCertificate) {
+  const TestCertificate intermediate({.names = {}, .issuer = &authority_});
+  const TestCertificate leaf({.names = {"leaf.test"}, .issuer = &intermediate});
+  const std::string bundle = leaf.Pem() + intermediate.Pem() + first_.Pem() + authority_.Pem();
+  const auto context = TlsContext::Load(Write(bundle, leaf.KeyPem())).value();
+  const Ssl client = Connect(context.get(), Client(""));
+  ASSERT_EQ(sk_X509_num(SSL_get_peer_cert_chain(client.get())), 3);
+  EXPECT_EQ(X509_cmp(sk_X509_value(SSL_get_peer_cert_chain(client.get()), 2), authority_.x509.get()), 0);
+}
+
 TEST_F(TlsSniTest, ADamagedLaterCertificateIsAnError) {
   const std::string damaged = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
   EXPECT_FALSE(TlsContext::Load(Write(first_.Pem() + damaged + exact_.Pem(), keys_)).has_value());
