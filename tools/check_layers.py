@@ -22,7 +22,7 @@ LEVELS = [
     ["async"],
     ["mffs/device"],
     ["mffs", "net", "mail", "raft"],
-    ["replog", "rpc", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "cluster/map", "cluster/peer"],
+    ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "cluster/map", "cluster/peer"],
     ["queue", "store", "cluster/replica", "acme"],
     ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
     ["filter/signals"],
@@ -54,7 +54,6 @@ CONTAINED = [
     (r"boost/asio/ssl", ["net"]),
     (r"boost/asio", IMPURE),
     (r"boost/beast", ["net/http/codec.cc"]),
-    (r"grpc|google/protobuf|.*\.pb\.h$", ["rpc", "cluster"]),
     (r"unbound", ["net"]),
     (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals"]),
     (r"re2/", ["filter/rules"]),
@@ -139,11 +138,10 @@ def check_file(root, source):
         yield 1, f"lies in no folder of the layers; add its folder to LEVELS in {pathlib.Path(__file__).name}"
         return
     for number, quote, included in source.includes:
-        generated = included.endswith(".pb.h")
         error = containment_error(source, included)
-        if error is None and quote == '"' and not generated:
+        if error is None and quote == '"':
             error = direction_error(source, included)
-        if error is None and quote == '"' and not generated and not (root / included).exists():
+        if error is None and quote == '"' and not (root / included).exists():
             error = f'"{included}" does not exist under {root.name}/'
         if error is None and quote == '"' and (source.path.parent / included).exists():
             error = f'"{included}" is also the name of a file in a sub-folder here, which the compiler would take; rename that file'
