@@ -26,6 +26,7 @@ from cluster_nodes import form, settle
 
 HOST = "mx.example.test"
 NOWHERE = "127.0.0.2"  # Nothing listens there.
+SMALL = {"volume_size": "128MiB", "segment_size": "2MiB"}
 needs_pebble = unittest.skipUnless(PEBBLE, "Pebble is missing: run scripts/unpack-peers.sh")
 
 
@@ -48,7 +49,8 @@ def shown_by_smtp(context, port, name, ip="127.0.0.1"):
 
 
 def public_key(certificate):
-    return subprocess.run(["openssl", "x509", "-inform", "DER", "-noout", "-pubkey"], input=certificate, capture_output=True, check=True).stdout
+    command = ["openssl", "x509", "-inform", "DER", "-noout", "-pubkey"]
+    return subprocess.run(command, input=certificate, capture_output=True, check=True).stdout
 
 
 def rows(node):
@@ -84,7 +86,7 @@ class SeveralCertificatesTest(unittest.TestCase):
                     file.write(pathlib.Path(issued, part).read_text())
 
         add(HOST)
-        with Node(top=f'tls.certificate = "{folder}/all-cert.pem"\ntls.key = "{folder}/all-key.pem"') as node:
+        with Node(**SMALL, top=f'tls.certificate = "{folder}/all-cert.pem"\ntls.key = "{folder}/all-key.pem"') as node:
             self.assertIsNone(shown(trust, node.ports["imaps"], "mail.second.test"))
             add("mail.second.test")
             add("mail.third.test", ["cert.pem"])
@@ -108,8 +110,8 @@ class OneNodeTest(unittest.TestCase):
 
     def make_node(self, acme=None):
         """Not started. `acme`: more keys of [acme]; None: ACME is off."""
-        node = Node(top=f'dns.servers = ["{self.ca.dns.server}"]\npublic.listen = ["127.0.0.1:{self.ca.http_port}"]\n'
-                        f'public.listen_tls = ["127.0.0.1:{self.ca.tls_port}"]\npublic.ports = ["imaps=993", "submissions=465"]')
+        node = Node(**SMALL, top=f'dns.servers = ["{self.ca.dns.server}"]\npublic.listen = ["127.0.0.1:{self.ca.http_port}"]\n'
+                                 f'public.listen_tls = ["127.0.0.1:{self.ca.tls_port}"]\npublic.ports = ["imaps=993", "submissions=465"]')
         if acme is not None:
             append(node, f"[acme]\n{self.ca.keys}{acme}\n")
         return node
@@ -137,7 +139,8 @@ class OneNodeTest(unittest.TestCase):
             self.assertEqual({name.split(".")[0]: row["state"] for name, row in rows(node).items()},
                              {"mail": "valid", "autoconfig": "failing", "autodiscover": "not_in_dns", "mta-sts": "valid"})
             self.assertEqual((self.ca.orders(), acme_warnings(node)), (3, ""))
-            self.assertIn(rows(node)["mail.example.test"]["tlsa"].split()[-1], "".join(node.run("dns", "--address", "192.0.2.1").stdout.split()))
+            records = "".join(node.run("dns", "--address", "192.0.2.1").stdout.split())
+            self.assertIn(rows(node)["mail.example.test"]["tlsa"].split()[-1], records)
 
             node.run("acme", "renew")
             second = self.served(node)
@@ -177,11 +180,12 @@ class OneNodeTest(unittest.TestCase):
     def test_dns_01_for_a_wildcard_after_a_reload_and_as_confined_as_systemd_does_it(self):
         self.start_ca()
         node = self.make_node()
-        node.program = [sys.executable, os.path.join(ROOT, "test/e2e/package/confined.py"), os.path.join(ROOT, "packaging/systemd/posthorn.service"), POSTHORN]
+        node.program = [sys.executable, f"{ROOT}/test/e2e/package/confined.py", f"{ROOT}/packaging/systemd/posthorn.service", POSTHORN]
         with node:
             node.program = [POSTHORN]
             self.assertIn("ACME is off", node.run("acme", "status", check=False).stderr)
-            append(node, f'[acme]\n{self.ca.keys}challenge = "dns-01"\ndns_command = {json.dumps(self.ca.dns.command)}\nnames = ["*.example.test"]\n')
+            append(node, f'[acme]\n{self.ca.keys}challenge = "dns-01"\ndns_command = {json.dumps(self.ca.dns.command)}\n'
+                         'names = ["*.example.test"]\n')
             node.run("reload")
             self.assertEqual(self.await_certificate(node), self.served(node, "any.example.test"))
             self.assertEqual((list(rows(node)), self.ca.orders(), list(self.ca.dns.txt.iterdir())), (["*.example.test"], 1, []))
@@ -230,49 +234,61 @@ class OneNodeTest(unittest.TestCase):
 
 @needs_pebble
 class ClusterTest(ClusterCase):
-    def test_one_order_that_another_node_answers_and_a_failover_in_the_middle_of_the_next(self):
+    def setUp(self):
+        super().setUp()
         require_raft_engine()
-        ca = self.enterContext(Pebble(self.folder))
-        nodes = [self.make_node(number, more=f'[dns]\nservers = ["{ca.dns.server}"]\n[public]\nlisten = ["{self.network}.{number}:{ca.http_port}"]')
-                 for number in (1, 2, 3)]
+        self.ca = self.enterContext(Pebble(self.folder))
+
+    def served(self, nodes, name):
+        return {shown_by_smtp(self.ca.trust(), node.ports["smtp"], name, node.ip) for node in nodes}
+
+    def await_everywhere(self, nodes, name):
+        """The one certificate that they all have for the name."""
+        def is_served():
+            with contextlib.suppress(OSError):
+                return None not in self.served(nodes, name)
+            return False
+        wait_until(is_served, f"a certificate for {name} on all nodes", PATIENCE)
+        certificate, = self.served(nodes, name)
+        return certificate
+
+    def form_and_turn_acme_on(self):
+        """At a node that is not the coordinator. No challenge reaches the coordinator. Returns it, and the others."""
+        nodes = [self.make_node(number, volume_size="256MiB", more=f'[dns]\nservers = ["{self.ca.dns.server}"]\n'
+                                f'[public]\nlisten = ["{self.network}.{number}:{self.ca.http_port}"]') for number in (1, 2, 3)]
         coordinator = form(nodes)
         others = self.without(nodes, coordinator)
-
-        def served(at, name):
-            return {shown_by_smtp(ca.trust(), node.ports["smtp"], name, node.ip) for node in at}
-
-        def await_everywhere(at, name):
-            def is_served():
-                with contextlib.suppress(OSError):
-                    return None not in served(at, name)
-                return False
-            wait_until(is_served, f"a certificate for {name} on all nodes", PATIENCE)
-            certificate, = served(at, name)
-            return certificate
-
         for node in nodes:
-            ca.dns.point(f"node{node.number}.example.test", others[node.number % 2].ip)
-        append(others[0], f"[acme]\n{ca.keys}names = []\n")
+            self.ca.dns.point(f"node{node.number}.example.test", others[node.number % 2].ip)
+        append(others[0], f"[acme]\n{self.ca.keys}names = []\n")
         others[0].run("reload")
-        first = await_everywhere(nodes, "node1.example.test")
-        self.assertEqual((served(nodes, "node3.example.test"), ca.orders()), ({first}, 1))
+        return coordinator, others
 
-        ca.dns.point("mail.example.test", others[1].ip)
+    def test_one_order_serves_all_nodes_also_after_a_failover(self):
+        coordinator, others = self.form_and_turn_acme_on()
+        first = self.await_everywhere([coordinator, *others], "node1.example.test")
+        self.kill(coordinator, others)
+        wait_until(lambda: '"is_in_charge":true' in others[0].run("acme", "status", "--json", check=False).stdout, "a failover", PATIENCE)
+        self.assertEqual((self.await_everywhere(others, "node3.example.test"), self.ca.orders()), (first, 1))
+
+    @long_test
+    def test_a_failover_in_the_middle_of_an_order_is_harmless(self):
+        coordinator, others = self.form_and_turn_acme_on()
+        first = self.await_everywhere(others, "node1.example.test")
+        self.ca.dns.point("mail.example.test", others[1].ip)
         self.edit(others[0], "names = []", 'names = ["mail.example.test"]')
         others[0].run("reload")
-        wait_until(lambda: ca.orders() == 2, "the second order", PATIENCE)
+        wait_until(lambda: self.ca.orders() == 2, "the second order", PATIENCE)
         self.kill(coordinator, others)
-        second = await_everywhere(others, "mail.example.test")
-        self.assertEqual((public_key(second), ca.orders()), (public_key(first), 3))
+        second = self.await_everywhere(others, "mail.example.test")
+        self.assertEqual((public_key(second), self.ca.orders()), (public_key(first), 3))
         self.assertEqual([row["state"] for node in others for row in rows(node).values()], ["valid", "valid"])
-
         coordinator.start()
-        self.assertEqual(await_everywhere(nodes, "mail.example.test"), second)
+        self.assertEqual(self.await_everywhere([coordinator], "mail.example.test"), second)
 
     @long_test
     def test_a_node_that_waits_to_join_orders_nothing_and_then_adds_its_name(self):
-        ca = self.enterContext(Pebble(self.folder))
-        nodes = []
+        ca, nodes = self.ca, []
         for number in 1, 2:
             ca.dns.point(f"node{number}.example.test", f"{self.network}.{number}")
             nodes.append(self.make_node(number, more=f'[dns]\nservers = ["{ca.dns.server}"]\n[acme]\n{ca.keys}challenge = "tls-alpn-01"\n'
