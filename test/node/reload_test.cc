@@ -32,10 +32,11 @@ struct Change {
   }
 };
 
-// Keys whose effect only others see: of a relay domain its clients, of the log level who reads the log, of ACME a CA.
+// Keys whose effect only others see: of a relay domain its clients, of the log level who reads the log, of ACME a CA,
+// of a node's own keys its cluster.
 bool IsSeenElsewhere(std::string_view name) {
   return name == "log.level" || name == "mail.relay_domains" || name == "dns.from_root" || name == "dns.validate" ||
-         name.starts_with("acme.");
+         name.starts_with("acme.") || name == "cluster.own_keys";
 }
 
 TEST(NodeReload, ReadsEachKeyThatItIsSaidToChange) {
