@@ -371,6 +371,12 @@ void Replicas::Engine::GiveUp(PartitionId partition, const std::string& why) {
                                   {"error", why},
                                   {"note", "the other replicas are complete, and this node gets a new one from them"}});
   driver_.Close(GroupId(partition.value()));
+  // Entries that were proposed may still be committed by the other replicas. To call them refused would let a mail be
+  // stored again.
+  for (const ReplicaEntryPtr& entry : std::exchange(copy->waiting, {})) {
+    ReplicaLog::Answer(executor_, entry,
+                       Error(Errc::kTimeout, "this node has lost its replica, so the outcome is not known"));
+  }
   RefuseAll(copy, NotLed());
   copies_.Erase(partition);
   news_.NotifyAll();
