@@ -19,7 +19,8 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
       .addresses = parts->config.public_listen,
       .session = [parts](std::unique_ptr<net::Connection> c) { return parts->public_http->Serve(std::move(c)); },
       .refusal_line =
-          [](net::Refusal) { return std::string("HTTP/1.1 503 Too many connections\r\nConnection: close\r\n\r\n"); }};
+          [](net::Refusal) { return std::string("HTTP/1.1 503 Too many connections\r\nConnection: close\r\n\r\n"); },
+      .is_public = true};
   RETURN_IF_ERROR(parts->listeners->Open(service));
   service.protocol = "public-https";
   service.addresses = parts->config.public_listen_tls;

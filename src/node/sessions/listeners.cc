@@ -180,10 +180,11 @@ void Listeners::Listen(const Service& service, net::ListenSocket socket, Place* 
       return pass_on_(protocol, descriptor, client, slot);
     };
   }
-  place->open.push_back(
-      {service.protocol, std::make_unique<net::Listener>(place->executor, std::move(socket),
-                                                         service.is_for_nodes ? &nodes_limit_ : &limit_, &place->sweep,
-                                                         std::move(options))});
+  net::ConnectionLimit* limit = &limit_;
+  if (service.is_for_nodes) limit = &nodes_limit_;
+  if (service.is_public) limit = &public_limit_;
+  place->open.push_back({service.protocol, std::make_unique<net::Listener>(place->executor, std::move(socket), limit,
+                                                                           &place->sweep, std::move(options))});
 }
 
 bool Listeners::Take(const std::string& protocol, int descriptor, net::PeerAddress client) {

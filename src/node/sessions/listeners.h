@@ -47,6 +47,8 @@ struct Service {
   bool is_for_operators = false;
   // It serves the other nodes of the cluster, on the node's shard, and has a connection limit of its own.
   bool is_for_nodes = false;
+  // Anybody may use it and no mail depends on it, so its connections are limited apart from those for mail.
+  bool is_public = false;
   // As in net::ListenerOptions, for TCP. If it is set, all clients of the service may use the reserved connections.
   std::function<bool(const net::PeerAddress&)> is_allowed = nullptr;
   std::string denial_line{};
@@ -90,7 +92,7 @@ class Listeners {
   void SetProxies(const std::vector<std::string>& networks);
   async::Task<void> Stop();
 
-  // Open ones, of all protocols together.
+  // Open ones that count for `limits.connections`.
   std::uint32_t connections() { return limit_.connections(); }
   // "smtp 127.0.0.1:2525", in the order of opening; with the port that the kernel chose where 0 was asked for.
   std::vector<std::pair<std::string, net::ListenAddress>> addresses() const { return addresses_; }
@@ -123,6 +125,7 @@ class Listeners {
 
   net::ConnectionLimit limit_;
   net::ConnectionLimit nodes_limit_{{.connections_max = 1000, .connections_per_client_max = 1000}};
+  net::ConnectionLimit public_limit_{{.connections_max = 500, .connections_per_client_max = 50}};
   base::Guarded<routing::Networks> proxies_;
   PassOn pass_on_;
   std::function<bool(const net::PeerAddress&)> is_known_;

@@ -137,6 +137,15 @@ class AutoconfigTest(unittest.TestCase):
         self.assertEqual(fetch(HOST, "/autodiscover/autodiscover.xml", " " * 5000).status, 413)
         self.assertEqual(fetch("mta-sts.example.test", "/.well-known/mta-sts.txt", is_tls=False).status, 404)
 
+    def test_idle_connections_take_none_from_mail(self):
+        self.node.change_config("public.listen = ", "limits.connections = 20\npublic.listen = ")
+        self.node.run("reload")
+        for _ in range(30):
+            self.enterContext(socket.create_connection(("127.0.0.1", 80), timeout=30))
+        self.assertEqual(fetch(HOST, "/").status, 200)
+        with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"], timeout=30) as client:
+            self.assertEqual(client.noop()[0], 250)
+
     def test_the_documents_follow_a_reload(self):
         self.assertEqual(documents("ann@new.test")[0], 404)
         self.node.change_config('domains = ["example.test"]', 'domains = ["example.test", "new.test"]')
