@@ -19,6 +19,7 @@ using SharedChallenge = std::shared_ptr<const CertificateChain>;
 constexpr std::string_view kAcmeProtocol = "acme-tls/1";
 
 template <class T>
+// NOLINTNEXTLINE(readability-function-size): OpenSSL prescribes the parameters.
 void DeleteExData(void*, void* data, CRYPTO_EX_DATA*, int, long, void*) {
   delete static_cast<T*>(data);
 }

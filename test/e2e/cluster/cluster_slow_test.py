@@ -90,6 +90,7 @@ class SlowTest(ClusterCase):
         self.assertEqual(ledger.refusals, [])
         self.assertEqual(self.count("elections", nodes), elections)
 
+    @long_test
     def test_many_small_mails_at_all_nodes_are_stored_once_while_the_disks_are_behind(self):
         nodes = self.form_with(*[1 << 20] * 4)
         home = settle(nodes)
