@@ -173,6 +173,7 @@ void ListParser::ReadAngleAddress(ListedAddress& address) {
     MarkLocalPart(0, lexer_.position());
     address.host = ReadHost();
   }
+  local_part_.is_in_angle_brackets = true;
   // A '>' that is missing must not swallow the next address.
   lexer_.TakeWhile([](char c) { return c != '>' && c != ','; });
   lexer_.Accept('>');

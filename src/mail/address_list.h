@@ -37,6 +37,7 @@ struct BareName {
   std::size_t begin = 0;  // Where it stands in the body, with its quotes and an '@' that nothing follows.
   std::size_t end = 0;
   std::string local{};  // Without quotes; several words where a display name stands alone.
+  bool is_in_angle_brackets = false;
 };
 
 // A quick look, since most address fields are so: one address and nothing more, "a@b.test" or "Ann <a@b.test>". False

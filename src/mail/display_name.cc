@@ -56,8 +56,7 @@ std::vector<NameBeforeComma> FindNamesBeforeCommas(std::string_view body) {
   for (std::size_t i = names.size(); i-- > 0;) {
     const BareName& name = names[i].name;
     const std::size_t comma = SkipSpaceFrom(body, name.end);
-    const std::size_t before = body.substr(0, name.begin).find_last_not_of(" \t\r\n");
-    const bool is_address = body[name.end - 1] == '@' || (before != std::string_view::npos && body[before] == '<');
+    const bool is_address = body[name.end - 1] == '@' || name.is_in_angle_brackets;
     if (is_address || !body.substr(comma).starts_with(',')) continue;
     const bool goes_on =
         i + 1 < names.size() && names[i + 1].comma && names[i + 1].name.begin == SkipSpaceFrom(body, comma + 1);

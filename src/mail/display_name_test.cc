@@ -41,6 +41,12 @@ TEST(QuoteDisplayNames, LeavesListsAlone) {
   }
 }
 
+TEST(QuoteDisplayNames, LeavesAloneWhatFollowsAnOpenAngleBracket) {
+  for (const std::string_view body : {" <Ann, Ben <b@c>", " <(work) Ann, Ben <b@c>", " <@relay:Ann, Ben <b@c>"}) {
+    EXPECT_EQ(QuoteDisplayNames(body, AddressRole::kAuthor), body);
+  }
+}
+
 TEST(QuoteDisplayNames, TakesALoginForARecipientButNotForASecondAuthor) {
   EXPECT_EQ(QuoteDisplayNames(" shop, inc <a@b>", AddressRole::kRecipient), " shop, inc <a@b>");
   EXPECT_EQ(QuoteDisplayNames(" shop, inc <a@b>", AddressRole::kAuthor), " \"shop, inc\" <a@b>");
