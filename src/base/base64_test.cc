@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace base {
 namespace {
@@ -62,7 +63,7 @@ TEST(Base64, RefusesWhatIsNotExactlyBase64) {
 }
 
 TEST(Base64, RandomBytesComeBackAsTheyWere) {
-  const std::uint64_t seed = SecureRandom64();
+  const std::uint64_t seed = SeedOfTest();
   SCOPED_TRACE("seed=" + std::to_string(seed));
   Random random(seed);
   for (int round = 0; round < 2'000; ++round) {
@@ -75,7 +76,7 @@ TEST(Base64, RandomBytesComeBackAsTheyWere) {
 }
 
 TEST(Base64, WhatDecodesIsTheOneEncodingOfItsBytes) {
-  const std::uint64_t seed = SecureRandom64();
+  const std::uint64_t seed = SeedOfTest();
   SCOPED_TRACE("seed=" + std::to_string(seed));
   Random random(seed);
   constexpr std::string_view kLetters = "AQgwZ0+/=9a";

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
+#include <iostream>
 #include <optional>
 #include <string>
 
@@ -22,9 +23,12 @@ inline std::optional<std::uint64_t> GivenSeed() {
   return NumberFromEnvironment("POSTHORN_SEED");
 }
 
-// For a test with one run: a new seed each time, unless one is given.
+// For a test with one run: a new seed each time, unless one is given. It is printed at once, because a failed CHECK
+// ends the process before GoogleTest can report it.
 inline std::uint64_t SeedOfTest() {
-  return GivenSeed().value_or(SecureRandom64());
+  const std::uint64_t seed = GivenSeed().value_or(SecureRandom64());
+  std::cout << "POSTHORN_SEED=" << seed << '\n' << std::flush;
+  return seed;
 }
 
 // For a test with many runs: the seeds from 1 to `count_max`, unless one is given. With POSTHORN_RANDOM_SECONDS=3600 it

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/ascii.h"
 #include "mail/header.h"
 #include "mail/mime.h"
@@ -292,7 +293,7 @@ TEST(DeliveryStatus, OnlyAPlainMessageIdIsRepliedTo) {
 }
 
 TEST(DeliveryStatus, AnyBytesGiveAReport) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   const auto noise = [&random] {
     std::string bytes(random.Below(300), '\0');

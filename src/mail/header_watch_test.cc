@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/header.h"
 
 namespace mail {
@@ -52,7 +53,7 @@ TEST(HeaderWatch, SeesVerdictsHoweverTheBytesArrive) {
 }
 
 TEST(HeaderWatch, ReadsAnyBytesAsHeaderReaderDoes) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   const std::string_view words[] = {"Received", "X-spam-Flag", ":", " ", "\t", "\r", "\n", "\r\n", "x", "\xff"};
   for (int round = 0; round < 20'000; ++round) {

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/processor_time_testing.h"
@@ -106,7 +107,7 @@ TEST(Html, TakesLinearTimeAndReadsOnBehindDeepOrWideMarkup) {
 }
 
 TEST(Html, EndsEachElementAndGivesValidUtf8ForAnyMarkup) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   const std::string_view pieces[] = {"<",  ">", "</", "<p", "<b>",  "</b>", "<td>", "<table>", "</html>", " a=", "'",

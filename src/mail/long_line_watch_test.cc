@@ -6,12 +6,13 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace mail {
 namespace {
 
 TEST(LongLineWatch, FindsALongLineHoweverTheTextIsCut) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   for (int round = 0; round < 2000; ++round) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/seven_bit_check.h"
 
 namespace mail {
@@ -216,7 +217,7 @@ std::string RandomEntity(base::Random& random, int depth) {
 }
 
 TEST(SevenBit, TheContentOfEachPartStaysTheSame) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   int converted = 0;
   for (int round = 0; round < 1000; ++round) {
@@ -232,7 +233,7 @@ TEST(SevenBit, TheContentOfEachPartStaysTheSame) {
 
 // Where the two readers of MIME agree on where parts are, they agree on every message.
 TEST(EntityWalk, FindsThePartsThatTheScannerFinds) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   for (int round = 0; round < 500; ++round) {
     const std::string message = RandomEntity(random, 0) + "\r\n";

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/submitted_field_check.h"
 
 namespace mail {
@@ -96,7 +97,7 @@ TEST(CompleteAddresses, HoldsForAnyList) {
       "root",  "a@b",  " ", "\r\n\t",    ",",  "<",  ">", "@",      "\"x y\"",    "(c)",
       ":",     ";",    ".", "J\xc3\xb6", "\\", "\"", "(", "<root>", "<a@b.test>", "=?utf-8?q?=C3=B6?=",
       "Team:", "\xff", " ", " "};
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   for (int round = 0; round < 20'000; ++round) {

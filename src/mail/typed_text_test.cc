@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/charset.h"
 
 namespace mail {
@@ -33,7 +34,7 @@ TEST(TypedText, IsReadAsItIsSeen) {
 }
 
 TEST(TypedText, NeverGrowsAndStaysWhatItIsWhenReadAgain) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   constexpr std::string_view kPieces[] = {"a",    "@",    "\xe2", "\x80", "\x8b",  "\xc2",

@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "net/network.h"
 
 namespace net {
@@ -105,7 +106,7 @@ std::string RandomProxyBytes(base::Random* random, std::size_t count) {
 }
 
 TEST(ProxyHeader, AnyClientIsReadBackOnlyFromTheWholeHeaderWhateverFollows) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   for (int round = 0; round < 500; ++round) {
     const bool is_v4 = random.OneIn(2);

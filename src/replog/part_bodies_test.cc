@@ -6,6 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/seed_testing.h"
+
 namespace replog {
 namespace {
 
@@ -20,7 +22,7 @@ TEST(PartBodies, AreToldByPartitionUpToAnEntry) {
 }
 
 TEST(PartBodies, AgreeWithAMapWhateverIsPutAndErased) {
-  const auto seed = std::random_device()();
+  const auto seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   std::mt19937 random(seed);
   PartBodies bodies;

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace routing {
 namespace {
@@ -26,7 +27,7 @@ TEST(FlatTable, FindsWhatWasAddedAndKeepsTheFirst) {
 }
 
 TEST(FlatTable, AgreesWithAMap) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   FlatTable table;

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/seed_testing.h"
 #include "salvage/salvage_rig.h"
 
 namespace salvage {
@@ -199,7 +200,7 @@ TEST(Dump, HostileImagesAreReadToTheEnd) {
   MailRig rig;
   rig.Fill();
   const mffs::SimImage good = rig.Image();
-  const std::uint64_t seed = std::random_device()();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE("seed " + std::to_string(seed));
   std::mt19937_64 random(seed);
   const DumpTarget targets[] = {DumpSuperblocks{},

@@ -10,6 +10,7 @@
 #include "async/testing.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace admin {
 namespace {
@@ -102,7 +103,7 @@ TEST_F(CommandTableTest, RefusesWhatIsNotOneJsonObject) {
 
 // What the answers are made of must be JSON whatever came in.
 TEST_F(CommandTableTest, AnswersAnyBytesWithJson) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE("seed " + std::to_string(seed));
   base::Random random(seed);
   const std::string valid = R"({"command":"user.remove","address":"b@example.test","password":"x"})";

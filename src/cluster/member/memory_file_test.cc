@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace cluster::member {
 namespace {
@@ -61,7 +62,7 @@ std::vector<Record> AnyRecords(base::Random& random, const Memory& memory) {
 }
 
 TEST(MemoryFile, AnyCutLeavesAllThatWasFlushedBefore) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(testing::Message() << "seed " << seed);
   base::Random random(seed);
   Memory memory = SomeMemory();

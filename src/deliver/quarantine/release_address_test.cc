@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/ascii.h"
 
 namespace deliver::held {
@@ -20,7 +21,7 @@ ReleaseName Made(std::uint32_t partition, std::uint64_t index, std::uint32_t rec
 }
 
 TEST(ReleaseName, IsReadBackHoweverServersWriteIt) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   for (int i = 0; i < 2000; ++i) {

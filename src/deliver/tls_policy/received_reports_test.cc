@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "deliver/tls_policy/report_mail.h"
 #include "mail/charset.h"
 #include "mail/gzip_part.h"
@@ -92,7 +93,7 @@ TEST(ReceivedReports, SaysWhatIsWrongAndCountsNothingOfIt) {
 }
 
 TEST(ReceivedReports, ADamagedOneCountsWholeOrNotAtAll) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   for (int round = 0; round < 2000; ++round) {

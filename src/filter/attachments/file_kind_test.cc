@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "filter/attachments/archive.h"
 
 namespace filter {
@@ -183,7 +184,7 @@ TEST(FileKind, AloneMakesNoMailSuspect) {
 }
 
 TEST(Archive, IsReadAsFarAsItGoes) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   for (const std::string& whole : {Zip({{.name = "a"}, {.name = "b", .size_follows = true}, {.name = "c"}}),

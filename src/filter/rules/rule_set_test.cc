@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "filter/rules/pattern.h"
 #include "filter/rules/rule_file.h"
 
@@ -101,7 +102,7 @@ TEST(RuleSet, SaysWhichTextsItWants) {
 
 // Rules and texts of few letters, so that many hit: all together find what each finds alone.
 TEST(RuleSet, FindsWhatEachPatternFindsAlone) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   const std::string_view pieces[] = {"a",     "b", "k",  "aba",  "bak",      "(a|bb)",

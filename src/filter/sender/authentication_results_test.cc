@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/header.h"
 
 namespace filter::sender {
@@ -119,7 +120,7 @@ TEST(AuthenticationResults, ThatClaimToBeOursAreFound) {
 
 // Whatever a stranger puts into a value: the field stays one field of ours, and says the same when it is read.
 TEST(AuthenticationResults, AreReadAsTheyWereWritten) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   constexpr std::string_view kBytes = "ab.@;=\"\\() \t-/\xc3\xa4";

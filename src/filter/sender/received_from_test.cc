@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace filter::sender {
 namespace {
@@ -74,7 +75,7 @@ TEST(ReceivedFrom, NeverTakesTheClientsWordForItsAddress) {
 }
 
 TEST(ReceivedFrom, EndsAtTheTextsEndWhateverStandsThere) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   constexpr std::string_view kBytes = "()[]\\ .:;@=by1HELO \t\"\xff";

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 
@@ -93,7 +94,7 @@ TEST(Srs, SaysWhenASenderCannotBeRewritten) {
 }
 
 TEST(Srs, RestoresEverySenderAndNoChangedOne) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   constexpr std::string_view kBytes = "abcXYZ019=+-_!#@\" \\";

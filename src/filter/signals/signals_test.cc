@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "filter/signals/disguised_words.h"
 
 namespace filter::signals {
@@ -152,7 +153,7 @@ TEST(Signals, StayBelowJunkAloneAndBelowTheirLimitTogetherForAnyBytes) {
                 {"X-Mailer", "Foxmail 4"}},
                Link("http://192.0.2.1/#alice@example.org", "<img src=a>") + "$1,000,000 c@gmail.com");
   ASSERT_GE(SignalsOf(worst).size(), 10U);
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   for (int round = 0; round < 500; ++round) {

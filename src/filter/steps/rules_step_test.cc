@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "filter/rules/rule_file.h"
 #include "filter/steps/rules_texts.h"
 #include "filter/testing.h"
@@ -129,7 +130,7 @@ TEST(RulesStep, NoClientPassesForAnAddressByItsName) {
 
 TEST(TextsFor, HaveTheBodyOnOneLineWhereverItsSpacesStand) {
   const auto rules = *rules::RuleSet::Make(rules::ReadRules("any 1 body word\n").rules);
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   const std::string_view gaps[] = {" ", " ", " ", "  ", "\t", "\r\n", " \r\n\r\n "};

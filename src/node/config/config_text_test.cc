@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace node {
 namespace {
@@ -51,7 +52,7 @@ TEST(ConfigText, KeepsWhatStandsInTexts) {
 }
 
 TEST(ConfigText, KeepsTheNumbersOfLinesAndIsPlainAfterwards) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   constexpr std::string_view kPieces[] = {"a",  "=",      "\"",     "'",      "\\",   "#",

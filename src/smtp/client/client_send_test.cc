@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "smtp/client/testing.h"
 #include "smtp/proto/data_scanner.h"
 
@@ -406,7 +407,7 @@ std::string WithoutDots(const std::string& wire) {
 }
 
 TEST(ClientSend, LargeMailsArriveAsTheyAre) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed={}", seed));
   base::Random random(seed);
   for (const std::size_t size : {0u, 1u, 65'535u, 65'536u, 65'537u, 300'000u}) {

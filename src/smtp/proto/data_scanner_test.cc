@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace smtp {
 namespace {
@@ -74,7 +75,7 @@ TEST(DataScanner, FindsTheEndAndUnstuffsDots) {
 }
 
 TEST(DataScanner, GivesTheSameResultHoweverTheBytesArrive) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   for (int round = 0; round < 20'000; ++round) {
     std::string wire;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "mail/line_ends.h"
 #include "smtp/proto/data_scanner.h"
 
@@ -47,7 +48,7 @@ TEST(DotStuffer, MakesTheBytesAfter354) {
 
 // The scanner of our server undoes it, whatever the bytes and however they are cut.
 TEST(DotStuffer, IsUndoneByTheScannerOfOurServer) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   base::Random random(seed);
   for (int round = 0; round < 2000; ++round) {
     std::string mail;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "smtp/client/client_session.h"
 #include "smtp/server/testing.h"
 
@@ -61,7 +62,7 @@ mail::Envelope To(const std::vector<std::string_view>& recipients) {
 }
 
 TEST_F(Relay, MailAfterMailArrivesAsItWas) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed={}", seed));
   base::Random random(seed);
   for (const bool tls : {false, true}) {

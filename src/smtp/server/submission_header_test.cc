@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace smtp {
 namespace {
@@ -77,7 +78,7 @@ TEST(SubmissionHeader, GetsAnAuthorAndWholeAddresses) {
 }
 
 TEST(SubmissionHeader, IsTheSameHoweverItIsCut) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   const std::string mails[] = {"Subject: s\r\nBcc: a,\r\n b\r\nFrom: x@y.test\r\n\r\nbody\r\n\r\nmore",

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "store/index/index.h"
 #include "store/testing.h"
 
@@ -48,7 +49,7 @@ TEST_F(AdjacentRowsTest, StepsThroughRowsThatAreAskedForInOrder) {
 }
 
 TEST_F(AdjacentRowsTest, AnswersAsTheDatabaseWhateverTheOrder) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   AdjacentRows run(&index_->db());

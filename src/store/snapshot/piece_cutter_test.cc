@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 
 namespace store {
 namespace {
@@ -96,7 +97,7 @@ TEST(PieceCutter, ARowThatIsLargerThanAPieceHasOneToItself) {
 }
 
 TEST(PieceCutter, GivesTheRowsAsTheyAreWhateverChangesBetweenSnapshots) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(seed);
   base::Random random(seed);
   Rows rows = ManyRows(5'000);

@@ -5,6 +5,7 @@
 
 #include "async/testing.h"
 #include "base/random.h"
+#include "base/seed_testing.h"
 #include "filter/sender/spf/spf_evaluation.h"
 #include "net/dns_rdata_testing.h"
 #include "net/resolver_testing.h"
@@ -114,7 +115,7 @@ TEST_F(SpfTest, DoesNotCountMxHostsWithoutAnAddressOfTheClientsKind) {
 
 // Records that lead to each other in every way end in a result, and cost no more questions than the limits allow.
 TEST_F(SpfTest, EndsWithFewQuestionsWhateverTheRecordsSay) {
-  const std::uint64_t seed = base::SecureRandom64();
+  const std::uint64_t seed = base::SeedOfTest();
   SCOPED_TRACE(fmt::format("seed {}", seed));
   base::Random random(seed);
   constexpr std::string_view kTerms[] = {"a",
