@@ -1,4 +1,4 @@
-# Debian 12 packages only; scripts/install-dependencies.sh installs them. A dependency stands here when the first code needs it.
+# Only packages that Debian 12 and 13 both have; scripts/install-dependencies.sh installs them. A dependency stands here when the first code needs it.
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
@@ -14,19 +14,26 @@ pkg_check_modules(ICU REQUIRED IMPORTED_TARGET icu-uc)
 pkg_check_modules(IDN2 REQUIRED IMPORTED_TARGET libidn2)
 pkg_check_modules(PSL REQUIRED IMPORTED_TARGET libpsl)
 pkg_check_modules(XML2 REQUIRED IMPORTED_TARGET libxml-2.0)
-pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
 find_package(ZLIB REQUIRED)
 find_package(BZip2 REQUIRED)
 pkg_check_modules(LZMA REQUIRED IMPORTED_TARGET liblzma)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
-# Not by pkg-config: its file asks for the development packages of what only a static libunbound is linked with.
-find_path(UNBOUND_INCLUDE_DIR unbound.h REQUIRED)
-find_library(UNBOUND_LIBRARY unbound REQUIRED)
-add_library(unbound::unbound UNKNOWN IMPORTED)
-set_target_properties(unbound::unbound PROPERTIES
-  IMPORTED_LOCATION ${UNBOUND_LIBRARY} INTERFACE_INCLUDE_DIRECTORIES ${UNBOUND_INCLUDE_DIR})
+
+# The imported target NAME::NAME, for a shared library that pkg-config cannot be asked about.
+function(posthorn_find_library name header)
+  find_path(${name}_INCLUDE_DIR ${header} REQUIRED)
+  find_library(${name}_LIBRARY ${name} REQUIRED)
+  add_library(${name}::${name} UNKNOWN IMPORTED)
+  set_target_properties(${name}::${name} PROPERTIES
+    IMPORTED_LOCATION ${${name}_LIBRARY} INTERFACE_INCLUDE_DIRECTORIES ${${name}_INCLUDE_DIR})
+endfunction()
+# Its pkg-config file asks for the development packages of what only a static libunbound is linked with.
+posthorn_find_library(unbound unbound.h)
+# In Debian 13 it requires Abseil, whose dependency graph takes pkgconf 1.8 minutes to walk.
+posthorn_find_library(re2 re2/re2.h)
+
 find_package(tomlplusplus REQUIRED)
 find_package(CLI11 REQUIRED)
 

@@ -9,8 +9,8 @@ root=${BASH_SOURCE[0]%/scripts/compile.sh}
 apart_max=2
 
 # The compiler takes a twentieth less time with it.
-allocator=/usr/lib/x86_64-linux-gnu/libtcmalloc_minimal.so.4
-if [ -e $allocator ]; then export LD_PRELOAD=$allocator; fi
+allocator=/usr/lib/$HOSTTYPE-linux-gnu/libtcmalloc_minimal.so.4
+if [ -e "$allocator" ]; then export LD_PRELOAD=$allocator; fi
 command -v ccache >/dev/null || exec "$@"
 export CCACHE_SLOPPINESS=pch_defines,time_macros  # For precompiled headers.
 export CCACHE_DEPEND=1  # What is not cached is then preprocessed once, not twice.

@@ -1,13 +1,18 @@
 #!/usr/bin/env bash
-# Installs what Posthorn needs to be built, tested, linted and measured: Debian 12 packages only.
+# Installs what Posthorn needs to be built, tested, linted and measured, on Debian 12 or 13.
+# With SKIP_INSTALL=1 it does nothing, for a system on which the user has installed the equivalents.
 # Idempotent: one dpkg-query call when nothing is missing. Needs root or sudo only when something is.
 # No server is installed: servers that tests use as peers are unpacked by scripts/unpack-peers.sh, beside the system.
-# Usage: install-dependencies.sh [--list] [build|test|lint|bench|deb|cluster ...]   (no group: all of them)
+# Usage: install-dependencies.sh [--list] [build|test|lint|bench|deb|cluster|image|arm64 ...]   (no group: the first six)
 set -euo pipefail
+# shellcheck source=scripts/debian-release.sh
+source "$(dirname "${BASH_SOURCE[0]}")/debian-release.sh"
+boost=1.83
+[ "$debian_release" != 12 ] || boost=1.81
 
 # group  package  why. A library stands here when cmake/dependencies.cmake asks for it.
 packages() {
-  cat <<'TABLE'
+  cat <<TABLE
 build  clang-19              the compiler (g++ 12 miscompiles coroutines)
 build  lld-19                the linker
 build  llvm-19               symbols in crash and sanitizer reports; make profile
@@ -17,8 +22,8 @@ build  ninja-build           the build
 build  python3               shows the progress of the build
 build  ccache                a second build takes seconds
 build  pkg-config            finds the libraries
-build  libboost1.81-dev      network and coroutines (Asio), HTTP (Beast)
-build  libboost-json1.81-dev JSON
+build  libboost$boost-dev    network and coroutines (Asio), HTTP (Beast)
+build  libboost-json$boost-dev JSON
 build  libfmt-dev            text formatting
 build  libspdlog-dev         the log's file writing
 build  libtomlplusplus-dev   the configuration file
@@ -79,6 +84,11 @@ deb    dpkg-dev             make deb
 deb    debhelper            make deb
 deb    lintian              make deb-test: the package's rules
 deb    debootstrap          make deb-test: a system to install it in
+image  buildah               make image, if neither Docker nor Podman is installed; make image-test
+image  umoci                 make image-test: unpacks the image
+image  bubblewrap            make image-test: runs it
+image  python3-yaml          make image-test: reads the compose files
+arm64  qemu-user-static      make test-arm64: runs programs for arm64
 lint   git                   tells new code from old
 lint   clang-tidy-19         static checks of new code
 lint   clang-format-19       one format
@@ -106,11 +116,17 @@ groups=()
 for argument in "$@"; do
   case $argument in
     --list) list=yes ;;
-    build | test | lint | bench | deb | cluster) groups+=("$argument") ;;
-    *) fail "unknown argument '$argument'; give --list or any of: build test lint bench deb cluster" ;;
+    build | test | lint | bench | deb | cluster | image | arm64) groups+=("$argument") ;;
+    *) fail "unknown argument '$argument'; give --list or any of: build test lint bench deb cluster image arm64" ;;
   esac
 done
 [ ${#groups[@]} -gt 0 ] || groups=(build test lint bench deb cluster)
+
+if [ $list = no ]; then
+  [ -z "${SKIP_INSTALL:-}" ] || exit 0
+  [ -n "$debian_release" ] || fail "Posthorn builds on Debian 12 and 13 for x86-64 and arm64, so on this system use the container image \
+('make image', see README.md), or install the equivalents of '$0 --list' yourself and give make the argument SKIP_INSTALL=1"
+fi
 
 wanted=()
 declare -A row_of
@@ -125,7 +141,6 @@ while read -r group package why; do
 done < <(packages)
 [ $list = no ] || exit 0
 
-command -v dpkg-query >/dev/null || fail "this is not a Debian system; on Debian 12 this script installs the packages that '$0 --list' names"
 # dpkg-query exits 1 when it does not know a package, which only means that it is missing.
 installed=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' "${wanted[@]}" 2>/dev/null | sed -n 's/ installed$//p' || true)
 missing=()
@@ -149,5 +164,5 @@ apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::
 echo "Reading the package lists, then installing."
 apt update || fail "apt-get update failed; check the network and /etc/apt/sources.list, then run this again"
 apt install -y --no-install-recommends "${missing[@]}" >/dev/null ||
-  fail "apt-get could not install the packages above; its own message stands before this line (Debian 12 with updates is needed)"
+  fail "apt-get could not install the packages above; its own message stands before this line (the security updates must be among apt's sources)"
 echo "Installed ${#missing[@]} packages."
