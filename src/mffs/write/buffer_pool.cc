@@ -8,9 +8,11 @@
 
 #include <fmt/format.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include "async/hop.h"
 #include "base/check.h"
+#include "mffs/write/idle_pages.h"
 
 namespace mffs {
 
@@ -43,7 +45,8 @@ class BufferPool::SizeClass {
   SizeClass(std::uint32_t buffer_bytes, const Options& options)
       : buffer_bytes_(buffer_bytes),
         keep_free_bytes_(options.keep_free_bytes),
-        range_bytes_(options.budget_bytes / buffer_bytes * buffer_bytes) {
+        range_bytes_(options.budget_bytes / buffer_bytes * buffer_bytes),
+        idle_pages_(buffer_bytes, static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE))) {
     void* range =
         ::mmap(nullptr, range_bytes_, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (range == MAP_FAILED) throw std::bad_alloc();
@@ -61,7 +64,8 @@ class BufferPool::SizeClass {
         range_(std::exchange(other.range_, nullptr)),
         fresh_at_(other.fresh_at_),
         resident_(std::move(other.resident_)),
-        returned_(std::move(other.returned_)) {}
+        returned_(std::move(other.returned_)),
+        idle_pages_(std::move(other.idle_pages_)) {}
   SizeClass& operator=(SizeClass&&) = delete;
 
   std::uint32_t buffer_bytes() const { return buffer_bytes_; }
@@ -73,6 +77,7 @@ class BufferPool::SizeClass {
       if (list->empty()) continue;
       char* data = list->back();
       list->pop_back();
+      if (list == &returned_) idle_pages_.MarkBusy(static_cast<std::uint64_t>(data - range_));
       return data;
     }
     CHECK(fresh_at_ < range_bytes_);
@@ -85,7 +90,9 @@ class BufferPool::SizeClass {
       resident_.push_back(data);
       return;
     }
-    CHECK(::madvise(data, buffer_bytes_, MADV_DONTNEED) == 0);
+    if (const auto pages = idle_pages_.MarkIdle(static_cast<std::uint64_t>(data - range_))) {
+      CHECK(::madvise(range_ + pages->offset, pages->bytes, MADV_DONTNEED) == 0);
+    }
     returned_.push_back(data);
   }
 
@@ -96,7 +103,8 @@ class BufferPool::SizeClass {
   char* range_ = nullptr;
   std::uint64_t fresh_at_ = 0;   // Never handed out from here on.
   std::vector<char*> resident_;  // Free, in memory; the warmest last.
-  std::vector<char*> returned_;  // Free, their pages given back.
+  std::vector<char*> returned_;  // Free; their pages are given back unless other buffers need them.
+  IdlePages idle_pages_;
 };
 
 // One call of Acquire() that waits. Its fields but the timer, which is its own shard's, are touched under the pool's

@@ -14,6 +14,7 @@
 #include "async/task_group.h"
 #include "async/testing.h"
 #include "base/check.h"
+#include "mffs/write/idle_pages.h"
 
 namespace mffs {
 namespace {
@@ -243,6 +244,18 @@ TEST(BufferPool, ServesAllShardsAndReclaimsOnThatOfTheKeeper) {
   keeper.kept.clear();
   EXPECT_EQ(pool.used_bytes(), 0u);
   EXPECT_EQ(pool.waiting(), 0u);
+}
+
+TEST(IdlePages, GivesBackALargePageOnlyWhenAllItsBuffersAreIdle) {
+  constexpr std::uint64_t kBuffer = BufferPool::kSmallBytes;
+  IdlePages pages(kBuffer, 2 * kBuffer);
+  EXPECT_FALSE(pages.MarkIdle(2 * kBuffer).has_value());
+  EXPECT_FALSE(pages.MarkIdle(1 * kBuffer).has_value());
+  pages.MarkBusy(2 * kBuffer);
+  EXPECT_FALSE(pages.MarkIdle(3 * kBuffer).has_value());
+  const IdlePages::Range range = pages.MarkIdle(2 * kBuffer).value_or(IdlePages::Range());
+  EXPECT_EQ(range.offset, 2 * kBuffer);
+  EXPECT_EQ(range.bytes, 2 * kBuffer);
 }
 
 TEST(BufferPool, TakesMemoryWhenItIsTouchedAndReturnsItWhenIdle) {
