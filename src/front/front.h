@@ -65,7 +65,8 @@ class Front {
   // ---- On any thread ----
   bool follows() const { return follows_.load(std::memory_order_relaxed); }
   // Whether new clients are to be served here. If not, they are better off with the node that serves.
-  bool takes_clients() const { return takes_clients_.load(std::memory_order_relaxed); }
+  // It acquires, so that has_same_uidls() is at least as recent.
+  bool takes_clients() const { return takes_clients_.load(std::memory_order_acquire); }
   // If not, clients of POP3 would fetch all mail anew whenever they come to another node.
   bool has_same_uidls() const { return has_same_uidls_.load(std::memory_order_relaxed); }
   FarAnswers* answers() { return &answers_; }
