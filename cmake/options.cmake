@@ -24,8 +24,13 @@ set(POSTHORN_PARSERS base mail smtp/proto imap/proto pop3/proto filter/rules fil
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough -Werror)
 # A designated initializer that leaves the defaults alone is the point of designated initializers.
 add_compile_options(-Wno-missing-designated-field-initializers)
-# CRC-32C wants SSE4.2, and PCLMULQDQ in one file; every x86-64 server since 2011 has them (docs/decisions/0002-baseline-cpu.md).
-add_compile_options(-march=x86-64-v2)
+# CRC-32C needs the CPU's instruction for it (docs/decisions/0002-baseline-cpu.md).
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  # As on x86-64, char is signed and a multiplication is not fused with an addition, so both compute the same results.
+  add_compile_options(-march=armv8-a+crc -fsigned-char -ffp-contract=off)
+else()
+  add_compile_options(-march=x86-64-v2)
+endif()
 add_link_options(-fuse-ld=lld)
 
 if(POSTHORN_SANITIZE STREQUAL "address")

@@ -4,8 +4,7 @@
 #include <array>
 #include <cstring>
 
-#include <nmmintrin.h>
-#include <wmmintrin.h>
+#include "base/crc32c_cpu.h"
 
 namespace base {
 namespace {
@@ -41,10 +40,8 @@ constexpr std::array<std::uint32_t, kShiftBytesMax + 1> kShifts = MakeShifts();
 
 // The remainder `crc` after so many zero bytes. A product of two reflected numbers has a factor x too many, and the
 // instruction adds x^32.
-__attribute__((target("pclmul"))) std::uint32_t Shift(std::uint32_t crc, std::size_t bytes) {
-  const __m128i product = _mm_clmulepi64_si128(_mm_cvtsi32_si128(static_cast<int>(crc)),
-                                               _mm_cvtsi32_si128(static_cast<int>(kShifts[bytes])), 0);
-  return static_cast<std::uint32_t>(_mm_crc32_u64(0, static_cast<std::uint64_t>(_mm_cvtsi128_si64(product))));
+std::uint32_t Shift(std::uint32_t crc, std::size_t bytes) {
+  return static_cast<std::uint32_t>(cpu::AddToCrc(0, cpu::MultiplyWithoutCarry(crc, kShifts[bytes])));
 }
 
 std::uint64_t Load64(const std::byte* p) {
@@ -57,10 +54,6 @@ using Store = void (*)(std::byte* to, std::uint64_t value);
 
 void StoreToCache(std::byte* to, std::uint64_t value) {
   std::memcpy(to, &value, sizeof value);
-}
-
-void StoreToMemory(std::byte* to, std::uint64_t value) {
-  _mm_stream_si64(reinterpret_cast<long long*>(to), static_cast<long long>(value));
 }
 
 // With a store the bytes go to `to` on their way: they are in registers anyhow, and waiting for memory is done once.
@@ -80,17 +73,17 @@ std::uint32_t Checksum(std::span<const std::byte> bytes, std::uint32_t seed, [[m
     std::uint64_t lane1 = 0;
     std::uint64_t lane2 = 0;
     for (const std::size_t end = at + lane_bytes; at < end; at += 8) {
-      crc = _mm_crc32_u64(crc, take(at));
-      lane1 = _mm_crc32_u64(lane1, take(at + lane_bytes));
-      lane2 = _mm_crc32_u64(lane2, take(at + 2 * lane_bytes));
+      crc = cpu::AddToCrc(crc, take(at));
+      lane1 = cpu::AddToCrc(lane1, take(at + lane_bytes));
+      lane2 = cpu::AddToCrc(lane2, take(at + 2 * lane_bytes));
     }
     crc = Shift(static_cast<std::uint32_t>(crc), lane_bytes) ^ lane1;
     crc = Shift(static_cast<std::uint32_t>(crc), lane_bytes) ^ lane2;
     at += 2 * lane_bytes;
   }
-  for (; size - at >= 8; at += 8) crc = _mm_crc32_u64(crc, take(at));
+  for (; size - at >= 8; at += 8) crc = cpu::AddToCrc(crc, take(at));
   for (; at < size; ++at) {
-    crc = _mm_crc32_u8(static_cast<std::uint32_t>(crc), static_cast<std::uint8_t>(from[at]));
+    crc = cpu::AddByteToCrc(static_cast<std::uint32_t>(crc), static_cast<std::uint8_t>(from[at]));
     if constexpr (kStore != nullptr) to[at] = from[at];
   }
   return static_cast<std::uint32_t>(crc) ^ 0xffffffffu;
@@ -103,12 +96,12 @@ std::uint32_t Crc32c(std::span<const std::byte> bytes, std::uint32_t seed) {
 }
 
 std::uint32_t CopyWithCrc32c(std::byte* to, std::span<const std::byte> from, std::uint32_t seed, CopyTo where) {
-  return where == CopyTo::kCache ? Checksum<StoreToCache>(from, seed, to) : Checksum<StoreToMemory>(from, seed, to);
+  return where == CopyTo::kCache ? Checksum<StoreToCache>(from, seed, to)
+                                 : Checksum<cpu::StorePastCache>(from, seed, to);
 }
 
-// Such stores are not ordered before what tells of them.
 void EndCopiesToMemory() {
-  _mm_sfence();
+  cpu::FenceStoresPastCache();
 }
 
 std::uint32_t JoinCrc32c(std::uint32_t first, std::uint32_t second, std::size_t second_bytes) {

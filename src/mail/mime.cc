@@ -4,8 +4,7 @@
 #include <bit>
 #include <string_view>
 
-#include <emmintrin.h>
-
+#include "base/simd.h"
 #include "mail/ascii.h"
 #include "mail/content_fields.h"
 

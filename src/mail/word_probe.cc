@@ -68,7 +68,16 @@ bool KeepsAscii(std::string_view charset) {
   return is_missing_from(last_step) && __builtin_reduce_min(least) > 0;
 }
 
+#ifdef __x86_64__
 [[gnu::target("avx2")]] bool IsMissingByAvx2(std::string_view word, std::string_view bytes) {
+  return IsMissingByLargeSteps(word, bytes);
+}
+#endif
+
+bool IsMissingByWidestVectors(std::string_view word, std::string_view bytes) {
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("avx2")) return IsMissingByAvx2(word, bytes);
+#endif
   return IsMissingByLargeSteps(word, bytes);
 }
 
@@ -99,9 +108,7 @@ bool WordProbe::IsMissingInPlain(std::string_view bytes) const {
   const std::size_t last = word_.size() - 1;
   std::size_t at = 0;
   if (bytes.size() >= last + kStepBytes) {
-    if (!(__builtin_cpu_supports("avx2") ? IsMissingByAvx2(word_, bytes) : IsMissingByLargeSteps(word_, bytes))) {
-      return false;
-    }
+    if (!IsMissingByWidestVectors(word_, bytes)) return false;
     at = bytes.size() - last;
   }
   for (; at < bytes.size(); ++at) {

@@ -5,8 +5,7 @@
 #include <cmath>
 #include <limits>
 
-#include <smmintrin.h>
-
+#include "base/simd.h"
 #include "filter/learn/kept_cells.h"
 
 namespace filter::learn {

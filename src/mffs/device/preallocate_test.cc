@@ -17,6 +17,12 @@
 namespace mffs {
 namespace {
 
+#ifdef SYS_link
+constexpr std::uint32_t kLinkCall = SYS_link;
+#else
+constexpr std::uint32_t kLinkCall = SYS_linkat;  // arm64 has only this one.
+#endif
+
 struct FailingCall {
   std::uint32_t number;
   std::uint32_t error;
@@ -55,7 +61,7 @@ TEST(NameFile, RenamesAndReplacesNothingWhateverTheFileSystemLacks) {
   const std::pair<const char*, std::vector<FailingCall>> rows[] = {
       {"ext4", {}},
       {"NFS, ZFS 2.1: no RENAME_NOREPLACE", {{SYS_renameat2, EINVAL}}},
-      {"no hard links either", {{SYS_renameat2, EINVAL}, {SYS_link, EPERM}, {SYS_linkat, EPERM}}},
+      {"no hard links either", {{SYS_renameat2, EINVAL}, {kLinkCall, EPERM}, {SYS_linkat, EPERM}}},
   };
   for (const auto& [label, calls] : rows) std::thread(ExpectRenameThatReplacesNothing, label, calls).join();
 }

@@ -1,7 +1,5 @@
 #include "filter/learn/text/words.h"
 
-#include <smmintrin.h>
-
 namespace filter::learn {
 namespace {
 

@@ -11,9 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include <tmmintrin.h>
-
 #include "base/bytes.h"
+#include "base/simd.h"
 #include "filter/learn/hash.h"
 
 namespace filter::learn {

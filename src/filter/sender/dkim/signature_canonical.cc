@@ -4,8 +4,7 @@
 #include <array>
 #include <bit>
 
-#include <emmintrin.h>
-
+#include "base/simd.h"
 #include "mail/ascii.h"
 
 namespace filter::sender {
