@@ -10,6 +10,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/hex.h"
+#include "base/utc_time.h"
 #include "net/certificate_chain.h"
 #include "net/resolver.h"
 
@@ -98,9 +99,7 @@ base::Result<std::vector<CertificateFacts>> ReadAllCertificateFacts(const std::s
 }
 
 std::string CalendarDayOf(base::WallTime time) {
-  const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(time));
-  return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(day.year()), static_cast<unsigned>(day.month()),
-                     static_cast<unsigned>(day.day()));
+  return base::FormatUtc(std::chrono::floor<std::chrono::seconds>(time), "%Y-%m-%d");
 }
 
 }  // namespace net
