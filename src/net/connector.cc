@@ -1,9 +1,15 @@
 #include "net/connector.h"
 
+#include <algorithm>
+#include <cctype>
+#include <vector>
+
 #include <boost/system/system_error.hpp>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+
+#include "net/host_lookup.h"
 
 namespace net {
 namespace {
@@ -83,6 +89,30 @@ Task<Result<std::unique_ptr<TcpConnection>>> Connect(ConnectOptions options, Dea
   socket.set_option(asio::ip::tcp::no_delay(true), ignored);
   PeerAddress peer{.ip = options.ip, .port = options.port, .is_loopback = address.is_loopback()};
   co_return std::make_unique<TcpConnection>(std::move(socket), std::move(peer), sweep);
+}
+
+bool IsHostName(std::string_view text) {
+  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
+  const auto is_allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.'; };
+  if (text.ends_with('.')) text.remove_suffix(1);
+  const std::string_view last_label = text.substr(text.rfind('.') + 1);
+  return std::ranges::all_of(text, is_allowed) && std::ranges::any_of(last_label, is_letter);
+}
+
+Task<Result<std::unique_ptr<TcpConnection>>> ConnectToHost(HostAndPort to, std::chrono::seconds timeout,
+                                                           DeadlineSweep* sweep) {
+  static HostLookup hosts({});
+  std::vector<std::string> ips = {to.host};
+  if (IsHostName(to.host)) {
+    ASSIGN_OR_CO_RETURN(ips, co_await hosts.Find(to.host));
+  }
+  Error failure(Errc::kNotFound, to.host + " has no address");
+  for (std::string& ip : ips) {
+    auto connection = co_await Connect({.ip = std::move(ip), .port = to.port, .timeout = timeout}, sweep);
+    if (connection) co_return connection;
+    failure = std::move(connection).error();
+  }
+  co_return failure;
 }
 
 }  // namespace net

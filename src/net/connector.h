@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "net/tcp_connection.h"
 
@@ -21,5 +22,18 @@ struct ConnectOptions {
 // Errors, each with address and port: kClosed (nobody listens there), kTimeout, kInvalid (no numeric address, or a
 // source of the other family), kIo (no route, no descriptors, a source address that is not ours).
 async::Task<base::Result<std::unique_ptr<TcpConnection>>> Connect(ConnectOptions options, DeadlineSweep* sweep);
+
+// Whether `text` can be a host's name. A mistyped address such as "192.0.2" cannot.
+bool IsHostName(std::string_view text);
+
+struct HostAndPort {
+  std::string host;  // A name, or a numeric address without brackets.
+  std::uint16_t port = 0;
+};
+
+// Connects to the first address of the host that answers, with `timeout` for each. A name is looked up for each
+// connection (net/host_lookup.h). Errors: those of HostLookup::Find() and Connect().
+async::Task<base::Result<std::unique_ptr<TcpConnection>>> ConnectToHost(HostAndPort to, std::chrono::seconds timeout,
+                                                                        DeadlineSweep* sweep);
 
 }  // namespace net

@@ -42,6 +42,14 @@ class ConnectorTest : public testing::Test {
   DeadlineSweep sweep_;
 };
 
+TEST_F(ConnectorTest, ConnectsToTheAddressOfANameAtWhichSomebodyListens) {
+  const Acceptor acceptor = Listen();
+  const HostAndPort to{.host = "localhost", .port = acceptor.local_endpoint().port()};
+  const Connected connected = async::RunTask(context_, ConnectToHost(to, 5s, &sweep_));
+  ASSERT_TRUE(connected.has_value()) << connected.error().message();
+  EXPECT_EQ((*connected)->peer().ip, "127.0.0.1");
+}
+
 TEST_F(ConnectorTest, ConnectsAndSaysToWhom) {
   Acceptor acceptor = Listen();
   const Connected connected = ConnectTo({.ip = "127.0.0.1", .port = acceptor.local_endpoint().port()});

@@ -26,7 +26,8 @@ namespace {
 Result<> CheckThatItCan(const MemberWorld& world) {
   if (world.self.addresses.empty()) {
     return Error(Errc::kInvalid,
-                 "other nodes cannot reach this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart");
+                 "other nodes cannot reach this one: set cluster.listen, such as [\"192.0.2.1:7770\"], and restart; "
+                 "with 0.0.0.0 there, also set cluster.addresses");
   }
   for (const std::string& address : world.self.addresses) RETURN_IF_ERROR(ParsePeerAddress(address));
   RETURN_IF_ERROR(map::CheckNode(world.self));
@@ -100,8 +101,7 @@ Task<Result<>> FoundCluster(const MemberWorld* world, PartitionCounts partitions
 
 Task<Result<>> JoinCluster(const MemberWorld* world, std::string address, peer::JoinToken token) {
   CO_RETURN_IF_ERROR(CheckThatItCan(*world));
-  ASSIGN_OR_CO_RETURN(net::ConnectOptions to, ParsePeerAddress(address));
-  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await net::Connect(std::move(to), world->sweep));
+  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await ConnectToPeer(address, world->sweep));
   peer::KeyRequest made = peer::MakeKeyRequest();
   ASSIGN_OR_CO_RETURN(peer::JoinAnswer answer, co_await peer::Join(std::move(connection), token.authority,
                                                                    {.secret = token.secret,

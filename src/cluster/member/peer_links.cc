@@ -28,17 +28,22 @@ constexpr std::chrono::seconds kForTheOtherToConnect{3};
 
 }  // namespace
 
-Result<net::ConnectOptions> ParsePeerAddress(const std::string& text) {
+Result<net::HostAndPort> ParsePeerAddress(const std::string& text) {
   const std::size_t colon = text.rfind(':');
-  net::ConnectOptions to{.timeout = kConnectMax};
+  net::HostAndPort to;
   if (colon != std::string::npos) {
-    to.ip = text.substr(0, colon);
-    if (to.ip.starts_with('[') && to.ip.ends_with(']')) to.ip = to.ip.substr(1, to.ip.size() - 2);
+    to.host = text.substr(0, colon);
+    if (to.host.starts_with('[') && to.host.ends_with(']')) to.host = to.host.substr(1, to.host.size() - 2);
     const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, to.port);
-    if (error == std::errc() && stop == end && to.port != 0 && !to.ip.empty()) return to;
+    if (error == std::errc() && stop == end && to.port != 0 && !to.host.empty()) return to;
   }
-  return Error(Errc::kInvalid, "\"" + text + "\" is not a node address; write it as 192.0.2.1:7770");
+  return Error(Errc::kInvalid, "\"" + text + "\" is not a node address; write it as 192.0.2.1:7770 or mail1:7770");
+}
+
+Task<Result<std::unique_ptr<net::TcpConnection>>> ConnectToPeer(std::string address, net::DeadlineSweep* sweep) {
+  ASSIGN_OR_CO_RETURN(net::HostAndPort to, ParsePeerAddress(address));
+  co_return co_await net::ConnectToHost(std::move(to), kConnectMax, sweep);
 }
 
 PeerLinks::PeerLinks(async::Executor executor, net::DeadlineSweep* sweep, NodeId self,
@@ -105,8 +110,7 @@ Task<void> PeerLinks::WaitForLink(NodeId node, std::chrono::milliseconds most) {
 }
 
 Task<Result<>> PeerLinks::ConnectTo(NodeId node, std::string address) {
-  ASSIGN_OR_CO_RETURN(net::ConnectOptions to, ParsePeerAddress(address));
-  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await net::Connect(std::move(to), sweep_));
+  ASSIGN_OR_CO_RETURN(std::unique_ptr<net::Connection> connection, co_await ConnectToPeer(std::move(address), sweep_));
   co_return co_await Run(std::move(connection), peer::Side::kConnected, node);
 }
 

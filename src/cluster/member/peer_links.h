@@ -22,8 +22,11 @@
 
 namespace cluster::member {
 
-// "192.0.2.1:7770", "[2001:db8::1]:7770". Errors: kInvalid.
-base::Result<net::ConnectOptions> ParsePeerAddress(const std::string& text);
+// "192.0.2.1:7770", "[2001:db8::1]:7770", "mail1:7770". Errors: kInvalid.
+base::Result<net::HostAndPort> ParsePeerAddress(const std::string& text);
+// Errors: the same, and those of net::ConnectToHost().
+async::Task<base::Result<std::unique_ptr<net::TcpConnection>>> ConnectToPeer(std::string address,
+                                                                             net::DeadlineSweep* sweep);
 
 // A conversation with another node: bytes both ways, of which each side takes what it has room for.
 class PeerSession {
