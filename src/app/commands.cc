@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/backup/commands.h"
+#include "app/cli/completion.h"
 #include "app/cli/dns/dkim.h"
 #include "app/cli/dns/dns.h"
 #include "app/cli/dns/tls_reports.h"
@@ -101,6 +102,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   TransferSubcommands transfers(&root, &invocation);
   MffsSubcommands mffs(&root, &invocation);
   AddVersion(&root, &invocation);
+  AddCompletion(&root, &invocation);
   AddManPages(&root, &invocation);
   try {
     root.parse(argc, argv);
