@@ -20,9 +20,11 @@
 #include "base/check.h"
 #include "base/journal.h"
 #include "base/log.h"
+#include "base/log_output.h"
 #include "node/addresses/address_sources.h"
 #include "node/addresses/routes.h"
 #include "node/config/config.h"
+#include "node/config/config_environment.h"
 #include "node/config/config_warnings.h"
 #include "node/config/reloader.h"
 #include "node/node.h"
@@ -94,6 +96,16 @@ base::Result<> CheckTexts(node::NodeConfig config) {
 // Without it the node serves as well, and the log tells what is missing (app/sendmail/spool_pickup.h).
 void MakeSpool(const node::NodeConfig& config) {
   base::Ignore(SpoolFolder(config.SpoolFolder()).Make());
+}
+
+void ReportEnvironment(const node::NodeConfig& config) {
+  const std::vector<node::EnvironmentSetting> settings = node::SettingsOfProcess();
+  if (!settings.empty()) base::LogInfo("config_from_environment", {{"keys", node::JoinKeys(settings, ",")}});
+  if (const auto recorded = node::RecordEnvironment(config, settings); !recorded) {
+    base::LogWarning("environment_not_recorded",
+                     {{"why", recorded.error().message()},
+                      {"do", "fix that and restart; until then backups lack the keys from the environment"}});
+  }
 }
 
 // Gives all that root made to the user, and becomes it.
@@ -194,7 +206,9 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   AddSignal(&signals, SIGTERM);
   run->node = node->get();
   MakeSpool(spooled);
-  std::fputs((*node)->Welcome().c_str(), stdout);
+  ReportEnvironment(spooled);
+  // A log collector expects nothing but JSON there.
+  if (spooled.log_output != "stdout" || spooled.log_format != "json") std::fputs((*node)->Welcome().c_str(), stdout);
   std::fflush(stdout);
   run->notifier.Ready("Serving");
   signs_of_life.Spawn(run->notifier.KeepAlive());
@@ -251,6 +265,7 @@ std::optional<int> ServeOnce(const std::string& config_path) {
     return run.exit_code;
   }
   base::SetLogLevel(LevelOf(config->log_level));
+  base::SetLogOutput({.is_json = config->log_format == "json", .is_stdout = config->log_output == "stdout"});
   shard.WatchSteps(std::chrono::milliseconds(config->log_steps_over_ms));
   RaiseLimits();
   // As many again for files, and for connections to other servers.

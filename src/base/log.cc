@@ -11,6 +11,7 @@
 #include "base/format.h"
 #include "base/journal.h"
 #include "base/line_writer.h"
+#include "base/log_output.h"
 #include "base/printable.h"
 #include "base/write_all.h"
 
@@ -19,6 +20,7 @@ namespace {
 
 std::atomic<LogLevel> g_level{LogLevel::kInfo};
 std::atomic<void (*)(std::string_view)> g_sink{nullptr};
+std::atomic<LogOutput> g_output;
 
 spdlog::level::level_enum ToSpdlog(LogLevel level) {
   switch (level) {
@@ -48,16 +50,23 @@ class JournalPriority : public spdlog::custom_flag_formatter {
   std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<JournalPriority>(); }
 };
 
-std::unique_ptr<spdlog::formatter> LineFormatter() {
+std::unique_ptr<spdlog::formatter> LineFormatter(LogOutput output) {
+  const std::string priority = output.is_stdout ? "" : "%*";
+  const char* const pattern =
+      output.is_json ? R"({"time":"%Y-%m-%dT%H:%M:%S.%e%z","level":"%l",%v})" : "%Y-%m-%dT%H:%M:%S.%e%z %l %v";
   auto formatter = std::make_unique<spdlog::pattern_formatter>();
-  formatter->add_flag<JournalPriority>('*').set_pattern("%*%Y-%m-%dT%H:%M:%S.%e%z %l %v");
+  formatter->add_flag<JournalPriority>('*').set_pattern(priority + pattern);
   return formatter;
 }
 
-// Standard error. Who logs never waits for it: what a reader leaves no room for is dropped, and counted.
-class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
+std::string FormatEvent(std::string_view event, std::initializer_list<LogField> fields) {
+  return g_output.load().is_json ? FormatJsonLogMembers(event, fields) : FormatLogLine(event, fields);
+}
+
+// Who logs never waits for the stream: what a reader leaves no room for is dropped, and counted.
+class StreamSink final : public spdlog::sinks::base_sink<std::mutex> {
  public:
-  ErrorOutput() : base_sink(LineFormatter()) {}
+  StreamSink() : base_sink(LineFormatter({})) {}
 
  private:
   static constexpr std::size_t kWaitingBytesMax = 4u << 20;
@@ -65,8 +74,8 @@ class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
   void sink_it_(const spdlog::details::log_msg& line) override {
     spdlog::memory_buf_t text;
     if (dropped_ > 0) {
-      const std::string notice = FormatLogLine(
-          "log_lines_dropped", {{"lines", dropped_}, {"do", "check why the reader of standard error is slow"}});
+      const std::string notice =
+          FormatEvent("log_lines_dropped", {{"lines", dropped_}, {"do", "check why the reader of the log is slow"}});
       formatter_->format({line.time, {}, {}, spdlog::level::warn, notice}, text);
     }
     formatter_->format(line, text);
@@ -74,11 +83,29 @@ class ErrorOutput final : public spdlog::sinks::base_sink<std::mutex> {
   }
   void flush_() override {}
 
-  std::uint64_t dropped_ = 0;
   // Nobody could be told that it has failed.
-  LineWriter writer_{[](std::string_view lines) { static_cast<void>(WriteAll(STDERR_FILENO, lines)); },
-                     kWaitingBytesMax};
+  static void Write(std::string_view lines) {
+    static_cast<void>(WriteAll(g_output.load().is_stdout ? STDOUT_FILENO : STDERR_FILENO, lines));
+  }
+
+  std::uint64_t dropped_ = 0;
+  LineWriter writer_{Write, kWaitingBytesMax};
 };
+
+// Its thread starts with the first call.
+StreamSink& TheStreamSink() {
+  static StreamSink sink;
+  return sink;
+}
+
+void AppendJsonString(std::string_view text, std::string* out) {
+  out->push_back('"');
+  for (const char c : text) {
+    if (c == '"' || c == '\\') out->push_back('\\');
+    out->push_back(c);
+  }
+  out->push_back('"');
+}
 
 bool NeedsQuotes(std::string_view value) {
   if (value.empty()) return true;
@@ -130,15 +157,30 @@ std::string FormatLogLine(std::string_view event, std::initializer_list<LogField
   return line;
 }
 
+std::string FormatJsonLogMembers(std::string_view event, std::initializer_list<LogField> fields) {
+  std::string members = R"("event":)";
+  AppendJsonString(event, &members);
+  for (const LogField& field : fields) {
+    const bool is_taken = field.key() == "time" || field.key() == "level" || field.key() == "event";
+    AppendFormat(&members, R"(,"{}{}":)", is_taken ? "field_" : "", field.key());
+    AppendJsonString(field.value(), &members);
+  }
+  return EscapeUnprintableInJson(members);
+}
+
+void SetLogOutput(LogOutput output) {
+  g_output = output;
+  TheStreamSink().set_formatter(LineFormatter(output));
+}
+
 void Log(LogLevel level, std::string_view event, std::initializer_list<LogField> fields) {
   if (!LogEnabled(level)) return;
-  const std::string line = FormatLogLine(event, fields);
+  const std::string line = FormatEvent(event, fields);
   if (auto* sink = g_sink.load(std::memory_order_acquire)) {
     sink(line);
     return;
   }
-  static ErrorOutput output;
-  output.log({{}, ToSpdlog(level), line});
+  TheStreamSink().log({{}, ToSpdlog(level), line});
 }
 
 bool LogEnabled(LogLevel level) {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/log_output.h"
+
 namespace base {
 namespace {
 
@@ -13,6 +15,11 @@ TEST(Log, PrintsFieldsAsKeyValue) {
 TEST(Log, EscapesWhatAClientCouldForgeALineWith) {
   EXPECT_EQ(FormatLogLine("e", {{"k", "a\r\nb=\"c\" d"}}), R"(e k="a\x0d\x0ab=\"c\" d")");
   EXPECT_EQ(FormatLogLine("e", {{"k", ""}}), "e k=\"\"");
+}
+
+TEST(Log, AsJsonEscapesWhatAClientSaysAndRepeatsNoName) {
+  EXPECT_EQ(FormatJsonLogMembers("e", {{"size", 42}, {"helo", "a\"\\\r\n\xff\xc3\xbc"}, {"level", "low"}}),
+            R"("event":"e","size":"42","helo":"a\"\\\u000d\u000a\ufffdü","field_level":"low")");
 }
 
 TEST(Log, IsValidUtf8WithoutControlCharactersWhateverAClientSays) {

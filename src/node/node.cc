@@ -77,6 +77,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   if (started) started = LoadTls(parts.get());
   // Of a cluster's node these come when it begins to serve, if ever (BeginService).
   const bool is_alone = parts->replicas == nullptr;
+  if (started && is_alone) started = co_await MakeFirstAccount(parts.get());
   if (started && is_alone) started = co_await MakeDevAccounts(parts.get());
   times.accounts = watch.Lap();
   if (started) started = OpenServices(parts.get());

@@ -24,6 +24,7 @@
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
+#include "node/config/config_environment.h"
 #include "node/config/config_files.h"
 #include "node/version.h"
 #include "salvage/backup.h"
@@ -79,7 +80,9 @@ std::vector<std::string> FilesToCopy(const std::string& config_path, const node:
   std::vector<std::string> files{config_path};
   for (const node::NamedFile& named : node::FilesOf(config)) files.push_back(named.path);
   std::error_code failed;
-  if (fs::exists(node::ClusterMemoryPath(config), failed)) files.push_back(node::ClusterMemoryPath(config));
+  for (const std::string& path : {node::ClusterMemoryPath(config), node::EnvironmentRecordPath(config)}) {
+    if (fs::exists(path, failed)) files.push_back(path);
+  }
   for (std::string& file : files) file = fs::absolute(file).lexically_normal().string();
   return files;
 }

@@ -184,6 +184,7 @@ std::string ConfigPage(const CLI::App& root) {
       "A TOML file. The key \\fBa.b\\fR belongs in the table \\fB[a]\\fR. The node does not start with an unknown key "
       "or an invalid value, and names it in the error. Sizes are strings such as \"64MiB\" (KiB, MiB, GiB, TiB, or no "
       "unit for bytes). Keys marked \\fIreload\\fR take effect without a restart, on SIGHUP.\n"
+      ".PP\nAn environment variable overrides a key: \\fBPOSTHORN_MAIL__DOMAINS\\fR sets \\fBmail.domains\\fR.\n"
       ".SH KEYS\n";
   for (const node::ConfigKey& key : node::ConfigKeys()) {
     const bool reloads = key.takes_effect == node::ConfigKey::TakesEffect::kReload;

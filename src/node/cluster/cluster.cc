@@ -21,6 +21,7 @@
 #include "node/config/settings.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
+#include "node/storage/kept_state.h"
 #include "node/version.h"
 #include "replog/log.h"
 
@@ -41,11 +42,6 @@ std::vector<std::string> AddressesOf(const NodeConfig& config) {
     if (address && address->ip != "::" && address->ip != "0.0.0.0") addresses.push_back(text);
   }
   return addresses;
-}
-
-async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 1));
-  co_return !accounts.empty();
 }
 
 // A node that joins brings nothing with it: the cluster's nodes would look for its mail elsewhere.

@@ -16,6 +16,7 @@
 #include <toml++/toml.h>
 #include <unistd.h>
 
+#include "admin/commands/user_commands.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "filter/dnsbl/list_set.h"
 #include "filter/external/endpoint.h"
@@ -24,6 +25,7 @@
 #include "mail/typed_text.h"
 #include "net/resolver_settings.h"
 #include "node/cluster/shared_config/shared_keys.h"
+#include "node/config/config_environment.h"
 #include "node/config/config_hint.h"
 #include "node/config/config_text.h"
 #include "node/config/mailname.h"
@@ -120,6 +122,7 @@ struct Reader {
 base::Result<> ReadAccounts(const toml::node& node, NodeConfig& config) {
   const toml::array* const array = node.as_array();
   if (array == nullptr) return Bad("account", "must be written as [[account]] with address and password");
+  config.dev_accounts.clear();
   for (const toml::node& element : *array) {
     const toml::table* const table = element.as_table();
     const auto address = table != nullptr ? (*table)["address"].value_exact<std::string>() : std::nullopt;
@@ -140,6 +143,7 @@ base::Result<> ReadNextHops(const toml::node& node, NodeConfig& config) {
   };
   const toml::array* const array = node.as_array();
   if (array == nullptr) return Bad("next_hop", "must be written as [[next_hop]] with hop");
+  config.next_hops.clear();
   for (const toml::node& element : *array) {
     const toml::table* const table = element.as_table();
     if (table == nullptr) return Bad("next_hop", "must be written as [[next_hop]] with hop");
@@ -162,23 +166,34 @@ base::Result<> ReadNextHops(const toml::node& node, NodeConfig& config) {
   return {};
 }
 
-// What is wrong with one file, with the line of each key that it has.
+// What is wrong with a configuration, with the place at which each key was last set: a line of the file, or a variable.
 class Findings {
  public:
   Findings(std::string_view name, routing::Problems* problems) : name_(name), problems_(*problems) {}
 
-  void SawKey(const std::string& path, std::uint32_t line) { lines_[path] = line; }
+  // The keys that follow come from this environment variable.
+  void BeginVariable(std::string variable) { variable_ = std::move(variable); }
+  void SawKey(const std::string& path, std::uint32_t line) {
+    places_[path] = variable_.empty() ? Place{name_, line} : Place{variable_, 0};
+  }
   // A problem with the key, or with one below it.
   void Add(std::string_view path, const base::Result<>& result) {
     if (result) return;
-    const auto line = lines_.find(path);
-    problems_.Add(name_, line == lines_.end() ? 0 : line->second, result.error().message());
+    const auto found = places_.find(path);
+    const Place place = found == places_.end() ? Place{name_, 0} : found->second;
+    problems_.Add(place.where, place.line, result.error().message());
   }
 
  private:
+  struct Place {
+    std::string where;
+    std::uint32_t line = 0;
+  };
+
   std::string name_;
+  std::string variable_;
   routing::Problems& problems_;
-  std::map<std::string, std::uint32_t, std::less<>> lines_;
+  std::map<std::string, Place, std::less<>> places_;
 };
 
 void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& config, Findings& findings) {
@@ -198,6 +213,19 @@ void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& 
     } else {
       findings.Add(path, Bad(path, "there is no such key; " + HintAtKey(path)));
     }
+  }
+}
+
+// Errors: kInvalid (a list that is not TOML, or that is followed by other keys).
+base::Result<toml::table> ParseSetting(const EnvironmentSetting& setting) {
+  try {
+    toml::table table = toml::parse(std::string_view(setting.toml));
+    const toml::table* level = &table;
+    while (level != nullptr && level->size() == 1) level = level->begin()->second.as_table();
+    if (level == nullptr) return table;
+    return base::Error(base::Errc::kInvalid, "must hold one value, a list in square brackets");
+  } catch (const toml::parse_error& error) {
+    return base::Error(base::Errc::kInvalid, fmt::format("cannot be read as TOML: {}", error.description()));
   }
 }
 
@@ -249,6 +277,16 @@ base::Result<> CanonicalizePostmaster(NodeConfig& config) {
   const auto address = mail::Address::Parse(mail::TypedAddress(config.postmaster), {.utf8 = true});
   if (!address) return Bad("mail.postmaster", address.error().message());
   config.postmaster = address->CanonicalKey();
+  return {};
+}
+
+base::Result<> CanonicalizeFirstAccount(NodeConfig* config) {
+  if (config->first_account_address.empty() || config->recipient_delimiter.empty()) return {};
+  auto address =
+      admin::AccountAddress(config->first_account_address, config->domains, config->recipient_delimiter.front());
+  if (!address) return Bad("first_account.address", address.error().message());
+  config->first_account_address = *std::move(address);
+  if (config->postmaster.empty()) config->postmaster = config->first_account_address;
   return {};
 }
 
@@ -464,14 +502,24 @@ void Check(NodeConfig& config, Findings& findings) {
   for (const routing::Problem& problem : CheckAcmeKeys(&config)) must(false, problem.where, problem.text);
 }
 
-NodeConfig ReadConfig(std::string_view text, std::string_view name, routing::Problems* problems) {
+NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<const std::string> variables,
+                      routing::Problems* problems) {
   NodeConfig config;
   const std::string toml = PlainToml(text);
   try {
     const toml::table table = toml::parse(std::string_view(toml), name);
     Findings findings(name, problems);
     ReadTable(table, "", config, findings);
+    for (const EnvironmentSetting& setting : ReadEnvironment(variables, problems)) {
+      findings.BeginVariable(setting.variable);
+      if (const auto parsed = ParseSetting(setting)) {
+        ReadTable(*parsed, "", config, findings);
+      } else {
+        problems->Add(setting.variable, 0, parsed.error().message());
+      }
+    }
     Check(config, findings);
+    findings.Add("first_account.address", CanonicalizeFirstAccount(&config));
     CheckLmtp(config, findings);
     CheckSiteKeys(config, findings);
   } catch (const toml::parse_error& error) {
@@ -543,16 +591,18 @@ base::Result<std::uint64_t> ParseBytes(std::string_view text) {
                      fmt::format("\"{}\" is not a size; write a whole number with KiB, MiB, GiB or TiB", text));
 }
 
-base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name) {
+base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name,
+                                     std::span<const std::string> variables) {
   routing::Problems problems;
-  NodeConfig config = ReadConfig(text, name, &problems);
+  NodeConfig config = ReadConfig(text, name, variables, &problems);
   if (problems.empty()) return config;
   return base::Error(base::Errc::kInvalid, problems.kept().front().ToString());
 }
 
-std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name) {
+std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name,
+                                              std::span<const std::string> variables) {
   routing::Problems problems;
-  ReadConfig(text, name, &problems);
+  ReadConfig(text, name, variables, &problems);
   return std::move(problems).Take();
 }
 
@@ -584,7 +634,7 @@ base::Result<std::string> ReadConfigText(const std::string& path) {
 
 base::Result<NodeConfig> LoadConfig(const std::string& path) {
   ASSIGN_OR_RETURN(const std::string text, ReadConfigText(path));
-  return ParseConfig(text, path);
+  return ParseConfig(text, path, ProcessEnvironment());
 }
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// NodeConfig: everything an operator can set, read from one TOML file. Each key stands in
+// NodeConfig: everything an operator can set, read from one TOML file and the environment. Each key stands in
 // docs/reference/configuration.md (tested).
 #pragma once
 
@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -44,6 +45,8 @@ struct NodeConfig {
   std::string spool_folder;         // Empty: by data_folder; see SpoolFolder().
   std::string run_as = "posthorn";  // "user" or "user:group"; for a node that root starts.
   std::string log_level = "info";
+  std::string log_format = "text";
+  std::string log_output = "stderr";
   std::uint64_t log_steps_over_ms = 0;
 
   std::string volume_path;  // Empty: volume.mffs in data_folder.
@@ -207,6 +210,9 @@ struct NodeConfig {
   bool auth_scram_upgrade = true;
   std::vector<std::string> auth_shared_networks;
 
+  std::string first_account_address;  // Empty: none is created.
+  std::string first_account_password;
+  std::string first_account_password_file;
   std::vector<DevAccount> dev_accounts;
 
   // Where things lie once the empty defaults are filled in.
@@ -239,12 +245,16 @@ const std::vector<ConfigKey>& ConfigKeys();
 
 // The file as it is. Errors: one sentence with the path.
 base::Result<std::string> ReadConfigText(const std::string& path);
-// Reads and checks a file. Errors: one sentence that names the line or key, and what is allowed.
+// Reads and checks a file, with the keys of this process's environment over it. Errors: one sentence that names the
+// line, key or variable, and what is allowed.
 base::Result<NodeConfig> LoadConfig(const std::string& path);
-base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name);
+// `variables`: "NAME=value" (config_environment.h).
+base::Result<NodeConfig> ParseConfig(std::string_view text, std::string_view name,
+                                     std::span<const std::string> variables = {});
 
 // All that ParseConfig() finds wrong, not the first thing only: with its line, where it has one.
-std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name);
+std::vector<routing::Problem> CheckConfigText(std::string_view text, std::string_view name,
+                                              std::span<const std::string> variables = {});
 
 // "16GiB", "1000" as the configuration has it.
 std::string FormatBytes(std::uint64_t bytes);

@@ -15,5 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const bool is_wide = text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff");
   const std::string toml = node::PlainToml(text);
   if (!is_wide && text.contains('\n')) CHECK(std::ranges::count(toml, '\n') == std::ranges::count(text, '\n'));
+  for (const char* const variable : {"POSTHORN_SMTP__LISTEN=", "POSTHORN_NEXT_HOP=", "POSTHORN_DATA_FOLDER="}) {
+    const auto overridden = node::ParseConfig("", "fuzz", std::vector{variable + std::string(text)});
+    CHECK(!overridden || !overridden->dev);
+  }
   return 0;
 }

@@ -43,6 +43,16 @@ std::vector<ConfigKey> StorageKeys() {
       OneOf({"debug", "info", "warning", "error"},
             {"log.level", &C::log_level, "Lowest severity that is logged: `debug`, `info`, `warning` or `error`.",
              kReload}),
+      OneOf({"text", "json"}, {"log.format", &C::log_format,
+                               "`text` writes `key=value` fields (logfmt), and `json` one JSON object per line."}),
+      OneOf({"stderr", "stdout"}, {"log.output", &C::log_output, "The stream that the log is written to."}),
+      {"first_account.address", &C::first_account_address,
+       "Account that a standalone node creates at its start if it has no accounts, for containers and other "
+       "unattended installations. Leave it empty on a node that is to join a cluster."},
+      {"first_account.password", &C::first_account_password,
+       "That account's first password. It is not needed once the account exists, and never changes a password."},
+      {"first_account.password_file", &C::first_account_password_file,
+       "File whose first line is that password, such as a container's secret. It takes precedence."},
       {"log.steps_over_ms", &C::log_steps_over_ms,
        "For diagnosing latency: logs `long_step` whenever a task blocks the engine thread or a session thread for this "
        "many milliseconds of CPU time. 0 turns the measurement off, which is faster."},
@@ -98,8 +108,8 @@ std::vector<ConfigKey> MailKeys() {
       {"mail.auto_create_accounts", &C::auto_create_accounts,
        "Domains in which an account is created when its first mail arrives. Requires `dev = true`.", kReload},
       {"mail.postmaster", &C::postmaster,
-       "Account that receives mail for postmaster in every domain, and for root if nobody else does. Empty: the "
-       "account postmaster@DOMAIN.",
+       "Account that receives mail for postmaster in every domain, and for root if nobody else does. Empty: "
+       "`first_account.address`, or else the account postmaster@DOMAIN.",
        kReload},
       {"mail.recipient_delimiter", &C::recipient_delimiter,
        "One character for plus addressing (subaddressing): `user+anything` is delivered to `user`.", kReload},
@@ -265,16 +275,15 @@ std::vector<ConfigKey> FilterListKeys() {
 std::vector<ConfigKey> FilterPolicyKeys() {
   return {
       {"filter.rspamd", &C::filter_rspamd,
-       "Address of Rspamd's `normal` worker, such as `127.0.0.1:11333`, or the path of its socket. Empty: Rspamd is "
+       "Host and port of Rspamd's `normal` worker, such as `127.0.0.1:11333` or `rspamd:11333`, or the path of its socket. Empty: Rspamd is "
        "not used.",
        kReload},
       {"filter.clamd", &C::filter_clamd,
-       "ClamAV daemon for virus scanning: a socket path such as `/run/clamav/clamd.ctl`, or an address and port. "
+       "ClamAV daemon for virus scanning: a socket path such as `/run/clamav/clamd.ctl`, or a host and port. "
        "Empty: no virus scan.",
        kReload},
       {"filter.milters", &C::filter_milters,
-       "Milters such as OpenDKIM, in order: socket paths, or addresses with ports (Postfix: `smtpd_milters`).",
-       kReload},
+       "Milters such as OpenDKIM, in order: socket paths, or hosts with ports (Postfix: `smtpd_milters`).", kReload},
       {"filter.milters_defer", &C::filter_milters_defer,
        "Defers a message with `451` when a milter asks for that, as a greylisting milter does. Otherwise the message "
        "is scored without that milter.",
@@ -536,8 +545,7 @@ std::vector<ConfigKey> ClusterKeys() {
        "Listen addresses for replication and other traffic between nodes, such as `\"192.0.2.1:7770\"`. Only members "
        "of the cluster can use them. Empty: a standalone node."},
       {"cluster.addresses", &C::cluster_addresses,
-       "Addresses at which other nodes reach this one, best first, if they differ from `cluster.listen` (for example "
-       "behind NAT)."},
+       "Addresses or host names at which other nodes reach this one, such as `\"mail1:7770\"`, best first. Set it if they differ from `cluster.listen`, as behind NAT or in a container."},
       {"cluster.zone", &C::cluster_zone,
        "This node's failure domain, such as its rack or data center. Replicas are placed in different zones where "
        "possible."},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/format.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 
@@ -89,6 +90,18 @@ class Plainer {
 
 std::string PlainToml(std::string_view bytes) {
   return Plainer(mail::TextOfFile(std::string(bytes))).Run();
+}
+
+std::string TomlString(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\' || c == 0x7f || static_cast<unsigned char>(c) < 0x20) {
+      base::AppendFormat(&quoted, "\\u{:04x}", static_cast<int>(c));
+    } else {
+      quoted.push_back(c);
+    }
+  }
+  return quoted + '"';
 }
 
 }  // namespace node

@@ -12,4 +12,7 @@ namespace node {
 // numbers.
 std::string PlainToml(std::string_view bytes);
 
+// `text` as a TOML string of one line, with its quotes.
+std::string TomlString(std::string_view text);
+
 }  // namespace node

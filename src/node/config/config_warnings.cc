@@ -21,6 +21,7 @@
 #include "node/addresses/address_sources.h"
 #include "node/addresses/routes.h"
 #include "node/config/config_files.h"
+#include "node/config/password_file.h"
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
 #include "node/public/public_site.h"
@@ -274,12 +275,14 @@ base::Result<> CheckFirstStart(const NodeConfig& config) {
   if (!config.dev && !is_set_up) {
     return base::Error(
         base::Errc::kInvalid,
-        fmt::format("no domain is served yet, and the first start would take {} of the disk permanently: run `posthorn "
-                    "setup you@your-domain`, or set mail.domains and volume.size",
-                    FormatBytes(config.volume_size)));
+        fmt::format(
+            "no domain is served yet, and the first start would take {} of the disk permanently: run `posthorn "
+            "setup you@your-domain`, or set mail.domains and volume.size (in a container: POSTHORN_MAIL__DOMAINS)",
+            FormatBytes(config.volume_size)));
   }
   // A node that has had a volume makes none: its disk is not mounted yet, and has the size that it has.
   if (std::filesystem::exists(config.IndexFolder(), unknown)) return {};
+  if (!config.first_account_address.empty()) RETURN_IF_ERROR(ReadFirstPassword(config));
   return CheckNewVolume(config);
 }
 

@@ -4,9 +4,38 @@
 
 #include "base/log.h"
 #include "mail/address.h"
+#include "node/config/password_file.h"
 #include "node/node_parts.h"
 
 namespace node {
+namespace {
+
+async::Task<base::Result<>> CreateWithPassword(Node::Parts* parts, std::string address, std::string password) {
+  auto made = co_await parts->file_worker.Run(
+      [authenticator = parts->authenticator.get(), &password] { return authenticator->MakeCredentials(password); });
+  CO_RETURN_IF_ERROR(made);
+  CO_RETURN_IF_ERROR(*made);
+  auto created = co_await parts->mail->CreateAccount(
+      address, {.password_hash = std::move((*made)->password_hash), .scram_keys = std::move((*made)->scram_keys)});
+  CO_RETURN_IF_ERROR(created);
+  base::LogInfo("account_created", {{"account", address}});
+  co_return base::Result<>();
+}
+
+}  // namespace
+
+async::Task<base::Result<bool>> HasAnyAccount(const Node::Parts* parts) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts, co_await parts->store->ListAccounts("", 1));
+  co_return !accounts.empty();
+}
+
+async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
+  if (parts->config.first_account_address.empty()) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
+  if (has_account) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(std::string password, ReadFirstPassword(parts->config));
+  co_return co_await CreateWithPassword(parts, parts->config.first_account_address, std::move(password));
+}
 
 async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
   for (const DevAccount& account : parts->config.dev_accounts) {
@@ -17,16 +46,7 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
     // In a cluster the node that has it may be missing: the others are served all the same.
     if (found || found.error().code() == base::Errc::kBusy) continue;
     if (found.error().code() != base::Errc::kNotFound) co_return std::move(found).error();
-    auto made =
-        co_await parts->file_worker.Run([authenticator = parts->authenticator.get(), password = account.password] {
-          return authenticator->MakeCredentials(password);
-        });
-    CO_RETURN_IF_ERROR(made);
-    CO_RETURN_IF_ERROR(*made);
-    auto created = co_await parts->mail->CreateAccount(
-        key, {.password_hash = std::move((*made)->password_hash), .scram_keys = std::move((*made)->scram_keys)});
-    CO_RETURN_IF_ERROR(created);
-    base::LogInfo("account_created", {{"account", key}});
+    CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, key, account.password));
   }
   co_return base::Result<>();
 }

@@ -19,6 +19,7 @@
 #include "node/addresses/lost_domains.h"
 #include "node/addresses/routes.h"
 #include "node/cluster/cluster.h"
+#include "node/config/config_environment.h"
 #include "node/config/config_warnings.h"
 #include "node/filter/dnsbl.h"
 #include "node/filter/domain_lists.h"
@@ -99,10 +100,10 @@ base::Error WhatIsWrongWith(const std::string& text, base::Error error, const no
 std::vector<Problem> CheckConfigFile(const std::string& path) {
   const auto text = node::ReadConfigText(path);
   if (!text) return {{path, 0, text.error().message()}};
-  std::vector<Problem> problems = node::CheckConfigText(*text, path);
+  std::vector<Problem> problems = node::CheckConfigText(*text, path, node::ProcessEnvironment());
   // The tables depend on keys that may be the wrong ones.
   if (!problems.empty()) return problems;
-  const auto config = node::ParseConfig(*text, path);
+  const auto config = node::ParseConfig(*text, path, node::ProcessEnvironment());
   if (!config) return {{path, 0, config.error().message()}};
   if (const auto is_ready = node::CheckFirstStart(*config); !is_ready) return {{path, 0, is_ready.error().message()}};
   std::ranges::move(node::CheckListenAddresses(*config), std::back_inserter(problems));
@@ -181,6 +182,9 @@ int ConfigSubcommands::Check() {
   PrintProblems(problems, "problem", "");
   PrintProblems(warnings, "warning", "warning: ");
   if (!problems.empty()) return kExitFailed;
+  if (const auto settings = node::SettingsOfProcess(); !settings.empty() && !invocation_->is_json()) {
+    invocation_->Warn("note: environment variables override these keys: " + node::JoinKeys(settings, ", ") + "\n");
+  }
   if (warnings.empty() && !invocation_->is_json()) {
     invocation_->out() << invocation_->ConfigPath() << ": all is well\n";
   }

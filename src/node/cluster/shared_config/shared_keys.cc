@@ -17,6 +17,7 @@
 #include "cluster/member/large_setting.h"
 #include "mail/digest.h"
 #include "node/config/config_files.h"
+#include "node/config/config_text.h"
 #include "routing/included_files.h"
 
 namespace node {
@@ -67,17 +68,7 @@ struct AsToml {
   std::string operator()(bool value) const { return value ? "true" : "false"; }
   std::string operator()(std::uint64_t value) const { return std::to_string(value); }
   std::string operator()(std::chrono::seconds value) const { return std::to_string(value.count()); }
-  std::string operator()(const std::string& value) const {
-    std::string text = "\"";
-    for (const char c : value) {
-      if (c == '"' || c == '\\' || c == 0x7f || static_cast<unsigned char>(c) < 0x20) {
-        base::AppendFormat(&text, "\\u{:04x}", static_cast<int>(c));
-      } else {
-        text.push_back(c);
-      }
-    }
-    return text + '"';
-  }
+  std::string operator()(const std::string& value) const { return TomlString(value); }
   std::string operator()(const NextHopConfig& hop) const {
     const AsToml& toml = *this;
     return fmt::format("{{hop = {}, tls = {}, ca_file = {}, username = {}, password = {}, password_file = {}}}",
