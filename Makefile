@@ -12,6 +12,7 @@ KILLS ?=
 SEED ?=
 FROM ?= 15f171fa
 CONFIG ?= config/dev.toml
+IMAGE ?= posthorn
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
 DATA ?=
 export DATA
@@ -24,8 +25,8 @@ WHOLE := POSTHORN_LONG_TESTS=1
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 .NOTPARALLEL:
-.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test clean \
-        install-build install-cluster install-test install-lint install-bench peers test-lanes configure configure-release configure-dev configure-package configure-count configure-asan configure-tsan
+.PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
+        install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -122,13 +123,26 @@ man: install-build configure-release ## write the manual pages to build/man
 	@$(BUILD) build/release -j $(JOBS) --target posthorn
 	build/release/src/posthorn man build/man
 
-deb: install-cluster configure-package ## make a Debian package in build/deb
+deb: install-cluster configure-release ## make a Debian package for this Debian release in build/deb
 	@scripts/install-dependencies.sh deb
-	@$(BUILD) build/package -j $(JOBS) --target posthorn raft_engine
-	@scripts/build-deb.sh build/package/src/posthorn
+	@$(BUILD) build/release -j $(JOBS) --target posthorn-optimised raft_engine
+	@scripts/build-deb.sh build/release/src/posthorn-optimised
 
-deb-test: deb ## install, start, upgrade, remove and purge that package in a Debian of its own (needs root)
-	$(CTEST) --test-dir build/package -C deb -L deb --verbose
+deb-test: deb install-systems ## install, start, upgrade, remove and purge that package in a Debian of its own (needs root)
+	$(CTEST) --test-dir build/release -C deb -L deb --verbose
+
+image: ## build the container image IMAGE=posthorn with Docker, Podman or Buildah; works on any Linux
+	@scripts/build-image.sh $(IMAGE)
+
+image-test: install-test install-systems peers ## build the image with Buildah and run it as the README and the compose files do (needs root)
+	/usr/bin/python3 test/e2e/package/image_test.py
+
+test-debian: install-systems ## make run, make test and make deb in a fresh Debian 12 and 13, then upgrade from one to the other (needs root; hours)
+	python3 test/e2e/package/debian_releases_test.py
+
+test-arm64: install-cluster configure-arm64 ## cross-compile for arm64; under qemu, run the tests of the CPU-specific modules and open the golden volumes
+	@$(BUILD) build/arm64 -j $(JOBS) --target posthorn raft_engine base_test mail_test mffs_test filter_learn_test
+	@scripts/test-arm64.sh
 
 clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
 	rm -rf build
@@ -143,6 +157,8 @@ install-lint:
 	@scripts/install-dependencies.sh lint
 install-bench:
 	@scripts/install-dependencies.sh build test bench cluster
+install-systems:
+	@scripts/install-dependencies.sh systems
 peers:
 	@scripts/unpack-peers.sh
 	@scripts/install-npm-peers.sh
@@ -157,8 +173,10 @@ configure: ## let CMake look at all files anew, as after "redefinition" of a nam
 	@$(CONFIGURE) -S . -B build/release
 configure-dev:
 	@test -f build/dev/build.ninja || $(CONFIGURE) -S . -B build/dev -DPOSTHORN_UNITY=OFF -DPOSTHORN_PROFILE=off
-configure-package:
-	@test -f build/package/build.ninja || $(CONFIGURE) -S . -B build/package -DPOSTHORN_OPTIMISE_ALL=ON
+configure-arm64:
+	@scripts/install-dependencies.sh arm64
+	@scripts/unpack-arm64.sh
+	@test -f build/arm64/build.ninja || $(CONFIGURE) -S . -B build/arm64 --toolchain cmake/arm64_toolchain.cmake
 configure-count:
 	@test -f build/count/build.ninja || $(CONFIGURE) -S . -B build/count -DPOSTHORN_PROFILE=count
 configure-asan:

@@ -8,7 +8,6 @@
 #   async  Asio and async too
 #   upper  for modules above the store: its headers too, and those of queue and network
 # Each level ends with a header of cmake/instances/, which has the compiler make the templates that nearly every file uses.
-option(POSTHORN_OPTIMISE_ALL "Optimise the cold modules too, as for the package" OFF)
 set(posthorn_flags_cold $<$<CONFIG:RelWithDebInfo>:-O0>)
 set(posthorn_flags_tests ${posthorn_flags_cold} $<$<AND:$<CONFIG:RelWithDebInfo>,$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>>:-g0>)
 
@@ -44,9 +43,6 @@ endforeach()
 
 # After the target's libraries are named: they say which level it gets.
 function(posthorn_precompile target kind)
-  if(kind STREQUAL "cold" AND POSTHORN_OPTIMISE_ALL)
-    set(kind hot)
-  endif()
   posthorn_depends_on(${target} posthorn_store is_upper)
   posthorn_depends_on(${target} posthorn_asio uses_asio)
   set(level plain)

@@ -7,8 +7,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 program=$(realpath "${1:-build/release/src/posthorn}")
 version=$("$program" version | sed -n '1s/^posthorn //p')
 # A package that is made later from the same sources must be newer: the commit's time in the version.
-stamp=$(git log -1 --format=%ct 2>/dev/null || echo 0)
-version=${DEB_VERSION:-$version+$(date -u -d "@$stamp" +%Y%m%d%H%M%S)}
+stamp=$(git log -1 --format=%ct 2>/dev/null || date +%s)
+# For the same commit the package for Debian 13 must be newer than that for 12, or apt would not replace it.
+# shellcheck source=scripts/debian-release.sh
+source scripts/debian-release.sh
+version=${DEB_VERSION:-$version+$(date -u -d "@$stamp" +%Y%m%d%H%M%S)+deb$debian_release}
 
 tree=build/deb/posthorn
 rm -rf "$tree"
@@ -21,6 +24,10 @@ cp -r packaging/fail2ban packaging/monitoring "$tree/staged/"
 cp packaging/systemd/posthorn.service "$tree/debian/posthorn.service"
 cp -r docs/benchmarks.md docs/guide docs/reference "$tree/staged/docs/"
 "$program" man "$tree/staged/man"
+mkdir "$tree"/staged/{bash,zsh,fish}
+"$program" completion bash >"$tree/staged/bash/posthorn"
+"$program" completion zsh >"$tree/staged/zsh/_posthorn"
+"$program" completion fish >"$tree/staged/fish/posthorn.fish"
 cat >"$tree/debian/changelog" <<CHANGELOG
 posthorn ($version) unstable; urgency=medium
 

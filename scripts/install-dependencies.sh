@@ -3,7 +3,7 @@
 # With SKIP_INSTALL=1 it does nothing, for a system on which the user has installed the equivalents.
 # Idempotent: one dpkg-query call when nothing is missing. Needs root or sudo only when something is.
 # No server is installed: servers that tests use as peers are unpacked by scripts/unpack-peers.sh, beside the system.
-# Usage: install-dependencies.sh [--list] [build|test|lint|bench|deb|cluster|image|arm64 ...]   (no group: the first six)
+# Usage: install-dependencies.sh [--list] [build|test|lint|bench|deb|cluster|systems|arm64 ...]   (no group: the first six)
 set -euo pipefail
 # shellcheck source=scripts/debian-release.sh
 source "$(dirname "${BASH_SOURCE[0]}")/debian-release.sh"
@@ -77,18 +77,21 @@ test   git                   the tests of the lint and of the compiler wrapper
 test   patch                 plants the faults of test/mutants
 test   zstd                  unpacks the data of released versions
 test   systemd               judges the unit, and says which system calls it leaves (systemd-analyze)
+test   zsh                   shell completion
+test   fish                  shell completion
 test   man-db               the manual pages, as a reader sees them
 test   mandoc               the manual pages, checked
 cluster golang-go             the Raft engine of a cluster's nodes; with the next one 450 MB
 cluster golang-etcd-server-dev etcd's Raft library
 deb    dpkg-dev             make deb
 deb    debhelper            make deb
-deb    lintian              make deb-test: the package's rules
-deb    debootstrap          make deb-test: a system to install it in
-image  buildah               make image, if neither Docker nor Podman is installed; make image-test
-image  umoci                 make image-test: unpacks the image
-image  bubblewrap            make image-test: runs it
-image  python3-yaml          make image-test: reads the compose files
+systems lintian              make deb-test: the package's rules
+systems debootstrap          make deb-test, image-test and test-debian: a Debian of their own
+systems buildah              make image-test: builds the image
+systems umoci                make image-test: unpacks it
+systems bubblewrap           make image-test: runs it
+systems python3-yaml         make image-test: reads the compose files
+systems curl                 make test-debian: the first mail
 arm64  qemu-user-static      make test-arm64: runs programs for arm64
 lint   git                   tells new code from old
 lint   clang-tidy-19         static checks of new code
@@ -117,8 +120,8 @@ groups=()
 for argument in "$@"; do
   case $argument in
     --list) list=yes ;;
-    build | test | lint | bench | deb | cluster | image | arm64) groups+=("$argument") ;;
-    *) fail "unknown argument '$argument'; give --list or any of: build test lint bench deb cluster image arm64" ;;
+    build | test | lint | bench | deb | cluster | systems | arm64) groups+=("$argument") ;;
+    *) fail "unknown argument '$argument'; give --list or any of: build test lint bench deb cluster systems arm64" ;;
   esac
 done
 [ ${#groups[@]} -gt 0 ] || groups=(build test lint bench deb cluster)
@@ -134,9 +137,9 @@ declare -A row_of
 while read -r group package why; do
   case " ${groups[*]} " in *" $group "*) ;; *) continue ;; esac
   if [ $list = yes ]; then
-    printf '%-6s %-22s %s\n' "$group" "$package" "$why"
+    printf '%-7s %-24s %s\n' "$group" "$package" "$why"
   elif [ -z "${row_of[$package]:-}" ]; then
-    row_of[$package]=$(printf '%-6s %-22s %s' "$group" "$package" "$why")
+    row_of[$package]=$(printf '%-7s %-24s %s' "$group" "$package" "$why")
     wanted+=("$package")
   fi
 done < <(packages)

@@ -82,16 +82,4 @@ configure_file(app/cli/setup/packaged.cc.in app/cli/setup/packaged.cc @ONLY)
 target_sources(posthorn_app PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/app/cli/setup/packaged.cc)
 set_source_files_properties(node/version.cc PROPERTIES COMPILE_DEFINITIONS
   "POSTHORN_VERSION=\"${PROJECT_VERSION}\";POSTHORN_BUILD_TYPE=\"${CMAKE_BUILD_TYPE}\"")
-add_executable(posthorn app/main.cc)
-target_link_libraries(posthorn PRIVATE posthorn_app)
-# Of a function that several modules have from a header, the linker takes the first: those that are optimised come first. (Without this a mail
-# takes a third more of the processor's time.)
-get_property(hot GLOBAL PROPERTY POSTHORN_HOT)
-list(TRANSFORM hot REPLACE "(.+)" "$<TARGET_FILE:\\1>")
-list(JOIN hot " " hot)
-target_link_options(posthorn PRIVATE "SHELL:-Wl,--whole-archive ${hot} -Wl,--no-whole-archive")
-# Shared libraries keep their own copies of such functions, which are optimised: spdlog took those of our commands. But a sanitizer
-# is a library too, and they must have its malloc.
-if(NOT POSTHORN_SANITIZE)
-  target_link_options(posthorn PRIVATE LINKER:--exclude-libs,ALL)
-endif()
+include(${CMAKE_SOURCE_DIR}/cmake/program.cmake)

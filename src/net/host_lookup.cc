@@ -74,22 +74,23 @@ HostLookup::HostLookup(Options options) : options_(std::move(options)) {}
 HostLookup::~HostLookup() = default;
 
 async::Task<HostAddresses> HostLookup::Find(std::string host) {
-  ASSIGN_OR_CO_RETURN(const std::shared_ptr<Query> query, QueryFor(host));
+  const auto refresh = [&](auto& queries) { return Refresh(host, &queries[host]); };
+  ASSIGN_OR_CO_RETURN(const std::shared_ptr<Query> query, latest_queries_.With(refresh));
   const auto wait_max = query->last_addresses.empty() ? options_.first_wait_max : options_.wait_max;
   const auto left = query->started + wait_max - std::chrono::steady_clock::now();
   if (!query->is_done && left.count() > 0) co_await async::RunAtMost(WaitForEvent(query->done_event.get()), left);
   co_return query->BestAnswer(host);
 }
 
-base::Result<std::shared_ptr<HostLookup::Query>> HostLookup::QueryFor(const std::string& host) {
-  const std::scoped_lock lock(mutex_);
-  std::shared_ptr<Query>& latest = latest_[host];
-  if (latest && (!latest->is_done || std::chrono::steady_clock::now() - latest->finished < options_.reuse_for)) {
-    return latest;
+base::Result<std::shared_ptr<HostLookup::Query>> HostLookup::Refresh(const std::string& host,
+                                                                     std::shared_ptr<Query>* latest) const {
+  const Query* const last = latest->get();
+  if (last != nullptr && (!last->is_done || std::chrono::steady_clock::now() - last->finished < options_.reuse_for)) {
+    return *latest;
   }
   auto query = std::make_shared<Query>();
   if (query->done_event.get() < 0) return base::ErrnoError("find the host " + host, errno);
-  if (latest) query->last_addresses = latest->BestAnswer(host).value_or(std::vector<std::string>());
+  if (last != nullptr) query->last_addresses = last->BestAnswer(host).value_or(std::vector<std::string>());
   try {
     std::thread([query, host, ask = options_.ask] {
       query->answer = ask(host);
@@ -100,7 +101,7 @@ base::Result<std::shared_ptr<HostLookup::Query>> HostLookup::QueryFor(const std:
   } catch (const std::system_error& error) {
     return base::ErrnoError("find the host " + host, error.code().value());
   }
-  latest = query;
+  *latest = query;
   return query;
 }
 

@@ -8,11 +8,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "async/asio.h"
+#include "base/guarded.h"
 #include "base/result.h"
 
 namespace net {
@@ -46,11 +46,11 @@ class HostLookup {
 
  private:
   struct Query;
-  base::Result<std::shared_ptr<Query>> QueryFor(const std::string& host);
+  // `latest`, or a new query in its place if its answer is too old.
+  base::Result<std::shared_ptr<Query>> Refresh(const std::string& host, std::shared_ptr<Query>* latest) const;
 
   const Options options_;
-  std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Query>> latest_;
+  base::Guarded<std::map<std::string, std::shared_ptr<Query>>> latest_queries_;
 };
 
 }  // namespace net

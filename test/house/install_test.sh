@@ -21,6 +21,12 @@ twice=$($script --list | awk '{print $1, $2}' | sort | uniq -d)
 [ -z "$twice" ] || fail "named twice: $twice"
 ! $script desktop 2>/dev/null || fail "an unknown group is not refused"
 
+for system in 'ID=ubuntu VERSION_ID="24.04"' 'ID=debian VERSION_ID="11"' ''; do
+  ! OS_RELEASE_FILE=<(echo "$system") $script build 2>"$printed" || fail "another system is not refused: $system"
+  [[ $(wc -l <"$printed") == 1 && $(<"$printed") == *"make image"* ]] || fail "it does not say what to do: $(<"$printed")"
+  SKIP_INSTALL=1 OS_RELEASE_FILE=<(echo "$system") $script build || fail "SKIP_INSTALL=1 has no effect"
+done
+
 # Each library that CMake asks for by a pkg-config name is given by a package of the build group.
 while read -r module; do
   file=$(pkg-config --variable=pcfiledir "$module")/$module.pc

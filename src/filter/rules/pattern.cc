@@ -53,9 +53,9 @@ base::Result<PatternFacts> CheckPattern(const std::string& pattern) {
                                                          RE2(pattern, PatternOptions()).error(), Advice(code)));
   }
   // "spam|" and "(spam)*" hit the nothing before the first letter.
-  constexpr std::string_view kSomeText = "\x01";
+  const re2::StringPiece some_text = "\x01";
   re2::StringPiece found;
-  if (alone.GetRE2(id).Match(kSomeText, 0, kSomeText.size(), RE2::UNANCHORED, &found, 1) && found.empty()) {
+  if (alone.GetRE2(id).Match(some_text, 0, some_text.size(), RE2::UNANCHORED, &found, 1) && found.empty()) {
     return base::Error(base::Errc::kInvalid,
                        "the pattern matches every mail, since it may be empty: look for a | at an end, a * or a ?");
   }

@@ -2,12 +2,18 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include <re2/re2.h>
 
 #include "base/result.h"
 
 namespace filter::rules {
+
+// In Debian 13, RE2 takes Abseil's own string_view, to which that of the standard library does not convert.
+inline re2::StringPiece ForRe2(std::string_view text) {
+  return {text.data(), text.size()};
+}
 
 // Letters count as the same in upper and lower case. '^' and '$' are the ends of a line.
 re2::RE2::Options PatternOptions();

@@ -91,7 +91,7 @@ base::Result<std::shared_ptr<const RuleSet>> RuleSet::Make(std::vector<Rule> rul
   }
   std::vector<std::string> words;
   if (!patterns->rules.empty()) patterns->all.Compile(&words);
-  for (const std::string& word : words) CHECK(patterns->words.Add(Cut(word, kWordBytesMax), nullptr) >= 0);
+  for (const std::string& word : words) CHECK(patterns->words.Add(ForRe2(Cut(word, kWordBytesMax)), nullptr) >= 0);
   patterns->has_words = !words.empty();
   if (patterns->has_words && !patterns->words.Compile()) {
     return base::Error(base::Errc::kLimit, "the patterns are too large in total: remove some");
@@ -120,7 +120,7 @@ std::vector<int> RuleSet::Patterns::ThatMayHit(std::string_view text) const {
   std::vector<int> found;
   RE2::Set::ErrorInfo error{.kind = RE2::Set::kNoError};
   if (!has_words) return wordless;
-  if (!words.Match(text, &found, &error)) {
+  if (!words.Match(ForRe2(text), &found, &error)) {
     if (error.kind == RE2::Set::kNoError) return wordless;
     // Out of memory: slow is better than wrong.
     std::vector<int> each(rules.size());
@@ -134,7 +134,7 @@ std::vector<int> RuleSet::Patterns::ThatMayHit(std::string_view text) const {
 
 std::optional<std::string> RuleSet::Patterns::Find(int pattern, std::string_view text) const {
   re2::StringPiece found;
-  if (!all.GetRE2(pattern).Match(text, 0, text.size(), RE2::UNANCHORED, &found, 1)) return std::nullopt;
+  if (!all.GetRE2(pattern).Match(ForRe2(text), 0, text.size(), RE2::UNANCHORED, &found, 1)) return std::nullopt;
   return std::string(Cut({found.data(), found.size()}, kFoundBytesMax));
 }
 

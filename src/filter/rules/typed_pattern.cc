@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
+#include "filter/rules/pattern.h"
 #include "mail/ascii.h"
 
 namespace filter::rules {
@@ -57,7 +58,7 @@ std::vector<Token> TokensOf(std::string_view pattern) {
 
 bool IsLetterBeyondAscii(const Token& token) {
   static const re2::RE2 kLetter(fmt::format("[{}]", kWordRanges));
-  return !token.is_in_class && token.text.size() > 1 && re2::RE2::FullMatch(token.text, kLetter);
+  return !token.is_in_class && token.text.size() > 1 && re2::RE2::FullMatch(ForRe2(token.text), kLetter);
 }
 
 bool IsPlainLetterOrDigit(const Token& token) {
@@ -109,7 +110,8 @@ std::optional<std::string> PatternOfNetwork(std::string_view text) {
   static const re2::RE2 kNetwork(R"((\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})/(\d{1,2}))");
   std::array<int, 4> octets{};
   int bits = 0;
-  if (!re2::RE2::FullMatch(text, kNetwork, &octets[0], &octets[1], &octets[2], &octets[3], &bits)) return std::nullopt;
+  if (!re2::RE2::FullMatch(ForRe2(text), kNetwork, &octets[0], &octets[1], &octets[2], &octets[3], &bits))
+    return std::nullopt;
   if (bits > 32 || std::ranges::max(octets) > 255) return std::nullopt;
   std::vector<std::string> parts;
   for (const int octet : octets) {
@@ -124,7 +126,7 @@ std::optional<std::string> PatternOfNetwork(std::string_view text) {
 
 bool BeginsWithFieldName(std::string_view pattern) {
   static const re2::RE2 kName(R"(^\^(?:\(\?:|[A-Za-z0-9()|?.*-])*[A-Za-z0-9)*]:)");
-  return re2::RE2::PartialMatch(pattern, kName);
+  return re2::RE2::PartialMatch(ForRe2(pattern), kName);
 }
 
 std::string WhyItCannotMatch(const Rule& rule) {

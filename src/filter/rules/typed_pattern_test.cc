@@ -16,7 +16,7 @@ namespace {
 bool PatternMatches(const std::string& pattern, std::string_view text) {
   const re2::RE2 compiled(WholePattern(pattern), PatternOptions());
   EXPECT_TRUE(compiled.ok()) << pattern;
-  return re2::RE2::PartialMatch(text, compiled);
+  return re2::RE2::PartialMatch(ForRe2(text), compiled);
 }
 
 TEST(TypedPattern, WordsHaveTheLettersOfAllScripts) {

@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+// Beast 1.83 uses std::aligned_storage, which C++23 deprecates.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 #include <boost/beast/core/buffers_to_string.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/chunk_encode.hpp>
 #include <boost/beast/http/message.hpp>
+#pragma GCC diagnostic pop
 #include <fmt/format.h>
 
 #include "base/check.h"

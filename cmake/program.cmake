@@ -1,0 +1,43 @@
+# The program, twice. `posthorn` is for `make run` and the tests. `posthorn-optimised` is for the package and the image:
+# it has the cold modules compiled again with optimisation, and shares all other objects with the first.
+get_property(hot_modules GLOBAL PROPERTY POSTHORN_HOT)
+get_property(cold_modules GLOBAL PROPERTY POSTHORN_COLD)
+
+function(posthorn_link_program target)
+  # Of a function that several modules have from a header, the linker takes the first: those that are optimised come first. (Without this a mail
+  # takes a third more of the processor's time.)
+  list(TRANSFORM hot_modules REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
+  list(JOIN archives " " archives)
+  target_link_options(${target} PRIVATE "SHELL:-Wl,--whole-archive ${archives} -Wl,--no-whole-archive")
+  # Shared libraries keep their own copies of such functions, which are optimised: spdlog took those of our commands. But a sanitizer
+  # is a library too, and they must have its malloc.
+  if(NOT POSTHORN_SANITIZE)
+    target_link_options(${target} PRIVATE LINKER:--exclude-libs,ALL)
+  endif()
+endfunction()
+
+add_executable(posthorn app/main.cc)
+target_link_libraries(posthorn PRIVATE posthorn_app)
+posthorn_link_program(posthorn)
+
+set(below_cold_modules "")
+foreach(module IN LISTS cold_modules)
+  get_target_property(libraries ${module} LINK_LIBRARIES)
+  list(APPEND below_cold_modules ${libraries})
+endforeach()
+list(REMOVE_ITEM below_cold_modules ${cold_modules})
+list(REMOVE_DUPLICATES below_cold_modules)
+
+add_executable(posthorn-optimised EXCLUDE_FROM_ALL app/main.cc)
+target_link_libraries(posthorn-optimised PRIVATE ${below_cold_modules})
+posthorn_link_program(posthorn-optimised)
+# The lint and editors need each file once.
+set_target_properties(posthorn-optimised PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+foreach(module IN LISTS cold_modules)
+  get_target_property(sources ${module} SOURCES)
+  add_library(${module}_optimised OBJECT EXCLUDE_FROM_ALL ${sources})
+  set_target_properties(${module}_optimised PROPERTIES UNITY_BUILD_MODE GROUP EXPORT_COMPILE_COMMANDS OFF)
+  target_link_libraries(${module}_optimised PRIVATE ${below_cold_modules})
+  posthorn_precompile(${module}_optimised hot)
+  target_link_libraries(posthorn-optimised PRIVATE ${module}_optimised)
+endforeach()

@@ -1,0 +1,71 @@
+# Three Posthorn nodes behind HAProxy. Replace example.org, write the first account's password into first-password.txt,
+# and run:
+#   docker compose -f compose-cluster.yaml up -d
+# Then form the cluster once, as docs/guide/container.md describes.
+name: posthorn-cluster
+
+x-node: &node
+  image: posthorn
+  pull_policy: never
+  restart: unless-stopped
+  stop_grace_period: 1m
+  read_only: true
+  cap_drop: [ALL]
+
+x-settings: &settings
+  POSTHORN_HOSTNAME: mx.example.org
+  POSTHORN_MAIL__DOMAINS: example.org
+  POSTHORN_MAIL__POSTMASTER: alice@example.org
+  # The first start allocates all of it, for each node.
+  POSTHORN_VOLUME__SIZE: 4GiB
+  POSTHORN_CLUSTER__LISTEN: 0.0.0.0:7770
+  POSTHORN_PROXY__NETWORKS: 172.30.25.2
+
+services:
+  node1:
+    <<: *node
+    volumes: ["node1:/var/lib/posthorn"]
+    secrets: [first_password]
+    environment:
+      <<: *settings
+      POSTHORN_CLUSTER__ADDRESSES: node1:7770
+      # Remove these two once the cluster is formed: a node that has an account cannot join it again.
+      POSTHORN_FIRST_ACCOUNT__ADDRESS: alice@example.org
+      POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE: /run/secrets/first_password
+  node2:
+    <<: *node
+    volumes: ["node2:/var/lib/posthorn"]
+    environment:
+      <<: *settings
+      POSTHORN_CLUSTER__ADDRESSES: node2:7770
+  node3:
+    <<: *node
+    volumes: ["node3:/var/lib/posthorn"]
+    environment:
+      <<: *settings
+      POSTHORN_CLUSTER__ADDRESSES: node3:7770
+  haproxy:
+    image: haproxy:lts
+    restart: unless-stopped
+    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "80:2880", "443:2443"]
+    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+    networks:
+      default:
+        # Fixed, because the nodes accept PROXY headers from this address only.
+        ipv4_address: 172.30.25.2
+
+networks:
+  default:
+    ipam:
+      config:
+        - subnet: 172.30.25.0/24
+          ip_range: 172.30.25.128/25
+
+volumes:
+  node1:
+  node2:
+  node3:
+
+secrets:
+  first_password:
+    file: first-password.txt
