@@ -102,7 +102,7 @@ start() { # DIR PORT USERS [RELAY_PORT]
   chmod 755 "$1"
   runuser -u nobody -- test -x "$1" || fail "the account nobody cannot enter $1; give a folder that all may enter"
   write_configuration "$1" "$2" "${4:-}"
-  cp -r "$root"/etc/postfix/{postfix-files,postfix-files.d,postfix-script,post-install,dynamicmaps.cf.d} "$1/etc/"
+  cp -r "$root"/etc/postfix/{postfix-files,postfix-files.d} "$1/etc/"
   cp "$root/usr/share/postfix/dynamicmaps.cf" "$1/etc/"
   edit_configuration "$1" -e "${MAIN_CF:-}"
   edit_configuration "$1" -Me "${MASTER_CF:-}"

@@ -3,29 +3,20 @@
 # Postfix with smtp-source and smtp-sink, Dovecot, fail2ban, bogofilter, Rspamd, SpamAssassin, clamd, and OpenDKIM, dkimpy and
 # Mail::DKIM, which sign and verify mail; haproxy; promtool of Prometheus; and Pebble, a test CA for ACME.
 # Nothing is installed and no daemon of the system is touched.
-# Idempotent: does nothing when build/peers/unpacked names the same packages.
+# Idempotent: does nothing when build/peers/unpacked is from this script and this release of Debian.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source scripts/debian-release.sh
+source scripts/peer-packages.sh
 peers=$PWD/build/peers
 root=$peers/root
 
 servers=(postfix dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd fail2ban opendkim python3-dkim libmail-dkim-perl bogofilter-bdb)
-servers+=(rspamd clamav-daemon spamassassin)
-servers+=(haproxy prometheus pebble)
-# Libraries these servers are linked with that a system may lack; only missing ones are unpacked.
-libraries=(libapparmor1 libbz2-1.0 libcap2 libcrypt1 libdb5.3 libexttextcat-2.0-0 libicu72 liblua5.4-0 liblz4-1 liblzma5
-  libnsl2 libpam0g libsasl2-2 libsodium23 libssl3 libstemmer0d libsystemd0 libtirpc3 libunwind8 libwrap0 libzstd1 zlib1g)
-libraries+=(libgsl27 libgslcblas0)  # Of bogofilter.
-libraries+=(libhtml-parser-perl libhtml-tagset-perl libhttp-date-perl libnetaddr-ip-perl liburi-perl)  # Of SpamAssassin.
-# Of Rspamd and clamd.
-libraries+=(libclamav12 libcurl4 libglib2.0-0 libhyperscan5 libjson-c5 libluajit-5.1-2 libmspack0 libncurses6 libpcre2-8-0 libsqlite3-0
-  libtinfo6 libxml2)
-libraries+=(libopentracing-c-wrapper0 libopentracing1)  # Of haproxy.
-# Those of the programs that sign mail.
-libraries+=(libbsd0 libevent-2.1-7 libhashkit2 libldap-2.5-0 liblua5.3-0 libmd0 libmemcached11 libmilter1.0.1 libopendbx1
-  libopendkim11 librbl1 libunbound8 libvbr2 python3-authres python3-cffi-backend python3-dnspython python3-nacl libclone-perl
-  libcrypt-openssl-bignum-perl libcrypt-openssl-random-perl libcrypt-openssl-rsa-perl liberror-perl libjson-perl
-  libmail-authenticationresults-perl libmailtools-perl libnet-dns-perl libscalar-list-utils-perl libtimedate-perl)
+servers+=(rspamd publicsuffix clamav-daemon spamassassin)
+servers+=(haproxy pebble)
+if [ "$debian_release" = 12 ]; then servers+=(prometheus); else servers+=(promtool); fi
+# dkimpy needs these for ARC and Ed25519, but does not depend on them.
+servers+=(python3-authres python3-nacl)
 programs=(usr/sbin/smtp-source usr/sbin/smtp-sink usr/sbin/postfix usr/sbin/postconf usr/sbin/dovecot usr/bin/doveconf usr/bin/doveadm
   usr/sbin/opendkim usr/bin/bogofilter-bdb usr/bin/rspamd usr/sbin/clamd)
 programs+=(usr/sbin/haproxy usr/bin/promtool usr/bin/pebble)
@@ -39,31 +30,34 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
 
-stamp="${servers[*]} ${libraries[*]} $(sha256sum "${BASH_SOURCE[0]}" | cut -c1-16)"
+stamp="$debian_release $(cat scripts/{unpack-peers,peer-packages}.sh | sha256sum | cut -c1-16)"
 if [ "$(cat "$peers/unpacked" 2>/dev/null)" = "$stamp" ]; then exit 0; fi
 
-present=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' "${libraries[@]}" 2>/dev/null | sed -n 's/ installed$//p' || true)
-wanted=("${servers[@]}")
-for library in "${libraries[@]}"; do
-  case $'\n'$present$'\n' in *$'\n'"$library"$'\n'*) ;; *) wanted+=("$library") ;; esac
-done
+# Of the missing dependencies only libraries and modules are needed, not the scripts of web pages or the tools of an installation.
+download() {
+  local missing wanted
+  missing=$(missing_packages "${servers[@]}") || return
+  mapfile -t wanted < <({ printf '%s\n' "${servers[@]}"; sed -n '/^libjs-/d; /^\(lib\|python3-\)/p' <<<"$missing"; } | sort -u)
+  echo "Unpacking test peers into build/peers/root (not installed): ${wanted[*]}"
+  apt-get -qq -o APT::Sandbox::User="$(id -un)" download "${wanted[@]}"
+}
 
-echo "Unpacking test peers into build/peers/root (not installed): ${wanted[*]}"
 rm -rf "$root" "$peers/bin" "$peers/unpacked"
 mkdir -p "$peers/packages" "$root" "$peers/bin"
 cd "$peers/packages"
 rm -f ./*.deb
-download() { apt-get -qq -o APT::Sandbox::User="$(id -un)" download "${wanted[@]}"; }
 # The package lists may be absent (a new machine) or older than the mirror's packages: read them once, then try again.
 if ! download 2>/dev/null; then
   as_root apt-get -qq update || fail "apt-get update failed; check the network and /etc/apt/sources.list"
-  download || fail "apt-get could not download ${wanted[*]}"
+  download || fail "apt-get could not download ${servers[*]} and their libraries"
 fi
 for package in ./*.deb; do dpkg -x "$package" "$root"; done
 rm -f ./*.deb
+# Debian's Postfix 3.10 fills its chroot with a script that it expects to be installed. The peer runs without a chroot.
+sed -i '\|^ */usr/lib/postfix/configure-instance.sh |d' "$root/usr/lib/postfix/sbin/post-install"
 
 library_path=$root/usr/lib/postfix:$root/usr/lib/dovecot:$root/usr/lib/dovecot/modules/old-stats
-library_path+=:$root/usr/lib/x86_64-linux-gnu:$root/lib/x86_64-linux-gnu:$root/usr/lib:$root/usr/lib/rspamd
+library_path+=:$root/usr/lib/$multiarch:$root/lib/$multiarch:$root/usr/lib:$root/usr/lib/rspamd
 write_wrapper() { # NAME LINES, the lines of a shell script
   printf '#!/bin/sh\n# Made by scripts/unpack-peers.sh.\nexport LD_LIBRARY_PATH=%s\n%s\n' "$library_path" "$2" >"$peers/bin/$1"
   chmod +x "$peers/bin/$1"
@@ -85,7 +79,7 @@ exec $root/usr/bin/rspamd \"\$@\""
 # Python and Perl with the modules: scripts are their arguments. The modules are for Debian's own python3.
 write_wrapper python3-dkim "export PYTHONPATH=$root/usr/lib/python3/dist-packages
 exec /usr/bin/python3 \"\$@\""
-write_wrapper perl-mail-dkim "export PERL5LIB=$root/usr/share/perl5:\$(echo $root/usr/lib/x86_64-linux-gnu/perl5/*)
+write_wrapper perl-mail-dkim "export PERL5LIB=$root/usr/share/perl5:\$(echo $root/usr/lib/$multiarch/perl5/*)
 exec perl \"\$@\""
 # Dovecot looks for its programs and modules in folders that no setting changes: it gets a /usr of its own, in a mount namespace.
 write_wrapper dovecot "[ \"\$(id -u)\" = 0 ] || { echo 'dovecot changes users and so needs root; run this as root' >&2; exit 1; }
@@ -93,7 +87,7 @@ exec unshare --mount --propagation private sh -c 'mount -t overlay overlay -o lo
 
 for program in "${programs[@]}" usr/lib/postfix/sbin/{smtpd,cleanup,virtual,qmgr} usr/lib/dovecot/{imap,pop3,lmtp,auth}; do
   lacking=$(LD_LIBRARY_PATH=$library_path ldd "$root/$program" | sed -n 's/=> not found//p' | xargs)
-  [ -z "$lacking" ] || fail "$program lacks $lacking; add its package to 'libraries' in this script"
+  [ -z "$lacking" ] || fail "$program lacks $lacking; add its package to 'servers' in this script"
 done
 echo "$stamp" >"$peers/unpacked"
 echo "Test peers are in build/peers/bin: $(ls "$peers/bin" | xargs)"

@@ -5,6 +5,8 @@
 # Usage: unpack-thunderbird.sh [--strict]
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source scripts/debian-release.sh
+source scripts/peer-packages.sh
 peers=$PWD/build/peers
 root=$peers/thunderbird-root
 strict=no
@@ -16,12 +18,10 @@ fail() {
   exit 1
 }
 
-stamp=$(sha256sum "${BASH_SOURCE[0]}" | cut -c1-16)
+stamp="$debian_release $(cat scripts/{unpack-thunderbird,peer-packages}.sh | sha256sum | cut -c1-16)"
 if [ "$(cat "$peers/thunderbird-unpacked" 2>/dev/null)" = "$stamp" ] && [ -x "$peers/bin/thunderbird" ]; then exit 0; fi
 
-# What apt would install: it and the libraries that are missing.
-plan() { apt-get install --simulate --no-install-recommends thunderbird 2>/dev/null | sed -n 's/^Inst \([^ ]*\) .*/\1/p'; }
-mapfile -t wanted < <(plan)
+mapfile -t wanted < <(missing_packages thunderbird 2>/dev/null)
 if [ ${#wanted[@]} = 0 ] && dpkg-query -W -f '${db:Status-Status}' thunderbird 2>/dev/null | grep -qx installed; then
   wanted=(thunderbird)
 fi
@@ -35,7 +35,7 @@ mkdir -p "$root" "$peers/bin" "$peers/thunderbird-packages"
 for package in "$peers"/thunderbird-packages/*.deb; do dpkg -x "$package" "$root"; done
 rm -rf "$peers/thunderbird-packages"
 
-library_path=$root/usr/lib/x86_64-linux-gnu:$root/lib/x86_64-linux-gnu
+library_path=$root/usr/lib/$multiarch:$root/lib/$multiarch
 program=$root/usr/lib/thunderbird/thunderbird-bin
 [ -x "$program" ] || fail "the package has no usr/lib/thunderbird/thunderbird-bin"
 lacking=$(LD_LIBRARY_PATH=$library_path:$(dirname "$program") ldd "$(dirname "$program")/libxul.so" | sed -n 's/=> not found//p' | xargs)
