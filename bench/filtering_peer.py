@@ -24,15 +24,11 @@ RSPAMD_PORT = 11332  # That of its configuration. The benchmark has a network of
 
 LIST = """    list{number} {{
       symbol = "LIST{number}"; rbl = "{zone}"; checks = [{checks}];
-      exclude_local = false; exclude_private_ips = false; disable_monitoring = true;
+      exclude_local = false; disable_monitoring = true;
     }}
 """
 DOVECOT = """
-mail_location = sdbox:~/sdbox
-userdb {{
-  driver = static
-  args = uid=65534 gid=65534 home={folder}/home/%u
-}}
+mail_home = {folder}/home/%{{user}}
 service lmtp {{
   process_min_avail = 4
   unix_listener {folder}/lmtp {{
@@ -45,6 +41,7 @@ service lmtp {{
 class Dovecot(DovecotServer):
     protocols = "lmtp"
     users = DOVECOT
+    mail_format = mail_folder = "sdbox"
     login = "alice@bench.test"
 
 
@@ -65,12 +62,15 @@ class Rspamd(FilterProcess):
         os.makedirs(os.path.join(self.folder, "conf/local.d"), exist_ok=True)
         self.write("conf/local.d/worker-proxy.inc", 'count = 2;\nupstream "local" { default = yes; self_scan = yes; }\n')
         # Else it would check nothing of a client on this machine.
-        self.write("conf/local.d/options.inc", f'check_local = true;\ndns {{ nameserver = ["127.0.0.1:{self.dns_port}"]; }}\n')
+        self.write("conf/local.d/options.inc", f'check_local = true;\ndns {{ nameserver = ["127.0.0.1:{self.dns_port}"]; }}\n'
+                                               f'url_tld = "{PEERS_ROOT}/usr/share/publicsuffix/effective_tld_names.dat";\n')
         self.write("conf/local.d/logging.inc", 'type = "console";\nlevel = "error";\n')
         for name in [f"worker-{worker}.inc" for worker in ("normal", "controller", "fuzzy")] + [f"{module}.conf" for module in ASKING_MODULES]:
             self.write(f"conf/local.d/{name}", "enabled = false;\n")
         lists = "".join(LIST.format(number=number, zone=zone, checks=checks) for number, (zone, checks) in enumerate(self.dns_lists.items()))
-        self.write("conf/modules.d/rbl.conf", f"rbl {{\n  rbls {{\n{lists}  }}\n}}\n")  # In place of those of the Internet.
+        # In place of those of the Internet. Rspamd 3.4 needs the default, and 3.12 disables a list that has that key itself.
+        self.write("conf/modules.d/rbl.conf", f"rbl {{\n  default_exclude_private_ips = false;\n  rbls {{\n{lists}  }}\n}}\n")
+        self.write("conf/statistic.conf", "# The Bayes classifier needs Redis.\n")
         share = os.path.join(PEERS_ROOT, "usr/share/rspamd")
         places = {"CONFDIR": f"{self.folder}/conf", "LOCAL_CONFDIR": f"{self.folder}/conf", "DBDIR": self.folder, "RUNDIR": self.folder, "LOGDIR": self.folder,
                   "SHAREDIR": share, "RULESDIR": f"{share}/rules", "PLUGINSDIR": f"{share}/plugins", "LUALIBDIR": f"{share}/lualib", "WWWDIR": f"{share}/www"}

@@ -53,15 +53,11 @@ ACCOUNT = '[[account]]\naddress = "{user}@bench.test"\npassword = "secret"\n'
 
 # A home for each user, Dovecot's own format, and the promise that a node makes.
 DOVECOT = """
-userdb {{
-  driver = static
-  args = uid=65534 gid=65534 home={folder}/home/%n
-}}
-mail_location = mdbox:~/mdbox
+mail_home = {folder}/home/%{{user}}
 mail_fsync = always
 mail_max_userip_connections = 1000
 service imap-login {{
-  service_count = 0
+  {syntax.requests_max} = {syntax.unlimited}
   client_limit = 1000
 }}
 service imap {{
@@ -72,7 +68,7 @@ service imap {{
 DOVECOT_POP3 = """
 service pop3-login {{
   chroot =
-  service_count = 0
+  {syntax.requests_max} = {syntax.unlimited}
   client_limit = 1000
   inet_listener pop3 {{
     port = POP3_PORT
@@ -83,7 +79,7 @@ service pop3-login {{
 }}
 service pop3 {{
   process_limit = 1000
-  service_count = 1000
+  {syntax.requests_max} = 1000
 }}
 """
 
@@ -116,6 +112,7 @@ class Dovecot(DovecotServer):
     """Its mail lies where a node's does."""
 
     login = "shared@bench.test"
+    mail_format = mail_folder = "mdbox"
 
     def __init__(self):
         super().__init__()
