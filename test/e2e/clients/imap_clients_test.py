@@ -252,7 +252,7 @@ set editor = "echo Gladly. >>"
             terminal.press("l", "~A", "Enter", "=", "d", "$")
             terminal.wait_for("Msgs:6")
             terminal.press("c", "C-u", "=Archive", "Enter")
-            terminal.wait_for("Archive .Msgs:1 ")
+            terminal.wait_for("Archive .Msgs:1(/1)? ")
             terminal.press("q")
             self.assertEqual(terminal.wait_for_end(), 0, terminal.screen())
         self.assertEqual(["Re: Lunch?"], [mail["Subject"] for mail in inbox(self.node, BOB)])

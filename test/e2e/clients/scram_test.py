@@ -27,6 +27,11 @@ def call(*command, stdin=None):
     return subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=120, check=False)
 
 
+def tls_options(client):
+    """The msmtp and mpop of Debian 13, which know channel binding, fail to start SCRAM without it on a TLS connection."""
+    return ["--tls=off"] if "scram-sha-256-plus" in call(client, "--version").stdout else []
+
+
 def offers(node):
     """What SMTP, IMAP and POP3 say, over TLS: whether each offers SCRAM."""
     context = ssl._create_unverified_context()  # pylint: disable=protected-access
@@ -50,16 +55,17 @@ class ScramTest(unittest.TestCase):
 
     def msmtp(self, node, password, subject, user=ALICE):
         config = mail_clients.msmtp(self.folder, node.ports["submission"], user, password, auth="scram-sha-256")
-        return call("msmtp", "-C", config, BOB, stdin=message(subject))
+        return call("msmtp", "-C", config, *tls_options("msmtp"), BOB, stdin=message(subject))
 
     def mpop(self, node, password, user=BOB):
         """The number of mails fetched, or what mpop said."""
         config = mail_clients.mpop(self.folder, node.ports["pop3"], user, password, auth="scram-sha-256", keep=True)
-        done = call("mpop", "-C", config, "-q")
+        done = call("mpop", "-C", config, *tls_options("mpop"), "-q")
         return len(os.listdir(os.path.join(self.folder, "Maildir/new"))) if done.returncode == 0 else done.stderr
 
     def mbsync(self, node, password, user=BOB):
-        config = mail_clients.mbsync(self.folder, node.ports["imap"], user, password, auth="SCRAM-SHA-256")
+        config = mail_clients.mbsync(self.folder, node.ports["imap"], user, password, auth="SCRAM-SHA-256",
+                                     certificate=os.path.join(node.folder, "tls-cert.pem"))
         done = call("mbsync", "-c", config, "all")
         return len(os.listdir(os.path.join(self.folder, "near/INBOX/new"))) if done.returncode == 0 else done.stderr
 
