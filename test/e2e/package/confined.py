@@ -19,8 +19,14 @@ import sys
 PR_SET_SECCOMP, PR_SET_NO_NEW_PRIVS, PR_SET_MDWE, SECCOMP_MODE_FILTER = 22, 38, 65, 2
 SECCOMP_RET_ALLOW, SECCOMP_RET_ERRNO = 0x7FFF0000, 0x00050000
 LOAD, JUMP_IF_EQUAL, RETURN = 0x20, 0x15, 0x06  # Classic BPF, words of 32 bits.
-SYS_SOCKET, NUMBER_AT, ARGUMENT_AT = 41, 0, 16  # x86-64; struct seccomp_data.
-CALL_NUMBERS = "/usr/include/x86_64-linux-gnu/asm/unistd_64.h"
+NUMBER_AT, ARGUMENT_AT = 0, 16  # struct seccomp_data.
+CALL_NUMBER_LIMIT = 1024
+NATIVE_ARCHITECTURE = 0
+
+# Each architecture numbers its system calls differently. systemd looks them up in this library, too.
+LIBSECCOMP = ctypes.CDLL("libseccomp.so.2")
+LIBSECCOMP.seccomp_syscall_resolve_num_arch.restype = ctypes.c_char_p
+SYS_SOCKET = LIBSECCOMP.seccomp_syscall_resolve_name(b"socket")
 
 
 def settings(unit, name):
@@ -50,8 +56,8 @@ def refused_calls(unit):
     for line in settings(unit, "SystemCallFilter"):
         named = set().union(*(calls_of(word) for word in line.removeprefix("~").split()))
         allowed = allowed - named if line.startswith("~") else allowed | named
-    with open(CALL_NUMBERS, encoding="utf-8") as file:
-        return [int(number) for name, number in re.findall(r"^#define __NR_(\w+) (\d+)$", file.read(), re.MULTILINE) if name not in allowed]
+    names = (LIBSECCOMP.seccomp_syscall_resolve_num_arch(NATIVE_ARCHITECTURE, number) for number in range(CALL_NUMBER_LIMIT))
+    return [number for number, name in enumerate(names) if name and name.decode() not in allowed]
 
 
 def confine(allowed, refused):

@@ -5,6 +5,7 @@ One test has it at a time.
 
 import os
 import pathlib
+import platform
 import pwd
 import re
 import shutil
@@ -14,7 +15,8 @@ from fixtures.posthorn_node import POSTHORN, ROOT
 
 WORK = os.path.join(ROOT, "build/deb-test")
 SYSTEM = os.path.join(WORK, "system")
-BASE = os.path.join(WORK, "base.tar")
+RELEASE = platform.freedesktop_os_release().get("VERSION_CODENAME")
+BASE = os.path.join(WORK, f"{RELEASE}.tar")
 CONFIG = os.path.join(SYSTEM, "etc/posthorn/posthorn.toml")
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C.UTF-8"}
 
@@ -44,8 +46,7 @@ def make_system():
         run("tar", "-C", SYSTEM, "-xf", BASE)
         return
     mirror = run("apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages").stdout.split()[0]
-    release = re.search(r"^VERSION_CODENAME=(\w+)", pathlib.Path("/etc/os-release").read_text(), re.MULTILINE).group(1)
-    run("debootstrap", "--variant=minbase", "--include=adduser,debian-archive-keyring", release, SYSTEM, mirror)
+    run("debootstrap", "--variant=minbase", "--include=adduser,debian-archive-keyring", RELEASE, SYSTEM, mirror)
     for name in ("sources.list", "sources.list.d", "apt.conf.d", "trusted.gpg.d", "auth.conf.d"):
         if os.path.exists(f"/etc/apt/{name}"):
             run("cp", "-r", f"/etc/apt/{name}", f"{SYSTEM}/etc/apt/")
