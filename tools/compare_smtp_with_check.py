@@ -58,7 +58,7 @@ def main() -> int:
     dns.bind(("127.0.0.1", 0))
     threading.Thread(target=answer_no_such_name, args=(dns,), daemon=True).start()
     pairs: collections.Counter[tuple[bool, str, str]] = collections.Counter()
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:  # /tmp may be a tmpfs, which cannot hold a volume.
         config = pathlib.Path(folder, "node.toml")
         config.write_text((ROOT / "config/dev.toml").read_text().replace("var/dev", f"{folder}/data").replace("4GiB", "256MiB")
                           + f'\n[dns]\nservers = ["127.0.0.1@{dns.getsockname()[1]}"]\n')
