@@ -19,7 +19,7 @@ RUN --mount=type=bind,from=build,source=/deb,target=/mnt \
     apt-get -qq update && \
     DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends /mnt/posthorn_*.deb tini >/dev/null && \
     apt-get clean && rm -r /var/lib/apt/lists/*
-COPY packaging/container/posthorn.toml /etc/posthorn/posthorn.toml
+COPY --chmod=644 packaging/container/posthorn.toml /etc/posthorn/posthorn.toml
 
 USER 10025:10025
 VOLUME /var/lib/posthorn

@@ -35,7 +35,8 @@ posthorn ($version) unstable; urgency=medium
 
  -- The Posthorn developers <posthorn@localhost>  $(date -u -R -d "@$stamp")
 CHANGELOG
-(cd "$tree" && dpkg-buildpackage -b -us -uc >../build.log 2>&1) || {
+# -d: nothing is compiled, so build-essential need not be installed.
+(cd "$tree" && dpkg-buildpackage -b -d -us -uc >../build.log 2>&1) || {
   tail -30 build/deb/build.log >&2
   echo "build-deb.sh: dpkg-buildpackage failed; build/deb/build.log has all it said" >&2
   exit 1

@@ -13,6 +13,10 @@ fi
 codename=${codenames[$1]}
 base=$PWD/build/debian/$1.tar
 system=$PWD/build/debian/$1-$2
+# The compiler cache has this checkout's objects under its path, so the same release sees the clone there too.
+source scripts/debian-release.sh
+workdir=/src
+[ "$1" != "$debian_release" ] || workdir=$PWD
 shift 2
 
 # The first of this machine's package sources with this label.
@@ -48,7 +52,7 @@ fi
 git -C "$system/src" fetch -q "file://$PWD" HEAD
 git -C "$system/src" reset -q --hard FETCH_HEAD
 cp /etc/resolv.conf /etc/hosts "$system/etc/"
-mkdir -p "$system/root/.cache/ccache" "$system/.outside" ~/.cache/ccache
+mkdir -p "$system/root/.cache/ccache" "$system/.outside" "$system$workdir" ~/.cache/ccache
 
 # pivot_root and not chroot, in which the kernel allows no user namespaces: tests need them.
 # shellcheck disable=SC2016  # The inner shell expands these.
@@ -62,5 +66,7 @@ exec unshare --mount --propagation private bash -ec '
   pivot_root . .outside
   hash -r
   umount --lazy /.outside
-  cd /src
-  exec env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"' "$system" "$@"
+  mount --bind /src "$1"
+  cd "$1"
+  shift
+  exec env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"' "$system" "$workdir" "$@"

@@ -1,7 +1,6 @@
-# Three Posthorn nodes behind HAProxy. Replace example.org, write the first account's password into first-password.txt,
-# and run:
+# Three Posthorn nodes behind HAProxy. Replace example.org, and run:
 #   docker compose -f compose-cluster.yaml up -d
-# Then form the cluster once, as docs/guide/container.md describes.
+# Then form the cluster and add the first account, as docs/guide/container.md describes.
 name: posthorn-cluster
 
 x-node: &node
@@ -18,20 +17,21 @@ x-settings: &settings
   POSTHORN_MAIL__POSTMASTER: alice@example.org
   # The first start allocates all of it, for each node.
   POSTHORN_VOLUME__SIZE: 4GiB
+  POSTHORN_PUBLIC__HOSTNAME: mx.example.org
+  POSTHORN_MTA_STS__MX: mx.example.org
   POSTHORN_CLUSTER__LISTEN: 0.0.0.0:7770
   POSTHORN_PROXY__NETWORKS: 172.30.25.2
+  # For a certificate from Let's Encrypt, if you accept its terms. Without one, each node has its own self-signed one.
+  # POSTHORN_ACME__DIRECTORY: https://acme-v02.api.letsencrypt.org/directory
+  # POSTHORN_ACME__AGREE_TO_TERMS: "true"
 
 services:
   node1:
     <<: *node
     volumes: ["node1:/var/lib/posthorn"]
-    secrets: [first_password]
     environment:
       <<: *settings
       POSTHORN_CLUSTER__ADDRESSES: node1:7770
-      # Remove these two once the cluster is formed: a node that has an account cannot join it again.
-      POSTHORN_FIRST_ACCOUNT__ADDRESS: alice@example.org
-      POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE: /run/secrets/first_password
   node2:
     <<: *node
     volumes: ["node2:/var/lib/posthorn"]
@@ -48,7 +48,7 @@ services:
     image: haproxy:lts
     restart: unless-stopped
     ports: ["25:2525", "465:2465", "587:2587", "993:2993", "80:2880", "443:2443"]
-    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z"]
     networks:
       default:
         # Fixed, because the nodes accept PROXY headers from this address only.
@@ -65,7 +65,3 @@ volumes:
   node1:
   node2:
   node3:
-
-secrets:
-  first_password:
-    file: first-password.txt

@@ -1,6 +1,5 @@
 #include "app/cli/completion.h"
 
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
@@ -9,6 +8,8 @@
 #include <vector>
 
 #include <CLI/Validators.hpp>
+
+#include "app/cli/hint.h"
 
 namespace app {
 namespace {
@@ -54,19 +55,13 @@ std::vector<const CLI::Option*> NamedOptionsOf(const CLI::App* command) {
   return options;
 }
 
-bool TakesValue(const CLI::App* command, const std::string& word) {
-  return word.starts_with('-') && std::ranges::any_of(NamedOptionsOf(command), [&word](const CLI::Option* option) {
-           return option->check_name(word) && option->get_items_expected() != 0;
-         });
-}
-
 // What the last word may become, each with its description.
 std::map<std::string, std::string> CompletionsOf(const CLI::App* command, const std::vector<std::string>& words) {
   bool is_value = false;
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     if (words[i] == "=") continue;  // Bash splits --option=value into three words.
     if (std::exchange(is_value, false)) continue;
-    is_value = TakesValue(command, words[i]);
+    is_value = words[i].starts_with('-') && TakesValue(command, words[i]);
     const auto named = command->get_subcommands([&](const CLI::App* below) { return below->check_name(words[i]); });
     if (!named.empty()) command = named.front();
   }

@@ -16,14 +16,6 @@ std::vector<const CLI::App*> SubcommandsOf(const CLI::App& app) {
   return app.get_subcommands([](const CLI::App*) { return true; });
 }
 
-// Options of a group may stand behind its subcommand too.
-bool TakesValue(const CLI::App* app, const std::string& word) {
-  for (; app != nullptr; app = app->get_parent()) {
-    if (const CLI::Option* const option = app->get_option_no_throw(word)) return option->get_items_expected_min() > 0;
-  }
-  return false;
-}
-
 bool HasPositionals(const CLI::App& app) {
   return !app.get_options([](const CLI::Option* option) { return option->get_positional(); }).empty();
 }
@@ -59,6 +51,14 @@ std::string HintAtFirstWord(const CLI::App& root, std::string_view typed) {
 }
 
 }  // namespace
+
+// Options of a group may stand behind its subcommand too.
+bool TakesValue(const CLI::App* app, const std::string& word) {
+  for (; app != nullptr; app = app->get_parent()) {
+    if (const CLI::Option* const option = app->get_option_no_throw(word)) return option->get_items_expected_min() > 0;
+  }
+  return false;
+}
 
 std::string HintAtCommand(const CLI::App& root, int argc, const char* const* argv) {
   const CLI::App* group = &root;

@@ -40,7 +40,7 @@ std::string_view StreamName(std::size_t stream) {
 constexpr std::size_t kCell = 12;
 constexpr std::size_t kStep = 14;
 constexpr std::size_t kLeft = 76;
-constexpr std::size_t kRight = 24;
+constexpr std::size_t kRightMargin = 24;
 constexpr std::size_t kBarTop = 88;
 constexpr std::size_t kRowHeight = 22;
 constexpr std::size_t kMapWidth = kPerLine * kStep;
@@ -127,7 +127,7 @@ void AddSquare(std::string* svg, const mffs::SpaceMap& map, std::size_t index, s
 }
 
 void AddBegin(std::string* svg, const mffs::SpaceMap& map, std::size_t height, const std::string& title) {
-  const std::size_t width = kLeft + kMapWidth + kRight;
+  const std::size_t width = kLeft + kMapWidth + kRightMargin;
   base::AppendFormat(svg,
                      "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{0}\" height=\"{1}\" viewBox=\"0 0 {0} {1}\" "
                      "font-family=\"sans-serif\" font-size=\"12\" fill=\"#333333\">\n"

@@ -16,7 +16,6 @@
 #include <toml++/toml.h>
 #include <unistd.h>
 
-#include "admin/commands/user_commands.h"
 #include "deliver/quarantine/time_of_day.h"
 #include "filter/dnsbl/list_set.h"
 #include "filter/external/endpoint.h"
@@ -28,6 +27,7 @@
 #include "node/config/config_environment.h"
 #include "node/config/config_hint.h"
 #include "node/config/config_text.h"
+#include "node/config/first_account.h"
 #include "node/config/mailname.h"
 #include "node/public/public_site.h"
 #include "node/tls/acme_config.h"
@@ -280,16 +280,6 @@ base::Result<> CanonicalizePostmaster(NodeConfig& config) {
   return {};
 }
 
-base::Result<> CanonicalizeFirstAccount(NodeConfig* config) {
-  if (config->first_account_address.empty() || config->recipient_delimiter.empty()) return {};
-  auto address =
-      admin::AccountAddress(config->first_account_address, config->domains, config->recipient_delimiter.front());
-  if (!address) return Bad("first_account.address", address.error().message());
-  config->first_account_address = *std::move(address);
-  if (config->postmaster.empty()) config->postmaster = config->first_account_address;
-  return {};
-}
-
 base::Result<> CheckWarnAt(NodeConfig& config) {
   std::vector<std::uint64_t>& percents = config.quota_warn_at;
   std::ranges::sort(percents);
@@ -519,7 +509,7 @@ NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<co
       }
     }
     Check(config, findings);
-    findings.Add("first_account.address", CanonicalizeFirstAccount(&config));
+    if (config.postmaster.empty()) config.postmaster = FirstAddressOf(config).value_or(std::string());
     CheckLmtp(config, findings);
     CheckSiteKeys(config, findings);
   } catch (const toml::parse_error& error) {

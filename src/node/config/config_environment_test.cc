@@ -81,7 +81,6 @@ TEST(ConfigEnvironment, AnErrorNamesTheVariable) {
       {"POSTHORN_QUEUE__RETRY_MIN=5m", "POSTHORN_QUEUE__RETRY_MIN: must be a whole number of seconds"},
       {"POSTHORN_LOG__LEVEL=loud", "POSTHORN_LOG__LEVEL: configuration key log.level"},
       {"POSTHORN_MAIL__DOMAINS=a..test", "POSTHORN_MAIL__DOMAINS: configuration key mail.domains"},
-      {"POSTHORN_FIRST_ACCOUNT__ADDRESS=a@b.test", "b.test is not a domain of this node"},
   };
   for (const auto& [variable, error] : rows) EXPECT_THAT(ErrorWithVariable(variable), HasSubstr(error));
 }
@@ -98,6 +97,8 @@ TEST(ConfigEnvironment, TheFirstAccountIsThePostmasterUnlessAnotherIsNamed) {
                                               "POSTHORN_MAIL__DOMAINS=a.test"};
   EXPECT_EQ(ConfigWithVariables(variables).postmaster, "alice@a.test");
   EXPECT_EQ(ConfigWithVariables(variables, "mail.postmaster = 'bob@a.test'").postmaster, "bob@a.test");
+  // Its domain may be given up later.
+  EXPECT_EQ(ConfigWithVariables({variables.front()}).postmaster, "");
 }
 
 TEST(ConfigEnvironment, APasswordArrivesUnchangedAndNoValueSetsAnotherKey) {

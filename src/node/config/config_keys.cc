@@ -48,7 +48,7 @@ std::vector<ConfigKey> StorageKeys() {
       OneOf({"stderr", "stdout"}, {"log.output", &C::log_output, "The stream that the log is written to."}),
       {"first_account.address", &C::first_account_address,
        "Account that a standalone node creates at its start if it has no accounts, for containers and other "
-       "unattended installations. Leave it empty on a node that is to join a cluster."},
+       "unattended installations. It cannot be used with `cluster.listen`."},
       {"first_account.password", &C::first_account_password,
        "That account's first password. It is not needed once the account exists, and never changes a password."},
       {"first_account.password_file", &C::first_account_password_file,
@@ -275,7 +275,8 @@ std::vector<ConfigKey> FilterListKeys() {
 std::vector<ConfigKey> FilterPolicyKeys() {
   return {
       {"filter.rspamd", &C::filter_rspamd,
-       "Host and port of Rspamd's `normal` worker, such as `127.0.0.1:11333` or `rspamd:11333`, or the path of its socket. Empty: Rspamd is "
+       "Host and port of Rspamd's `normal` worker, such as `127.0.0.1:11333` or `rspamd:11333`, or the "
+       "path of its socket. Empty: Rspamd is "
        "not used.",
        kReload},
       {"filter.clamd", &C::filter_clamd,
@@ -545,7 +546,8 @@ std::vector<ConfigKey> ClusterKeys() {
        "Listen addresses for replication and other traffic between nodes, such as `\"192.0.2.1:7770\"`. Only members "
        "of the cluster can use them. Empty: a standalone node."},
       {"cluster.addresses", &C::cluster_addresses,
-       "Addresses or host names at which other nodes reach this one, such as `\"mail1:7770\"`, best first. Set it if they differ from `cluster.listen`, as behind NAT or in a container."},
+       "Addresses or host names at which other nodes reach this one, such as `\"mail1:7770\"`, best first. "
+       "Set it if they differ from `cluster.listen`, as behind NAT or in a container."},
       {"cluster.zone", &C::cluster_zone,
        "This node's failure domain, such as its rack or data center. Replicas are placed in different zones where "
        "possible."},

@@ -150,7 +150,7 @@ TEST(Config, SaysWhatIsWrongWithABadFile) {
            Row{"[quota]\nwarn_at = \"80\"", "list of whole numbers"},
            Row{"[quota]\nwarn_at = [-1]", "list of whole numbers"},
            Row{"[tls]\nkey = \"k\"", "together"},
-           Row{"[filter]\nrspamd = \"rspamd.test:11333\"", "filter.rspamd: \"rspamd.test:11333\" is neither"},
+           Row{"[filter]\nrspamd = \"192.0.2:11333\"", "filter.rspamd: \"192.0.2:11333\" is neither"},
            Row{"[filter]\ndns_lists = [\"a.test 1\", \"b.test=2 1\"]", "filter.dns_lists: entry 2: write answer codes"},
            Row{"[filter]\ndns_domain_lists = [\"a.test -1\"]",
                "filter.dns_domain_lists: entry 1: the points must be above 0"},
@@ -206,6 +206,11 @@ TEST(Config, IsNotWaitedForAtAPipe) {
 
 TEST(Config, OfDevelopersIsValid) {
   const auto config = LoadConfig("config/dev.toml");
+  EXPECT_TRUE(config) << config.error().message();
+}
+
+TEST(Config, OfTheContainerImageIsValid) {
+  const auto config = LoadConfig("packaging/container/posthorn.toml");
   EXPECT_TRUE(config) << config.error().message();
 }
 

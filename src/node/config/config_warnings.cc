@@ -21,7 +21,7 @@
 #include "node/addresses/address_sources.h"
 #include "node/addresses/routes.h"
 #include "node/config/config_files.h"
-#include "node/config/password_file.h"
+#include "node/config/first_account.h"
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
 #include "node/public/public_site.h"
@@ -282,7 +282,7 @@ base::Result<> CheckFirstStart(const NodeConfig& config) {
   }
   // A node that has had a volume makes none: its disk is not mounted yet, and has the size that it has.
   if (std::filesystem::exists(config.IndexFolder(), unknown)) return {};
-  if (!config.first_account_address.empty()) RETURN_IF_ERROR(ReadFirstPassword(config));
+  if (!config.first_account_address.empty()) RETURN_IF_ERROR(ReadFirstAccount(config));
   return CheckNewVolume(config);
 }
 

@@ -9,7 +9,6 @@
 #include "auth/password_mistakes.h"
 #include "mail/charset.h"
 #include "mail/typed_text.h"
-#include "node/config/config.h"
 
 namespace node {
 
@@ -74,19 +73,6 @@ Result<std::string> ReadPasswordFile(const std::string& path) {
   auto password = ReadPasswordLine(&file);
   if (!password) return std::move(password).error().In(path);
   return password;
-}
-
-base::Result<std::string> ReadFirstPassword(const NodeConfig& config) {
-  const std::string& file = config.first_account_password_file;
-  if (file.empty() && config.first_account_password.empty()) {
-    return base::Error(base::Errc::kInvalid,
-                       "the first account has no password: set first_account.password_file or first_account.password");
-  }
-  base::Result<std::string> password = config.first_account_password;
-  if (!file.empty()) password = ReadPasswordFile(file);
-  if (password) password = CheckNewPassword(*std::move(password));
-  if (password) return password;
-  return std::move(password).error().In(file.empty() ? "first_account.password" : "first_account.password_file");
 }
 
 }  // namespace node

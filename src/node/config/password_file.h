@@ -9,8 +9,6 @@
 
 namespace node {
 
-struct NodeConfig;
-
 inline constexpr std::size_t kPasswordBytesMax = 511;  // libcrypt's limit.
 
 // Errors: kInvalid (empty, or longer than any password may be, or with a NUL).
@@ -25,8 +23,5 @@ base::Result<std::string> ReadPasswordLine(std::istream* in);
 
 // That of a file. Errors: the same, and those of a file that cannot be read.
 base::Result<std::string> ReadPasswordFile(const std::string& path);
-
-// That of [first_account]. Errors: the same, with the key; kInvalid if there is none.
-base::Result<std::string> ReadFirstPassword(const NodeConfig& config);
 
 }  // namespace node

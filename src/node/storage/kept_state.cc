@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "mail/address.h"
-#include "node/config/password_file.h"
+#include "node/config/first_account.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -33,8 +33,8 @@ async::Task<base::Result<>> MakeFirstAccount(Node::Parts* parts) {
   if (parts->config.first_account_address.empty()) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(const bool has_account, co_await HasAnyAccount(parts));
   if (has_account) co_return base::Result<>();
-  ASSIGN_OR_CO_RETURN(std::string password, ReadFirstPassword(parts->config));
-  co_return co_await CreateWithPassword(parts, parts->config.first_account_address, std::move(password));
+  ASSIGN_OR_CO_RETURN(FirstAccount first, ReadFirstAccount(parts->config));
+  co_return co_await CreateWithPassword(parts, std::move(first.address), std::move(first.password));
 }
 
 async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {

@@ -31,13 +31,15 @@ class WithoutAFile(unittest.TestCase):
         self.smtp, self.imap = free_port(), free_port()
         self.variables = {
             "POSTHORN_DEV": "true", "POSTHORN_HOSTNAME": "mx.example.test", "POSTHORN_DATA_FOLDER": str(self.folder / "data"),
-            "POSTHORN_MAIL__DOMAINS": "example.test, other.test", "POSTHORN_VOLUME__SIZE": "512MiB", "POSTHORN_AUTH__PLAINTEXT_ON_LOOPBACK": "yes",
+            "POSTHORN_MAIL__DOMAINS": "example.test, other.test", "POSTHORN_VOLUME__SIZE": "512MiB",
+            "POSTHORN_AUTH__PLAINTEXT_ON_LOOPBACK": "yes",
             "POSTHORN_SMTP__LISTEN": f"127.0.0.1:{self.smtp}", "POSTHORN_IMAP__LISTEN": f"127.0.0.1:{self.imap}",
             "POSTHORN_LOG__FORMAT": "json", "POSTHORN_LOG__OUTPUT": "stdout",
             "POSTHORN_FIRST_ACCOUNT__ADDRESS": ALICE, "POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE": str(self.secret)}
 
     def command(self, *arguments):
-        return subprocess.run([POSTHORN, "--config", self.config, *arguments], env=self.variables, capture_output=True, text=True, timeout=60)
+        return subprocess.run([POSTHORN, "--config", self.config, *arguments], env=self.variables, capture_output=True, text=True,
+                              timeout=60)
 
     def start(self):
         with open(self.output, "w") as output:
@@ -66,8 +68,7 @@ class WithoutAFile(unittest.TestCase):
         events = [json.loads(line) for line in self.output.read_text().splitlines()]
         self.assertTrue(all({"time", "level", "event"} <= event.keys() for event in events))
         self.assertIn(r'"a \"b\""@far.test', [event.get("from") for event in events])
-        self.assertIn({"level": "info", "event": "account_created", "account": ALICE}.items(),
-                      [(event | {"time": None}).items() - {("time", None)} for event in events])
+        self.assertEqual([event["account"] for event in events if event["event"] == "account_created"], [ALICE])
 
         self.secret.unlink()
         self.variables["POSTHORN_FIRST_ACCOUNT__PASSWORD"] = "another password"
@@ -88,6 +89,8 @@ class WithoutAFile(unittest.TestCase):
     def test_a_mistake_is_named_before_the_volume_is_made(self):
         good = self.variables
         for change, error in [({"POSTHORN_MAIL_DOMAINS": "a.test"}, "it is POSTHORN_MAIL__DOMAINS"),
+                              ({"POSTHORN_MAIL__DOMAINS": "other.test"}, "first_account.address: example.test is not a domain"),
+                              ({"POSTHORN_CLUSTER__LISTEN": "127.0.0.1:0"}, "cannot be used with cluster.listen"),
                               ({"POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE": ""}, "the first account has no password"),
                               ({"POSTHORN_FIRST_ACCOUNT__PASSWORD_FILE": "/no/secret"}, "/no/secret")]:
             self.variables = good | change

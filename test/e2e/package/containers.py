@@ -15,6 +15,10 @@ from fixtures.posthorn_node import wait_until
 from package.debian_system import run
 
 
+def in_network_of(process):
+    return ["nsenter", f"--net=/proc/{process.pid}/ns/net"]
+
+
 class Image:
     """An image of Buildah's, unpacked into `folder`."""
 
@@ -41,17 +45,18 @@ class Network:
     def __init__(self, subnet):
         self.subnet = ipaddress.ip_network(subnet)
         self.gateway = self.subnet[1]
-        for command in ("link set lo up", "link add name containers type bridge", f"addr add {self.gateway}/{self.subnet.prefixlen} dev containers",
-                        f"addr add {WORLD}/32 dev lo", "link set containers up"):
+        for command in ("link set lo up", f"addr add {WORLD}/32 dev lo", "link add name containers up type bridge",
+                        f"addr add {self.gateway}/{self.subnet.prefixlen} dev containers"):
             run("ip", *command.split())
 
     def attach(self, address):
         """Returns a process that holds a new network namespace with this address, until its input is closed."""
         holder = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         holder.stdout.readline()
-        run("ip", "link", "add", "name", f"veth{holder.pid}", "up", "master", "containers", "type", "veth", "peer", "name", "eth0", "netns", str(holder.pid))
-        for command in ("link set lo up", f"addr add {address}/{self.subnet.prefixlen} dev eth0", "link set eth0 up", f"route add default via {self.gateway}"):
-            run("nsenter", f"--net=/proc/{holder.pid}/ns/net", "ip", *command.split())
+        run("ip", *f"link add name veth{holder.pid} up master containers type veth peer name eth0 netns {holder.pid}".split())
+        for command in ("link set lo up", f"addr add {address}/{self.subnet.prefixlen} dev eth0", "link set eth0 up",
+                        f"route add default via {self.gateway}"):
+            run(*in_network_of(holder), "ip", *command.split())
         return holder
 
 
@@ -73,11 +78,12 @@ class Container:
         self.network_holder = network.attach(address)
         binds = [word for inside, outside in self.mounts.items() for word in ("--bind", str(outside), inside)]
         reading, writing = os.pipe()
-        command = ["nsenter", f"--net=/proc/{self.network_holder.pid}/ns/net", "bwrap", "--ro-bind", self.image.root, "/", "--tmpfs", "/run/secrets",
+        command = [*in_network_of(self.network_holder), "bwrap", "--ro-bind", self.image.root, "/", "--tmpfs", "/run/secrets",
                    *binds, "--proc", "/proc", "--dev", "/dev", "--unshare-pid", "--as-pid-1", "--info-fd", str(writing), "--chdir", "/",
                    *self._as_user(), *self.image.config["Entrypoint"], *self.image.config["Cmd"]]
         with open(self.folder / "stdout", "a") as stdout, open(self.folder / "stderr", "a") as stderr:
-            self.process = subprocess.Popen(command, env=self.environment, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr, pass_fds=[writing])
+            self.process = subprocess.Popen(command, env=self.environment, stdin=subprocess.DEVNULL, stdout=stdout, stderr=stderr,
+                                            pass_fds=[writing])
         os.close(writing)
         with open(reading) as info:
             self.first_pid = json.load(info)["child-pid"]
@@ -93,7 +99,8 @@ class Container:
         return code
 
     def exec(self, *command, **options):
-        return run("nsenter", "--target", str(self.first_pid), "--mount", "--net", "--pid", *self._as_user(), *command, env=self.environment, **options)
+        enter = ["nsenter", "--target", str(self.first_pid), "--mount", "--net", "--pid"]
+        return run(*enter, *self._as_user(), *command, env=self.environment, **options)
 
     def is_healthy(self):
         kind, *command = self.image.config["Healthcheck"]["Test"]

@@ -1,6 +1,7 @@
 """Posthorn on each Debian release that it supports (`make test-debian`), and the way from one to the next.
 
-Each system is minimal at first (scripts/in-debian.sh) and stays in build/debian. They share this machine's loopback, where the README's ports must be free.
+Each system is minimal at first (scripts/in-debian.sh) and stays in build/debian. They share this machine's loopback,
+where the README's ports must be free.
 """
 
 import contextlib
@@ -50,7 +51,8 @@ def installed_program(release):
     script = SYSTEMS / f"{release}-program/posthorn"
     script.parent.mkdir(exist_ok=True)
     shutil.copy(system / "usr/lib/posthorn/posthorn-raft.so", script.parent)  # Tests of clusters check that it is there.
-    script.write_text(f"""#!/bin/sh\nexec unshare --mount sh -c 'mount --bind {system}/usr /usr && exec /usr/bin/posthorn "$@"' sh "$@"\n""")
+    inside = f'mount --bind {system}/usr /usr && exec /usr/bin/posthorn "$@"'
+    script.write_text(f"""#!/bin/sh\nexec unshare --mount sh -c '{inside}' sh "$@"\n""")
     script.chmod(0o755)
     return str(script)
 
@@ -73,8 +75,8 @@ class OnARelease:
         subprocess.run(in_debian(self.release, "package", "apt-get", "-qq", "update"), check=True)
         (package,) = (SYSTEMS / f"{self.release}-clone/src/build/deb").glob("posthorn_*.deb")
         shutil.copy(package, SYSTEMS / f"{self.release}-package/tmp")
-        subprocess.run(in_debian(self.release, "package", "apt-get", "-qq", "install", "-y", "--no-install-recommends", f"/tmp/{package.name}"),
-                       stdout=subprocess.DEVNULL, check=True)
+        install = ["apt-get", "-qq", "install", "-y", "--no-install-recommends", f"/tmp/{package.name}"]
+        subprocess.run(in_debian(self.release, "package", *install), stdout=subprocess.DEVNULL, check=True)
         as_its_user = ["setpriv", "--reuid=posthorn", "--regid=posthorn", "--clear-groups", "env", "--chdir=/var/lib/posthorn"]
         with serving(in_debian(self.release, "package", *as_its_user, "posthorn", "serve", "--config", "/src/config/dev.toml")):
             send_and_read_first_mail()
@@ -109,7 +111,8 @@ class UpgradeFrom12To13(unittest.TestCase):
     def test_a_cluster_goes_there_node_by_node_while_clients_go_on(self):
         programs = {"OLDER_POSTHORN": installed_program(12), "POSTHORN": installed_program(13)}
         for test in ("cluster_test.py", "cluster_queue_test.py"):
-            subprocess.run([sys.executable, os.path.join(ROOT, "test/e2e/cluster", test), "-k", "upgraded"], env=os.environ | programs, check=True)
+            subprocess.run([sys.executable, os.path.join(ROOT, "test/e2e/cluster", test), "-k", "upgraded"],
+                           env=os.environ | programs, check=True)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ from fixtures.outside_world import WORLD, WorldDns
 from fixtures.posthorn_node import PEERS, ROOT, wait_until
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import run_tests
-from package.containers import Container, Image, Network
+from package.containers import Container, Image, Network, in_network_of
 from package.debian_system import run
 
 FILES = pathlib.Path(ROOT, "packaging/container")
@@ -104,8 +104,8 @@ class RunningImage(unittest.TestCase):
         address = service["networks"]["default"]["ipv4_address"]
         holder = self.network.attach(address)
         self.addCleanup(holder.communicate)
-        haproxy = subprocess.Popen(["nsenter", f"--net=/proc/{holder.pid}/ns/net", "unshare", "--mount", "sh", "-c",
-                                    f'mount --bind "$0" /etc/resolv.conf && exec {PEERS}/haproxy -q -f "$1"', resolv_conf, FILES / "haproxy.cfg"])
+        script = f'mount --bind "$0" /etc/resolv.conf && exec {PEERS}/haproxy -q -f "$1"'
+        haproxy = subprocess.Popen([*in_network_of(holder), "unshare", "--mount", "sh", "-c", script, resolv_conf, FILES / "haproxy.cfg"])
         self.addCleanup(haproxy.wait)
         self.addCleanup(haproxy.kill)
         return address
@@ -183,9 +183,11 @@ class RunningImage(unittest.TestCase):
             node.exec(*re.search(r"posthorn cluster join node1:7770 .*", nodes[0].exec("posthorn", "cluster", "token").stdout)[0].split())
 
         def await_three_replicas():
-            wait_until(lambda: all("Mail is safe on three nodes" in node.exec("posthorn", "cluster", "status", check=False).stdout for node in nodes),
-                       "every node has all mail", PATIENCE)
+            for node in nodes:
+                wait_until(lambda: "Mail is safe on three nodes" in node.exec("posthorn", "cluster", "status", check=False).stdout,
+                           "every node has all mail", PATIENCE)
         await_three_replicas()
+        nodes[0].exec("posthorn", "user", "add", ALICE, "--password-stdin", stdin=PASSWORD + "\n")
         self.assertIn(f"[{WORLD}]", self.exchange_mail(balancer, ports, "formed"))
         for node in nodes:
             node.stop(signal.SIGKILL)
@@ -200,7 +202,8 @@ class RunningImage(unittest.TestCase):
             self.assertEqual(node.stop(), 0)
             self.start(node)
             await_three_replicas()
-        wait_until(lambda: "example.net" in json.loads(nodes[2].exec("posthorn", "status", "--json").stdout)["serving"]["domains"], "the domain is served")
+        wait_until(lambda: "example.net" in json.loads(nodes[2].exec("posthorn", "status", "--json").stdout)["serving"]["domains"],
+                   "the domain is served")
 
 
 if __name__ == "__main__":

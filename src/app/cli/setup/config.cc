@@ -8,13 +8,24 @@
 #include "app/cli/setup/dns_lists.h"
 #include "base/check.h"
 #include "node/config/config.h"
-#include "node/config/config_text.h"
 #include "node/dns/dns_records.h"
 
 namespace app {
 namespace {
 
-using node::TomlString;
+// A TOML string of one line.
+std::string Quoted(std::string_view text) {
+  std::string out = "\"";
+  for (const char c : text) {
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
+      out += fmt::format("\\u{:04X}", static_cast<unsigned>(c));
+      continue;
+    }
+    if (c == '"' || c == '\\') out += '\\';
+    out += c;
+  }
+  return out + '"';
+}
 
 // Sets the value of a line that stands in the configuration once. False: it does not.
 bool Replace(std::string_view old, std::string_view key, std::string_view value, std::string* config) {
@@ -40,12 +51,12 @@ void LeaveOutIpv6(std::string* config) {
 }
 
 std::string SmarthostLines(const SetupAnswers& answers) {
-  std::string lines = "\n[deliver]\n# All mail for others goes to this server.\nroutes = [" +
-                      TomlString("* " + answers.smarthost) + "]\n";
+  std::string lines =
+      "\n[deliver]\n# All mail for others goes to this server.\nroutes = [" + Quoted("* " + answers.smarthost) + "]\n";
   if (answers.smarthost_user.empty()) return lines;
   return lines + fmt::format("\n[[next_hop]]\nhop = {}\ntls = \"required\"\nusername = {}\npassword_file = {}\n",
-                             TomlString(answers.smarthost), TomlString(answers.smarthost_user),
-                             TomlString(answers.smarthost_password_file));
+                             Quoted(answers.smarthost), Quoted(answers.smarthost_user),
+                             Quoted(answers.smarthost_password_file));
 }
 
 // Appended, and no part of the packaged file, so that a file that an earlier release has written is still recognised.
@@ -59,7 +70,7 @@ std::string AcmeLines(const SetupAnswers& answers) {
       "\n[public]\n# For ACME challenges, the settings of mail clients and the MTA-STS policy.\nlisten = {}\n"
       "listen_tls = {}\n\n[acme]\n# The node obtains and renews its certificates: posthorn acme status\n"
       "directory = {}\nagree_to_terms = true\n",
-      addresses(80), addresses(443), TomlString(answers.acme_directory));
+      addresses(80), addresses(443), Quoted(answers.acme_directory));
 }
 
 }  // namespace
@@ -67,12 +78,12 @@ std::string AcmeLines(const SetupAnswers& answers) {
 std::string ComposeConfig(const SetupAnswers& answers) {
   std::string config(kPackagedConfig);
   const std::string domain = answers.account.substr(answers.account.rfind('@') + 1);
-  Set("\"\"", "hostname", TomlString(answers.hostname), &config);
-  Set("\"16GiB\"", "size", TomlString(node::FormatBytes(answers.volume_bytes)), &config);
-  Set("[]", "domains", "[" + TomlString(domain) + "]", &config);
-  Set("\"\"", "postmaster", TomlString(answers.account), &config);
-  Set("\"\"", "certificate", TomlString(answers.certificate), &config);
-  Set("\"\"", "key", TomlString(answers.key), &config);
+  Set("\"\"", "hostname", Quoted(answers.hostname), &config);
+  Set("\"16GiB\"", "size", Quoted(node::FormatBytes(answers.volume_bytes)), &config);
+  Set("[]", "domains", "[" + Quoted(domain) + "]", &config);
+  Set("\"\"", "postmaster", Quoted(answers.account), &config);
+  Set("\"\"", "certificate", Quoted(answers.certificate), &config);
+  Set("\"\"", "key", Quoted(answers.key), &config);
   if (!answers.has_ipv6) LeaveOutIpv6(&config);
   config += DnsListSection(answers.dns_lists) + AcmeLines(answers);
   if (!answers.smarthost.empty()) config += SmarthostLines(answers);
@@ -81,9 +92,9 @@ std::string ComposeConfig(const SetupAnswers& answers) {
 
 std::string ConfigLinesOf(const SetupAnswers& answers) {
   std::string lines;
-  if (!answers.hostname.empty()) lines += "hostname = " + TomlString(answers.hostname) + "\n";
+  if (!answers.hostname.empty()) lines += "hostname = " + Quoted(answers.hostname) + "\n";
   if (answers.volume_bytes != 0)
-    lines += "\n[volume]\nsize = " + TomlString(node::FormatBytes(answers.volume_bytes)) + "\n";
+    lines += "\n[volume]\nsize = " + Quoted(node::FormatBytes(answers.volume_bytes)) + "\n";
   lines += DnsListSection(answers.dns_lists) + AcmeLines(answers);
   return answers.smarthost.empty() ? lines : lines + SmarthostLines(answers);
 }
@@ -110,8 +121,8 @@ std::optional<SetupAnswers> ReadAnswers(std::string_view text) {
 
 std::optional<std::string> FillInCertificate(std::string config, const std::string& certificate,
                                              const std::string& key) {
-  const bool is_done = Replace("\"\"", "certificate", TomlString(certificate), &config) &&
-                       Replace("\"\"", "key", TomlString(key), &config);
+  const bool is_done =
+      Replace("\"\"", "certificate", Quoted(certificate), &config) && Replace("\"\"", "key", Quoted(key), &config);
   return is_done ? std::optional(std::move(config)) : std::nullopt;
 }
 
