@@ -69,6 +69,14 @@ void ThreadPoolDevice::RegisterBuffers(base::MutableByteSpan memory) {
 
 namespace {
 
+ssize_t WriteDurably(int fd, const iovec& piece, off_t offset) {
+  const ssize_t written = ::pwritev2(fd, &piece, 1, offset, RWF_DSYNC);
+  if (written >= 0 || errno != EOPNOTSUPP) return written;
+  // Emulators such as qemu do not know the flag. Nothing has been written.
+  const ssize_t unflushed = ::pwritev(fd, &piece, 1, offset);
+  return unflushed < 0 || ::fdatasync(fd) == 0 ? unflushed : -1;
+}
+
 std::int64_t Perform(int fd, const DeviceRequest& request) {
   const iovec piece{request.memory, request.size};
   const auto offset = static_cast<off_t>(request.offset);
@@ -76,7 +84,7 @@ std::int64_t Perform(int fd, const DeviceRequest& request) {
     ssize_t answer = 0;
     switch (request.kind) {
       case RequestKind::kWrite:
-        answer = ::pwritev2(fd, &piece, 1, offset, request.sync == Sync::kYes ? RWF_DSYNC : 0);
+        answer = request.sync == Sync::kYes ? WriteDurably(fd, piece, offset) : ::pwritev2(fd, &piece, 1, offset, 0);
         break;
       case RequestKind::kRead:
         answer = ::preadv2(fd, &piece, 1, offset, 0);

@@ -7,6 +7,17 @@
 
 #include "base/bytes.h"
 
+// RocksDB's public header calls this function, but its library has it inline, and the build for arm64 does not export
+// it. The header guarantees the format: a varint, and so many bytes.
+rocksdb::Slice rocksdb::GetLengthPrefixedSlice(const char* data) {
+  std::size_t length = 0;
+  for (unsigned shift = 0;; shift += 7) {
+    const auto byte = static_cast<unsigned char>(*data++);
+    length |= std::size_t{byte & 0x7fu} << shift;
+    if (byte < 0x80) return {data, length};
+  }
+}
+
 namespace store {
 namespace {
 

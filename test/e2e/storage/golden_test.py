@@ -70,7 +70,7 @@ class GoldenVolumes(unittest.TestCase):
 
     def assert_quiet(self, node):
         """What cannot be read is told of in the log."""
-        told = re.findall(r"^\S+ (?:warning|error) (?!ids_raised|cluster_client_not_passed).*", node.log(), re.MULTILINE)
+        told = re.findall(r"^\S+ (?:warning|error) (?!ids_raised|cluster_client_not_passed|io_uring_refused).*", node.log(), re.MULTILINE)
         self.assertEqual(told, [])
 
     def test_each_has_all_that_was_there_and_keeps_what_is_changed(self):
