@@ -6,10 +6,11 @@
 
 #include <gmime/gmime.h>
 
+#include "base/format.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/header.h"
-#include "mail/quoted_printable.h"
+#include "mail/transfer_decoder.h"
 
 namespace mail {
 namespace {
@@ -20,15 +21,20 @@ void SetUpGMime() {
   static_cast<void>(is_set_up);
 }
 
-GMimeContentEncoding TransferEncoding(const MimePart& part);
+// GMime joins neighbouring encoded words before it decodes them, and then stops at the first padding of base64, which
+// would cut the text short. So those words are rewritten in the Q encoding, and they are still joined.
+std::string WithoutBase64Words(std::string_view line);
 std::string_view FindCharset(const MimePart& part);
 bool IsFoldedIn(std::string_view folded_haystack, std::string_view folded_needle);
 
 }  // namespace
 
 std::string DecodeHeaderText(std::string_view body, const TextLimits& limits) {
-  const std::string line = Unfold(body.substr(0, limits.header_bytes_max));
+  std::string line = Unfold(body.substr(0, limits.header_bytes_max));
   if (!line.contains("=?")) return ToUtf8(line, "");
+  const std::size_t padding = line.find("=?=");
+  if (padding != std::string::npos && line.find("=?", padding + 2) != std::string::npos)
+    line = WithoutBase64Words(line);
   SetUpGMime();
   const std::unique_ptr<char, decltype(&g_free)> decoded(g_mime_utils_header_decode_text(nullptr, line.c_str()),
                                                          g_free);
@@ -50,47 +56,25 @@ std::string DecodePartText(std::string_view message, const MimePart& part, const
 }
 
 std::string DecodePartBytes(std::string_view message, const MimePart& part) {
-  const std::string_view body = message.substr(part.body.offset, part.body.size);
-  const GMimeContentEncoding encoding = TransferEncoding(part);
-  if (encoding == GMIME_CONTENT_ENCODING_DEFAULT) return std::string(body);
-  if (encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE) return QuotedPrintableDecoder().Add(body);
-  SetUpGMime();
-  GMimeEncoding transfer;
-  g_mime_encoding_init_decode(&transfer, encoding);
-  std::string bytes(g_mime_encoding_outlen(&transfer, body.size()), '\0');
-  bytes.resize(g_mime_encoding_flush(&transfer, body.data(), body.size(), bytes.data()));
-  return bytes;
+  return TransferDecoder(part.transfer_encoding).Add(message.substr(part.body.offset, part.body.size));
 }
 
 struct PartTextDecoder::State {
-  GMimeContentEncoding encoding;
-  GMimeEncoding transfer;  // Of base64.
-  QuotedPrintableDecoder quoted;
+  TransferDecoder transfer;
   Utf8Converter charset;
 };
 
 PartTextDecoder::PartTextDecoder(const MimePart& part)
-    : state_(new State{TransferEncoding(part), {}, {}, Utf8Converter(FindCharset(part))}) {
-  if (state_->encoding != GMIME_CONTENT_ENCODING_BASE64) return;
-  SetUpGMime();
-  g_mime_encoding_init_decode(&state_->transfer, state_->encoding);
-}
+    : state_(new State{TransferDecoder(part.transfer_encoding), Utf8Converter(FindCharset(part))}) {}
 
 PartTextDecoder::~PartTextDecoder() = default;
 
 std::string PartTextDecoder::Add(std::string_view body) {
-  if (state_->encoding == GMIME_CONTENT_ENCODING_DEFAULT) return state_->charset.Add(body);
-  if (state_->encoding != GMIME_CONTENT_ENCODING_BASE64) return state_->charset.Add(state_->quoted.Add(body));
-  std::string decoded(g_mime_encoding_outlen(&state_->transfer, body.size()), '\0');
-  decoded.resize(g_mime_encoding_step(&state_->transfer, body.data(), body.size(), decoded.data()));
-  return state_->charset.Add(decoded);
+  return state_->charset.Add(state_->transfer.Add(body));
 }
 
 std::string PartTextDecoder::Finish() {
-  if (state_->encoding != GMIME_CONTENT_ENCODING_BASE64) return state_->charset.Finish();
-  std::string decoded(g_mime_encoding_outlen(&state_->transfer, 0), '\0');
-  decoded.resize(g_mime_encoding_flush(&state_->transfer, nullptr, 0, decoded.data()));
-  return state_->charset.Add(decoded) + state_->charset.Finish();
+  return state_->charset.Finish();
 }
 
 bool ContainsText(std::string_view haystack, std::string_view needle) {
@@ -109,10 +93,25 @@ bool TextSearch::MatchesFolded(std::string_view folded) const {
 
 namespace {
 
-GMimeContentEncoding TransferEncoding(const MimePart& part) {
-  if (part.transfer_encoding == "base64") return GMIME_CONTENT_ENCODING_BASE64;
-  if (part.transfer_encoding == "quoted-printable") return GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE;
-  return GMIME_CONTENT_ENCODING_DEFAULT;
+std::string WithoutBase64Words(std::string_view line) {
+  std::string rewritten;
+  for (std::size_t begin = line.find("=?"); begin != std::string_view::npos; begin = line.find("=?")) {
+    // =?charset?B?text?=
+    const std::size_t encoding = std::min(line.find('?', begin + 2), line.size());
+    const bool is_base64 = EqualsIgnoreCase(line.substr(encoding, 3), "?b?");
+    const std::size_t end = is_base64 ? line.find('?', encoding + 3) : std::string_view::npos;
+    if (end == std::string_view::npos || line.substr(end, 2) != "?=") {
+      rewritten += line.substr(0, begin + 2);
+      line.remove_prefix(begin + 2);
+      continue;
+    }
+    const std::string bytes = TransferDecoder("base64").Add(line.substr(encoding + 3, end - encoding - 3));
+    rewritten.append(line.substr(0, encoding)).append("?q?");
+    for (const char byte : bytes) base::AppendFormat(&rewritten, "={:02X}", static_cast<unsigned char>(byte));
+    rewritten += "?=";
+    line.remove_prefix(end + 2);
+  }
+  return rewritten += line;
 }
 
 std::string_view FindCharset(const MimePart& part) {

@@ -19,6 +19,9 @@ TEST(DecodeHeaderText, DecodesEncodedWords) {
       {"=?utf-8?B?SsO2cmc=?=", "J\xc3\xb6rg"},
       {"=?utf-8?q?a?= =?utf-8?q?b?=", "ab"},
       {"=?utf-8?q?a?=\r\n =?utf-8?q?b?= c", "ab c"},
+      {"=?utf-8?b?YQ==?=\r\n =?utf-8?B?YmM=?= =?utf-8?b?ZGVm?= g", "abcdef g"},
+      {"=?utf-8?b?YcM=?= =?utf-8?b?tmLD?= =?utf-8?b?tg?=", "aöbö"},
+      {"=?iso-2022-jp?B?GyRCRnwbKEI=?= =?iso-2022-jp?B?GyRCS1wbKEI=?=", "日本"},
       {"=?utf-8*de?q?=C3=B6?=", "\xc3\xb6"},
       {"=?iso-2022-jp?B?GyRCRnxLXBsoQg==?=", "\xe6\x97\xa5\xe6\x9c\xac"},
       {"raw \xc3\xb6", "raw \xc3\xb6"},
@@ -163,8 +166,8 @@ TEST(ContainsText, IsLinearOnRepetitiveInput) {
 
 TEST(DecodeHeaderText, IsFastOnHostileInput) {
   const auto start = ProcessorTime();
-  for (const std::string_view unit :
-       {"=?", "=?utf-8?q?", "=?utf-8?q?a?=", "=?utf-8?b?YQ?= ", "=?a?q?\xff?= ", "=", "?=", "\xff"}) {
+  for (const std::string_view unit : {"=?", "=?utf-8?q?", "=?utf-8?q?a?=", "=?utf-8?b?YQ?= ", "=?utf-8?b?YQ==?= ",
+                                      "=?a?b?=", "=?a?q?\xff?= ", "=", "?=", "\xff"}) {
     std::string raw;
     while (raw.size() < (1u << 20)) raw.append(unit);
     EXPECT_TRUE(IsValidUtf8(DecodeHeaderText(raw)));
