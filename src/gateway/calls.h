@@ -130,6 +130,7 @@ struct FindMailboxWithUids : Call<&MailStore::FindMailboxWithUids, kReads, kKeep
 struct MailboxState : Call<&MailStore::MailboxState, kReads, kKeeps, 2> {};
 struct DeletedUsage : Call<&MailStore::DeletedUsage, kReads, kKeeps, 2> {};
 struct CreateMailbox : Call<&MailStore::CreateMailbox, kChangesAgain, kInvalidates, 2> {};
+struct CreateSpecialMailbox : Call<&MailStore::CreateSpecialMailbox, kChangesAgain, kInvalidates, 4> {};
 struct DeleteMailbox : Call<&MailStore::DeleteMailbox, kChangesAgain, kInvalidates, 2> {};
 struct RenameMailbox : Call<&MailStore::RenameMailbox, kChangesAgain, kInvalidates, 2> {};
 struct MakeSpecialMailboxes : Call<&MailStore::MakeSpecialMailboxes, kChanges, kInvalidates, 2> {};
@@ -191,7 +192,7 @@ using All =
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
                ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
                ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
-               ListValues, ChangeValues>;
+               ListValues, ChangeValues, CreateSpecialMailbox>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

@@ -379,6 +379,10 @@ Task<Result<>> Client::CreateMailbox(AccountId account, std::string name) {
   return Ask<call::CreateMailbox>(account, std::move(name));
 }
 
+Task<Result<>> Client::CreateSpecialMailbox(AccountId account, std::string name, store::SpecialUse use) {
+  return Ask<call::CreateSpecialMailbox>(account, std::move(name), use);
+}
+
 Task<Result<>> Client::DeleteMailbox(AccountId account, std::string name) {
   return Ask<call::DeleteMailbox>(account, std::move(name));
 }

@@ -156,6 +156,7 @@ class Client {
   async::Task<base::Result<store::Mailbox>> MailboxState(store::MailboxId mailbox);
   async::Task<base::Result<store::Usage>> DeletedUsage(store::MailboxId mailbox);
   async::Task<base::Result<>> CreateMailbox(store::AccountId account, std::string name);
+  async::Task<base::Result<>> CreateSpecialMailbox(store::AccountId account, std::string name, store::SpecialUse use);
   async::Task<base::Result<>> DeleteMailbox(store::AccountId account, std::string name);
   async::Task<base::Result<>> RenameMailbox(store::AccountId account, std::string from, std::string to);
   async::Task<base::Result<>> MakeSpecialMailboxes(store::AccountId account);

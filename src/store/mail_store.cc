@@ -199,6 +199,20 @@ async::Task<base::Result<>> MailStore::CreateMailbox(AccountId account, std::str
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, std::string name, SpecialUse use) {
+  const MailStoreOptions& options = engine_->options();
+  ASSIGN_OR_CO_RETURN(const std::string canonical, CanonicalMailboxName(name, options.mailbox_name_bytes_max));
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await ListMailboxes(account));
+  const auto holder = std::ranges::find(mailboxes, use, &Mailbox::use);
+  if (holder != mailboxes.end() && holder->name != canonical) {
+    co_return base::Error(base::Errc::kDenied, "the mailbox " + holder->name + " already has this special use");
+  }
+  const CreateMailboxEntry entry{
+      .account = NumberOf(account), .name = canonical, .names_max = options.mailboxes_per_account_max, .use = use};
+  CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kCreateMailbox, entry));
+  co_return base::Result<>();
+}
+
 async::Task<base::Result<>> MailStore::DeleteMailbox(AccountId account, std::string name) {
   ASSIGN_OR_CO_RETURN(const std::string canonical,
                       CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
