@@ -7,6 +7,7 @@ Cases, with clients that ask as fast as they are answered (imap_load):
   reads    the same clients, which only read: what a command takes of the engine's thread
   idle     how soon a client in IDLE hears of a new mail while those of `reads` go on
   flood    how long a NOOP takes while others shake hands for TLS and guess passwords as fast as they can
+  sort     SORT and THREAD of 100,000 mails
 In the first two Posthorn and Dovecot alternate, and a figure is the median of the pairs.
 
 Usage: imap.py [--seconds 10] [--pairs 3] [--seed 1] [CASE ...]
@@ -25,6 +26,7 @@ import sys
 import time
 
 from bench_lib import ROOT, WORK, Results, median, spread
+from imap_sort import compare_sorting, write_maildir
 from node import BenchNode, written_volume
 
 sys.path.insert(0, os.path.join(ROOT, "test/e2e"))
@@ -37,7 +39,7 @@ MAILS_EACH = 200
 NEWS = 100
 VOLUME_GIB = 1
 FLOODERS = 32
-CASES = ("mailbox", "day", "reads", "idle", "flood")
+CASES = ("mailbox", "day", "reads", "idle", "flood", "sort")
 USERS = ["shared"] + [f"reader{number}" for number in range(1, CLIENTS + 1)]
 
 KEYS = """
@@ -289,6 +291,13 @@ def flood(results, arguments):
     results.add("flood", "NOOP, p99", p99, "ms", bar=20.0, holds=p99 <= 20.0, runs=len(times))
 
 
+def sort(results, arguments):
+    dovecot = DovecotServer()
+    write_maildir(dovecot.maildir, arguments.seed)
+    with Node() as node, dovecot:
+        compare_sorting(results, node, dovecot.maildir, dovecot.port, dovecot.login)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=int, default=10)
@@ -310,6 +319,8 @@ def main():
             flood(results, arguments)
         elif why_not():
             sys.exit(why_not())
+        elif case == "sort":
+            sort(results, arguments)
         else:
             if case == "day" and not has_pop3_peer():
                 print("  day: NO POP3, the peers are old: run scripts/unpack-peers.sh", flush=True)

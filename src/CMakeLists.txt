@@ -12,6 +12,7 @@ posthorn_module(net/http DEPS posthorn_net posthorn_mail)
 posthorn_module(acme COLD DEPS posthorn_net_http Boost::json)
 posthorn_module(smtp/proto DEPS posthorn_mail)
 posthorn_module(imap/proto DEPS posthorn_mail)
+posthorn_module(imap/sort DEPS posthorn_imap_proto PkgConfig::ICU)
 posthorn_module(pop3/proto DEPS posthorn_base)
 posthorn_module(replog TIMED DEPS posthorn_mffs posthorn_mail)
 posthorn_module(cluster/map DEPS posthorn_raft)
@@ -47,7 +48,7 @@ posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_n
 posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
   TEST_DEPS posthorn_smtp_client)
-posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_proto posthorn_net posthorn_store posthorn_auth posthorn_filter)
+posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_sort posthorn_net posthorn_store posthorn_auth posthorn_filter ZLIB::ZLIB)
 posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_net posthorn_store posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy PkgConfig::XML2)

@@ -23,7 +23,7 @@ LEVELS = [
     ["mffs/device"],
     ["mffs", "net", "mail", "raft"],
     ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "cluster/map", "cluster/peer"],
-    ["queue", "store", "cluster/replica", "acme"],
+    ["queue", "store", "cluster/replica", "acme", "imap/sort"],
     ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
     ["filter/signals"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
@@ -37,7 +37,7 @@ LEVELS = [
 LEVEL_OF = {folder: level for level, folders in enumerate(LEVELS) for folder in folders}
 
 # Folders of pure functions and state machines: bytes in, values out.
-PURE = ["base", "mail", "raft", "cluster/map", "routing", "smtp/proto", "imap/proto", "pop3/proto"]
+PURE = ["base", "mail", "raft", "cluster/map", "routing", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto"]
 IMPURE = [folder for folder in LEVEL_OF if folder not in PURE]
 
 # What is included -> the folders (or single files) that may. A test may use what its folder may.
@@ -55,7 +55,7 @@ CONTAINED = [
     (r"boost/asio", IMPURE),
     (r"boost/beast", ["net/http/codec.cc"]),
     (r"unbound", ["net"]),
-    (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals"]),
+    (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals", "imap/sort"]),
     (r"re2/", ["filter/rules"]),
     (r"toml\+\+", ["node"]),
     (r"CLI/", ["app"]),

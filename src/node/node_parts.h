@@ -152,6 +152,9 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<LoadWatch> load_watch;
   pop3::MaildropLocks maildrop_locks;
   imap::RecentTracker recent;
+  imap::KeyCache sort_keys;
+  async::WorkerPool sort_workers{
+      {.name = "imap-sort", .threads = std::max(std::thread::hardware_concurrency() / 2, 2u)}};
 
   std::unique_ptr<cluster::member::Cluster> cluster;
   std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.

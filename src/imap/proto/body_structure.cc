@@ -103,20 +103,20 @@ void AppendExtensions(std::string& out, const mail::MimePart& part) {
   AppendNString(out, part.location);
 }
 
-// body-type-msg is for message/rfc822 alone; a message/rfc822 that was not taken apart (the depth is limited) has no
-// envelope to show and is called what it then is: bytes.
-bool IsCalledMessage(const mail::MimePart& part) {
-  return part.type == "message" && part.subtype == "rfc822";
+// In IMAP4rev1, body-type-msg is for message/rfc822 alone; a message/rfc822 that was not taken apart (the depth is
+// limited) has no envelope to show and is called what it then is: bytes.
+bool IsCalledMessage(const mail::MimePart& part, bool rev2) {
+  return part.type == "message" && (part.subtype == "rfc822" || (rev2 && part.subtype == "global"));
 }
-bool IsTakenApart(const mail::MimePart& part) {
-  return IsCalledMessage(part) && !part.children.empty();
+bool IsTakenApart(const mail::MimePart& part, bool rev2) {
+  return IsCalledMessage(part, rev2) && !part.children.empty();
 }
 
 // The part up to where its children stand.
-void BeginPart(std::string& out, const mail::MimePart& part, const EnvelopeSource& envelope_of) {
+void BeginPart(std::string& out, const mail::MimePart& part, const EnvelopeSource& envelope_of, bool rev2) {
   out.push_back('(');
   if (part.IsMultipart()) return;
-  const bool is_bytes = IsCalledMessage(part) && !IsTakenApart(part);
+  const bool is_bytes = IsCalledMessage(part, rev2) && !IsTakenApart(part, rev2);
   AppendString(out, is_bytes ? "application" : part.type);
   out.push_back(' ');
   AppendString(out, is_bytes ? "octet-stream" : part.subtype);
@@ -129,17 +129,17 @@ void BeginPart(std::string& out, const mail::MimePart& part, const EnvelopeSourc
   out.push_back(' ');
   AppendString(out, part.transfer_encoding);
   base::AppendFormat(&out, " {}", part.body.size);
-  if (!IsTakenApart(part)) return;
+  if (!IsTakenApart(part, rev2)) return;
   out.push_back(' ');
   out.append(envelope_of(part.children.front()));
   out.push_back(' ');
 }
 
-void EndPart(std::string& out, const mail::MimePart& part, bool extended) {
+void EndPart(std::string& out, const mail::MimePart& part, bool extended, bool rev2) {
   if (part.IsMultipart()) {
     out.push_back(' ');
     AppendString(out, part.subtype);
-  } else if (IsTakenApart(part) || part.type == "text") {
+  } else if (IsTakenApart(part, rev2) || part.type == "text") {
     base::AppendFormat(&out, " {}", part.body_lines);
   }
   if (extended) {
@@ -155,8 +155,8 @@ void EndPart(std::string& out, const mail::MimePart& part, bool extended) {
 }
 
 // Those that are shown between a part's beginning and its end.
-std::size_t ShownChildren(const mail::MimePart& part) {
-  return part.IsMultipart() || IsTakenApart(part) ? part.children.size() : 0;
+std::size_t ShownChildren(const mail::MimePart& part, bool rev2) {
+  return part.IsMultipart() || IsTakenApart(part, rev2) ? part.children.size() : 0;
 }
 
 }  // namespace
@@ -185,8 +185,9 @@ void AppendBodyStructure(std::string& out, const mail::MimePart& part, bool exte
   }
 }
 
-BodyStructureWriter::BodyStructureWriter(const mail::MimePart* root, bool extended, EnvelopeSource envelope_of)
-    : extended_(extended), envelope_of_(std::move(envelope_of)) {
+BodyStructureWriter::BodyStructureWriter(const mail::MimePart* root, bool extended, EnvelopeSource envelope_of,
+                                         bool rev2)
+    : extended_(extended), rev2_(rev2), envelope_of_(std::move(envelope_of)) {
   open_.push_back({.part = root});
 }
 
@@ -194,23 +195,23 @@ bool BodyStructureWriter::Step(std::string& out) {
   Open& open = open_.back();
   const mail::MimePart& part = *open.part;
   if (open.children_shown == 0) {
-    BeginPart(out, part, envelope_of_);
+    BeginPart(out, part, envelope_of_, rev2_);
     // The grammar wants at least one part.
     if (part.IsMultipart() && part.children.empty())
       AppendBodyStructure(out, mail::MimePart(), extended_, envelope_of_);
   }
-  if (open.children_shown < ShownChildren(part)) {
+  if (open.children_shown < ShownChildren(part, rev2_)) {
     open_.push_back({.part = &part.children[open.children_shown++]});
     return true;
   }
-  EndPart(out, part, extended_);
+  EndPart(out, part, extended_, rev2_);
   open_.pop_back();
   return !open_.empty();
 }
 
 const mail::MimePart* BodyStructureWriter::NextEnclosed() const {
   const Open& open = open_.back();
-  return open.children_shown == 0 && IsTakenApart(*open.part) ? &open.part->children.front() : nullptr;
+  return open.children_shown == 0 && IsTakenApart(*open.part, rev2_) ? &open.part->children.front() : nullptr;
 }
 
 }  // namespace imap

@@ -34,7 +34,8 @@ void AppendBodyStructure(std::string& out, const mail::MimePart& part, bool exte
 // The same step by step, for a caller that must not compute for long in one go. Borrows the structure.
 class BodyStructureWriter {
  public:
-  BodyStructureWriter(const mail::MimePart* root, bool extended, EnvelopeSource envelope_of);
+  // `rev2`: message/global is shown as message/rfc822 is (RFC 9051 §7.5.2).
+  BodyStructureWriter(const mail::MimePart* root, bool extended, EnvelopeSource envelope_of, bool rev2 = false);
 
   // Appends the beginning or the end of the next part. False: that was the last.
   bool Step(std::string& out);
@@ -48,6 +49,7 @@ class BodyStructureWriter {
   };
 
   bool extended_;
+  bool rev2_;
   EnvelopeSource envelope_of_;
   std::vector<Open> open_;  // The innermost last.
 };

@@ -37,17 +37,9 @@ Result<Command> OneMailbox(Lexer& in, const ParseLimits&) {
   return Command(std::move(command));
 }
 
-// RFC 7162 §3.1.8; other parameters belong to extensions that are not offered.
 Result<Command> ParseSelect(Lexer& in, const ParseLimits& limits) {
   ASSIGN_OR_RETURN(Command command, OneMailbox<Select>(in, limits));
-  if (!in.Continues()) return command;
-  RETURN_IF_ERROR(in.Opening());
-  do {
-    ASSIGN_OR_RETURN(const std::string parameter, in.Word());
-    if (parameter != "CONDSTORE") return Bad("unknown SELECT parameter " + parameter.substr(0, 40));
-  } while (in.Continues());
-  RETURN_IF_ERROR(in.Closing());
-  std::get<Select>(command).condstore = true;
+  if (in.Continues()) RETURN_IF_ERROR(ParseSelectParameters(in, limits, &std::get<Select>(command)));
   return command;
 }
 
@@ -63,11 +55,28 @@ Result<Command> ParseUnsubscribe(Lexer& in, const ParseLimits& limits) {
   return command;
 }
 
+// RFC 6154 §3: "(USE (\Sent))". No other parameter is offered.
+Result<> ParseUses(Lexer& in, const ParseLimits& limits, std::vector<std::string>* uses) {
+  RETURN_IF_ERROR(in.Opening());
+  if (!in.TakeText("USE")) return Bad("the only parameter of CREATE is USE");
+  RETURN_IF_ERROR(in.Space());
+  RETURN_IF_ERROR(in.Opening());
+  while (in.Take('\\')) {
+    if (uses->size() == limits.special_uses_max) return Bad("too many special uses");
+    ASSIGN_OR_RETURN(const std::string_view name, in.Atom());
+    uses->push_back("\\" + std::string(name));
+    if (!in.Continues()) break;
+  }
+  RETURN_IF_ERROR(in.Closing());
+  return in.Closing();
+}
+
 // RFC 3501 §6.3.3: a trailing delimiter only says that children will follow.
 Result<Command> ParseCreate(Lexer& in, const ParseLimits& limits) {
   ASSIGN_OR_RETURN(Command command, OneMailbox<Create>(in, limits));
   std::string& name = std::get<Create>(command).mailbox;
   if (name.size() > 1 && name.ends_with(kHierarchyDelimiter)) name.pop_back();
+  if (in.Continues()) RETURN_IF_ERROR(ParseUses(in, limits, &std::get<Create>(command).uses));
   return command;
 }
 
@@ -99,24 +108,12 @@ Result<Command> ParseRename(Lexer& in, const ParseLimits&) {
   return Command(std::move(rename));
 }
 
-Result<StatusItem> ParseStatusItem(Lexer& in) {
-  ASSIGN_OR_RETURN(const std::string name, in.Word());
-  const auto* const row = std::ranges::find(kStatusItems, name, &StatusItemRow::name);
-  if (row == kStatusItems.end()) return Bad("unknown STATUS item " + name.substr(0, 40));
-  return row->item;
-}
-
 Result<Command> ParseStatus(Lexer& in, const ParseLimits&) {
   Status status;
   RETURN_IF_ERROR(in.Space());
   ASSIGN_OR_RETURN(status.mailbox, ParseMailbox(in));
   RETURN_IF_ERROR(in.Space());
-  RETURN_IF_ERROR(in.Opening());
-  do {
-    ASSIGN_OR_RETURN(const StatusItem item, ParseStatusItem(in));
-    if (std::ranges::find(status.items, item) == status.items.end()) status.items.push_back(item);
-  } while (in.Continues());
-  RETURN_IF_ERROR(in.Closing());
+  ASSIGN_OR_RETURN(status.items, ParseStatusItems(in));
   return Command(std::move(status));
 }
 
@@ -141,11 +138,12 @@ Result<SequenceSet> ParseSet(Lexer& in, const ParseLimits& limits) {
   return SequenceSet::Parse(text, limits.set_ranges_max);
 }
 
-// "(CHANGEDSINCE 12345)" and the like, the name in upper case.
-Result<std::uint64_t> ParseModifier(Lexer& in, std::string_view name) {
+// "(UNCHANGEDSINCE 12345)".
+Result<std::uint64_t> ParseStoreModifier(Lexer& in) {
   RETURN_IF_ERROR(in.Opening());
   ASSIGN_OR_RETURN(const std::string word, in.Word());
-  if (word != name) return Bad("unknown modifier " + word.substr(0, 40) + "; the only one is " + std::string(name));
+  if (word != "UNCHANGEDSINCE")
+    return Bad("unknown modifier " + word.substr(0, 40) + "; the only one is UNCHANGEDSINCE");
   RETURN_IF_ERROR(in.Space());
   ASSIGN_OR_RETURN(const std::uint64_t modseq, in.ModSequence());
   RETURN_IF_ERROR(in.Closing());
@@ -161,14 +159,16 @@ void AddItem(FetchField wanted, std::vector<FetchItem>* items) {
   if (std::ranges::none_of(*items, is_it)) items->insert(items->begin(), wanted);
 }
 
+template <bool kByUid>
 Result<Command> ParseFetch(Lexer& in, const ParseLimits& limits) {
   Fetch fetch;
+  fetch.uid = kByUid;
   ASSIGN_OR_RETURN(fetch.set, ParseSet(in, limits));
   RETURN_IF_ERROR(in.Space());
   ASSIGN_OR_RETURN(fetch.items, ParseFetchItems(in, limits));
-  if (!in.Continues()) return Command(std::move(fetch));
-  ASSIGN_OR_RETURN(fetch.changed_since, ParseModifier(in, "CHANGEDSINCE"));
-  AddItem(FetchField::kModseq, &fetch.items);  // RFC 7162 §3.1.4.1.
+  if (in.Continues()) RETURN_IF_ERROR(ParseFetchModifiers(in, &fetch));
+  if (fetch.changed_since.has_value()) AddItem(FetchField::kModseq, &fetch.items);  // RFC 7162 §3.1.4.1.
+  if (kByUid) AddItem(FetchField::kUid, &fetch.items);                              // RFC 3501 §6.4.8.
   return Command(std::move(fetch));
 }
 
@@ -177,7 +177,7 @@ Result<Command> ParseStore(Lexer& in, const ParseLimits& limits) {
   ASSIGN_OR_RETURN(store.set, ParseSet(in, limits));
   RETURN_IF_ERROR(in.Space());
   if (in.Peek() == '(') {
-    ASSIGN_OR_RETURN(store.unchanged_since, ParseModifier(in, "UNCHANGEDSINCE"));
+    ASSIGN_OR_RETURN(store.unchanged_since, ParseStoreModifier(in));
     RETURN_IF_ERROR(in.Space());
   }
   if (in.Take('+')) {
@@ -245,6 +245,12 @@ Result<Command> ParseEnable(Lexer& in, const ParseLimits& limits) {
   return Command(std::move(enable));
 }
 
+Result<Command> ParseCompress(Lexer& in, const ParseLimits&) {
+  RETURN_IF_ERROR(in.Space());
+  if (!in.TakeText("DEFLATE")) return Bad("the only compression is DEFLATE");
+  return Command(Compress{});
+}
+
 Result<Command> ParseGetQuota(Lexer& in, const ParseLimits&) {
   RETURN_IF_ERROR(in.Space());
   GetQuota quota;
@@ -273,16 +279,13 @@ Result<Command> ParseSetQuota(Lexer& in, const ParseLimits& limits) {
   return Command(std::move(quota));
 }
 
-// RFC 3501 §6.4.8 and RFC 4315 §2.1. A UID FETCH answers with the UID whether it was asked for or not.
+// RFC 3501 §6.4.8 and RFC 4315 §2.1.
 Result<Command> ParseUid(Lexer& in, const ParseLimits& limits) {
   RETURN_IF_ERROR(in.Space());
   ASSIGN_OR_RETURN(const std::string name, in.Word());
   Command command;
   if (name == "FETCH") {
-    ASSIGN_OR_RETURN(command, ParseFetch(in, limits));
-    auto& fetch = std::get<Fetch>(command);
-    fetch.uid = true;
-    AddItem(FetchField::kUid, &fetch.items);
+    ASSIGN_OR_RETURN(command, ParseFetch<true>(in, limits));
   } else if (name == "STORE") {
     ASSIGN_OR_RETURN(command, ParseStore(in, limits));
     std::get<Store>(command).uid = true;
@@ -292,11 +295,17 @@ Result<Command> ParseUid(Lexer& in, const ParseLimits& limits) {
   } else if (name == "SEARCH") {
     ASSIGN_OR_RETURN(command, ParseSearchCommand(in, limits));
     std::get<Search>(command).uid = true;
+  } else if (name == "SORT") {
+    ASSIGN_OR_RETURN(command, ParseSort(in, limits));
+    std::get<Sort>(command).uid = true;
+  } else if (name == "THREAD") {
+    ASSIGN_OR_RETURN(command, ParseThread(in, limits));
+    std::get<Thread>(command).uid = true;
   } else if (name == "EXPUNGE") {
     ASSIGN_OR_RETURN(SequenceSet uids, ParseSet(in, limits));
     command = Expunge{std::move(uids)};
   } else {
-    return Bad("UID goes before FETCH, STORE, COPY, MOVE, SEARCH or EXPUNGE");
+    return Bad("UID goes before FETCH, STORE, COPY, MOVE, SEARCH, SORT, THREAD or EXPUNGE");
   }
   return command;
 }
@@ -327,7 +336,7 @@ constexpr auto kCommands = std::to_array<CommandName>({
     {"CLOSE", Plain<Close>},
     {"EXPUNGE", ParseExpunge},
     {"SEARCH", ParseSearchCommand},
-    {"FETCH", ParseFetch},
+    {"FETCH", ParseFetch<false>},
     {"STORE", ParseStore},
     {"COPY", ParseCopy},
     {"UID", ParseUid},
@@ -340,6 +349,12 @@ constexpr auto kCommands = std::to_array<CommandName>({
     {"GETQUOTA", ParseGetQuota},
     {"GETQUOTAROOT", OneMailbox<GetQuotaRoot>},
     {"SETQUOTA", ParseSetQuota},
+    {"SORT", ParseSort},
+    {"THREAD", ParseThread},
+    {"XLIST", ParseXlist},
+    {"COMPRESS", ParseCompress},
+    {"GETMETADATA", ParseGetMetadata},
+    {"SETMETADATA", ParseSetMetadata},
 });
 
 Result<Command> ParseAfterTag(Lexer& in, const ParseLimits& limits) {
@@ -369,12 +384,17 @@ Result<Command> ParseAppend(Lexer& in, const ParseLimits& limits) {
     ASSIGN_OR_RETURN(append.date, ParseDateTime(date));
     RETURN_IF_ERROR(in.Space());
   }
+  if (in.TakeText("UTF8 (~")) {
+    append.literal = Append::Literal::kUtf8;
+  } else if (in.Take('~')) {
+    append.literal = Append::Literal::kBinary;
+  }
   RETURN_IF_ERROR(in.End());
   return Command(std::move(append));
 }
 
-TaggedCommand Parse(std::string_view text, const ParseLimits& limits, ArgumentParser parse) {
-  Lexer in(text);
+TaggedCommand Parse(std::string_view text, const ParseLimits& limits, NameEncoding names, ArgumentParser parse) {
+  Lexer in(text, names);
   base::Result<std::string> tag = in.Tag();
   if (!tag.has_value()) return {"*", BadCommand{.text = tag.error().message()}};
   base::Result<Command> command = parse(in, limits);
@@ -387,12 +407,12 @@ TaggedCommand Parse(std::string_view text, const ParseLimits& limits, ArgumentPa
 
 }  // namespace
 
-TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits) {
-  return Parse(text, limits, ParseAfterTag);
+TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits, NameEncoding names) {
+  return Parse(text, limits, names, ParseAfterTag);
 }
 
-TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits) {
-  return Parse(head, limits, ParseAppend);
+TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits, NameEncoding names) {
+  return Parse(head, limits, names, ParseAppend);
 }
 
 bool IsDone(std::string_view line) {
@@ -401,10 +421,23 @@ bool IsDone(std::string_view line) {
 
 Result<std::string> ParseMailbox(Lexer& in) {
   ASSIGN_OR_RETURN(const std::string wire, in.AString());
-  auto name = DecodeMailboxName(wire);
+  auto name = DecodeMailboxName(wire, in.names());
   // RFC 3501 asks for the right encoding where a name is made. To ask for "R&D" is to ask for what is not there.
   if (!name.has_value()) return Error(Errc::kNotFound, name.error().message());
   return *std::move(name);
+}
+
+Result<std::vector<StatusItem>> ParseStatusItems(Lexer& in) {
+  std::vector<StatusItem> items;
+  RETURN_IF_ERROR(in.Opening());
+  do {
+    ASSIGN_OR_RETURN(const std::string name, in.Word());
+    const auto* const row = std::ranges::find(kStatusItems, name, &StatusItemRow::name);
+    if (row == kStatusItems.end()) return Bad("unknown STATUS item " + name.substr(0, 40));
+    if (std::ranges::find(items, row->item) == items.end()) items.push_back(row->item);
+  } while (in.Continues());
+  RETURN_IF_ERROR(in.Closing());
+  return items;
 }
 
 Result<FlagSet> ParseFlagList(Lexer& in, bool bare_allowed, const ParseLimits& limits) {

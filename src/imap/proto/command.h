@@ -1,6 +1,8 @@
 // The commands of IMAP4rev1 (RFC 3501 §6), as values, with those of UIDPLUS (RFC 4315), IDLE (RFC 2177), MOVE (RFC
 // 6851), UNSELECT (RFC 3691), NAMESPACE (RFC 2342), ID (RFC 2971), ENABLE (RFC 5161), SASL-IR (RFC 4959), CONDSTORE
-// (RFC 7162), LIST-EXTENDED (RFC 5258) and QUOTA (RFC 9208).
+// (RFC 7162), LIST-EXTENDED (RFC 5258), QUOTA (RFC 9208), ESEARCH (RFC 4731), LIST-STATUS (RFC 5819), COMPRESS (RFC
+// 4978), CREATE-SPECIAL-USE (RFC 6154), SORT and THREAD (RFC 5256, RFC 5957), BINARY (RFC 3516), SEARCHRES (RFC 5182),
+// PARTIAL (RFC 9394), QRESYNC (RFC 7162), METADATA (RFC 5464) and UTF8=ACCEPT (RFC 6855).
 #pragma once
 
 #include <chrono>
@@ -14,6 +16,7 @@
 
 #include "imap/proto/fetch_item.h"
 #include "imap/proto/flags.h"
+#include "imap/proto/mailbox_name.h"
 #include "imap/proto/search_key.h"
 #include "imap/proto/sequence_set.h"
 #include "imap/proto/status_item.h"
@@ -65,15 +68,23 @@ struct Login {
   std::string user;
   std::string password;
 };
+// What a client knows of a mailbox from an earlier session (RFC 7162 §3.2.5).
+struct KnownState {
+  std::uint32_t uid_validity = 0;
+  std::uint64_t modseq = 0;
+  SequenceSet uids;
+};
 struct Select {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellNothing};
   std::string mailbox;
   bool read_only = false;  // EXAMINE.
   bool condstore = false;
+  std::optional<KnownState> qresync{};
 };
 struct Create {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
-  std::string mailbox;  // Without the trailing delimiter that announces children.
+  std::string mailbox;              // Without the trailing delimiter that announces children.
+  std::vector<std::string> uses{};  // As the client wrote them: "\Sent".
 };
 struct Delete {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
@@ -95,9 +106,11 @@ struct List {
   std::string reference{};
   std::vector<std::string> patterns{};  // Without those that no name can match: there may be none.
   bool lsub = false;
-  bool extended = false;       // In a form of RFC 5258: an empty pattern asks for nothing special then.
-  std::uint8_t selection = 0;  // Bits of the above.
-  std::uint8_t returns = 0;    // Likewise.
+  bool xlist = false;  // The predecessor of SPECIAL-USE, which older versions of Outlook need to find Sent and Trash.
+  bool extended = false;             // In a form of RFC 5258: an empty pattern asks for nothing special then.
+  std::uint8_t selection = 0;        // Bits of the above.
+  std::uint8_t returns = 0;          // Likewise.
+  std::vector<StatusItem> status{};  // Reported for each mailbox.
 };
 struct Status {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
@@ -110,6 +123,9 @@ struct Append {
   std::string mailbox;
   FlagSet flags;
   std::optional<std::chrono::sys_seconds> date;
+  // kBinary: "~{5}" (RFC 3516), whose bytes must not be changed. kUtf8: "UTF8 (~{5}" (RFC 6855), which ")" follows.
+  enum class Literal : std::uint8_t { kText, kBinary, kUtf8 };
+  Literal literal = Literal::kText;
 };
 struct Check {
   static constexpr Rule kRule{Rule::kMailbox, Rule::kTellAll};
@@ -126,11 +142,33 @@ struct Expunge {
 };
 // kConverted: the texts came in another one. kUnknown is to be answered NO [BADCHARSET].
 enum class SearchCharset { kUsAscii, kUtf8, kConverted, kUnknown };
+struct SearchReturn {
+  bool min = false;
+  bool max = false;
+  bool all = false;
+  bool count = false;
+  bool save = false;
+  std::optional<PartialRange> partial{};
+};
 struct Search {
   static constexpr Rule kRule{Rule::kMailbox, Rule::kTellByNumber};
   SearchKey key;
   SearchCharset charset = SearchCharset::kUsAscii;
-  bool uid = false;  // UID SEARCH: answered with UIDs.
+  bool uid = false;                       // UID SEARCH: answered with UIDs.
+  std::optional<SearchReturn> returns{};  // With them the response is ESEARCH.
+};
+enum class SortField : std::uint8_t { kArrival, kCc, kDate, kFrom, kSize, kSubject, kTo, kDisplayFrom, kDisplayTo };
+struct SortCriterion {
+  SortField field = SortField::kArrival;
+  bool reverse = false;
+};
+// Its `key`, `charset` and `uid` choose the messages and their numbers, as they do in a SEARCH. Likewise for Thread.
+struct Sort : Search {
+  std::vector<SortCriterion> criteria{};  // At least one, and no field twice.
+};
+enum class ThreadAlgorithm : std::uint8_t { kOrderedSubject, kReferences };
+struct Thread : Search {
+  ThreadAlgorithm algorithm = ThreadAlgorithm::kReferences;
 };
 struct Fetch {
   static constexpr Rule kRule{Rule::kMailbox, Rule::kTellByNumber};
@@ -138,6 +176,8 @@ struct Fetch {
   bool uid = false;  // `set` holds UIDs; UID is among the items then.
   std::vector<FetchItem> items;
   std::optional<std::uint64_t> changed_since{};  // MODSEQ is among the items then.
+  bool vanished = false;                         // Only with `uid` and `changed_since`.
+  std::optional<PartialRange> partial{};         // Only with `uid`.
 };
 struct Store {
   static constexpr Rule kRule{Rule::kMailbox, Rule::kTellByNumber};
@@ -180,7 +220,24 @@ struct SetQuota {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
   std::string root;
 };
+// An empty mailbox name stands for the server. The names of entries are valid, and in lower case.
+struct GetMetadata {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  enum class Depth : std::uint8_t { kEntry, kChildren, kAll };
+  std::string mailbox;
+  std::vector<std::string> entries;
+  Depth depth = Depth::kEntry;
+  std::uint32_t value_bytes_max = UINT32_MAX;
+};
+struct SetMetadata {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  std::string mailbox;
+  std::vector<std::pair<std::string, std::optional<std::string>>> entries;  // An entry without a value is removed.
+};
 struct Idle {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellNothing};
+};
+struct Compress {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellNothing};
 };
 struct BadCommand {
@@ -191,12 +248,15 @@ struct BadCommand {
 
 using Command = std::variant<Capability, Noop, Logout, StartTls, Authenticate, Login, Select, Create, Delete, Rename,
                              Subscribe, List, Status, Append, Check, Close, Expunge, Search, Fetch, Store, Copy, Idle,
-                             Unselect, Namespace, ClientId, Enable, GetQuota, GetQuotaRoot, SetQuota, BadCommand>;
+                             Unselect, Namespace, ClientId, Enable, GetQuota, GetQuotaRoot, SetQuota, Sort, Thread,
+                             Compress, GetMetadata, SetMetadata, BadCommand>;
 
 // As CAPABILITY names them.
 inline constexpr std::string_view kExtensions =
     "LITERAL+ SASL-IR UIDPLUS IDLE MOVE UNSELECT NAMESPACE ID ENABLE CHILDREN SPECIAL-USE LIST-EXTENDED CONDSTORE "
-    "STATUS=SIZE QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE";
+    "STATUS=SIZE QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE ESEARCH LIST-STATUS COMPRESS=DEFLATE XLIST "
+    "CREATE-SPECIAL-USE SORT SORT=DISPLAY THREAD=REFERENCES THREAD=ORDEREDSUBJECT BINARY UTF8=ACCEPT SEARCHRES PARTIAL "
+    "QRESYNC PREVIEW METADATA";
 
 struct TaggedCommand {
   std::string tag;  // "*" when there is none that could be sent back.
@@ -214,6 +274,9 @@ struct ParseLimits {
   std::size_t search_depth_max = 32;
   std::size_t list_patterns_max = 100;
   std::size_t enables_max = 50;
+  std::size_t special_uses_max = 10;
+  std::size_t metadata_entries_max = 100;
+  std::size_t metadata_name_bytes_max = 255;
   std::size_t quota_resources_max = 20;
   std::size_t id_fields_max = 30;  // RFC 2971 §3.3, as the next two.
   std::size_t id_name_bytes_max = 30;
@@ -221,10 +284,12 @@ struct ParseLimits {
 };
 
 // Parses one command as CommandReader delivers it. Never fails: what it cannot read becomes a BadCommand.
-TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits = {});
+TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits = {},
+                           NameEncoding names = NameEncoding::kUtf7);
 
 // Parses AppendBegins::head to an Append or a BadCommand.
-TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits = {});
+TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits = {},
+                              NameEncoding names = NameEncoding::kUtf7);
 
 // The line that ends an IDLE.
 bool IsDone(std::string_view line);

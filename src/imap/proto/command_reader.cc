@@ -57,13 +57,14 @@ ReadEvent CommandReader::Next(std::string_view& input) {
   return NeedBytes{};
 }
 
-void CommandReader::AcceptAppend() {
+void CommandReader::AcceptAppend(std::string closing) {
   CHECK(state_ == State::kAppendDecision);
   state_ = State::kAppendData;
   text_.clear();
   drop_append_ = false;
   append_announced_ = true;
-  append_tail_empty_ = true;
+  append_closing_ = std::move(closing);
+  append_tail_fits_ = true;
 }
 
 void CommandReader::RefuseAppend() {
@@ -184,7 +185,13 @@ ReadEvent CommandReader::PassAppendTail(std::string_view& input) {
   const std::string_view tail = input.substr(0, ends ? newline : input.size());
   input.remove_prefix(tail.size() + (ends ? 1 : 0));
   if (!SpendDiscard(tail.size())) return Close("the command is too long to be skipped");
-  if (std::ranges::any_of(tail, [](char c) { return c != '\r' && c != ' '; })) append_tail_empty_ = false;
+  for (const char c : tail) {
+    if (append_closing_.starts_with(c)) {
+      append_closing_.erase(0, 1);
+    } else if (c != '\r' && c != ' ') {
+      append_tail_fits_ = false;
+    }
+  }
   KeepEndOfLine(tail);
   if (!ends) return NeedBytes{};
   if (text_.ends_with('\r')) text_.pop_back();
@@ -198,7 +205,7 @@ ReadEvent CommandReader::PassAppendTail(std::string_view& input) {
     return NeedBytes{};
   }
   const bool announced = append_announced_;
-  const AppendEnds end{append_tail_empty_};
+  const AppendEnds end{append_tail_fits_ && append_closing_.empty()};
   Reset();
   if (announced) return end;
   return NeedBytes{};
@@ -302,7 +309,7 @@ void CommandReader::Reset() {
   expect_line_ = false;
   drop_append_ = false;
   append_announced_ = false;
-  append_tail_empty_ = true;
+  append_tail_fits_ = true;
   text_.clear();
   literal_total_bytes_ = 0;
   line_start_ = 0;

@@ -57,7 +57,8 @@ class CommandReader {
   ReadEvent Next(std::string_view& input);
 
   // The message follows as AppendBytes, then AppendEnds. The caller sends "+ " first when the literal is synchronising.
-  void AcceptAppend();
+  // `closing`: what must stand between the message and the end of the line, spaces apart.
+  void AcceptAppend(std::string closing = {});
   // The message is not wanted: the client is told so with a tagged NO. A non-synchronising one comes nevertheless and
   // is dropped without an event, up to discard_bytes_max.
   void RefuseAppend();
@@ -122,13 +123,14 @@ class CommandReader {
   bool expect_line_ = false;
   bool drop_append_ = false;
   bool append_announced_ = false;  // AppendEnds is owed to the caller.
-  bool append_tail_empty_ = true;
+  bool append_tail_fits_ = true;
   bool append_synchronising_ = true;
   std::string text_;                     // The command so far.
   std::size_t literal_total_bytes_ = 0;  // Of text_, how much is literals with their marks.
   std::size_t line_start_ = 0;           // Where in text_ the current line begins: after the last literal.
   std::uint64_t remaining_ = 0;          // Of the current literal.
   std::uint64_t discarded_ = 0;
+  std::string append_closing_;  // What is still missing of it.
   std::string refused_tag_;
   std::string refused_text_;
 };

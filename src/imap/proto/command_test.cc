@@ -32,6 +32,8 @@ std::string DescribeKeys(const SearchKey& key, std::string_view separator);
 std::string Describe(const SearchKey& key) {
   using Kind = SearchKey::Kind;
   switch (key.kind) {
+    case Kind::kSaved:
+      return "$";
     case Kind::kAnd:
       return "and(" + DescribeKeys(key, " ") + ")";
     case Kind::kOr:
@@ -87,8 +89,8 @@ std::string DescribeKeys(const SearchKey& key, std::string_view separator) {
 
 std::string Describe(const FetchItem& item) {
   if (const auto* field = std::get_if<FetchField>(&item)) {
-    constexpr std::string_view kNames[] = {"body", "bodystructure", "envelope", "flags",
-                                           "date", "size",          "uid",      "modseq"};
+    constexpr std::string_view kNames[] = {"body", "bodystructure", "envelope", "flags",  "date",
+                                           "size", "uid",           "modseq",   "preview"};
     return std::string(kNames[static_cast<std::size_t>(*field)]);
   }
   const auto& section = std::get<FetchSection>(item);
@@ -164,6 +166,9 @@ struct Describer {
   std::string operator()(const GetQuotaRoot& c) { return "getquotaroot '" + c.mailbox + "'"; }
   std::string operator()(const SetQuota& c) { return "setquota '" + c.root + "'"; }
   std::string operator()(const Idle&) { return "idle"; }
+  std::string operator()(const Compress&) { return "compress"; }
+  std::string operator()(const GetMetadata& c) { return "getmetadata " + c.entries.back(); }
+  std::string operator()(const SetMetadata& c) { return "setmetadata " + c.entries.back().first; }
   std::string operator()(const BadCommand& c) { return c.is_bad_name ? "no such name" : "bad"; }
 };
 
@@ -190,6 +195,8 @@ TEST(Command, ReadsTheCommandsOfRfc3501) {
       {"a002 noop", "noop"},
       {"A023 LOGOUT", "logout"},
       {"a002 STARTTLS", "starttls"},
+      {"a COMPRESS deflate", "compress"},
+      {"a COMPRESS DEFLATE64", "bad"},
       {"A001 AUTHENTICATE plain", "authenticate PLAIN"},
       {"a001 LOGIN SMITH SESAME", "login 'SMITH' 'SESAME'"},
       {"a LOGIN \"a \\\"q\\\" \\\\\" \"\"", "login 'a \"q\" \\' ''"},
@@ -364,7 +371,16 @@ TEST(Command, ReadsTheExtensions) {
       {"a ENABLE", "bad"},
       {"a ENABLE ", "bad"},
       {"a AUTHENTICATE PLAIN a b", "bad"},
-      {"a SELECT INBOX (QRESYNC (1 2))", "bad"},
+      {"a SELECT INBOX (QRESYNC (1 2 1:9 (1,2 4,8)))", "select INBOX"},
+      {"a SELECT INBOX (QRESYNC (1))", "bad"},
+      {"a FETCH 1 (PREVIEW (LAZY) BINARY.PEEK[1.2]<3.4> BINARY.SIZE[])",
+       "fetch 1-1: preview BINARY[1.2]<3>peek+4 BINARY.SIZE[]peek"},
+      {"a FETCH 1 BINARY[1.MIME]", "bad"},
+      {"a UID FETCH 1 FLAGS (PARTIAL -1:2)", "bad"},
+      {"a GETMETADATA (DEPTH 1) INBOX (/shared /PRIVATE/Comment)", "getmetadata /private/comment"},
+      {"a GETMETADATA INBOX /other/comment", "bad"},
+      {"a SETMETADATA INBOX (/private/a ~{1}\r\nx /shared/b NIL)", "setmetadata /shared/b"},
+      {"a SETMETADATA INBOX (/private/a/ NIL)", "bad"},
       {"a SELECT INBOX ()", "bad"},
       {"a FETCH 1 FLAGS (CHANGEDSINCE)", "bad"},
       {"a FETCH 1 FLAGS (CHANGEDSINCE 9223372036854775808)", "bad"},
@@ -374,7 +390,7 @@ TEST(Command, ReadsTheExtensions) {
       {"a LIST (NONSENSE) \"\" *", "bad"},
       {"a LIST \"\" ()", "bad"},
       {"a LIST \"\" * RETURN", "bad"},
-      {"a LIST \"\" * RETURN (STATUS (MESSAGES))", "bad"},
+      {"a LIST \"\" * RETURN (STATUS (COLOR))", "bad"},
       {"a LSUB (SUBSCRIBED) \"\" *", "bad"},
   };
   ExpectAll(kRows);

@@ -96,6 +96,22 @@ Result<FetchSection> ParseBodySection(Lexer& in, const ParseLimits& limits, bool
   return item;
 }
 
+Result<FetchItem> ParseBinarySection(Lexer& in, const ParseLimits& limits, std::string_view name) {
+  ASSIGN_OR_RETURN(FetchSection item, ParseBodySection(in, limits, name != "BINARY"));
+  const bool is_size = name == "BINARY.SIZE";
+  if (item.section.kind != SectionKind::kWhole || (is_size && item.partial.has_value())) {
+    return Error(Errc::kInvalid, "BINARY takes only part numbers, and BINARY.SIZE no range");
+  }
+  item.form = is_size ? FetchSection::Form::kDecodedSize : FetchSection::Form::kDecoded;
+  return FetchItem(std::move(item));
+}
+
+// RFC 8970 §4.1: LAZY allows a server to leave out previews that would be slow, and this one never does.
+void SkipLazy(Lexer& in) {
+  Lexer ahead = in;
+  if (ahead.Space() && ahead.TakeOpening() && ahead.TakeText("LAZY") && ahead.Closing()) in = ahead;
+}
+
 // The item's name with its dots: letters, digits and dots.
 Result<std::string> ItemName(Lexer& in) {
   std::string name;
@@ -112,6 +128,13 @@ Result<FetchItem> ParseItem(Lexer& in, const ParseLimits& limits) {
   if ((name == "BODY" || name == "BODY.PEEK") && in.Take('[')) {
     ASSIGN_OR_RETURN(FetchSection section, ParseBodySection(in, limits, name == "BODY.PEEK"));
     return FetchItem(std::move(section));
+  }
+  if ((name == "BINARY" || name == "BINARY.PEEK" || name == "BINARY.SIZE") && in.Take('[')) {
+    return ParseBinarySection(in, limits, name);
+  }
+  if (name == "PREVIEW") {
+    SkipLazy(in);
+    return FetchItem(FetchField::kPreview);
   }
   const auto field = std::ranges::find(kFields, name, &FieldName::name);
   if (field != kFields.end()) return FetchItem(field->field);
@@ -157,7 +180,8 @@ Result<std::vector<FetchItem>> ParseFetchItems(Lexer& in, const ParseLimits& lim
 std::string SectionLabel(const FetchSection& item) {
   if (!item.label.empty()) return item.label;
   const Section& section = item.section;
-  std::string out = "BODY[";
+  constexpr std::array<std::string_view, 3> kNameOfForm = {"BODY[", "BINARY[", "BINARY.SIZE["};
+  std::string out(kNameOfForm.at(static_cast<std::size_t>(item.form)));
   for (const std::uint32_t number : section.path) {
     if (out.back() != '[') out.push_back('.');
     base::AppendFormat(&out, "{}", number);

@@ -22,7 +22,7 @@ bool IsListChar(char c) {
   return IsAStringChar(c) || c == '%' || c == '*';
 }
 bool IsSetChar(char c) {
-  return IsDigit(c) || c == ':' || c == ',' || c == '*';
+  return IsDigit(c) || c == ':' || c == ',' || c == '*' || c == '$';
 }
 
 Error BadSyntax(std::string text) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "imap/proto/mailbox_name.h"
 
 namespace imap {
 
@@ -20,8 +21,9 @@ bool IsTagChar(char c);  // ASTRING-CHAR without "+".
 // clients send more, which other servers let pass, and no command becomes another one by it: it is so here too.
 class Lexer {
  public:
-  explicit Lexer(std::string_view text) : rest_(text) {}
+  explicit Lexer(std::string_view text, NameEncoding names = NameEncoding::kUtf7) : rest_(text), names_(names) {}
 
+  NameEncoding names() const { return names_; }
   bool AtEnd() const { return rest_.empty(); }
   // The next character, '\0' at the end.
   char Peek() const { return rest_.empty() ? '\0' : rest_.front(); }
@@ -63,6 +65,7 @@ class Lexer {
   std::string_view TakeWhile(bool (*wanted)(char));
 
   std::string_view rest_;
+  NameEncoding names_;
 };
 
 }  // namespace imap

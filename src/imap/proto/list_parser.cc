@@ -1,4 +1,4 @@
-// LIST and LSUB (RFC 3501 §6.3.8) with selection and return options (RFC 5258, RFC 6154 §3).
+// LIST and LSUB (RFC 3501 §6.3.8) with selection and return options (RFC 5258, RFC 5819, RFC 6154 §3).
 #include <algorithm>
 #include <array>
 
@@ -32,13 +32,19 @@ constexpr std::array<OptionName, 3> kReturns = {{
     {"SPECIAL-USE", List::kSpecialUse},
 }};
 
-// "(SUBSCRIBED REMOTE)", behind its parenthesis.
+// "(SUBSCRIBED REMOTE)", behind its parenthesis. `status` is null where STATUS is no option.
 template <class Table>
-Result<std::uint8_t> ParseOptions(Lexer& in, const Table& known, std::string_view what) {
+Result<std::uint8_t> ParseOptions(Lexer& in, const Table& known, std::string_view what,
+                                  std::vector<StatusItem>* status) {
   std::uint8_t options = 0;
   if (in.Take(')')) return options;
   do {
     ASSIGN_OR_RETURN(const std::string name, in.Word());
+    if (name == "STATUS" && status != nullptr) {
+      RETURN_IF_ERROR(in.Space());
+      ASSIGN_OR_RETURN(*status, ParseStatusItems(in));
+      continue;
+    }
     const auto found = std::ranges::find(known, name, &OptionName::name);
     if (found == known.end()) {
       return Error(Errc::kInvalid, fmt::format("unknown LIST {} option {}", what, name.substr(0, 40)));
@@ -52,7 +58,7 @@ Result<std::uint8_t> ParseOptions(Lexer& in, const Table& known, std::string_vie
 // A pattern or a reference that is no modified UTF-7 matches no name, and is no fault of the command.
 Result<> ParsePattern(Lexer& in, List* list) {
   ASSIGN_OR_RETURN(const std::string text, in.ListPattern());
-  auto pattern = DecodeMailboxName(text);
+  auto pattern = DecodeMailboxName(text, in.names());
   if (pattern.has_value()) list->patterns.push_back(*std::move(pattern));
   return {};
 }
@@ -60,7 +66,7 @@ Result<> ParsePattern(Lexer& in, List* list) {
 // What stands before the patterns. False: nothing below it can match.
 Result<bool> ParseReference(Lexer& in, List* list) {
   ASSIGN_OR_RETURN(const std::string text, in.AString());
-  auto reference = DecodeMailboxName(text);
+  auto reference = DecodeMailboxName(text, in.names());
   if (!reference.has_value()) return false;
   list->reference = *std::move(reference);
   return true;
@@ -87,7 +93,7 @@ Result<> ParseReturn(Lexer& in, List* list) {
   list->extended = true;
   RETURN_IF_ERROR(in.Space());
   RETURN_IF_ERROR(in.Opening());
-  ASSIGN_OR_RETURN(list->returns, ParseOptions(in, kReturns, "return"));
+  ASSIGN_OR_RETURN(list->returns, ParseOptions(in, kReturns, "return", &list->status));
   return {};
 }
 
@@ -98,7 +104,7 @@ Result<Command> ParseList(Lexer& in, const ParseLimits& limits) {
   RETURN_IF_ERROR(in.Space());
   if (in.TakeOpening()) {
     list.extended = true;
-    ASSIGN_OR_RETURN(list.selection, ParseOptions(in, kSelections, "selection"));
+    ASSIGN_OR_RETURN(list.selection, ParseOptions(in, kSelections, "selection", nullptr));
     // RFC 5258 §3: it says how another one is to be understood.
     if (list.selection == List::kRecursiveMatch) {
       return Error(Errc::kInvalid, "RECURSIVEMATCH stands beside another selection option");
@@ -111,6 +117,12 @@ Result<Command> ParseList(Lexer& in, const ParseLimits& limits) {
   if (!can_match) list.patterns.clear();
   RETURN_IF_ERROR(ParseReturn(in, &list));
   return Command(std::move(list));
+}
+
+Result<Command> ParseXlist(Lexer& in, const ParseLimits& limits) {
+  ASSIGN_OR_RETURN(Command command, ParseList(in, limits));
+  std::get<List>(command).xlist = true;
+  return command;
 }
 
 Result<Command> ParseLsub(Lexer& in, const ParseLimits&) {

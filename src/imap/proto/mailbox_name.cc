@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "imap/proto/flags.h"
+#include "mail/charset.h"
 
 namespace imap {
 namespace {
@@ -141,9 +142,13 @@ void AppendUtf16(std::u16string& out, char32_t c) {
 
 }  // namespace
 
-Result<std::string> DecodeMailboxName(std::string_view wire) {
+Result<std::string> DecodeMailboxName(std::string_view wire, NameEncoding encoding) {
   if (wire.size() > kMailboxNameBytesMax) return Error(Errc::kInvalid, "the mailbox name is longer than 1000 bytes");
   if (EqualsIgnoreCase(wire, "INBOX")) return std::string("INBOX");
+  if (encoding == NameEncoding::kUtf8) {
+    if (!mail::IsValidUtf8(wire)) return Error(Errc::kInvalid, "the mailbox name is not valid UTF-8");
+    return std::string(wire);
+  }
   std::string name;
   bool after_shift = false;  // "&AAA-&BBB-" has a superfluous shift (RFC 3501 §5.1.3) and is refused.
   while (!wire.empty()) {

@@ -73,8 +73,13 @@ void AppendAString(std::string& out, std::string_view text) {
   }
 }
 
-void AppendMailbox(std::string& out, std::string_view name) {
-  AppendAString(out, EncodeMailboxName(name));
+void AppendMailbox(std::string& out, std::string_view name, NameEncoding names) {
+  if (names == NameEncoding::kUtf7) return AppendAString(out, EncodeMailboxName(name));
+  const auto is_past_ascii = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
+  if (std::ranges::any_of(name, is_past_ascii) && std::ranges::none_of(name, is_control))
+    return AppendQuoted(out, name);
+  AppendAString(out, name);
 }
 
 void AppendLiteralMark(std::string& out, std::uint64_t size_bytes) {
@@ -149,29 +154,23 @@ std::string FlagsLine(const FlagSet& flags) {
   return out;
 }
 
-std::string ListLine(bool lsub, std::string_view attributes, char delimiter, std::string_view mailbox,
-                     std::string_view extended) {
-  std::string out = fmt::format("* {} ({}) ", lsub ? "LSUB" : "LIST", attributes);
-  if (delimiter == '\0') {
-    out.append("NIL");
-  } else {
-    AppendQuoted(out, std::string_view(&delimiter, 1));
-  }
-  out.push_back(' ');
+std::string ListLine(std::string_view command, std::string_view attributes, std::string_view mailbox,
+                     std::string_view extended, NameEncoding names) {
+  std::string out = fmt::format(R"(* {} ({}) "{}" )", command, attributes, kHierarchyDelimiter);
   if (mailbox.empty()) {
     out.append("\"\"");
   } else {
-    AppendMailbox(out, mailbox);
+    AppendMailbox(out, mailbox, names);
   }
   if (!extended.empty()) base::AppendFormat(&out, " {}", extended);
   out.append("\r\n");
   return out;
 }
 
-std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusItem> items,
-                              const MailboxCounts& counts) {
+std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusItem> items, const MailboxCounts& counts,
+                              NameEncoding names) {
   std::string out = "* STATUS ";
-  AppendMailbox(out, mailbox);
+  AppendMailbox(out, mailbox, names);
   out.append(" (");
   for (const StatusItem item : items) {
     const StatusItemRow& row = kStatusItems[static_cast<std::size_t>(item)];
@@ -192,9 +191,9 @@ std::string QuotaLine(std::string_view root, std::span<const QuotaResource> reso
   return out;
 }
 
-std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_view> roots) {
+std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_view> roots, NameEncoding names) {
   std::string out = "* QUOTAROOT ";
-  AppendMailbox(out, mailbox);
+  AppendMailbox(out, mailbox, names);
   for (const std::string_view root : roots) {
     out.push_back(' ');
     AppendString(out, root);

@@ -21,7 +21,7 @@ void AppendNString(std::string& out, std::string_view text);
 // Without quotes where the text is made of atom characters.
 void AppendAString(std::string& out, std::string_view text);
 // A mailbox name (UTF-8) in its wire form.
-void AppendMailbox(std::string& out, std::string_view name);
+void AppendMailbox(std::string& out, std::string_view name, NameEncoding names = NameEncoding::kUtf7);
 // "{123}\r\n"; the bytes follow.
 void AppendLiteralMark(std::string& out, std::uint64_t size_bytes);
 
@@ -31,6 +31,7 @@ inline constexpr std::string_view kCodeAlreadyExists = "ALREADYEXISTS";
 inline constexpr std::string_view kCodeAuthenticationFailed = "AUTHENTICATIONFAILED";
 inline constexpr std::string_view kCodeBadCharset = "BADCHARSET (US-ASCII UTF-8)";
 inline constexpr std::string_view kCodeCannot = "CANNOT";
+inline constexpr std::string_view kCodeCompressionActive = "COMPRESSIONACTIVE";
 inline constexpr std::string_view kCodeExpungeIssued = "EXPUNGEISSUED";
 inline constexpr std::string_view kCodeCorruption = "CORRUPTION";
 inline constexpr std::string_view kCodeLimit = "LIMIT";
@@ -41,8 +42,11 @@ inline constexpr std::string_view kCodePrivacyRequired = "PRIVACYREQUIRED";
 inline constexpr std::string_view kCodeReadOnly = "READ-ONLY";
 inline constexpr std::string_view kCodeReadWrite = "READ-WRITE";
 inline constexpr std::string_view kCodeServerBug = "SERVERBUG";
+inline constexpr std::string_view kCodeTooBig = "TOOBIG";
 inline constexpr std::string_view kCodeTryCreate = "TRYCREATE";
 inline constexpr std::string_view kCodeUnavailable = "UNAVAILABLE";
+inline constexpr std::string_view kCodeUnknownCte = "UNKNOWN-CTE";
+inline constexpr std::string_view kCodeUseAttribute = "USEATTR";
 std::string CodeUidValidity(std::uint32_t uid_validity);
 std::string CodeUidNext(std::uint32_t uid_next);
 std::string CodeHighestModseq(std::uint64_t modseq);
@@ -67,13 +71,13 @@ std::string CapabilityLine(std::string_view capabilities);
 // "* 5 EXISTS".
 std::string CountLine(std::uint32_t number, std::string_view what);
 std::string FlagsLine(const FlagSet& flags);
-// `attributes` stands in the parentheses: "\HasNoChildren". A null delimiter ('\0') is NIL. `extended` follows the
-// name:
-// "("CHILDINFO" ("SUBSCRIBED"))".
-std::string ListLine(bool lsub, std::string_view attributes, char delimiter, std::string_view mailbox,
-                     std::string_view extended = {});
+// `command` is LIST, LSUB or XLIST. `attributes` stands in the parentheses: "\HasNoChildren". `extended` follows the
+// name: "("CHILDINFO" ("SUBSCRIBED"))".
+std::string ListLine(std::string_view command, std::string_view attributes, std::string_view mailbox,
+                     std::string_view extended = {}, NameEncoding names = NameEncoding::kUtf7);
 
-std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusItem> items, const MailboxCounts& counts);
+std::string MailboxStatusLine(std::string_view mailbox, std::span<const StatusItem> items, const MailboxCounts& counts,
+                              NameEncoding names = NameEncoding::kUtf7);
 
 // A limit of a quota root (RFC 9208 §5).
 struct QuotaResource {
@@ -83,7 +87,8 @@ struct QuotaResource {
 };
 std::string QuotaLine(std::string_view root, std::span<const QuotaResource> resources);
 // The roots of a mailbox: one or none.
-std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_view> roots);
+std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_view> roots,
+                          NameEncoding names = NameEncoding::kUtf7);
 
 // Builds one "* 5 FETCH (...)" in a buffer, item after item. The content of a section may be sent apart: Name(),
 // AppendLiteralMark(), then so many bytes, then the next item.

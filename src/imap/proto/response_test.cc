@@ -62,8 +62,8 @@ TEST(Response, WritesUntaggedLines) {
   EXPECT_EQ(CountLine(172, "EXISTS"), "* 172 EXISTS\r\n");
   EXPECT_EQ(FlagsLine({.system = kAllSystemFlags, .keywords = {"work"}}),
             "* FLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft work)\r\n");
-  EXPECT_EQ(ListLine(false, "\\Noselect", '/', ""), "* LIST (\\Noselect) \"/\" \"\"\r\n");
-  EXPECT_EQ(ListLine(true, "", '\0', "Entwürfe x"), "* LSUB () NIL \"Entw&APw-rfe x\"\r\n");
+  EXPECT_EQ(ListLine("LIST", "\\Noselect", ""), "* LIST (\\Noselect) \"/\" \"\"\r\n");
+  EXPECT_EQ(ListLine("LSUB", "", "Entwürfe x"), "* LSUB () \"/\" \"Entw&APw-rfe x\"\r\n");
   const StatusItem items[] = {StatusItem::kMessages, StatusItem::kUidNext};
   EXPECT_EQ(MailboxStatusLine("blurdybloop", items, {.messages = 231, .uid_next = 44292}),
             "* STATUS blurdybloop (MESSAGES 231 UIDNEXT 44292)\r\n");  // RFC 3501 §6.3.10.
@@ -78,7 +78,7 @@ TEST(Response, WritesUntaggedLines) {
   const std::vector<std::string_view> roots = {""};
   EXPECT_EQ(QuotaRootLine("Entwürfe x", roots), "* QUOTAROOT \"Entw&APw-rfe x\" \"\"\r\n");
   EXPECT_EQ(QuotaRootLine("x", {}), "* QUOTAROOT x\r\n");
-  EXPECT_EQ(ListLine(false, "\\HasChildren", '/', "a", R"(("CHILDINFO" ("SUBSCRIBED")))"),
+  EXPECT_EQ(ListLine("LIST", "\\HasChildren", "a", R"(("CHILDINFO" ("SUBSCRIBED")))"),
             "* LIST (\\HasChildren) \"/\" a (\"CHILDINFO\" (\"SUBSCRIBED\"))\r\n");
   EXPECT_EQ(ContinuationLine("idling"), "+ idling\r\n");
   EXPECT_EQ(CapabilityLine("IMAP4rev1"), "* CAPABILITY IMAP4rev1\r\n");

@@ -74,10 +74,12 @@ void CollectHeaders(const SearchKey& key, std::vector<HeaderText>& headers) {
 
 }  // namespace
 
-void ResolveSets(SearchKey& key, std::uint32_t last_sequence, std::uint32_t last_uid) {
+void ResolveSets(SearchKey& key, std::uint32_t last_sequence, std::uint32_t last_uid,
+                 std::span<const NumberRange> saved_uids) {
+  if (key.kind == Kind::kSaved) key.saved_uids = saved_uids;
   if (key.kind == Kind::kSequence) key.ranges = key.set.Resolve(last_sequence);
   if (key.kind == Kind::kUid) key.ranges = key.set.Resolve(last_uid);
-  for (SearchKey& child : key.children) ResolveSets(child, last_sequence, last_uid);
+  for (SearchKey& child : key.children) ResolveSets(child, last_sequence, last_uid, saved_uids);
 }
 
 Match Matches(const SearchKey& key, const MessageFacts& message) {
@@ -93,6 +95,8 @@ Match Matches(const SearchKey& key, const MessageFacts& message) {
       return YesIf(Contains(key.ranges, message.sequence));
     case Kind::kUid:
       return YesIf(Contains(key.ranges, message.uid));
+    case Kind::kSaved:
+      return YesIf(Contains(key.saved_uids, message.uid));
     case Kind::kFlag:
       return YesIf((message.flags->system & key.flag) != 0);
     case Kind::kKeyword:

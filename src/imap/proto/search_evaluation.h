@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -12,8 +13,10 @@
 
 namespace imap {
 
-// Resolves the sets of a key, once before its first use: "*" is the last message's number and UID.
-void ResolveSets(SearchKey& key, std::uint32_t last_sequence, std::uint32_t last_uid);
+// Resolves the sets of a key, once before its first use: "*" is the last message's number and UID, and "$" is
+// `saved_uids`, which the key then borrows.
+void ResolveSets(SearchKey& key, std::uint32_t last_sequence, std::uint32_t last_uid,
+                 std::span<const NumberRange> saved_uids = {});
 
 // What a search may ask of a header.
 struct HeaderFacts {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,11 +34,13 @@ struct SearchKey {
     kBody,     // text.
     kText,     // text: in the header or the body.
     kModseq,   // modseq: changed since then, or at it (RFC 7162 §3.1.5).
+    kSaved,    // saved_uids: "$" (RFC 5182).
   };
   Kind kind = Kind::kAnd;
   std::vector<SearchKey> children{};
   SequenceSet set{};
-  std::vector<NumberRange> ranges{};  // Of `set`, filled by ResolveSets() when the command runs.
+  std::vector<NumberRange> ranges{};          // Of `set`, filled by ResolveSets() when the command runs.
+  std::span<const NumberRange> saved_uids{};  // Likewise.
   std::uint8_t flag = 0;
   std::uint32_t number = 0;
   std::uint64_t modseq = 0;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -112,7 +113,7 @@ Result<SearchKey> SearchParser::Key(std::size_t depth) {
     return keys;
   }
   const char next = in_.Peek();
-  if ((next >= '0' && next <= '9') || next == '*') return SetKey();
+  if ((next >= '0' && next <= '9') || next == '*' || next == '$') return SetKey();
   ASSIGN_OR_RETURN(const std::string name, in_.Word());
   return NamedKey(name, depth);
 }
@@ -121,6 +122,7 @@ Result<SearchKey> SearchParser::SetKey() {
   ASSIGN_OR_RETURN(const std::string_view text, in_.SetText());
   SearchKey key{.kind = Kind::kSequence};
   ASSIGN_OR_RETURN(key.set, SequenceSet::Parse(text, limits_.set_ranges_max));
+  if (key.set.is_saved_result()) key.kind = Kind::kSaved;
   return key;
 }
 
@@ -163,11 +165,13 @@ Result<SearchKey> SearchParser::WithArgument(const std::string& name) {
   if (name == "UID") {
     RETURN_IF_ERROR(in_.Space());
     ASSIGN_OR_RETURN(key, SetKey());
-    key.kind = Kind::kUid;
+    if (key.kind == Kind::kSequence) key.kind = Kind::kUid;
   } else if (const auto size = FindKind(kSizeKeys, name)) {
     RETURN_IF_ERROR(in_.Space());
     key.kind = *size;
-    ASSIGN_OR_RETURN(key.number, in_.Number());
+    // IMAP4rev2 has sizes of 63 bits. No message comes near 32.
+    ASSIGN_OR_RETURN(const std::uint64_t bytes, in_.ModSequence());
+    key.number = static_cast<std::uint32_t>(std::min<std::uint64_t>(bytes, UINT32_MAX));
   } else if (const auto content = FindKind(kContentKeys, name)) {
     RETURN_IF_ERROR(in_.Space());
     key.kind = *content;
@@ -236,11 +240,32 @@ Result<SearchKey> SearchParser::Modseq() {
   return key;
 }
 
-Result<std::string> ParseCharset(Lexer& in) {
+// RFC 4731 §3.1, RFC 5182 §2, RFC 9394 §3.1: what follows RETURN.
+Result<SearchReturn> ParseReturnOptions(Lexer& in) {
+  using Option = std::pair<std::string_view, bool SearchReturn::*>;
+  constexpr auto kOptions = std::to_array<Option>({{"MIN", &SearchReturn::min},
+                                                   {"MAX", &SearchReturn::max},
+                                                   {"ALL", &SearchReturn::all},
+                                                   {"COUNT", &SearchReturn::count},
+                                                   {"SAVE", &SearchReturn::save}});
   RETURN_IF_ERROR(in.Space());
-  ASSIGN_OR_RETURN(std::string charset, in.AString());
-  RETURN_IF_ERROR(in.Space());
-  return charset;
+  RETURN_IF_ERROR(in.Opening());
+  if (in.Take(')')) return SearchReturn{.all = true};
+  SearchReturn options;
+  do {
+    ASSIGN_OR_RETURN(const std::string name, in.Word());
+    if (name == "PARTIAL" && !options.partial.has_value()) {
+      ASSIGN_OR_RETURN(options.partial, ParsePartialRange(in));
+      continue;
+    }
+    const auto* const found = std::ranges::find(kOptions, name, &Option::first);
+    if (found == kOptions.end())
+      return Error(Errc::kInvalid, "unknown or repeated SEARCH return option " + name.substr(0, 40));
+    options.*found->second = true;
+  } while (in.Continues());
+  if (options.all && options.partial.has_value()) return Error(Errc::kInvalid, "SEARCH returns either ALL or PARTIAL");
+  RETURN_IF_ERROR(in.Closing());
+  return options;
 }
 
 SearchCharset CharsetOf(std::string_view name) {
@@ -260,12 +285,27 @@ void ConvertTexts(std::string_view charset, SearchKey* key) {
 }  // namespace
 
 Result<Search> ParseSearch(Lexer& in, const ParseLimits& limits) {
-  Search search;
-  std::string charset;
-  if (in.TakeText("CHARSET")) {
-    ASSIGN_OR_RETURN(charset, ParseCharset(in));
-    search.charset = CharsetOf(charset);
+  std::optional<SearchReturn> returns;
+  if (in.TakeText("RETURN")) {
+    ASSIGN_OR_RETURN(returns, ParseReturnOptions(in));
+    RETURN_IF_ERROR(in.Space());
   }
+  Search search;
+  if (in.TakeText("CHARSET")) {
+    ASSIGN_OR_RETURN(search, ParseCharsetAndKeys(in, limits));
+  } else {
+    ASSIGN_OR_RETURN(search.key, SearchParser(in, limits).Keys(0));
+  }
+  search.returns = returns;
+  return search;
+}
+
+Result<Search> ParseCharsetAndKeys(Lexer& in, const ParseLimits& limits) {
+  RETURN_IF_ERROR(in.Space());
+  ASSIGN_OR_RETURN(const std::string charset, in.AString());
+  RETURN_IF_ERROR(in.Space());
+  Search search;
+  search.charset = CharsetOf(charset);
   ASSIGN_OR_RETURN(search.key, SearchParser(in, limits).Keys(0));
   if (search.charset == SearchCharset::kConverted) ConvertTexts(charset, &search.key);
   return search;

@@ -29,6 +29,8 @@ Result<std::uint32_t> ParseNumber(std::string_view text, std::uint32_t star) {
 
 Result<SequenceSet> SequenceSet::Parse(std::string_view text, std::size_t ranges_max) {
   SequenceSet set;
+  set.is_saved_result_ = text == "$";
+  if (set.is_saved_result_) return set;
   while (true) {
     const std::size_t comma = text.find(',');
     const std::string_view item = text.substr(0, comma);
@@ -67,6 +69,25 @@ std::vector<NumberRange> SequenceSet::Resolve(std::uint32_t largest) const {
     }
   }
   return merged;
+}
+
+std::span<const std::uint32_t> PartialRange::Of(std::span<const std::uint32_t> results) const {
+  const std::size_t skipped = std::min<std::size_t>(std::min(from, to) - 1, results.size());
+  const std::size_t count = std::min<std::size_t>(std::max(from, to), results.size()) - skipped;
+  return results.subspan(is_from_end ? results.size() - skipped - count : skipped, count);
+}
+
+std::string PartialRange::ToString() const {
+  return fmt::format("{0}{1}:{0}{2}", is_from_end ? "-" : "", from, to);
+}
+
+std::string FormatRanges(std::span<const NumberRange> ranges) {
+  std::string out;
+  for (const NumberRange& range : ranges) {
+    base::AppendFormat(&out, "{}{}", out.empty() ? "" : ",", range.first);
+    if (range.last != range.first) base::AppendFormat(&out, ":{}", range.last);
+  }
+  return out;
 }
 
 bool Contains(std::span<const NumberRange> ranges, std::uint32_t number) {

@@ -18,6 +18,7 @@ enum class StatusItem {
   kHighestModseq,
   kDeleted,
   kDeletedStorage,
+  kAppendLimit,
 };
 
 struct MailboxCounts {
@@ -30,6 +31,7 @@ struct MailboxCounts {
   std::uint64_t highest_modseq = 0;
   std::uint64_t deleted = 0;
   std::uint64_t deleted_bytes = 0;
+  std::uint64_t append_bytes_max = 0;
 };
 
 struct StatusItemRow {
@@ -37,7 +39,7 @@ struct StatusItemRow {
   std::string_view name;
   std::uint64_t MailboxCounts::* count;
 };
-// RFC 3501 §6.3.10, RFC 8438, RFC 7162, RFC 9051 and RFC 9208.
+// RFC 3501 §6.3.10, RFC 8438, RFC 7162, RFC 9051, RFC 9208 and RFC 7889.
 inline constexpr std::array kStatusItems{
     StatusItemRow{StatusItem::kMessages, "MESSAGES", &MailboxCounts::messages},
     StatusItemRow{StatusItem::kRecent, "RECENT", &MailboxCounts::recent},
@@ -48,6 +50,7 @@ inline constexpr std::array kStatusItems{
     StatusItemRow{StatusItem::kHighestModseq, "HIGHESTMODSEQ", &MailboxCounts::highest_modseq},
     StatusItemRow{StatusItem::kDeleted, "DELETED", &MailboxCounts::deleted},
     StatusItemRow{StatusItem::kDeletedStorage, "DELETED-STORAGE", &MailboxCounts::deleted_bytes},
+    StatusItemRow{StatusItem::kAppendLimit, "APPENDLIMIT", &MailboxCounts::append_bytes_max},
 };
 // A row is found by its item's number.
 static_assert([] {

@@ -57,7 +57,24 @@ async::Task<base::Result<std::size_t>> ClientInput::ReadInto(std::span<char> int
   connection_->SetDeadline(timeout);
   // Many clients write a literal and the line end after it in two pieces: each such command would take 40 ms.
   if (!reader_.AtCommandStart()) connection_->AcknowledgeAtOnce();
+  if (inflater_ != nullptr) co_return co_await ReadCompressed(into);
   co_return co_await connection_->Read(into);
+}
+
+async::Task<base::Result<std::size_t>> ClientInput::ReadCompressed(std::span<char> into) {
+  // One read from the network can hold megabytes of commands.
+  if (turn_.IsOver()) co_await turn_.Pass();
+  for (;;) {
+    ASSIGN_OR_CO_RETURN(const std::size_t size, inflater_->Read(into));
+    if (size > 0) co_return size;
+    ASSIGN_OR_CO_RETURN(const std::size_t received, co_await connection_->Read(inflater_->space()));
+    inflater_->Received(received);
+  }
+}
+
+void ClientInput::StartDecompressing() {
+  inflater_ = std::make_unique<Inflater>(std::string_view(bytes_).substr(begin_, end_ - begin_));
+  begin_ = end_ = 0;
 }
 
 void ClientInput::Clear() {

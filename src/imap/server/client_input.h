@@ -2,14 +2,17 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 
 #include "async/asio.h"
+#include "async/turn.h"
 #include "base/clock.h"
 #include "base/result.h"
 #include "imap/proto/command_reader.h"
+#include "imap/server/deflate_stream.h"
 #include "net/connection.h"
 
 namespace imap {
@@ -40,6 +43,8 @@ class ClientInput {
   CommandReader& reader() { return reader_; }
   // Forgets what has been read: nothing said in plaintext may count after STARTTLS (RFC 3501 §6.2.1, CVE-2011-0411).
   void Clear();
+  // All that follows the last command is compressed (RFC 4978). The limits apply to it once it is decompressed.
+  void StartDecompressing();
 
  private:
   static constexpr std::size_t kIdleBytes = 2u << 10;
@@ -47,6 +52,7 @@ class ClientInput {
 
   async::Task<base::Result<>> Fill();
   async::Task<base::Result<std::size_t>> ReadInto(std::span<char> into);
+  async::Task<base::Result<std::size_t>> ReadCompressed(std::span<char> into);
 
   net::Connection* connection_;
   const base::Clock* clock_;
@@ -56,6 +62,8 @@ class ClientInput {
   std::string bytes_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
+  std::unique_ptr<Inflater> inflater_;  // Null without compression.
+  async::Turn turn_;
 };
 
 }  // namespace imap

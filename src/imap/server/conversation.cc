@@ -50,6 +50,7 @@ async::Task<bool> MayGoOn(Conversation* c) {
 
 async::Task<std::uint32_t> FirstRecent(const Conversation* c, store::MailboxId mailbox,
                                        std::optional<std::uint32_t> claimed_below) {
+  if (c->rev2) co_return UINT32_MAX;
   // This node may remember more than one that has just begun to serve.
   const std::uint32_t here = c->services->recent->First(mailbox, claimed_below);
   if (!c->services->far_recent) co_return here;
@@ -61,7 +62,7 @@ void EnableCondstore(Conversation* c) {
   c->condstore = true;
   if (!c->selected.has_value()) return;
   c->selected->view.TellModseqs(true);
-  c->out.Add(StatusLine("*", Condition::kOk, CodeHighestModseq(c->selected->view.modseq()), "highest"));
+  c->out.Add(StatusLine("*", Condition::kOk, CodeHighestModseq(c->selected->view.told_modseq()), "highest"));
 }
 
 async::Task<void> TellChanges(Conversation* c, MailboxView::Expunges expunges) {

@@ -7,6 +7,7 @@
 
 #include "async/turn.h"
 #include "imap/server/change_feed.h"
+#include "imap/server/decoded_part.h"
 #include "imap/server/mailbox_view.h"
 #include "imap/server/output.h"
 #include "imap/server/settings.h"
@@ -26,11 +27,13 @@ struct FoundSection {
 // The mailbox that is selected.
 struct Selected {
   store::MailboxId id;
+  std::uint32_t uid_validity = 0;
   filter::FolderRole role = filter::FolderRole::kOrdinary;
   bool read_only = false;
   bool gone = false;  // Somebody deleted it: the session has to end (RFC 2180 §3).
   MailboxView view;
-  std::optional<FoundSection> last_found{};  // A message never changes: it stays true.
+  std::optional<FoundSection> last_found{};   // A message never changes: it stays true.
+  std::optional<DecodedPart> last_decoded{};  // The same for BINARY.
 };
 
 // Owned by the session; commands get a pointer that is never null and outlives them. One command runs at a time, so
@@ -45,10 +48,14 @@ struct Conversation {
   Output out;
   const Settings* settings;
   const Services* services;
+  std::string tag;      // Of the command that runs.
   std::string address;  // Of the account; empty: not logged in.
   store::AccountId account;
   std::optional<Selected> selected;
-  bool condstore = false;          // The client is told MODSEQs (RFC 7162 §3.1).
+  bool condstore = false;  // The client is told MODSEQs (RFC 7162 §3.1).
+  bool qresync = false;    // RFC 7162 §3.2. It implies `condstore`.
+  bool rev2 = false;       // IMAP4rev2 (RFC 9051), which has no \Recent and answers SEARCH with ESEARCH.
+  NameEncoding names = NameEncoding::kUtf7;
   async::Turn turn;                // Passed on by commands that compute for long.
   std::optional<ChangeFeed> feed;  // There while the session runs.
 };

@@ -6,11 +6,13 @@
 #include <vector>
 
 #include "imap/proto/body_structure.h"
+#include "imap/proto/preview.h"
 #include "imap/proto/response.h"
 #include "imap/server/fetch_needs.h"
 #include "imap/server/message_batches.h"
 #include "imap/server/message_reader.h"
 #include "imap/server/told_labels.h"
+#include "imap/server/vanished.h"
 #include "mail/envelope_fields.h"
 
 namespace imap {
@@ -54,6 +56,11 @@ class Fetcher {
   async::Task<Result<>> SendStructure(bool extended, MessageReader* reader, FetchLine* line);
   async::Task<Result<>> SendSection(const FetchSection* item, MessageReader* reader, FetchLine* line);
   async::Task<Result<>> SendRange(mail::Range range, MessageReader* reader);
+  async::Task<Result<>> SendDecoded(const FetchSection* item, std::uint32_t uid, MessageReader* reader,
+                                    FetchLine* line);
+  async::Task<Result<>> SendPreview(MessageReader* reader, FetchLine* line);
+  async::Task<Result<>> BeforeNextPiece();
+  async::Task<Result<>> CheckEncodings(MessageReader* reader);
   async::Task<Result<>> SendWhatIsMuch();
 
   Conversation* c_;
@@ -135,15 +142,19 @@ async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uin
                                     std::optional<std::string> part) {
   MessageReader reader(c_, message->uid, message->size_bytes);
   if (part.has_value()) reader.Provide(*std::move(part), needs_.part);
+  if (needs_.decodes_among_sections) CO_RETURN_IF_ERROR(co_await CheckEncodings(&reader));
   line_has_left_ = false;
   const std::size_t begin = c_->out.buffer().size();
   FetchLine line(c_->out.buffer(), sequence);
   for (const FetchItem& item : items_) {
     Result<> sent;
-    if (const auto* section = std::get_if<FetchSection>(&item)) {
+    const auto* section = std::get_if<FetchSection>(&item);
+    if (section == nullptr) {
+      sent = co_await SendField(std::get<FetchField>(item), message, &reader, &line);
+    } else if (section->form == FetchSection::Form::kAsStored) {
       sent = co_await SendSection(section, &reader, &line);
     } else {
-      sent = co_await SendField(std::get<FetchField>(item), message, &reader, &line);
+      sent = co_await SendDecoded(section, message->uid, &reader, &line);
     }
     if (!sent.has_value()) {
       // The line is taken back. When its beginning has been sent, nothing but closing the connection can tell the
@@ -159,6 +170,7 @@ async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uin
   }
   // Within the same response (RFC 3501 §6.4.5): curl takes a FETCH response of its own for the mail it asked for.
   const bool is_newly_seen = std::ranges::binary_search(newly_seen_, message->uid);
+  if (is_newly_seen && c_->condstore && !needs_.uid) line.Uid(message->uid);  // RFC 7162 §3.1.
   if (is_newly_seen) CO_RETURN_IF_ERROR(co_await SendField(FetchField::kFlags, message, &reader, &line));
   line.End();
   // Not before: a line that is taken back has told nothing.
@@ -199,6 +211,8 @@ async::Task<Result<>> Fetcher::SendField(FetchField field, const store::MessageS
       co_return co_await SendStructure(false, reader, line);
     case FetchField::kBodyStructure:
       co_return co_await SendStructure(true, reader, line);
+    case FetchField::kPreview:
+      co_return co_await SendPreview(reader, line);
   }
   co_return Result<>();
 }
@@ -248,7 +262,8 @@ async::Task<Result<>> Fetcher::SendStructure(bool extended, MessageReader* reade
   std::ranges::sort(headers, {}, [](const auto& h) { return h.first; });
   line->Name(extended ? "BODYSTRUCTURE" : "BODY");
   std::string envelope;
-  BodyStructureWriter writer(root, extended, [&envelope](const mail::MimePart&) { return std::string_view(envelope); });
+  BodyStructureWriter writer(
+      root, extended, [&envelope](const mail::MimePart&) { return std::string_view(envelope); }, c_->rev2);
   do {
     if (const mail::MimePart* message = writer.NextEnclosed()) {
       const auto found = std::ranges::lower_bound(headers, message, {}, [](const auto& h) { return h.first; });
@@ -288,17 +303,74 @@ async::Task<Result<>> Fetcher::SendRange(mail::Range range, MessageReader* reade
   c_->out.Add(piece);
   std::uint64_t sent = piece.size();
   while (sent < range.size) {
-    if (c_->out.IsLarge()) {
-      line_has_left_ = true;
-      co_await c_->out.Flush();
-    }
-    if (c_->out.failed()) co_return Error(base::Errc::kClosed, "the client is gone");
-    if (c_->turn.IsOver()) co_await c_->turn.Pass();
+    CO_RETURN_IF_ERROR(co_await BeforeNextPiece());
     ASSIGN_OR_CO_RETURN(piece, co_await reader->Piece(range.offset + sent, range.size - sent));
     HideNul(piece);
     c_->out.Add(piece);
     sent += piece.size();
   }
+  co_return Result<>();
+}
+
+async::Task<Result<>> Fetcher::SendDecoded(const FetchSection* item, std::uint32_t uid, MessageReader* reader,
+                                           FetchLine* line) {
+  const FetchSection::Partial partial = item->partial.value_or(FetchSection::Partial{.offset = 0, .size = UINT32_MAX});
+  ASSIGN_OR_CO_RETURN(std::optional<DecodedPart> part,
+                      co_await DecodedPart::Open(c_, reader, {uid, item->section.path, partial.offset, partial.size}));
+  std::uint64_t size = 0;
+  bool has_nul = false;
+  for (std::optional<DecodedPart> counted = part; counted.has_value() && !counted->done();) {
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await counted->Next(reader));
+    size += piece.size();
+    has_nul = has_nul || piece.contains('\0');
+    if (c_->turn.IsOver()) co_await c_->turn.Pass();
+  }
+  line->Name(SectionLabel(*item));
+  const bool is_size = item->form == FetchSection::Form::kDecodedSize;
+  if (is_size || !part.has_value()) {
+    c_->out.Add(is_size ? std::to_string(size) : "NIL");
+    co_return Result<>();
+  }
+  if (has_nul) c_->out.Add("~");
+  AppendLiteralMark(c_->out.buffer(), size);
+  while (!part->done()) {
+    CO_RETURN_IF_ERROR(co_await BeforeNextPiece());
+    ASSIGN_OR_CO_RETURN(const std::string piece, co_await part->Next(reader));
+    c_->out.Add(piece);
+  }
+  co_return Result<>();
+}
+
+// Once a large section has been sent, the next one can no longer be refused.
+async::Task<Result<>> Fetcher::CheckEncodings(MessageReader* reader) {
+  for (const FetchItem& item : items_) {
+    const auto* section = std::get_if<FetchSection>(&item);
+    if (section == nullptr || section->form == FetchSection::Form::kAsStored) continue;
+    CO_RETURN_IF_ERROR(co_await DecodedPart::Find(reader, &section->section.path));
+  }
+  co_return Result<>();
+}
+
+async::Task<Result<>> Fetcher::SendPreview(MessageReader* reader, FetchLine* line) {
+  ASSIGN_OR_CO_RETURN(const mail::MimePart* root, co_await reader->Structure());
+  std::string preview;
+  if (const mail::MimePart* part = PartForPreview(*root)) {
+    ASSIGN_OR_CO_RETURN(const std::string start, co_await reader->Piece(part->body.offset, part->body.size));
+    preview = PreviewOf(*part, start);
+  }
+  line->Name("PREVIEW");
+  AppendString(c_->out.buffer(), preview);
+  co_return Result<>();
+}
+
+// Within a literal. Errors: the client is gone.
+async::Task<Result<>> Fetcher::BeforeNextPiece() {
+  if (c_->out.IsLarge()) {
+    line_has_left_ = true;
+    co_await c_->out.Flush();
+  }
+  if (c_->out.failed()) co_return Error(base::Errc::kClosed, "the client is gone");
+  if (c_->turn.IsOver()) co_await c_->turn.Pass();
   co_return Result<>();
 }
 
@@ -312,6 +384,24 @@ void KeepOnly(const std::vector<std::uint32_t>& wanted, const std::vector<std::u
     if (next != wanted.end() && *next == uids[i]) (*numbers)[kept++] = (*numbers)[i];
   }
   numbers->resize(kept);
+}
+
+// The sequence numbers of the messages to send, after the modifiers. RFC 9394 §3.4: PARTIAL comes first.
+async::Task<Result<std::vector<std::uint32_t>>> ChooseMessages(Conversation* c, const Fetch* fetch) {
+  const auto in_range = [fetch](std::vector<std::uint32_t> all) {
+    if (!fetch->partial.has_value()) return all;
+    const auto chosen = fetch->partial->Of(all);
+    return std::vector(chosen.begin(), chosen.end());
+  };
+  std::vector<std::uint32_t> numbers = in_range(c->selected->view.Numbers(fetch->set, fetch->uid));
+  if (!fetch->changed_since.has_value()) co_return numbers;
+  std::uint64_t since = *fetch->changed_since;
+  if (fetch->vanished) {
+    ASSIGN_OR_CO_RETURN(since, co_await TellVanishedSince(c, fetch->set, since));
+  }
+  ASSIGN_OR_CO_RETURN(const auto changed, co_await c->store()->ChangedUids(c->selected->id, since));
+  KeepOnly(changed, in_range(c->selected->view.Uids(fetch->set, fetch->uid)), &numbers);
+  co_return numbers;
 }
 
 }  // namespace
@@ -329,27 +419,20 @@ void TellFlags(Conversation* c, const store::MessageState& message) {
 }
 
 async::Task<Reply> Run(Conversation* c, Fetch fetch) {
-  std::vector<std::uint32_t> numbers = c->selected->view.Numbers(fetch.set, fetch.uid);
-  if (fetch.changed_since.has_value()) {
-    const auto changed = co_await c->store()->ChangedUids(c->selected->id, *fetch.changed_since);
-    if (!changed.has_value()) co_return ReplyTo(changed.error());
-    KeepOnly(*changed, c->selected->view.Uids(fetch.set, fetch.uid), &numbers);
-    if (numbers.empty()) {
-      EnableCondstore(c);
-      co_return Ok("FETCH completed");
-    }
-  }
+  if (fetch.vanished && !c->qresync) co_return Bad("VANISHED needs ENABLE QRESYNC");
+  auto numbers = co_await ChooseMessages(c, &fetch);
+  if (!numbers.has_value()) co_return ReplyTo(numbers.error());
   Fetcher fetcher(c, std::move(fetch.items));
   if (fetcher.needs().modseq) EnableCondstore(c);
   if (!fetcher.needs().index) {
-    for (const std::uint32_t number : numbers) {
+    for (const std::uint32_t number : *numbers) {
       fetcher.SendUidOnly(number);
       co_await c->out.FlushIfLarge();
       if (c->turn.IsOver()) co_await c->turn.Pass();
     }
     co_return Ok("FETCH completed");
   }
-  MessageBatches batches(c, numbers, BatchFor(fetcher.needs()));
+  MessageBatches batches(c, *std::move(numbers), BatchFor(fetcher.needs()));
   std::size_t missing = 0;
   while (!batches.done()) {
     auto messages = co_await batches.Next();
@@ -358,7 +441,9 @@ async::Task<Reply> Run(Conversation* c, Fetch fetch) {
     const auto sent = co_await fetcher.SendBatch(*std::move(messages));
     if (!sent.has_value()) co_return ReplyTo(sent.error());
   }
-  if (fetcher.unreadable().has_value()) co_return ReplyTo(*fetcher.unreadable());
+  if (const std::optional<Error>& error = fetcher.unreadable(); error.has_value()) {
+    co_return error->code() == base::Errc::kUnsupported ? No(kCodeUnknownCte, error->message()) : ReplyTo(*error);
+  }
   if (missing + fetcher.missing() == 0) co_return Ok("FETCH completed");
   co_return Reply{
       .condition = Condition::kOk, .code = std::string(kCodeExpungeIssued), .text = "some messages are gone"};

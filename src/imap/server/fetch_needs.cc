@@ -21,18 +21,24 @@ store::MailPart PartFor(const mail::Section& section) {
 
 NeedsOfMail NeedsOf(const std::vector<FetchItem>& items) {
   NeedsOfMail needs;
+  std::size_t sections = 0;
+  bool decodes = false;
   for (const FetchItem& item : items) {
     if (const auto* section = std::get_if<FetchSection>(&item)) {
       needs.index = needs.content = true;
+      decodes = decodes || section->form != FetchSection::Form::kAsStored;
+      needs.decodes_among_sections = ++sections > 1 && decodes;
       needs.seen = needs.seen || !section->peek;
       needs.part = std::max(needs.part, PartFor(section->section));
       continue;
     }
     const FetchField field = std::get<FetchField>(item);
     needs.index = needs.index || field != FetchField::kUid;
+    needs.uid = needs.uid || field == FetchField::kUid;
     needs.flags = needs.flags || field == FetchField::kFlags;
     needs.modseq = needs.modseq || field == FetchField::kModseq;
-    const bool needs_structure = field == FetchField::kBody || field == FetchField::kBodyStructure;
+    const bool needs_structure =
+        field == FetchField::kBody || field == FetchField::kBodyStructure || field == FetchField::kPreview;
     if (needs_structure) needs.part = store::MailPart::kWhole;
     needs.content = needs.content || needs_structure || field == FetchField::kEnvelope;
   }

@@ -16,6 +16,8 @@ struct NeedsOfMail {
   store::MailPart part = store::MailPart::kListFields;  // The least of it that has all that is asked for.
   bool flags = false;                                   // FLAGS was asked for.
   bool modseq = false;                                  // MODSEQ was asked for.
+  bool uid = false;                                     // UID was asked for.
+  bool decodes_among_sections = false;                  // There are several sections, and one is BINARY.
   bool seen = false;                                    // \Seen is to be set.
 };
 NeedsOfMail NeedsOf(const std::vector<FetchItem>& items);

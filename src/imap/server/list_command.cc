@@ -10,6 +10,8 @@
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/mailbox_pattern.h"
 #include "imap/proto/response.h"
+#include "imap/server/mailbox_commands.h"
+#include "imap/server/special_use_names.h"
 
 namespace imap {
 namespace {
@@ -27,22 +29,9 @@ struct Listed {
 };
 using Tree = std::map<std::string, Listed, std::less<>>;
 
-std::string_view NameOfUse(store::SpecialUse use) {
-  switch (use) {
-    case store::SpecialUse::kNone:
-      return {};
-    case store::SpecialUse::kDrafts:
-      return "\\Drafts";
-    case store::SpecialUse::kSent:
-      return "\\Sent";
-    case store::SpecialUse::kJunk:
-      return "\\Junk";
-    case store::SpecialUse::kTrash:
-      return "\\Trash";
-    case store::SpecialUse::kArchive:
-      return "\\Archive";
-  }
-  return {};
+std::string_view NameOfCommand(const List& list) {
+  if (list.lsub) return "LSUB";
+  return list.xlist ? "XLIST" : "LIST";
 }
 
 async::Task<Tree> MakeTree(Conversation* c, const std::vector<store::Mailbox>* mailboxes) {
@@ -63,8 +52,14 @@ std::string Attributes(const Listed& listed, bool tell_subscribed) {
   std::string out = listed.exists() ? "" : listed.has_children ? "\\Noselect " : "\\NonExistent ";
   out += listed.has_children ? "\\HasChildren" : "\\HasNoChildren";
   if (tell_subscribed && listed.is_subscribed()) out += " \\Subscribed";
-  if (listed.use() != store::SpecialUse::kNone) out += " " + std::string(NameOfUse(listed.use()));
+  if (listed.use() != store::SpecialUse::kNone) out += " " + std::string(AttributeOf(listed.use()));
   return out;
+}
+
+// What XLIST has beyond the attributes of LIST.
+std::string_view XlistAttribute(std::string_view name, const Listed& listed) {
+  if (name == "INBOX") return " \\Inbox";
+  return listed.use() == store::SpecialUse::kJunk ? " \\Spam" : "";
 }
 
 // Whether the selection options let the name itself through (RFC 5258 §3.1, RFC 6154 §3).
@@ -103,8 +98,13 @@ async::Task<void> TellList(Conversation* c, Tree* tree, const List* list) {
     if (!co_await MayGoOn(c)) co_return;
     if (!listed.has_hidden_below && !IsSelected(listed, list->selection)) continue;
     if (!co_await MatchesAny(c, list, name)) continue;
-    c->out.Add(ListLine(false, Attributes(listed, tell_subscribed), kHierarchyDelimiter, name,
-                        listed.has_hidden_below ? R"(("CHILDINFO" ("SUBSCRIBED")))" : ""));
+    std::string attributes = Attributes(listed, tell_subscribed);
+    if (list->xlist) attributes += XlistAttribute(name, listed);
+    c->out.Add(ListLine(NameOfCommand(*list), attributes, name,
+                        listed.has_hidden_below ? R"(("CHILDINFO" ("SUBSCRIBED")))" : "", c->names));
+    if (list->status.empty() || !listed.exists() || !IsSelected(listed, list->selection)) continue;
+    // RFC 5819 §2: a STATUS that fails is left out, and the command succeeds.
+    static_cast<void>(co_await TellStatus(c, listed.mailbox, &list->status));
   }
 }
 
@@ -129,23 +129,23 @@ async::Task<void> TellSubscribed(Conversation* c, const std::vector<store::Mailb
   }
   for (const std::string& name : shown) {
     if (!co_await MayGoOn(c)) co_return;
-    c->out.Add(ListLine(true, "", kHierarchyDelimiter, name));
+    c->out.Add(ListLine("LSUB", "", name, "", c->names));
   }
   for (const std::string& name : parents) {
     if (!co_await MayGoOn(c)) co_return;
-    if (!shown.contains(name)) c->out.Add(ListLine(true, "\\Noselect", kHierarchyDelimiter, name));
+    if (!shown.contains(name)) c->out.Add(ListLine("LSUB", "\\Noselect", name, "", c->names));
   }
 }
 
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, List list) {
-  const std::string_view completed = list.lsub ? "LSUB completed" : "LIST completed";
-  if (list.patterns.empty()) co_return Ok(std::string(completed));
+  const std::string completed = std::string(NameOfCommand(list)) + " completed";
+  if (list.patterns.empty()) co_return Ok(completed);
   if (!list.extended && list.patterns.front().empty()) {
     // RFC 3501 §6.3.8: asks for the delimiter and the root of the reference.
-    c->out.Add(ListLine(list.lsub, "\\Noselect", kHierarchyDelimiter, ""));
-    co_return Ok(std::string(completed));
+    c->out.Add(ListLine(NameOfCommand(list), "\\Noselect", ""));
+    co_return Ok(completed);
   }
   const auto mailboxes = co_await c->store()->ListMailboxes(c->account);
   if (!mailboxes.has_value()) co_return ReplyTo(mailboxes.error());
@@ -155,7 +155,7 @@ async::Task<Reply> Run(Conversation* c, List list) {
     Tree tree = co_await MakeTree(c, &*mailboxes);
     co_await TellList(c, &tree, &list);
   }
-  co_return Ok(std::string(completed));
+  co_return Ok(completed);
 }
 
 }  // namespace imap

@@ -1,4 +1,4 @@
-// LIST and LSUB (RFC 3501 §6.3.8, RFC 3348, RFC 5258, RFC 6154).
+// LIST, XLIST and LSUB (RFC 3501 §6.3.8, RFC 3348, RFC 5258, RFC 5819, RFC 6154).
 #pragma once
 
 #include "async/asio.h"

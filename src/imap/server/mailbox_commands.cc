@@ -6,6 +6,9 @@
 
 #include "imap/proto/mailbox_name.h"
 #include "imap/proto/response.h"
+#include "imap/server/fetch_command.h"
+#include "imap/server/metadata_commands.h"
+#include "imap/server/special_use_names.h"
 
 namespace imap {
 namespace {
@@ -42,7 +45,11 @@ void TellState(Conversation* c, const Selected* selected, const store::Mailbox* 
   };
   c->out.Add(FlagsLine(flags));
   c->out.Add(CountLine(selected->view.size(), "EXISTS"));
-  c->out.Add(CountLine(selected->view.recent_count(), "RECENT"));
+  if (c->rev2) {
+    c->out.Add(ListLine("LIST", AttributeOf(state->use), state->name, "", c->names));
+  } else {
+    c->out.Add(CountLine(selected->view.recent_count(), "RECENT"));
+  }
   if (first_unseen.has_value()) tell(CodeUnseen(*first_unseen), "first message that was not seen");
   const bool has_room = state->keywords.size() < store::kKeywordsPerMailboxMax;
   tell(selected->read_only ? CodePermanentFlags({}, false) : CodePermanentFlags(flags, has_room), "flags that stay");
@@ -59,12 +66,36 @@ async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const stor
   co_return co_await c->store()->CountFrom(state->id, first);
 }
 
+// RFC 7162 §3.2.5.1: what has changed in the selected mailbox since the client last saw it.
+async::Task<Reply> Resynchronise(Conversation* c, KnownState known) {
+  return Run(c, Fetch{.set = std::move(known.uids),
+                      .uid = true,
+                      .items = {FetchField::kUid, FetchField::kFlags, FetchField::kModseq},
+                      .changed_since = known.modseq,
+                      .vanished = true});
+}
+
+// RFC 6154 §3.
+async::Task<Reply> CreateForUse(Conversation* c, Create create) {
+  const auto* const named = std::ranges::find_if(kSpecialUseNames, [&create](const SpecialUseName& one) {
+    return EqualsIgnoreCase(one.attribute, create.uses.front());
+  });
+  if (create.uses.size() > 1 || named == kSpecialUseNames.end()) {
+    co_return No(kCodeUseAttribute, R"(a mailbox can have one of \Drafts, \Sent, \Junk, \Trash and \Archive)");
+  }
+  const auto made = co_await c->store()->CreateSpecialMailbox(c->account, std::move(create.mailbox), named->use);
+  if (made.has_value()) co_return Ok("CREATE completed");
+  const bool is_about_use =
+      made.error().code() == base::Errc::kDenied || made.error().code() == base::Errc::kUnsupported;
+  co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
+}
+
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Select select) {
+  if (select.qresync.has_value() && !c->qresync) co_return Bad("this parameter needs ENABLE QRESYNC");
   // RFC 7162 §3.2.11: what follows is about the new mailbox.
-  if (c->selected.has_value() && c->condstore)
-    c->out.Add(StatusLine("*", Condition::kOk, "CLOSED", "left the mailbox"));
+  if (c->selected.has_value()) c->out.Add(StatusLine("*", Condition::kOk, "CLOSED", "left the mailbox"));
   c->selected.reset();  // RFC 3501 §6.3.1: also when the SELECT fails.
   if (select.condstore) EnableCondstore(c);
   auto listing = co_await c->store()->FindMailboxWithUids(c->account, select.mailbox);
@@ -74,20 +105,29 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   const std::uint32_t first_recent =
       co_await FirstRecent(c, state.id, select.read_only ? std::nullopt : std::optional(state.uid_next));
   Selected selected{.id = state.id,
+                    .uid_validity = state.uid_validity,
                     .role = filter::RoleOf(state.name, state.use),
                     .read_only = select.read_only,
                     .view = MailboxView(std::move(listing->uids), state.highest_modseq, first_recent, state.keywords)};
   selected.view.TellModseqs(c->condstore);
+  selected.view.TellVanished(c->qresync);
+  selected.view.TellRecent(!c->rev2);
   std::optional<std::uint32_t> first_unseen;
-  if (listing->first_unseen.has_value()) {
+  if (listing->first_unseen.has_value() && !c->rev2) {
     first_unseen = selected.view.SequenceOf(*listing->first_unseen);
-  } else if (state.unseen > 0) {
+  } else if (state.unseen > 0 && !c->rev2) {
     const auto found = co_await FirstUnseen(c, &selected);
     if (!found.has_value()) co_return ReplyTo(found.error());
     first_unseen = *found;
   }
   TellState(c, &selected, &state, first_unseen);
   c->selected = std::move(selected);
+  if (select.qresync.has_value() && select.qresync->uid_validity == state.uid_validity) {
+    if (Reply reply = co_await Resynchronise(c, *std::move(select.qresync)); reply.condition != Condition::kOk) {
+      c->selected.reset();
+      co_return reply;
+    }
+  }
   co_return Reply{.condition = Condition::kOk,
                   .code = std::string(select.read_only ? kCodeReadOnly : kCodeReadWrite),
                   .text = select.read_only ? "EXAMINE completed" : "SELECT completed"};
@@ -96,6 +136,7 @@ async::Task<Reply> Run(Conversation* c, Select select) {
 async::Task<Reply> Run(Conversation* c, Create create) {
   const auto valid = CheckMailboxName(create.mailbox);
   if (!valid.has_value()) co_return ReplyTo(valid.error());
+  if (!create.uses.empty()) co_return co_await CreateForUse(c, std::move(create));
   const auto made = co_await c->store()->CreateMailbox(c->account, std::move(create.mailbox));
   if (!made.has_value()) co_return ReplyTo(made.error());
   co_return Ok("CREATE completed");
@@ -109,6 +150,7 @@ async::Task<Reply> Run(Conversation* c, Delete deletion) {
   if (!deleted.has_value()) co_return ReplyTo(deleted.error());
   // Who deletes the mailbox he is in has left it.
   if (c->selected.has_value() && doomed.has_value() && c->selected->id == doomed->id) c->selected.reset();
+  if (doomed.has_value() && doomed->exists) co_await RemoveMetadata(c, doomed->uid_validity);
   co_return Ok("DELETE completed");
 }
 
@@ -132,30 +174,31 @@ async::Task<Reply> Run(Conversation* c, Status status) {
   const auto state = co_await c->store()->FindMailbox(c->account, status.mailbox);
   if (!state.has_value() && state.error().code() != base::Errc::kNotFound) co_return ReplyTo(state.error());
   if (!state.has_value() || !state->exists) co_return NoMailbox();
+  const auto told = co_await TellStatus(c, &*state, &status.items);
+  co_return told.has_value() ? Ok("STATUS completed") : ReplyTo(told.error());
+}
+
+async::Task<Result<>> TellStatus(Conversation* c, const store::Mailbox* state, const std::vector<StatusItem>* items) {
+  const auto asks = [items](StatusItem item) { return std::ranges::find(*items, item) != items->end(); };
   MailboxCounts counts{.messages = state->messages,
                        .recent = 0,
                        .uid_next = state->uid_next,
                        .uid_validity = state->uid_validity,
                        .unseen = state->unseen,
                        .size_bytes = state->bytes,
-                       .highest_modseq = state->highest_modseq};
-  if (std::ranges::find(status.items, StatusItem::kHighestModseq) != status.items.end()) EnableCondstore(c);
-  if (std::ranges::find(status.items, StatusItem::kRecent) != status.items.end()) {
-    const auto recent = co_await CountRecent(c, &*state);
-    if (!recent.has_value()) co_return ReplyTo(recent.error());
-    counts.recent = *recent;
+                       .highest_modseq = state->highest_modseq,
+                       .append_bytes_max = c->settings->message_bytes_max};
+  if (asks(StatusItem::kHighestModseq)) EnableCondstore(c);
+  if (asks(StatusItem::kRecent)) {
+    ASSIGN_OR_CO_RETURN(counts.recent, co_await CountRecent(c, state));
   }
-  const bool wants_deleted = std::ranges::any_of(status.items, [](StatusItem item) {
-    return item == StatusItem::kDeleted || item == StatusItem::kDeletedStorage;
-  });
-  if (wants_deleted) {
-    const auto deleted = co_await c->store()->DeletedUsage(state->id);
-    if (!deleted.has_value()) co_return ReplyTo(deleted.error());
-    counts.deleted = deleted->mails;
-    counts.deleted_bytes = deleted->bytes;
+  if (asks(StatusItem::kDeleted) || asks(StatusItem::kDeletedStorage)) {
+    ASSIGN_OR_CO_RETURN(const store::Usage deleted, co_await c->store()->DeletedUsage(state->id));
+    counts.deleted = deleted.mails;
+    counts.deleted_bytes = deleted.bytes;
   }
-  c->out.Add(MailboxStatusLine(state->name, status.items, counts));
-  co_return Ok("STATUS completed");
+  c->out.Add(MailboxStatusLine(state->name, *items, counts, c->names));
+  co_return Result<>();
 }
 
 }  // namespace imap

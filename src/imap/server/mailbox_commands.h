@@ -1,6 +1,8 @@
 // The commands on whole mailboxes (RFC 3501 §6.3).
 #pragma once
 
+#include <vector>
+
 #include "async/asio.h"
 #include "imap/proto/command.h"
 #include "imap/server/conversation.h"
@@ -15,5 +17,9 @@ async::Task<Reply> Run(Conversation* c, Delete deletion);
 async::Task<Reply> Run(Conversation* c, Rename rename);
 async::Task<Reply> Run(Conversation* c, Subscribe subscribe);
 async::Task<Reply> Run(Conversation* c, Status status);
+
+// The STATUS response for a mailbox that exists. The arguments outlive the task. Errors: the store's.
+async::Task<base::Result<>> TellStatus(Conversation* c, const store::Mailbox* state,
+                                       const std::vector<StatusItem>* items);
 
 }  // namespace imap

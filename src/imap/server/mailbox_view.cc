@@ -39,7 +39,8 @@ std::uint32_t MailboxView::recent_count() const {
 
 std::vector<MailboxView::Positions> MailboxView::Resolve(const SequenceSet& set, bool by_uid) const {
   std::vector<Positions> ranges;
-  for (const NumberRange& range : set.Resolve(by_uid ? last_uid() : size())) {
+  by_uid = by_uid || set.is_saved_result();
+  for (const NumberRange& range : set.is_saved_result() ? saved_uids_ : set.Resolve(by_uid ? last_uid() : size())) {
     const std::size_t begin = by_uid ? uids_.CountBefore(range.first) : range.first - 1;
     const std::size_t end = by_uid ? uids_.CountUpTo(range.last) : std::min(range.last, size());
     if (begin < end) ranges.push_back({begin, end});
@@ -71,6 +72,15 @@ std::vector<std::uint32_t> MailboxView::Uids(const SequenceSet& set, bool by_uid
   return uids;
 }
 
+// No later message gets a UID between those of two neighbours, so a run of them is one range.
+void MailboxView::SaveResult(std::span<const std::uint32_t> numbers) {
+  saved_uids_ = {};
+  for (std::size_t begin = 0, end = 1; begin < numbers.size(); begin = end++) {
+    while (end < numbers.size() && numbers[end] == numbers[end - 1] + 1) ++end;
+    saved_uids_.push_back({uid(numbers[begin]), uid(numbers[end - 1])});
+  }
+}
+
 MailboxView::Update::Update(MailboxView* view, const store::Changes* changes, Expunges expunges,
                             std::uint32_t first_recent_uid)
     : view_(view), changes_(changes), first_recent_uid_(first_recent_uid), last_known_(view->last_uid()) {
@@ -81,6 +91,7 @@ MailboxView::Update::Update(MailboxView* view, const store::Changes* changes, Ex
     std::ranges::copy_if(changes_->expunged, std::back_inserter(gone),
                          [this](std::uint32_t uid) { return view_->uids_.Find(uid) != nullptr; });
   }
+  if (view_->gone_.empty()) view_->modseq_before_gone_ = view_->modseq_;
   std::vector<std::uint32_t> all_gone;
   std::ranges::set_union(view_->gone_, gone, std::back_inserter(all_gone));
   view_->gone_ = std::move(all_gone);
@@ -103,8 +114,10 @@ bool MailboxView::Update::Step(std::string& out) {
 // From the end, so that no number that is still to be told changes.
 void MailboxView::Update::TellExpunged(std::string& out) {
   std::vector<std::uint32_t>& gone = view_->gone_;
-  for (std::uint32_t told = 0; told < kMessagesPerStep && expunges_left_ > 0; ++told) {
-    out += CountLine(*view_->SequenceOf(gone.back()), "EXPUNGE");
+  const std::size_t count = std::min<std::size_t>(kMessagesPerStep, expunges_left_);
+  if (view_->tells_vanished_) out += "* VANISHED " + FormatNumbers(std::span(gone).last(count)) + "\r\n";
+  for (std::size_t told = 0; told < count; ++told) {
+    if (!view_->tells_vanished_) out += CountLine(*view_->SequenceOf(gone.back()), "EXPUNGE");
     has_lost_recent_ = has_lost_recent_ || view_->IsRecent(gone.back());
     view_->uids_.Erase(gone.back());
     gone.pop_back();
@@ -132,7 +145,7 @@ void MailboxView::Update::End(std::string& out) {
   const bool has_grown = view_->size() != size_before_;
   if (has_grown) out += CountLine(view_->size(), "EXISTS");
   // RFC 3501 §7.3.2.
-  if (has_grown || has_lost_recent_) out += CountLine(view_->recent_count(), "RECENT");
+  if (view_->tells_recent_ && (has_grown || has_lost_recent_)) out += CountLine(view_->recent_count(), "RECENT");
 }
 
 // A message behind all that are known. Two sessions that take turns at being told make a range of each message.

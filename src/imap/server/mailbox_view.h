@@ -38,11 +38,19 @@ class MailboxView {
   // The UIDs of the same messages, in the same order.
   std::vector<std::uint32_t> Uids(const SequenceSet& set, bool by_uid) const;
 
+  // Makes "$" stand for these messages, given as ascending sequence numbers (RFC 5182).
+  void SaveResult(std::span<const std::uint32_t> numbers);
+  std::span<const NumberRange> saved_uids() const { return saved_uids_; }
+
   // Announces the message's keywords that FLAGS has not named yet: before they are used (RFC 3501 §7.2.6).
   void LearnKeywords(const store::MessageState& message, std::string& out);
 
   // Whether changed flags are told with their MODSEQ.
   void TellModseqs(bool tell) { tells_modseqs_ = tell; }
+
+  // Whether expunges are told as VANISHED (RFC 7162 §3.2.10), and whether RECENT is told at all.
+  void TellVanished(bool tell) { tells_vanished_ = tell; }
+  void TellRecent(bool tell) { tells_recent_ = tell; }
 
   // The client has just been told the flags of this message as of `modseq` (or set them silently): not to be repeated.
   void Told(std::uint32_t uid, std::uint64_t modseq) {
@@ -55,6 +63,10 @@ class MailboxView {
   class Update;
   // Whether expunged messages still have their numbers.
   bool has_held_back() const { return !gone_.empty(); }
+  // Up to here the client has been told all, also the expunges: it can resynchronise from it.
+  std::uint64_t told_modseq() const { return has_held_back() ? modseq_before_gone_ : modseq_; }
+  // Whether the client may have seen a higher MODSEQ than that.
+  bool is_told_ahead() const { return has_held_back() || !told_.empty(); }
 
  private:
   // Positions in uids_, from 0.
@@ -73,6 +85,10 @@ class MailboxView {
   FlagSet flags_;                    // All that FLAGS has named.
   std::unordered_map<std::uint32_t, std::uint64_t> told_;  // Since modseq_.
   bool tells_modseqs_ = false;
+  bool tells_vanished_ = false;
+  bool tells_recent_ = true;
+  std::vector<NumberRange> saved_uids_;
+  std::uint64_t modseq_before_gone_ = 0;
   std::vector<std::uint32_t> gone_;  // Expunged, not yet told; ascending.
 };
 

@@ -1,5 +1,7 @@
 #include "imap/server/output.h"
 
+#include "async/turn.h"
+
 namespace imap {
 
 async::Task<void> Output::Flush() {
@@ -7,13 +9,35 @@ async::Task<void> Output::Flush() {
     buffer_.clear();
     co_return;
   }
-  const std::size_t sent = connection_->TryWrite(buffer_);
-  if (sent < buffer_.size()) {
-    connection_->SetDeadline(timeout_);
-    const auto written = co_await connection_->Write(std::string_view(buffer_).substr(sent));
-    failed_ = !written.has_value();
+  if (is_compressing_) {
+    co_await FlushCompressed();
+  } else if (const std::size_t sent = connection_->TryWrite(buffer_); sent < buffer_.size()) {
+    co_await WriteRest(std::string_view(buffer_).substr(sent));
   }
   buffer_.clear();
+}
+
+// In pieces, since zlib takes about a millisecond for each.
+async::Task<void> Output::FlushCompressed() {
+  constexpr std::size_t kPieceBytes = 32u << 10;
+  if (deflater_ == nullptr) deflater_ = std::make_unique<Deflater>();
+  async::Turn turn;
+  for (std::size_t at = 0; at < buffer_.size() && !failed_; at += kPieceBytes) {
+    const std::string piece = deflater_->Compress(std::string_view(buffer_).substr(at, kPieceBytes));
+    const std::size_t sent = connection_->TryWrite(piece);
+    if (sent < piece.size()) co_await WriteRest(std::string_view(piece).substr(sent));
+    if (turn.IsOver()) co_await turn.Pass();
+  }
+}
+
+async::Task<void> Output::WriteRest(std::string_view rest) {
+  connection_->SetDeadline(timeout_);
+  const auto written = co_await connection_->Write(rest);
+  if (!written.has_value()) failed_ = true;
+}
+
+void Output::SendLastWords(std::string_view text) {
+  connection_->TryWrite(is_compressing_ ? Deflater().Compress(text) : std::string(text));
 }
 
 async::Task<void> Output::FlushIfLarge() {
@@ -23,6 +47,7 @@ async::Task<void> Output::FlushIfLarge() {
 void Output::Release() {
   constexpr std::size_t kKeptBytes = 4u << 10;
   if (buffer_.empty() && buffer_.capacity() > kKeptBytes) buffer_.shrink_to_fit();
+  deflater_.reset();
 }
 
 }  // namespace imap

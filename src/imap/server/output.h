@@ -2,10 +2,12 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "async/asio.h"
+#include "imap/server/deflate_stream.h"
 #include "net/connection.h"
 
 namespace imap {
@@ -24,6 +26,13 @@ class Output {
   async::Task<void> Flush();
   async::Task<void> FlushIfLarge();
 
+  // Sends what fits without waiting, past the buffer. The connection is closed after it.
+  void SendLastWords(std::string_view text);
+
+  // All that is flushed from now on is compressed (RFC 4978).
+  void StartCompressing() { is_compressing_ = true; }
+  bool is_compressing() const { return is_compressing_; }
+
   // Gives the memory of a large response back: an idle session must not keep it for hours.
   void Release();
 
@@ -34,10 +43,15 @@ class Output {
  private:
   static constexpr std::size_t kFlushBytes = 64u << 10;
 
+  async::Task<void> FlushCompressed();
+  async::Task<void> WriteRest(std::string_view rest);
+
   net::Connection* connection_;
   std::chrono::seconds timeout_;
   std::string buffer_;
   bool failed_ = false;
+  bool is_compressing_ = false;
+  std::unique_ptr<Deflater> deflater_;  // Null between two commands.
 };
 
 }  // namespace imap

@@ -43,9 +43,9 @@ async::Task<Reply> Run(Conversation* c, GetQuotaRoot quota) {
   const auto resources = co_await FindResources(c);
   if (!resources.has_value()) co_return ReplyTo(resources.error());
   if (resources->empty()) {
-    c->out.Add(QuotaRootLine(quota.mailbox, {}));
+    c->out.Add(QuotaRootLine(quota.mailbox, {}, c->names));
   } else {
-    c->out.Add(QuotaRootLine(quota.mailbox, std::array{kRoot}));
+    c->out.Add(QuotaRootLine(quota.mailbox, std::array{kRoot}, c->names));
     c->out.Add(QuotaLine(kRoot, *resources));
   }
   co_return Ok("GETQUOTAROOT completed");

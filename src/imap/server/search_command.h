@@ -1,4 +1,4 @@
-// SEARCH and UID SEARCH (RFC 3501 §6.4.4).
+// SEARCH and UID SEARCH (RFC 3501 §6.4.4), with the return options of ESEARCH, SEARCHRES and PARTIAL.
 #pragma once
 
 #include "async/asio.h"
@@ -8,8 +8,6 @@
 
 namespace imap {
 
-// Reads as little as decides: the index in batches, headers where a key asks for them, bodies last and one part at a
-// time. Other sessions of the shard get their turn after each message.
 async::Task<Reply> Run(Conversation* c, Search search);
 
 }  // namespace imap

@@ -10,9 +10,11 @@
 #include "imap/server/list_command.h"
 #include "imap/server/mailbox_commands.h"
 #include "imap/server/message_commands.h"
+#include "imap/server/metadata_commands.h"
 #include "imap/server/quota_commands.h"
 #include "imap/server/search_command.h"
 #include "imap/server/small_commands.h"
+#include "imap/server/sort_commands.h"
 
 namespace imap {
 namespace {
@@ -37,7 +39,20 @@ MailboxView::Expunges ExpungesAfter(const T& command) {
 // Clients look for new mail with these, and each can be answered from the session's own view of the mailbox.
 bool PollsMailbox(const Command& command) {
   return std::holds_alternative<Noop>(command) || std::holds_alternative<Check>(command) ||
-         std::holds_alternative<Search>(command) || std::holds_alternative<Fetch>(command);
+         std::holds_alternative<Search>(command) || std::holds_alternative<Fetch>(command) ||
+         std::holds_alternative<Sort>(command) || std::holds_alternative<Thread>(command);
+}
+
+// A client resynchronises from the highest MODSEQ that it has seen. While expunges may be untold that is too high, and
+// it would never learn of them, unless it is given a lower one (RFC 7162 §3.2, §3.2.7).
+void TellModseqForResync(Conversation* c, bool is_expunge, Reply* reply) {
+  if (!c->qresync || !c->selected.has_value()) return;
+  const MailboxView& view = c->selected->view;
+  if (view.is_told_ahead()) {
+    c->out.Add(StatusLine("*", Condition::kOk, CodeHighestModseq(view.told_modseq()), "later changes are pending"));
+  } else if (is_expunge && reply->condition == Condition::kOk) {
+    reply->code = CodeHighestModseq(view.told_modseq());
+  }
 }
 
 }  // namespace
@@ -72,7 +87,7 @@ async::Task<void> Session::Run() {
                                   {"commands", commands_}});
   }
   if (cancelled) {
-    connection_->TryWrite(StatusLine("*", Condition::kBye, kCodeUnavailable, "the server is shutting down"));
+    conversation_.out.SendLastWords(StatusLine("*", Condition::kBye, kCodeUnavailable, "the server is shutting down"));
     connection_->Close();
     std::rethrow_exception(cancelled);
   }
@@ -99,6 +114,10 @@ async::Task<void> Session::Converse() {
     co_await Handle(*std::move(event));
     co_await conversation_.out.Flush();
     if (starting_tls_) co_await UpgradeToTls();
+    if (std::exchange(starting_compression_, false)) {
+      input_.StartDecompressing();
+      conversation_.out.StartCompressing();
+    }
   }
   co_await Leave();
 }
@@ -117,7 +136,7 @@ async::Task<void> Session::Handle(ReadEvent event) {
   if (std::holds_alternative<SendContinuation>(event)) {
     conversation_.out.Add(ContinuationLine("go on"));
   } else if (const auto* command = std::get_if<CommandReady>(&event)) {
-    co_await HandleCommand(ParseCommand(command->text, settings_->parser));
+    co_await HandleCommand(ParseCommand(command->text, settings_->parser, conversation_.names));
   } else if (auto* append = std::get_if<AppendBegins>(&event)) {
     co_await HandleAppend(std::move(*append));
   } else if (const auto* refused = std::get_if<Refused>(&event)) {
@@ -131,6 +150,8 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   const Rule rule = std::visit([]<class T>(const T&) { return T::kRule; }, command.command);
   const auto expunges = std::visit([](const auto& c) { return ExpungesAfter(c); }, command.command);
   const bool polls = PollsMailbox(command.command);
+  const bool is_expunge = std::holds_alternative<Expunge>(command.command);
+  conversation_.tag = command.tag;
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {
     reply = Bad(std::string(why_not));
@@ -145,6 +166,7 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   } else if (rule.telling != Rule::kTellNothing && !lost_) {
     co_await TellChanges(&conversation_, expunges);
   }
+  TellModseqForResync(&conversation_, is_expunge, &reply);
   co_await Finish(std::move(command.tag), std::move(reply));
 }
 
@@ -194,13 +216,13 @@ void Session::Lost(const base::Error& error) {
   if (error.code() != base::Errc::kTimeout) return;
   end_reason_ = "timeout";
   connection_->SetDeadline(std::chrono::seconds(1));  // The expired one would refuse the last words.
-  connection_->TryWrite(StatusLine("*", Condition::kBye, "", "idle for too long; closing"));
+  conversation_.out.SendLastWords(StatusLine("*", Condition::kBye, "", "idle for too long; closing"));
 }
 
 // The operator has ended the session. This may be called at any of its waits: in the middle of a response a BYE could
 // be taken for a part of a literal, so the connection is closed without one.
 void Session::Disconnect() {
-  if (is_between_responses_) connection_->TryWrite(StatusLine("*", Condition::kBye, "", user_.reason()));
+  if (is_between_responses_) conversation_.out.SendLastWords(StatusLine("*", Condition::kBye, "", user_.reason()));
   conversation_.out.Break();
   connection_->Close();
 }
@@ -212,7 +234,8 @@ void Session::EndWhenGone() {
 }
 
 std::string Session::Capabilities() const {
-  std::string out = "IMAP4rev1 " + std::string(kExtensions);
+  std::string out = "IMAP4rev1 IMAP4rev2 " + std::string(kExtensions) +
+                    " APPENDLIMIT=" + std::to_string(settings_->message_bytes_max);
   if (conversation_.logged_in()) return out;
   if (services_->tls != nullptr && !connection_->is_tls()) out += " STARTTLS";
   out += may_log_in() ? " AUTH=PLAIN" : " LOGINDISABLED";
@@ -227,6 +250,12 @@ bool Session::may_log_in() const {
 async::Task<Reply> Session::Do(Capability) {
   conversation_.out.Add(CapabilityLine(Capabilities()));
   co_return Ok("CAPABILITY completed");
+}
+
+async::Task<Reply> Session::Do(Compress) {
+  if (conversation_.out.is_compressing()) co_return No(kCodeCompressionActive, "DEFLATE is already active");
+  starting_compression_ = true;
+  co_return Ok("DEFLATE is active");
 }
 
 async::Task<Reply> Session::Do(Logout) {

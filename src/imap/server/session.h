@@ -24,7 +24,7 @@
 
 namespace imap {
 
-// Extensions: those of kExtensions, with STARTTLS and AUTH=PLAIN, AUTH=SCRAM-SHA-256.
+// Extensions: those of kExtensions, with APPENDLIMIT, STARTTLS and AUTH=PLAIN, AUTH=SCRAM-SHA-256.
 //
 // Thread: any one shard, which is the connection's. Owns the connection; borrows settings and services.
 // Durability: OK to a command that changes something is sent when the change is committed, never before.
@@ -63,6 +63,7 @@ class Session {
   bool may_log_in() const;
 
   async::Task<Reply> Do(Capability);
+  async::Task<Reply> Do(Compress);
   async::Task<Reply> Do(Logout);
   async::Task<Reply> Do(ClientId id);
 
@@ -104,6 +105,7 @@ class Session {
   bool closing_ = false;               // The dialogue ends after what is being said.
   bool lost_ = false;                  // The connection is of no use any more.
   bool starting_tls_ = false;          // TLS follows the OK to STARTTLS.
+  bool starting_compression_ = false;  // Likewise for COMPRESS.
   bool client_named_ = false;          // Its ID was logged.
   bool bad_message_end_ = false;       // The APPEND went on after its message.
   std::string end_reason_ = "logout";

@@ -19,14 +19,15 @@ async::Task<Reply> Session::Do(Append) {
 
 async::Task<void> Session::HandleAppend(AppendBegins begins) {
   ++commands_;
-  TaggedCommand command = ParseAppendHead(begins.head, settings_->parser);
+  TaggedCommand command = ParseAppendHead(begins.head, settings_->parser, conversation_.names);
   const auto mailbox = co_await AdmitAppend(&command.command, begins.size_bytes);
   if (!mailbox.has_value()) {
     input_.reader().RefuseAppend();
     co_await Finish(std::move(command.tag), mailbox.error());
     co_return;
   }
-  input_.reader().AcceptAppend();
+  const Append::Literal literal = std::get<Append>(command.command).literal;
+  input_.reader().AcceptAppend(literal == Append::Literal::kUtf8 ? ")" : "");
   if (begins.synchronising) {
     conversation_.out.Add(ContinuationLine("send the message"));
     co_await conversation_.out.Flush();
@@ -34,7 +35,12 @@ async::Task<void> Session::HandleAppend(AppendBegins begins) {
   auto body = co_await ReceiveMessage(mailbox->id, begins.size_bytes);
   if (lost_ || closing_ || user_.is_ended()) co_return;
   Reply reply;
-  if (!body.has_value()) {
+  // Stored mail has no NUL, and only CRLF between its lines.
+  const bool would_change =
+      body.has_value() ? body->size_bytes() != begins.size_bytes : body.error().code() == base::Errc::kInvalid;
+  if (literal == Append::Literal::kBinary && would_change) {
+    reply = No(kCodeUnknownCte, "binary content cannot be stored; encode it in base64");
+  } else if (!body.has_value()) {
     reply = RefuseAppend(body.error());
   } else if (bad_message_end_) {
     reply = Bad("APPEND takes one message and nothing after it");
@@ -53,7 +59,7 @@ async::Task<std::expected<store::Mailbox, Reply>> Session::AdmitAppend(const Com
   if (size_bytes == 0) co_return std::unexpected(No("", "an empty message cannot be appended"));
   if (size_bytes > settings_->message_bytes_max) {
     co_return std::unexpected(
-        No(kCodeLimit, fmt::format("a message may have at most {} bytes", settings_->message_bytes_max)));
+        No(kCodeTooBig, fmt::format("a message may have at most {} bytes", settings_->message_bytes_max)));
   }
   auto found = co_await services_->mail->FindMailbox(conversation_.account, append->mailbox);
   const bool missing = found.has_value() ? !found->exists : found.error().code() == base::Errc::kNotFound;

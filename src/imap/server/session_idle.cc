@@ -26,6 +26,7 @@ async::Task<Reply> Session::Do(Idle) {
   if (conversation_.selected.has_value()) idling_->tasks.Spawn(WatchMailbox());
   while (!idling_->line.has_value()) {
     if (!idling_->changed) {
+      conversation_.out.Release();
       is_between_responses_ = true;
       co_await idling_->wake.Wait();
       is_between_responses_ = false;

@@ -35,7 +35,7 @@ TEST(Session, RefusesAppendsWithoutLosingTheThread) {
   client.LogIn();
   EXPECT_THAT(client.Append("nowhere", "Subject: x\r\n\r\na1 NOOP\r\n"), StartsWith("t NO [TRYCREATE]"));
   EXPECT_THAT(client.Do("APPEND nowhere {10}"), StartsWith("t NO [TRYCREATE]"));
-  EXPECT_THAT(client.Append("INBOX", std::string(1001, 'x')), StartsWith("t NO [LIMIT]"));
+  EXPECT_THAT(client.Append("INBOX", std::string(1001, 'x')), StartsWith("t NO [TOOBIG]"));
   EXPECT_THAT(client.Append("INBOX", ""), StartsWith("t NO "));
   EXPECT_THAT(client.Append("INBOX", "x", "(\\Nonsense) "), StartsWith("t BAD"));
   EXPECT_THAT(client.Do("APPEND INBOX {1+}\r\nx {1+}\r\ny"), StartsWith("t BAD"));

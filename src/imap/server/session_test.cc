@@ -18,8 +18,9 @@ using ::testing::Not;
 using ::testing::StartsWith;
 
 const std::string kOffered =
-    "IMAP4rev1 LITERAL+ SASL-IR UIDPLUS IDLE MOVE UNSELECT NAMESPACE ID ENABLE CHILDREN SPECIAL-USE LIST-EXTENDED "
-    "CONDSTORE STATUS=SIZE QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE";
+    "IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR UIDPLUS IDLE MOVE UNSELECT NAMESPACE ID ENABLE CHILDREN SPECIAL-USE LIST-EXTENDED "
+    "CONDSTORE STATUS=SIZE QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE ESEARCH LIST-STATUS COMPRESS=DEFLATE XLIST "
+    "CREATE-SPECIAL-USE SORT SORT=DISPLAY THREAD=REFERENCES THREAD=ORDEREDSUBJECT BINARY UTF8=ACCEPT SEARCHRES PARTIAL QRESYNC PREVIEW METADATA APPENDLIMIT=52428800";
 
 // ---- Before the login ----
 
@@ -217,7 +218,7 @@ TEST(Session, SelectAndStatusTellTheStateOfAMailbox) {
   EXPECT_THAT(examined, HasSubstr("[PERMANENTFLAGS ()]"));
   EXPECT_THAT(examined, HasSubstr("t OK [READ-ONLY] EXAMINE completed\r\n"));
   const std::string selected = client.Do("SELECT inbox");
-  EXPECT_THAT(selected, StartsWith("* FLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft work)\r\n"));
+  EXPECT_THAT(selected, HasSubstr("* FLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft work)\r\n"));
   EXPECT_THAT(selected, HasSubstr("* 2 RECENT\r\n"));
   EXPECT_THAT(selected, HasSubstr("[PERMANENTFLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft work \\*)]"));
   EXPECT_THAT(selected, HasSubstr("* OK [UIDNEXT 3] "));

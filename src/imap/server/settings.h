@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/clock.h"
 #include "base/metrics.h"
@@ -15,6 +16,7 @@
 #include "imap/proto/command.h"
 #include "imap/proto/command_reader.h"
 #include "imap/server/recent_tracker.h"
+#include "imap/sort/key_cache.h"
 #include "net/tls_context.h"
 #include "store/refusal_counters.h"
 
@@ -53,6 +55,8 @@ struct Services {
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
   RecentTracker* recent = nullptr;
+  KeyCache* sort_keys = nullptr;
+  async::WorkerPool* sort_workers = nullptr;  // For SORT and THREAD.
   // RecentTracker::First at another node of a cluster; 0: none keeps it now. Null: the node is alone.
   std::function<async::Task<std::uint32_t>(store::MailboxId, std::optional<std::uint32_t> claimed_below)> far_recent{};
   filter::Labels* labels = nullptr;  // Hears what users say of their mail by what they do with it. Null: nobody does.

@@ -28,9 +28,20 @@ async::Task<Reply> Run(Conversation* c, Namespace) {
 
 // What cannot be enabled is left out of the answer (RFC 5161 §3.1).
 async::Task<Reply> Run(Conversation* c, Enable enable) {
-  const bool condstore = std::ranges::find(enable.capabilities, "CONDSTORE") != enable.capabilities.end();
-  c->out.Add(condstore ? "* ENABLED CONDSTORE\r\n" : "* ENABLED\r\n");
-  if (condstore) EnableCondstore(c);
+  std::string enabled = "* ENABLED";
+  const auto enables = [&](std::string_view name) {
+    const auto is_it = [name](const std::string& asked) { return EqualsIgnoreCase(asked, name); };
+    if (std::ranges::none_of(enable.capabilities, is_it)) return false;
+    enabled.append(" ").append(name);
+    return true;
+  };
+  const bool condstore = enables("CONDSTORE");
+  if (enables("QRESYNC")) c->qresync = true;
+  if (enables("IMAP4rev2")) c->rev2 = true;
+  if (enables("UTF8=ACCEPT") || c->rev2) c->names = NameEncoding::kUtf8;
+  c->out.Add(enabled + "\r\n");
+  if (condstore || c->qresync) EnableCondstore(c);
+  if (c->selected.has_value()) c->selected->view.TellVanished(c->qresync);
   co_return Ok("ENABLE completed");
 }
 

@@ -121,6 +121,8 @@ class TestBed {
                  .tls = options_.tls ? tls_.get() : nullptr,
                  .clock = &node_.clock(),
                  .recent = &recent_,
+                 .sort_keys = &sort_keys_,
+                 .sort_workers = &sort_workers_,
                  .labels = options_.labels};
   }
   ~TestBed() { Stop(); }
@@ -168,6 +170,8 @@ class TestBed {
   auth::MapDirectory directory_;
   auth::Authenticator authenticator_;
   RecentTracker recent_;
+  KeyCache sort_keys_;
+  async::WorkerPool sort_workers_{{.name = "sort"}};
   std::unique_ptr<gateway::Client> mail_;
   std::unique_ptr<net::TlsContext> tls_ = net::TlsContext::ForClient();  // Memory connections look at none.
   store::AccountId account_;

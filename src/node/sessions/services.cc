@@ -162,6 +162,8 @@ base::Result<> OpenImap(Node::Parts* parts) {
   parts->imap_services.tls = parts->tls.get();
   parts->imap_services.clock = parts->world.clock;
   parts->imap_services.recent = &parts->recent;
+  parts->imap_services.sort_keys = &parts->sort_keys;
+  parts->imap_services.sort_workers = &parts->sort_workers;
   parts->imap_services.metrics = AddImapMetrics(&parts->metrics);
   return OpenPlainAndTls(parts,
                          {.protocol = "imap",

@@ -20,6 +20,7 @@ from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster
 from filtering.filter_learning_test import parcel
 from filtering.implicit_labels_test import minutes
 from fixtures.posthorn_node import message, wait_until
+from fixtures.raw_imap import RawImap
 from fixtures.user_sessions import OpenSessions, rest_of
 
 # tools/ is on the path by posthorn_node.
@@ -118,6 +119,24 @@ class FrontTest(ClusterCase):
                 self.open_maildrop(second)
             maildrop.quit()
         wait_until(lambda: all("protocol=pop3" in node.log() for node in (one, other)), "their logs", PATIENCE)
+
+    def check_imap_extensions(self, nodes):
+        answers = set()
+        for node in nodes:
+            with RawImap(node.ports["imap"], BOB, PASSWORD, node.ip) as client:
+                client.compress()
+                client.do("ENABLE QRESYNC")
+                client.do("EXAMINE INBOX")
+                answers.add((client.line("SORT (REVERSE SUBJECT) UTF-8 ALL"), client.line("THREAD REFERENCES UTF-8 ALL"),
+                             client.do('LIST "" INBOX RETURN (STATUS (MESSAGES))')))
+                self.assertIn(b"PREVIEW", client.do("UID FETCH 1:* PREVIEW (CHANGEDSINCE 1 VANISHED)"))
+                client.do(f'SETMETADATA INBOX (/private/node{node.number} "x")')
+                self.assertEqual(client.do("GETMETADATA (DEPTH 1) INBOX /private").count(b"/node"), nodes.index(node) + 1)
+                client.do("DELETE Archive")
+                client.do(r"CREATE Old (USE (\Archive))")
+                client.do(r"CREATE Older (USE (\Archive))", b"NO [USEATTR]")
+                client.do("RENAME Old Archive")
+        self.assertEqual([sorted(sort.split()[2:]) for sort, _, _ in answers], [list("12345")])
 
     def live_bytes(self, node):
         return self.metric(node, 'posthorn_volume_bytes{kind="live"}')
@@ -247,6 +266,7 @@ class FrontTest(ClusterCase):
         close(client)
 
         self.check_users(home, one, other)
+        self.check_imap_extensions(nodes)
 
         # A click at one node counts at all.
         self.hand_in(one, [ALICE], parcel(1))

@@ -301,7 +301,7 @@ class SettingsTest(unittest.TestCase):
         wait_until(lambda: queue_is_empty(self.node), "the mails are delivered")
         self.assertEqual([mail["Subject"] for mail in inbox(self.node)], ["large"])
         self.assertEqual([mail["Subject"] for mail in inbox(self.node, "bob@example.test")], ["large", "for bob", "for bob too"])
-        self.assertIn(b"[LIMIT]", self.kept.append("INBOX", None, None, large.encode())[1][0])
+        self.assertIn(b"[TOOBIG]", self.kept.append("INBOX", None, None, large.encode())[1][0])
         refused = self.node.run("user", "add", "a-b@example.test", "--password-stdin", stdin="x\n", check=False)
         self.assertIn("starts a sub-address", refused.stderr)
 
