@@ -19,6 +19,9 @@ else()
     -Wno-backend-plugin -Wno-profile-instr-unprofiled -Wno-profile-instr-out-of-date
     # What did not run under that load may be all that runs under another: it is not made small at the cost of speed.
     "SHELL:-mllvm -pgso=false"
+    # Else the cold part of a split function can be empty. Its unwind entry then hides that of the next function, and an
+    # exception in that one aborts the program.
+    "SHELL:-mllvm -trap-unreachable"
     -ffunction-sections -fsplit-machine-functions -fno-plt)
   add_link_options(LINKER:-z,keep-text-section-prefix)
 endif()

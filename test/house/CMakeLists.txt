@@ -33,4 +33,5 @@ house_program_test(no_test_code)
 
 if(POSTHORN_PROFILE STREQUAL "use" AND NOT POSTHORN_SANITIZE)
   house_program_test(profile)
+  house_program_test(unwind)
 endif()
