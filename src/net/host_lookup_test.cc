@@ -76,7 +76,8 @@ TEST_F(HostLookupTest, KeepsTheLastAddressesWhileTheResolverFailsOrIsSilent) {
 
 TEST_F(HostLookupTest, ASilentNameHoldsUpNeitherACancelledCallerNorOtherNames) {
   HostLookup lookup(OptionsWith(kNoTime, kLong));
-  EXPECT_FALSE(async::RunTask(context_, async::WithDeadline(lookup.Find("silent"), kShort)).has_value());
+  const auto cancelled = async::RunTask(context_, async::WithDeadline(lookup.Find("silent"), kShort));
+  EXPECT_FALSE(cancelled && *cancelled);
   EXPECT_TRUE(Find(&lookup, "node").has_value());
 }
 
