@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # A Postfix to measure against, run from build/peers/root (scripts/unpack-peers.sh) with all state in DIR:
 # mail for user0@bench.test .. userN-1@bench.test is delivered by virtual(8) to DIR/mail/userN/ (Maildir, made beforehand).
-# So is mail for Nuser@bench.test, N up to 100 * USERS, into the mailbox of N modulo USERS: `smtp-source -N -t user@bench.test`
-# numbers its recipients so, which spreads its load over all mailboxes.
+# So is mail for Nuser@ and userN@bench.test, N up to 100 * USERS, into the mailbox of N modulo USERS. That is how
+# `smtp-source -N -t user@bench.test` numbers its recipients on Debian 12 and 13, which spreads its load over all mailboxes.
 # Listens on 127.0.0.1:PORT only. Needs root (Postfix changes users), but no account or file of the system is made or changed:
 # the accounts `daemon` and `mail` that every Debian has stand in for `postfix` and `postdrop`.
 # With RELAY_PORT all other mail goes to 127.0.0.1:RELAY_PORT by SMTP. With TRANSPORT in the environment, as
@@ -85,8 +85,7 @@ edit_configuration() { # DIR OPTION LINES
 # The maildirs belong to nobody (65534), as virtual_uid_maps says.
 make_mailboxes() { # DIR USERS
   awk -v users="$2" 'BEGIN {
-    for (n = 0; n < users; n++) printf "user%d@bench.test user%d/\n", n, n
-    for (n = 0; n <= 100 * users; n++) printf "%duser@bench.test user%d/\n", n, n % users
+    for (n = 0; n <= 100 * users; n++) printf "user%d@bench.test user%d/\n%duser@bench.test user%d/\n", n, n % users, n, n % users
   }' >"$1/etc/users"
   "$bin/postmap" -c "$1/etc" "hash:$1/etc/users"
   (cd "$1/mail" && seq -f 'user%.0f' 0 $(($2 - 1)) | xargs -I{} echo {}/cur {}/new {}/tmp | xargs -r mkdir -p)
