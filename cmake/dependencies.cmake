@@ -1,6 +1,9 @@
 # Only packages that Debian 12 and 13 both have; scripts/install-dependencies.sh installs them. A dependency stands here when the first code needs it.
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW)  # Use Boost's own package file, without a warning from newer versions of CMake.
+endif()
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
