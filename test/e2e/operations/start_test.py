@@ -35,10 +35,9 @@ class StartTest(unittest.TestCase):
         self.assertEqual(node.stop(), 0)
 
     def test_a_start_that_takes_long_can_be_ended(self):
-        node = Node(auth='[tls]\ncertificate = "FIFO"\nkey = "FIFO"')
+        node = Node()
         self.addCleanup(shutil.rmtree, node.folder)
-        node.change_config('certificate = "FIFO"', f'certificate = "{node.folder}/fifo"')
-        os.mkfifo(node.folder + "/fifo")  # Nobody ever writes to it.
+        os.mkfifo(node.folder + "/known-clients")  # Nobody ever writes to it.
         with open(node.log_path, "ab") as log:
             process = subprocess.Popen([POSTHORN, "serve", "--config", node.config], stderr=log)
         self.addCleanup(process.wait)

@@ -2,6 +2,7 @@
 
 import imaplib
 import json
+import mmap
 import os
 import smtplib
 import subprocess
@@ -14,6 +15,15 @@ from fixtures.posthorn_node import POSTHORN, Node, message
 from fixtures.terminal import Terminal
 
 WORD = "ROT-IS-SILENT"
+
+
+def rot(volume):
+    """Changes a byte of the mail with WORD as a disk does: on the medium, behind the node's back. It may lie in any segment."""
+    with open(volume, "r+b") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as data:
+        at = data.find((WORD + "\r\n").encode() * 1000)
+        assert at > 0
+        os.pwrite(file.fileno(), b"#", at + 8192)
+        os.fsync(file.fileno())
 
 
 class ScrubTest(unittest.TestCase):
@@ -38,16 +48,7 @@ class ScrubTest(unittest.TestCase):
                 self.assertEqual(self.scrub("--stop").returncode, 0)
                 self.assertEqual(terminal.wait_for_end(), 0)
 
-            # As a disk does: on the medium, behind the node's back.
-            volume = os.path.join(self.node.folder, "volume.mffs")
-            with open(volume, "r+b") as file:
-                data = file.read(64 << 20)
-                at = data.find((WORD + "\r\n").encode() * 1000)
-                self.assertGreater(at, 0)
-                file.seek(at + 8192)
-                file.write(b"#")
-                file.flush()
-                os.fsync(file.fileno())
+            rot(os.path.join(self.node.folder, "volume.mffs"))
             run = self.scrub("--json", "--rate", "1GiB")
             self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
             status = json.loads(run.stdout)
@@ -75,13 +76,7 @@ class ScrubTest(unittest.TestCase):
         with Node() as self.node:
             with smtplib.SMTP("127.0.0.1", self.node.ports["smtp"]) as client:
                 client.sendmail("you@example.org", ["alice@example.test"], message("rot", (WORD + "\r\n") * 60000))
-            with open(os.path.join(self.node.folder, "volume.mffs"), "r+b") as file:
-                at = file.read(64 << 20).find((WORD + "\r\n").encode() * 1000)
-                self.assertGreater(at, 0)
-                file.seek(at + 8192)
-                file.write(b"#")
-                file.flush()
-                os.fsync(file.fileno())
+            rot(os.path.join(self.node.folder, "volume.mffs"))
             run = self.scrub("--rate", "1GiB")
             self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
             self.assertRegex(run.stdout, r"part \d+ of body [0-9a-f]{16}; restore it from a backup\n"
