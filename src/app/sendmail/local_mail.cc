@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "base/base64.h"
 #include "mail/address.h"
 #include "mail/address_list.h"
 #include "mail/ascii.h"
@@ -17,6 +16,7 @@
 #include "mail/line_ends.h"
 #include "mail/submitted_field.h"
 #include "mail/typed_text.h"
+#include "mail/written_fields.h"
 
 namespace app {
 namespace {
@@ -135,41 +135,11 @@ Result<std::string> SenderOf(const SendmailOptions& options, const LocalWriter& 
   return std::move(senders.front());
 }
 
-// RFC 2047 §2: a word has 75 characters at most, and whole characters of the text.
-std::string EncodedWords(std::string_view text) {
-  constexpr std::size_t kWordBytesMax = 45;
-  std::string words;
-  while (!text.empty()) {
-    std::size_t size = std::min(text.size(), kWordBytesMax);
-    while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0) == 0x80) --size;
-    words += (words.empty() ? "=?UTF-8?B?" : "\r\n =?UTF-8?B?") + base::EncodeBase64(text.substr(0, size)) + "?=";
-    text.remove_prefix(size);
-  }
-  return words;
-}
-
-// A display name: as it is, quoted, or encoded; nothing when it would be too long for a field. Those of the user
-// database and of older scripts may be in Latin-1.
-std::string DisplayName(std::string_view given) {
-  constexpr std::size_t kNameBytesMax = 300;
-  const auto is_word = [](char c) { return c == ' ' || c == '-' || mail::IsAsciiAlnum(c); };
-  const std::string name = mail::ToUtf8(mail::Trim(given), {});
-  if (name.empty() || name.size() > kNameBytesMax) return "";
-  if (std::ranges::all_of(name, is_word)) return name + " ";
-  if (!std::ranges::all_of(name, [](char c) { return c >= ' ' && c < 0x7f; })) return EncodedWords(name) + " ";
-  std::string quoted = "\"";
-  for (const char c : name) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + "\" ";
-}
-
 std::string MissingFields(const ReadHeader& header, const SendmailOptions& options, const LocalWriter& writer,
                           const std::string& sender) {
   std::string added;
   if (!header.has_from) {
-    const std::string name = DisplayName(options.full_name.empty() ? writer.full_name : options.full_name);
+    const std::string name = mail::DisplayName(options.full_name.empty() ? writer.full_name : options.full_name);
     const std::string address = sender.empty() ? writer.login + "@" + writer.domain : sender;
     added += fmt::format("From: {}<{}>\r\n", name, address);
   }
