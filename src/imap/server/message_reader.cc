@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "imap/server/structure_scanner.h"
 #include "mail/header.h"
+#include "mail/structure_scanner.h"
 
 namespace imap {
 
@@ -45,7 +45,7 @@ async::Task<Result<const mail::MimePart*>> MessageReader::Structure() {
 }
 
 async::Task<Result<>> MessageReader::ScanLarge() {
-  StructureScanner scanner;
+  mail::StructureScanner scanner;
   for (std::uint64_t at = 0; at < size_bytes_; at += kWholeBytesMax) {
     const std::uint64_t size = std::min(kWholeBytesMax, size_bytes_ - at);
     ASSIGN_OR_CO_RETURN(const std::string bytes, co_await Read(at, size));

@@ -10,7 +10,7 @@
 
 #include "mail/mime.h"
 
-namespace imap {
+namespace mail {
 
 struct StructureScannerLimits {
   std::size_t head_bytes = (1u << 20) + (64u << 10);  // Kept from the beginning: the longest header and more.
@@ -19,7 +19,7 @@ struct StructureScannerLimits {
 };
 
 // Takes the message piece by piece and keeps only what can matter for its structure: the beginning, and what follows a
-// line that may be a delimiter. The rest, the inside of large bodies, is only measured. mail::ScanMime then sees a
+// line that may be a delimiter. The rest, the inside of large bodies, is only measured. ScanMime then sees a
 // short message, and its offsets and line counts are moved back to where they belong.
 //
 // The result equals that of ScanMime on the whole message unless a part's headers are longer than `part_bytes` (the
@@ -30,10 +30,10 @@ class StructureScanner {
   explicit StructureScanner(const StructureScannerLimits& limits = {}) : limits_(limits), budget_(limits.head_bytes) {}
 
   void Add(std::string_view piece);
-  // Once, after the last piece: then Step() until it says false, as of mail::MimeScan, and then Take().
+  // Once, after the last piece: then Step() until it says false, as of MimeScan, and then Take().
   void End();
   bool Step(std::size_t bytes) { return scan_->Step(bytes); }
-  mail::MimePart Take();
+  MimePart Take();
 
  private:
   // What was left out before `at` (an offset into kept_), with all gaps before this one counted in.
@@ -48,8 +48,8 @@ class StructureScanner {
   void AddStartOfLine(std::string_view& piece);
   void Emit(std::string_view bytes);
   void CloseGap();
-  void MoveBack(mail::MimePart& part) const;
-  mail::Range MoveBack(mail::Range range) const;
+  void MoveBack(MimePart& part) const;
+  Range MoveBack(Range range) const;
   // How much was left out up to `at`; `inclusive`: a gap at `at` itself counts.
   Gap LeftOutBefore(std::uint64_t at, bool inclusive) const;
 
@@ -61,8 +61,8 @@ class StructureScanner {
   std::vector<Gap> gaps_;
   std::uint64_t gap_bytes_ = 0;  // Of the open gap.
   std::uint64_t gap_lines_ = 0;
-  std::string gap_tail_;                // Its last bytes.
-  std::optional<mail::MimeScan> scan_;  // Since End(), of kept_.
+  std::string gap_tail_;          // Its last bytes.
+  std::optional<MimeScan> scan_;  // Since End(), of kept_.
 };
 
-}  // namespace imap
+}  // namespace mail

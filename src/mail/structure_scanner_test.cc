@@ -1,17 +1,17 @@
-#include "imap/server/structure_scanner.h"
+#include "mail/structure_scanner.h"
 
 #include <random>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-namespace imap {
+namespace mail {
 namespace {
 
-std::string Describe(const mail::MimePart& part) {
+std::string Describe(const MimePart& part) {
   std::string out = fmt::format("[{}/{} h{}+{} b{}+{} l{}", part.type, part.subtype, part.header.offset,
                                 part.header.size, part.body.offset, part.body.size, part.body_lines);
-  for (const mail::MimePart& child : part.children) out += Describe(child);
+  for (const MimePart& child : part.children) out += Describe(child);
   return out + "]";
 }
 
@@ -63,7 +63,7 @@ TEST(StructureScanner, FindsWhatAScanOfTheWholeMessageFinds) {
     std::mt19937 random(seed);
     const std::string message = Entity(random, random() % 3 == 0 ? "\n" : "\r\n", 0);
     const std::size_t piece = 1 + random() % 100;
-    ASSERT_EQ(Scan(message, piece, kSmall), Describe(mail::ScanMime(message))) << "seed=" << seed << "\n" << message;
+    ASSERT_EQ(Scan(message, piece, kSmall), Describe(ScanMime(message))) << "seed=" << seed << "\n" << message;
   }
 }
 
@@ -73,7 +73,7 @@ TEST(StructureScanner, KeepsLittleOfALargeAttachment) {
       "Content-Type: application/pdf\r\n\r\n";
   for (int i = 0; i < 200'000; ++i) message += "QUJDREVGR0hJSktMTU5PUFFSU1RVVldYWVo=\r\n";
   message += "\r\n--b--\r\n";
-  EXPECT_EQ(Scan(message, 65536, StructureScannerLimits()), Describe(mail::ScanMime(message)));
+  EXPECT_EQ(Scan(message, 65536, StructureScannerLimits()), Describe(ScanMime(message)));
 }
 
 TEST(StructureScanner, PastItsMemoryTheRestIsTheBody) {
@@ -84,7 +84,7 @@ TEST(StructureScanner, PastItsMemoryTheRestIsTheBody) {
   scanner.End();
   while (scanner.Step(1u << 16)) {
   }
-  const mail::MimePart root = scanner.Take();
+  const MimePart root = scanner.Take();
   EXPECT_EQ(root.body.offset + root.body.size, message.size());
   EXPECT_LT(root.children.size(), 100u);
   EXPECT_GE(root.children.size(), 2u);
@@ -101,10 +101,10 @@ TEST(StructureScanner, WhatIsLeftOutOfAHeaderCountsAsBody) {
   scanner.End();
   while (scanner.Step(1u << 16)) {
   }
-  const mail::MimePart root = scanner.Take();
+  const MimePart root = scanner.Take();
   ASSERT_EQ(root.children.size(), 1u);
   ASSERT_TRUE(root.children.front().IsMessage());
-  const mail::MimePart& enclosed = root.children.front().children.front();
+  const MimePart& enclosed = root.children.front().children.front();
   EXPECT_EQ(enclosed.header.offset, enclosed_at);
   EXPECT_GT(enclosed.header.size, 100u);
   EXPECT_LE(enclosed.header.size, kSmall.part_bytes);
@@ -119,13 +119,13 @@ TEST(StructureScanner, AHeaderMayEndWhereTheGapBegins) {
         "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nX: " + std::string(filler, 'x') + "\r\n\r\n" +
         std::string(1000, 'y') + "\r\n--b--\r\n";
     if (filler + 5 + 3 + 4 > kSmall.part_bytes) break;
-    EXPECT_EQ(Scan(message, 64, kSmall), Describe(mail::ScanMime(message))) << filler;
+    EXPECT_EQ(Scan(message, 64, kSmall), Describe(ScanMime(message))) << filler;
   }
 }
 
 TEST(StructureScanner, OfNothingIsAnEmptyText) {
-  EXPECT_EQ(Scan("", 1, kSmall), Describe(mail::ScanMime("")));
+  EXPECT_EQ(Scan("", 1, kSmall), Describe(ScanMime("")));
 }
 
 }  // namespace
-}  // namespace imap
+}  // namespace mail

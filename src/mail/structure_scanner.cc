@@ -1,8 +1,8 @@
-#include "imap/server/structure_scanner.h"
+#include "mail/structure_scanner.h"
 
 #include <algorithm>
 
-namespace imap {
+namespace mail {
 
 void StructureScanner::Add(std::string_view piece) {
   while (!piece.empty()) {
@@ -25,8 +25,8 @@ void StructureScanner::End() {
   scan_.emplace(kept_);
 }
 
-mail::MimePart StructureScanner::Take() {
-  mail::MimePart root = scan_->Take();
+MimePart StructureScanner::Take() {
+  MimePart root = scan_->Take();
   MoveBack(root);
   return root;
 }
@@ -73,7 +73,7 @@ void StructureScanner::CloseGap() {
   gap_tail_.clear();
 }
 
-void StructureScanner::MoveBack(mail::MimePart& part) const {
+void StructureScanner::MoveBack(MimePart& part) const {
   // What was left out of a header, and what follows it, counts as body: headers are read whole, and this one may be as
   // long as the message.
   const auto gap = std::ranges::lower_bound(gaps_, part.header.offset, {}, &Gap::at);
@@ -83,11 +83,11 @@ void StructureScanner::MoveBack(mail::MimePart& part) const {
   part.body_lines += LeftOutBefore(body_end, true).lines - LeftOutBefore(body_begin, false).lines;
   part.header.size = body_begin - part.header.offset;
   part.header.offset += LeftOutBefore(part.header.offset, false).bytes;
-  part.body = MoveBack(mail::Range{.offset = body_begin, .size = body_end - body_begin});
-  for (mail::MimePart& child : part.children) MoveBack(child);
+  part.body = MoveBack(Range{.offset = body_begin, .size = body_end - body_begin});
+  for (MimePart& child : part.children) MoveBack(child);
 }
 
-mail::Range StructureScanner::MoveBack(mail::Range range) const {
+Range StructureScanner::MoveBack(Range range) const {
   const std::uint64_t begin = range.offset + LeftOutBefore(range.offset, false).bytes;
   const std::uint64_t end = range.offset + range.size + LeftOutBefore(range.offset + range.size, true).bytes;
   return {.offset = begin, .size = end - begin};
@@ -99,4 +99,4 @@ StructureScanner::Gap StructureScanner::LeftOutBefore(std::uint64_t at, bool inc
   return after == gaps_.begin() ? Gap() : *std::prev(after);
 }
 
-}  // namespace imap
+}  // namespace mail
