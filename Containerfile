@@ -23,8 +23,8 @@ COPY --chmod=644 packaging/container/posthorn.toml /etc/posthorn/posthorn.toml
 
 USER 10025:10025
 VOLUME /var/lib/posthorn
-# SMTP, submission with TLS and with STARTTLS, IMAP with TLS, and HTTP and HTTPS for ACME and autoconfig.
-EXPOSE 2525 2465 2587 2993 2880 2443
+# SMTP, submission with TLS and with STARTTLS, IMAP with TLS, ManageSieve, and HTTP and HTTPS for ACME and autoconfig.
+EXPOSE 2525 2465 2587 2993 4190 2880 2443
 # A start that has to rebuild the index of a large volume takes minutes.
 HEALTHCHECK --interval=15s --timeout=10s --start-period=10m CMD ["posthorn", "status"]
 # As process 1 the node would ignore SIGTERM while it starts.

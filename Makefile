@@ -161,6 +161,7 @@ install-systems:
 	@scripts/install-dependencies.sh systems
 peers:
 	@scripts/unpack-peers.sh
+	@scripts/unpack-roundcube.sh
 	@scripts/install-npm-peers.sh
 	@scripts/unpack-thunderbird.sh
 test-lanes:

@@ -57,9 +57,13 @@ class Postfix:
         subprocess.run([self.script, "stop", self.folder], check=True, stdout=subprocess.DEVNULL)
         shutil.rmtree(self.folder, ignore_errors=True)
 
+    def left(self):
+        """The mails in its queue."""
+        return int(subprocess.run([self.script, "left", self.folder], check=True, capture_output=True, text=True).stdout)
+
     def run(self, seconds, size, kept, recipient="user@bench.test", **options):
         began = time.monotonic()
         mails, _ = load(self.port, seconds, size, SESSIONS, kept, recipient, **options)
-        while int(subprocess.run([self.script, "left", self.folder], check=True, capture_output=True, text=True).stdout) > 0:
+        while self.left() > 0:
             time.sleep(0.1)
         return mails / (time.monotonic() - began)

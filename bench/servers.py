@@ -3,7 +3,6 @@
 import datetime
 import os
 import re
-import subprocess
 
 from bench_lib import ROOT, WORK
 from disk_limit import DiskLimit
@@ -98,9 +97,6 @@ class PostfixServer(Postfix):
     def __exit__(self, *error):
         super().__exit__(*error)
         self.limit.__exit__(*error)
-
-    def left(self):
-        return int(subprocess.run([self.script, "left", self.folder], check=True, capture_output=True, text=True).stdout)
 
     @staticmethod
     def written_bytes():

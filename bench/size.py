@@ -5,7 +5,9 @@ Cases:
   mailbox  1,000,000 mails in one mailbox: SELECT, STATUS, EXPUNGE and CLOSE, and how long others log in meanwhile
   delete   10,000 mails deleted one by one, of 10,000 and of 100,000, while another session has the mailbox selected
   search   100,000 mails: FETCH of all envelopes, SEARCH by subject (also first of all after a start) and by text (against large reads of
-           the disk; without a bar also when the index has yet to tell where the mails lie), export
+           the disk; without a bar also when the index has yet to tell where the mails lie), export; all without the search index
+  index    the search index: a rare word in 1,000,000 mails beside Dovecot, its size (on modern mail with DATA=FOLDER), its CPU time
+  undelete one message that was expunged from 1,000,000 is found and brought back; and one of 1,000,000 deleted ones
   tenfold  what else takes long with much, at one size and at ten times that: import, COPY, aliases, the queue, parts of a mail
   start    a start without the index, 1,000,000 mails that were copied; with --against beside another program
   log      what the log writes for mail that is deleted young, and the reads of a start, by size; on simulated disks, for ten minutes
@@ -16,6 +18,7 @@ Usage: size.py [--against PROGRAM] [--mails 1000000] [CASE ...]
 
 import argparse
 import contextlib
+import json
 import math
 import os
 import re
@@ -30,10 +33,11 @@ from collections.abc import Callable
 from bench_lib import ROOT, WORK, Results, load, median, spread
 from imap_client import ImapClient
 from node import BenchNode
+from search_index import measure_search_index
 import node_process  # In tools/, where node.py looks.  pylint: disable=wrong-import-order
 from ports import free_port  # pylint: disable=wrong-import-order
 
-CASES = ("log", "mailbox", "delete", "search", "tenfold", "start")
+CASES = ("log", "mailbox", "delete", "search", "index", "undelete", "tenfold", "start")
 USERS = ("large", "small", "other")
 KEYS = '[imap]\nlisten = ["127.0.0.1:0"]\n[auth]\nplaintext_on_loopback = true\n'
 ACCOUNT = '[[account]]\naddress = "{user}@bench.test"\npassword = "secret"\n'
@@ -236,7 +240,7 @@ def searches(results, arguments):
     mails = 100_000
     case = f"{mails}-mails"
     mail_bytes = sum(len(text) + text.count("\n") for text in map(mail, range(mails)))  # Lines are stored with CRLF.
-    with bench_node(arguments.long_steps) as node:
+    with bench_node(arguments.long_steps, '[search]\nindex = "off"\n') as node:
         fill(node, "large", "INBOX", mails)
         client = connect(node, "large")
         client.ask("SELECT INBOX")
@@ -266,6 +270,34 @@ def timed(act: Callable[[], object]) -> float:
     began = time.monotonic()
     act()
     return time.monotonic() - began
+
+
+def undelete_by_subject(node: BenchNode, subject: str) -> None:
+    """Both commands that an administrator needs."""
+    found = node.run("undelete", "list", "large@bench.test", "--subject", subject, "--limit", "1", "--json").stdout
+    command(node, "undelete", "mail", "large@bench.test", str(json.loads(found)["id"]), "--into", "INBOX")
+
+
+def undeletes(results: Results, arguments: argparse.Namespace) -> None:
+    case = f"{arguments.mails}-mails"
+    with bench_node(arguments.long_steps, '[search]\nindex = "off"\n') as node:
+        fill(node, "large", "Large", arguments.mails, DISTINCT)
+        client = connect(node, "large")
+        for step in ("SELECT Large", "STORE 5000 +FLAGS.SILENT (\\Deleted)", "CLOSE"):
+            client.ask(step)
+        add_seconds(results, case, "undelete of one of them", timed(lambda: undelete_by_subject(node, "4999")), 5)
+        client.ask("DELETE Large")
+        all_kept = f"has {arguments.mails - 1} deleted"
+        while all_kept not in node.run("undelete", "list", "large@bench.test", "--limit", "1").stdout:
+            time.sleep(0.5)
+        add_seconds(results, case, "all deleted: undelete of one", timed(lambda: undelete_by_subject(node, "1234")), 5)
+        add_seconds(results, case, "all deleted: undelete of an old one by its id",
+                    timed(lambda: command(node, "undelete", "mail", "large@bench.test", str(arguments.mails // DISTINCT + 10))), 5)
+        results.add(case, "all deleted: a search of all subjects",
+                    timed(lambda: command(node, "undelete", "list", "large@bench.test", "--subject", "none has this")), "s")
+        results.add(case, "all deleted: undelete of the folder",
+                    timed(lambda: command(node, "undelete", "folder", "large@bench.test", "Large")), "s")
+        client.close()
 
 
 def time_import_and_copy(node: BenchNode, size: int) -> dict[str, float]:
@@ -375,11 +407,12 @@ def main():
         parser.error(f"the cases are {', '.join(CASES)}; --mails is a multiple of {DISTINCT}")
     os.makedirs(WORK, exist_ok=True)
     results = Results("size")
-    run = {"log": log, "mailbox": one_large_mailbox, "delete": deletes, "search": searches, "tenfold": tenfold, "start": starts}
+    run = {"log": log, "mailbox": one_large_mailbox, "delete": deletes, "search": searches, "tenfold": tenfold, "start": starts,
+           "undelete": undeletes, "index": lambda results, arguments: measure_search_index(results, arguments.mails)}
     arguments.long_steps = []
     for case in arguments.cases:
         run[case](results, arguments)
-    if set(arguments.cases) != {"log"}:
+    if set(arguments.cases) - {"log", "index"}:
         tell_long_steps(results, arguments.long_steps)
 
 

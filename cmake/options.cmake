@@ -19,7 +19,8 @@ set(POSTHORN_SANITIZE "" CACHE STRING "Sanitizer build: address or thread")
 set(POSTHORN_OPTIMISED_WITH_SANITIZER base async mail mffs/device mffs replog queue smtp/proto imap/proto filter/learn)
 
 # `make test` runs the unit tests and the fuzz corpora of these modules under ASan and UBSan (`make asan-parsers`).
-set(POSTHORN_PARSERS base mail smtp/proto imap/proto imap/sort pop3/proto filter/rules filter/learn filter/sender net/http)
+set(POSTHORN_PARSERS base mail smtp/proto imap/proto imap/sort pop3/proto filter/rules filter/learn filter/sender net/http
+  sieve managesieve/proto)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough -Werror)
 # A designated initializer that leaves the defaults alone is the point of designated initializers.

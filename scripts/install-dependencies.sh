@@ -30,6 +30,7 @@ build  libtomlplusplus-dev   the configuration file
 build  libcli11-dev          the command line
 build  liburing-dev          the disk (io_uring)
 build  librocksdb-dev        the mailbox index
+build  libsqlite3-dev        the search index (FTS5)
 build  libssl-dev            TLS and digests
 build  libgmime-3.0-dev      MIME text and character sets
 build  libidn2-dev           international domain names
@@ -102,7 +103,6 @@ lint   shellcheck            shell scripts
 lint   python3               the checks in tools/
 bench  curl                  metrics while a benchmark runs
 bench  fio                   the limit of the disk
-bench  libsqlite3-dev        a peer of the volume
 bench  linux-perf            where the processor time goes
 bench  python3               the benchmarks' programs
 bench  procps                processor time a mail

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Unpacks the programs that tests and benchmarks use as peers into build/peers/root, with programs to call in build/peers/bin:
 # Postfix with smtp-source and smtp-sink, Dovecot, fail2ban, bogofilter, Rspamd, SpamAssassin, clamd, and OpenDKIM, dkimpy and
-# Mail::DKIM, which sign and verify mail; haproxy; promtool of Prometheus; and Pebble, a test CA for ACME.
+# Mail::DKIM, which sign and verify mail; haproxy; promtool of Prometheus; Pebble, a test CA for ACME; and for Sieve, Dovecot's
+# interpreter with sieve-test, and the ManageSieve client sieve-connect.
 # Nothing is installed and no daemon of the system is touched.
 # Idempotent: does nothing when build/peers/unpacked is from this script and this release of Debian.
 set -euo pipefail
@@ -14,12 +15,13 @@ root=$peers/root
 servers=(postfix dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd fail2ban opendkim python3-dkim libmail-dkim-perl bogofilter-bdb)
 servers+=(rspamd publicsuffix clamav-daemon spamassassin)
 servers+=(haproxy pebble)
+servers+=(dovecot-sieve sieve-connect)
 if [ "$debian_release" = 12 ]; then servers+=(prometheus); else servers+=(promtool); fi
 # dkimpy needs these for ARC and Ed25519, but does not depend on them.
 servers+=(python3-authres python3-nacl)
 programs=(usr/sbin/smtp-source usr/sbin/smtp-sink usr/sbin/postfix usr/sbin/postconf usr/sbin/dovecot usr/bin/doveconf usr/bin/doveadm
   usr/sbin/opendkim usr/bin/bogofilter-bdb usr/bin/rspamd usr/sbin/clamd)
-programs+=(usr/sbin/haproxy usr/bin/promtool usr/bin/pebble)
+programs+=(usr/sbin/haproxy usr/bin/promtool usr/bin/pebble usr/bin/sieve-test)
 
 fail() {
   echo "unpack-peers.sh: $*" >&2
@@ -79,11 +81,16 @@ exec $root/usr/bin/rspamd \"\$@\""
 # Python and Perl with the modules: scripts are their arguments. The modules are for Debian's own python3.
 write_wrapper python3-dkim "export PYTHONPATH=$root/usr/lib/python3/dist-packages
 exec /usr/bin/python3 \"\$@\""
-write_wrapper perl-mail-dkim "export PERL5LIB=$root/usr/share/perl5:\$(echo $root/usr/lib/$multiarch/perl5/*)
+perl_modules="export PERL5LIB=$root/usr/share/perl5:\$(echo $root/usr/lib/$multiarch/perl5/*)"
+write_wrapper perl-mail-dkim "$perl_modules
 exec perl \"\$@\""
+write_wrapper sieve-connect "$perl_modules
+exec perl $root/usr/bin/sieve-connect \"\$@\""
 # Dovecot looks for its programs and modules in folders that no setting changes: it gets a /usr of its own, in a mount namespace.
-write_wrapper dovecot "[ \"\$(id -u)\" = 0 ] || { echo 'dovecot changes users and so needs root; run this as root' >&2; exit 1; }
-exec unshare --mount --propagation private sh -c 'mount -t overlay overlay -o lowerdir=$root/usr:/usr /usr && exec dovecot \"\$@\"' dovecot \"\$@\""
+for name in dovecot sieve-test; do
+  write_wrapper $name "[ \"\$(id -u)\" = 0 ] || { echo '$name changes users and so needs root; run this as root' >&2; exit 1; }
+exec unshare --mount --propagation private sh -c 'mount -t overlay overlay -o lowerdir=$root/usr:/usr /usr && exec $name \"\$@\"' $name \"\$@\""
+done
 
 for program in "${programs[@]}" usr/lib/postfix/sbin/{smtpd,cleanup,virtual,qmgr} usr/lib/dovecot/{imap,pop3,lmtp,auth}; do
   lacking=$(LD_LIBRARY_PATH=$library_path ldd "$root/$program" | sed -n 's/=> not found//p' | xargs)

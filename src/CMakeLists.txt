@@ -14,12 +14,14 @@ posthorn_module(smtp/proto DEPS posthorn_mail)
 posthorn_module(imap/proto DEPS posthorn_mail)
 posthorn_module(imap/sort DEPS posthorn_imap_proto PkgConfig::ICU)
 posthorn_module(pop3/proto DEPS posthorn_base)
+posthorn_module(managesieve/proto DEPS posthorn_mail)
+posthorn_module(sieve DEPS posthorn_mail re2::re2)
 posthorn_module(replog TIMED DEPS posthorn_mffs posthorn_mail)
 posthorn_module(cluster/map DEPS posthorn_raft)
 posthorn_module(cluster/peer DEPS posthorn_net posthorn_raft OpenSSL::SSL OpenSSL::Crypto)
 posthorn_module(cluster/replica DEPS posthorn_replog posthorn_cluster_peer)
 posthorn_module(queue DEPS posthorn_replog)
-posthorn_module(store SUBFOLDERS engine log index cache snapshot DEPS posthorn_replog PkgConfig::ROCKSDB)
+posthorn_module(store SUBFOLDERS engine log index cache snapshot deleted sharing DEPS posthorn_replog PkgConfig::ROCKSDB)
 posthorn_module(filter/sender SUBFOLDERS spf dkim keys dmarc arc DEPS posthorn_net posthorn_mail OpenSSL::Crypto)
 posthorn_module(filter/learn SUBFOLDERS text DEPS posthorn_mail PkgConfig::ZSTD)
 posthorn_module(filter/signals DEPS posthorn_filter_learn)
@@ -39,18 +41,22 @@ posthorn_module(routing DEPS posthorn_mail)
 posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
+posthorn_module(search DEPS posthorn_store PkgConfig::SQLITE)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
+posthorn_module(sieve/account DEPS posthorn_sieve posthorn_gateway posthorn_routing posthorn_filter_sender posthorn_deliver_quarantine)
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
-  posthorn_filter_sender)
+  posthorn_filter_sender posthorn_sieve_account)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
 posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
   TEST_DEPS posthorn_smtp_client)
-posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_imap_sort posthorn_net posthorn_store posthorn_auth posthorn_filter ZLIB::ZLIB)
+posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_search posthorn_imap_sort posthorn_net posthorn_store posthorn_auth posthorn_filter ZLIB::ZLIB)
 posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_net posthorn_store posthorn_auth)
+posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn_sieve_account posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
+posthorn_module(retention COLD DEPS posthorn_gateway posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy PkgConfig::XML2)
 posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
@@ -58,7 +64,7 @@ posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posth
 posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
 posthorn_module(admin COLD SUBFOLDERS control commands cluster queue trace pages
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
-  Boost::json)
+  posthorn_retention Boost::json)
 # The pages' scripts and styles are files of their own, and parts of the program.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
   admin/pages/queue_page.js admin/pages/queue_controls.js admin/pages/queue_page.css admin/pages/cluster_page.js admin/pages/cluster_page.css)
@@ -69,12 +75,12 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public tls storage cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
-  posthorn_campaign posthorn_discovery posthorn_acme
+  posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
-posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/dns cli/queue cli/filter cli/node backup mffs transfer sendmail
+posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/dns cli/queue cli/filter cli/mail cli/node backup mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/packaging/posthorn.toml)

@@ -22,14 +22,15 @@ LEVELS = [
     ["async"],
     ["mffs/device"],
     ["mffs", "net", "mail", "raft"],
-    ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "cluster/map", "cluster/peer"],
+    ["replog", "net/http", "smtp/proto", "imap/proto", "pop3/proto", "managesieve/proto", "sieve", "cluster/map", "cluster/peer"],
     ["queue", "store", "cluster/replica", "acme", "imap/sort"],
     ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
     ["filter/signals"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
-     "cluster/member"],
-    ["smtp/intake"],
-    ["smtp/server", "imap/server", "pop3/server", "deliver", "campaign", "discovery", "salvage", "transfer"],
+     "cluster/member", "search"],
+    ["smtp/intake", "sieve/account"],
+    ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
+     "transfer"],
     ["admin", "front"],
     ["node"],
     ["app"],
@@ -37,12 +38,14 @@ LEVELS = [
 LEVEL_OF = {folder: level for level, folders in enumerate(LEVELS) for folder in folders}
 
 # Folders of pure functions and state machines: bytes in, values out.
-PURE = ["base", "mail", "raft", "cluster/map", "routing", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto"]
+PURE = ["base", "mail", "raft", "cluster/map", "routing", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto", "managesieve/proto",
+        "sieve"]
 IMPURE = [folder for folder in LEVEL_OF if folder not in PURE]
 
 # What is included -> the folders (or single files) that may. A test may use what its folder may.
 CONTAINED = [
     (r"rocksdb/", ["store"]),
+    (r"sqlite3", ["search"]),
     (r"gmime/|glib", ["mail"]),
     (r"libxml/", ["mail/html.cc", "discovery/autodiscover_request.cc"]),
     (r"spdlog/", ["base/log.cc"]),
@@ -56,7 +59,7 @@ CONTAINED = [
     (r"boost/beast", ["net/http/codec.cc"]),
     (r"unbound", ["net"]),
     (r"unicode/|idn2|libpsl", ["mail", "net", "auth", "filter/sender", "filter/learn", "filter/signals", "imap/sort"]),
-    (r"re2/", ["filter/rules"]),
+    (r"re2/", ["filter/rules", "sieve/match.cc"]),
     (r"toml\+\+", ["node"]),
     (r"CLI/", ["app"]),
     (r"(mutex|shared_mutex|condition_variable)$", ["base", "async"]),

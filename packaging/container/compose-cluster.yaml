@@ -47,7 +47,7 @@ services:
   haproxy:
     image: haproxy:lts
     restart: unless-stopped
-    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "80:2880", "443:2443"]
+    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "4190:4190", "80:2880", "443:2443"]
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z"]
     networks:
       default:

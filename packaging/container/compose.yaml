@@ -11,7 +11,7 @@ services:
     stop_grace_period: 1m
     read_only: true
     cap_drop: [ALL]
-    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "80:2880", "443:2443"]
+    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "4190:4190", "80:2880", "443:2443"]
     volumes: ["data:/var/lib/posthorn"]
     secrets: [first_password]
     environment:

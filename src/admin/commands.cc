@@ -21,6 +21,8 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
               .aliases_of = parts.aliases_of,
               .remote_sessions = parts.remote_sessions}),
       values_(parts.mail, &users_),
+      sharing_(parts.mail, &users_),
+      undelete_(parts.mail, &users_, parts.hashing, parts.undelete_keep_days),
       mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,
                             .volume_id = parts.volume_id,
@@ -47,6 +49,8 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
       learn_(parts.teacher, parts.mail) {
   users_.AddTo(&table_);
   values_.AddTo(&table_);
+  sharing_.AddTo(&table_);
+  undelete_.AddTo(&table_);
   mailboxes_.AddTo(&table_);
   queue_.AddTo(&table_);
   queue_changes_.AddTo(&table_);

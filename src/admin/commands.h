@@ -12,7 +12,9 @@
 #include "admin/commands/learn_command.h"
 #include "admin/commands/mailbox_commands.h"
 #include "admin/commands/scrub_commands.h"
+#include "admin/commands/sharing_commands.h"
 #include "admin/commands/status_command.h"
+#include "admin/commands/undelete_commands.h"
 #include "admin/commands/user_commands.h"
 #include "admin/commands/value_commands.h"
 #include "admin/control/command_table.h"
@@ -32,7 +34,7 @@ struct NodeParts {
   history::History* history = nullptr;  // Null: nothing can be traced.
   cluster::member::Cluster* cluster = nullptr;
   auth::Authenticator* authenticator;
-  async::WorkerPool* hashing;  // auth::HashPassword takes a tenth of a second.
+  async::WorkerPool* hashing;  // auth::HashPassword takes a tenth of a second. Plans for undelete are made here too.
   const base::Clock* clock;
 
   std::string version;  // Of the program.
@@ -43,6 +45,7 @@ struct NodeParts {
   pop3::UidlFormat uidl_format;
   // Of a mail that is imported. Changed as `domains` are.
   const std::uint64_t* message_bytes_max;
+  const std::uint64_t* undelete_keep_days;  // The same.
   // One character: what follows it in an address is a detail, not part of an account's name. Changed as `domains` are.
   const std::string* recipient_delimiter;
   // Whether mail to this account's address goes to others alone, by the address tables. Null: it is not known.
@@ -78,11 +81,14 @@ class Commands {
 
   // One of a part that is not known here. Before the first request.
   CommandTable* table() { return &table_; }
+  const UserCommands* users() const { return &users_; }
   QueueKeys* queue_keys() { return &queue_keys_; }
 
  private:
   UserCommands users_;
   ValueCommands values_;
+  SharingCommands sharing_;
+  UndeleteCommands undelete_;
   MailboxCommands mailboxes_;
   QueueCommands queue_;
   QueueChanges queue_changes_;

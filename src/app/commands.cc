@@ -15,11 +15,15 @@
 #include "app/cli/filter/senders.h"
 #include "app/cli/hint.h"
 #include "app/cli/invocation.h"
+#include "app/cli/mail/sharing.h"
+#include "app/cli/mail/undelete.h"
 #include "app/cli/man_pages.h"
 #include "app/cli/node/acme.h"
 #include "app/cli/node/cluster.h"
 #include "app/cli/node/config.h"
 #include "app/cli/node/reload.h"
+#include "app/cli/node/search.h"
+#include "app/cli/node/sieve.h"
 #include "app/cli/node/status.h"
 #include "app/cli/node/user.h"
 #include "app/cli/queue/queue.h"
@@ -89,6 +93,9 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   AcmeSubcommands acme(&root, &invocation);
   TlsReportsSubcommand tls_reports(&root, &invocation);
   UserSubcommands users(&root, &invocation);
+  SharingSubcommands sharing(&root, &invocation);
+  UndeleteSubcommands undelete(&root, &invocation);
+  SieveSubcommands sieve(&root, &invocation);
   QueueSubcommands queue(&root, &invocation);
   TraceSubcommand trace(&root, &invocation);
   FilterSubcommands filter(&root, &invocation);
@@ -98,6 +105,7 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   AddSendmail(&root, &invocation);
   AddStatusSubcommand(&root, &invocation);
   AddReloadSubcommand(&root, &invocation);
+  AddSearchSubcommands(&root, &invocation);
   BackupSubcommands backups(&root, &invocation);
   TransferSubcommands transfers(&root, &invocation);
   MffsSubcommands mffs(&root, &invocation);

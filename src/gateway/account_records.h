@@ -27,12 +27,14 @@
 #include "base/record.h"
 #include "base/result.h"
 #include "gateway/client.h"
-#include "store/account_value.h"
+#include "store/account_record.h"
 
 namespace gateway {
 
-template <class T>
-concept AccountRecord = base::Record<T> && (!T::kName.empty());
+using store::AccountRecord;
+using store::DecodeValue;
+using store::EditValue;
+using store::RecordEdit;
 
 // Of the writers that compete for a record one succeeds in each round, so this many can change it at the same moment.
 inline constexpr int kRecordUpdateAttemptsMax = 16;
@@ -42,13 +44,6 @@ base::Result<std::string> NameOfRecord(std::string_view key) {
   const std::string name(T::kName);
   if (name.ends_with('/') != key.empty()) return name + std::string(key);
   return base::Error(base::Errc::kInvalid, "the record " + name + (key.empty() ? " needs a key" : " takes no key"));
-}
-
-template <AccountRecord T>
-base::Result<base::DecodedRecord<T>> DecodeValue(const store::AccountValue& value) {
-  auto decoded = base::DecodeRecord<T>(value.bytes);
-  if (!decoded) return std::move(decoded).error().In("read the account value " + value.name);
-  return decoded;
 }
 
 // Nothing: the account has no such record.
@@ -72,31 +67,6 @@ async::Task<base::Result<std::map<std::string, T>>> ListRecords(Client* client, 
     records.emplace(value.name.substr(T::kName.size()), std::move(decoded.record));
   }
   co_return records;
-}
-
-// Gets the record as it is stored, or nothing, and leaves what is to be stored; nothing removes it. It runs again after
-// each conflict, so it must have no other effect. Its error ends the update, and nothing is written.
-template <AccountRecord T>
-using RecordEdit = std::function<base::Result<>(std::optional<T>& record)>;
-
-// The change that `edit` makes of the stored value. Nothing: it leaves the value as it is.
-template <AccountRecord T>
-base::Result<std::optional<store::ValueChange>> EditValue(const std::string& name,
-                                                          const std::optional<store::AccountValue>& stored,
-                                                          const RecordEdit<T>& edit) {
-  std::optional<T> record;
-  std::string unknown_fields;
-  if (stored) {
-    ASSIGN_OR_RETURN(auto decoded, DecodeValue<T>(*stored));
-    record = std::move(decoded.record);
-    unknown_fields = std::move(decoded.unknown_fields);
-  }
-  RETURN_IF_ERROR(edit(record));
-  store::ValueChange change{.name = name, .expected_revision = stored ? stored->revision : store::kNoRevision};
-  if (record) change.bytes = base::EncodeRecord(*record, unknown_fields);
-  const bool is_unchanged = stored ? change.bytes == stored->bytes : !record;
-  if (is_unchanged) return std::nullopt;
-  return change;
 }
 
 // Read-modify-write: no change of another writer is lost. Errors: also kBusy (others keep changing the record).

@@ -12,7 +12,9 @@
 #include <utility>
 
 #include "gateway/host.h"
+#include "store/deleted/deleted_mail.h"
 #include "store/mail_store.h"
+#include "store/sharing/shared_mail.h"
 
 namespace gateway {
 
@@ -40,9 +42,9 @@ inline constexpr std::uint32_t kFirstRpcVersion = 2;
 // The answer of a call that the leader does not know, and that has no fallback.
 base::Error LeaderIsTooOld(std::uint32_t version_needed);
 
-// `method`: of the store, the Host or its QueueHost. Its first argument tells the partition. `version`: the first
-// cluster version in which every program knows the call. `repeat` is called in the place of `method` when an earlier
-// attempt may have taken effect.
+// `method`: of the store or one of its parts, of the Host or of its QueueHost. Its first argument tells the partition.
+// `version`: the first cluster version in which every program knows the call. `repeat` is called in the place of
+// `method` when an earlier attempt may have taken effect.
 template <auto method, Nature nature, CachePolicy cache, std::uint32_t version, auto repeat = method>
 struct Call;
 
@@ -76,7 +78,16 @@ struct Call<method, nature, cache, version, repeat> {
     } else if constexpr (std::is_same_v<Part, QueueHost>) {
       return MakeAt(host->queues(), arguments, is_repeat);
     } else {
-      return MakeAt(host->store(), arguments, is_repeat);
+      return MakeInStore(host->store(), arguments, is_repeat);
+    }
+  }
+  static async::Task<Answer> MakeInStore(store::MailStore* store, Arguments* arguments, bool is_repeat = false) {
+    if constexpr (std::is_same_v<Part, store::DeletedMail>) {
+      return MakeAt(store->deleted(), arguments, is_repeat);
+    } else if constexpr (std::is_same_v<Part, store::SharedMail>) {
+      return MakeAt(store->shared(), arguments, is_repeat);
+    } else {
+      return MakeAt(store, arguments, is_repeat);
     }
   }
   static async::Task<Answer> MakeAt(Part* part, Arguments* arguments, bool is_repeat = false) {
@@ -87,7 +98,9 @@ struct Call<method, nature, cache, version, repeat> {
 
 namespace call {
 
+using store::DeletedMail;
 using store::MailStore;
+using store::SharedMail;
 using enum Nature;
 using enum CachePolicy;
 template <class Key>
@@ -167,6 +180,44 @@ struct ImportFlags : Call<&MailStore::ImportFlags, kChanges, kInvalidates, 2> {}
 struct SetUids : Call<&MailStore::SetUids, kChangesAgain, kInvalidates, 2> {};
 struct FindOrigins : Call<&MailStore::FindOrigins, kReads, kKeeps, 2> {};
 
+struct File : Call<&MailStore::File, kChanges, kInvalidates, 4> {};
+struct FindCandidates : Call<&MailStore::FindCandidates, kReads, kKeeps, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+
+struct ListDeleted : Call<&DeletedMail::List, kReads, kKeeps, 4> {};
+struct ReadDeletedFields : Call<&DeletedMail::ReadListFields, kReads, kKeeps, 4> {};
+struct RestoreDeleted : Call<&DeletedMail::Restore, kChangesAgain, kInvalidates, 4> {};
+struct ForgetDeleted : Call<&DeletedMail::Forget, kChanges, kKeeps, 4> {};
+
+namespace shared {
+struct List : Call<&SharedMail::List, kReads, kKeeps, 4> {};
+struct Find : Call<&SharedMail::Find, kReads, kKeeps, 4> {};
+struct Create : Call<&SharedMail::Create, kChangesAgain, kInvalidates, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct Delete : Call<&SharedMail::Delete, kChangesAgain, kInvalidates, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct Rename : Call<&SharedMail::Rename, kChangesAgain, kInvalidates, 4> {};
+struct ListGrants : Call<&SharedMail::ListGrants, kReads, kKeeps, 4> {};
+struct ChangeRights : Call<&SharedMail::ChangeRights, kChanges, kInvalidates, 4> {};
+struct RightsOn : Call<&SharedMail::RightsOn, kReads, kKeeps, 4> {};
+struct ListStates : Call<&SharedMail::ListStates, kReads, kKeeps, 4> {};
+struct ListUids : Call<&SharedMail::ListUids, kReads, kKeeps, 4> {};
+struct DeletedUsage : Call<&SharedMail::DeletedUsage, kReads, kKeeps, 4> {};
+struct ChangesSince : Call<&SharedMail::ChangesSince, kReads, kKeeps, 4> {};
+// These two do not read from any replica: only the leader knows the rights for certain.
+struct ReadMessage : Call<&SharedMail::ReadMessage, kReads, kKeeps, 4> {};
+struct ReadMany : Call<&SharedMail::ReadMany, kReads, kKeeps, 4> {};
+struct StoreFlags : Call<&SharedMail::StoreFlags, kChangesAgain, kKeeps, 4> {};
+struct Expunge : Call<&SharedMail::Expunge, kChangesAgain, kInvalidates, 4> {};
+struct Copy : Call<&SharedMail::Copy, kChangesAgain, kInvalidates, 4> {};
+// A message that is staged twice is committed once.
+struct Stage : Call<&SharedMail::Stage, kChanges, kKeeps, 4> {};
+struct Commit : Call<&SharedMail::Commit, kChangesAgain, kInvalidates, 4> {};
+}  // namespace shared
+
 struct Enqueue : Call<&QueueHost::Enqueue, kChangesAgain, kKeeps, 3> {
   static constexpr bool kHasMailOfClient = true;
 };
@@ -192,7 +243,11 @@ using All =
                Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
                ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
                ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
-               ListValues, ChangeValues, CreateSpecialMailbox>;
+               ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates, ListDeleted, ReadDeletedFields,
+               RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
+               shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
+               shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
+               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
@@ -249,6 +304,9 @@ inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const Host::P
 inline replog::PartitionId PartitionIn(const MailStore& store, const store::Delivery& delivery) {
   return delivery.targets.empty() ? kNoPartition : store.PartitionOf(delivery.targets.front().address);
 }
+inline replog::PartitionId PartitionIn(const MailStore& store, const store::Filing& filing) {
+  return PartitionIn(store, filing.delivery);
+}
 inline replog::PartitionId PartitionIn(const MailStore& /*store*/, const mail::Envelope& /*envelope*/) {
   return kPartitionWithQueue;
 }
@@ -263,6 +321,9 @@ template <class... Params>
 Mail MailIn(std::tuple<Params...>* arguments) {
   if constexpr ((std::is_same_v<Params, store::Delivery> || ...)) {
     auto& delivery = std::get<store::Delivery>(*arguments);
+    return {.body = &delivery.body, .need = delivery.need};
+  } else if constexpr ((std::is_same_v<Params, store::Filing> || ...)) {
+    auto& delivery = std::get<store::Filing>(*arguments).delivery;
     return {.body = &delivery.body, .need = delivery.need};
   } else if constexpr ((std::is_same_v<Params, replog::Body> || ...)) {
     return {.body = &std::get<replog::Body>(*arguments)};

@@ -7,11 +7,11 @@
 #include "async/deadline.h"
 #include "async/given.h"
 #include "async/side_by_side.h"
-#include "gateway/calls.h"
+#include "gateway/client_ask.h"
 #include "gateway/mail_parts.h"
 #include "gateway/router.h"
 #include "gateway/sifting.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 #include "store/cache/known_mailboxes.h"
 
 namespace gateway {
@@ -46,14 +46,6 @@ Task<T> Client::AskPart(Part* part, Task<T> (Part::*method)(Params...), Args... 
   if (!async::IsElsewhere(engine_.executor)) return (part->*method)(std::move(args)...);
   return async::RunOn(engine_.executor, [part, method, values = std::tuple<Args...>(std::move(args)...)]() mutable {
     return std::apply([part, method](auto&... value) { return (part->*method)(std::move(value)...); }, values);
-  });
-}
-
-template <class Call, class... Args>
-Task<typename Call::Answer> Client::Ask(Args... args) {
-  return async::RunOn(engine_.executor, [this, arguments = typename Call::Arguments(std::move(args)...)]() mutable {
-    return engine_.router != nullptr ? engine_.router->Ask<Call>(std::move(arguments))
-                                     : Call::MakeAt(engine_.store, &arguments);
   });
 }
 
@@ -140,6 +132,11 @@ std::optional<AccountId> Client::FindKnownAccount(std::string_view address) cons
   return known ? std::optional(known->id) : std::nullopt;
 }
 
+std::optional<store::Recipient> Client::FindKnownRecipient(std::string_view address) const {
+  if (IsHere(address)) return engine_.store->FindCachedRecipient(address);
+  return engine_.router->far_accounts().Find(address);
+}
+
 // Old news is good for a yes only: whether a mailbox is still full its leader has to say.
 bool Client::IsKnownRecipient(std::string_view address) const {
   if (FindKnownAccount(address)) return true;
@@ -169,10 +166,10 @@ bool Client::IsTooLarge(std::string_view address, std::uint64_t bytes) const {
   return known && !FitsInto(*known, {}, bytes, quota_rule());
 }
 
-bool Client::SurelyHasRoom(std::string_view address, std::uint64_t bytes) const {
-  if (IsHere(address)) return engine_.store->SurelyHasRoom(address, bytes);
+bool Client::TakesDirectly(std::string_view address, std::uint64_t bytes) const {
+  if (IsHere(address)) return engine_.store->TakesDirectly(address, bytes);
   const auto known = engine_.router->far_accounts().FindOlder(address);
-  return known && FitsInto(*known, known->usage, bytes, quota_rule());
+  return known && known->script_revision == 0 && FitsInto(*known, known->usage, bytes, quota_rule());
 }
 
 bool Client::AllHaveScramKeys() const {
@@ -236,6 +233,11 @@ Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Bo
 Task<Result<std::vector<std::size_t>>> Client::Deliver(store::Delivery delivery) {
   if (engine_.router == nullptr) return Ask<call::Deliver>(std::move(delivery));
   return AskPart(engine_.router, &Router::Bring<call::Deliver>, std::tuple(std::move(delivery)));
+}
+
+Task<Result<>> Client::File(store::Filing filing) {
+  if (engine_.router == nullptr) return Ask<call::File>(std::move(filing));
+  return AskPart(engine_.router, &Router::Bring<call::File>, std::tuple(std::move(filing)));
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::OpenAnswers() {
@@ -425,17 +427,21 @@ Task<Result<std::vector<std::optional<std::string>>>> Client::ReadMany(MailboxId
 }
 
 Task<Result<std::vector<store::SiftedMail>>> Client::Sift(MailboxId mailbox, Uids uids,
-                                                          std::shared_ptr<const mail::TextSieve> sieve) {
+                                                          std::shared_ptr<const mail::TextFilter> text_filter) {
   // A few are often in memory, where they are read without a hop.
   if (uids.size() >= kSiftedByStoreMin && MayRead(store::PartitionOf(mailbox))) {
-    co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(sieve));
+    co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(text_filter));
   }
   if (uids.size() >= kSiftedByStoreMin) {
     co_return co_await AskPart(engine_.router, &Router::Ask<call::Sift>,
-                               std::tuple(mailbox, std::move(uids), sieve->texts()));
+                               std::tuple(mailbox, std::move(uids), text_filter->texts()));
   }
   ASSIGN_OR_CO_RETURN(auto texts, co_await ReadMany(mailbox, std::move(uids), store::MailPart::kWhole));
-  co_return co_await SiftTexts(std::move(texts), std::move(sieve));
+  co_return co_await SiftTexts(std::move(texts), std::move(text_filter));
+}
+
+Task<Result<store::Candidates>> Client::FindCandidates(MailboxId mailbox, std::vector<mail::TextFilter::Text> texts) {
+  return Ask<call::FindCandidates>(mailbox, std::move(texts));
 }
 
 Task<Result<std::string>> Client::ReadMessage(MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,
@@ -468,6 +474,25 @@ Task<Result<store::Copied>> Client::Move(MailboxId from, Uids uids, MailboxId to
 
 Task<Result<Uids>> Client::Expunge(MailboxId mailbox, Uids uids, bool only_deleted) {
   return Ask<call::Expunge>(mailbox, std::move(uids), only_deleted);
+}
+
+// ---- Deleted mail ----
+
+Task<Result<store::DeletedPage>> Client::ListDeleted(AccountId account, store::DeletedQuery query) {
+  return Ask<call::ListDeleted>(account, std::move(query));
+}
+
+Task<Result<std::vector<std::string>>> Client::ReadDeletedFields(AccountId account, Uids numbers) {
+  return Ask<call::ReadDeletedFields>(account, std::move(numbers));
+}
+
+Task<Result<store::Copied>> Client::RestoreDeleted(MailboxId mailbox, Uids numbers) {
+  return Ask<call::RestoreDeleted>(mailbox, std::move(numbers));
+}
+
+Task<Result<store::Usage>> Client::ForgetDeleted(replog::PartitionId partition, base::WallTime before,
+                                                 std::uint64_t bytes_max) {
+  return Ask<call::ForgetDeleted>(partition, before, bytes_max);
 }
 
 // ---- Import ----

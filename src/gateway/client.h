@@ -24,6 +24,7 @@
 #include "queue/mail_queue.h"
 #include "replog/body.h"
 #include "replog/log.h"
+#include "store/deleted/deleted_item.h"
 #include "store/mail_store.h"
 
 namespace gateway {
@@ -82,11 +83,12 @@ class Client {
   // Nobody leads it, or mail for it waits far longer than for the queue. Never on a node that leads all.
   bool IsHeldUp(replog::PartitionId partition) const;
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
+  std::optional<store::Recipient> FindKnownRecipient(std::string_view address) const;
   // While any mail of this node is late, older news will do (docs/design/cluster.md, "Stalled partitions").
   bool IsKnownRecipient(std::string_view address) const;
   bool HasRoom(std::string_view address, std::uint64_t bytes) const;
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;
-  bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const;
+  bool TakesDirectly(std::string_view address, std::uint64_t bytes) const;
   bool AllHaveScramKeys() const;
   // Which queue is to take a mail: a partition of a node's, or replog::kFirstQueuePartition for the site's.
   replog::PartitionId ChooseQueue(mail::Class cls, const replog::Body& body) const;
@@ -120,6 +122,7 @@ class Client {
   async::Task<base::Result<queue::QueueId>> Enqueue(mail::Envelope envelope, replog::Body body, std::string mark = {},
                                                     std::optional<base::WallTime> date = {});
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(store::Delivery delivery);
+  async::Task<base::Result<>> File(store::Filing filing);
   // Of mailboxes and of all queues. Without partitions that cannot tell: the service must begin for all others.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers();
   // The same, with those of all mails that were on their way into a partition when this was called. Errors: also that
@@ -174,7 +177,9 @@ class Client {
                                                                               store::MailPart part);
   async::Task<base::Result<std::vector<store::SiftedMail>>> Sift(store::MailboxId mailbox,
                                                                  std::vector<std::uint32_t> uids,
-                                                                 std::shared_ptr<const mail::TextSieve> sieve);
+                                                                 std::shared_ptr<const mail::TextFilter> text_filter);
+  async::Task<base::Result<store::Candidates>> FindCandidates(store::MailboxId mailbox,
+                                                              std::vector<mail::TextFilter::Text> texts);
   async::Task<base::Result<std::string>> ReadMessage(store::MailboxId mailbox, std::uint32_t uid, std::uint64_t offset,
                                                      std::uint64_t size);
   async::Task<base::Result<store::Appended>> Append(store::MailboxId mailbox, store::Flags flags,
@@ -191,6 +196,14 @@ class Client {
                                                 store::MailboxId to);
   async::Task<base::Result<std::vector<std::uint32_t>>> Expunge(store::MailboxId mailbox,
                                                                 std::vector<std::uint32_t> uids, bool only_deleted);
+
+  // ---- Deleted mail, as in store::DeletedMail ----
+  async::Task<base::Result<store::DeletedPage>> ListDeleted(store::AccountId account, store::DeletedQuery query);
+  async::Task<base::Result<std::vector<std::string>>> ReadDeletedFields(store::AccountId account,
+                                                                        std::vector<std::uint32_t> numbers);
+  async::Task<base::Result<store::Copied>> RestoreDeleted(store::MailboxId mailbox, std::vector<std::uint32_t> numbers);
+  async::Task<base::Result<store::Usage>> ForgetDeleted(replog::PartitionId partition, base::WallTime before,
+                                                        std::uint64_t bytes_max);
 
   // ---- Import ----
   async::Task<base::Result<store::Imported>> Import(store::MailboxId mailbox, store::ImportedMessage message,
@@ -214,6 +227,10 @@ class Client {
   async::Task<void> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::chrono::milliseconds timeout);
 
  private:
+  // These make the calls of store::SharedMail.
+  friend class AccountAccess;
+  friend class MailboxAccess;
+
   static constexpr std::chrono::milliseconds kToldEvery{100};
 
   // Whether this node's store speaks for the partition.

@@ -39,7 +39,7 @@ async::Task<Sift::Answer> Sift::Fallback(Router* router, Arguments arguments) {
   auto& [mailbox, uids, sought] = arguments;
   ReadMany::Arguments whole_mails(mailbox, std::move(uids), store::MailPart::kWhole);
   ASSIGN_OR_CO_RETURN(auto texts, co_await router->Ask<ReadMany>(std::move(whole_mails)));
-  co_return co_await SiftTexts(std::move(texts), SieveOf(sought));
+  co_return co_await SiftTexts(std::move(texts), FilterOf(sought));
 }
 
 async::Task<GetValue::Answer> GetValue::Fallback(Router* router, Arguments arguments) {
@@ -50,6 +50,23 @@ async::Task<GetValue::Answer> GetValue::Fallback(Router* router, Arguments argum
 async::Task<ListValues::Answer> ListValues::Fallback(Router* router, Arguments arguments) {
   CO_RETURN_IF_ERROR(co_await ConfirmNoValues(router, std::get<store::AccountId>(arguments)));
   co_return store::ValueListing();
+}
+
+async::Task<FindCandidates::Answer> FindCandidates::Fallback(Router* /*router*/, Arguments /*arguments*/) {
+  co_return store::Candidates();
+}
+
+// Nothing is shared while an older node is in the cluster, so only an owner has a right.
+async::Task<shared::Create::Answer> shared::Create::Fallback(Router* router, Arguments arguments) {
+  auto& [account, user, name] = arguments;
+  if (!user.empty()) co_return LeaderIsTooOld(kVersion);
+  co_return co_await router->Ask<CreateMailbox>({account, std::move(name)});
+}
+
+async::Task<shared::Delete::Answer> shared::Delete::Fallback(Router* router, Arguments arguments) {
+  auto& [account, user, name] = arguments;
+  if (!user.empty()) co_return LeaderIsTooOld(kVersion);
+  co_return co_await router->Ask<DeleteMailbox>({account, std::move(name)});
 }
 
 }  // namespace call

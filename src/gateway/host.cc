@@ -45,8 +45,8 @@ Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modse
 }
 
 Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox, std::vector<std::uint32_t> uids,
-                                                        std::vector<mail::TextSieve::Text> texts) {
-  return store_->Sift(mailbox, std::move(uids), SieveOf(texts));
+                                                        std::vector<mail::TextFilter::Text> texts) {
+  return store_->Sift(mailbox, std::move(uids), FilterOf(texts));
 }
 
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {

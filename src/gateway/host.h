@@ -37,7 +37,7 @@ class Host {
   async::Task<base::Result<>> WaitForChange(store::MailboxId mailbox, std::uint64_t modseq, std::uint32_t timeout_ms);
   async::Task<base::Result<std::vector<store::SiftedMail>>> Sift(store::MailboxId mailbox,
                                                                  std::vector<std::uint32_t> uids,
-                                                                 std::vector<mail::TextSieve::Text> texts);
+                                                                 std::vector<mail::TextFilter::Text> texts);
 
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,

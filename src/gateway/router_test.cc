@@ -154,7 +154,7 @@ TEST_F(RouterTest, ThatAnAccountExistsIsBelievedForSecondsAndThatItHasRoomAsFarA
   near_.Do(client_.FindAccount(kAnn));
   EXPECT_EQ(client_.FindKnownAccount(kAnn), account_);
   ASSERT_TRUE(DeliverText("7 bytes", 2).has_value());  // Under two names it gets one copy.
-  EXPECT_TRUE(client_.SurelyHasRoom(kAnn, 3));
+  EXPECT_TRUE(client_.TakesDirectly(kAnn, 3));
   EXPECT_FALSE(client_.HasRoom(kAnn, 4));
   EXPECT_FALSE(client_.IsTooLarge(kAnn, 10));
   EXPECT_TRUE(client_.IsTooLarge(kAnn, 11));
@@ -209,9 +209,10 @@ TEST_F(RouterTest, TheBytesOfACallAndOfItsAnswerStayAsTheyAre) {
 // A call that is added to a released version would be sent to leaders that are expected to know it, and do not.
 TEST(Calls, EachClusterVersionKeepsItsCalls) {
   const auto count_of = [](std::uint32_t version) { return std::ranges::count(call::kVersionsOfCalls, version); };
-  EXPECT_EQ(std::tuple(count_of(2), count_of(3), count_of(4)), std::tuple(42, 11, 5));
+  EXPECT_EQ(std::tuple(count_of(2), count_of(3), count_of(4)), std::tuple(42, 11, 30));
   EXPECT_EQ(call::NumberOf<call::ChangeValues>(), 57);
   EXPECT_EQ(call::NumberOf<call::CreateSpecialMailbox>(), 58);
+  EXPECT_EQ(call::NumberOf<call::shared::Commit>(), 83);
 }
 
 TEST(Calls, WhatVersion3SaysAndExpectsStaysAsItIs) {
@@ -308,15 +309,15 @@ TEST_F(RouterTest, ASearchSendsOnlyTheMailsThatMayMatch) {
         fmt::format("Subject: s\r\n\r\n{} {}\r\n", uids.size() == 9 ? "needle" : "hay", std::string(900, 'x'));
     uids.push_back(near_.Do(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).uid);
   }
-  const auto sieve = std::make_shared<mail::TextSieve>();
-  sieve->Add("needle", false);
-  const std::vector<store::SiftedMail> sifted = near_.Do(client_.Sift(inbox_, uids, sieve));
+  const auto text_filter = std::make_shared<mail::TextFilter>();
+  text_filter->Add("needle", false);
+  const std::vector<store::SiftedMail> sifted = near_.Do(client_.Sift(inbox_, uids, text_filter));
   EXPECT_EQ(std::ranges::count(sifted, true, &store::SiftedMail::is_ruled_out), 63);
   EXPECT_THAT(sifted.at(9).text.value(), testing::HasSubstr("needle"));
   EXPECT_LT(last_answer_.size(), 2000U);
 
   fates_ = {Fate::kNotKnown};
-  const std::vector<store::SiftedMail> of_older_leader = near_.Do(client_.Sift(inbox_, uids, sieve));
+  const std::vector<store::SiftedMail> of_older_leader = near_.Do(client_.Sift(inbox_, uids, text_filter));
   EXPECT_EQ(std::ranges::count(of_older_leader, true, &store::SiftedMail::is_ruled_out), 63);
   EXPECT_EQ(of_older_leader.at(9).text, sifted.at(9).text);
 }

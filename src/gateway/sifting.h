@@ -7,15 +7,15 @@
 #include <vector>
 
 #include "async/asio.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 #include "store/mail_store.h"
 
 namespace gateway {
 
-std::shared_ptr<const mail::TextSieve> SieveOf(const std::vector<mail::TextSieve::Text>& texts);
+std::shared_ptr<const mail::TextFilter> FilterOf(const std::vector<mail::TextFilter::Text>& texts);
 
 // What MailStore::Sift gives, made of the whole mails that MailStore::ReadMany gives. Other tasks run in between.
 async::Task<std::vector<store::SiftedMail>> SiftTexts(std::vector<std::optional<std::string>> texts,
-                                                      std::shared_ptr<const mail::TextSieve> sieve);
+                                                      std::shared_ptr<const mail::TextFilter> text_filter);
 
 }  // namespace gateway

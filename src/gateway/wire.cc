@@ -43,6 +43,7 @@ void GetField(base::FieldReader& in, UidList& uids) {
 void PutField(base::FieldWriter& out, const Account& account) {
   out.PutAll(std::tie(account.id, account.address, account.usage, account.own_quota, account.has_special_mailboxes));
   out.Put(2 * account.values_revision + (account.has_scram_keys ? 1 : 0));
+  if (account.values_revision != kNoRevision) out.Put(account.script_revision);
 }
 
 void GetField(base::FieldReader& in, Account& account) {
@@ -50,16 +51,19 @@ void GetField(base::FieldReader& in, Account& account) {
   const std::uint64_t number = in.UpTo(UINT64_MAX);
   account.values_revision = number / 2;
   account.has_scram_keys = number % 2 == 1;
+  account.script_revision = account.values_revision == kNoRevision ? 0 : in.UpTo(UINT64_MAX);
 }
 
 void PutField(base::FieldWriter& out, const Recipient& recipient) {
   out.PutAll(std::tie(recipient.id, recipient.usage, recipient.own_quota));
-  if (recipient.values_revision != kNoRevision) out.Put(recipient.values_revision);
+  if (recipient.values_revision != kNoRevision)
+    out.PutAll(std::tie(recipient.values_revision, recipient.script_revision));
 }
 
 void GetField(base::FieldReader& in, Recipient& recipient) {
   in.GetAll(std::tie(recipient.id, recipient.usage, recipient.own_quota));
   recipient.values_revision = in.remaining() > 0 ? in.UpTo(UINT64_MAX) : kNoRevision;
+  recipient.script_revision = recipient.values_revision == kNoRevision ? 0 : in.UpTo(UINT64_MAX);
 }
 
 }  // namespace store

@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "gateway/queue_host.h"
 #include "mail/envelope.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 #include "queue/mail_queue.h"
 #include "store/mail_store.h"
 
@@ -24,7 +24,7 @@ constexpr auto LastOf(Need /*any*/) {
 
 namespace mail {
 
-auto Fields(base::Of<TextSieve::Text> auto& v) {
+auto Fields(base::Of<TextFilter::Text> auto& v) {
   return std::tie(v.text, v.in_header);
 }
 auto Fields(base::Of<DeliveryId> auto& v) {
@@ -92,9 +92,6 @@ auto Fields(base::Of<OwnQuota> auto& v) {
 auto Fields(base::Of<Credentials> auto& v) {
   return std::tie(v.password_hash, v.scram_keys);
 }
-auto Fields(base::Of<Flags> auto& v) {
-  return std::tie(v.system, v.keywords);
-}
 auto Fields(base::Of<Mailbox> auto& v) {
   return std::tie(v.id, v.name, v.subscribed, v.exists, v.use, v.uid_validity, v.uid_next, v.highest_modseq, v.messages,
                   v.unseen, v.bytes, v.keywords);
@@ -133,6 +130,12 @@ auto Fields(base::Of<Settled> auto& v) {
 }
 auto Fields(base::Of<Delivery> auto& v) {
   return std::tie(v.cls, v.internal_date, v.targets, v.need, v.settled);
+}
+auto Fields(base::Of<Filing::Copy> auto& v) {
+  return std::tie(v.mailbox, v.flags);
+}
+auto Fields(base::Of<Filing> auto& v) {
+  return std::tie(v.delivery, v.copies, v.script_revision);
 }
 auto Fields(base::Of<DeliveryOrigin> auto& v) {
   return std::tie(v.mail_id, v.client_ip, v.helo, v.auth_account, v.protocol, v.aliases, v.mark);

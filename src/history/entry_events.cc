@@ -98,6 +98,7 @@ std::optional<Event> EventOfQueueEntry(const replog::EntryView& entry) {
   switch (static_cast<queue::EntryType>(entry.type)) {
     case queue::EntryType::kEnqueue:
     case queue::EntryType::kDigest:
+    case queue::EntryType::kFollowUp:
       return ArrivalOfQueueEntry(entry);
     case queue::EntryType::kOutcome: {
       auto outcome = queue::OutcomeEntry::Decode(entry.meta);
@@ -127,7 +128,7 @@ std::optional<Event> EventOfQueueEntry(const replog::EntryView& entry) {
 
 std::optional<Event> ArrivalOfQueueEntry(const replog::EntryView& entry) {
   const auto type = static_cast<queue::EntryType>(entry.type);
-  if (type == queue::EntryType::kEnqueue || type == queue::EntryType::kDigest) {
+  if (queue::BringsMail(entry.type) && type != queue::EntryType::kOutcomeWithNotice) {
     auto enqueue = queue::DecodeNewMail(entry.type, entry.meta);
     if (!enqueue.has_value()) return std::nullopt;
     return ArrivalAt(entry, *std::move(enqueue), {});

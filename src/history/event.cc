@@ -21,6 +21,7 @@ enum class EventKind : std::uint8_t {
   kJudgement = 7,  // As 4, with the verdict.
   kMove = 8,
   kHeadline = 9,
+  kRemoval = 10,  // As 5, with the reason in place of the verdict.
 };
 
 constexpr std::uint8_t kTold = 0x80;        // As in docs/format/queue.md.
@@ -53,7 +54,8 @@ void Encode(const Arrival& arrival, base::Encoder& out) {
   }
   if (!arrival.aliases.empty()) out.Varint(arrival.aliases.size());
   for (const std::string& alias : arrival.aliases) out.Text(alias);
-  if (!arrival.verdict.empty()) out.Text(arrival.verdict);
+  if (const std::string& last = arrival.removal.empty() ? arrival.verdict : arrival.removal; !last.empty())
+    out.Text(last);
 }
 
 bool Read(base::Decoder& in, Arrival* arrival, bool is_judged) {
@@ -170,6 +172,7 @@ Headline ReadHeadline(std::string_view in, const Event& event) {
 EventKind KindOf(const Event& event) {
   if (std::holds_alternative<Move>(event.what)) return EventKind::kMove;
   if (const Arrival* const arrival = event.arrival(); arrival != nullptr) {
+    if (!arrival->removal.empty()) return EventKind::kRemoval;
     if (!arrival->verdict.empty()) return arrival->queued ? EventKind::kJudgedQueued : EventKind::kJudgedDelivered;
     return arrival->queued ? EventKind::kQueued : EventKind::kDelivered;
   }
@@ -213,6 +216,12 @@ base::Result<Event> Event::Decode(std::string_view in) {
       auto& arrival = event.what.emplace<Arrival>();
       arrival.queued = known == EventKind::kQueued || known == EventKind::kJudgedQueued;
       is_good = Read(d, &arrival, known == EventKind::kJudgedDelivered || known == EventKind::kJudgedQueued);
+      break;
+    }
+    case EventKind::kRemoval: {
+      auto& removed = event.what.emplace<Arrival>();
+      is_good = Read(d, &removed, true);
+      removed.removal.swap(removed.verdict);
       break;
     }
     case EventKind::kOutcome:

@@ -39,6 +39,9 @@ struct Arrival {
   std::vector<std::string> aliases{};  // See mail::Envelope::aliases.
   std::string verdict{};               // As mail::ReadVerdict() takes it; empty: nobody judged the mail.
   Headline headline{};                 // Stored as an event of its own, which older programs skip.
+  // Not empty: this is no arrival. A retention rule has removed the mail from the mailbox of its one recipient, for
+  // this reason. The event says all that an arrival does, because the mail is mostly older than the history.
+  std::string removal{};
   friend bool operator==(const Arrival&, const Arrival&) = default;
 };
 
@@ -77,7 +80,7 @@ struct Move {
   friend bool operator==(const Move&, const Move&) = default;
 };
 
-// A value. `partition` and `index` are those of the log's entry that it was made of; 0 for a move.
+// A value. `partition` and `index` are those of the log's entry that it was made of; 0 for a move or a removal.
 struct Event {
   replog::PartitionId partition;
   replog::Index index;

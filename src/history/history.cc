@@ -36,6 +36,11 @@ void History::AddMove(Move move) {
   if (is_on()) Add({.partition = {}, .index = {}, .time = clock_->WallNow(), .what = std::move(move)}, Entry::kGoesOn);
 }
 
+void History::AddRemoval(Arrival removed) {
+  if (is_on())
+    Add({.partition = {}, .index = {}, .time = clock_->WallNow(), .what = std::move(removed)}, Entry::kGoesOn);
+}
+
 HistoryStatus History::Status() const {
   HistoryStatus status;
   status.bytes = directory_.bytes();

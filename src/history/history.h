@@ -49,8 +49,9 @@ class History final : public replog::Guest {
   // Whether the event of this entry is not kept yet. (A replay brings what is kept already.)
   bool Wants(replog::PartitionId partition, replog::Index index) const;
   void Add(const Event& event, Entry entry = Entry::kEnds);
-  // No entry of a log can make this event again: a crash loses it if it came in the last minute.
+  // No entry of a log can make these events again: a crash loses those that came in the last minute.
   void AddMove(Move move);
+  void AddRemoval(Arrival removed);
   // At start: the log of the partition has no entry behind `last`; the indexes of any that rot took are given again.
   void LogEndsAt(replog::PartitionId partition, replog::Index last) { keeper_.CutMark(partition, last); }
   async::Task<void> AwaitWritten(replog::PartitionId partition) { return keeper_.AwaitWritten(partition); }

@@ -11,7 +11,7 @@
 #include "mail/mime_check.h"
 #include "mail/section.h"
 #include "mail/text.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 
 namespace {
 
@@ -22,9 +22,9 @@ using mail::SectionKind;
 void CheckThatItIsNotRuledOut(std::string_view message, std::string_view text) {
   const std::string_view needle = text.substr(text.size() / 2, 6);
   if (needle.empty() || !mail::IsValidUtf8(needle)) return;
-  mail::TextSieve sieve;
-  sieve.Add(needle, false);
-  CHECK(!sieve.RulesOut(message));
+  mail::TextFilter text_filter;
+  text_filter.Add(needle, false);
+  CHECK(!text_filter.RulesOut(message));
 }
 
 void CheckText(std::string_view message, const MimePart& part) {

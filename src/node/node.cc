@@ -29,10 +29,12 @@
 #include "node/sessions/lmtp_service.h"
 #include "node/sessions/services.h"
 #include "node/storage/kept_state.h"
+#include "node/storage/retention.h"
 #include "node/tls/acme_service.h"
 #include "node/tls/certificate_files.h"
 #include "replog/stopwatch.h"
 #include "salvage/record_meaning.h"
+#include "search/indexer.h"
 
 namespace node {
 namespace {
@@ -90,6 +92,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await LogStartWarnings(parts.get());
   co_await parts->cluster->Start();
   StartServices(parts.get());
+  parts->retention->Start();
   parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
@@ -243,6 +246,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   store_options.index_folder = config.IndexFolder();
   store_options.index_memory_bytes = config.memory_index;
   store_options.mailbox_memory_bytes = config.memory_mailboxes;
+  store_options.keeps_deleted = config.undelete_keep_days > 0;
   store_options.quota = QuotaRuleOf(config);
   ASSIGN_OR_CO_RETURN(parts->store, store::MailStore::Open(parts->executor(), parts->log.get(), parts->world.clock,
                                                            std::move(store_options)));
@@ -274,6 +278,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
                                                                           .router = parts->router.get()});
   parts->open_answers = std::make_unique<smtp::OpenAnswers>(parts->mail.get(), parts->world.clock);
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
+  parts->retention = std::make_unique<Retention>(parts);
   MakeJoinGate(parts);
   parts->directory = std::make_unique<StoreDirectory>(parts->mail.get(), parts->join_gate.get());
   auth::AuthenticatorOptions auth_options;
@@ -315,6 +320,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   parts->is_stopping = true;
   if (parts->queue_runner) co_await parts->queue_runner->Stop();
   if (parts->log_runs) parts->store->BeginStop();
+  if (parts->retention) co_await parts->retention->Stop();
   if (parts->listeners) co_await parts->listeners->Stop();
   if (parts->front) co_await parts->front->Stop();
   if (parts->home) co_await parts->home->Stop();
@@ -340,6 +346,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->late_judge) co_await parts->late_judge->Stop();
   if (!parts->judges.empty()) co_await parts->judges.front()->Stop();
   if (parts->world.judge) co_await parts->world.judge->Stop();
+  if (parts->search_index) co_await parts->search_index->Stop();
   if (parts->log_runs) co_await parts->store->Stop();
   // What was written above, the other nodes had to get. One of them serves from here on.
   if (parts->cluster) co_await parts->cluster->Stop();

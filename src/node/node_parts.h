@@ -11,6 +11,7 @@
 #include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
 #include "admin/commands/sender_commands.h"
+#include "admin/commands/sieve_commands.h"
 #include "admin/control/control_server.h"
 #include "admin/pages/cluster_pages.h"
 #include "admin/pages/queue_pages.h"
@@ -60,6 +61,7 @@
 #include "replog/local_coordinator.h"
 #include "replog/log.h"
 #include "routing/problem.h"
+#include "sieve/account/runner.h"
 #include "store/mail_store.h"
 
 namespace filter::dnsbl {
@@ -72,12 +74,16 @@ class Home;
 namespace gateway {
 class Router;
 }
+namespace search {
+class Indexer;
+}
 
 namespace node {
 
 class AcmeService;
 class Campaigns;
 class QueueRunner;
+class Retention;
 
 // How far Start() got, so that Stop() takes back just that.
 struct Node::Parts : SessionWorld {
@@ -111,6 +117,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<gateway::Router> router;  // Null: the node cannot come into a cluster.
   std::unique_ptr<gateway::Client> mail;
   std::unique_ptr<smtp::OpenAnswers> open_answers;
+  std::unique_ptr<Retention> retention;
   std::unique_ptr<JoinGate> join_gate;
   std::unique_ptr<StoreDirectory> directory;
   std::unique_ptr<auth::Authenticator> authenticator;
@@ -123,6 +130,8 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<deliver::Forwarding> forwarding;
   std::unique_ptr<deliver::MailSigner> mail_signer;
   std::unique_ptr<deliver::Bounces> notices;
+  std::unique_ptr<sieve::Runner> sieve_runner;
+  std::unique_ptr<deliver::ScriptDelivery> script_delivery;
   std::unique_ptr<deliver::LocalCourier> courier;
   std::unique_ptr<Quarantine> held_mail;
   std::unique_ptr<deliver::LateJudge> late_judge;
@@ -152,6 +161,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<LoadWatch> load_watch;
   pop3::MaildropLocks maildrop_locks;
   imap::RecentTracker recent;
+  std::unique_ptr<search::Indexer> search_index;
   imap::KeyCache sort_keys;
   async::WorkerPool sort_workers{
       {.name = "imap-sort", .threads = std::max(std::thread::hardware_concurrency() / 2, 2u)}};
@@ -166,6 +176,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
   std::unique_ptr<admin::SenderCommands> sender_commands;  // Null as `known_senders`.
+  std::unique_ptr<admin::SieveCommands> sieve_commands;
   std::unique_ptr<admin::ControlServer> control;
   std::unique_ptr<admin::QueueControls> queue_controls;
   std::unique_ptr<admin::QueuePages> queue_pages;

@@ -20,7 +20,8 @@ Decision Decide(const RecipientOutcome& outcome, const Trial& trial, base::Rando
                     .answer = Tidy(outcome.answer),
                     .relay = Tidy(outcome.relay),
                     .cipher = Tidy(outcome.cipher)};
-  if (outcome.outcome == Outcome::kRejected) decision.state = RecipientState::kHeld;
+  if (outcome.outcome == Outcome::kRejected || outcome.outcome == Outcome::kQuarantined)
+    decision.state = RecipientState::kHeld;
   if (outcome.outcome != Outcome::kRetryLater) return decision;
   const auto next = NextAttempt(trial.schedule, trial.attempts, trial.queued_at, trial.now, random);
   decision.state = next.has_value() ? RecipientState::kWaiting : RecipientState::kHeld;

@@ -19,6 +19,8 @@ std::string_view StatusOf(Outcome outcome) {
       return "delivered";
     case Outcome::kRetryLater:
       return "deferred";
+    case Outcome::kQuarantined:
+      return "quarantined";
     case Outcome::kRejected:
       break;
   }

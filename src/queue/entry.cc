@@ -1,5 +1,6 @@
 #include "queue/entry.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "base/bytes.h"
@@ -22,9 +23,12 @@ constexpr std::uint8_t kVersionWithRelay = 3;
 constexpr std::uint8_t kVersionWithReleases = 3;
 // Of snapshot pieces with open answers, and nothing else.
 constexpr std::uint8_t kVersionOfAnswers = 4;
+// Of snapshot pieces that may say that a recipient has follow-ups.
+constexpr std::uint8_t kVersionWithFollowUps = 5;
 // Beside a recipient's state.
 constexpr std::uint8_t kTold = 0x80;
 constexpr std::uint8_t kReleased = 0x40;
+constexpr std::uint8_t kHasFollowUps = 0x20;  // Their byte comes next.
 
 base::Error Damaged(std::string_view what) {
   return base::Error(base::Errc::kCorrupt, "stored queue " + std::string(what) + " cannot be read");
@@ -70,6 +74,9 @@ bool ReadRecipient(base::Decoder& in, std::uint8_t version, SavedMail::Recipient
   std::uint8_t byte = in.U8();
   recipient->was_released = version >= kVersionWithReleases && (byte & kReleased) != 0;
   if (recipient->was_released) byte -= kReleased;
+  const bool has_follow_ups = version >= kVersionWithFollowUps && (byte & kHasFollowUps) != 0;
+  if (has_follow_ups) byte -= kHasFollowUps;
+  recipient->follow_ups = has_follow_ups ? in.U8() : 0;
   const std::optional<StoredState> stored = DecodeState(byte, version);
   if (!stored.has_value()) return false;
   recipient->state = stored->state;
@@ -197,10 +204,34 @@ base::Result<DigestEntry> DigestEntry::Decode(std::string_view in) {
   return entry;
 }
 
+std::string FollowUpEntry::Encode() const {
+  std::string out;
+  base::Encoder e(out);
+  e.U8(kVersion);
+  e.Varint(cause.value());
+  e.Varint(recipient);
+  e.U8(slot);
+  out += mail.Encode();
+  return out;
+}
+
+base::Result<FollowUpEntry> FollowUpEntry::Decode(std::string_view in) {
+  base::Decoder d(in);
+  RETURN_IF_ERROR(ReadVersion(d, "follow-up"));
+  FollowUpEntry entry;
+  entry.cause = replog::Index(d.Varint());
+  entry.recipient = static_cast<std::uint32_t>(d.Varint());
+  entry.slot = d.U8();
+  if (!d.ok() || entry.slot >= MailQueue::kFollowUpSlots) return Damaged("follow-up");
+  ASSIGN_OR_RETURN(entry.mail, EnqueueEntry::Decode(d.Rest()));
+  return entry;
+}
+
 bool BringsMail(std::uint8_t type) {
   return type == static_cast<std::uint8_t>(EntryType::kEnqueue) ||
          type == static_cast<std::uint8_t>(EntryType::kOutcomeWithNotice) ||
-         type == static_cast<std::uint8_t>(EntryType::kDigest);
+         type == static_cast<std::uint8_t>(EntryType::kDigest) ||
+         type == static_cast<std::uint8_t>(EntryType::kFollowUp);
 }
 
 base::Result<EnqueueEntry> DecodeNewMail(std::uint8_t type, std::string_view meta) {
@@ -209,6 +240,10 @@ base::Result<EnqueueEntry> DecodeNewMail(std::uint8_t type, std::string_view met
   if (type == static_cast<std::uint8_t>(EntryType::kDigest)) {
     ASSIGN_OR_RETURN(DigestEntry entry, DigestEntry::Decode(meta));
     return std::move(entry.digest);
+  }
+  if (type == static_cast<std::uint8_t>(EntryType::kFollowUp)) {
+    ASSIGN_OR_RETURN(FollowUpEntry entry, FollowUpEntry::Decode(meta));
+    return std::move(entry.mail);
   }
   ASSIGN_OR_RETURN(OutcomeWithNoticeEntry both, OutcomeWithNoticeEntry::Decode(meta));
   return std::move(both.notice);
@@ -283,7 +318,13 @@ void SavedMail::EncodeTo(std::string& out) const {
   e.Varint(recipients.size());
   for (const Recipient& recipient : recipients) {
     const unsigned state = queue::Encode({recipient.state, recipient.told_of_delay});
-    e.U8(static_cast<std::uint8_t>(state | (recipient.was_released ? kReleased : 0U)));
+    const bool has_follow_ups = recipient.follow_ups != 0;
+    e.U8(static_cast<std::uint8_t>(state | (recipient.was_released ? kReleased : 0U) |
+                                   (has_follow_ups ? kHasFollowUps : 0U)));
+    if (has_follow_ups) {
+      e.U8(recipient.follow_ups);
+      out.front() = kVersionWithFollowUps;
+    }
     e.Varint(recipient.attempts);
     e.I64(base::MicrosOf(recipient.next_attempt));
     e.Text(recipient.answer);
@@ -292,6 +333,11 @@ void SavedMail::EncodeTo(std::string& out) const {
 
 std::string BeginPiece() {
   return std::string(1, static_cast<char>(kVersionWithReleases));
+}
+
+void AppendPiece(std::string_view more, std::string* piece) {
+  piece->front() = std::max(piece->front(), more.front());
+  piece->append(more.substr(1));
 }
 
 std::string BeginAnswersPiece() {
@@ -324,7 +370,7 @@ base::Result<std::vector<SavedMail>> DecodePiece(std::string_view in) {
 base::Result<const SavedMail*> PieceReader::Next() {
   if (is_of_answers_) return nullptr;
   if (version_ == 0) {
-    ASSIGN_OR_RETURN(version_, ReadVersion(in_, "snapshot", kVersionWithReleases));
+    ASSIGN_OR_RETURN(version_, ReadVersion(in_, "snapshot", kVersionWithFollowUps));
   }
   if (in_.remaining() == 0) return nullptr;
   RETURN_IF_ERROR(ReadMail());

@@ -25,6 +25,7 @@ enum class EntryType : std::uint8_t {
   kOutcomeWithNotice = 4,
   kCloseAnswers = 5,
   kDigest = 6,
+  kFollowUp = 7,
 };
 enum class Operation : std::uint8_t {
   kHold = 1,
@@ -76,7 +77,17 @@ struct DigestEntry {
   static base::Result<DigestEntry> Decode(std::string_view in);
 };
 
-// Entries that bring a mail: enqueue, the notice with an outcome, and a digest.
+// A mail that the delivery of another one causes (MailQueue::FollowUp). The entry's index names the new mail.
+struct FollowUpEntry {
+  replog::Index cause;
+  std::uint32_t recipient = 0;
+  std::uint8_t slot = 0;
+  EnqueueEntry mail;
+  std::string Encode() const;
+  static base::Result<FollowUpEntry> Decode(std::string_view in);
+};
+
+// Entries that bring a mail: enqueue, the notice with an outcome, a digest and a follow-up.
 bool BringsMail(std::uint8_t type);
 // The mail that such an entry brings. Errors: kCorrupt (of an entry of any other type too), kUnsupported.
 base::Result<EnqueueEntry> DecodeNewMail(std::uint8_t type, std::string_view meta);
@@ -109,8 +120,9 @@ struct SavedMail {
     std::uint32_t attempts = 0;
     base::WallTime next_attempt;
     std::string answer;
-    bool told_of_delay = false;  // The sender was.
-    bool was_released = false;   // By an operator.
+    bool told_of_delay = false;   // The sender was.
+    bool was_released = false;    // By an operator.
+    std::uint8_t follow_ups = 0;  // A bit for each slot that is used.
   };
   replog::Index index;
   base::WallTime queued_at;
@@ -118,9 +130,12 @@ struct SavedMail {
   replog::BodyRef body;
   mail::Envelope envelope;
   std::vector<Recipient> recipients;  // As many as the envelope's.
+  // Appends it to a piece, whose version it raises if it has to.
   void EncodeTo(std::string& out) const;
 };
 std::string BeginPiece();
+// Appends the mails of one piece to another.
+void AppendPiece(std::string_view more, std::string* piece);
 
 // A snapshot ends with pieces of another kind: the open answers, which are there longer than their mails. Here they
 // have no partition. Behind the piece's beginning: replog::Encode of each.

@@ -249,6 +249,23 @@ async::Task<base::Result<>> MailQueue::Write(const Claim* claim, const std::vect
   co_return base::Result<>();
 }
 
+async::Task<base::Result<>> MailQueue::FollowUp(QueueId id, std::uint32_t recipient, std::uint8_t slot, Notice mail) {
+  CHECK(slot < kFollowUpSlots);
+  const FollowUpEntry entry{.cause = id.index,
+                            .recipient = recipient,
+                            .slot = slot,
+                            .mail = {.queued_at = state_->clock->WallNow(), .envelope = std::move(mail.envelope)}};
+  if (!state_->Of(id.partition).state->TakesFollowUp(entry)) co_return base::Result<>();
+  CO_RETURN_IF_ERROR(
+      co_await state_->log->Propose(id.partition, {.type = static_cast<std::uint8_t>(EntryType::kFollowUp),
+                                                   .cls = entry.mail.envelope.cls,
+                                                   .stream = mffs::Stream::kTransit,
+                                                   .need = mffs::Need::kAccepted,
+                                                   .meta = entry.Encode(),
+                                                   .body = std::move(mail.body)}));
+  co_return base::Result<>();
+}
+
 void MailQueue::GiveBack(const Claim& claim) {
   EndClaim(claim);
 }

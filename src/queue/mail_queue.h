@@ -35,7 +35,12 @@ struct QueueId {
 };
 
 // What a courier says of one recipient.
-enum class Outcome : std::uint8_t { kDelivered = 1, kRetryLater = 2, kRejected = 3 };
+enum class Outcome : std::uint8_t {
+  kDelivered = 1,
+  kRetryLater = 2,
+  kRejected = 3,
+  kQuarantined = 4,  // The recipient is held until somebody releases it, and the sender is not told.
+};
 
 // Who answers for a recipient that was delivered (RFC 3461 §5.2).
 enum class Handover : std::uint8_t {
@@ -230,6 +235,12 @@ class MailQueue final : public replog::StateMachine {
   async::Task<base::Result<>> Record(Claim claim, std::vector<Decision> decisions, std::optional<Notice> notice);
   // The same without a notice: who fails is held.
   async::Task<base::Result<>> Record(Claim claim, std::vector<RecipientOutcome> outcomes);
+  // Queues a mail that the delivery to one of the claim's recipients causes, such as a redirect or a vacation reply.
+  // Each recipient has kFollowUpSlots slots, and each slot queues one mail at most: a call for a used slot does
+  // nothing, so a delivery that is repeated after a crash may repeat it. Call it before the outcome is recorded. The
+  // body comes from NewNoticeBody(). Errors: as Enqueue.
+  static constexpr std::uint8_t kFollowUpSlots = 8;
+  async::Task<base::Result<>> FollowUp(QueueId id, std::uint32_t recipient, std::uint8_t slot, Notice mail);
   // No claim comes and nothing can be recorded: until a restart, or since another node has the partition in its care.
   bool IsReadOnly(replog::PartitionId partition = replog::kFirstQueuePartition) const;
   replog::BodyWriter NewNoticeBody();

@@ -76,6 +76,16 @@ base::Result<> MailQueue::ApplyEntry(const replog::EntryView& entry, QueuePartit
       ApplyEnqueue(entry, partition, told.digest);
       return {};
     }
+    case EntryType::kFollowUp: {
+      ASSIGN_OR_RETURN(const FollowUpEntry follow_up, FollowUpEntry::Decode(entry.meta));
+      if (partition->TakesFollowUp(follow_up)) {
+        partition->UseSlot(follow_up);
+        ApplyEnqueue(entry, partition, follow_up.mail);
+      } else {
+        state_->log->ReleaseBody(entry.partition, entry.body);
+      }
+      return {};
+    }
     case EntryType::kControl:
       return ApplyControl(entry, partition);
     case EntryType::kCloseAnswers: {

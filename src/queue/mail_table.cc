@@ -69,7 +69,8 @@ MailState* MailTable::Add(const SavedMail& mail) {
     auto* const slot = new (at) RecipientSlot;
     slot->next_attempt = from.next_attempt;
     slot->answer = strings_->Add(from.answer);
-    slot->attempts = from.attempts & 0x07ffffff;
+    slot->attempts = from.attempts & 0x7ffff;
+    slot->follow_ups = from.follow_ups;
     slot->told_of_delay = from.told_of_delay;
     slot->was_released = from.was_released;
     slot->state = from.state;
@@ -256,7 +257,7 @@ SavedMail MailTable::Save(const MailState& mail) const {
                   .recipients = {}};
   for (const RecipientSlot& slot : mail.recipients()) {
     saved.recipients.push_back({slot.state, slot.attempts, slot.next_attempt, strings_->Text(slot.answer),
-                                slot.told_of_delay, slot.was_released});
+                                slot.told_of_delay, slot.was_released, static_cast<std::uint8_t>(slot.follow_ups)});
   }
   return saved;
 }

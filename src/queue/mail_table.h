@@ -21,8 +21,9 @@ struct RecipientSlot {
   base::WallTime next_attempt;
   StringId answer = 0;
   ItemId item = kNoItem;
-  std::uint32_t attempts : 27 = 0;  // Since it was queued or released.
-  bool told_of_delay : 1 = false;   // The sender was.
+  std::uint32_t attempts : 19 = 0;   // Since it was queued or released.
+  std::uint32_t follow_ups : 8 = 0;  // See SavedMail::Recipient.
+  bool told_of_delay : 1 = false;    // The sender was.
   bool was_released : 1 = false;
   RecipientState state : 3 = RecipientState::kWaiting;
 };

@@ -59,7 +59,7 @@ void TryPiece(std::string_view text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view text(reinterpret_cast<const char*>(data) + 1, size - 1);
-  switch (data[0] % 6) {
+  switch (data[0] % 7) {
     case 0:
       TryEntry<queue::EnqueueEntry>(text);
       break;
@@ -74,6 +74,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       break;
     case 5:
       TryEntry<queue::DigestEntry>(text);
+      break;
+    case 6:
+      TryEntry<queue::FollowUpEntry>(text);
       break;
     default:
       TryPiece(text);

@@ -134,6 +134,19 @@ bool QueuePartition::TakesNotice(const OutcomeEntry& entry) const {
   });
 }
 
+bool QueuePartition::TakesFollowUp(const FollowUpEntry& entry) const {
+  const MailState* const mail = mails_.Find(entry.cause);
+  if (mail == nullptr || entry.recipient >= mail->recipients().size()) return false;
+  const RecipientSlot& slot = mail->recipients()[entry.recipient];
+  return !IsOver(slot.state) && (slot.follow_ups & (1u << entry.slot)) == 0;
+}
+
+void QueuePartition::UseSlot(const FollowUpEntry& entry) {
+  MailState* const mail = mails_.Find(entry.cause);
+  BeforeChange(*mail);
+  mail->recipients()[entry.recipient].follow_ups |= 1u << entry.slot;
+}
+
 bool QueuePartition::IsDone(const MailState& mail) {
   return std::ranges::all_of(mail.recipients(), [](const RecipientSlot& slot) { return IsOver(slot.state); });
 }
@@ -142,7 +155,7 @@ void QueuePartition::BeforeChange(const MailState& mail) {
   Changed(mail.index());
   if (snapshot_ == nullptr || mail.index() > snapshot_->reached || mail.index() <= snapshot_->cursor) return;
   if (snapshot_->saved.contains(mail.index())) return;
-  mails_.Save(mail).EncodeTo(snapshot_->saved[mail.index()]);
+  mails_.Save(mail).EncodeTo(snapshot_->saved[mail.index()] = BeginPiece());
 }
 
 void QueuePartition::BeginSnapshot() {
@@ -223,7 +236,7 @@ std::string QueuePartition::NextPiece(std::size_t piece_bytes) {
     const bool has_saved = saved != snapshot.saved.end() && saved->first < end;
     if (has_saved && (mail == nullptr || saved->first <= mail->index())) {
       snapshot.cursor = saved->first;
-      piece += saved->second;
+      AppendPiece(saved->second, &piece);
       snapshot.saved.erase(saved);
       place.is_current = false;
     } else if (mail != nullptr) {

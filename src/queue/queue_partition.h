@@ -46,6 +46,9 @@ class QueuePartition {
   // Whether an outcome's notice is to be queued: a recipient that it speaks of is still here, and was not told of
   // before. Asked before the outcome is recorded.
   bool TakesNotice(const OutcomeEntry& entry) const;
+  // Whether a follow-up is to be queued: its recipient is still here, and its slot is free. If so, UseSlot() follows.
+  bool TakesFollowUp(const FollowUpEntry& entry) const;
+  void UseSlot(const FollowUpEntry& entry);
   // ---- Open answers ----
   void LeaveAnswerOpen(replog::Index index, const EnqueueEntry& entry);
   void CloseAnswers(const CloseAnswersEntry& entry);

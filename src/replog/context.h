@@ -101,6 +101,10 @@ struct Context {
     options.releasable_bytes_max = std::clamp(options.releasable_bytes_max, capacity / 64, capacity / 16);
     return options;
   }
+  void WantRoom() {
+    space_refused = true;
+    snapshot_wanted(nullptr);
+  }
   bool HasLongTails() const {
     return tails.entries > options.tail_entries_max || tails.releasable_bytes > options.releasable_bytes_max;
   }

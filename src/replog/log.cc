@@ -7,6 +7,7 @@
 #include "replog/recovery.h"
 #include "replog/slot_map.h"
 #include "replog/small_body_reader.h"
+#include "replog/spare_space.h"
 #include "replog/stopwatch.h"
 
 namespace replog {
@@ -109,6 +110,28 @@ bool Log::Leads(PartitionId partition) const {
   const Context* context = engine_->context();
   if (context->latched.has_value() || context->volume->Status().read_only) return false;
   return context->options.replicator == nullptr || context->options.replicator->Leads(partition);
+}
+
+bool Log::AllNodesKnow(PartitionId partition, std::uint8_t type) const {
+  const Replicator* const replicator = engine_->context()->options.replicator;
+  return replicator == nullptr || replicator->AllNodesKnow(partition, type);
+}
+
+std::uint64_t Log::BytesOverMargin(std::uint64_t percent) const {
+  constexpr std::uint64_t kFreePercentForParked = 12;
+  const Context* const context = engine_->context();
+  const mffs::SpaceStatus space = context->volume->Status().space;
+  const std::uint64_t margin = space.capacity_bytes / 100 * percent;
+  const auto lacking = [&](std::uint64_t available, std::uint64_t reserved) {
+    return reserved + margin - std::min(reserved + margin, available + context->tails.releasable_bytes);
+  };
+  // Parked mail is the first to be deferred, for either reason (docs/format/mffs.md, "Space").
+  return std::max(lacking(space.FreeBytes(), space.capacity_bytes / 100 * kFreePercentForParked),
+                  lacking(BytesInSpareSegments(space), 2 * space.capacity_bytes / space.segments));
+}
+
+void Log::WantRoom() {
+  engine_->context()->WantRoom();
 }
 
 std::uint64_t Log::MailboxBytes() const {

@@ -158,6 +158,14 @@ class Log final : private mffs::RecordOwner {
   // Whether what is to be done for the partition in the background is this node's to do, and can be written.
   bool Leads(PartitionId partition) const;
 
+  // False during a rolling upgrade, while a node cannot apply entries of this type. They are refused then.
+  bool AllNodesKnow(PartitionId partition, std::uint8_t type) const;
+
+  // How many bytes would have to go so that another `percent` of the volume can be filled before it defers any mail.
+  // What the next snapshots will release counts as gone.
+  std::uint64_t BytesOverMargin(std::uint64_t percent) const;
+  // Makes those snapshots due now.
+  void WantRoom();
   // Live bytes of the volume that are mail in mailboxes, and what cleaning has moved of other records.
   std::uint64_t MailboxBytes() const;
 

@@ -165,8 +165,7 @@ base::Result<> Proposals::AdmitToVolume(PartitionId partition, Draft* draft, std
   base::Result<> admitted = context_->volume->Admit(draft->stream, bytes, draft->need);
   if (!LacksRoom(admitted)) return admitted;
   // What the log itself could give up is given up soon.
-  context_->space_refused = true;
-  context_->snapshot_wanted(nullptr);
+  context_->WantRoom();
   if (draft->body.size_bytes() > 0) return admitted;
   // An entry without a mail is how mail leaves a full volume: it may use the room that is kept for the log's own
   // records.

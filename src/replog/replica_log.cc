@@ -8,23 +8,12 @@
 #include "replog/body_state.h"
 #include "replog/following_read.h"
 #include "replog/found_records.h"
+#include "replog/spare_space.h"
 
 namespace replog {
 namespace {
 
 constexpr std::uint32_t kAppendsPerFloor = 256;
-
-// Those that mail can take now, or when cleaning has packed all that is live (docs/format/mffs.md, "Space").
-std::uint64_t BytesInSpareSegments(const mffs::SpaceStatus& space) {
-  constexpr std::uint64_t kLeftAlone = 7;
-  constexpr std::uint64_t kOpen = mffs::kStreamCount;
-  const std::uint64_t segment_bytes = space.capacity_bytes / space.segments;
-  // Cleaning leaves a segment alone that is so full.
-  const std::uint64_t packed_bytes = segment_bytes * 95 / 100 - BodyWriter::kPartBytes;
-  const std::uint64_t taken = std::min(space.segments, space.live_bytes / packed_bytes + kOpen);
-  const std::uint64_t free = std::max(space.free_segments, space.segments - taken);
-  return (free - std::min(free, kLeftAlone)) * segment_bytes;
-}
 
 bool IsInRecord(const BodyRef& body) {
   return !body.empty() && !IsInParts(body.id);
@@ -91,8 +80,7 @@ std::uint64_t ReplicaLog::MeasureRoom(mffs::Need need) {
     return std::max<std::uint64_t>(bytes, mffs::kBodyBytesMax);
   }
   // The leader will send nothing that the volume could refuse.
-  context_->space_refused = true;
-  context_->snapshot_wanted(nullptr);
+  context_->WantRoom();
   return 0;
 }
 

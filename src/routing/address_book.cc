@@ -42,10 +42,14 @@ std::vector<std::string> AddressBook::AliasesOf(std::string_view account) const 
   return aliases;
 }
 
+std::string AddressBook::AccountOf(const mail::Address& address) const {
+  const mail::Address own = InOwnDomain(address);
+  return IsLocalDomain(own.domain) ? LocalDestination(own).account : std::string();
+}
+
 bool AddressBook::MaySendAs(std::string_view account, const mail::Address& sender) const {
-  const mail::Address own = InOwnDomain(sender);
   // Also when an alias sends its mail elsewhere.
-  if (IsLocalDomain(own.domain) && LocalDestination(own).account == account) return true;
+  if (AccountOf(sender) == account) return true;
   const Expansion expansion = Resolve(sender);
   if (std::ranges::any_of(expansion.destinations, [&](const Destination& d) { return d.account == account; })) {
     return true;

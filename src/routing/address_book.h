@@ -105,6 +105,8 @@ class AddressBook {
   // catch-all is "@domain". Takes as long as resolving all entries.
   std::vector<std::string> AliasesOf(std::string_view account) const;
 
+  // The canonical account that has this address as its own, whether or not it exists. Empty: the domain is not ours.
+  std::string AccountOf(const mail::Address& address) const;
   // May the account (canonical) use this address as a sender's? Its own, with any detail, those that lead to it, and
   // those that a sender login file gives it.
   bool MaySendAs(std::string_view account, const mail::Address& sender) const;

@@ -61,11 +61,19 @@ void CheckBody(CheckJob* job, const BodySource& source, const BodyName& name, co
   job->findings->Add(std::move(finding));
 }
 
+base::Result<> CheckDeletedMail(CheckJob* job, const BodySource& source) {
+  return job->state->mailboxes().VisitDeletedBodies([&](replog::PartitionId partition, const replog::BodyRef& body) {
+    CheckBody(job, source, {.partition = partition, .body = body.id, .size_bytes = body.size_bytes, .places = body},
+              {partition, fmt::format("deleted mail that is kept for undelete (body {:x} of {})", body.id.value(),
+                                      NameOf(partition))});
+  });
+}
+
 base::Result<> CheckMailboxes(CheckJob* job, const BodySource& source) {
   job->state->mailboxes().Rewind();
   for (;;) {
     ASSIGN_OR_RETURN(const auto message, job->state->mailboxes().Next());
-    if (!message.has_value()) return {};
+    if (!message.has_value()) return CheckDeletedMail(job, source);
     if (++job->result.mails_in_mailboxes % kMailsBetweenProgress == 0) {
       job->Progress("mails", job->result.mails_in_mailboxes, 0);
     }

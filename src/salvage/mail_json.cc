@@ -11,6 +11,7 @@
 #include "mail/header.h"
 #include "mail/system_flags.h"
 #include "store/log/entries.h"
+#include "store/types.h"
 
 namespace salvage {
 
@@ -24,7 +25,9 @@ base::WallTime TimeOf(std::int64_t micros) {
 
 json::array DescribeFlags(std::uint8_t system, const std::vector<std::string>& keywords) {
   json::array flags;
-  for (const std::string& name : FlagNames(system, keywords)) flags.emplace_back(JsonText(name));
+  for (const std::string& name : FlagNames(system, keywords)) {
+    if (!store::IsSeenMark(name)) flags.emplace_back(JsonText(name));
+  }
   return flags;
 }
 
@@ -141,6 +144,10 @@ std::optional<store::DeliverEntry> DecodeDelivery(std::uint8_t type, std::string
   }
   if (type == static_cast<std::uint8_t>(store::EntryType::kDeliverDirect) && store::DecodeEntry(meta, entry)) {
     return std::move(entry.delivery);
+  }
+  store::FileEntry filed;
+  if (type == static_cast<std::uint8_t>(store::EntryType::kFile) && store::DecodeEntry(meta, filed)) {
+    return std::move(filed.delivery);
   }
   return std::nullopt;
 }

@@ -57,6 +57,13 @@ base::Result<> QueueReplay::Apply(const replog::EntryView& entry) {
       partition.state.Tell(told.named);
       return Enqueue(entry, &partition, told.digest);
     }
+    case queue::EntryType::kFollowUp: {
+      ASSIGN_OR_RETURN(const queue::FollowUpEntry follow_up, queue::FollowUpEntry::Decode(entry.meta));
+      // As with a notice.
+      if (!partition.state.TakesFollowUp(follow_up)) return {};
+      partition.state.UseSlot(follow_up);
+      return Enqueue(entry, &partition, follow_up.mail);
+    }
     case queue::EntryType::kControl: {
       ASSIGN_OR_RETURN(const queue::ControlEntry control, queue::ControlEntry::Decode(entry.meta));
       queue::MailState* mail = partition.state.mails().Find(control.mail);

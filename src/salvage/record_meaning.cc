@@ -41,22 +41,42 @@ std::string_view EntryName(replog::PartitionId partition, std::uint8_t type) {
         return "close answers";
       case queue::EntryType::kDigest:
         return "digest of held mail";
+      case queue::EntryType::kFollowUp:
+        return "follow-up of a delivery";
     }
     return "of a type that is not known";
   }
-  constexpr std::string_view kNames[] = {"create account", "set password",
-                                         "remove account", "deliver",
-                                         "create mailbox", "delete mailbox",
-                                         "rename mailbox", "subscribe",
-                                         "append",         "store flags",
-                                         "copy",           "expunge",
-                                         "purge",          "import",
-                                         "set UIDs",       "import flags",
-                                         "store flags if", "special mailboxes",
-                                         "set quota",      "warning of a full mailbox",
-                                         "credentials",    "deliver directly",
-                                         "raise ids",      "close answers",
-                                         "site value",     "change account values"};
+  constexpr std::string_view kNames[] = {"create account",
+                                         "set password",
+                                         "remove account",
+                                         "deliver",
+                                         "create mailbox",
+                                         "delete mailbox",
+                                         "rename mailbox",
+                                         "subscribe",
+                                         "append",
+                                         "store flags",
+                                         "copy",
+                                         "expunge",
+                                         "purge",
+                                         "import",
+                                         "set UIDs",
+                                         "import flags",
+                                         "store flags if",
+                                         "special mailboxes",
+                                         "set quota",
+                                         "warning of a full mailbox",
+                                         "credentials",
+                                         "deliver directly",
+                                         "raise ids",
+                                         "close answers",
+                                         "site value",
+                                         "change account values",
+                                         "file by a script",
+                                         "store shared flags",
+                                         "stage",
+                                         "restore",
+                                         "forget deleted mail"};
   static_assert(std::size(kNames) == static_cast<std::size_t>(store::kNewestEntryType), "each entry type needs a name");
   return type <= std::size(kNames) ? kNames[type - 1] : "of a type that is not known";
 }
@@ -179,6 +199,9 @@ std::optional<replog::Index> MailNamedBy(std::uint8_t type, std::string_view met
       break;
     case queue::EntryType::kControl:
       if (const auto control = queue::ControlEntry::Decode(meta)) return control->mail;
+      break;
+    case queue::EntryType::kFollowUp:
+      if (const auto follow_up = queue::FollowUpEntry::Decode(meta)) return follow_up->cause;
       break;
     case queue::EntryType::kEnqueue:
     case queue::EntryType::kCloseAnswers:

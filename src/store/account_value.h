@@ -51,6 +51,13 @@ struct ValueBatch {
   std::vector<ValueChange> changes;
 };
 
+// Sieve scripts are the values below this prefix. While the second one exists, the account's mail has to go through its
+// script: MailStore::Deliver refuses it, and MailStore::File takes it.
+inline constexpr std::string_view kScriptPrefix = "sieve/";
+inline constexpr std::string_view kActiveScript = "sieve/active";
+// The value that holds the account's AccessList (sharing/access_list.h).
+inline constexpr std::string_view kAccessListName = "acl";
+
 // The bytes of such a value are never shown or logged, and never taken from a log that has lost entries.
 inline bool IsSecretName(std::string_view name) {
   return name.starts_with("secret/");

@@ -19,6 +19,12 @@ bool IsAtom(std::string_view text) {
   });
 }
 
+bool FitsMailbox(const std::vector<std::string>& keywords) {
+  if (keywords.size() <= kKeywordsPerMailboxMax) return true;
+  const auto marks = static_cast<std::size_t>(std::ranges::count_if(keywords, IsSeenMark));
+  return marks <= kSeenMarksPerMailboxMax && keywords.size() - marks <= kKeywordsPerMailboxMax;
+}
+
 }  // namespace
 
 bool KeywordLess(std::string_view a, std::string_view b) {
@@ -36,11 +42,11 @@ base::Result<Flags> NormalizeFlags(Flags flags) {
   });
   const auto repeated = std::ranges::unique(flags.keywords, KeywordEquals);
   flags.keywords.erase(repeated.begin(), repeated.end());
-  if (flags.keywords.size() > kKeywordsPerMailboxMax) {
+  if (!FitsMailbox(flags.keywords)) {
     return base::Error(base::Errc::kInvalid, "more keywords than a mailbox may have");
   }
   for (const std::string& keyword : flags.keywords) {
-    if (!IsAtom(keyword) || keyword.size() > kKeywordBytesMax) {
+    if (!IsAtom(std::string_view(keyword).substr(IsSeenMark(keyword) ? 1 : 0)) || keyword.size() > kKeywordBytesMax) {
       return base::Error(base::Errc::kInvalid, "a keyword is not an atom of at most 128 bytes");
     }
   }
@@ -60,7 +66,7 @@ std::optional<std::vector<std::uint16_t>> ResolveKeywords(std::vector<std::strin
       table.emplace_back(name);
     }
   }
-  if (table.size() > kKeywordsPerMailboxMax) {
+  if (!FitsMailbox(table)) {
     table.resize(size_before);
     return std::nullopt;
   }
@@ -85,6 +91,21 @@ ResolvedFlags ChangeFlags(const ResolvedFlags& now, std::uint8_t change, const R
       return result;
   }
   return now;
+}
+
+void KeepProtectedFlags(const ResolvedFlags& now, const std::vector<std::string>& table, const FlagScope& scope,
+                        ResolvedFlags* next) {
+  next->system = static_cast<std::uint8_t>((next->system & scope.system) | (now.system & ~scope.system));
+  for (const std::uint16_t position : now.keywords) {
+    if (position >= table.size()) continue;
+    const bool may_change = IsSeenMark(table[position]) ? table[position] == scope.seen_mark : scope.keywords;
+    const auto at = std::ranges::lower_bound(next->keywords, position);
+    if (!may_change && (at == next->keywords.end() || *at != position)) next->keywords.insert(at, position);
+  }
+}
+
+EntryFlags FlagsOfEntry(const Flags& flags) {
+  return {.system = flags.system, .keywords = {flags.keywords.begin(), flags.keywords.end()}};
 }
 
 Flags NamedFlags(std::uint8_t system, const std::vector<std::uint16_t>& keywords,

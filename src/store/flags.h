@@ -25,7 +25,7 @@ bool KeywordEquals(std::string_view a, std::string_view b);
 base::Result<Flags> NormalizeFlags(Flags flags);
 
 // The positions of `names` in `table`, ascending. Missing ones are added when `add`, else left out. Empty: the table
-// would pass kKeywordsPerMailboxMax, and is unchanged.
+// would pass kKeywordsPerMailboxMax or kSeenMarksPerMailboxMax, and is unchanged.
 std::optional<std::vector<std::uint16_t>> ResolveKeywords(std::vector<std::string>& table,
                                                           const std::vector<std::string_view>& names, bool add);
 
@@ -36,6 +36,13 @@ struct ResolvedFlags {
   friend bool operator==(const ResolvedFlags&, const ResolvedFlags&) = default;
 };
 ResolvedFlags ChangeFlags(const ResolvedFlags& now, std::uint8_t change, const ResolvedFlags& by);
+
+// Puts back into `next` the flags of `now` that lie outside the scope.
+void KeepProtectedFlags(const ResolvedFlags& now, const std::vector<std::string>& table, const FlagScope& scope,
+                        ResolvedFlags* next);
+
+// The result points into `flags`.
+EntryFlags FlagsOfEntry(const Flags& flags);
 
 // The flags as sessions see them: names instead of positions, sorted.
 Flags NamedFlags(std::uint8_t system, const std::vector<std::uint16_t>& keywords,

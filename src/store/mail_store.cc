@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/deleted/deleted_mail.h"
 #include "store/engine/engine.h"
 #include "store/flags.h"
 #include "store/log/results.h"
 #include "store/names.h"
+#include "store/sharing/shared_mail.h"
 #include "store/special_use.h"
 
 namespace store {
@@ -19,7 +21,10 @@ base::Result<std::unique_ptr<MailStore>> MailStore::Open(async::Executor executo
   return std::unique_ptr<MailStore>(new MailStore(std::move(engine)));
 }
 
-MailStore::MailStore(std::unique_ptr<Engine> engine) : engine_(std::move(engine)) {}
+MailStore::MailStore(std::unique_ptr<Engine> engine)
+    : engine_(std::move(engine)),
+      deleted_(std::make_unique<DeletedMail>(engine_.get())),
+      shared_(std::make_unique<SharedMail>(this, engine_.get())) {}
 MailStore::~MailStore() = default;
 
 void MailStore::BeginStop() {
@@ -122,9 +127,14 @@ std::optional<AccountId> MailStore::FindCachedAccount(std::string_view address) 
   return account.has_value() && engine_->ledger().Knows(*account) ? account : std::nullopt;
 }
 
+std::optional<Recipient> MailStore::FindCachedRecipient(std::string_view address) const {
+  const std::optional<AccountId> account = engine_->accounts().Find(address);
+  return account.has_value() ? engine_->ledger().Describe(*account) : std::nullopt;
+}
+
 async::Task<base::Result<Recipient>> MailStore::FindRecipient(std::string address) {
-  if (const std::optional<AccountId> id = engine_->accounts().Find(address); id && !engine_->queue().failure()) {
-    if (const std::optional<Recipient> known = engine_->ledger().Describe(*id)) co_return *known;
+  if (const std::optional<Recipient> known = FindCachedRecipient(address); known && !engine_->queue().failure()) {
+    co_return *known;
   }
   ASSIGN_OR_CO_RETURN(const Account account, co_await FindAccount(std::move(address)));
   co_return RecipientOf(account);
@@ -191,12 +201,8 @@ async::Task<base::Result<Mailbox>> MailStore::MailboxState(MailboxId mailbox) {
 async::Task<base::Result<>> MailStore::CreateMailbox(AccountId account, std::string name) {
   const MailStoreOptions& options = engine_->options();
   ASSIGN_OR_CO_RETURN(const std::string canonical, CanonicalMailboxName(name, options.mailbox_name_bytes_max));
-  const CreateMailboxEntry entry{.account = NumberOf(account),
-                                 .name = canonical,
-                                 .names_max = options.mailboxes_per_account_max,
-                                 .use = options.special_mailboxes ? UseOfNewName(canonical) : SpecialUse::kNone};
-  CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kCreateMailbox, entry));
-  co_return base::Result<>();
+  co_return co_await ProposeMailbox(account, canonical,
+                                    options.special_mailboxes ? UseOfNewName(canonical) : SpecialUse::kNone);
 }
 
 async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, std::string name, SpecialUse use) {
@@ -207,8 +213,14 @@ async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, s
   if (holder != mailboxes.end() && holder->name != canonical) {
     co_return base::Error(base::Errc::kDenied, "the mailbox " + holder->name + " already has this special use");
   }
-  const CreateMailboxEntry entry{
-      .account = NumberOf(account), .name = canonical, .names_max = options.mailboxes_per_account_max, .use = use};
+  co_return co_await ProposeMailbox(account, canonical, use);
+}
+
+async::Task<base::Result<>> MailStore::ProposeMailbox(AccountId account, std::string canonical_name, SpecialUse use) {
+  const CreateMailboxEntry entry{.account = NumberOf(account),
+                                 .name = canonical_name,
+                                 .names_max = engine_->options().mailboxes_per_account_max,
+                                 .use = use};
   CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kCreateMailbox, entry));
   co_return base::Result<>();
 }
@@ -216,8 +228,10 @@ async::Task<base::Result<>> MailStore::CreateSpecialMailbox(AccountId account, s
 async::Task<base::Result<>> MailStore::DeleteMailbox(AccountId account, std::string name) {
   ASSIGN_OR_CO_RETURN(const std::string canonical,
                       CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
-  CO_RETURN_IF_ERROR(co_await engine_->Propose(store::PartitionOf(account), EntryType::kDeleteMailbox,
-                                               DeleteMailboxEntry{.account = NumberOf(account), .name = canonical}));
+  const replog::PartitionId partition = store::PartitionOf(account);
+  const DeleteMailboxEntry entry{
+      .account = NumberOf(account), .name = canonical, .keep = engine_->KeepOfNow(partition)};
+  CO_RETURN_IF_ERROR(co_await engine_->Propose(partition, EntryType::kDeleteMailbox, entry));
   co_return base::Result<>();
 }
 

@@ -21,15 +21,14 @@
 #include "store/account_value.h"
 #include "store/cache/uid_blocks.h"
 #include "store/site_value.h"
+#include "store/text_index.h"
 #include "store/types.h"
-
-namespace mail {
-class TextSieve;
-}  // namespace mail
 
 namespace store {
 
+class DeletedMail;
 class KnownMailboxes;
+class SharedMail;
 enum class CredentialsChange : std::uint8_t;
 
 struct SiftedMail {
@@ -48,6 +47,7 @@ struct MailStoreOptions {
   std::uint32_t mailbox_name_bytes_max = 1024;
   std::uint32_t direct_ids_kept_hours = 48;  // kDirect delivery ids, of older programs, are remembered this long.
   bool special_mailboxes = true;             // New accounts get Drafts, Sent, Junk, Trash and Archive.
+  bool keeps_deleted = false;                // At first; DeletedMail::SetKeeping changes it.
   QuotaRule quota{};                         // At first; SetQuotaRule changes it.
 };
 
@@ -84,6 +84,19 @@ struct Delivery {
   replog::Body body;
   mffs::Need need = mffs::Need::kNew;  // kAccepted: from the queue.
   std::vector<Settled> settled;        // From the queue's leader, with mail that comes from the queue.
+};
+
+// A delivery to one account whose Sieve script has chosen the mailboxes.
+struct Filing {
+  struct Copy {
+    // Of the account. 0: the INBOX, or Junk for suspect mail. If it is gone, the INBOX takes its place.
+    MailboxId mailbox{};
+    Flags flags{};
+  };
+  Delivery delivery;  // With exactly one target.
+  // At most 64. A mailbox gets one copy only. None: the mail is discarded, and can be undeleted.
+  std::vector<Copy> copies;
+  std::uint64_t script_revision = 0;  // Recipient::script_revision when the script was read.
 };
 
 struct Delivered {
@@ -177,6 +190,8 @@ struct Changes {
 // kNotFound and kExists where named.
 class MailStore final : public replog::StateMachine {
  public:
+  class Engine;  // For the store's own parts only (engine/engine.h).
+
   // `log` and `clock` are borrowed and outlive this. Opens or makes the index. Errors: kIo, kCorrupt (say: delete the
   // folder).
   static base::Result<std::unique_ptr<MailStore>> Open(async::Executor executor, replog::Log* log,
@@ -186,6 +201,10 @@ class MailStore final : public replog::StateMachine {
   void BeginStop();
   // Ends background work (purging deleted mailboxes). Before destruction, and before Log::Stop().
   async::Task<void> Stop();
+
+  // The parts of the store for undelete and for the mailboxes of other users. They live as long as the store.
+  DeletedMail* deleted() { return deleted_.get(); }
+  SharedMail* shared() { return shared_.get(); }
 
   // ---- Accounts. Addresses are canonical. ----
   // With its mailboxes of special use; if those cannot be made now, MakeSpecialMailboxes() does it later. kExists.
@@ -198,6 +217,7 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<Account>> FindAccount(std::string address);  // kNotFound.
   // Without waiting: the account when it is known on the shard. The hot path of RCPT TO.
   std::optional<AccountId> FindCachedAccount(std::string_view address) const;
+  std::optional<Recipient> FindCachedRecipient(std::string_view address) const;
   // From memory too, if it can: then it waits for no entry that is still to be applied. kNotFound.
   async::Task<base::Result<Recipient>> FindRecipient(std::string address);
   async::Task<base::Result<Account>> FindAccount(AccountId account);            // kNotFound.
@@ -234,8 +254,8 @@ class MailStore final : public replog::StateMachine {
   bool HasRoom(std::string_view address, std::uint64_t bytes) const;
   // Whether a mail that has no room would have none in an empty mailbox either: it need not come again.
   bool IsTooLarge(std::string_view address, std::uint64_t bytes) const;
-  // Whether Deliver() would take it whatever else is on its way.
-  bool SurelyHasRoom(std::string_view address, std::uint64_t bytes) const;
+  // Whether DeliverDirectly() would take it: the account has no script, and room whatever else is on its way.
+  bool TakesDirectly(std::string_view address, std::uint64_t bytes) const;
   // Accounts in memory that can take no mail.
   std::uint64_t full_accounts() const;
   // Taken by mailboxes in memory.
@@ -246,10 +266,13 @@ class MailStore final : public replog::StateMachine {
   // Puts the mail into the INBOX of each target, once for each delivery id however often it is called. An account that
   // several targets name (its sub-addresses) gets one copy, that of the first. Returns when committed, or applied where
   // an account may not have room. The positions of those targets that had none: they got nothing. Errors, where
-  // nobody got anything: kNotFound (an account does not exist).
+  // nobody got anything: kNotFound (an account does not exist), kDenied (an account has a Sieve script).
   async::Task<base::Result<std::vector<std::size_t>>> Deliver(Delivery delivery);
-  // The same of a mail that its client waits with: one answer stands for all targets, so it is kMayBeFull if one of
-  // them may have no room. Its targets need no delivery ids. The answer to it is open from then on.
+  // Files the mail once for its delivery id, into all mailboxes or none. Errors: kNotFound (no such account), kExists
+  // (the account has another script revision by now), kDenied (over quota).
+  async::Task<base::Result<>> File(Filing filing);
+  // Deliver() of a mail that its client waits with: one answer stands for all targets, so it is kMayBeFull if one of
+  // them may have no room or has a script. Its targets need no delivery ids. The answer to it is open from then on.
   async::Task<base::Result<Delivered>> DeliverDirectly(Delivery delivery, DeliveryOrigin origin);
   // As of the entries committed so far.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers(std::vector<replog::PartitionId> partitions);
@@ -295,9 +318,13 @@ class MailStore final : public replog::StateMachine {
   async::Task<base::Result<std::vector<std::optional<std::string>>>> ReadMany(MailboxId mailbox,
                                                                               std::vector<std::uint32_t> uids,
                                                                               MailPart part);
-  // The same of whole messages, for a search: those that the sieve rules out are neither copied nor given.
+  // The same of whole messages, for a search: those that the filter rules out are neither copied nor given.
   async::Task<base::Result<std::vector<SiftedMail>>> Sift(MailboxId mailbox, std::vector<std::uint32_t> uids,
-                                                          std::shared_ptr<const mail::TextSieve> sieve);
+                                                          std::shared_ptr<const mail::TextFilter> text_filter);
+  // Which messages a search has to look at, by the full-text index.
+  async::Task<base::Result<Candidates>> FindCandidates(MailboxId mailbox, std::vector<mail::TextFilter::Text> texts);
+  // Borrowed until the next call. Null: there is none.
+  void SetTextIndex(TextIndex* index);
   // kNotFound: no such mailbox. kDenied (over quota). A body for APPEND comes from a replog::BodyWriter.
   async::Task<base::Result<Appended>> Append(MailboxId mailbox, Flags flags, base::WallTime internal_date,
                                              replog::Body body);
@@ -397,13 +424,15 @@ class MailStore final : public replog::StateMachine {
   void HoldWorkers(bool hold);
 
  private:
-  class Engine;
   async::Task<base::Result<std::string>> ProposeCredentials(std::string address, CredentialsChange change,
                                                             Credentials credentials);
+  async::Task<base::Result<>> ProposeMailbox(AccountId account, std::string canonical_name, SpecialUse use);
   async::Task<base::Result<Delivered>> DeliverAs(Delivery delivery, std::optional<DeliveryOrigin> origin);
   async::Task<base::Result<std::uint64_t>> ProposeValues(AccountId account, ValueBatch batch, bool is_retry);
   explicit MailStore(std::unique_ptr<Engine> engine);
   std::unique_ptr<Engine> engine_;
+  std::unique_ptr<DeletedMail> deleted_;
+  std::unique_ptr<SharedMail> shared_;
 };
 
 }  // namespace store

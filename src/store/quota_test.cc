@@ -95,28 +95,28 @@ Effects::QuotaChange Change(std::uint64_t bytes, std::uint64_t index) {
 TEST(QuotaLedger, CountsWhatIsOnItsWay) {
   QuotaLedger ledger(10);
   ledger.SetRule({.limits = {.bytes = 100, .mails = 0}});
-  EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {10, 1})) << "nothing is known of it";
+  EXPECT_FALSE(ledger.SurelyTakes(kAccount, {10, 1})) << "nothing is known of it";
   EXPECT_TRUE(ledger.HasRoom(kAccount, {10, 1})) << "which RCPT forgives";
   ledger.Applied(Change(50, 1));
-  EXPECT_TRUE(ledger.SurelyHasRoom(kAccount, {50, 1}));
-  EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {51, 1}));
+  EXPECT_TRUE(ledger.SurelyTakes(kAccount, {50, 1}));
+  EXPECT_FALSE(ledger.SurelyTakes(kAccount, {51, 1}));
   ledger.SetAside(kAccount, {30, 1});
-  EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {21, 1}));
+  EXPECT_FALSE(ledger.SurelyTakes(kAccount, {21, 1}));
   EXPECT_FALSE(ledger.HasRoom(kAccount, {21, 1}));
   EXPECT_TRUE(ledger.HasRoom(kAccount, {20, 1}));
   EXPECT_FALSE(ledger.IsTooMuch(kAccount, {100, 1})) << "it fits when all else is removed";
   EXPECT_TRUE(ledger.IsTooMuch(kAccount, {101, 1}));
   ledger.Applied(Change(80, 2));
   ledger.Arrived({.partition = PartitionOf(kAccount), .account = 9, .usage = {30, 1}});
-  EXPECT_TRUE(ledger.SurelyHasRoom(kAccount, {20, 1}));
+  EXPECT_TRUE(ledger.SurelyTakes(kAccount, {20, 1}));
   {
     const QuotaLedger::Passage append(&ledger, PartitionOf(kAccount), Usage{5, 1});
-    EXPECT_TRUE(ledger.SurelyHasRoom(kAccount, {15, 1}));
-    EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {16, 1}));
+    EXPECT_TRUE(ledger.SurelyTakes(kAccount, {15, 1}));
+    EXPECT_FALSE(ledger.SurelyTakes(kAccount, {16, 1}));
     const QuotaLedger::Passage copy(&ledger, PartitionOf(kAccount), std::nullopt);
-    EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {1, 1}));
+    EXPECT_FALSE(ledger.SurelyTakes(kAccount, {1, 1}));
   }
-  EXPECT_TRUE(ledger.SurelyHasRoom(kAccount, {20, 1}));
+  EXPECT_TRUE(ledger.SurelyTakes(kAccount, {20, 1}));
 }
 
 TEST(QuotaLedger, KeepsNoAnswerThatIsOlderThanWhatItKnows) {
@@ -125,7 +125,7 @@ TEST(QuotaLedger, KeepsNoAnswerThatIsOlderThanWhatItKnows) {
   const std::uint64_t evictions = ledger.evictions();
   ledger.Applied(Change(90, 7));
   ledger.Keep(kAccount, {.usage = {10, 1}}, 6, evictions);
-  EXPECT_FALSE(ledger.SurelyHasRoom(kAccount, {20, 1}));
+  EXPECT_FALSE(ledger.SurelyTakes(kAccount, {20, 1}));
   Effects::QuotaChange other = Change(5, 8);
   other.account = 10;
   ledger.Applied(other);  // Takes the only place.
@@ -133,7 +133,7 @@ TEST(QuotaLedger, KeepsNoAnswerThatIsOlderThanWhatItKnows) {
   ledger.Keep(kAccount, {.usage = {10, 1}}, 6, evictions);
   EXPECT_FALSE(ledger.Knows(kAccount)) << "what was known meanwhile was dropped";
   ledger.Keep(kAccount, {.usage = {10, 1}}, 8, ledger.evictions());
-  EXPECT_TRUE(ledger.SurelyHasRoom(kAccount, {20, 1}));
+  EXPECT_TRUE(ledger.SurelyTakes(kAccount, {20, 1}));
 }
 
 TEST(QuotaLedger, CountsAccountsThatAreFull) {
@@ -415,8 +415,8 @@ TEST(QuotaStore, RefusesATargetWithoutRoomAndDeliversToTheOthers) {
   EXPECT_THAT(DeliverTo(node, {kAlice}, 600), IsEmpty());
   EXPECT_TRUE(node.store().HasRoom(kAlice, 400));
   EXPECT_FALSE(node.store().HasRoom(kAlice, 401));
-  EXPECT_TRUE(node.store().SurelyHasRoom(kAlice, 400));
-  EXPECT_FALSE(node.store().SurelyHasRoom(kAlice, 401));
+  EXPECT_TRUE(node.store().TakesDirectly(kAlice, 400));
+  EXPECT_FALSE(node.store().TakesDirectly(kAlice, 401));
   EXPECT_THAT(DeliverTo(node, {"bob@example.test", kAlice, kAlice}, 600), ElementsAre(1, 2));
   EXPECT_EQ(UsageOf(node, kAlice), (Usage{.bytes = 600, .mails = 1}));
   EXPECT_EQ(UsageOf(node, "bob@example.test"), (Usage{.bytes = 600, .mails = 1}));
@@ -448,7 +448,7 @@ TEST(QuotaStore, ManyDeliveriesAtOnceNeverPassTheLimit) {
   EXPECT_EQ(node.store().full_accounts(), 1u);
   // Nothing stays set aside.
   node.Do(node.store().Expunge(IndexRig::InboxOf(alice.id), {1, 2, 3}, false));
-  EXPECT_TRUE(node.store().SurelyHasRoom(kAlice, 1));
+  EXPECT_TRUE(node.store().TakesDirectly(kAlice, 1));
   for (int i = 0; i < 3; ++i) EXPECT_THAT(DeliverTo(node, {kAlice}, 1), IsEmpty());
   EXPECT_THAT(DeliverTo(node, {kAlice}, 1), ElementsAre(0));
 }

@@ -6,7 +6,7 @@
 
 #include "mail/header.h"
 #include "mail/list_fields.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 #include "store/testing.h"
 
 namespace store {
@@ -37,9 +37,9 @@ class ReadMany : public ::testing::Test {
   }
   // The UIDs that are not ruled out; each must come with its text.
   std::vector<std::uint32_t> Sift(std::string_view text, const std::vector<std::uint32_t>& uids) {
-    auto sieve = std::make_shared<mail::TextSieve>();
-    sieve->Add(text, true);
-    const auto mails = node_.Do(node_.store().Sift(inbox_, uids, sieve));
+    auto text_filter = std::make_shared<mail::TextFilter>();
+    text_filter->Add(text, true);
+    const auto mails = node_.Do(node_.store().Sift(inbox_, uids, text_filter));
     std::vector<std::uint32_t> left;
     for (std::size_t i = 0; i < uids.size(); ++i) {
       if (mails[i].is_ruled_out) continue;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/fields.h"
 #include "base/id.h"
 #include "mail/system_flags.h"
 #include "replog/types.h"
@@ -57,6 +58,7 @@ struct Account {
   bool has_special_mailboxes = false;  // They were made, or found, once; the user may have deleted them since.
   bool has_scram_keys = false;
   std::uint64_t values_revision = 0;  // See Recipient.
+  std::uint64_t script_revision = 0;  // See Recipient.
 };
 
 // What RCPT needs to know of an account.
@@ -66,12 +68,15 @@ struct Recipient {
   OwnQuota own_quota;
   // The revision of its values (account_value.h). A cache of them is stale if it was filled at another revision.
   std::uint64_t values_revision = 0;
+  // The revision at which a value below kScriptPrefix last changed. 0: the account has no active Sieve script.
+  std::uint64_t script_revision = 0;
 };
 inline Recipient RecipientOf(const Account& account) {
   return {.id = account.id,
           .usage = account.usage,
           .own_quota = account.own_quota,
-          .values_revision = account.values_revision};
+          .values_revision = account.values_revision,
+          .script_revision = account.script_revision};
 }
 
 // What a mailbox is for (RFC 6154). In the log and the index: never renumber.
@@ -85,9 +90,19 @@ struct Flags {
   std::uint8_t system = 0;
   std::vector<std::string> keywords;  // As first written, sorted without regard to case, none twice.
   friend bool operator==(const Flags&, const Flags&) = default;
+  friend auto Fields(base::Of<Flags> auto& v) { return std::tie(v.system, v.keywords); }
 };
 inline constexpr std::size_t kKeywordsPerMailboxMax = 256;
 inline constexpr std::size_t kKeywordBytesMax = 128;
+
+// In a shared mailbox, the \Seen of each user but the owner is a keyword: that user's seen mark. No client can set or
+// see one, because it begins with a backslash. Seen marks have a limit of their own.
+inline constexpr std::string_view kSeenMarkPrefix = "\\Seen-";
+inline constexpr std::size_t kSeenMarksPerMailboxMax = 2048;
+inline constexpr std::size_t kKeywordsAndMarksMax = kKeywordsPerMailboxMax + kSeenMarksPerMailboxMax;
+inline bool IsSeenMark(std::string_view keyword) {
+  return keyword.starts_with(kSeenMarkPrefix);
+}
 
 // What a message is in the mail system that it was imported from: a digest of its place and name there. A mailbox takes
 // no origin twice, however often an import is run again.

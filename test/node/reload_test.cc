@@ -26,7 +26,7 @@ struct Change {
     static const std::map<std::string_view, std::string> words{
         {"auth.scram", "off"},         {"callout.without_answer", "accept"}, {"deliver.ip_versions", "ipv4"},
         {"http.queue_clients", "all"}, {"quota.when_full", "reject"},        {"smtp.bare_line_ends", "normalize"},
-        {"smtp.path", "queue"},        {"mta_sts.mode", "enforce"}};
+        {"smtp.path", "queue"},        {"mta_sts.mode", "enforce"},          {"search.index", "off"}};
     const auto word = words.find(name);
     config->*member = word == words.end() ? "/nonexistent" : word->second;
   }

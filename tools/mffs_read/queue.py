@@ -2,16 +2,19 @@
 
 import dataclasses
 
-from mffs_read.replog import read_body_reference
+from mffs_read.replog import Entry, read_body_reference
 from mffs_read.wire import Cursor, Damaged
 
-ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST = 1, 2, 3, 4, 5, 6
+ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, CLOSE_ANSWERS, DIGEST, FOLLOW_UP = range(1, 8)
+NEWEST_TYPE = FOLLOW_UP
 NEWEST_VERSIONS = {ENQUEUE: 2, OUTCOME: 3, CONTROL: 3}
 OPEN_ANSWERS = 4        # The version of a snapshot's pieces that have no mails.
+WITH_FOLLOW_UPS = 5     # The version of those whose recipients may have follow-ups.
 WAITING, DELIVERED, HELD, BOUNCED = 0, 2, 3, 4
 STATES = {WAITING: "waiting", DELIVERED: "delivered", HELD: "held", BOUNCED: "bounced"}
 TOLD = 0x80
 RELEASED = 0x40
+HAS_FOLLOW_UPS = 0x20
 CLASSES = ("normal", "known", "bulk", "suspect", "held", "unjudged")
 CLASS_HELD, CLASS_UNJUDGED = 4, 5
 HOLD, RELEASE, REQUEUE, RECLASS, REMOVE, JUDGE = 1, 2, 3, 4, 5, 6
@@ -28,6 +31,7 @@ class Recipient:
     next_attempt: int = 0
     answer: str = ""
     told_of_delay: bool = False
+    follow_ups: int = 0     # A bit for each slot that is used.
 
     def is_over(self):
         return self.state in (DELIVERED, BOUNCED)
@@ -70,9 +74,8 @@ def read_aliases(cursor):
     return [cursor.string() for _ in range(cursor.count(ALIASES_MAX))]
 
 
-def read_state(cursor, version, ignored=0):
+def read_state(cursor, version, byte):
     """(state, whether the sender was told)"""
-    byte = cursor.u8() & ~ignored
     state, told = (byte & ~TOLD, bool(byte & TOLD)) if version >= 2 else (byte, False)
     if state not in STATES or (state == BOUNCED and version < 2):
         raise Damaged(f"{cursor.what} has a recipient in state {state}, which cannot be")
@@ -88,7 +91,7 @@ class QueueState:
 
     def load(self, piece):
         cursor = Cursor(piece, "a piece of the queue's snapshot")
-        version = cursor.version(1, OPEN_ANSWERS)
+        version = cursor.version(1, WITH_FOLLOW_UPS)
         if version == OPEN_ANSWERS:
             return
         while cursor.left():
@@ -97,11 +100,15 @@ class QueueState:
             envelope = read_envelope(cursor.text())
             recipients = []
             for number in range(cursor.count(RECIPIENTS_MAX, 11)):
-                state, told = read_state(cursor, version, RELEASED if version >= 3 else 0)
+                byte = cursor.u8()
+                has_follow_ups = byte & HAS_FOLLOW_UPS if version >= WITH_FOLLOW_UPS else 0
+                follow_ups = cursor.u8() if has_follow_ups else 0
+                state, told = read_state(cursor, version, byte & ~has_follow_ups & ~(RELEASED if version >= 3 else 0))
                 attempts, next_attempt, answer = cursor.varint(), cursor.i64(), cursor.string()
                 if number >= len(envelope["recipients"]):
                     raise Damaged("a queued mail has more states than recipients")
-                recipients.append(Recipient(envelope["recipients"][number]["address"], state, attempts, next_attempt, answer, told))
+                address = envelope["recipients"][number]["address"]
+                recipients.append(Recipient(address, state, attempts, next_attempt, answer, told, follow_ups))
             self.mails[index] = QueuedMail(index, queued, mail_class, body, envelope, recipients)
 
     def apply(self, entry):
@@ -110,7 +117,7 @@ class QueueState:
         cursor = Cursor(entry.meta(), f"entry {entry.index} of queue partition {self.partition:08x}")
         if entry.type == CLOSE_ANSWERS:
             return
-        if entry.type not in (ENQUEUE, OUTCOME, CONTROL, OUTCOME_WITH_NOTICE, DIGEST):
+        if entry.type > NEWEST_TYPE:
             raise Damaged(f"{cursor.what} has type {entry.type}, which a newer program wrote")
         version = cursor.version(1, NEWEST_VERSIONS.get(entry.type, 1))
         if entry.type == ENQUEUE:
@@ -121,6 +128,8 @@ class QueueState:
             self._outcome_with_notice(entry, cursor)
         elif entry.type == DIGEST:
             self._digest(entry, cursor)
+        elif entry.type == FOLLOW_UP:
+            self._follow_up(entry, cursor)
         else:
             self._control(cursor, version)
 
@@ -152,6 +161,13 @@ class QueueState:
             mail.recipients[number].told_of_delay, mail.recipients[number].next_attempt = True, kept_until
         self._enqueue(entry, cursor, cursor.version(1, 2))
 
+    def _follow_up(self, entry: Entry, cursor: Cursor) -> None:
+        cause, number, slot = self.mails.get(cursor.varint()), cursor.varint(), 1 << cursor.u8()
+        recipient = cause.recipients[number] if cause is not None and number < len(cause.recipients) else None
+        if recipient is not None and not recipient.is_over() and not recipient.follow_ups & slot:
+            recipient.follow_ups |= slot
+            self._enqueue(entry, cursor, cursor.version(1, 2))
+
     def _outcome(self, cursor, version):
         """Whether a notice that comes with it is taken: it tells something new."""
         index = cursor.varint()
@@ -159,7 +175,7 @@ class QueueState:
             cursor.i64()
         changes = []
         for _ in range(cursor.count(RECIPIENTS_MAX, 11)):
-            changes.append((cursor.varint(), *read_state(cursor, version), cursor.i64(), cursor.string()))
+            changes.append((cursor.varint(), *read_state(cursor, version, cursor.u8()), cursor.i64(), cursor.string()))
             if version >= 3:
                 cursor.text(), cursor.text()
         cursor.end()

@@ -1,16 +1,19 @@
 """docs/format/store.md: accounts, mailboxes and the mails in them."""
 
+import collections
 import dataclasses
+import itertools
 import struct
 
+from mffs_read import deleted
 from mffs_read.queue import read_aliases
-from mffs_read.replog import Body, read_body_reference
+from mffs_read.replog import Body, Entry, read_body_reference
 from mffs_read.wire import Cursor, Damaged
 
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
- CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES) = range(1, 27)
-NEWEST_TYPE = CHANGE_VALUES
+ CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET) = range(1, 32)
+NEWEST_TYPE = FORGET
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
@@ -22,6 +25,9 @@ HAS_SPECIAL, HAS_SCRAM_KEYS = 1, 2
 USES_MAX = 5
 ITEMS_MAX = 1 << 20
 KEYWORDS_MAX = 256
+SEEN_MARK = "\\Seen-"
+SEEN_MARKS_MAX = 2048
+KEYWORDS_AND_MARKS_MAX = KEYWORDS_MAX + SEEN_MARKS_MAX
 UID_MAX = 0xFFFFFFFF
 NO_ID, QUEUED, DIRECT = 0, 1, 2
 HOUR_US = 3600 * 1000000
@@ -33,7 +39,10 @@ STEP = 1 << 20
 RAISED_AT_ONCE = 1000
 BATCH_CHANGES_MAX = 1000
 BATCHES_REMEMBERED = 32
-NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: 3, DELETE_MAILBOX: 3, RENAME_MAILBOX: 3, DELIVER: 6, APPEND: 2, CREDENTIALS: 8}
+PURGED_AT_ONCE = 1000
+WITH_KEEP = 9       # The version of an entry that keeps what it removes.
+NEWEST_VERSIONS = {CREATE_MAILBOX: 4, DELIVER_DIRECT: 7, COPY: WITH_KEEP, DELETE_MAILBOX: WITH_KEEP, EXPUNGE: WITH_KEEP, RENAME_MAILBOX: 3,
+                   DELIVER: 6, APPEND: 2, CREDENTIALS: 8, FILE: 2, STAGE: 2, RESTORE: 2}
 
 
 @dataclasses.dataclass
@@ -78,14 +87,24 @@ class Mailbox:
             elif add:
                 found.add(len(table))
                 table.append(name)
-        if len(table) > KEYWORDS_MAX:
+        marks = sum(name.startswith(SEEN_MARK) for name in table)
+        if marks > SEEN_MARKS_MAX or len(table) - marks > KEYWORDS_MAX:
             return None
         self.keywords = table
         return frozenset(found)
 
     def flags_of(self, message):
         system = [name for bit, name in enumerate(SYSTEM_FLAGS) if message.system >> bit & 1]
-        return system + sorted(self.keywords_of(message), key=str.lower)
+        return system + sorted((name for name in self.keywords_of(message) if not name.startswith(SEEN_MARK)), key=str.lower)
+
+    def item_of(self, kind: int, number: int, message: Message) -> deleted.Item:
+        keywords = sorted(self.keywords_of(message), key=str.lower)
+        return deleted.Item(kind, number, message.system, keywords, message.date, message.prefix, message.body)
+
+    def outside_scope(self, message: Message, may_change_keywords: bool, seen_mark: str) -> frozenset[int]:
+        """The message's keywords that stay when its flags are replaced."""
+        return frozenset(position for position, name in enumerate(self.keywords) if position in message.keywords
+                         and not (name == seen_mark if name.startswith(SEEN_MARK) else may_change_keywords))
 
     def keywords_of(self, message):
         return [self.keywords[position] for position in sorted(message.keywords) if position < len(self.keywords)]
@@ -146,7 +165,7 @@ def parents_of(name):
 
 
 def read_flags(cursor):
-    return cursor.u8(), [cursor.string() for _ in range(cursor.count(KEYWORDS_MAX))]
+    return cursor.u8(), [cursor.string() for _ in range(cursor.count(KEYWORDS_AND_MARKS_MAX))]
 
 
 def read_uids(cursor):
@@ -220,6 +239,10 @@ class StoreState:
         self.uid_validities = {}    # Address -> [its account's first, the greatest below that was taken along, the greatest of a mailbox that is gone].
         self.site = {}              # Name -> SiteValue: what is kept for the whole site.
         self.coming = {}            # The same of values whose last piece has not come.
+        self.deleted: dict[int, deleted.DeletedMail] = collections.defaultdict(deleted.DeletedMail)     # By account.
+        # Deleted mailboxes whose messages are kept: the account, and the mailbox unless a snapshot has left it in `mailboxes`.
+        self._purging: dict[int, tuple[int, Mailbox | None]] = {}
+        self._keeps_as: int | None = None       # The kind that the entry at work keeps expunged messages as.
         self._pieces = {}           # (put, number) -> bytes, of a snapshot.
         self._version = 1           # Of the entry at work.
         self._messages, self._bodies = [], {}
@@ -264,6 +287,10 @@ class StoreState:
             self._bodies[body] = read_body_reference(value)
         elif kind == b"Q":
             self.delivered.add((number(), int.from_bytes(fields.take(8), "big"), number()))
+        elif kind == b"E":
+            self.deleted[number()].load_row(not fields.left(), value)
+        elif kind == b"G" and value.left():
+            self._purging[number()] = value.varint(), None
         elif kind == b"V":
             self.warnings[number()] = value.u8()
         elif kind == b"U":
@@ -297,7 +324,7 @@ class StoreState:
         elif kind == b"D":
             self.direct[number, fields.take(16)] = value.i64()
         elif kind == b"K":
-            self.mailboxes.setdefault(number, Mailbox(0, 0, "")).keywords = [value.string() for _ in range(value.count(KEYWORDS_MAX))]
+            self.mailboxes.setdefault(number, Mailbox(0, 0, "")).keywords = [value.string() for _ in range(value.count(KEYWORDS_AND_MARKS_MAX))]
         elif kind == b"Q":
             value.varint(), value.varint()
             account = self._account(number)
@@ -311,7 +338,7 @@ class StoreState:
             uid = int.from_bytes(fields.take(4), "big")
             made, later = value.varint(), value.varint()
             system = value.u8()
-            positions = frozenset(value.varint() for _ in range(value.count(KEYWORDS_MAX)))
+            positions = frozenset(value.varint() for _ in range(value.count(KEYWORDS_AND_MARKS_MAX)))
             date, _, body = value.i64(), value.varint(), value.varint()
             self._messages.append((number, uid, body, Message(system, positions, date, None, value.text(), self._is_touched(number, uid, made, later), made + later)))
 
@@ -344,6 +371,11 @@ class StoreState:
         if handler is None:
             raise Damaged(f"{cursor.what} has type {entry.type}, which a newer program wrote")
         self._version = cursor.version(1, NEWEST_VERSIONS.get(entry.type, 1))
+        self._keeps_as = None
+        if self._version == WITH_KEEP:
+            cursor.i64()
+            self._keeps_as = deleted.EXPIRED if cursor.u8() else deleted.EXPUNGED
+            self._version = cursor.version(1, 3)
         handler(self, cursor, entry)
 
     # Quotas
@@ -361,11 +393,11 @@ class StoreState:
         limits = quota.limits_of(owner) if quota is not None and owner is not None else None
         return limits if limits is not None and any(limits) else None
 
-    def _takes(self, account, quota, messages, times=1):
+    def _takes(self, account, quota, messages, times=1, earlier=(0, 0)):
         limits = self._limits(account, quota)
         if limits is None or not quota.enforced:
             return True
-        usage, more = self._usage(account), (sum(size_of(message) for message in messages), len(messages))
+        usage, more = self._usage(account), (earlier[0] + sum(size_of(message) for message in messages), earlier[1] + len(messages))
         return all(not limit or used + new <= times * limit for used, new, limit in zip(usage, more, limits))
 
     def _warn(self, account, quota, before):
@@ -461,14 +493,32 @@ class StoreState:
         if number is not None:
             gone = self.accounts.pop(number)
             self.warnings.pop(number, None)
+            self.deleted.pop(number, None)
             self.uid_validity_floor = max(self.uid_validity_floor, gone.uid_validity_next - 1)
             for name in gone.names.values():
                 self.mailboxes.pop(name.mailbox, None)
 
-    def _deliver(self, cursor, entry, origin_fields=0):
+    def _begin_delivery(self, cursor: Cursor) -> tuple[int, list[tuple[int, int, bytes, bytes]], list[tuple[int, Watermark]]]:
+        """Reads the fields of Deliver, and advances the time. Returns the date, the targets and what is settled."""
         date, hours = cursor.i64(), cursor.varint()
         targets = [(cursor.varint(), *self._read_delivery_id(cursor), cursor.text()) for _ in range(cursor.count(ITEMS_MAX, 3))]
         settled = [(cursor.varint(), Watermark(cursor)) for _ in range(cursor.count(ITEMS_MAX, 3))]
+        self.time = max(self.time, date)
+        self.horizon = max(self.horizon, self.time - hours * HOUR_US)
+        return date, targets, settled
+
+    def _settle(self, settled: list[tuple[int, Watermark]]) -> None:
+        for partition, watermark in settled:
+            if partition not in self.watermarks or watermark.index > self.watermarks[partition].index:
+                self.watermarks[partition] = watermark
+
+    def _number_of_delivery(self, account: int, named: int) -> int:
+        """The INBOX, which has the account's number, takes the place of a mailbox that cannot take the mail."""
+        mailbox = self.mailboxes.get(named)
+        return named if mailbox is not None and mailbox.account == account and mailbox.has_room_for(1) else account
+
+    def _deliver(self, cursor, entry, origin_fields=0):
+        date, targets, settled = self._begin_delivery(cursor)
         for _ in range(origin_fields):
             cursor.text()
         quota = self._read_quota(cursor)
@@ -480,12 +530,8 @@ class StoreState:
         if self._version in (6, 7):
             elsewhere = [cursor.varint() for _ in targets]
         cursor.end()
-        self.time = max(self.time, date)
-        self.horizon = max(self.horizon, self.time - hours * HOUR_US)
         for (account, form, identity, prefix), other in zip(targets, elsewhere):
-            mailbox = self.mailboxes.get(other)
-            if mailbox is None or mailbox.account != account or not mailbox.has_room_for(1):
-                mailbox = self.mailboxes.get(account)   # The INBOX has the account's number.
+            mailbox = self.mailboxes.get(self._number_of_delivery(account, other))
             message = Message(0, frozenset(), date, entry.mail(), prefix)
             # One that is refused and was delivered before is left out as well.
             if mailbox is None or not mailbox.has_room_for(1) or not self._takes(account, quota, [message]):
@@ -494,9 +540,28 @@ class StoreState:
                 before = self._before(account, quota)
                 mailbox.add(message)
                 self._warn(account, quota, before)
-        for partition, watermark in settled:
-            if partition not in self.watermarks or watermark.index > self.watermarks[partition].index:
-                self.watermarks[partition] = watermark
+        self._settle(settled)
+
+    def _file(self, cursor: Cursor, entry: Entry) -> None:
+        date, ((account, form, identity, prefix),), settled = self._begin_delivery(cursor)
+        keeps_discarded = cursor.u8()
+        copies: dict[int, tuple[int, list[str]]] = {}
+        for _ in range(cursor.count(ITEMS_MAX, 3)):
+            copies.setdefault(self._number_of_delivery(account, cursor.varint()), read_flags(cursor))
+        quota = self._read_quota(cursor)
+        cursor.end()
+        message = Message(0, frozenset(), date, entry.mail(), prefix)
+        has_room = account in self.accounts and (not copies or self._takes(account, quota, [message] * len(copies)))
+        if has_room and self._is_new(account, form, identity):
+            before = self._before(account, quota)
+            for number, (system, names) in copies.items():
+                keywords = self.mailboxes[number].positions_of(names, True) or frozenset()
+                self.mailboxes[number].add(dataclasses.replace(message, system=system & 31, keywords=keywords))
+            if copies:
+                self._warn(account, quota, before)
+            elif keeps_discarded:
+                self.deleted[account].add(self.mailboxes[account].item_of(deleted.DISCARDED, account, message))
+        self._settle(settled)
 
     def _deliver_direct(self, cursor, entry):
         self._deliver(cursor, entry, origin_fields=5)
@@ -545,6 +610,9 @@ class StoreState:
         if row.no_select and has_children:
             return
         gone, used = self.mailboxes.pop(row.mailbox, None), self.uid_validities.get(owner.address)
+        if gone is not None and self._keeps_as is not None:
+            self.deleted[gone.account].add(deleted.Item(deleted.MAILBOX))
+            self._purging[row.mailbox] = gone.account, gone
         if gone is not None and used is not None and gone.uid_validity >= used[0]:
             used[2] = max(used[2], gone.uid_validity)
         row.mailbox, row.no_select, row.use = 0, has_children, 0
@@ -687,14 +755,16 @@ class StoreState:
         if keywords is None:
             return
         system &= 31
-        unchanged_since = cursor.varint() if entry.type == STORE_FLAGS_IF else mailbox.modseq
+        unchanged_since = cursor.varint() if entry.type != STORE_FLAGS else mailbox.modseq
+        scope, *of_keywords = (cursor.u8(), cursor.u8(), cursor.string()) if entry.type == STORE_SHARED_FLAGS else (31, True, "")
         modseq, era = mailbox.modseq + 1, mailbox.modseq // ERA * ERA
         for _, message in self._messages_of(mailbox, uids):
             if max(message.modseq, era) > unchanged_since:
                 continue
             before = message.system, message.keywords
             if change == REPLACE:
-                message.system, message.keywords = system, keywords
+                message.system = system & scope | message.system & ~scope
+                message.keywords = keywords | mailbox.outside_scope(message, *of_keywords)
             elif change == ADD:
                 message.system, message.keywords = message.system | system, message.keywords | keywords
             else:
@@ -727,18 +797,65 @@ class StoreState:
             self._warn(target.account, quota, before)
         if move and copied:
             source.modseq += 1
+        if copied and self._keeps_as is not None and source.account == target.account:
+            self.deleted[source.account].add(deleted.Item(deleted.MOVE if move else deleted.COPY))
 
     def _expunge(self, cursor, _):
-        mailbox, only_deleted, uids = self.mailboxes.get(cursor.varint()), cursor.u8(), read_uids(cursor)
+        number, only_deleted, uids = cursor.varint(), cursor.u8(), read_uids(cursor)
+        mailbox = self.mailboxes.get(number)
         if mailbox is None:
             return
         gone = [uid for uid, message in self._messages_of(mailbox, uids) if not only_deleted or message.system & DELETED]
         for uid in gone:
-            del mailbox.messages[uid]
+            message = mailbox.messages.pop(uid)
+            if self._keeps_as is not None:
+                self.deleted[mailbox.account].add(mailbox.item_of(self._keeps_as, number, message))
         mailbox.modseq += 1 if gone else 0
 
-    def _purge(self, cursor, _):
-        pass
+    def _purge(self, cursor: Cursor, _: object) -> None:
+        number = cursor.varint()
+        account, mailbox = self._purging.pop(number, (0, None))
+        if account not in self.accounts:
+            return
+        mailbox = mailbox or self.mailboxes.pop(number, Mailbox(0, 0, ""))
+        for uid in sorted(mailbox.messages)[:PURGED_AT_ONCE]:
+            self.deleted[account].add(mailbox.item_of(deleted.WITH_MAILBOX, number, mailbox.messages.pop(uid)))
+        self._purging[number] = account, mailbox
+
+    def _stage(self, cursor: Cursor, entry: Entry) -> None:
+        mailbox, (system, names), date = self.mailboxes.get(cursor.varint()), read_flags(cursor), cursor.i64()
+        cursor.i64()
+        earlier, quota = (cursor.varint(), cursor.varint()), self._read_quota(cursor)
+        if mailbox is not None and self._takes(mailbox.account, quota, [Message(0, frozenset(), date, entry.mail(), b"")], earlier=earlier):
+            self.deleted[mailbox.account].add(deleted.Item(deleted.STAGED, 0, system, names, date, b"", entry.mail()))
+
+    def _restore(self, cursor: Cursor, _: object) -> None:
+        mailbox, is_staged, _ = self.mailboxes.get(cursor.varint()), bool(cursor.u8()), cursor.i64()
+        numbers, quota = [cursor.varint() for _ in range(cursor.count(UIDS_MAX))], self._read_quota(cursor)
+        if mailbox is None or not mailbox.has_room_for(len(numbers)):
+            return
+        kept = self.deleted[mailbox.account]
+        items = {number: kept.items[number] for number in kept.find_restorable(numbers, is_staged)}
+        messages = [Message(item.system & (31 if is_staged else 31 - DELETED), frozenset(), item.date,
+                            self._bodies.get(item.body_id, item.body), item.prefix) for item in items.values()]
+        if not items or not self._takes(mailbox.account, quota, messages):
+            return
+        if mailbox.positions_of(sorted({name for item in items.values() for name in item.keywords}), True) is None and is_staged:
+            return
+        before = self._before(mailbox.account, quota)
+        for number, message in zip(items, messages):
+            message.keywords = mailbox.positions_of(kept.items.pop(number).keywords, False)
+            mailbox.add(message)
+        for _ in itertools.groupby(item.mailbox for item in items.values() if not is_staged):
+            kept.add(deleted.Item(deleted.MOVE))
+        self._warn(mailbox.account, quota, before)
+
+    def _forget(self, cursor: Cursor, _: object) -> None:
+        for _ in range(cursor.count(PURGED_AT_ONCE, 2)):
+            items = self.deleted[cursor.varint()].items
+            for first, last in read_uids(cursor):
+                for number in range(first, last + 1):
+                    items.pop(number, None)
 
     def _site_value(self, cursor, _):
         change, name, put = cursor.u8(), cursor.string(), cursor.u64()
@@ -781,4 +898,5 @@ class StoreState:
                  IMPORT: _import, SET_UIDS: _set_uids, IMPORT_FLAGS: _import_flags, STORE_FLAGS_IF: _store_flags,
                  SPECIAL_MAILBOXES: _special_mailboxes, SET_QUOTA: _set_quota, QUOTA_WARNING: _quota_warning,
                  CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value,
-                 CHANGE_VALUES: _change_values}
+                 CHANGE_VALUES: _change_values, FILE: _file, STORE_SHARED_FLAGS: _store_flags, STAGE: _stage, RESTORE: _restore,
+                 FORGET: _forget}

@@ -10,6 +10,7 @@
 #include "admin/commands/mailbox_json.h"
 #include "admin/control/json_values.h"
 #include "base/base64.h"
+#include "gateway/sharing.h"
 #include "mail/address.h"
 
 namespace admin {
@@ -110,7 +111,8 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
   const json::value* const subscribed = arguments.members().if_contains("subscribed");
   if (subscribed != nullptr && !subscribed->is_bool()) co_return BadSubscribedArgument();
   auto mailbox = co_await parts_.mail->FindMailbox(account, name);
-  if (!mailbox && mailbox.error().code() == Errc::kNotFound) {
+  const bool is_missing = !mailbox && mailbox.error().code() == Errc::kNotFound;
+  if (is_missing) {
     const auto made = co_await parts_.mail->CreateMailbox(account, name);
     if (!made && made.error().code() != Errc::kExists) co_return Error(made.error());
     mailbox = co_await parts_.mail->FindMailbox(account, name);
@@ -127,6 +129,7 @@ MailboxCommands::Answer MailboxCommands::Prepare(Arguments arguments) {
     CO_RETURN_IF_ERROR(co_await parts_.mail->Subscribe(account, name, subscribed->get_bool()));
   }
   ASSIGN_OR_CO_RETURN(const store::Mailbox state, co_await parts_.mail->MailboxState(mailbox->id));
+  if (is_missing) CO_RETURN_IF_ERROR(co_await gateway::RestrictRecreated(parts_.mail, account, state.uid_validity));
   json::object answer = ToJson(state);
   answer["message_bytes_max"] = *parts_.message_bytes_max;
   answer["uids_kept"] = set.has_value();

@@ -12,9 +12,12 @@
 
 #include "admin/control/json_values.h"
 #include "auth/password_mistakes.h"
+#include "gateway/account_records.h"
+#include "gateway/sharing.h"
 #include "mail/address.h"
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
+#include "store/sharing/access_list.h"
 
 namespace admin {
 
@@ -54,6 +57,14 @@ Result<> ReadLimit(std::string_view name, std::string_view text, std::optional<s
   }
   *limit = number;
   return {};
+}
+
+async::Task<Result<>> CheckIsNoTeam(gateway::Client* mail, std::string address) {
+  const Result<store::Account> account = co_await mail->FindAccount(address);
+  if (!account) co_return OfAccount(account.error(), address);
+  ASSIGN_OR_CO_RETURN(const auto list, co_await gateway::ReadRecord<store::AccessList>(mail, account->id));
+  if (!list || !list->is_team) co_return Result<>();
+  co_return Error(Errc::kInvalid, address + " is a team and has no password; its members log in as themselves");
 }
 
 }  // namespace
@@ -103,6 +114,17 @@ UserCommands::Answer UserCommands::Add(Arguments arguments) {
   co_return answer;
 }
 
+async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(std::string text, bool may_exist) {
+  ASSIGN_OR_CO_RETURN(const std::string address,
+                      AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
+  const store::Credentials none{.password_hash = "!", .scram_keys = {}};
+  Result<store::Account> account = co_await parts_.mail->CreateAccount(address, none);
+  if (account || account.error().code() != Errc::kExists || !may_exist) co_return account;
+  Result<> set = co_await parts_.mail->SetCredentials(address, none);
+  CO_RETURN_IF_ERROR(co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
+  co_return co_await FindAccount(address);
+}
+
 UserCommands::Answer UserCommands::Restore(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(std::string password_hash, arguments.Text("password_hash", kPasswordBytesMax));
@@ -122,6 +144,7 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
   ASSIGN_OR_CO_RETURN(const bool keeps_sessions, arguments.Flag("keep_sessions"));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+  CO_RETURN_IF_ERROR(co_await CheckIsNoTeam(parts_.mail, address));
   ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
   if (keeps_sessions) co_return co_await SetPasswordKeepingSessions(address, std::move(made));
   Result<> set = co_await parts_.mail->SetCredentials(address, std::move(made));
@@ -143,6 +166,9 @@ UserCommands::Answer UserCommands::SetPasswordKeepingSessions(std::string addres
 UserCommands::Answer UserCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+  if (const Result<> revoked = co_await gateway::RevokeRightsEverywhere(parts_.mail, address); !revoked) {
+    co_return OfAccount(revoked.error(), address);
+  }
   Result<> removed = co_await parts_.mail->RemoveAccount(address);
   ASSIGN_OR_CO_RETURN(json::object answer,
                       co_await EndSessions(address, std::move(removed), auth::EndReason::kAccountRemoved));

@@ -39,6 +39,11 @@ class UserCommands {
 
   // The account that the argument "address" names. Errors: kInvalid, kNotFound.
   async::Task<base::Result<store::Account>> FindNamedAccount(Arguments arguments) const;
+  // The canonical address of an account that is meant to exist. Its domain may have been taken out of the configuration
+  // since.
+  async::Task<base::Result<std::string>> NameOf(std::string text) const;
+  // Makes an account that nobody can log in to. With `may_exist`, an existing one loses its password and its sessions.
+  async::Task<base::Result<store::Account>> AddWithoutPassword(std::string text, bool may_exist);
 
  private:
   using Answer = async::Task<base::Result<boost::json::object>>;
@@ -60,9 +65,6 @@ class UserCommands {
 
   boost::json::object ToJson(const store::Account& account) const;
 
-  // The canonical address of an account that is meant to exist. Its domain may have been taken out of the configuration
-  // since.
-  async::Task<base::Result<std::string>> NameOf(std::string text) const;
   async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password);
 
   Parts parts_;

@@ -17,7 +17,7 @@ using cluster::member::PeerSession;
 namespace {
 
 // These are about the node at which they are given.
-constexpr std::array<std::string_view, 6> kOwnCommands = {"cluster.", "volume.", "scrub.",
+constexpr std::array<std::string_view, 7> kOwnCommands = {"cluster.", "volume.", "scrub.",    "search.",
                                                           "reload",   "status",  "queue.page"};
 constexpr std::chrono::milliseconds kChangeWaitsMax{10'000};
 constexpr std::chrono::milliseconds kReadWaitsMax{1'000};  // Then this node's copies answer.

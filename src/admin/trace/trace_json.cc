@@ -11,6 +11,7 @@
 #include "admin/control/json_values.h"
 #include "admin/queue/queue_json.h"
 #include "admin/queue/queue_selection.h"
+#include "deliver/local/script_note.h"
 #include "mail/text.h"
 #include "queue/delivery_log.h"
 
@@ -114,10 +115,11 @@ void AddTime(base::WallTime time, json::object* out) {
   (*out)["time_us"] = time.time_since_epoch().count();
 }
 
-// What an alias throws away has an end of its own: it is in no mailbox.
-std::string_view StateOf(const std::string& address, RecipientState state) {
-  const bool is_discarded = state == RecipientState::kDelivered && address == kDiscardAddress;
-  return is_discarded ? "discarded" : ToString(state);
+// What an alias or a script throws away has an end of its own: it is in no mailbox.
+std::string_view StateOf(const std::string& address, RecipientState state, std::string_view answer) {
+  const bool is_discarded = address == kDiscardAddress || (answer.starts_with(deliver::kDiscardedByScript) &&
+                                                           answer.contains(deliver::kScriptNoteStart));
+  return state == RecipientState::kDelivered && is_discarded ? "discarded" : ToString(state);
 }
 
 void AddText(std::string_view name, std::string_view text, json::object* out) {
@@ -129,8 +131,8 @@ json::object ToJson(const Outcome::Recipient& recipient, const Arrival* arrival,
   const bool is_known = arrival != nullptr && recipient.recipient < arrival->recipients.size();
   out["address"] = is_known ? JsonText(arrival->recipients[recipient.recipient].address)
                             : JsonText("recipient " + std::to_string(recipient.recipient + 1));
-  out["state"] =
-      is_known ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state) : ToString(recipient.state);
+  out["state"] = is_known ? StateOf(arrival->recipients[recipient.recipient].address, recipient.state, recipient.answer)
+                          : ToString(recipient.state);
   AddText("relay", recipient.relay, &out);
   AddText("tls", recipient.cipher, &out);
   AddText("answer", recipient.answer, &out);
@@ -187,7 +189,8 @@ json::object ToJson(const Arrival::Recipient& recipient, const Fate& fate) {
     out["now"] = "removed";
   } else {
     // It is not in the queue: its end was lost, or it was not kept.
-    out["now"] = queue::IsOver(fate.state) ? StateOf(recipient.address, fate.state) : std::string_view("unknown");
+    out["now"] =
+        queue::IsOver(fate.state) ? StateOf(recipient.address, fate.state, fate.answer) : std::string_view("unknown");
   }
   if (fate.ended_at.has_value()) out["ended"] = JsonTime(*fate.ended_at);
   return out;
@@ -196,8 +199,12 @@ json::object ToJson(const Arrival::Recipient& recipient, const Fate& fate) {
 void AddArrival(const Event& event, const Arrival& arrival, json::object* out) {
   AddTime(event.time, out);
   (*out)["mail_id"] = JsonText(arrival.mail_id);
-  (*out)["path"] = arrival.queued ? "queue" : "direct";
-  (*out)["class"] = ToString(arrival.cls);
+  if (arrival.removal.empty()) {
+    (*out)["path"] = arrival.queued ? "queue" : "direct";
+    (*out)["class"] = ToString(arrival.cls);
+  } else {
+    (*out)["path"] = "retention";
+  }
   (*out)["bytes"] = arrival.size_bytes;
   (*out)["sender"] = JsonText(arrival.sender);
   AddText("header_from", arrival.headline.from, out);
@@ -229,6 +236,10 @@ json::array Recipients(const TracedMail& mail, const std::optional<queue::Queued
     } else {
       row["address"] = JsonText(queued->recipients[i].address);
       row["attempts"] = queued->recipients[i].attempts;
+    }
+    if (arrival != nullptr && !arrival->removal.empty()) {
+      row["now"] = "expired";
+      row["answer"] = JsonText(arrival->removal);
     }
     if (queued.has_value() && i < queued->recipients.size()) AddWait(queued->recipients[i], now, &row);
     out.push_back(std::move(row));

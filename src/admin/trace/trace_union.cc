@@ -16,6 +16,9 @@ namespace json = boost::json;
 namespace {
 
 std::string NameOfTraced(const json::object& mail) {
+  // A removal has the id of the mail's arrival, and only one node knows of it.
+  if (const json::value* const path = mail.if_contains("path"); path != nullptr && *path == "retention")
+    return json::serialize(mail);
   const json::value* const id = mail.contains("queue_id") ? mail.if_contains("queue_id") : mail.if_contains("mail_id");
   return id == nullptr ? json::serialize(mail) : json::serialize(*id);
 }

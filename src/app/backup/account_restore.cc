@@ -12,7 +12,9 @@
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "filter/known/sender_lists.h"
+#include "store/account_record.h"
 #include "store/names.h"
+#include "store/sharing/access_list.h"
 #include "store/special_use.h"
 
 namespace app {
@@ -38,6 +40,17 @@ bool HasSubfolders(const AccountListing& account, std::string_view name) {
 std::string DefaultNameOf(store::SpecialUse use) {
   const std::vector<store::SpecialName> names = store::ChooseSpecialNames({});
   return std::ranges::find(names, use, &store::SpecialName::first)->second;
+}
+
+// The mailboxes may come back with other UIDVALIDITYs, and the addresses may belong to other people by now.
+Result<std::string> WithoutGrants(const store::AccountValue& value, const auto& tell) {
+  ASSIGN_OR_RETURN(const auto list, store::DecodeValue<store::AccessList>(value));
+  std::set<std::string> users;
+  for (const store::Grant& grant : list.record.grants) users.insert(grant.user);
+  for (const std::string& user : users) {
+    tell(Printable(fmt::format("the rights of {} are not restored; `posthorn acl grant` gives them again", user)));
+  }
+  return base::EncodeRecord(store::AccessList{.is_team = list.record.is_team});
 }
 
 }  // namespace
@@ -137,7 +150,9 @@ Result<> AccountRestore::RestoreValue(const store::AccountValue& value) {
     return {};
   }
   arguments["if_revision"] = store::kNoRevision;
-  const Result<json::object> set = node_->CallWithBody("user.values.set", arguments, {value.bytes});
+  ASSIGN_OR_RETURN(const std::string bytes,
+                   value.name == store::kAccessListName ? WithoutGrants(value, tell_) : value.bytes);
+  const Result<json::object> set = node_->CallWithBody("user.values.set", arguments, {bytes});
   if (set) report_.values += 1;
   return set || set.error().code() == Errc::kExists ? Result<>() : Result<>(Error(set.error()));
 }

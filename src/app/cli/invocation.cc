@@ -34,6 +34,15 @@ void Invocation::SetAction(CLI::App* command, std::function<int()> action) {
   command->callback([this, action = std::move(action)] { action_ = action; });
 }
 
+void Invocation::SetNodeAction(CLI::App* command, std::function<base::Result<>(admin::ControlClient*)> action) {
+  SetAction(command, [this, action = std::move(action)] {
+    base::Result<admin::ControlClient> node = ConnectToNode();
+    if (!node) return Fail(node.error());
+    const base::Result<> done = action(&*node);
+    return done ? kExitOk : Fail(done.error());
+  });
+}
+
 base::Result<std::string> Invocation::SocketPath() const {
   if (!socket_path_.empty()) return socket_path_;
   if (config_path_.empty()) {

@@ -27,6 +27,8 @@ class Invocation {
   void AddOptions(CLI::App* root);
   // Makes `command` run `action` when it is chosen.
   void SetAction(CLI::App* command, std::function<int()> action);
+  // The same for an action that needs a connection to the node. Its error is printed and gives the exit code.
+  void SetNodeAction(CLI::App* command, std::function<base::Result<>(admin::ControlClient*)> action);
   // Runs what was chosen; called after parsing.
   int Run() { return action_(); }
 

@@ -67,7 +67,7 @@ void PrintHolders(const Invocation& invocation, const json::object& finding) {
     invocation.Print(fmt::format("  and {} more\n", more));
   }
   if (holders->get_array().empty()) {
-    invocation.Print("  in no mailbox: the mail waits in the queue, or was removed meanwhile\n");
+    invocation.Print("  in no mailbox: the mail waits in the queue, or was deleted; see undelete.keep_days\n");
   }
 }
 

@@ -7,6 +7,7 @@
 
 #include "app/cli/pages.h"
 #include "base/base64.h"
+#include "store/types.h"
 
 namespace app {
 
@@ -35,7 +36,7 @@ TargetMail ParseMail(const json::object& row) {
   const json::value* const flags = row.if_contains("flags");
   if (flags == nullptr || !flags->is_array()) return mail;
   for (const json::value& flag : flags->get_array()) {
-    if (flag.is_string()) mail.flags.emplace_back(flag.get_string());
+    if (flag.is_string() && !store::IsSeenMark(flag.get_string())) mail.flags.emplace_back(flag.get_string());
   }
   return mail;
 }

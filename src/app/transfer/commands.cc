@@ -8,6 +8,7 @@
 
 #include "app/cli/password.h"
 #include "app/cli/text.h"
+#include "app/transfer/scripts.h"
 #include "node/config/password_file.h"
 #include "transfer/imap_source.h"
 #include "transfer/maildir_source.h"
@@ -15,6 +16,7 @@
 #include "transfer/mbox_folder_source.h"
 #include "transfer/mbox_source.h"
 #include "transfer/mbox_target.h"
+#include "transfer/sieve_folder.h"
 
 namespace app {
 
@@ -45,6 +47,10 @@ CLI::App* TransferSubcommands::AddImport(CLI::App* group, const char* name, cons
   command->add_flag(
       "--more-follows", import_.more_follows,
       "For an export from a Posthorn node that keeps running: its later mail can be imported with the same UIDs");
+  command
+      ->add_option("--sieve-home", import_.sieve_home,
+                   "Folder with Dovecot's sieve/ and .dovecot.sieve (default for a Maildir: in it or beside it)")
+      ->type_name("FOLDER");
   command->add_flag("--no-learn", no_learn_, "Do not train the spam filter on the junk folder and on read mail");
   command->add_flag("--dry-run", import_.is_dry_run, "Read the source and report its contents; import nothing");
   command->add_flag("--quiet", is_quiet_, "Show no progress");
@@ -87,6 +93,9 @@ int TransferSubcommands::ImportMaildir() {
     return kExitUsage;
   }
   options.uidl_format = *std::move(format);
+  if (import_.sieve_home.empty() && import_.mailboxes.empty()) {
+    import_.sieve_home = transfer::FindSieveHome(path_).value_or("");
+  }
   auto source = transfer::MaildirSource::Open(std::move(options));
   if (!source) return invocation_->Fail(source.error());
   return Import(&*source);
@@ -207,8 +216,12 @@ int TransferSubcommands::Import(transfer::MailSource* source) {
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
   import_.teaches_filter = !no_learn_;
-  const auto report = ImportRun(&node, source, import_, &progress, tell).Run();
+  auto report = ImportRun(&node, source, import_, &progress, tell).Run();
   if (!report) return invocation_->Fail(report.error());
+  // After the mail, so that the folders are there when a script becomes active.
+  if (!import_.sieve_home.empty()) {
+    if (auto done = ImportScripts(&node, import_, tell, &*report); !done) return invocation_->Fail(done.error());
+  }
   return PrintReport(*report);
 }
 
@@ -220,6 +233,7 @@ int TransferSubcommands::PrintReport(const ImportReport& report) const {
   }
   std::string text = fmt::format("{} {} mails ({}) of {} mailboxes", import_.is_dry_run ? "there are" : "imported",
                                  report.imported, ReadableBytes(report.bytes), report.mailboxes);
+  if (report.scripts > 0) text += fmt::format(" and {} Sieve scripts", report.scripts);
   if (report.were_there > 0) text += fmt::format("; {} were there already", report.were_there);
   if (report.deleted > 0) {
     text += fmt::format("; {} were deleted or moved here since, and stay so without --deleted", report.deleted);
@@ -268,6 +282,11 @@ void TransferSubcommands::AddExportMaildir(CLI::App* group) {
 int TransferSubcommands::ExportMaildir() {
   return Export([this](const transfer::ExportScope& scope) -> Result<std::unique_ptr<transfer::MailTarget>> {
     ASSIGN_OR_RETURN(auto target, transfer::MaildirTarget::Open(path_, LayoutGiven(), scope));
+    if (scope.is_whole) {
+      TransferNode node([this] { return invocation_->ConnectToNode(); });
+      RETURN_IF_ERROR(node.Open());
+      RETURN_IF_ERROR(ExportScripts(&node, export_.address, path_));
+    }
     return std::make_unique<transfer::MaildirTarget>(std::move(target));
   });
 }

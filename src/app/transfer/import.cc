@@ -49,17 +49,11 @@ std::string NamesOf(const std::vector<SourceFolder>& folders) {
 }  // namespace
 
 json::object ToJson(const ImportReport& report) {
-  return {{"mailboxes", report.mailboxes},
-          {"imported", report.imported},
-          {"bytes", report.bytes},
-          {"were_there", report.were_there},
-          {"deleted", report.deleted},
-          {"flags_changed", report.flags_changed},
-          {"flags_kept", report.flags_kept},
-          {"new_uids", report.new_uids},
-          {"failed", report.failed},
-          {"learned_spam", report.learned.spam},
-          {"learned_good", report.learned.good}};
+  return {
+      {"mailboxes", report.mailboxes},   {"imported", report.imported},         {"bytes", report.bytes},
+      {"were_there", report.were_there}, {"deleted", report.deleted},           {"flags_changed", report.flags_changed},
+      {"flags_kept", report.flags_kept}, {"new_uids", report.new_uids},         {"sieve_scripts", report.scripts},
+      {"failed", report.failed},         {"learned_spam", report.learned.spam}, {"learned_good", report.learned.good}};
 }
 
 Result<ImportReport> ImportRun::Run() {

@@ -24,6 +24,7 @@ namespace app {
 struct ImportOptions {
   std::string address;
   std::vector<std::string> mailboxes;  // Only these, as they are called here; empty: all.
+  std::string sieve_home;              // Has Dovecot's Sieve scripts of the user; empty: none are imported.
   bool new_uids = false;               // Give new UIDs where the old ones cannot be kept.
   bool more_follows = false;           // From the same Posthorn: its next UIDs stay free.
   bool brings_deleted = false;         // Also what was deleted here since an earlier import.
@@ -45,7 +46,8 @@ struct ImportReport {
   std::uint64_t flags_changed = 0;  // Of those: they got the flags that they have at the source now.
   std::uint64_t flags_kept = 0;     // Of those: they have others there, but were changed here since.
   std::uint64_t new_uids = 0;       // Of the imported: not under their old UID, which was taken by then.
-  std::uint64_t failed = 0;  // Mails, folders and lines of lists that could not be taken, each with its sentence.
+  std::uint64_t failed = 0;   // Mails, folders and lines of lists that could not be taken, each with its sentence.
+  std::uint64_t scripts = 0;  // Sieve scripts.
   LearnedMails learned{};
 };
 boost::json::object ToJson(const ImportReport& report);

@@ -78,6 +78,9 @@ class Replicas::Engine final : private NeighbourUser {
   Notes* notes() { return &notes_; }
   const ReplicasOptions& options() const { return options_; }
   replog::Log* log() const { return log_; }
+  bool AllNodesKnow(replog::PartitionId partition, std::uint8_t type, std::string_view meta) const {
+    return !options_.version_of || options_.version_of(partition, type, meta) <= version_;
+  }
 
  private:
   // Meanwhile no other copy of the partition comes or goes.

@@ -36,7 +36,7 @@ Error RefusalFor(Verdict verdict) {
 }  // namespace
 
 Result<> Replicas::Engine::CheckVersion(replog::PartitionId partition, const replog::Draft& draft) const {
-  if (!options_.version_of || options_.version_of(partition, draft.type, draft.meta) <= version_) return {};
+  if (AllNodesKnow(partition, draft.type, draft.meta)) return {};
   return Error(Errc::kBusy, "not all nodes of the cluster support this operation yet; upgrade the others");
 }
 

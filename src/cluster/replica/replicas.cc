@@ -189,6 +189,9 @@ Result<> Replicas::Admit() const {
   return base::Error(base::Errc::kReadOnly,
                      "another node of the cluster is the coordinator now; see `posthorn cluster status`");
 }
+bool Replicas::AllNodesKnow(PartitionId partition, std::uint8_t type) const {
+  return engine_->AllNodesKnow(partition, type, {});
+}
 bool Replicas::MayCut(PartitionId partition, replog::Index applied) {
   return engine_->MayCut(partition, applied);
 }

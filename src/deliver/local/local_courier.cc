@@ -10,6 +10,8 @@
 #include "async/side_by_side.h"
 #include "base/slow_thresholds.h"
 #include "deliver/local/local_courier_lookup.h"
+#include "deliver/local/sent_copy.h"
+#include "gateway/sharing.h"
 #include "mail/delivery_status.h"
 #include "mail/trace.h"
 #include "mail/verdict_fields.h"
@@ -96,11 +98,16 @@ class OnlyCopy {
 
 async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::RecipientOutcome>* outcomes) {
   std::map<replog::PartitionId, Stops> stops_of;
+  std::vector<async::Task<void>> copies;
   const std::size_t before = outcomes->size();
   for (const std::uint32_t recipient : claim.recipients) {
     const std::string& address = claim.envelope.recipients[recipient].address;
     if (address == routing::kDiscardAddress) {
       outcomes->push_back(OutcomeOfDiscard(claim, recipient));
+      continue;
+    }
+    if (claim.envelope.recipients[recipient].original == gateway::kSentCopy) {
+      copies.push_back(FileSentCopy(&claim, {recipient, address, {}}, outcomes));
       continue;
     }
     Stop stop{recipient, AccountOf(address), PrefixFor(claim, address)};
@@ -110,7 +117,6 @@ async::Task<void> LocalCourier::Deliver(queue::Claim claim, std::vector<queue::R
   ConcurrencyLimit::Place place(workplaces_, [this, &stops_of] {
     return std::ranges::any_of(stops_of, [this](const auto& row) { return mailboxes_->IsHeldUp(row.first); });
   });
-  std::vector<async::Task<void>> copies;
   for (std::size_t i = std::min(entries.size(), CopiesAtOnce(claim)); i > 0; --i) {
     copies.push_back(DeliverOneByOne(&claim, &entries, &place, outcomes));
   }
@@ -187,7 +193,7 @@ async::Task<void> LocalCourier::DeliverOneByOne(const queue::Claim* claim, std::
 
 async::Task<void> LocalCourier::DeliverToPartition(const queue::Claim* claim, Stops stops,
                                                    std::vector<queue::RecipientOutcome>* outcomes) {
-  base::Result<std::vector<std::size_t>> delivered = co_await DeliverTogether(claim, stops);
+  base::Result<std::vector<std::size_t>> delivered = co_await DeliverWithScripts(claim, &stops, outcomes);
   // Accounts can go at any moment, so asking for each of them beforehand would not do.
   while (!delivered && IsMissing(delivered.error())) {
     const std::size_t stops_before = stops.size();
@@ -195,10 +201,71 @@ async::Task<void> LocalCourier::DeliverToPartition(const queue::Claim* claim, St
     if (stops.empty()) co_return;
     // Made again meanwhile, or the mail is gone.
     if (stops.size() == stops_before) break;
-    delivered = co_await DeliverTogether(claim, stops);
+    delivered = co_await DeliverWithScripts(claim, &stops, outcomes);
   }
   if (!delivered) failed_at_[mailboxes_->PartitionOf(stops.front().account)] = clock_->SteadyNow();
   AddOutcomes(*claim, stops, delivered, outcomes);
+}
+
+async::Task<base::Result<std::vector<std::size_t>>> LocalCourier::DeliverWithScripts(
+    const queue::Claim* claim, Stops* stops, std::vector<queue::RecipientOutcome>* outcomes) {
+  for (bool trusts_cache = true;; trusts_cache = false) {
+    if (scripts_ != nullptr) co_await ServeScripts(claim, stops, trusts_cache, outcomes);
+    if (stops->empty()) co_return std::vector<std::size_t>();
+    auto delivered = co_await DeliverTogether(claim, *stops);
+    const bool has_met_script = !delivered && delivered.error().code() == base::Errc::kDenied;
+    if (!has_met_script || !trusts_cache) co_return delivered;
+  }
+}
+
+async::Task<void> LocalCourier::ServeScripts(const queue::Claim* claim, Stops* stops, bool trusts_cache,
+                                             std::vector<queue::RecipientOutcome>* outcomes) {
+  // An account gets a mail once, however many of its recipients lead there. The first that settles it counts for the
+  // rest.
+  std::map<std::string, std::optional<queue::RecipientOutcome>> outcome_of;
+  for (Stop& stop : std::exchange(*stops, {})) {
+    std::optional<queue::RecipientOutcome> outcome;
+    if (const auto settled = outcome_of.find(stop.account); settled != outcome_of.end()) {
+      outcome = settled->second;
+    } else if (!trusts_cache || MayHaveScripts(stop.account, claim->envelope.recipients[stop.recipient].address)) {
+      bool has_copy = false;
+      outcome = co_await RunScripts(claim, stop, trusts_cache, &has_copy);
+      if (has_copy || !outcome || outcome->outcome == queue::Outcome::kRetryLater) outcome_of[stop.account] = outcome;
+    }
+    if (outcome) {
+      outcomes->emplace_back(*std::move(outcome)).recipient = stop.recipient;
+    } else {
+      stops->push_back(std::move(stop));
+    }
+  }
+}
+
+async::Task<std::optional<queue::RecipientOutcome>> LocalCourier::RunScripts(const queue::Claim* claim, Stop stop,
+                                                                             bool trusts_cache, bool* has_copy) {
+  const auto file = [&](store::Filing filing) {
+    *has_copy = !filing.copies.empty();
+    return File(claim, stop, std::move(filing));
+  };
+  auto outcome = co_await scripts_->Deliver({.claim = claim,
+                                             .recipient = stop.recipient,
+                                             .account = stop.account,
+                                             .prefix = stop.prefix,
+                                             .trusts_cache = trusts_cache,
+                                             .file = file,
+                                             .copy_body = std::bind_front(&LocalCourier::CopyBody, this, claim)});
+  if (outcome) co_return *std::move(outcome);
+  const bool is_full = outcome.error().code() == base::Errc::kDenied;
+  if (!is_full) failed_at_[mailboxes_->PartitionOf(stop.account)] = clock_->SteadyNow();
+  queue::RecipientOutcome failure =
+      is_full ? OutcomeOfFull(*claim, stop) : OutcomeOfFailure(stop.recipient, outcome.error());
+  scripts_->KeepRelease(claim->id, &failure);
+  co_return failure;
+}
+
+bool LocalCourier::MayHaveScripts(const std::string& account, const std::string& address) const {
+  if (scripts_ == nullptr) return false;
+  const std::optional<store::Recipient> known = mailboxes_->FindKnownRecipient(account);
+  return (known && known->script_revision != 0) || scripts_->SiteAppliesTo(address);
 }
 
 void LocalCourier::AddOutcomes(const queue::Claim& claim, const Stops& stops,
@@ -259,7 +326,8 @@ async::Task<queue::RecipientOutcome> LocalCourier::DeliverToAll(const queue::Cla
     std::string address = destination.address.ToString();
     if (destination.is_discard()) {
       outcomes.push_back({recipient, queue::Outcome::kDelivered, "2.0.0 discarded by an alias"});
-    } else if (!destination.is_local()) {
+    } else if (!destination.is_local() || MayHaveScripts(destination.account, address)) {
+      // Scripts need a recipient of their own in the queue, for their outcome and for the mail that they cause.
       elsewhere.push_back(std::move(address));
     } else {
       stops_of[mailboxes_->PartitionOf(destination.account)].push_back(
@@ -330,6 +398,42 @@ std::string LocalCourier::AccountOf(const std::string& recipient) const {
 
 async::Task<base::Result<std::vector<std::size_t>>> LocalCourier::DeliverTogether(const queue::Claim* claim,
                                                                                   Stops stops) {
+  const replog::PartitionId partition = mailboxes_->PartitionOf(stops.front().account);
+  ASSIGN_OR_CO_RETURN(store::Delivery delivery, co_await MakeDelivery(claim, std::move(stops)));
+  const std::vector<store::Settled> news = delivery.settled;
+  ASSIGN_OR_CO_RETURN(std::vector<std::size_t> full, co_await mailboxes_->Deliver(std::move(delivery)));
+  for (const store::Settled& told : news) settled_.Told(partition, told);
+  co_return full;
+}
+
+async::Task<base::Result<>> LocalCourier::File(const queue::Claim* claim, Stop stop, store::Filing filing) {
+  const replog::PartitionId partition = mailboxes_->PartitionOf(stop.account);
+  ASSIGN_OR_CO_RETURN(filing.delivery, co_await MakeDelivery(claim, Stops(1, stop)));
+  const std::vector<store::Settled> news = filing.delivery.settled;
+  CO_RETURN_IF_ERROR(co_await mailboxes_->File(std::move(filing)));
+  for (const store::Settled& told : news) settled_.Told(partition, told);
+  co_return base::Result<>();
+}
+
+async::Task<void> LocalCourier::FileSentCopy(const queue::Claim* claim, Stop stop,
+                                             std::vector<queue::RecipientOutcome>* outcomes) {
+  auto filing = co_await FilingOfSentCopy(mailboxes_, stop.account, claim->envelope.auth_account);
+  if (!filing) {
+    outcomes->push_back(IsMissing(filing.error()) ? OutcomeOfNobody(*claim, stop.recipient)
+                                                  : OutcomeOfFailure(stop.recipient, filing.error()));
+    co_return;
+  }
+  const base::Result<> filed = co_await File(claim, stop, *std::move(filing));
+  if (filed) {
+    outcomes->push_back({stop.recipient, queue::Outcome::kDelivered, "2.0.0 filed in the team's Sent folder"});
+  } else if (filed.error().code() == base::Errc::kDenied) {
+    outcomes->push_back(OutcomeOfFull(*claim, stop));
+  } else {
+    outcomes->push_back(OutcomeOfFailure(stop.recipient, filed.error()));
+  }
+}
+
+async::Task<base::Result<store::Delivery>> LocalCourier::MakeDelivery(const queue::Claim* claim, Stops stops) {
   store::Delivery delivery;
   delivery.cls = claim->cls;
   delivery.need = mffs::Need::kAccepted;
@@ -346,9 +450,7 @@ async::Task<base::Result<std::vector<std::size_t>>> LocalCourier::DeliverTogethe
   const replog::PartitionId partition = mailboxes_->PartitionOf(stops.front().account);
   const std::optional<store::Settled> news = settled_.News(partition, claim->id.partition);
   if (news.has_value()) delivery.settled.push_back(*news);
-  ASSIGN_OR_CO_RETURN(std::vector<std::size_t> full, co_await mailboxes_->Deliver(std::move(delivery)));
-  if (news.has_value()) settled_.Told(partition, *news);
-  co_return full;
+  co_return delivery;
 }
 
 // The mail's bytes move from the queue's partition to another one piece by piece.

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "deliver/concurrency_limit.h"
 #include "deliver/courier.h"
+#include "deliver/local/script_delivery.h"
 #include "deliver/settled_marks.h"
 #include "gateway/client.h"
 #include "mail/address.h"
@@ -67,6 +68,8 @@ class LocalCourier final : public Courier {
 
   // Of the dispatcher that it works for; they outlive its deliveries.
   void SetWorkplaces(ConcurrencyLimit* workplaces) { workplaces_ = workplaces; }
+  // Borrowed. Without it, mail for an account that has a script waits.
+  void SetScripts(ScriptDelivery* scripts) { scripts_ = scripts; }
   // For attempts from now on; but `settled` stays as it was.
   void SetOptions(LocalCourierOptions options);
 
@@ -97,6 +100,16 @@ class LocalCourier final : public Courier {
                                     ConcurrencyLimit::Place* place, std::vector<queue::RecipientOutcome>* outcomes);
   async::Task<void> DeliverToPartition(const queue::Claim* claim, Stops stops,
                                        std::vector<queue::RecipientOutcome>* outcomes);
+  // Takes those out of `stops` whose mail scripts decide on, and delivers to the others as DeliverTogether does.
+  async::Task<base::Result<std::vector<std::size_t>>> DeliverWithScripts(
+      const queue::Claim* claim, Stops* stops, std::vector<queue::RecipientOutcome>* outcomes);
+  async::Task<void> ServeScripts(const queue::Claim* claim, Stops* stops, bool trusts_cache,
+                                 std::vector<queue::RecipientOutcome>* outcomes);
+  // Nothing: the mail is delivered as usual. `has_copy` is set if the scripts put it into a folder.
+  async::Task<std::optional<queue::RecipientOutcome>> RunScripts(const queue::Claim* claim, Stop stop,
+                                                                 bool trusts_cache, bool* has_copy);
+  // By what is known without asking the store.
+  bool MayHaveScripts(const std::string& account, const std::string& address) const;
   // What became of `stops`, of which those at the positions `full` had no room.
   void AddOutcomes(const queue::Claim& claim, const Stops& stops, const base::Result<std::vector<std::size_t>>& full,
                    std::vector<queue::RecipientOutcome>* outcomes) const;
@@ -105,6 +118,10 @@ class LocalCourier final : public Courier {
   // One entry for all of them. The positions of those whose mailbox has no room for it. Errors: kNotFound (nobody got
   // it: some account does not exist), and those that pass.
   async::Task<base::Result<std::vector<std::size_t>>> DeliverTogether(const queue::Claim* claim, Stops stops);
+  async::Task<base::Result<>> File(const queue::Claim* claim, Stop stop, store::Filing filing);
+  async::Task<void> FileSentCopy(const queue::Claim* claim, Stop stop, std::vector<queue::RecipientOutcome>* outcomes);
+  // With a copy of the mail, and with news of settled mail, of which `settled_` is to be told once it is committed.
+  async::Task<base::Result<store::Delivery>> MakeDelivery(const queue::Claim* claim, Stops stops);
   // Takes those out of `stops` whose account does not exist, and sees where their mail goes by the tables.
   async::Task<void> ServeMissing(const queue::Claim* claim, Stops* stops,
                                  std::vector<queue::RecipientOutcome>* outcomes);
@@ -126,6 +143,7 @@ class LocalCourier final : public Courier {
   base::WallTime started_at_;
   std::map<std::string, base::WallTime, std::less<>> served_since_;  // Domains that came with a reload.
   SettledMarks settled_;
+  ScriptDelivery* scripts_ = nullptr;
   ConcurrencyLimit* workplaces_ = nullptr;                     // Null: each delivery keeps its worker.
   std::set<replog::PartitionId> tried_;                        // Held up, and a copy is on its way there.
   std::map<replog::PartitionId, base::SteadyTime> failed_at_;  // The last copy that did.

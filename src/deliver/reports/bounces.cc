@@ -6,9 +6,11 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "deliver/local/script_note.h"
 #include "filter/sender/forged_sender.h"
 #include "mail/address.h"
 #include "queue/decision.h"
+#include "sieve/reply_rules.h"
 
 namespace deliver {
 namespace {
@@ -66,7 +68,9 @@ void Bounces::SetPostmaster(std::string postmaster) {
 
 async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queue::RecipientOutcome> outcomes) {
   std::vector<queue::Decision> decisions = queue_->Decide(claim, outcomes);
-  if (options_.on_unknown_recipient && !claim.envelope.auth_account.empty()) {
+  // The address of a redirect is another user's choice, and must not count against the sender.
+  if (options_.on_unknown_recipient && !claim.envelope.auth_account.empty() &&
+      !claim.envelope.fields.contains(sieve::kRedirectedField)) {
     const auto unknown = std::ranges::count_if(outcomes, IsUnknownRecipient);
     for (std::ptrdiff_t i = 0; i < unknown; ++i) options_.on_unknown_recipient(claim.envelope.auth_account);
   }
@@ -81,7 +85,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
                     .action = *action,
                     .status = decisions[i].gave_up ? std::string(kDeliveryTimeExpired) : std::move(outcomes[i].status),
                     .remote_mta = std::move(outcomes[i].remote_mta),
-                    .answer = std::move(outcomes[i].answer)});
+                    .answer = WithoutScriptNote(std::move(outcomes[i].answer))});
   }
   std::optional<queue::Notice> notice;
   if (!told.empty()) notice = co_await Write(&claim, std::move(told));
@@ -90,7 +94,7 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
 
 std::optional<mail::DsnAction> Bounces::Settle(const queue::Claim& claim, const queue::RecipientOutcome& outcome,
                                                queue::Decision* decision) const {
-  if (IsSenderDoubtful(claim)) return std::nullopt;
+  if (IsSenderDoubtful(claim) || outcome.outcome == queue::Outcome::kQuarantined) return std::nullopt;
   if (filter::sender::IsSenderForged(claim.envelope.fields, claim.envelope.sender)) {
     const bool has_failed = decision->state == queue::RecipientState::kHeld;
     if (has_failed) decision->answer = queue::Tidy("not bounced, since its sender is forged: " + decision->answer);

@@ -279,6 +279,22 @@ Result<Command> ParseSetQuota(Lexer& in, const ParseLimits& limits) {
   return Command(std::move(quota));
 }
 
+// A mailbox and an identifier.
+template <class T>
+Result<Command> MailboxAndIdentifier(Lexer& in, const ParseLimits& limits) {
+  ASSIGN_OR_RETURN(Command command, OneMailbox<T>(in, limits));
+  RETURN_IF_ERROR(in.Space());
+  ASSIGN_OR_RETURN(std::get<T>(command).identifier, in.AString());
+  return command;
+}
+
+Result<Command> ParseSetAcl(Lexer& in, const ParseLimits& limits) {
+  ASSIGN_OR_RETURN(Command command, MailboxAndIdentifier<SetAcl>(in, limits));
+  RETURN_IF_ERROR(in.Space());
+  ASSIGN_OR_RETURN(std::get<SetAcl>(command).rights, in.AString());
+  return command;
+}
+
 // RFC 3501 §6.4.8 and RFC 4315 §2.1.
 Result<Command> ParseUid(Lexer& in, const ParseLimits& limits) {
   RETURN_IF_ERROR(in.Space());
@@ -355,6 +371,11 @@ constexpr auto kCommands = std::to_array<CommandName>({
     {"COMPRESS", ParseCompress},
     {"GETMETADATA", ParseGetMetadata},
     {"SETMETADATA", ParseSetMetadata},
+    {"SETACL", ParseSetAcl},
+    {"DELETEACL", MailboxAndIdentifier<SetAcl>},
+    {"GETACL", OneMailbox<GetAcl>},
+    {"LISTRIGHTS", MailboxAndIdentifier<ListRights>},
+    {"MYRIGHTS", OneMailbox<MyRights>},
 });
 
 Result<Command> ParseAfterTag(Lexer& in, const ParseLimits& limits) {
@@ -367,13 +388,9 @@ Result<Command> ParseAfterTag(Lexer& in, const ParseLimits& limits) {
   return command;
 }
 
-Result<Command> ParseAppend(Lexer& in, const ParseLimits& limits) {
-  RETURN_IF_ERROR(in.Space());
-  ASSIGN_OR_RETURN(const std::string name, in.Word());
-  if (name != "APPEND") return Bad("only APPEND takes a message");
+// What stands before the literal of a message, from the space on.
+Result<Append> ParseAppendOptions(Lexer& in, const ParseLimits& limits) {
   Append append;
-  RETURN_IF_ERROR(in.Space());
-  ASSIGN_OR_RETURN(append.mailbox, ParseMailbox(in));
   RETURN_IF_ERROR(in.Space());
   if (in.Peek() == '(') {
     ASSIGN_OR_RETURN(append.flags, ParseFlagList(in, false, limits));
@@ -390,6 +407,17 @@ Result<Command> ParseAppend(Lexer& in, const ParseLimits& limits) {
     append.literal = Append::Literal::kBinary;
   }
   RETURN_IF_ERROR(in.End());
+  return append;
+}
+
+Result<Command> ParseAppend(Lexer& in, const ParseLimits& limits) {
+  RETURN_IF_ERROR(in.Space());
+  ASSIGN_OR_RETURN(const std::string name, in.Word());
+  if (name != "APPEND") return Bad("only APPEND takes a message");
+  RETURN_IF_ERROR(in.Space());
+  ASSIGN_OR_RETURN(std::string mailbox, ParseMailbox(in));
+  ASSIGN_OR_RETURN(Append append, ParseAppendOptions(in, limits));
+  append.mailbox = std::move(mailbox);
   return Command(std::move(append));
 }
 
@@ -413,6 +441,11 @@ TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits, Nam
 
 TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits, NameEncoding names) {
   return Parse(head, limits, names, ParseAppend);
+}
+
+Result<Append> ParseNextAppendHead(std::string_view head, const ParseLimits& limits) {
+  Lexer in(head, NameEncoding::kUtf7);
+  return ParseAppendOptions(in, limits);
 }
 
 bool IsDone(std::string_view line) {

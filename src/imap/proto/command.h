@@ -208,6 +208,26 @@ struct Enable {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellInTime};
   std::vector<std::string> capabilities;  // Upper case.
 };
+// RFC 4314 §3. DELETEACL is a SetAcl without rights.
+struct SetAcl {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  std::string mailbox;
+  std::string identifier;
+  std::string rights;  // With a leading "+" or "-", they are added or removed.
+};
+struct GetAcl {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  std::string mailbox;
+};
+struct ListRights {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  std::string mailbox;
+  std::string identifier;
+};
+struct MyRights {
+  static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
+  std::string mailbox;
+};
 struct GetQuota {
   static constexpr Rule kRule{Rule::kLogin, Rule::kTellAll};
   std::string root;
@@ -249,14 +269,14 @@ struct BadCommand {
 using Command = std::variant<Capability, Noop, Logout, StartTls, Authenticate, Login, Select, Create, Delete, Rename,
                              Subscribe, List, Status, Append, Check, Close, Expunge, Search, Fetch, Store, Copy, Idle,
                              Unselect, Namespace, ClientId, Enable, GetQuota, GetQuotaRoot, SetQuota, Sort, Thread,
-                             Compress, GetMetadata, SetMetadata, BadCommand>;
+                             Compress, GetMetadata, SetMetadata, SetAcl, GetAcl, ListRights, MyRights, BadCommand>;
 
 // As CAPABILITY names them.
 inline constexpr std::string_view kExtensions =
     "LITERAL+ SASL-IR UIDPLUS IDLE MOVE UNSELECT NAMESPACE ID ENABLE CHILDREN SPECIAL-USE LIST-EXTENDED CONDSTORE "
     "STATUS=SIZE QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE ESEARCH LIST-STATUS COMPRESS=DEFLATE XLIST "
     "CREATE-SPECIAL-USE SORT SORT=DISPLAY THREAD=REFERENCES THREAD=ORDEREDSUBJECT BINARY UTF8=ACCEPT SEARCHRES PARTIAL "
-    "QRESYNC PREVIEW METADATA";
+    "QRESYNC PREVIEW METADATA MULTIAPPEND ACL RIGHTS=texk";
 
 struct TaggedCommand {
   std::string tag;  // "*" when there is none that could be sent back.
@@ -290,6 +310,9 @@ TaggedCommand ParseCommand(std::string_view text, const ParseLimits& limits = {}
 // Parses AppendBegins::head to an Append or a BadCommand.
 TaggedCommand ParseAppendHead(std::string_view head, const ParseLimits& limits = {},
                               NameEncoding names = NameEncoding::kUtf7);
+
+// The same for a further message of that command (RFC 3502). The result has no mailbox. Errors: kInvalid.
+base::Result<Append> ParseNextAppendHead(std::string_view head, const ParseLimits& limits = {});
 
 // The line that ends an IDLE.
 bool IsDone(std::string_view line);

@@ -178,34 +178,50 @@ ReadEvent CommandReader::PassAppend(std::string_view& input) {
   return PassAppendTail(input);
 }
 
-// After the message the command has to end. If it goes on, it is followed through its literals to its end.
+// After a message the command ends, or announces the next one. A refused command is followed through its literals to
+// its end.
 ReadEvent CommandReader::PassAppendTail(std::string_view& input) {
   const std::size_t newline = input.find('\n');
   const bool ends = newline != std::string_view::npos;
   const std::string_view tail = input.substr(0, ends ? newline : input.size());
   input.remove_prefix(tail.size() + (ends ? 1 : 0));
   if (!SpendDiscard(tail.size())) return Close("the command is too long to be skipped");
-  for (const char c : tail) {
-    if (append_closing_.starts_with(c)) {
-      append_closing_.erase(0, 1);
-    } else if (c != '\r' && c != ' ') {
-      append_tail_fits_ = false;
-    }
+  append_tail_fits_ = append_tail_fits_ && text_.size() + tail.size() <= limits_.line_bytes_max;
+  if (append_tail_fits_) {
+    text_.append(tail);
+  } else {
+    KeepEndOfLine(tail);
   }
-  KeepEndOfLine(tail);
   if (!ends) return NeedBytes{};
   if (text_.ends_with('\r')) text_.pop_back();
+  return EndOfAppendTail();
+}
+
+ReadEvent CommandReader::EndOfAppendTail() {
   LiteralMark mark;
-  if (FindLiteralMark(text_, &mark) && !mark.synchronising) {
-    if (mark.overflow) return Close("the literal is too large to be skipped");
+  const bool has_literal = FindLiteralMark(text_, &mark);
+  if (has_literal && mark.overflow && !mark.synchronising) return Close("the literal is too large to be skipped");
+  std::string_view rest = std::string_view(text_).substr(0, text_.size() - (has_literal ? mark.mark_bytes : 0));
+  const std::size_t closing_at = append_closing_.empty() ? 0 : std::min(rest.size(), rest.find_first_not_of(' '));
+  const bool is_closed = append_tail_fits_ && rest.substr(closing_at).starts_with(append_closing_);
+  if (is_closed) rest.remove_prefix(closing_at + append_closing_.size());
+  if (has_literal && !mark.overflow && is_closed && append_announced_) {
+    state_ = State::kAppendDecision;
+    remaining_ = mark.size;
+    append_synchronising_ = mark.synchronising;
+    return AppendEnds{.complete = true, .next = AppendBegins{std::string(rest), mark.size, mark.synchronising}};
+  }
+  if (has_literal && !mark.synchronising) {
     remaining_ = mark.size;
     state_ = State::kAppendData;
     drop_append_ = true;
+    append_tail_fits_ = false;
     text_.clear();
     return NeedBytes{};
   }
   const bool announced = append_announced_;
-  const AppendEnds end{append_tail_fits_ && append_closing_.empty()};
+  const AppendEnds end{.complete =
+                           is_closed && !has_literal && rest.find_first_not_of(" \r") == std::string_view::npos};
   Reset();
   if (announced) return end;
   return NeedBytes{};

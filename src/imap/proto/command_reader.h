@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -35,6 +36,8 @@ struct AppendBytes {
 };
 struct AppendEnds {
   bool complete = true;  // False: the command went on after the message, and is to be answered BAD.
+  // A further message follows (RFC 3502), and is to be accepted or refused. Its head begins behind this message.
+  std::optional<AppendBegins> next{};
 };
 struct Refused {
   std::string tag;     // "*" when the command has no readable tag.
@@ -52,8 +55,8 @@ class CommandReader {
  public:
   explicit CommandReader(const ReaderLimits& limits = {}) : limits_(limits) {}
 
-  // Consumes bytes from the front of `input` until there is something to say. After AppendBegins the caller must call
-  // AcceptAppend() or RefuseAppend() first.
+  // Consumes bytes from the front of `input` until there is something to say. After an AppendBegins, also that of an
+  // AppendEnds, the caller must call AcceptAppend() or RefuseAppend() first.
   ReadEvent Next(std::string_view& input);
 
   // The message follows as AppendBytes, then AppendEnds. The caller sends "+ " first when the literal is synchronising.
@@ -105,6 +108,7 @@ class CommandReader {
   ReadEvent BeginLiteral(const LiteralMark& mark);
   ReadEvent PassAppend(std::string_view& input);
   ReadEvent PassAppendTail(std::string_view& input);
+  ReadEvent EndOfAppendTail();
   void KeepEndOfLine(std::string_view piece);
   ReadEvent DiscardLine(std::string_view& input);
   ReadEvent EndOfDiscardedLine();
@@ -123,14 +127,14 @@ class CommandReader {
   bool expect_line_ = false;
   bool drop_append_ = false;
   bool append_announced_ = false;  // AppendEnds is owed to the caller.
-  bool append_tail_fits_ = true;
+  bool append_tail_fits_ = true;   // text_ has all of it, and not just its end.
   bool append_synchronising_ = true;
   std::string text_;                     // The command so far.
   std::size_t literal_total_bytes_ = 0;  // Of text_, how much is literals with their marks.
   std::size_t line_start_ = 0;           // Where in text_ the current line begins: after the last literal.
   std::uint64_t remaining_ = 0;          // Of the current literal.
   std::uint64_t discarded_ = 0;
-  std::string append_closing_;  // What is still missing of it.
+  std::string append_closing_;
   std::string refused_tag_;
   std::string refused_text_;
 };

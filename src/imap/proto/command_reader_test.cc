@@ -29,7 +29,10 @@ struct Driver {
     }
   }
   void Say(const AppendBytes& e) { message += e.bytes; }
-  void Say(const AppendEnds& e) { log += fmt::format("M:{}{}|", message, e.complete ? "" : "!"); }
+  void Say(const AppendEnds& e) {
+    log += fmt::format("M:{}{}|", message, e.complete ? "" : "!");
+    if (e.next.has_value()) Say(*e.next);
+  }
   void Say(const Refused& e) { log += fmt::format("{}:{}|", e.close ? "X" : "R", e.tag); }
 
   void Feed(std::string_view input) {
@@ -68,10 +71,10 @@ std::vector<Row> Rows() {
       {"append with spare spaces", "a  append  x  {5}\r\nhello\r\n", "A:a  append  x  #5|M:hello|"},
       {"append of nothing", "a APPEND x {0+}\r\n\r\nb NOOP\r\n", "A:a APPEND x #0+|M:|C:b NOOP|"},
       {"append with more after it", "a APPEND x {1+}\r\nA y\r\nb NOOP\r\n", "A:a APPEND x #1+|M:A!|C:b NOOP|"},
-      {"append with a literal after it", "a APPEND x {1+}\r\nA {3+}\r\n\r\nB\r\nb NOOP\r\n",
-       "A:a APPEND x #1+|M:A!|C:b NOOP|"},
-      {"append with a synchronising literal after it", "a APPEND x {1+}\r\nA {3}\r\nb NOOP\r\n",
-       "A:a APPEND x #1+|M:A!|C:b NOOP|"},
+      {"append of three messages", "a APPEND x {1+}\r\nA (\\Seen) {3+}\r\n\r\nB {1}\r\nC\r\nb NOOP\r\n",
+       "A:a APPEND x #1+|M:A|A: (\\Seen) #3+|M:\r\nB|A: #1|M:C|C:b NOOP|"},
+      {"append whose second head is too long",
+       "a APPEND x {1+}\r\nA " + std::string(50, 'x') + "{1+}\r\nB\r\nb NOOP\r\n", "A:a APPEND x #1+|M:A!|C:b NOOP|"},
       {"append without a mailbox", "a APPEND {3+}\r\nbox\r\n", "C:a APPEND {3}\r\nbox|"},
       {"line too long", "a " + std::string(50, 'x') + "\r\nb NOOP\r\n", "R:a|C:b NOOP|"},
       {"line too long, literals skipped", "a " + std::string(50, 'x') + "{5+}\r\n12345 {2+}\r\n67\r\nb NOOP\r\n",

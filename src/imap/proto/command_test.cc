@@ -165,6 +165,10 @@ struct Describer {
   std::string operator()(const GetQuota& c) { return "getquota '" + c.root + "'"; }
   std::string operator()(const GetQuotaRoot& c) { return "getquotaroot '" + c.mailbox + "'"; }
   std::string operator()(const SetQuota& c) { return "setquota '" + c.root + "'"; }
+  std::string operator()(const SetAcl& c) { return "setacl '" + c.mailbox + "' " + c.identifier + " " + c.rights; }
+  std::string operator()(const GetAcl& c) { return "getacl '" + c.mailbox + "'"; }
+  std::string operator()(const ListRights& c) { return "listrights '" + c.mailbox + "' " + c.identifier; }
+  std::string operator()(const MyRights& c) { return "myrights '" + c.mailbox + "'"; }
   std::string operator()(const Idle&) { return "idle"; }
   std::string operator()(const Compress&) { return "compress"; }
   std::string operator()(const GetMetadata& c) { return "getmetadata " + c.entries.back(); }
@@ -362,6 +366,12 @@ TEST(Command, ReadsTheExtensions) {
       {"a ID (\"a name that is far longer than thirty bytes\" \"x\")", "bad"},
       {"a GETQUOTA", "bad"},
       {"a GETQUOTAROOT", "bad"},
+      {"a SETACL inbox bob@x +lr", "setacl 'INBOX' bob@x +lr"},
+      {"a DELETEACL a \"bob@x\"", "setacl 'a' bob@x "},
+      {"a GETACL a", "getacl 'a'"},
+      {"a LISTRIGHTS a bob", "listrights 'a' bob"},
+      {"a MYRIGHTS a", "myrights 'a'"},
+      {"a SETACL a bob", "bad"},
       {"a GETQUOTA a b", "bad"},
       {"a SETQUOTA x", "bad"},
       {"a SETQUOTA x (STORAGE)", "bad"},

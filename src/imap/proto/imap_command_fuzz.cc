@@ -56,6 +56,8 @@ class Session {
       } else if (const auto* append = std::get_if<AppendBegins>(&event)) {
         Use(ParseAppendHead(append->head).command);
         accept_ ? reader_.AcceptAppend() : reader_.RefuseAppend();
+      } else if (const auto* end = std::get_if<AppendEnds>(&event); end != nullptr && end->next.has_value()) {
+        ParseNextAppendHead(end->next->head).has_value() ? reader_.AcceptAppend() : reader_.RefuseAppend();
       }
     }
     CHECK(input.empty());

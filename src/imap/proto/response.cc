@@ -115,8 +115,8 @@ std::string CodePermanentFlags(const FlagSet& flags, bool new_keywords) {
   return out;
 }
 
-std::string CodeAppendUid(std::uint32_t uid_validity, std::uint32_t uid) {
-  return fmt::format("APPENDUID {} {}", uid_validity, uid);
+std::string CodeAppendUid(std::uint32_t uid_validity, std::span<const std::uint32_t> uids) {
+  return fmt::format("APPENDUID {} {}", uid_validity, FormatNumbers(uids));
 }
 
 std::string CodeCopyUid(std::uint32_t uid_validity, std::span<const std::uint32_t> from,
@@ -188,6 +188,18 @@ std::string QuotaLine(std::string_view root, std::span<const QuotaResource> reso
     base::AppendFormat(&out, "{}{} {} {}", out.ends_with('(') ? "" : " ", resource.name, resource.used, resource.limit);
   }
   out.append(")\r\n");
+  return out;
+}
+
+std::string AclLine(std::string_view name, std::string_view mailbox, std::span<const std::string> words,
+                    NameEncoding names) {
+  std::string out = fmt::format("* {} ", name);
+  AppendMailbox(out, mailbox, names);
+  for (const std::string& word : words) {
+    out.push_back(' ');
+    AppendAString(out, word);
+  }
+  out.append("\r\n");
   return out;
 }
 

@@ -55,7 +55,7 @@ std::string CodeModified(std::span<const std::uint32_t> numbers);
 std::string CodeUnseen(std::uint32_t sequence);
 // `new_keywords`: \* is added, clients may make keywords.
 std::string CodePermanentFlags(const FlagSet& flags, bool new_keywords);
-std::string CodeAppendUid(std::uint32_t uid_validity, std::uint32_t uid);
+std::string CodeAppendUid(std::uint32_t uid_validity, std::span<const std::uint32_t> uids);
 // The two lists correspond by position.
 std::string CodeCopyUid(std::uint32_t uid_validity, std::span<const std::uint32_t> from,
                         std::span<const std::uint32_t> to);
@@ -86,6 +86,9 @@ struct QuotaResource {
   std::uint64_t limit = 0;
 };
 std::string QuotaLine(std::string_view root, std::span<const QuotaResource> resources);
+// The responses of RFC 4314: `name` is ACL, LISTRIGHTS or MYRIGHTS, and `words` are identifiers and rights.
+std::string AclLine(std::string_view name, std::string_view mailbox, std::span<const std::string> words,
+                    NameEncoding names);
 // The roots of a mailbox: one or none.
 std::string QuotaRootLine(std::string_view mailbox, std::span<const std::string_view> roots,
                           NameEncoding names = NameEncoding::kUtf7);

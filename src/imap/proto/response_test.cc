@@ -53,7 +53,7 @@ TEST(Response, WritesResponseCodes) {
   EXPECT_EQ(CodePermanentFlags({.system = kDeleted | kSeen}, true), "PERMANENTFLAGS (\\Seen \\Deleted \\*)");
   EXPECT_EQ(CodePermanentFlags({}, true), "PERMANENTFLAGS (\\*)");
   EXPECT_EQ(CodePermanentFlags({}, false), "PERMANENTFLAGS ()");
-  EXPECT_EQ(CodeAppendUid(38505, 3955), "APPENDUID 38505 3955");  // RFC 4315 §3.
+  EXPECT_EQ(CodeAppendUid(38505, std::vector<std::uint32_t>{3955}), "APPENDUID 38505 3955");  // RFC 4315 §3.
   EXPECT_EQ(CodeCopyUid(38505, std::vector<std::uint32_t>{304, 319, 320}, std::vector<std::uint32_t>{3956, 3957, 3958}),
             "COPYUID 38505 304,319:320 3956:3958");
 }

@@ -96,16 +96,12 @@ bool Contains(std::span<const NumberRange> ranges, std::uint32_t number) {
 }
 
 std::string FormatNumbers(std::span<const std::uint32_t> numbers) {
-  std::string out;
-  for (std::size_t i = 0; i < numbers.size();) {
-    std::size_t end = i + 1;
-    while (end < numbers.size() && numbers[end] == numbers[end - 1] + 1) ++end;
-    if (!out.empty()) out.push_back(',');
-    base::AppendFormat(&out, "{}", numbers[i]);
-    if (end - i > 1) base::AppendFormat(&out, ":{}", numbers[end - 1]);
-    i = end;
+  std::vector<NumberRange> ranges;
+  for (const std::uint32_t number : numbers) {
+    if (ranges.empty() || number != ranges.back().last + 1) ranges.push_back({number, number});
+    ranges.back().last = number;
   }
-  return out;
+  return FormatRanges(ranges);
 }
 
 }  // namespace imap

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "async/turn.h"
+#include "gateway/mail_access.h"
 #include "imap/server/change_feed.h"
 #include "imap/server/decoded_part.h"
 #include "imap/server/mailbox_view.h"
@@ -26,11 +27,11 @@ struct FoundSection {
 
 // The mailbox that is selected.
 struct Selected {
-  store::MailboxId id;
+  gateway::MailboxAccess mail;
   std::uint32_t uid_validity = 0;
   filter::FolderRole role = filter::FolderRole::kOrdinary;
   bool read_only = false;
-  bool gone = false;  // Somebody deleted it: the session has to end (RFC 2180 §3).
+  bool gone = false;  // Somebody deleted it, or the right to read it: the session has to end (RFC 2180 §3).
   MailboxView view;
   std::optional<FoundSection> last_found{};   // A message never changes: it stays true.
   std::optional<DecodedPart> last_decoded{};  // The same for BINARY.
@@ -48,8 +49,8 @@ struct Conversation {
   Output out;
   const Settings* settings;
   const Services* services;
-  std::string tag;      // Of the command that runs.
-  std::string address;  // Of the account; empty: not logged in.
+  std::string_view tag;  // Of the command that runs, and only while it does.
+  std::string address;   // Of the account; empty: not logged in.
   store::AccountId account;
   std::optional<Selected> selected;
   bool condstore = false;  // The client is told MODSEQs (RFC 7162 §3.1).
@@ -65,8 +66,12 @@ struct Conversation {
 async::Task<bool> MayGoOn(Conversation* c);
 
 // As RecentTracker::First, for the sessions of all nodes.
-async::Task<std::uint32_t> FirstRecent(const Conversation* c, store::MailboxId mailbox,
+async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::MailboxAccess* access,
                                        std::optional<std::uint32_t> claimed_below);
+
+// Before a command on a selected mailbox of another account, since some are answered from the view alone. Errors:
+// kNotFound, kDenied (the mailbox counts as gone then); those of the store.
+async::Task<base::Result<>> ConfirmRightToRead(Conversation* c);
 
 // From now on the client is told MODSEQs; how far it knows the selected mailbox, at once. Any number of times.
 void EnableCondstore(Conversation* c);

@@ -115,11 +115,11 @@ async::Task<void> Fetcher::MarkSeen(std::vector<store::MessageState>* messages) 
   }
   newly_seen_.clear();
   if (unseen.empty()) co_return;
-  const auto changed = co_await c_->store()->StoreFlags(c_->selected->id, std::move(unseen), store::FlagsChange::kAdd,
-                                                        store::Flags{.system = store::Flags::kSeen, .keywords = {}});
-  if (!changed.has_value()) co_return;
-  TellRead(c_, *changed);
-  for (const store::MessageState& now : *changed) {
+  const auto stored = co_await c_->selected->mail.StoreFlags(
+      std::move(unseen), {.flags = {.system = store::Flags::kSeen, .keywords = {}}});
+  if (!stored.has_value()) co_return;
+  TellRead(c_, stored->changed);
+  for (const store::MessageState& now : stored->changed) {
     const auto before = std::ranges::lower_bound(*messages, now.uid, {}, &store::MessageState::uid);
     if (before == messages->end() || before->uid != now.uid) continue;
     before->flags = now.flags;
@@ -135,7 +135,7 @@ async::Task<Result<std::vector<std::optional<std::string>>>> Fetcher::ReadParts(
   if (!needs_.content || !pays_off) co_return std::vector<std::optional<std::string>>(messages->size());
   std::vector<std::uint32_t> uids;
   for (const store::MessageState& message : *messages) uids.push_back(message.uid);
-  co_return co_await c_->store()->ReadMany(c_->selected->id, std::move(uids), needs_.part);
+  co_return co_await c_->selected->mail.ReadMany(std::move(uids), needs_.part);
 }
 
 async::Task<Result<>> Fetcher::Send(const store::MessageState* message, std::uint32_t sequence,
@@ -399,7 +399,7 @@ async::Task<Result<std::vector<std::uint32_t>>> ChooseMessages(Conversation* c, 
   if (fetch->vanished) {
     ASSIGN_OR_CO_RETURN(since, co_await TellVanishedSince(c, fetch->set, since));
   }
-  ASSIGN_OR_CO_RETURN(const auto changed, co_await c->store()->ChangedUids(c->selected->id, since));
+  ASSIGN_OR_CO_RETURN(const auto changed, co_await c->selected->mail.ChangedUids(since));
   KeepOnly(changed, in_range(c->selected->view.Uids(fetch->set, fetch->uid)), &numbers);
   co_return numbers;
 }

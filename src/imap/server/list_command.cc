@@ -11,6 +11,7 @@
 #include "imap/proto/mailbox_pattern.h"
 #include "imap/proto/response.h"
 #include "imap/server/mailbox_commands.h"
+#include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
 
 namespace imap {
@@ -104,7 +105,9 @@ async::Task<void> TellList(Conversation* c, Tree* tree, const List* list) {
                         listed.has_hidden_below ? R"(("CHILDINFO" ("SUBSCRIBED")))" : "", c->names));
     if (list->status.empty() || !listed.exists() || !IsSelected(listed, list->selection)) continue;
     // RFC 5819 §2: a STATUS that fails is left out, and the command succeeds.
-    static_cast<void>(co_await TellStatus(c, listed.mailbox, &list->status));
+    const gateway::MailboxAccess own({c->store(), c->account}, listed.mailbox->id, store::right::kAll);
+    static_cast<void>(co_await (LooksShared(name) ? TellStatusOf(c, name, &list->status)
+                                                  : TellStatus(c, &own, listed.mailbox, &list->status)));
   }
 }
 
@@ -147,8 +150,14 @@ async::Task<Reply> Run(Conversation* c, List list) {
     c->out.Add(ListLine(NameOfCommand(list), "\\Noselect", ""));
     co_return Ok(completed);
   }
-  const auto mailboxes = co_await c->store()->ListMailboxes(c->account);
+  auto mailboxes = co_await c->store()->ListMailboxes(c->account);
   if (!mailboxes.has_value()) co_return ReplyTo(mailboxes.error());
+  const auto reaches_shared = [&list](const std::string& pattern) { return MayMatchShared(list.reference + pattern); };
+  if (!list.lsub && std::ranges::any_of(list.patterns, reaches_shared)) {
+    // A client would take a mailbox that is left out for deleted.
+    if (const auto added = co_await AddSharedMailboxes(c, &*mailboxes); !added.has_value())
+      co_return ReplyTo(added.error());
+  }
   if (list.lsub) {
     co_await TellSubscribed(c, &*mailboxes, list.reference + list.patterns.front());
   } else {

@@ -8,6 +8,7 @@
 #include "imap/proto/response.h"
 #include "imap/server/fetch_command.h"
 #include "imap/server/metadata_commands.h"
+#include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
 
 namespace imap {
@@ -15,9 +16,31 @@ namespace {
 
 using base::Result;
 
-// FindMailbox for commands that need a mailbox that exists. The reply when there is none.
-Reply NoMailbox() {
-  return No(kCodeNonExistent, "there is no such mailbox");
+// The same words for a mailbox that does not exist and for one that the user may not know of.
+Reply ReplyToFinding(const base::Error& error) {
+  return error.code() == base::Errc::kNotFound ? No(kCodeNonExistent, "there is no such mailbox") : ReplyTo(error);
+}
+
+// For CREATE and RENAME.
+async::Task<Result<Location>> LocateNew(const Conversation* c, std::string name) {
+  CO_RETURN_IF_ERROR(CheckMailboxName(name));
+  ASSIGN_OR_CO_RETURN(Location location, co_await Locate(c, std::move(name)));
+  if (location.account.is_owner() && LooksShared(location.name)) {
+    co_return base::Error(base::Errc::kDenied, "you do not have the right to create a mailbox there");
+  }
+  co_return location;
+}
+
+std::string CodeOfPermanentFlags(const Selected& selected, const std::vector<std::string>& keywords) {
+  const auto has = [&selected](store::Rights right) {
+    return !selected.read_only && store::HasAll(selected.mail.rights(), right);
+  };
+  FlagSet flags;
+  if (has(store::right::kWrite))
+    flags = {.system = mail::kAnswered | mail::kFlagged | mail::kDraft, .keywords = keywords};
+  if (has(store::right::kSeen)) flags.system |= mail::kSeen;
+  if (has(store::right::kDeleteMessage)) flags.system |= mail::kDeleted;
+  return CodePermanentFlags(flags, has(store::right::kWrite) && keywords.size() < store::kKeywordsPerMailboxMax);
 }
 
 // The number of the first message without \Seen, of a mailbox that is not in memory; nothing when there is none, or
@@ -27,8 +50,8 @@ async::Task<Result<std::optional<std::uint32_t>>> FirstUnseen(Conversation* c, c
   const std::uint32_t limit = std::min(c->settings->unseen_scan_max, selected->view.size());
   for (std::uint32_t at = 1; at <= limit; at += kBatch) {
     const std::uint32_t last = std::min(at + kBatch - 1, limit);
-    ASSIGN_OR_CO_RETURN(const auto messages, co_await c->store()->ListStates(selected->id, selected->view.uid(at),
-                                                                             selected->view.uid(last), last - at + 1));
+    ASSIGN_OR_CO_RETURN(const auto messages, co_await selected->mail.ListStates(
+                                                 selected->view.uid(at), selected->view.uid(last), last - at + 1));
     for (const store::MessageState& message : messages) {
       if ((message.flags.system & store::Flags::kSeen) == 0) co_return selected->view.SequenceOf(message.uid);
     }
@@ -51,15 +74,15 @@ void TellState(Conversation* c, const Selected* selected, const store::Mailbox* 
     c->out.Add(CountLine(selected->view.recent_count(), "RECENT"));
   }
   if (first_unseen.has_value()) tell(CodeUnseen(*first_unseen), "first message that was not seen");
-  const bool has_room = state->keywords.size() < store::kKeywordsPerMailboxMax;
-  tell(selected->read_only ? CodePermanentFlags({}, false) : CodePermanentFlags(flags, has_room), "flags that stay");
+  tell(CodeOfPermanentFlags(*selected, state->keywords), "flags that stay");
   tell(CodeUidNext(state->uid_next), "next UID");
   tell(CodeUidValidity(state->uid_validity), "UIDs are valid");
   tell(CodeHighestModseq(selected->view.modseq()), "highest");
 }
 
-async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const store::Mailbox* state) {
-  const std::uint32_t first = co_await FirstRecent(c, state->id, std::nullopt);
+async::Task<base::Result<std::uint32_t>> CountRecent(Conversation* c, const gateway::MailboxAccess* mailbox,
+                                                     const store::Mailbox* state) {
+  const std::uint32_t first = co_await FirstRecent(c, mailbox, std::nullopt);
   // Nobody has opened it since the start: no message has to be looked at.
   if (first <= 1) co_return state->messages;
   if (first >= state->uid_next) co_return 0;
@@ -98,16 +121,19 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   if (c->selected.has_value()) c->out.Add(StatusLine("*", Condition::kOk, "CLOSED", "left the mailbox"));
   c->selected.reset();  // RFC 3501 §6.3.1: also when the SELECT fails.
   if (select.condstore) EnableCondstore(c);
-  auto listing = co_await c->store()->FindMailboxWithUids(c->account, select.mailbox);
-  if (!listing.has_value() && listing.error().code() != base::Errc::kNotFound) co_return ReplyTo(listing.error());
-  if (!listing.has_value()) co_return NoMailbox();
+  auto found = co_await FindMailbox(c, std::move(select.mailbox), store::MailboxDetail::kUids);
+  if (!found.has_value()) co_return ReplyToFinding(found.error());
+  store::MailboxListing* const listing = &found->listing;
   const store::Mailbox& state = listing->mailbox;
+  // RFC 4314 §5.2.
+  constexpr store::Rights kChanges = store::right::kAllFlags | store::right::kInsert | store::right::kExpunge;
+  const bool is_read_only = select.read_only || (found->mail.rights() & kChanges) == 0;
   const std::uint32_t first_recent =
-      co_await FirstRecent(c, state.id, select.read_only ? std::nullopt : std::optional(state.uid_next));
-  Selected selected{.id = state.id,
+      co_await FirstRecent(c, &found->mail, is_read_only ? std::nullopt : std::optional(state.uid_next));
+  Selected selected{.mail = std::move(found->mail),
                     .uid_validity = state.uid_validity,
                     .role = filter::RoleOf(state.name, state.use),
-                    .read_only = select.read_only,
+                    .read_only = is_read_only,
                     .view = MailboxView(std::move(listing->uids), state.highest_modseq, first_recent, state.keywords)};
   selected.view.TellModseqs(c->condstore);
   selected.view.TellVanished(c->qresync);
@@ -116,9 +142,9 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   if (listing->first_unseen.has_value() && !c->rev2) {
     first_unseen = selected.view.SequenceOf(*listing->first_unseen);
   } else if (state.unseen > 0 && !c->rev2) {
-    const auto found = co_await FirstUnseen(c, &selected);
-    if (!found.has_value()) co_return ReplyTo(found.error());
-    first_unseen = *found;
+    const auto scanned = co_await FirstUnseen(c, &selected);
+    if (!scanned.has_value()) co_return ReplyTo(scanned.error());
+    first_unseen = *scanned;
   }
   TellState(c, &selected, &state, first_unseen);
   c->selected = std::move(selected);
@@ -129,36 +155,48 @@ async::Task<Reply> Run(Conversation* c, Select select) {
     }
   }
   co_return Reply{.condition = Condition::kOk,
-                  .code = std::string(select.read_only ? kCodeReadOnly : kCodeReadWrite),
+                  .code = std::string(is_read_only ? kCodeReadOnly : kCodeReadWrite),
                   .text = select.read_only ? "EXAMINE completed" : "SELECT completed"};
 }
 
 async::Task<Reply> Run(Conversation* c, Create create) {
-  const auto valid = CheckMailboxName(create.mailbox);
-  if (!valid.has_value()) co_return ReplyTo(valid.error());
-  if (!create.uses.empty()) co_return co_await CreateForUse(c, std::move(create));
-  const auto made = co_await c->store()->CreateMailbox(c->account, std::move(create.mailbox));
+  const auto location = co_await LocateNew(c, create.mailbox);
+  if (!location.has_value()) co_return ReplyTo(location.error());
+  if (!create.uses.empty()) {
+    if (location->account.is_owner()) co_return co_await CreateForUse(c, std::move(create));
+    co_return No(kCodeUseAttribute, "only its owner can give a mailbox a special use");
+  }
+  const auto made = co_await location->account.Create(location->name);
   if (!made.has_value()) co_return ReplyTo(made.error());
   co_return Ok("CREATE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Delete deletion) {
+  const auto location = co_await Locate(c, std::move(deletion.mailbox));
+  if (!location.has_value()) co_return ReplyTo(location.error());
   // Names change hands while a mailbox is selected (its parent or itself may be renamed, also by others): the id says
   // whether it is this one.
-  const auto doomed = co_await c->store()->FindMailbox(c->account, deletion.mailbox);
-  const auto deleted = co_await c->store()->DeleteMailbox(c->account, std::move(deletion.mailbox));
-  if (!deleted.has_value()) co_return ReplyTo(deleted.error());
+  const auto doomed = co_await location->account.Find(location->name, store::MailboxDetail::kName);
+  const auto deleted = co_await location->account.Delete(location->name);
+  if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
+  if (!doomed.has_value()) co_return Ok("DELETE completed");
+  const store::Mailbox& mailbox = doomed->listing.mailbox;
   // Who deletes the mailbox he is in has left it.
-  if (c->selected.has_value() && doomed.has_value() && c->selected->id == doomed->id) c->selected.reset();
-  if (doomed.has_value() && doomed->exists) co_await RemoveMetadata(c, doomed->uid_validity);
+  if (c->selected.has_value() && c->selected->mail.id() == mailbox.id) c->selected.reset();
+  co_await RemoveMetadata(c, location->account.id(), mailbox.uid_validity);
   co_return Ok("DELETE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Rename rename) {
-  const auto valid = CheckMailboxName(rename.to);
-  if (!valid.has_value()) co_return ReplyTo(valid.error());
-  const auto renamed = co_await c->store()->RenameMailbox(c->account, std::move(rename.from), std::move(rename.to));
-  if (!renamed.has_value()) co_return ReplyTo(renamed.error());
+  const auto to = co_await LocateNew(c, std::move(rename.to));
+  if (!to.has_value()) co_return ReplyTo(to.error());
+  const auto from = co_await Locate(c, std::move(rename.from));
+  if (!from.has_value()) co_return ReplyTo(from.error());
+  if (from->account.id() != to->account.id()) {
+    co_return No(kCodeCannot, "a mailbox cannot be renamed into another account; move its messages instead");
+  }
+  const auto renamed = co_await from->account.Rename(from->name, to->name);
+  if (!renamed.has_value()) co_return ReplyToFinding(renamed.error());
   co_return Ok("RENAME completed");
 }
 
@@ -171,14 +209,18 @@ async::Task<Reply> Run(Conversation* c, Subscribe subscribe) {
 }
 
 async::Task<Reply> Run(Conversation* c, Status status) {
-  const auto state = co_await c->store()->FindMailbox(c->account, status.mailbox);
-  if (!state.has_value() && state.error().code() != base::Errc::kNotFound) co_return ReplyTo(state.error());
-  if (!state.has_value() || !state->exists) co_return NoMailbox();
-  const auto told = co_await TellStatus(c, &*state, &status.items);
-  co_return told.has_value() ? Ok("STATUS completed") : ReplyTo(told.error());
+  const auto told = co_await TellStatusOf(c, std::move(status.mailbox), &status.items);
+  co_return told.has_value() ? Ok("STATUS completed") : ReplyToFinding(told.error());
 }
 
-async::Task<Result<>> TellStatus(Conversation* c, const store::Mailbox* state, const std::vector<StatusItem>* items) {
+async::Task<Result<>> TellStatusOf(Conversation* c, std::string name, const std::vector<StatusItem>* items) {
+  ASSIGN_OR_CO_RETURN(const FoundMailbox found,
+                      co_await FindMailbox(c, std::move(name), store::MailboxDetail::kCounts));
+  co_return co_await TellStatus(c, &found.mail, &found.listing.mailbox, items);
+}
+
+async::Task<Result<>> TellStatus(Conversation* c, const gateway::MailboxAccess* mailbox, const store::Mailbox* state,
+                                 const std::vector<StatusItem>* items) {
   const auto asks = [items](StatusItem item) { return std::ranges::find(*items, item) != items->end(); };
   MailboxCounts counts{.messages = state->messages,
                        .recent = 0,
@@ -190,10 +232,10 @@ async::Task<Result<>> TellStatus(Conversation* c, const store::Mailbox* state, c
                        .append_bytes_max = c->settings->message_bytes_max};
   if (asks(StatusItem::kHighestModseq)) EnableCondstore(c);
   if (asks(StatusItem::kRecent)) {
-    ASSIGN_OR_CO_RETURN(counts.recent, co_await CountRecent(c, state));
+    ASSIGN_OR_CO_RETURN(counts.recent, co_await CountRecent(c, mailbox, state));
   }
   if (asks(StatusItem::kDeleted) || asks(StatusItem::kDeletedStorage)) {
-    ASSIGN_OR_CO_RETURN(const store::Usage deleted, co_await c->store()->DeletedUsage(state->id));
+    ASSIGN_OR_CO_RETURN(const store::Usage deleted, co_await mailbox->DeletedUsage());
     counts.deleted = deleted.mails;
     counts.deleted_bytes = deleted.bytes;
   }

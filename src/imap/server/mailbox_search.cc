@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <deque>
 #include <memory>
-#include <numeric>
 #include <optional>
 #include <span>
 #include <utility>
@@ -15,8 +14,9 @@
 #include "imap/server/message_batches.h"
 #include "imap/server/message_reader.h"
 #include "imap/server/message_search.h"
+#include "imap/server/search_candidates.h"
 #include "mail/list_fields.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 
 namespace imap {
 namespace {
@@ -44,6 +44,12 @@ bool NeedsIndex(const SearchKey& key) {
   }
 }
 
+bool AsksSentDate(const SearchKey& key) {
+  using Kind = SearchKey::Kind;
+  const bool asks_itself = key.kind == Kind::kSentBefore || key.kind == Kind::kSentOn || key.kind == Kind::kSentSince;
+  return asks_itself || std::ranges::any_of(key.children, AsksSentDate);
+}
+
 // The least of a message that has every header field that the key asks for.
 store::MailPart HeaderFor(const SearchKey& key) {
   const std::vector<HeaderText> texts = HeaderTexts(key);
@@ -52,10 +58,10 @@ store::MailPart HeaderFor(const SearchKey& key) {
   return are_list_fields ? store::MailPart::kListFields : store::MailPart::kHeader;
 }
 
-std::shared_ptr<const mail::TextSieve> SieveOf(const SearchKey& key) {
-  auto sieve = std::make_shared<mail::TextSieve>();
-  for (const ContentText& text : ContentTexts(key)) sieve->Add(text.text, text.in_header);
-  return sieve;
+std::shared_ptr<const mail::TextFilter> FilterOf(const SearchKey& key) {
+  auto text_filter = std::make_shared<mail::TextFilter>();
+  for (const ContentText& text : ContentTexts(key)) text_filter->Add(text.text, text.in_header);
+  return text_filter;
 }
 
 // What was read of a message with others; empty: nothing.
@@ -116,15 +122,18 @@ struct Wanted {
 // that index, disk and processor all have work.
 class MailboxSearch {
  public:
-  MailboxSearch(Conversation* c, const SearchKey* key, std::vector<std::uint32_t> numbers)
+  MailboxSearch(Conversation* c, const SearchKey* key, const SearchCandidates* candidates)
       : c_(c),
         key_(key),
+        candidates_(candidates),
         asks_modseq_(AsksModseq(*key)),
+        asks_sent_date_(AsksSentDate(*key)),
         none_found_(ContentTexts(*key).size(), false),
-        sieve_(SieveOf(*key)),
+        none_in_header_{.found = std::vector<bool>(HeaderTexts(*key).size(), false), .sent_on = {}},
+        text_filter_(FilterOf(*key)),
         search_(*key, &c->turn),
-        searchers_(numbers.size() > kBatchMails ? kSearchersMax : 1),
-        batches_(c, std::move(numbers), kBatchMails) {}
+        searchers_(c->selected->view.size() > kBatchMails ? kSearchersMax : 1),
+        batches_(c, candidates->Numbers(c->selected->view), kBatchMails, kGapMax) {}
 
   async::Task<Result<Found>> Run() {
     std::vector<async::Task<void>> searchers;
@@ -141,6 +150,7 @@ class MailboxSearch {
  private:
   static constexpr std::size_t kSearchersMax = 8;
   static constexpr std::uint32_t kBatchMails = 512;
+  static constexpr std::uint32_t kGapMax = 256;  // Listing so many messages in vain is quicker than another batch.
   static constexpr std::uint64_t kBatchBytes = 2u << 20;  // Of bodies, which are in memory together.
 
   bool GoesOn() const { return !failure_.has_value() && !c_->out.failed(); }
@@ -172,8 +182,10 @@ class MailboxSearch {
       if (!number.has_value()) continue;
       if (before == nullptr || message.flags != before->flags) batch.flags.push_back(ToFlagSet(message.flags));
       before = &message;
-      batch.facts.push_back(FactsOf(view, *number, &batch.flags.back(), message));
-      if (!none_found_.empty()) bytes += message.size_bytes;
+      MessageFacts& facts = batch.facts.emplace_back(FactsOf(view, *number, &batch.flags.back(), message));
+      if (!asks_sent_date_ && candidates_->LacksHeaderTexts(message.uid)) facts.header = &none_in_header_;
+      if (candidates_->LacksContentTexts(message.uid)) facts.texts_found = &none_found_;
+      if (!none_found_.empty() && facts.texts_found == nullptr) bytes += message.size_bytes;
     }
     batch.texts.resize(batch.facts.size());
     return batch;
@@ -191,14 +203,14 @@ class MailboxSearch {
       wanted.positions.push_back(i);
       wanted.uids.push_back(batch->facts[i].uid);
     }
-    const store::MailboxId mailbox = c_->selected->id;
+    const gateway::MailboxAccess& mailbox = c_->selected->mail;
     if (!headers.uids.empty()) {
       const store::MailPart part = HeaderFor(*key_);
-      ASSIGN_OR_CO_RETURN(auto read, co_await c_->store()->ReadMany(mailbox, std::move(headers.uids), part));
+      ASSIGN_OR_CO_RETURN(auto read, co_await mailbox.ReadMany(std::move(headers.uids), part));
       for (std::size_t i = 0; i < read.size(); ++i) batch->texts[headers.positions[i]] = {std::move(read[i]), part};
     }
     if (contents.uids.empty()) co_return Result<>();
-    ASSIGN_OR_CO_RETURN(auto sifted, co_await c_->store()->Sift(mailbox, std::move(contents.uids), sieve_));
+    ASSIGN_OR_CO_RETURN(auto sifted, co_await mailbox.Sift(std::move(contents.uids), text_filter_));
     for (std::size_t i = 0; i < sifted.size(); ++i) {
       const std::size_t at = contents.positions[i];
       if (sifted[i].is_ruled_out) batch->facts[at].texts_found = &none_found_;
@@ -228,9 +240,12 @@ class MailboxSearch {
 
   Conversation* c_;
   const SearchKey* key_;
+  const SearchCandidates* candidates_;
   bool asks_modseq_;
-  std::vector<bool> none_found_;                  // One for each text that is sought in the content.
-  std::shared_ptr<const mail::TextSieve> sieve_;  // Shared with the store while it sifts.
+  bool asks_sent_date_;
+  std::vector<bool> none_found_;  // One for each text that is sought in the content.
+  HeaderFacts none_in_header_;
+  std::shared_ptr<const mail::TextFilter> text_filter_;  // Shared with the store while it sifts.
   MessageSearch search_;
   std::size_t searchers_;
   MessageBatches batches_;
@@ -239,17 +254,27 @@ class MailboxSearch {
   std::optional<base::Error> failure_;
 };
 
+async::Task<Result<>> AskSearchIndex(Conversation* c, SearchCandidates* candidates) {
+  const gateway::MailboxAccess& mailbox = c->selected->mail;
+  // The index checks no rights, and without candidates no later call would. An empty result tells something too.
+  if (!mailbox.is_owner()) CO_RETURN_IF_ERROR(co_await mailbox.ListStates(1, 1, 1));
+  auto indexed = co_await c->store()->FindCandidates(mailbox.id(), candidates->texts());
+  // Without an answer all messages are read, which reports any fault of the store.
+  if (indexed.has_value()) candidates->Set(*std::move(indexed));
+  co_return Result<>();
+}
+
 async::Task<Result<Found>> FindMatches(Conversation* c, const SearchKey* key) {
-  const MailboxView& view = c->selected->view;
-  std::vector<std::uint32_t> all(view.size());
-  std::iota(all.begin(), all.end(), 1);
   if (NeedsIndex(*key)) {
-    MailboxSearch search(c, key, std::move(all));
+    SearchCandidates candidates(key);
+    if (!candidates.texts().empty()) CO_RETURN_IF_ERROR(co_await AskSearchIndex(c, &candidates));
+    MailboxSearch search(c, key, &candidates);
     co_return co_await search.Run();
   }
+  const MailboxView& view = c->selected->view;
   Found found;
   const FlagSet no_flags;
-  for (const std::uint32_t number : all) {
+  for (std::uint32_t number = 1; number <= view.size(); ++number) {
     if (Matches(*key, ViewFacts(view, number, &no_flags)) == Match::kYes) found.numbers.push_back(number);
     if (number % kNumbersPerStep == 0 && c->turn.IsOver()) co_await c->turn.Pass();
   }

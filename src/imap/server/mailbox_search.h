@@ -20,8 +20,9 @@ struct Found {
   std::optional<base::Error> unreadable{};  // Of the first message that is damaged: it matches nothing.
 };
 
-// Reads as little as decides: the index in batches, headers where a key asks for them, bodies last and one part at a
-// time. Other sessions of the shard get their turn after each message. `search` outlives the task.
+// Skips the messages that the search index rules out. Of the others it reads as little as decides: the index in
+// batches, headers where a key asks for them, bodies last and one part at a time. Other sessions of the shard get their
+// turn after each message. `search` outlives the task.
 async::Task<std::expected<Found, Reply>> FindMessages(Conversation* c, Search* search);
 
 // Ends the numbers of a SEARCH or SORT response, if there are results and a MODSEQ key (RFC 7162 §3.1.5).

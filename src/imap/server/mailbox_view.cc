@@ -179,7 +179,7 @@ void MailboxView::TellChanged(const store::MessageState& message, std::uint32_t 
 void MailboxView::LearnKeywords(const store::MessageState& message, std::string& out) {
   bool learnt = false;
   for (const std::string& keyword : message.flags.keywords) {
-    if (flags_.HasKeyword(keyword)) continue;
+    if (store::IsSeenMark(keyword) || flags_.HasKeyword(keyword)) continue;
     flags_.keywords.push_back(keyword);
     learnt = true;
   }
@@ -187,7 +187,9 @@ void MailboxView::LearnKeywords(const store::MessageState& message, std::string&
 }
 
 FlagSet ToFlagSet(const store::Flags& flags) {
-  return {.system = flags.system, .keywords = flags.keywords};
+  FlagSet shown{.system = flags.system, .keywords = flags.keywords};
+  std::erase_if(shown.keywords, store::IsSeenMark);
+  return shown;
 }
 
 store::Flags ToStoreFlags(const FlagSet& flags) {

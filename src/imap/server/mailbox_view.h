@@ -27,6 +27,8 @@ class MailboxView {
   std::uint32_t size() const { return static_cast<std::uint32_t>(uids_.size()); }
   std::uint32_t uid(std::uint32_t sequence) const { return uids_[sequence - 1]; }
   std::optional<std::uint32_t> SequenceOf(std::uint32_t uid) const;
+  // How many messages have a smaller UID.
+  std::uint32_t CountBefore(std::uint32_t uid) const { return static_cast<std::uint32_t>(uids_.CountBefore(uid)); }
   std::uint32_t last_uid() const { return uids_.empty() ? 0 : uids_.back(); }
   bool IsRecent(std::uint32_t uid) const;
   std::uint32_t recent_count() const;

@@ -1,18 +1,30 @@
 #include "imap/server/message_batches.h"
 
+#include <algorithm>
+
 namespace imap {
 
 async::Task<base::Result<std::vector<store::MessageState>>> MessageBatches::Next() {
+  constexpr std::uint32_t kSkippedMax = 4096;  // The store lists them too.
   const std::size_t begin = next_;
-  do {
-    ++next_;
-  } while (next_ < numbers_.size() && next_ - begin < batch_max_ && numbers_[next_] == numbers_[next_ - 1] + 1);
+  std::uint32_t skipped = 0;
+  for (++next_; next_ < numbers_.size() && next_ - begin < batch_max_; ++next_) {
+    const std::uint32_t gap = numbers_[next_] - numbers_[next_ - 1] - 1;
+    if (gap > gap_max_ || skipped + gap > kSkippedMax) break;
+    skipped += gap;
+  }
   const MailboxView& view = c_->selected->view;
   const std::uint32_t first = view.uid(numbers_[begin]);
   const std::uint32_t last = view.uid(numbers_[next_ - 1]);
   const auto count = static_cast<std::uint32_t>(next_ - begin);
-  // The numbers are neighbours, so there is no other message between them and the limit cuts nothing off.
-  ASSIGN_OR_CO_RETURN(auto messages, co_await c_->store()->ListStates(c_->selected->id, first, last, count));
+  // The store has no message between them that the view lacks, so the limit cuts nothing off.
+  ASSIGN_OR_CO_RETURN(auto messages, co_await c_->selected->mail.ListStates(first, last, count + skipped));
+  if (skipped > 0) {
+    std::vector<std::uint32_t> wanted;
+    for (std::size_t i = begin; i < begin + count; ++i) wanted.push_back(view.uid(numbers_[i]));
+    std::erase_if(messages,
+                  [&](const store::MessageState& message) { return !std::ranges::binary_search(wanted, message.uid); });
+  }
   missing_ = count - messages.size();
   co_return messages;
 }

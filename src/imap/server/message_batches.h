@@ -14,12 +14,13 @@ namespace imap {
 // Borrows the conversation, whose mailbox stays selected meanwhile.
 class MessageBatches {
  public:
-  // `numbers`: ascending sequence numbers.
-  MessageBatches(Conversation* c, std::vector<std::uint32_t> numbers, std::uint32_t batch_max)
-      : c_(c), numbers_(std::move(numbers)), batch_max_(batch_max) {}
+  // `numbers`: ascending sequence numbers. A batch goes on over up to `gap_max` messages that are not among them.
+  MessageBatches(Conversation* c, std::vector<std::uint32_t> numbers, std::uint32_t batch_max,
+                 std::uint32_t gap_max = 0)
+      : c_(c), numbers_(std::move(numbers)), batch_max_(batch_max), gap_max_(gap_max) {}
 
   bool done() const { return next_ == numbers_.size(); }
-  // Messages with neighbouring numbers, by UID; those that were expunged meanwhile are left out. Errors: the store's.
+  // Messages with nearby numbers, by UID; those that were expunged meanwhile are left out. Errors: the store's.
   async::Task<base::Result<std::vector<store::MessageState>>> Next();
   // How many the last batch left out.
   std::size_t missing() const { return missing_; }
@@ -28,6 +29,7 @@ class MessageBatches {
   Conversation* c_;
   std::vector<std::uint32_t> numbers_;
   std::uint32_t batch_max_;
+  std::uint32_t gap_max_;
   std::size_t next_ = 0;
   std::size_t missing_ = 0;
 };

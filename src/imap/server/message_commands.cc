@@ -7,6 +7,7 @@
 
 #include "imap/proto/response.h"
 #include "imap/server/fetch_command.h"
+#include "imap/server/namespaces.h"
 #include "imap/server/told_labels.h"
 
 namespace imap {
@@ -24,20 +25,6 @@ store::FlagsChange ChangeOf(Store::Mode mode) {
       return store::FlagsChange::kRemove;
   }
   return store::FlagsChange::kAdd;
-}
-
-async::Task<Result<store::FlagsStored>> ChangeFlags(Conversation* c, const Store* store,
-                                                    std::vector<std::uint32_t> uids) {
-  const store::MailboxId mailbox = c->selected->id;
-  const store::FlagsChange change = ChangeOf(store->mode);
-  if (store->unchanged_since.has_value()) {
-    co_return co_await c->store()->StoreFlagsIf(mailbox, std::move(uids), change, ToStoreFlags(store->flags),
-                                                *store->unchanged_since);
-  }
-  store::FlagsStored stored;
-  ASSIGN_OR_CO_RETURN(stored.changed,
-                      co_await c->store()->StoreFlags(mailbox, std::move(uids), change, ToStoreFlags(store->flags)));
-  co_return stored;
 }
 
 // The client knows the flags that it has set, but not their MODSEQ (RFC 7162 §3.1.3). What others have changed before,
@@ -68,12 +55,13 @@ constexpr std::size_t kStoredAtOnce = 5'000;
 async::Task<void> TellStored(Conversation* c, const Store* store, const std::vector<store::Message>* changed) {
   if (store->mode != Store::Mode::kRemove) {
     const store::Flags flags = ToStoreFlags(store->flags);
-    TellLabel(c, c->selected->id, filter::LabelOfFlags(flags, c->selected->role),
+    TellLabel(c, c->selected->mail, filter::LabelOfFlags(flags, c->selected->role),
               [changed] { return UidsOf(*changed); });
     if (filter::IsRead(flags)) TellRead(c, *changed);
   }
   for (const store::MessageState& message : *changed) {
-    if (store->silent) {
+    // A user who lacks some of the rights has not got the flags that the client expects.
+    if (store->silent && store::HasAll(c->selected->mail.rights(), store::right::kAllFlags)) {
       TellSilently(c, message);
     } else {
       TellFlags(c, message);
@@ -119,21 +107,24 @@ std::string CodeOf(const store::Copied& copied) {
   return CodeCopyUid(copied.uid_validity, from_uids, to_uids);
 }
 
-Reply ReadOnlyReply() {
+Reply ReadOnlyReply(const Selected& selected) {
+  if (!selected.mail.is_owner()) return No(kCodeNoPermission, "the mailbox is open for reading only");
   return No(kCodeReadOnly, "the mailbox was opened with EXAMINE; SELECT it to change it");
 }
 
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Store store) {
-  if (c->selected->read_only) co_return ReadOnlyReply();
+  if (c->selected->read_only) co_return ReadOnlyReply(*c->selected);
   if (store.unchanged_since.has_value()) EnableCondstore(c);
   const std::vector<std::uint32_t> uids = c->selected->view.Uids(store.set, store.uid);
+  const store::FlagsUpdate update{
+      .change = ChangeOf(store.mode), .flags = ToStoreFlags(store.flags), .unchanged_since = store.unchanged_since};
   std::vector<std::uint32_t> modified;
   std::size_t changed = 0;
   for (std::size_t at = 0; at < uids.size(); at += kStoredAtOnce) {
     const auto some = std::span(uids).subspan(at, std::min(uids.size() - at, kStoredAtOnce));
-    auto stored = co_await ChangeFlags(c, &store, {some.begin(), some.end()});
+    auto stored = co_await c->selected->mail.StoreFlags({some.begin(), some.end()}, update);
     if (!stored.has_value()) co_return ReplyTo(stored.error());
     changed += stored->changed.size();
     modified.insert(modified.end(), stored->modified.begin(), stored->modified.end());
@@ -150,25 +141,29 @@ async::Task<Reply> Run(Conversation* c, Store store) {
 }
 
 async::Task<Reply> Run(Conversation* c, Copy copy) {
-  if (copy.move && c->selected->read_only) co_return ReadOnlyReply();
-  const auto to = co_await c->store()->FindMailbox(c->account, copy.mailbox);
+  if (copy.move && c->selected->read_only) co_return ReadOnlyReply(*c->selected);
+  const auto to = co_await FindMailbox(c, std::move(copy.mailbox), store::MailboxDetail::kName);
   if (!to.has_value() && to.error().code() != base::Errc::kNotFound) co_return ReplyTo(to.error());
-  if (!to.has_value() || !to->exists) co_return No(kCodeTryCreate, "there is no such mailbox");
+  if (!to.has_value()) co_return No(kCodeTryCreate, "there is no such mailbox");
+  // Checked first, because a move between accounts would otherwise fail after it has copied.
+  Result<> allowed = store::CheckRights(to->mail.rights(), store::right::kInsert);
+  if (allowed.has_value() && copy.move) {
+    allowed = store::CheckRights(c->selected->mail.rights(), store::right::kDeleteMessage | store::right::kExpunge);
+  }
+  if (!allowed.has_value()) co_return ReplyTo(allowed.error());
   std::vector<std::uint32_t> uids = c->selected->view.Uids(copy.set, copy.uid);
   if (uids.empty()) co_return Ok(copy.move ? "nothing to move" : "nothing to copy");
-  Result<store::Copied> copied;
-  if (copy.move) {
-    copied = co_await c->store()->Move(c->selected->id, std::move(uids), to->id);
-  } else {
-    copied = co_await c->store()->Copy(c->selected->id, std::move(uids), to->id);
-  }
+  const Result<store::Copied> copied = co_await c->selected->mail.CopyTo(to->mail, std::move(uids), copy.move);
   if (!copied.has_value() && copied.error().code() == base::Errc::kNotFound) {
     co_return No(kCodeTryCreate, "the mailbox was deleted meanwhile");
   }
   if (!copied.has_value()) co_return ReplyToStoring(copied.error());
   if (copied->uids.empty()) co_return Ok("all these messages are gone");
-  TellLabel(c, to->id, co_await LabelOfMoveTo(c, &*to), [&copied] { return NewUidsOf(*copied); });
-  std::string code = CodeOf(*copied);
+  if (c->selected->mail.is_owner() && to->mail.is_owner()) {
+    TellLabel(c, to->mail, co_await LabelOfMoveTo(c, &to->listing.mailbox), [&copied] { return NewUidsOf(*copied); });
+  }
+  // RFC 4315 §3: the UIDs of a mailbox are told only to who may read it.
+  std::string code = store::HasAll(to->mail.rights(), store::right::kRead) ? CodeOf(*copied) : "";
   if (!copy.move) co_return Reply{.condition = Condition::kOk, .code = std::move(code), .text = "COPY completed"};
   // RFC 6851 §4.3: before the EXPUNGEs, which TellChanges() adds, so that the client knows where its messages went.
   c->out.Add(StatusLine("*", Condition::kOk, code, "moved"));
@@ -176,20 +171,21 @@ async::Task<Reply> Run(Conversation* c, Copy copy) {
 }
 
 async::Task<Reply> Run(Conversation* c, Expunge expunge) {
-  if (c->selected->read_only) co_return ReadOnlyReply();
+  if (c->selected->read_only) co_return ReadOnlyReply(*c->selected);
   std::vector<std::uint32_t> uids;
   if (expunge.uids.has_value()) {
     uids = c->selected->view.Uids(*expunge.uids, true);
     if (uids.empty()) co_return Ok("EXPUNGE completed");  // An empty list would mean all messages to the store.
   }
-  const auto expunged = co_await c->store()->Expunge(c->selected->id, std::move(uids), true);
+  const auto expunged = co_await c->selected->mail.Expunge(std::move(uids), true);
   if (!expunged.has_value()) co_return ReplyTo(expunged.error());
   co_return Ok("EXPUNGE completed");
 }
 
 async::Task<Reply> Run(Conversation* c, Close) {
-  if (!c->selected->read_only) {
-    const auto expunged = co_await c->store()->Expunge(c->selected->id, {}, true);
+  // RFC 4314 §4: without the right, the mailbox is closed all the same.
+  if (!c->selected->read_only && store::HasAll(c->selected->mail.rights(), store::right::kExpunge)) {
+    const auto expunged = co_await c->selected->mail.Expunge({}, true);
     const bool gone = !expunged.has_value() && expunged.error().code() == base::Errc::kNotFound;
     if (!expunged.has_value() && !gone) co_return ReplyTo(expunged.error());
   }

@@ -141,7 +141,7 @@ async::Task<Result<std::string>> MessageReader::Piece(std::uint64_t offset, std:
 }
 
 async::Task<Result<std::string>> MessageReader::Read(std::uint64_t offset, std::uint64_t size) {
-  return c_->store()->ReadMessage(c_->selected->id, uid_, offset, size);
+  return c_->selected->mail.ReadMessage(uid_, offset, size);
 }
 
 async::Task<Result<>> MessageReader::ReadHead(std::uint64_t size) {

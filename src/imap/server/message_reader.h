@@ -12,12 +12,13 @@
 #include "imap/server/conversation.h"
 #include "mail/mime.h"
 #include "mail/section.h"
+#include "search/message_text.h"
 
 namespace imap {
 
 // Thread: the store's shard, in turns. Borrows the conversation, whose mailbox stays selected meanwhile. Memory: the
-// message when it is small, else its header, 256 KiB of it, and at most what StructureScanner keeps. Errors of every
-// call: those of MailStore::ReadMessage; kNotFound: expunged meanwhile.
+// message when it is small, else its header, 256 KiB of it, and at most what mail::StructureScanner keeps. Errors of
+// every call: those of MailStore::ReadMessage; kNotFound: expunged meanwhile.
 class MessageReader {
  public:
   MessageReader(Conversation* c, std::uint32_t uid, std::uint64_t size_bytes)
@@ -41,8 +42,8 @@ class MessageReader {
   std::uint64_t size_bytes() const { return size_bytes_; }
 
  private:
-  static constexpr std::uint64_t kWholeBytesMax = 256u << 10;  // A message up to this size is read once, whole.
-  static constexpr std::uint64_t kPieceBytes = 64u << 10;
+  static constexpr std::uint64_t kWholeBytesMax = search::kWholeMessageBytesMax;  // Up to here it is read once.
+  static constexpr std::uint64_t kPieceBytes = search::kTextPieceBytes;
   static constexpr std::size_t kStepBytes = 16u << 10;    // Scanned before the clock is looked at.
   static constexpr std::uint64_t kHeadBytes = 16u << 10;  // The first bite at a header.
 

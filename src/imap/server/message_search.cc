@@ -5,10 +5,10 @@
 #include <optional>
 #include <utility>
 
-#include "mail/address_list.h"
 #include "mail/ascii.h"
 #include "mail/charset.h"
 #include "mail/date.h"
+#include "search/message_text.h"
 
 namespace imap {
 namespace {
@@ -18,24 +18,6 @@ using base::Result;
 void CollectParts(const mail::MimePart& part, std::vector<const mail::MimePart*>& out) {
   out.push_back(&part);
   for (const mail::MimePart& child : part.children) CollectParts(child, out);
-}
-
-// "Ann <ann@x.test>, team: <bob@x.test>, ;": what the ENVELOPE tells of the field (RFC 3501 §6.4.4), so that neither a
-// comment nor a space within an address hides it.
-std::string AddressText(std::string_view body) {
-  std::string text;
-  for (const mail::ListedAddress& address : mail::ParseAddressList(body)) {
-    if (address.IsGroupStart() || address.IsGroupEnd()) {
-      text += address.IsGroupStart() ? *address.mailbox + ": " : ";";
-      continue;
-    }
-    if (address.name.has_value()) text += *address.name + ' ';
-    text += '<';
-    if (address.mailbox != mail::kMissingMailbox) text += *address.mailbox;
-    if (address.host != mail::kMissingHost) text += '@' + *address.host;
-    text += ">, ";
-  }
-  return text;
 }
 
 bool AllFound(const std::vector<bool>& found) {
@@ -75,7 +57,7 @@ async::Task<Result<HeaderFacts>> MessageSearch::Header(MessageReader* reader) co
       if (facts.found[i] || headers_[i].field != name) continue;
       std::optional<std::string>& folded = headers_[i].of_addresses ? folded_addresses : folded_field;
       if (!folded) {
-        folded = mail::FoldUtf8(headers_[i].of_addresses ? mail::DecodeHeaderText(AddressText(field->body))
+        folded = mail::FoldUtf8(headers_[i].of_addresses ? search::DecodeAddressText(field->body)
                                                          : mail::DecodeHeaderText(field->body));
       }
       facts.found[i] = headers_[i].text.MatchesFolded(*folded);

@@ -15,6 +15,8 @@
 
 namespace imap {
 
+// The search index must see the same texts (search/message_text.h), or it would hide messages that match here.
+//
 // Thread: the store's shard, in turns: a message may be large and the texts many, and each step is small. Borrows the
 // key and the turn. Memory: a piece of a message. Errors: those of MessageReader.
 class MessageSearch {

@@ -10,6 +10,7 @@
 
 #include "gateway/account_records.h"
 #include "imap/server/mailbox_metadata.h"
+#include "imap/server/namespaces.h"
 #include "imap/server/special_use_names.h"
 
 namespace imap {
@@ -25,12 +26,13 @@ constexpr std::size_t kAnnotationsBytesMax = 100u << 10;
 // RFC 6154 §4. It shows the mailbox's attribute, and is not stored.
 constexpr std::string_view kSpecialUseEntry = "/private/specialuse";
 
-// For the server, one without a UIDVALIDITY.
-async::Task<Result<store::Mailbox>> FindAnnotated(Conversation* c, std::string name) {
+// For the server, one without a UIDVALIDITY. Nothing for a mailbox of another account, whose annotations are its
+// owner's alone.
+async::Task<Result<std::optional<store::Mailbox>>> FindAnnotated(Conversation* c, std::string name) {
   if (name.empty()) co_return store::Mailbox();
-  ASSIGN_OR_CO_RETURN(store::Mailbox mailbox, co_await c->store()->FindMailbox(c->account, std::move(name)));
-  if (!mailbox.exists) co_return base::Error(base::Errc::kNotFound, "there is no such mailbox");
-  co_return mailbox;
+  ASSIGN_OR_CO_RETURN(FoundMailbox found, co_await FindMailbox(c, std::move(name), store::MailboxDetail::kName));
+  if (!found.mail.is_owner()) co_return std::nullopt;
+  co_return std::move(found.listing.mailbox);
 }
 
 Annotations AnnotationsOf(const std::optional<MailboxMetadata>& record) {
@@ -102,8 +104,13 @@ Result<> ChangeAnnotations(const SetMetadata& set, std::optional<MailboxMetadata
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, GetMetadata get) {
-  const auto mailbox = co_await FindAnnotated(c, get.mailbox);
-  if (!mailbox) co_return ReplyTo(mailbox.error());
+  const auto found = co_await FindAnnotated(c, get.mailbox);
+  if (!found) co_return ReplyTo(found.error());
+  const std::optional<store::Mailbox>& mailbox = *found;
+  if (!mailbox) {
+    TellAnnotations(c, get, {});
+    co_return Ok("GETMETADATA completed");
+  }
   const auto record =
       co_await gateway::ReadRecord<MailboxMetadata>(c->store(), c->account, std::to_string(mailbox->uid_validity));
   if (!record) co_return ReplyTo(record.error());
@@ -118,8 +125,10 @@ async::Task<Reply> Run(Conversation* c, GetMetadata get) {
 
 async::Task<Reply> Run(Conversation* c, SetMetadata set) {
   if (std::optional<Reply> refusal = RefusalOf(set)) co_return *std::move(refusal);
-  const auto mailbox = co_await FindAnnotated(c, set.mailbox);
-  if (!mailbox) co_return ReplyTo(mailbox.error());
+  const auto found = co_await FindAnnotated(c, set.mailbox);
+  if (!found) co_return ReplyTo(found.error());
+  const std::optional<store::Mailbox>& mailbox = *found;
+  if (!mailbox) co_return No(kCodeNoPermission, "only its owner can annotate a mailbox");
   const Result<> changed = co_await gateway::UpdateRecord<MailboxMetadata>(
       c->store(), c->account, std::to_string(mailbox->uid_validity),
       [&set](std::optional<MailboxMetadata>& record) { return ChangeAnnotations(set, &record); });
@@ -128,12 +137,12 @@ async::Task<Reply> Run(Conversation* c, SetMetadata set) {
                                                          : ReplyTo(changed.error());
 }
 
-async::Task<void> RemoveMetadata(Conversation* c, std::uint32_t uid_validity) {
-  static_cast<void>(co_await gateway::UpdateRecord<MailboxMetadata>(
-      c->store(), c->account, std::to_string(uid_validity), [](std::optional<MailboxMetadata>& record) {
-        record.reset();
-        return Result<>();
-      }));
+async::Task<void> RemoveMetadata(Conversation* c, store::AccountId account, std::uint32_t uid_validity) {
+  static_cast<void>(co_await gateway::UpdateRecord<MailboxMetadata>(c->store(), account, std::to_string(uid_validity),
+                                                                    [](std::optional<MailboxMetadata>& record) {
+                                                                      record.reset();
+                                                                      return Result<>();
+                                                                    }));
 }
 
 }  // namespace imap

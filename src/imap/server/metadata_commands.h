@@ -15,6 +15,6 @@ async::Task<Reply> Run(Conversation* c, GetMetadata get);
 async::Task<Reply> Run(Conversation* c, SetMetadata set);
 
 // After a mailbox was deleted. If this fails, its annotations only take space: no mailbox gets its UIDVALIDITY again.
-async::Task<void> RemoveMetadata(Conversation* c, std::uint32_t uid_validity);
+async::Task<void> RemoveMetadata(Conversation* c, store::AccountId account, std::uint32_t uid_validity);
 
 }  // namespace imap

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "imap/proto/response.h"
+#include "imap/server/namespaces.h"
 
 namespace imap {
 namespace {
@@ -42,7 +43,8 @@ async::Task<Reply> Run(Conversation* c, GetQuota quota) {
 async::Task<Reply> Run(Conversation* c, GetQuotaRoot quota) {
   const auto resources = co_await FindResources(c);
   if (!resources.has_value()) co_return ReplyTo(resources.error());
-  if (resources->empty()) {
+  // The quota of another account is not the user's business.
+  if (resources->empty() || LooksShared(quota.mailbox)) {
     c->out.Add(QuotaRootLine(quota.mailbox, {}, c->names));
   } else {
     c->out.Add(QuotaRootLine(quota.mailbox, std::array{kRoot}, c->names));

@@ -69,7 +69,8 @@ std::uint64_t HighestModseqOf(const std::vector<std::uint32_t>& returned, const 
 
 async::Task<void> TellExtendedSearch(Conversation* c, const Search* search, SearchReturn returns, const Found* found) {
   const std::vector<std::uint32_t>& numbers = found->numbers;
-  const std::vector<std::uint32_t> returned = Returned(returns, numbers);
+  const bool is_needed = returns.save || !found->modseqs.empty();
+  const std::vector<std::uint32_t> returned = is_needed ? Returned(returns, numbers) : std::vector<std::uint32_t>();
   if (returns.save) c->selected->view.SaveResult(returned);
   if (!returns.min && !returns.max && !returns.all && !returns.count && !returns.partial) co_return;
   std::string& out = c->out.buffer();

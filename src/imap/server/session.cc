@@ -6,6 +6,7 @@
 #include "auth/login_gate.h"
 #include "base/log.h"
 #include "imap/proto/response.h"
+#include "imap/server/acl_commands.h"
 #include "imap/server/fetch_command.h"
 #include "imap/server/list_command.h"
 #include "imap/server/mailbox_commands.h"
@@ -155,6 +156,9 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {
     reply = Bad(std::string(why_not));
+  } else if (rule.state == Rule::kMailbox && !conversation_.selected->mail.is_owner()) {
+    const base::Result<> confirmed = co_await ConfirmRightToRead(&conversation_);
+    reply = confirmed.has_value() ? co_await Execute(std::move(command.command)) : ReplyTo(confirmed.error());
   } else {
     reply = co_await Execute(std::move(command.command));
   }
@@ -229,8 +233,10 @@ void Session::Disconnect() {
 
 void Session::EndWhenGone() {
   if (!conversation_.selected.has_value() || !conversation_.selected->gone || closing_) return;
+  const bool was_own = conversation_.selected->mail.is_owner();
   conversation_.selected.reset();
-  SayBye("the selected mailbox was deleted");
+  SayBye(was_own ? "the selected mailbox was deleted"
+                 : "the selected mailbox was deleted, or is no longer shared with you");
 }
 
 std::string Session::Capabilities() const {

@@ -24,6 +24,8 @@
 
 namespace imap {
 
+class AppendTarget;
+
 // Extensions: those of kExtensions, with APPENDLIMIT, STARTTLS and AUTH=PLAIN, AUTH=SCRAM-SHA-256.
 //
 // Thread: any one shard, which is the connection's. Owns the connection; borrows settings and services.
@@ -82,10 +84,10 @@ class Session {
   // ---- session_append.cc ----
   async::Task<Reply> Do(Append);
   async::Task<void> HandleAppend(AppendBegins begins);
-  async::Task<std::expected<store::Mailbox, Reply>> AdmitAppend(const Command* command, std::uint64_t size_bytes);
-  async::Task<base::Result<replog::Body>> ReceiveMessage(store::MailboxId mailbox, std::uint64_t size_bytes);
-  Reply RefuseAppend(const base::Error& error);
-  async::Task<Reply> StoreMessage(store::Mailbox mailbox, Append append, replog::Body body);
+  async::Task<std::optional<Reply>> AppendOne(AppendTarget* target, Append* append,
+                                              std::optional<AppendBegins>* literal);
+  async::Task<base::Result<replog::Body>> ReceiveMessage(replog::BodyWriter writer, std::uint64_t size_bytes,
+                                                         AppendEnds* end);
 
   // ---- session_idle.cc ----
   async::Task<Reply> Do(Idle);
@@ -107,7 +109,6 @@ class Session {
   bool starting_tls_ = false;          // TLS follows the OK to STARTTLS.
   bool starting_compression_ = false;  // Likewise for COMPRESS.
   bool client_named_ = false;          // Its ID was logged.
-  bool bad_message_end_ = false;       // The APPEND went on after its message.
   std::string end_reason_ = "logout";
   std::uint32_t bad_commands_ = 0;
   std::uint32_t login_failures_ = 0;

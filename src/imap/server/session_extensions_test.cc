@@ -68,7 +68,9 @@ TEST(SessionExtensions, TellsItsNamespaceItsNameAndWhatIsEnabled) {
             "* ID (\"name\" \"Posthorn\")\r\nt OK ID completed\r\n");
   client.LogIn();
   EXPECT_EQ(client.Do("ID NIL"), "* ID (\"name\" \"Posthorn\")\r\nt OK ID completed\r\n");
-  EXPECT_EQ(client.Do("NAMESPACE"), "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\nt OK NAMESPACE completed\r\n");
+  EXPECT_EQ(
+      client.Do("NAMESPACE"),
+      "* NAMESPACE ((\"\" \"/\")) ((\"Other Users/\" \"/\")) ((\"Shared/\" \"/\"))\r\nt OK NAMESPACE completed\r\n");
   EXPECT_EQ(client.Do("ENABLE X-NONE"), "* ENABLED\r\nt OK ENABLE completed\r\n");
   EXPECT_EQ(client.Do("ENABLE X-NONE CONDSTORE"), "* ENABLED CONDSTORE\r\nt OK ENABLE completed\r\n");
 }

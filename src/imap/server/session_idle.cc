@@ -60,7 +60,7 @@ async::Task<void> Session::ReadIdleLine() {
 async::Task<void> Session::WatchMailbox() {
   for (;;) {
     const std::uint64_t modseq = conversation_.selected->view.modseq();
-    co_await services_->mail->WaitForChange(conversation_.selected->id, modseq, kWatch);
+    co_await services_->mail->WaitForChange(conversation_.selected->mail.id(), modseq, kWatch);
     idling_->changed = true;
     idling_->wake.NotifyAll();
     while (idling_->changed) co_await idling_->taken.Wait();

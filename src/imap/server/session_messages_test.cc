@@ -38,7 +38,7 @@ TEST(Session, RefusesAppendsWithoutLosingTheThread) {
   EXPECT_THAT(client.Append("INBOX", std::string(1001, 'x')), StartsWith("t NO [TOOBIG]"));
   EXPECT_THAT(client.Append("INBOX", ""), StartsWith("t NO "));
   EXPECT_THAT(client.Append("INBOX", "x", "(\\Nonsense) "), StartsWith("t BAD"));
-  EXPECT_THAT(client.Do("APPEND INBOX {1+}\r\nx {1+}\r\ny"), StartsWith("t BAD"));
+  EXPECT_THAT(client.Do("APPEND INBOX {1+}\r\nx y"), StartsWith("t BAD"));
   EXPECT_THAT(client.Do("APPEND INBOX"), StartsWith("t BAD"));
   EXPECT_THAT(client.Do("STATUS INBOX (MESSAGES)"), StartsWith("* STATUS INBOX (MESSAGES 0)\r\nt OK"));
 }

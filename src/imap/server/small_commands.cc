@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
+#include "gateway/sharing.h"
 #include "imap/proto/response.h"
 
 namespace imap {
@@ -20,9 +23,10 @@ async::Task<Reply> Run(Conversation* c, Unselect) {
   co_return Ok("UNSELECT completed");
 }
 
-// One personal namespace, whose names need no prefix.
+// Personal names need no prefix.
 async::Task<Reply> Run(Conversation* c, Namespace) {
-  c->out.Add("* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n");
+  c->out.Add(fmt::format("* NAMESPACE ((\"\" \"/\")) ((\"{}\" \"/\")) ((\"{}\" \"/\"))\r\n", gateway::kOtherUsersPrefix,
+                         gateway::kTeamsPrefix));
   co_return Ok("NAMESPACE completed");
 }
 

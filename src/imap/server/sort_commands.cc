@@ -36,7 +36,7 @@ class KeyedMessages {
   // Adds a column, and drops the messages whose key cannot be read. Errors: the store's, and kBusy.
   async::Task<Result<>> Load(KeyKind kind) {
     const KeyCache::Name name{
-        .mailbox = c_->selected->id.value(), .uid_validity = c_->selected->uid_validity, .kind = kind};
+        .mailbox = c_->selected->mail.id().value(), .uid_validity = c_->selected->uid_validity, .kind = kind};
     std::shared_ptr<const KeyColumn> column = c_->services->sort_keys->Find(name);
     // This is how the keys of expunged messages leave the cache.
     if (column == nullptr || column->size() / 2 > view().size()) column = std::make_shared<KeyColumn>();
@@ -96,8 +96,7 @@ class KeyedMessages {
     if (NeedsHeader(kind) && !messages->empty()) {
       std::vector<std::uint32_t> uids;
       std::ranges::transform(*messages, std::back_inserter(uids), &store::MessageState::uid);
-      ASSIGN_OR_CO_RETURN(
-          headers, co_await c_->store()->ReadMany(c_->selected->id, std::move(uids), store::MailPart::kListFields));
+      ASSIGN_OR_CO_RETURN(headers, co_await c_->selected->mail.ReadMany(std::move(uids), store::MailPart::kListFields));
     }
     // Headers that ReadMany() has left out can be large, so only one of them is in memory at a time.
     for (std::size_t next = 0; next < headers.size();) {

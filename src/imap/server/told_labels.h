@@ -13,14 +13,16 @@
 
 namespace imap {
 
-// Nothing without a label. `uids()` gives the messages; of most commands nobody asks for them.
+// Nothing without a label. `uids()` gives the messages; of most commands nobody asks for them. Only what
+// users do with their own mail trains the filter.
 template <class Uids>
-void TellLabel(const Conversation* c, store::MailboxId mailbox, std::optional<filter::Label> label, Uids uids) {
-  if (!label.has_value() || c->services->labels == nullptr) return;
+void TellLabel(const Conversation* c, const gateway::MailboxAccess& mailbox, std::optional<filter::Label> label,
+               Uids uids) {
+  if (!label.has_value() || !mailbox.is_owner() || c->services->labels == nullptr) return;
   async::PostTo(c->services->mail->home(),
                 [labels = c->services->labels,
                  mails = filter::LabelledMails{
-                     .account = c->address, .mailbox = mailbox, .uids = uids(), .label = *label}]() mutable {
+                     .account = c->address, .mailbox = mailbox.id(), .uids = uids(), .label = *label}]() mutable {
                   labels->Add(std::move(mails));
                 });
 }
@@ -32,7 +34,7 @@ inline void TellRead(const Conversation* c, std::span<const store::Message> stor
   for (const store::MessageState& message : stored) {
     if (message.modseq != message.modseq_before && filter::IsRead(message.flags)) uids.push_back(message.uid);
   }
-  if (!uids.empty()) TellLabel(c, c->selected->id, filter::Label::kRead, [&uids] { return std::move(uids); });
+  if (!uids.empty()) TellLabel(c, c->selected->mail, filter::Label::kRead, [&uids] { return std::move(uids); });
 }
 
 }  // namespace imap

@@ -50,11 +50,11 @@ std::vector<NumberRange> VanishedAmong(const MailboxView& view, const SequenceSe
 
 async::Task<base::Result<std::uint64_t>> TellVanishedSince(Conversation* c, SequenceSet uids, std::uint64_t modseq) {
   constexpr std::size_t kRangesPerLine = 1000;
-  ASSIGN_OR_CO_RETURN(store::Changes changes, co_await c->store()->ChangesSince(c->selected->id, modseq));
+  ASSIGN_OR_CO_RETURN(store::Changes changes, co_await c->selected->mail.ChangesSince(modseq));
   if (changes.mailbox_gone) co_return modseq;
   const bool is_foreign = modseq > changes.highest_modseq;
   if (is_foreign) {
-    ASSIGN_OR_CO_RETURN(changes.left, co_await c->store()->ListUids(c->selected->id));
+    ASSIGN_OR_CO_RETURN(changes.left, co_await c->selected->mail.ListUids());
   }
   const std::vector<NumberRange> vanished = VanishedAmong(c->selected->view, uids, changes);
   for (std::size_t at = 0; at < vanished.size() && co_await MayGoOn(c); at += kRangesPerLine) {

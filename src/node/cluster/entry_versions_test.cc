@@ -22,6 +22,7 @@ TEST(EntryVersions, TheNewestVersionKnowsEachEntryOfTheQueueInItsNewestForm) {
       {EntryType::kOutcomeWithNotice, queue::OutcomeWithNoticeEntry().Encode()},
       {EntryType::kCloseAnswers, queue::CloseAnswersEntry().Encode()},
       {EntryType::kDigest, queue::DigestEntry().Encode()},
+      {EntryType::kFollowUp, queue::FollowUpEntry().Encode()},
   };
   for (auto [kind, meta] : entries) {
     const auto type = static_cast<std::uint8_t>(kind);

@@ -31,6 +31,7 @@
 #include "node/config/mailname.h"
 #include "node/public/public_site.h"
 #include "node/tls/acme_config.h"
+#include "retention/folder_rules.h"
 #include "routing/networks.h"
 #include "store/quota.h"
 
@@ -272,11 +273,11 @@ base::Result<> CheckUidlFormat(const NodeConfig& config) {
   return Bad("pop3.uidl_format", "must have %v: without the UIDVALIDITY clients mistake new mail for old");
 }
 
-base::Result<> CanonicalizePostmaster(NodeConfig& config) {
-  if (config.postmaster.empty()) return {};
-  const auto address = mail::Address::Parse(mail::TypedAddress(config.postmaster), {.utf8 = true});
-  if (!address) return Bad("mail.postmaster", address.error().message());
-  config.postmaster = address->CanonicalKey();
+base::Result<> CanonicalizeAccount(std::string_view key, std::string& account) {
+  if (account.empty()) return {};
+  const auto address = mail::Address::Parse(mail::TypedAddress(account), {.utf8 = true});
+  if (!address) return Bad(key, address.error().message());
+  account = address->CanonicalKey();
   return {};
 }
 
@@ -388,6 +389,18 @@ void CheckLmtp(const NodeConfig& config, Findings& findings) {
   findings.Add("lmtp.socket", CheckLmtpSocket(config.lmtp_socket));
 }
 
+void CheckRetention(const NodeConfig& config, Findings& findings) {
+  for (const auto& [key, days] : {std::pair("undelete.keep_days", config.undelete_keep_days),
+                                  std::pair("retention.trash_days", config.retention_trash_days),
+                                  std::pair("retention.junk_days", config.retention_junk_days)}) {
+    if (days > retention::kDaysMax) findings.Add(key, Bad(key, fmt::format("must be at most {}", retention::kDaysMax)));
+  }
+  for (const std::string& text : config.retention_folders) {
+    const auto rule = retention::ParseFolderRule(text);
+    if (!rule) findings.Add("retention.folders", Bad("retention.folders", rule.error().message()));
+  }
+}
+
 void CheckSiteKeys(NodeConfig& config, Findings& findings) {
   const auto check = [&findings](std::string_view key, const base::Result<>& result) {
     if (!result) findings.Add(key, Bad(key, result.error().message()));
@@ -445,7 +458,8 @@ void Check(NodeConfig& config, Findings& findings) {
   check("mail.auto_create_accounts", CheckAutoCreate(config));
   check("account", CheckDevOnly(config));
   check("pop3.uidl_format", CheckUidlFormat(config));
-  check("mail.postmaster", CanonicalizePostmaster(config));
+  check("mail.postmaster", CanonicalizeAccount("mail.postmaster", config.postmaster));
+  check("sieve.global_account", CanonicalizeAccount("sieve.global_account", config.sieve_global_account));
   must(config.recipient_delimiter.size() == 1, "mail.recipient_delimiter", "must be one character");
   must(config.recipients_max >= 100, "mail.recipients_max", "must be at least 100 (RFC 5321 §4.5.3.1.8)");
   // queue::MailQueueOptions::recipients_max: more would not fit into the queue's log entries and snapshots.
@@ -484,6 +498,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(!config.dns_from_root || config.dns_servers.empty(), "dns.from_root",
        "cannot be combined with dns.servers; set only one of the two");
   must(config.history_keep_days <= 3650, "history.keep_days", "must be at most 3650");
+  CheckRetention(config, findings);
   must(config.volume_bytes_per_second == 0 || config.volume_bytes_per_second >= 64u << 10, "volume.bytes_per_second",
        "must be at least 64KiB, or 0");
   must(config.volume_scrub_days <= 3650, "volume.scrub_days", "must be at most 3650");

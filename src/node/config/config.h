@@ -60,6 +60,14 @@ struct NodeConfig {
   std::uint64_t history_keep_days = 14;  // 0: no history.
   std::uint64_t history_space_max = 0;   // 0: a tenth of the volume.
 
+  std::uint64_t undelete_keep_days = 14;   // 0: deleted mail is gone at once.
+  std::uint64_t retention_trash_days = 0;  // 0: no rule; likewise retention_junk_days.
+  std::uint64_t retention_junk_days = 0;
+  std::vector<std::string> retention_folders;  // "Lists=90".
+
+  std::string search_index = "on";
+  std::uint64_t search_mailbox_size_min = 8ull << 20;
+
   std::uint64_t memory_mail_buffers = 128ull << 20;
   std::uint64_t memory_index = 64ull << 20;
   std::uint64_t memory_mailboxes = 128ull << 20;
@@ -72,6 +80,11 @@ struct NodeConfig {
   std::uint64_t mail_size_max = 50ull << 20;
   std::uint64_t recipients_max = 1000;
   std::uint64_t hops_max = 100;
+
+  std::vector<std::string> sieve_before;  // Files.
+  std::vector<std::string> sieve_after;
+  std::string sieve_global_account;  // Empty: none.
+  bool file_by_detail = false;
 
   std::uint64_t quota_bytes = 0;  // 0: no limit; likewise quota_mails.
   std::uint64_t quota_mails = 0;
@@ -145,6 +158,7 @@ struct NodeConfig {
   std::string pop3_uidl_format{pop3::UidlFormat::kDefault};
   std::vector<std::string> imap_listen;
   std::vector<std::string> imap_listen_tls;
+  std::vector<std::string> managesieve_listen;
   std::vector<std::string> http_listen;
   std::vector<std::string> http_listen_tls;
   std::string http_queue_clients{"loopback"};
@@ -218,6 +232,7 @@ struct NodeConfig {
   // Where things lie once the empty defaults are filled in.
   std::string VolumePath() const;
   std::string IndexFolder() const;
+  std::string SearchFolder() const { return data_folder + "/search"; }
   std::string ControlSocketPath() const;
   std::string HostName() const;
   std::string SpoolFolder() const;

@@ -20,6 +20,8 @@ std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config) {
       {"mail.alias_files", &config->alias_files},
       {"mail.virtual_files", &config->virtual_files},
       {"mail.relay_recipient_files", &config->relay_recipient_files},
+      {"sieve.before", &config->sieve_before},
+      {"sieve.after", &config->sieve_after},
       {"submission.sender_login_files", &config->sender_login_files}};
   for (const auto& [key, paths] : lists) {
     for (std::string& file : *paths) files.emplace_back(key, &file);

@@ -74,12 +74,28 @@ std::vector<ConfigKey> StorageKeys() {
       Size({"volume.bytes_per_second", &C::volume_bytes_per_second,
             "For benchmarks: throttles the disk to this many bytes per second, reads and writes together. 0: no "
             "limit."}),
+  };
+}
+
+// How long things are kept, and how much memory and how many threads serve them.
+std::vector<ConfigKey> ResourceKeys() {
+  return {
       {"history.keep_days", &C::history_keep_days,
        "Number of days of delivery history kept for `posthorn trace`. 0: no history.", kReload},
       Size({"history.space_max", &C::history_space_max,
             "Maximum volume space for the history. The oldest events are dropped first, and all of them before mail "
             "would be refused. 0: a tenth of the volume.",
             kReload}),
+      {"undelete.keep_days", &C::undelete_keep_days,
+       "Number of days for which `posthorn undelete` can bring back expunged mail and deleted folders (Dovecot: "
+       "`lazy_expunge`). They count for no quota, and the oldest go early if the volume is short of space. 0: off.",
+       kReload},
+      {"retention.trash_days", &C::retention_trash_days,
+       "Expunges mail after it has been in Trash for this many days (Dovecot: `autoexpunge`). 0: never.", kReload},
+      {"retention.junk_days", &C::retention_junk_days, "The same for Junk.", kReload},
+      {"retention.folders", &C::retention_folders,
+       "The same for folders by name, with those below them: `[\"Lists=90\", \"Lists/Keep=0\"]`. The nearest rule counts.",
+       kReload},
       Size({"memory.mail_buffers", &C::memory_mail_buffers,
             "Memory for messages in transit, shared by all sessions. When it is used up, new mail waits and then gets "
             "451."}),
@@ -87,6 +103,15 @@ std::vector<ConfigKey> StorageKeys() {
       Size({"memory.mailboxes", &C::memory_mailboxes,
             "Maximum size of the LRU cache of open mailboxes. It needs 40 bytes per message, plus the header fields "
             "that clients list."}),
+      OneOf({"on", "paused", "off"},
+            {"search.index", &C::search_index,
+             "The full-text index for IMAP searches, in `search` in `data_folder`. `paused` uses it but adds nothing, "
+             "for example during a migration. `off` removes it. Searches find the same mail in each case.",
+             kReload}),
+      Size({"search.mailbox_size_min", &C::search_mailbox_size_min,
+            "Smallest mailbox that gets a full-text index. New mail is indexed whenever a quarter of this size, or "
+            "512 messages, have arrived.",
+            kReload}),
       NumberOrWord({"session_threads", &C::session_threads,
                     "Number of threads for SMTP, IMAP and POP3 sessions, in addition to the engine thread that runs "
                     "storage and the queue. With 0, sessions run on the engine thread, which handles thousands of "
@@ -113,6 +138,9 @@ std::vector<ConfigKey> MailKeys() {
        kReload},
       {"mail.recipient_delimiter", &C::recipient_delimiter,
        "One character for plus addressing (subaddressing): `user+anything` is delivered to `user`.", kReload},
+      {"mail.file_by_detail", &C::file_by_detail,
+       "Delivers mail for `user+Folder` into that folder, if it exists (Dovecot: `lmtp_save_to_detail_mailbox`).",
+       kReload},
       Size({"mail.size_max", &C::mail_size_max, "Largest message accepted (Postfix: `message_size_limit`).", kReload}),
       {"mail.recipients_max", &C::recipients_max,
        "Maximum number of recipients per message, after alias expansion: 100 (RFC 5321) to 1000 (Postfix: "
@@ -330,6 +358,22 @@ std::vector<ConfigKey> ForwardKeys() {
       {"forward.seal", &C::forward_seal,
        "Adds an ARC seal with this server's authentication results to such mail, if the alias's domain has a DKIM key.",
        kReload},
+  };
+}
+
+std::vector<ConfigKey> SieveKeys() {
+  return {
+      {"managesieve.listen", &C::managesieve_listen,
+       "Listen addresses for ManageSieve with STARTTLS, usually port 4190. Mail clients edit Sieve scripts there."},
+      {"sieve.before", &C::sieve_before,
+       "Files with Sieve scripts that run before each user's script (Dovecot: `sieve_before`). With any site script, all "
+       "mail goes through the queue.",
+       kReload},
+      {"sieve.after", &C::sieve_after,
+       "Files with Sieve scripts that run after the user's script, if that keeps the message (Dovecot: `sieve_after`).",
+       kReload},
+      {"sieve.global_account", &C::sieve_global_account,
+       "Account whose scripts every script can use with `include :global` (Dovecot: `sieve_global`).", kReload},
   };
 }
 
@@ -600,9 +644,9 @@ std::vector<ConfigKey> AcmeKeys() {
 const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
-    for (auto part : {StorageKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
-                      FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SiteKeys(), SubmissionKeys(), ServiceKeys(),
-                      AcmeKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
+    for (auto part : {StorageKeys(), ResourceKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(),
+                      FilterListKeys(), FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SieveKeys(), SiteKeys(),
+                      SubmissionKeys(), ServiceKeys(), AcmeKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

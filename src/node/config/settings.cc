@@ -13,6 +13,9 @@
 #include "node/filter/implicit_labels.h"
 #include "node/filter/mail_filter.h"
 #include "node/public/public_site.h"
+#include "node/sieve/sieve_service.h"
+#include "node/storage/retention.h"
+#include "node/storage/search_index.h"
 #include "routing/networks.h"
 
 namespace node {
@@ -57,6 +60,7 @@ constexpr std::tuple kOfSessions{
             [](Node::Parts* parts, bool is_allowed) {
               parts->pop3_settings.plaintext_auth_on_loopback = is_allowed;
               parts->imap_settings.plaintext_auth_on_loopback = is_allowed;
+              parts->managesieve_settings.plaintext_auth_on_loopback = is_allowed;
             }},
     Setting{[](const NodeConfig& config) { return config.mail_size_max; },
             [](Node::Parts* parts, std::uint64_t bytes) { parts->imap_settings.message_bytes_max = bytes; }},
@@ -87,6 +91,8 @@ constexpr std::tuple kOfParts{
               parts->queue->SetLocalWorkers(workers);
               parts->dispatcher->SetWorkers(workers);
             }},
+    Setting{SieveSettingsOf,
+            [](Node::Parts* parts, const auto& settings) { parts->sieve_runner->SetSettings(settings); }},
     Setting{OutgoingLimitsOf, [](Node::Parts* parts, const auto& limits) { parts->outgoing->SetLimits(limits); }},
     Setting{FilterKeysOf, SetFilterRules},
     Setting{CampaignSettingsOf,
@@ -107,7 +113,10 @@ constexpr std::tuple kOfParts{
               if (parts->replicas != nullptr) parts->replicas->SetCopiesMin(copies);
             }},
     Setting{SiteOf, [](Node::Parts* parts, const auto& site) { parts->site_pages.SetSite(site); }},
+    Setting{RetentionKeysOf, [](Node::Parts* parts, const auto& keys) { parts->retention->Set(keys); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
+    Setting{SearchSettingsOf,
+            [](Node::Parts* parts, const auto& settings) { parts->search_index->SetSettings(settings); }},
     Setting{IsQueuePageForLoopbackOnly,
             [](Node::Parts* parts, bool is_so) { parts->queue_pages->SetForLoopbackOnly(is_so); }},
 };
@@ -217,7 +226,9 @@ smtp::Settings SmtpSettings(const NodeConfig& config) {
   settings.line_ends = config.smtp_bare_line_ends == "normalize" ? smtp::LineEnds::kNormalize : smtp::LineEnds::kRefuse;
   settings.normalize_clients.insert(config.smtp_normalize_clients.begin(), config.smtp_normalize_clients.end());
   settings.plaintext_auth_on_loopback = config.auth_plaintext_on_loopback;
-  settings.path = config.smtp_path == "queue" ? smtp::Path::kQueue : smtp::Path::kAuto;
+  const bool has_site_scripts = !config.sieve_before.empty() || !config.sieve_after.empty();
+  settings.path = config.smtp_path == "queue" || has_site_scripts ? smtp::Path::kQueue : smtp::Path::kAuto;
+  if (config.file_by_detail) settings.folder_delimiter = config.recipient_delimiter.front();
   settings.check_sender = config.submission_check_sender;
   settings.check_from = config.submission_check_from;
   settings.takes_unchecked = config.callout_without_answer == "accept";

@@ -39,7 +39,8 @@ cluster::member::Load LoadMeter::Read() {
   load_.volume_bytes = volume.space.capacity_bytes;
   load_.overload = parts_->load_watch->LastingWarning().value_or("");
   load_.connections = 0;
-  for (const char* const protocol : {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps"}) {
+  for (const char* const protocol :
+       {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps", "managesieve"}) {
     load_.connections += parts_->listeners->sessions(protocol);
   }
   return load_;

@@ -42,7 +42,9 @@
 #include "node/sessions/lmtp_service.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
+#include "node/sieve/sieve_service.h"
 #include "node/storage/last_backup.h"
+#include "node/storage/search_index.h"
 #include "node/storage/volume_growth.h"
 #include "node/tls/acme_commands.h"
 #include "node/tls/acme_service.h"
@@ -196,7 +198,7 @@ void RegisterReadings(Node::Parts* parts) {
   readings.history = [parts] { return parts->history->Status(); };
   readings.buffers_used_bytes = [parts] { return parts->buffers->used_bytes(); };
   for (const std::string_view protocol : {"smtp", "submission", "submissions", "lmtp", "pop3", "pop3s", "imap", "imaps",
-                                          "http", "https", "public-http", "public-https"}) {
+                                          "managesieve", "http", "https", "public-http", "public-https"}) {
     readings.sessions.push_back(
         {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
   }
@@ -246,6 +248,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   if (auto load = parts->load_watch->Warning()) warnings.push_back({"load", *std::move(load)});
   for (std::string& text : ClusterWarnings(*parts)) warnings.push_back({"cluster", std::move(text)});
   for (std::string& text : parts->acme->Warnings()) warnings.push_back({"acme", std::move(text)});
+  if (const auto failure = parts->search_index->Status().failure) {
+    warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
+  }
   for (routing::Problem& warning : co_await FindWarnings(parts)) {
     warnings.push_back({std::move(warning.where), std::move(warning.text)});
   }
@@ -302,6 +307,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .domains = &parts->config.domains,
                        .uidl_format = parts->pop3_settings.uidl_format,
                        .message_bytes_max = &parts->config.mail_size_max,
+                       .undelete_keep_days = &parts->config.undelete_keep_days,
                        .recipient_delimiter = &parts->config.recipient_delimiter,
                        .is_bypassed = std::bind_front(IsBypassed, parts),
                        .aliases_of = std::bind_front(FindAliasesOf, parts),
@@ -319,8 +325,10 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .is_configured_domain = std::bind_front(HasUseForKey, std::cref(parts->config))});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
+  MakeSearchIndex(parts);
   AddAcmeCommands(parts);
   AddFilterCheck(parts);
+  AddSieveCommands(parts);
   AddSharedConfigCommands(parts);
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
@@ -528,6 +536,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   RETURN_IF_ERROR(OpenLmtp(parts));
   RETURN_IF_ERROR(OpenPop3(parts));
   RETURN_IF_ERROR(OpenImap(parts));
+  RETURN_IF_ERROR(OpenSieve(parts));
   RETURN_IF_ERROR(MakeOutgoing(parts));
   MakeJudge(parts);
   MakeHeldMail(parts);
@@ -545,6 +554,7 @@ void StartServices(Node::Parts* parts) {
   parts->courier = std::make_unique<deliver::LocalCourier>(
       parts->queue.get(), parts->mail.get(), parts->world.clock, LocalCourierOptionsOf(parts->config),
       [parts] { return parts->smtp_services.addresses; }, [parts] { return parts->admission->AwaitSpareTime(); });
+  parts->courier->SetScripts(parts->script_delivery.get());
   parts->queue->SetLocalWorkers(static_cast<std::uint32_t>(parts->config.deliver_workers));
   parts->dispatcher = std::make_unique<deliver::Dispatcher>(
       parts->executor(), parts->queue.get(), parts->held_mail->Wrap(parts->courier.get()), parts->notices.get(),
@@ -564,6 +574,7 @@ void StartServices(Node::Parts* parts) {
   if (parts->known_keeper) parts->known_keeper->Start();
   parts->outgoing->Start();
   parts->dns_list_monitor->Start(parts->outgoing->resolver());
+  parts->search_index->Start();
   parts->control->Start();
   MakeJudgesOfSessionThreads(parts);
   ChangeSettings(parts, parts->config);  // By the way of a reload: a key that it leaves out has no effect at all.

@@ -82,6 +82,13 @@ pop3::SessionMetrics AddPop3Metrics(base::MetricsRegistry* registry) {
           .deleted = &registry->AddCounter("posthorn_pop3_mails_deleted", "Messages deleted over POP3.")};
 }
 
+managesieve::SessionMetrics AddManageSieveMetrics(base::MetricsRegistry* registry) {
+  return {.logins = AddLogins(registry, "managesieve", "ok"),
+          .login_failures = AddLogins(registry, "managesieve", "wrong"),
+          .scripts_stored =
+              &registry->AddCounter("posthorn_managesieve_scripts_stored", "Scripts stored over ManageSieve.")};
+}
+
 }  // namespace node
 
 #pragma clang diagnostic pop

@@ -1,8 +1,9 @@
-// The counters of SMTP, IMAP and POP3 sessions. docs/reference/metrics.md
+// The counters of SMTP, IMAP, POP3 and ManageSieve sessions. docs/reference/metrics.md
 #pragma once
 
 #include "base/metrics.h"
 #include "imap/server/settings.h"
+#include "managesieve/server/settings.h"
 #include "pop3/server/settings.h"
 #include "smtp/server/settings.h"
 
@@ -13,5 +14,6 @@ smtp::SessionMetrics AddSmtpMetrics(base::MetricsRegistry* registry);
 smtp::SessionMetrics AddLmtpMetrics(base::MetricsRegistry* registry, smtp::SessionMetrics of_smtp);
 imap::SessionMetrics AddImapMetrics(base::MetricsRegistry* registry);
 pop3::SessionMetrics AddPop3Metrics(base::MetricsRegistry* registry);
+managesieve::SessionMetrics AddManageSieveMetrics(base::MetricsRegistry* registry);
 
 }  // namespace node

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "imap/server/session.h"
+#include "managesieve/server/session.h"
 #include "pop3/server/session.h"
 #include "smtp/server/session.h"
 
@@ -45,6 +46,11 @@ SessionStart StartOfPop3(const SessionThreads* threads) {
 
 SessionStart StartOfImap(const SessionThreads* threads) {
   return StartOf<imap::Session>(threads, &SessionWorld::imap_settings, &SessionWorld::imap_services);
+}
+
+SessionStart StartOfManageSieve(const SessionThreads* threads) {
+  return StartOf<managesieve::Session>(threads, &SessionWorld::managesieve_settings,
+                                       &SessionWorld::managesieve_services);
 }
 
 std::function<bool(const net::PeerAddress&)> WhoGoesFirst(const SessionThreads* threads, smtp::Admission* admission) {

@@ -18,6 +18,7 @@ SessionStart StartOfSubmission(const SessionThreads* threads);
 SessionStart StartOfLmtp(const SessionThreads* threads);
 SessionStart StartOfPop3(const SessionThreads* threads);
 SessionStart StartOfImap(const SessionThreads* threads);
+SessionStart StartOfManageSieve(const SessionThreads* threads);
 
 // Whether a client of SMTP begins before others that wait: net::ListenerOptions::goes_first.
 std::function<bool(const net::PeerAddress&)> WhoGoesFirst(const SessionThreads* threads, smtp::Admission* admission);

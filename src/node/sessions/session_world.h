@@ -2,6 +2,7 @@
 #pragma once
 
 #include "imap/server/settings.h"
+#include "managesieve/server/settings.h"
 #include "pop3/server/settings.h"
 #include "smtp/server/settings.h"
 
@@ -18,6 +19,8 @@ struct SessionWorld {
   pop3::Services pop3_services;
   imap::Settings imap_settings;
   imap::Services imap_services;
+  managesieve::Settings managesieve_settings;
+  managesieve::Services managesieve_services;
 };
 
 }  // namespace node

@@ -19,12 +19,15 @@
 
 namespace smtp {
 
-enum class Path : std::uint8_t { kAuto, kQueue };  // kQueue: always through the queue (for the benchmark of that path).
+// kQueue: always through the queue, for site scripts and for a benchmark.
+enum class Path : std::uint8_t { kAuto, kQueue };
 
 struct IntakeSettings {
   std::string hostname = "localhost";
   std::uint32_t hops_max = 100;  // RFC 5321 §6.3.
   Path path = Path::kAuto;
+  // Mail to an address with this delimiter takes the queue, where its detail may choose a folder. NUL: none does.
+  char folder_delimiter = '\0';
   store::WhenFull when_full = store::WhenFull::kTempfail;
   // Mail of trusted clients is filtered too, because some of them are gateways that pass on mail from outside.
   bool judges_trusted = true;

@@ -331,7 +331,7 @@ TEST_F(MailIntakeTest, AMailIsQueuedIfTheIndexIsOverloaded) {
   node_.Restart();
   Start();
   node_.Do(node_.store().FindAccount(kAlice));
-  ASSERT_TRUE(local_->SurelyHasRoom(kAlice, 1000));
+  ASSERT_TRUE(local_->TakesDirectly(kAlice, 1000));
   filter_.judgement.verdict.cls = mail::Class::kSuspect;  // The store has to look for the Junk folder.
   node_.store().HoldWorkers(true);
   async::TaskGroup beside(node_.executor(), "test");

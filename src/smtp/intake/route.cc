@@ -3,20 +3,26 @@
 #include <algorithm>
 #include <utility>
 
+#include "gateway/sharing.h"
 #include "mail/trace.h"
 
 namespace smtp {
 namespace {
 
-bool RequiresQueue(const Transaction& transaction) {
+bool RequiresQueue(const Transaction& transaction, const IntakeSettings& settings) {
   // Quarantined and unfiltered mail waits in the queue. Spam and bulk mail does not: it has waited at admission, and
   // writing it twice would take twice as much of the disk from good mail.
   if (transaction.cls() == mail::Class::kHeld || transaction.cls() == mail::Class::kUnjudged) return true;
-  // Only the queue sends notifications of success (RFC 3461 §4.1).
-  const auto wants_notification = [](const Accepted& accepted) {
-    return (accepted.recipient.notify & mail::kNotifySuccess) != 0;
+  // Only the queue sends notifications of success (RFC 3461 §4.1), and files into a team's Sent folder.
+  const auto needs_courier = [](const Accepted& accepted) {
+    return (accepted.recipient.notify & mail::kNotifySuccess) != 0 || accepted.recipient.original == gateway::kSentCopy;
   };
-  if (std::ranges::any_of(transaction.recipients(), wants_notification)) return true;
+  if (std::ranges::any_of(transaction.recipients(), needs_courier)) return true;
+  const auto may_name_folder = [&settings](const Accepted& accepted) {
+    const std::string& address = accepted.recipient.address;
+    return settings.folder_delimiter != '\0' && address.find(settings.folder_delimiter) < address.rfind('@');
+  };
+  if (std::ranges::any_of(transaction.recipients(), may_name_folder)) return true;
   // A direct delivery is a single entry in the log of a single mailbox partition.
   return !transaction.CommonPartition().has_value() || !transaction.HasRoomForPrefixes();
 }
@@ -26,7 +32,8 @@ bool RequiresQueue(const Transaction& transaction) {
 Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
   const Transaction& transaction = *context.transaction;
   const gateway::Client& mailboxes = *context.services->mail;
-  if (context.settings->path == Path::kQueue || RequiresQueue(transaction)) return {Route::Kind::kQueueRequired};
+  if (context.settings->path == Path::kQueue || RequiresQueue(transaction, *context.settings))
+    return {Route::Kind::kQueueRequired};
   if (mailboxes.IsHeldUp(*transaction.CommonPartition())) return {Route::Kind::kQueueFallback};
   if (!body.has_value()) return {Route::Kind::kDirect};
   // The forecast was the queue. Its streams are for short-lived data, so a mailbox must not keep a body there.
@@ -37,7 +44,7 @@ Route ChooseRoute(const IntakeContext& context, std::optional<BodyFacts> body) {
     target.address = accepted.account;
     target.prefix = DirectPrefix(transaction, accepted);
     // A direct delivery succeeds for all recipients or for none, whereas the queue has an outcome for each.
-    if (!mailboxes.SurelyHasRoom(target.address, body->size_bytes + target.prefix.size())) {
+    if (!mailboxes.TakesDirectly(target.address, body->size_bytes + target.prefix.size())) {
       return {Route::Kind::kQueueFallback};
     }
     route.targets.push_back(std::move(target));

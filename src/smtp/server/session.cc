@@ -140,6 +140,9 @@ async::Task<bool> Session::Await(Next next) {
       co_return true;
     case Next::kClose:
       co_return false;
+    case Next::kFindTeam:
+      co_await FindTeam();
+      co_return true;
     case Next::kAskOfAddress:
       co_await AskOfAddress();
       co_return true;
@@ -202,7 +205,18 @@ Session::Next Session::Handle(MailFrom&& from) {
     Reply(503, "5.5.1 A transaction is already in progress; use RSET to start over");
   } else if (settings_->submission && account_.empty()) {
     RefuseSender(from, 530, "5.7.0 Authentication required");
-  } else if (!MaySendAs(from)) {
+  } else if (!OtherAccountOf(from).empty()) {
+    pending_sender_ = std::move(from);
+    return Next::kFindTeam;
+  } else {
+    team_.clear();
+    BeginTransaction(std::move(from));
+  }
+  return Next::kNothing;
+}
+
+void Session::BeginTransaction(MailFrom from) {
+  if (!MaySendAs(from)) {
     RefuseSender(from, 550, fmt::format("5.7.1 {} may not send mail as {}", account_, from.sender.ToString()));
   } else if (from.size_bytes > settings_->message_bytes_max) {
     RefuseSender(from, 552, "5.3.4 The mail is larger than this server accepts");
@@ -215,7 +229,6 @@ Session::Next Session::Handle(MailFrom&& from) {
     if (settings_->lmtp) replies_.emplace();
     Reply(250, "2.1.0 Ok");
   }
-  return Next::kNothing;
 }
 
 Session::Next Session::Handle(Data&&) {
@@ -226,6 +239,7 @@ Session::Next Session::Handle(Data&&) {
   } else if (const auto limited = TakeFromAllowance()) {
     RefuseMail(*limited);
   } else {
+    AddSentCopy();
     return Next::kData;
   }
   return Next::kNothing;

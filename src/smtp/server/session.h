@@ -40,7 +40,17 @@ class Session final : private MailSource {
   static constexpr std::string_view kNotLookedUp = "4.3.0 The address could not be looked up, try again later";
 
   // What has to be awaited after a command line was handled.
-  enum class Next : std::uint8_t { kNothing, kAskOfAddress, kFindAccounts, kData, kBdat, kAuth, kStartTls, kClose };
+  enum class Next : std::uint8_t {
+    kNothing,
+    kFindTeam,
+    kAskOfAddress,
+    kFindAccounts,
+    kData,
+    kBdat,
+    kAuth,
+    kStartTls,
+    kClose
+  };
   enum class AccountState : std::uint8_t { kExists, kMissing, kNotKnown };
   // A RCPT whose accounts are being looked up.
   struct PendingRecipient {
@@ -59,6 +69,7 @@ class Session final : private MailSource {
   async::Task<void> SayGoodbye(base::Error error);
   Next Handle(Helo&& helo);
   Next Handle(MailFrom&& from);
+  void BeginTransaction(MailFrom from);
   Next Handle(RcptTo&& rcpt);
   Next Handle(Data&&);
   Next Handle(Bdat&& bdat);
@@ -85,6 +96,9 @@ class Session final : private MailSource {
 
   // ---- session_submission.cc: what our users send (RFC 6409) ----
   bool MaySendAs(const MailFrom& from) const;
+  std::string OtherAccountOf(const MailFrom& from) const;
+  async::Task<void> FindTeam();
+  void AddSentCopy();
   std::optional<Refusal> TakeFromAllowance();
   std::optional<MissingFields> FieldsForSubmission() const;
   bool ChecksAuthors() const;
@@ -183,6 +197,8 @@ class Session final : private MailSource {
   auth::UserSession user_;
   Bdat chunk_;
 
+  std::optional<MailFrom> pending_sender_;  // While the store is asked whether it is a team.
+  std::string team_;                        // That the user sends this mail as; empty: none.
   std::optional<Transaction> transaction_;
   std::optional<RcptTo> special_recipient_;  // Of whose address somebody else has to be asked.
   std::optional<PendingRecipient> pending_recipient_;

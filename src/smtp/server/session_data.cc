@@ -47,6 +47,7 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
   if (in_order && !body_) {
     co_await BeginBody(DataScanner::Framing::kChunk);
     if (auto refusal = TakeFromAllowance()) body_->Refuse(*std::move(refusal));
+    AddSentCopy();
   }
   std::vector<char> discarded(in_order ? 0 : 16u << 10);
   for (std::uint64_t left = chunk_.size_bytes; left > 0;) {

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "gateway/sharing.h"
 #include "mail/date.h"
 #include "smtp/server/session.h"
 
@@ -11,8 +12,34 @@ namespace smtp {
 
 // Of the null sender, which receipts need (RFC 8098 §3): everybody may. It says of nobody that they wrote the mail.
 bool Session::MaySendAs(const MailFrom& from) const {
-  if (account_.empty() || !settings_->check_sender || from.null_path) return true;
+  if (account_.empty() || !settings_->check_sender || from.null_path || !team_.empty()) return true;
   return services_->addresses->MaySendAs(account_, from.sender);
+}
+
+// The account that the sender's address would belong to, if that is not the user's own. Else empty.
+std::string Session::OtherAccountOf(const MailFrom& from) const {
+  if (account_.empty() || from.null_path) return {};
+  std::string account = services_->addresses->AccountOf(from.sender);
+  return account == account_ ? std::string() : account;
+}
+
+// Asked for each mail, so that a right that was taken away ends at once.
+async::Task<void> Session::FindTeam() {
+  MailFrom from = *std::exchange(pending_sender_, std::nullopt);
+  const std::string account = OtherAccountOf(from);
+  const base::Result<bool> is_member = co_await gateway::MaySendAsTeam(services_->mail, account, account_);
+  if (!is_member.has_value()) co_return RefuseSender(from, 451, kNotLookedUp);
+  team_ = *is_member ? account : std::string();
+  BeginTransaction(std::move(from));
+}
+
+// The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
+void Session::AddSentCopy() {
+  if (team_.empty()) return;
+  transaction_->Add(
+      {.recipient = {.address = team_, .notify = mail::kNotifyNever, .original = std::string(gateway::kSentCopy)},
+       .account = team_,
+       .partition = services_->mail->PartitionOf(team_)});
 }
 
 // Counts the mail, once its recipients are known. What the client is told when it has sent enough.
@@ -69,6 +96,7 @@ void Session::CheckAuthors() {
   }
   for (const mail::Address& author : header->authors()) {
     if (services_->addresses->MaySendAs(account_, author)) continue;
+    if (!team_.empty() && services_->addresses->AccountOf(author) == team_) continue;
     return body_->Refuse({550, fmt::format("5.7.1 {} may not send mail with this From field", account_)});
   }
 }

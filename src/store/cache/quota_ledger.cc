@@ -66,7 +66,8 @@ std::optional<Recipient> QuotaLedger::Describe(AccountId account) const {
     return Recipient{.id = account,
                      .usage = known->usage + known->set_aside,
                      .own_quota = known->own,
-                     .values_revision = known->values_revision};
+                     .values_revision = known->values_revision,
+                     .script_revision = known->script_revision};
   });
 }
 
@@ -93,10 +94,10 @@ bool QuotaLedger::IsTooMuch(AccountId account, const Usage& more) const {
   });
 }
 
-bool QuotaLedger::SurelyHasRoom(AccountId account, const Usage& more) const {
+bool QuotaLedger::SurelyTakes(AccountId account, const Usage& more) const {
   return books_.With([&](const Books& books) {
     const Known* const known = books.Find(account);
-    if (known == nullptr) return false;
+    if (known == nullptr || known->script_revision != 0) return false;
     const QuotaLimits limits = LimitsOf(known->own, books.rule.limits);
     if (!limits.has_any()) return true;
     Usage all = known->usage + known->set_aside;
@@ -132,6 +133,7 @@ void QuotaLedger::Books::Put(AccountId account, const QuotaRow& row, std::uint64
   known.usage = row.usage;
   known.own = row.own;
   known.values_revision = row.values_revision;
+  known.script_revision = row.script_revision;
   known.index = index;
   CountFull(&known);
 }

@@ -47,8 +47,8 @@ class QuotaLedger {
   bool HasRoom(AccountId account, const Usage& more) const;
   // Whether more would not fit however much its owner removed.
   bool IsTooMuch(AccountId account, const Usage& more) const;
-  // Whatever is on its way is counted. False: it may have, only an apply can tell.
-  bool SurelyHasRoom(AccountId account, const Usage& more) const;
+  // Whether the account has room, with whatever is on its way, and no Sieve script. False: only an apply can tell.
+  bool SurelyTakes(AccountId account, const Usage& more) const;
   // For mail that surely has room, until its apply is visible (Arrived) or it came to nothing.
   void SetAside(AccountId account, const Usage& more);
   void GiveBack(AccountId account, const Usage& more);
@@ -72,6 +72,7 @@ class QuotaLedger {
     Usage usage;
     OwnQuota own;
     std::uint64_t values_revision = 0;
+    std::uint64_t script_revision = 0;
     std::uint64_t index = 0;
     Usage set_aside;
     bool is_full = false;

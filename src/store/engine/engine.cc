@@ -70,8 +70,12 @@ void MailStore::Engine::Visible(const Effects& effects) {
   for (const Effects::Release& release : effects.releases) log_->ReleaseBody(release.partition, release.body);
   for (const Effects::Removal& removal : effects.removals) Learn(removal);
   for (const Effects::MailboxName& mailbox : effects.changed) {
-    waiters_.Changed(MailboxId(std::uint64_t{mailbox.partition.value()} << 32 | mailbox.mailbox));
+    const auto id = MakeId<MailboxId>(mailbox.partition, mailbox.mailbox);
+    waiters_.Changed(id);
+    if (text_index_ != nullptr) text_index_->Changed(id);
   }
+  // A session that idles in a shared mailbox finds out at once that it may no longer.
+  for (const replog::PartitionId partition : effects.rights_changed) waiters_.AllChanged(partition);
   for (const Effects::MailboxName& mailbox : effects.garbage) {
     // Else the index itself is asked at the end of the replay, or when this node begins to lead: a purge may follow in
     // the log.
@@ -187,6 +191,7 @@ async::Task<base::Result<Copied>> MailStore::Engine::Copy(CopyEntry all, replog:
                                                           replog::PartitionId to) {
   if (from != to) co_return base::Error(base::Errc::kInvalid, "messages are copied within one account only");
   all.quota = QuotaOfEntry(true);
+  all.keep = KeepOfNow(to);
   if (!all.move) {
     // Clients that do not move delete with a copy into the trash, which a full account must be able to do.
     const MailboxId target(IdIn(to, all.to));

@@ -43,6 +43,11 @@ inline constexpr std::size_t kChangedAtOnce = 1000;
 // More messages are read on the thread for long scans.
 inline constexpr std::uint32_t kReadQuickly = 5000;
 
+// Ascending, none twice. Quick for UIDs that are so already.
+std::vector<std::uint32_t> SortedOnce(std::vector<std::uint32_t> uids);
+// The part of `uids` that goes into one entry, from `at` on.
+std::vector<std::uint32_t> OneEntry(const std::vector<std::uint32_t>& uids, std::size_t at);
+
 // Thread: the shard. Owned by MailStore; borrows log and clock.
 class MailStore::Engine {
  public:
@@ -114,6 +119,11 @@ class MailStore::Engine {
   RecentMails& recent_mails() { return recent_mails_; }
   // Of those of `reading` at these positions, which are in no memory (mail_store_reading.cc).
   async::Task<base::Result<>> ReadStored(ReadingMany* reading, std::vector<std::size_t> wanted);
+  // As replog::Log::ReadSmallBodies.
+  async::Task<void> ReadSmallBodies(std::vector<replog::SmallBody> bodies,
+                                    std::function<void(std::size_t, std::string_view)> visit) {
+    return log_->ReadSmallBodies(&background_, &readers_, std::move(bodies), std::move(visit));
+  }
   // In the index, by UID, for the time after the next start.
   void LeaveListFields(MailboxId mailbox, std::vector<std::pair<std::uint32_t, std::string>> listed);
   std::uint64_t mailbox_memory_bytes() const { return memory_.bytes() + recent_mails_.bytes(); }
@@ -135,6 +145,20 @@ class MailStore::Engine {
   async::Task<base::Result<Copied>> Copy(CopyEntry all, replog::PartitionId from, replog::PartitionId to);
   // Moves all messages of one mailbox into another, in steps.
   async::Task<base::Result<>> MoveAll(MailboxId from, MailboxId to);
+
+  // ---- Deleted and staged mail (engine_deleted.cc) ----
+  void SetKeepsDeleted(bool keeps) { options_.keeps_deleted = keeps; }
+  // As DeletedMail::BytesToFree.
+  std::uint64_t BytesToFree() const;
+  // For an entry that removes mail. Nothing: it is not kept.
+  std::optional<EntryKeep> KeepOfNow(replog::PartitionId partition) const;
+  // Any number of messages, in as many entries as they need. Their UIDs ascend.
+  async::Task<base::Result<std::vector<std::uint32_t>>> Expunge(replog::PartitionId partition, ExpungeEntry all);
+  async::Task<base::Result<Copied>> Restore(replog::PartitionId partition, RestoreEntry entry);
+
+  // Null: there is none.
+  TextIndex* text_index() const { return text_index_; }
+  void SetTextIndex(TextIndex* index) { text_index_ = index; }
 
   // ---- Restart (engine_restart.cc) ----
   // Reads what the index holds. Before anything else, on the thread that opens the store.
@@ -201,6 +225,7 @@ class MailStore::Engine {
   RecentMails recent_mails_;
   MailboxNames names_;
   SnapshotLoader loader_;  // The apply worker's.
+  TextIndex* text_index_ = nullptr;
   bool recovered_ = false;
   // Counted by one reading of the rows at the start, and kept by what is applied after.
   std::atomic<std::uint64_t> without_scram_keys_ = 0;

@@ -78,9 +78,9 @@ bool MailStore::IsTooLarge(std::string_view address, std::uint64_t bytes) const 
   return account.has_value() && engine_->ledger().IsTooMuch(*account, {.bytes = bytes, .mails = 1});
 }
 
-bool MailStore::SurelyHasRoom(std::string_view address, std::uint64_t bytes) const {
+bool MailStore::TakesDirectly(std::string_view address, std::uint64_t bytes) const {
   const auto account = engine_->accounts().Find(address);
-  return account.has_value() && engine_->ledger().SurelyHasRoom(*account, {.bytes = bytes, .mails = 1});
+  return account.has_value() && engine_->ledger().SurelyTakes(*account, {.bytes = bytes, .mails = 1});
 }
 
 async::Task<base::Result<Account>> MailStore::FindAccount(AccountId account) {

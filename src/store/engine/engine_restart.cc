@@ -131,6 +131,7 @@ void MailStore::Engine::ClearMemoryOf(replog::PartitionId partition) {
   ledger_.Forget(partition);
   names_.Clear();
   memory_.Clear();
+  if (text_index_ != nullptr) text_index_->Reset(partition);
 }
 
 void MailStore::Engine::CheckReplayed(const replog::EntryView& entry) {
@@ -211,6 +212,7 @@ async::Task<base::Result<>> MailStore::Engine::RaiseIdsPutBack() {
 
 // Cut short, it begins anew with the next start: the log still counts as put back.
 async::Task<base::Result<>> MailStore::Engine::RaiseIds(replog::PartitionId partition) {
+  if (text_index_ != nullptr) text_index_->Reset(partition);
   const FreshIds ids = IdsOfNow();
   RaiseIdsEntry entry{.uid_validity = ids.uid_validity, .uid_next = ids.uid_next, .modseq = ids.modseq};
   do {

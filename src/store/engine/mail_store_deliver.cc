@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/engine/engine.h"
+#include "store/flags.h"
 #include "store/log/results.h"
 #include "store/mail_store.h"
 #include "store/special_use.h"
@@ -19,11 +20,11 @@ class RoomSetAside {
   RoomSetAside(const RoomSetAside&) = delete;
   RoomSetAside& operator=(const RoomSetAside&) = delete;
 
-  // False: one of the targets may have no room, and nothing is set aside.
+  // False: one of the targets may have no room or has a script, and nothing is set aside.
   bool Take(const std::vector<AccountId>& accounts, const DeliverEntry& entry, std::uint64_t body_bytes) {
     for (std::size_t i = 0; i < accounts.size(); ++i) {
       const Usage more{.bytes = body_bytes + entry.targets[i].prefix.size(), .mails = 1};
-      if (!ledger_->SurelyHasRoom(accounts[i], more)) {
+      if (!ledger_->SurelyTakes(accounts[i], more)) {
         GiveBack();
         return false;
       }
@@ -120,7 +121,72 @@ async::Task<base::Result<std::uint32_t>> JunkOf(MailStore* store, MailboxNames* 
   co_return 0;
 }
 
+async::Task<base::Result<>> CheckNoScripts(MailStore* store, const std::vector<DeliveryTarget>* targets) {
+  for (const DeliveryTarget& target : *targets) {
+    ASSIGN_OR_CO_RETURN(const Recipient recipient, co_await store->FindRecipient(target.address));
+    if (recipient.script_revision != 0) {
+      co_return base::Error(base::Errc::kDenied, "the account " + target.address + " has a Sieve script");
+    }
+  }
+  co_return base::Result<>();
+}
+
+replog::Draft DraftOf(EntryType type, std::string meta, mffs::Stream stream, Delivery* delivery) {
+  return {.type = static_cast<std::uint8_t>(type),
+          .cls = delivery->cls,
+          .stream = stream,
+          .need = delivery->need,
+          .meta = std::move(meta),
+          .body = std::move(delivery->body)};
+}
+
+// Makes the flags of the copies fit for an entry. Errors: kInvalid.
+base::Result<> CheckCopies(AccountId account, std::vector<Filing::Copy>* copies) {
+  if (copies->size() > kFiledCopiesMax) return base::Error(base::Errc::kInvalid, "a mail is filed too many times");
+  for (Filing::Copy& copy : *copies) {
+    if (copy.mailbox != MailboxId() && PartitionOf(copy.mailbox) != PartitionOf(account)) {
+      return base::Error(base::Errc::kInvalid, "a mail is filed into a mailbox of another account");
+    }
+    ASSIGN_OR_RETURN(copy.flags, NormalizeFlags(std::move(copy.flags)));
+  }
+  return {};
+}
+
 }  // namespace
+
+async::Task<base::Result<>> MailStore::File(Filing filing) {
+  Delivery& delivery = filing.delivery;
+  if (delivery.targets.size() != 1) co_return base::Error(base::Errc::kInvalid, "a mail is filed for one account");
+  const DeliveryTarget& target = delivery.targets.front();
+  ASSIGN_OR_CO_RETURN(const Recipient account, co_await FindRecipient(target.address));
+  if (account.script_revision != filing.script_revision) {
+    co_return base::Error(base::Errc::kExists, "the account's Sieve script has changed meanwhile");
+  }
+  CO_RETURN_IF_ERROR(CheckCopies(account.id, &filing.copies));
+  const replog::PartitionId partition = store::PartitionOf(account.id);
+  FileEntry entry{.delivery = {.date_us = base::MicrosOf(delivery.internal_date),
+                               .ids_kept_hours = engine_->options().direct_ids_kept_hours,
+                               .targets = {{NumberOf(account.id), target.delivery_id, target.prefix}},
+                               .settled = {}},
+                  .copies = {},
+                  .keeps_discarded = filing.copies.empty() && engine_->KeepOfNow(partition).has_value(),
+                  .quota = engine_->QuotaOfEntry(true)};
+  AddSettled(delivery.settled, &entry.delivery);
+  for (const Filing::Copy& copy : filing.copies) {
+    entry.copies.push_back({NumberOf(copy.mailbox), FlagsOfEntry(copy.flags)});
+    if (copy.mailbox == MailboxId() && delivery.cls == mail::Class::kSuspect) {
+      ASSIGN_OR_CO_RETURN(entry.copies.back().mailbox, co_await JunkOf(this, &engine_->names(), account.id));
+    }
+  }
+  const std::uint64_t copies = entry.copies.size();
+  const QuotaLedger::Passage passage(
+      &engine_->ledger(), partition,
+      Usage{.bytes = copies * (delivery.body.size_bytes() + target.prefix.size()), .mails = copies});
+  const mffs::Stream stream = engine_->StreamOfInboxes(std::span(&account.id, 1));
+  CO_RETURN_IF_ERROR(
+      co_await engine_->ProposeDraft(partition, DraftOf(EntryType::kFile, EncodeEntry(entry), stream, &delivery)));
+  co_return base::Result<>();
+}
 
 async::Task<base::Result<std::vector<std::size_t>>> MailStore::Deliver(Delivery delivery) {
   ASSIGN_OR_CO_RETURN(Delivered delivered, co_await DeliverAs(std::move(delivery), std::nullopt));
@@ -175,16 +241,13 @@ async::Task<base::Result<Delivered>> MailStore::DeliverAs(Delivery delivery, std
   // A mail from its client has one answer for all targets: those who had got it would get it again with the next
   // attempt.
   if (!is_sure && origin.has_value()) {
-    co_return base::Error(base::Errc::kMayBeFull, "a mailbox may have become full: nobody got the mail");
+    co_return base::Error(base::Errc::kMayBeFull,
+                          "a mailbox may have become full, or has a script: nobody got the mail");
   }
+  if (!is_sure) CO_RETURN_IF_ERROR(co_await CheckNoScripts(this, &delivery.targets));
   entry.quota = engine_->QuotaOfEntry(!is_sure);
-  replog::Draft draft;
-  draft.type = static_cast<std::uint8_t>(origin.has_value() ? EntryType::kDeliverDirect : EntryType::kDeliver);
-  draft.cls = delivery.cls;
-  draft.stream = engine_->StreamOfInboxes(accounts);
-  draft.need = delivery.need;
-  draft.meta = Encode(std::move(entry), origin);
-  draft.body = std::move(delivery.body);
+  replog::Draft draft = DraftOf(origin.has_value() ? EntryType::kDeliverDirect : EntryType::kDeliver,
+                                Encode(std::move(entry), origin), engine_->StreamOfInboxes(accounts), &delivery);
   if (is_sure) {
     ASSIGN_OR_CO_RETURN(const replog::Committed committed,
                         co_await engine_->log().ProposeCommitted(partition, std::move(draft)));

@@ -18,6 +18,14 @@ std::uint32_t MessagesIn(std::string_view meta) {
   return DecodeEntry(meta, entry) && entry.uids.size() > 1 ? static_cast<std::uint32_t>(entry.uids.size()) : 0;
 }
 
+std::uint32_t ItemsForgottenBy(std::string_view meta) {
+  ForgetEntry entry;
+  if (!DecodeEntry(meta, entry)) return 0;
+  std::size_t count = 0;
+  for (const ForgetEntry::Item& item : entry.items) count += item.numbers.size();
+  return static_cast<std::uint32_t>(count);
+}
+
 bool SetsDeletedFlag(const StoreFlagsEntry& entry) {
   return static_cast<FlagsChange>(entry.change) != FlagsChange::kRemove && (entry.flags.system & Flags::kDeleted) != 0;
 }
@@ -56,6 +64,16 @@ std::uint32_t MailStore::RowsOf(std::uint8_t type, std::string_view meta) const 
       return MessagesIn<StoreFlagsEntry>(meta);
     case EntryType::kExpunge:
       return 2 * MessagesIn<ExpungeEntry>(meta);
+    case EntryType::kStoreSharedFlags: {
+      StoreSharedFlagsEntry entry;
+      return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(entry.store.change.uids.size()) : 0;
+    }
+    case EntryType::kRestore: {
+      RestoreEntry entry;
+      return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(2 * entry.numbers.size()) : 0;
+    }
+    case EntryType::kForget:
+      return 2 * ItemsForgottenBy(meta);
     case EntryType::kChangeValues: {
       ChangeValuesEntry entry;
       return DecodeEntry(meta, entry) ? static_cast<std::uint32_t>(entry.changes.size() - 1) : 0;
@@ -71,6 +89,7 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kDeleteMailbox:
     case EntryType::kExpunge:
     case EntryType::kPurge:
+    case EntryType::kForget:
     case EntryType::kRaiseIds:  // A restored volume does not start without it.
       return true;
     case EntryType::kStoreFlags: {
@@ -80,6 +99,10 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kStoreFlagsIf: {
       StoreFlagsIfEntry entry;
       return DecodeEntry(meta, entry) && SetsDeletedFlag(entry.change);
+    }
+    case EntryType::kStoreSharedFlags: {
+      StoreSharedFlagsEntry entry;
+      return DecodeEntry(meta, entry) && SetsDeletedFlag(entry.store.change);
     }
     case EntryType::kCopy: {
       // Most mail clients delete by a move to Trash.

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::uint64_t kReadBytesMax = 1u << 20;
 
-// A mailbox may have a million, and they come in order nearly always.
+}  // namespace
+
 std::vector<std::uint32_t> SortedOnce(std::vector<std::uint32_t> uids) {
   if (std::ranges::adjacent_find(uids, std::greater_equal<>()) == uids.end()) return uids;
   std::ranges::sort(uids);
@@ -23,18 +24,11 @@ std::vector<std::uint32_t> SortedOnce(std::vector<std::uint32_t> uids) {
   return uids;
 }
 
-// The part of `uids` that goes into one entry, from `at` on.
 std::vector<std::uint32_t> OneEntry(const std::vector<std::uint32_t>& uids, std::size_t at) {
   const auto begin = uids.begin() + static_cast<std::ptrdiff_t>(at);
   const auto end = uids.begin() + static_cast<std::ptrdiff_t>(std::min<std::size_t>(uids.size(), at + kChangedAtOnce));
   return {begin, end};
 }
-
-EntryFlags FlagsOfEntry(const Flags& flags) {
-  return {.system = flags.system, .keywords = {flags.keywords.begin(), flags.keywords.end()}};
-}
-
-}  // namespace
 
 async::Task<base::Result<std::vector<Message>>> MailStore::ListMessages(MailboxId mailbox, std::uint32_t first,
                                                                         std::uint32_t last, std::uint32_t limit) {
@@ -189,15 +183,12 @@ async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::Expunge(Mailbox
     // Found before, so that the apply reads only what goes; it looks at the flags once more.
     ASSIGN_OR_CO_RETURN(uids, co_await engine_->FindDeleted(mailbox, std::move(uids)));
   }
-  std::vector<std::uint32_t> gone;
-  for (std::size_t at = 0; at < uids.size(); at += kChangedAtOnce) {
-    ExpungeEntry entry{.mailbox = NumberOf(mailbox), .only_deleted = only_deleted, .uids = OneEntry(uids, at)};
-    ASSIGN_OR_CO_RETURN(const std::string applied,
-                        co_await engine_->Propose(store::PartitionOf(mailbox), EntryType::kExpunge, entry));
-    ASSIGN_OR_CO_RETURN(const std::vector<std::uint32_t> part, DecodeUidsResult(applied));
-    gone.insert(gone.end(), part.begin(), part.end());
-  }
-  co_return gone;
+  if (uids.empty()) co_return uids;
+  const replog::PartitionId partition = store::PartitionOf(mailbox);
+  co_return co_await engine_->Expunge(partition, {.mailbox = NumberOf(mailbox),
+                                                  .only_deleted = only_deleted,
+                                                  .uids = std::move(uids),
+                                                  .keep = engine_->KeepOfNow(partition)});
 }
 
 // ---- Changes ----

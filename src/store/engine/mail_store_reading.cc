@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "mail/header.h"
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 #include "store/engine/engine.h"
 #include "store/index/query_rows.h"
 #include "store/mail_part.h"
@@ -91,8 +91,8 @@ base::Result<std::vector<StoredMail>> QueryStoredMails(const ReadView& view, Mai
 struct ReadingMany {
   // Of the message at this position. On any thread, but one at a time.
   void Take(std::size_t i, std::string_view prefix, std::string_view mail) {
-    if (sieve != nullptr) {
-      mails[i].is_ruled_out = sieve->RulesOut(prefix.empty() ? mail : joined.assign(prefix).append(mail));
+    if (text_filter != nullptr) {
+      mails[i].is_ruled_out = text_filter->RulesOut(prefix.empty() ? mail : joined.assign(prefix).append(mail));
     }
     if (!mails[i].is_ruled_out) mails[i].text = PartOf(prefix, mail, part);
   }
@@ -101,7 +101,7 @@ struct ReadingMany {
   MailboxId mailbox;
   std::vector<std::uint32_t> uids;
   MailPart part = MailPart::kWhole;
-  const mail::TextSieve* sieve = nullptr;  // Null: none is ruled out.
+  const mail::TextFilter* text_filter = nullptr;  // Null: none is ruled out.
   std::vector<SiftedMail> mails = std::vector<SiftedMail>(uids.size());
   std::string joined{};  // So that no mail takes memory of its own.
 };
@@ -154,13 +154,23 @@ async::Task<base::Result<std::vector<std::optional<std::string>>>> MailStore::Re
   co_return texts;
 }
 
-async::Task<base::Result<std::vector<SiftedMail>>> MailStore::Sift(MailboxId mailbox, std::vector<std::uint32_t> uids,
-                                                                   std::shared_ptr<const mail::TextSieve> sieve) {
-  ReadingMany reading{.mailbox = mailbox, .uids = std::move(uids), .sieve = sieve.get()};
+async::Task<base::Result<std::vector<SiftedMail>>> MailStore::Sift(
+    MailboxId mailbox, std::vector<std::uint32_t> uids, std::shared_ptr<const mail::TextFilter> text_filter) {
+  ReadingMany reading{.mailbox = mailbox, .uids = std::move(uids), .text_filter = text_filter.get()};
   std::vector<std::size_t> wanted(reading.uids.size());
   std::iota(wanted.begin(), wanted.end(), 0);
   CO_RETURN_IF_ERROR(co_await engine_->ReadStored(&reading, std::move(wanted)));
   co_return std::move(reading.mails);
+}
+
+async::Task<base::Result<Candidates>> MailStore::FindCandidates(MailboxId mailbox,
+                                                                std::vector<mail::TextFilter::Text> texts) {
+  if (engine_->text_index() == nullptr) co_return Candidates();
+  co_return co_await engine_->text_index()->Find(mailbox, std::move(texts));
+}
+
+void MailStore::SetTextIndex(TextIndex* index) {
+  engine_->SetTextIndex(index);
 }
 
 async::Task<base::Result<>> MailStore::Engine::ReadStored(ReadingMany* reading, std::vector<std::size_t> wanted) {
@@ -186,7 +196,7 @@ async::Task<void> MailStore::Engine::ReadFromKeptPlaces(ReadingMany* reading, co
     positions.push_back(i);
     prefix_ends.push_back(prefixes.append(place.prefix).size());
   }
-  co_await log_->ReadSmallBodies(&background_, &readers_, std::move(bodies), [&](std::size_t i, std::string_view mail) {
+  co_await ReadSmallBodies(std::move(bodies), [&](std::size_t i, std::string_view mail) {
     reading->Take(positions[i], std::string_view(prefixes).substr(prefix_ends[i], prefix_ends[i + 1] - prefix_ends[i]),
                   mail);
   });
@@ -218,8 +228,7 @@ async::Task<base::Result<>> MailStore::Engine::ReadByIndex(ReadingMany* reading,
     memory_.KeepPlaces(mailbox, places);
   }
   const auto take = [&](std::size_t i, std::string_view mail) { reading->Take((*wanted)[i], mails[i].prefix, mail); };
-  co_await log_->ReadSmallBodies(&background_, &readers_, std::move(bodies),
-                                 [&](std::size_t i, std::string_view mail) { take(small[i], mail); });
+  co_await ReadSmallBodies(std::move(bodies), [&](std::size_t i, std::string_view mail) { take(small[i], mail); });
   // Of a large mail only a header is read here.
   for (std::size_t i = 0; i < mails.size() && reading->part != MailPart::kWhole; ++i) {
     if (reading->Has((*wanted)[i]) || mails[i].body.empty()) continue;

@@ -60,6 +60,22 @@ bool MayBeForgotten(const ChangeValuesEntry& entry, const ValueSummaryRow& summa
          entry.created_us < summary.recent.front().revision;
 }
 
+// Copies into the quota row what delivery must know without a read.
+void NoteRevision(Changeset& changes, replog::PartitionId partition, const ChangeValuesEntry& entry,
+                  std::uint64_t revision) {
+  QuotaRow& quota = changes.ChangeQuota(partition, entry.account);
+  quota.values_revision = revision;
+  for (const ChangeValuesEntry::Change& change : entry.changes) {
+    if (change.name == kActiveScript) {
+      quota.script_revision = change.bytes.has_value() ? revision : 0;
+    } else if (change.name.starts_with(kScriptPrefix) && quota.script_revision != 0) {
+      quota.script_revision = revision;
+    } else if (change.name == kAccessListName) {
+      changes.effects().rights_changed.push_back(partition);
+    }
+  }
+}
+
 template <class Row>
 base::Result<std::optional<Row>> FindRowOfAccount(const ReadView& view, AccountId account, std::string_view name) {
   const replog::PartitionId partition = PartitionOf(account);
@@ -132,7 +148,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (after.recent.size() == ValueSummaryRow::kBatchesRemembered) after.recent.erase(after.recent.begin());
   after.recent.push_back({.id = entry.id, .revision = revision});
   changes.PutRow(key, after);
-  changes.ChangeQuota(partition, entry.account).values_revision = revision;
+  NoteRevision(changes, partition, entry, revision);
   return EncodeRevision(revision);
 }
 

@@ -153,6 +153,7 @@ bool GoesWithItsAccount(RowKind kind) {
       return true;
     case RowKind::kUidValidity:  // It keeps a later account of this address from reusing one.
     case RowKind::kGarbage:
+    case RowKind::kDeleted:  // These go when the INBOX is purged.
     case RowKind::kBody:
     case RowKind::kRelease:
     case RowKind::kOpenAnswer:

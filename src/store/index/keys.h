@@ -16,7 +16,8 @@ enum class RowKind : char {
   kAccount = 'A',          // account -> AccountRow
   kAddress = 'a',          // address -> account
   kBody = 'B',             // body -> BodyRow
-  kGarbage = 'G',          // mailbox -> nothing: deleted, its messages not yet all purged
+  kDeleted = 'E',          // account, number -> DeletedRow; without a number, DeletedSummaryRow (deleted_rows.h)
+  kGarbage = 'G',          // mailbox -> nothing, or KeptMailboxRow: deleted, its messages not yet all purged
   kUidValidity = 'I',      // address -> UidValidityRow; stays when the account is removed
   kSitePiece = 'D',        // put, number -> bytes of a site value (site_values.h)
   kMailbox = 'M',          // mailbox -> MailboxRow; with more fields, a row of the mailbox (MailboxRowKind)

@@ -133,6 +133,17 @@ base::Result<MessageRow> NewMessageRow(Changeset& changes, const OpenMailbox& ma
   return row;
 }
 
+std::uint32_t MailboxOfDelivery(Changeset& changes, replog::PartitionId partition, std::uint32_t account,
+                                std::uint32_t named) {
+  if (named == 0) return account;
+  const MailboxRow* const row = changes.FindMailbox(partition, named);
+  return row != nullptr && row->account == account && row->uid_next != UINT32_MAX ? named : account;
+}
+
+base::Error NoUidsLeft() {
+  return base::Error(base::Errc::kLimit, "the mailbox has used all its UIDs");
+}
+
 base::Error NoMailbox() {
   return base::Error(base::Errc::kNotFound, "no such mailbox");
 }

@@ -19,7 +19,7 @@ namespace store {
 struct OpenMailbox {
   replog::PartitionId partition;
   std::uint32_t id = 0;
-  MailboxRow* row = nullptr;  // Never null.
+  MailboxRow* row = nullptr;  // Null only for ReadKeywords, which also reads those of a deleted mailbox.
 
   MailboxId full_id() const { return MakeId<MailboxId>(partition, id); }
 };
@@ -59,7 +59,12 @@ std::optional<std::vector<std::uint16_t>> AddKeywords(Changeset& changes, const 
 base::Result<MessageRow> NewMessageRow(Changeset& changes, const OpenMailbox& mailbox, const EntryFlags& flags,
                                        std::int64_t date_us, const replog::BodyRef& body);
 
+// The `named` mailbox, as long as it is there, is the account's and can take a message; else the INBOX.
+std::uint32_t MailboxOfDelivery(Changeset& changes, replog::PartitionId partition, std::uint32_t account,
+                                std::uint32_t named);
+
 base::Error NoMailbox();
+base::Error NoUidsLeft();
 base::Error TooManyKeywords();
 
 }  // namespace store

@@ -110,7 +110,8 @@ Account AccountOf(replog::PartitionId partition, const FoundAccount& found) {
           .own_quota = found.quota.own,
           .has_special_mailboxes = found.row.has_special_mailboxes,
           .has_scram_keys = !found.row.scram_keys.empty(),
-          .values_revision = found.quota.values_revision};
+          .values_revision = found.quota.values_revision,
+          .script_revision = found.quota.script_revision};
 }
 
 base::Result<Account> QueryAccountById(const ReadView& view, AccountId account) {

@@ -9,7 +9,7 @@ constexpr std::uint8_t kSubscribed = 2;
 constexpr std::uint8_t kUseShift = 2;  // Three bits.
 constexpr std::uint8_t kHasSpecialMailboxes = 1;
 constexpr std::uint8_t kHasScramKeys = 2;
-constexpr std::uint64_t kKeywordsMax = 4096;  // Of a hostile row; the store itself stops at kKeywordsPerMailboxMax.
+constexpr std::uint64_t kKeywordsMax = 4096;  // Of a hostile row; the store itself stops at kKeywordsAndMarksMax.
 
 }  // namespace
 
@@ -82,6 +82,7 @@ void QuotaRow::EncodeTo(std::string& text) const {
   own.Write(out);
   out.U8(warned);
   if (values_revision != 0) out.Varint(values_revision);
+  if (script_revision != 0) out.Varint(script_revision);
 }
 
 bool QuotaRow::DecodeFrom(std::string_view text) {
@@ -91,6 +92,7 @@ bool QuotaRow::DecodeFrom(std::string_view text) {
   own.Read(in);
   warned = in.U8();
   values_revision = in.remaining() > 0 ? in.Varint() : 0;
+  script_revision = in.remaining() > 0 ? in.Varint() : 0;
   return in.AtEnd();
 }
 

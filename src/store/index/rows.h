@@ -56,6 +56,7 @@ struct QuotaRow {
   std::uint8_t warned = 0;  // The greatest percentage that its owner was warned of, while the usage stays above it.
   // A copy of ValueSummaryRow::revision(), because this is the row that is kept in memory for RCPT.
   std::uint64_t values_revision = 0;
+  std::uint64_t script_revision = 0;  // See Recipient.
 
   void EncodeTo(std::string& out) const;
   bool DecodeFrom(std::string_view in);

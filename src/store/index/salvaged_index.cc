@@ -6,6 +6,7 @@
 
 #include <rocksdb/db.h>
 
+#include "store/deleted/deleted_rows.h"
 #include "store/flags.h"
 #include "store/index/account_values.h"
 #include "store/index/index.h"
@@ -130,6 +131,8 @@ bool SalvagedIndex::IsSound(std::string_view key, std::string_view value) {
       return key.size() > 1 && value.size() == 4;
     case RowKind::kBody:
       return key.size() == 9 && Decodes<BodyRow>(value);
+    case RowKind::kDeleted:
+      return IsDeletedRow(key, value);
     case RowKind::kGarbage:
       return key.size() == 5;
     case RowKind::kUidValidity:
@@ -296,6 +299,24 @@ base::Result<std::optional<SalvagedMessage>> SalvagedIndex::Next() {
   }
   if (!rows.status().ok()) return ToError(rows.status(), "read the index");
   return std::nullopt;
+}
+
+base::Result<> SalvagedIndex::VisitDeletedBodies(
+    const std::function<void(replog::PartitionId, const replog::BodyRef&)>& visit) const {
+  const ReadView view(&parts_->index->db());
+  ASSIGN_OR_RETURN(const auto partitions, QueryPartitions(view));
+  const auto rows = view.Iterate();
+  for (const replog::PartitionId partition : partitions) {
+    const RowKey prefix(partition, RowKind::kDeleted);
+    for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
+      DeletedRow row;
+      if (rows->key().size() == kDeletedNumberOffset || !row.DecodeFrom(rows->value().ToStringView())) continue;
+      if (const auto body = view.GetRow<BodyRow>(RowKey(partition, RowKind::kBody).U64(row.body)))
+        visit(partition, body->body);
+    }
+    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  }
+  return {};
 }
 
 base::Result<SalvagedAccount> SalvagedIndex::FindAccount(const std::string& address) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -105,6 +106,9 @@ class SalvagedIndex {
   // All messages, mailbox by mailbox, in the order of their UIDs; nothing at the end. Rewind() begins anew.
   void Rewind();
   base::Result<std::optional<SalvagedMessage>> Next();
+  // The bodies of the messages that are kept for undelete, which Next() leaves out.
+  base::Result<> VisitDeletedBodies(
+      const std::function<void(replog::PartitionId, const replog::BodyRef&)>& visit) const;
 
  private:
   struct Parts;

@@ -117,6 +117,16 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApply<SiteValueEntry>(changes, view);
     case EntryType::kChangeValues:
       return DecodeAndApply<ChangeValuesEntry>(changes, view);
+    case EntryType::kFile:
+      return DecodeAndApplyWithBody<FileEntry>(changes, view);
+    case EntryType::kStoreSharedFlags:
+      return DecodeAndApply<StoreSharedFlagsEntry>(changes, view);
+    case EntryType::kStage:
+      return DecodeAndApplyWithBody<StageEntry>(changes, view);
+    case EntryType::kRestore:
+      return DecodeAndApply<RestoreEntry>(changes, view);
+    case EntryType::kForget:
+      return DecodeAndApply<ForgetEntry>(changes, view);
   }
   return TooNew(changes, view);
 }
@@ -134,18 +144,6 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
                                 const replog::BodyRef& body) {
   return Apply(changes, partition, entry.delivery, body);
 }
-
-namespace {
-
-// The one that the entry names, as long as it is there, is the account's and can take a message; else the INBOX.
-std::uint32_t MailboxOf(Changeset& changes, replog::PartitionId partition, const DeliverEntry::Target& target) {
-  if (target.mailbox == 0) return target.account;
-  const MailboxRow* const named = changes.FindMailbox(partition, target.mailbox);
-  const bool takes_mail = named != nullptr && named->account == target.account && named->uid_next != UINT32_MAX;
-  return takes_mail ? target.mailbox : target.account;
-}
-
-}  // namespace
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeliverEntry& entry,
                                 const replog::BodyRef& body) {
@@ -167,7 +165,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
     if (was_set_aside) changes.effects().arrivals.push_back({partition, target.account, more});
     // The account's INBOX has the account's number. It is gone when the account was removed after the proposer had
     // looked.
-    const std::uint32_t number = MailboxOf(changes, partition, target);
+    const std::uint32_t number = MailboxOfDelivery(changes, partition, target.account, target.mailbox);
     MailboxRow* mailbox = changes.FindMailbox(partition, number);
     if (mailbox == nullptr || mailbox->uid_next == UINT32_MAX) continue;
     const bool has_id = target.delivery_id.form != mail::DeliveryId::Form::kNone;
@@ -197,8 +195,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   MailboxRow* mailbox = changes.FindMailbox(partition, entry.mailbox);
   if (mailbox == nullptr || mailbox->uid_next == UINT32_MAX) {
     changes.AddBody(body, partition, 0);
-    if (mailbox == nullptr) return NoMailbox();
-    return base::Error(base::Errc::kLimit, "the mailbox has used all its UIDs");
+    return mailbox == nullptr ? NoMailbox() : NoUidsLeft();
   }
   if (!TakesMore(changes, partition, mailbox->account, entry.quota, {.bytes = body.size_bytes, .mails = 1})) {
     changes.AddBody(body, partition, 0);

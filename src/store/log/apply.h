@@ -45,7 +45,14 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SetUidsEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ImportFlagsEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RaiseIdsEntry& entry);
-// These five take the body over.
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreSharedFlagsEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RestoreEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ForgetEntry& entry);
+// These take the body over.
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const FileEntry& entry,
+                                const replog::BodyRef& body);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StageEntry& entry,
+                                const replog::BodyRef& body);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeliverDirectEntry& entry,
                                 const replog::BodyRef& body);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeliverEntry& entry,

@@ -1,6 +1,7 @@
 // Applies of entries about an account's mailbox names.
 #include <algorithm>
 
+#include "store/deleted/deleted_rows.h"
 #include "store/index/account_rows.h"
 #include "store/log/apply.h"
 
@@ -51,6 +52,23 @@ void MoveName(Changeset& changes, replog::PartitionId partition, NameTree& tree,
   }
 }
 
+// Notes the mailbox among the deleted mail, if the entry keeps it. Returns the value of its G row.
+std::string KeepMailbox(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry,
+                        std::uint32_t mailbox) {
+  std::string garbage;
+  if (!entry.keep.has_value()) return garbage;
+  const KeptMailboxRow kept{
+      .account = entry.account, .deleted_at = base::WallTimeOf(entry.keep->time_us), .name = std::string(entry.name)};
+  DeletedRows deleted(&changes, partition, entry.account);
+  deleted.Add({.item = {.kind = DeletedKind::kMailbox,
+                        .deleted_at = kept.deleted_at,
+                        .mailbox = MakeId<MailboxId>(partition, mailbox),
+                        .mailbox_name = kept.name}});
+  deleted.Write();
+  kept.EncodeTo(garbage);
+  return garbage;
+}
+
 }  // namespace
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry) {
@@ -86,7 +104,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   const MailboxRow* const mailbox = row->mailbox == 0 ? nullptr : changes.FindMailbox(partition, row->mailbox);
   if (mailbox != nullptr) tree->NoteGone(mailbox->uid_validity);
   tree->Write();
-  if (row->mailbox != 0) changes.DropMailbox(partition, row->mailbox);
+  if (row->mailbox != 0)
+    changes.DropMailbox(partition, row->mailbox, KeepMailbox(changes, partition, entry, row->mailbox));
   return std::string();
 }
 

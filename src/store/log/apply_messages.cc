@@ -5,6 +5,7 @@
 
 #include <rocksdb/db.h>
 
+#include "store/deleted/deleted_rows.h"
 #include "store/engine/fresh_ids.h"
 #include "store/flags.h"
 #include "store/index/message_rows.h"
@@ -67,9 +68,14 @@ std::optional<std::unordered_map<std::uint16_t, std::uint16_t>> MapKeywords(Chan
   return positions;
 }
 
+struct FlagsCondition {
+  std::uint64_t unchanged_since = UINT64_MAX;
+  FlagScope scope{};
+};
+
 // Leaves messages with a MODSEQ greater than `unchanged_since` as they are, and tells them in `modified`.
 base::Result<std::string> ChangeFlagsOf(Changeset& changes, replog::PartitionId partition, const StoreFlagsEntry& entry,
-                                        std::uint64_t unchanged_since, std::vector<std::uint32_t>* modified) {
+                                        const FlagsCondition& condition, std::vector<std::uint32_t>* modified) {
   const OpenMailbox mailbox{partition, entry.mailbox, changes.FindMailbox(partition, entry.mailbox)};
   if (mailbox.row == nullptr) return NoMailbox();
   std::vector<std::string> table = ReadKeywords(changes, mailbox);
@@ -84,13 +90,15 @@ base::Result<std::string> ChangeFlagsOf(Changeset& changes, replog::PartitionId 
   ReadMessageRow message;
   for (const std::uint32_t uid : entry.uids) {
     if (!ReadMessage(changes, mailbox, uid, message)) continue;
-    if (std::max(message.row.modseq, era) > unchanged_since) {
+    if (std::max(message.row.modseq, era) > condition.unchanged_since) {
       modified->push_back(uid);
       continue;
     }
     const std::uint64_t modseq_before = message.row.modseq;
     const ResolvedFlags now{message.row.system, message.row.keywords};
     ResolvedFlags next = ChangeFlags(now, entry.change, by);
+    if (static_cast<FlagsChange>(entry.change) == FlagsChange::kReplace)
+      KeepProtectedFlags(now, table, condition.scope, &next);
     // A message that has these flags already keeps its MODSEQ (RFC 7162 §3.1).
     if (next != now) {
       if (!changed) mailbox.row->highest_modseq += 1;
@@ -111,17 +119,109 @@ void Count(Changeset& changes, const MessageRow& row, Effects::Removal* removal)
   removal->bytes += row.size_bytes;
 }
 
+// Where removed messages go: among the deleted mail of their account, or nowhere.
+class Disposal {
+ public:
+  Disposal(Changeset* changes, replog::PartitionId partition) : changes_(changes), partition_(partition) {}
+
+  void KeepAs(std::uint32_t account, DeletedItem place) {
+    keywords_ = ReadKeywords(*changes_, {partition_, NumberOf(place.mailbox), nullptr});
+    place_ = std::move(place);
+    deleted_.emplace(changes_, partition_, account);
+  }
+  // Takes over the message's reference to its body.
+  void Take(std::uint32_t uid, const MessageRow& row) {
+    if (deleted_.has_value()) {
+      deleted_->Add(DeletedRowOf(place_, uid, row, keywords_));
+    } else {
+      changes_->DropReference(partition_, row.body);
+    }
+  }
+  void Finish() {
+    if (deleted_.has_value()) deleted_->Write();
+  }
+
+ private:
+  Changeset* changes_;
+  replog::PartitionId partition_;
+  std::optional<DeletedRows> deleted_;
+  DeletedItem place_;
+  std::vector<std::string> keywords_;
+};
+
+DeletedItem PlaceOf(const OpenMailbox& mailbox, DeletedKind kind, const EntryKeep& keep) {
+  return {.kind = kind,
+          .deleted_at = base::WallTimeOf(keep.time_us),
+          .mailbox = mailbox.full_id(),
+          .mailbox_name = mailbox.row->name};
+}
+
+// The new messages are the last ones of `to`.
+void KeepMoveOrCopy(Changeset& changes, const OpenMailbox& from, const OpenMailbox& to, const CopyEntry& entry,
+                    std::vector<std::uint32_t> uids) {
+  if (!entry.keep.has_value() || uids.empty() || from.row->account != to.row->account) return;
+  DeletedItem move = PlaceOf(from, entry.move ? DeletedKind::kMove : DeletedKind::kCopy, *entry.keep);
+  move.uid = to.row->uid_next - static_cast<std::uint32_t>(uids.size());
+  move.moved_uids = std::move(uids);
+  move.moved_to = to.full_id();
+  DeletedRows deleted(&changes, from.partition, from.row->account);
+  deleted.Add({.item = std::move(move)});
+  deleted.Write();
+}
+
+// `garbage` is the value of the mailbox's G row. Nothing is kept for an account that was removed since.
+Disposal DisposalOfPurge(Changeset& changes, MailboxId mailbox, std::string_view garbage) {
+  Disposal disposal(&changes, PartitionOf(mailbox));
+  KeptMailboxRow kept;
+  if (kept.DecodeFrom(garbage) && changes.FindMailbox(PartitionOf(mailbox), kept.account) != nullptr) {
+    disposal.KeepAs(kept.account, {.kind = DeletedKind::kWithMailbox,
+                                   .deleted_at = kept.deleted_at,
+                                   .mailbox = mailbox,
+                                   .mailbox_name = std::move(kept.name)});
+  }
+  return disposal;
+}
+
+// Removes up to kPurgeStep messages. False: more are left.
+bool PurgeMessages(Changeset& changes, MailboxId mailbox, Disposal* disposal) {
+  const RowKey prefix = MailboxKey(PartitionOf(mailbox), NumberOf(mailbox), MailboxRowKind::kMessage);
+  const std::unique_ptr<rocksdb::Iterator> rows(changes.db().NewIterator(rocksdb::ReadOptions()));
+  const auto has_row = [&] { return rows->Valid() && rows->key().starts_with(prefix.text()); };
+  Effects::Removal removal{.partition = PartitionOf(mailbox)};
+  rows->Seek(prefix.text());
+  for (std::uint32_t purged = 0; purged < kPurgeStep && has_row(); ++purged, rows->Next()) {
+    MessageRow row;
+    if (!row.DecodeFrom(rows->value().ToStringView())) {
+      changes.Fail(base::Error(base::Errc::kCorrupt, "a message row of the index cannot be read"));
+      return true;
+    }
+    const std::uint32_t uid = KeyU32(rows->key().ToStringView(), kMailboxFieldsOffset);
+    changes.Delete(RowKey(prefix).U32(uid));
+    Count(changes, row, &removal);
+    disposal->Take(uid, row);
+  }
+  disposal->Finish();
+  changes.effects().removals.push_back(removal);
+  if (!rows->status().ok()) changes.Fail(ToError(rows->status(), "read the index"));
+  return !has_row();
+}
+
 }  // namespace
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreFlagsEntry& entry) {
   std::vector<std::uint32_t> modified;
-  return ChangeFlagsOf(changes, partition, entry, UINT64_MAX, &modified);
+  return ChangeFlagsOf(changes, partition, entry, {}, &modified);
 }
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreFlagsIfEntry& entry) {
+  return Apply(changes, partition, StoreSharedFlagsEntry{.store = entry, .scope = {}});
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const StoreSharedFlagsEntry& entry) {
   std::vector<std::uint32_t> modified;
+  const FlagsCondition condition{.unchanged_since = entry.store.unchanged_since, .scope = entry.scope};
   ASSIGN_OR_RETURN(const std::string flags,
-                   ChangeFlagsOf(changes, partition, entry.change, entry.unchanged_since, &modified));
+                   ChangeFlagsOf(changes, partition, entry.store.change, condition, &modified));
   return EncodeFlagsStored(flags, modified);
 }
 
@@ -129,9 +229,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   const OpenMailbox from{partition, entry.from, changes.FindMailbox(partition, entry.from)};
   const OpenMailbox to{partition, entry.to, changes.FindMailbox(partition, entry.to)};
   if (from.row == nullptr || to.row == nullptr) return NoMailbox();
-  if (to.row->uid_next > UINT32_MAX - entry.uids.size()) {
-    return base::Error(base::Errc::kLimit, "the mailbox has used all its UIDs");
-  }
+  if (to.row->uid_next > UINT32_MAX - entry.uids.size()) return NoUidsLeft();
   std::vector<Source> sources = ReadSources(changes, from, entry.uids);
   // All or nothing (RFC 3501 §6.4.7), so both kinds of room are seen to before the first copy.
   if (const bool is_more = !entry.move || from.row->account != to.row->account;
@@ -158,6 +256,7 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   }
   watch.Added(entry.quota);
   if (entry.move && !uids.empty()) MarkExpunged(changes, from, uids);
+  KeepMoveOrCopy(changes, from, to, entry, std::move(uids));
   return EncodeCopied(copied);
 }
 
@@ -169,15 +268,21 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
                            .mailbox = entry.mailbox,
                            .inbox_of = mailbox.row->name == kInbox ? mailbox.row->account : 0,
                            .mailbox_bytes = mailbox.row->bytes};
+  Disposal disposal(&changes, partition);
+  if (entry.keep.has_value()) {
+    const DeletedKind kind = entry.keep->is_expiry ? DeletedKind::kExpired : DeletedKind::kExpunged;
+    disposal.KeepAs(mailbox.row->account, PlaceOf(mailbox, kind, *entry.keep));
+  }
   ReadMessageRow message;
   for (const std::uint32_t uid : entry.uids) {
     if (!ReadMessage(changes, mailbox, uid, message)) continue;
     if (entry.only_deleted && (message.row.system & Flags::kDeleted) == 0) continue;
     RemoveMessage(changes, mailbox, uid, message.row);
     Count(changes, message.row, &removal);
-    changes.DropReference(partition, message.row.body);
+    disposal.Take(uid, message.row);
     gone.push_back(uid);
   }
+  disposal.Finish();
   if (removal.messages > 0) changes.effects().removals.push_back(removal);
   if (!gone.empty()) MarkExpunged(changes, mailbox, gone);
   return EncodeUidsResult(gone);
@@ -185,28 +290,14 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const PurgeEntry& entry) {
   const RowKey garbage = RowKey(partition, RowKind::kGarbage).U32(entry.mailbox);
-  if (!changes.Get(garbage).has_value()) return std::string();
-  const RowKey prefix = MailboxKey(partition, entry.mailbox, MailboxRowKind::kMessage);
-  const std::unique_ptr<rocksdb::Iterator> rows(changes.db().NewIterator(rocksdb::ReadOptions()));
-  std::uint32_t purged = 0;
-  Effects::Removal removal{.partition = partition};
-  for (rows->Seek(prefix.text()); rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
-    if (purged == kPurgeStep) {
-      changes.effects().removals.push_back(removal);
-      return std::string("more");
-    }
-    MessageRow row;
-    if (!row.DecodeFrom(rows->value().ToStringView())) {
-      changes.Fail(base::Error(base::Errc::kCorrupt, "a message row of the index cannot be read"));
-      return std::string();
-    }
-    changes.Delete(RowKey(prefix).U32(KeyU32(rows->key().ToStringView(), kMailboxFieldsOffset)));
-    Count(changes, row, &removal);
-    changes.DropReference(partition, row.body);
-    purged += 1;
+  const std::optional<std::string> value = changes.Get(garbage);
+  if (!value.has_value()) return std::string();
+  const auto mailbox = MakeId<MailboxId>(partition, entry.mailbox);
+  Disposal disposal = DisposalOfPurge(changes, mailbox, *value);
+  // An INBOX has the number of its account and goes only with it. The account's deleted mail goes too, then.
+  if (!PurgeMessages(changes, mailbox, &disposal) || !PurgeDeletedRows(changes, partition, entry.mailbox)) {
+    return std::string("more");
   }
-  changes.effects().removals.push_back(removal);
-  if (!rows->status().ok()) changes.Fail(ToError(rows->status(), "read the index"));
   changes.DeletePrefix(RowKey(partition, RowKind::kMailbox).U32(entry.mailbox));
   changes.Delete(garbage);
   return std::string();

@@ -178,14 +178,14 @@ void Changeset::AddMailbox(replog::PartitionId partition, std::uint32_t mailbox,
   MailboxChanged(partition, mailbox);
 }
 
-void Changeset::DropMailbox(replog::PartitionId partition, std::uint32_t mailbox) {
+void Changeset::DropMailbox(replog::PartitionId partition, std::uint32_t mailbox, std::string_view garbage) {
   std::optional<MailboxRow>& row = LoadMailbox(partition, mailbox).row;
   if (row.has_value()) {
     ChangeQuota(partition, row->account).usage -= {.bytes = row->bytes, .mails = row->messages};
     row.reset();
   }
   MailboxChanged(partition, mailbox);
-  Put(RowKey(partition, RowKind::kGarbage).U32(mailbox), "");
+  Put(RowKey(partition, RowKind::kGarbage).U32(mailbox), garbage);
   effects_.garbage.push_back({partition, mailbox});
 }
 

@@ -71,10 +71,11 @@ struct Effects {
   std::vector<Release> releases;  // Bodies whose last reference went.
   std::vector<Removal> removals;
   std::vector<AccountChange> accounts;
-  std::int64_t without_scram_keys = 0;  // How many more accounts there are that lack keys (LacksScramKeys).
-  std::vector<MailboxName> changed;     // Mailboxes with a new MODSEQ, or gone.
-  std::vector<MailboxName> garbage;     // Deleted mailboxes whose messages are to be purged.
-  MailboxNews news;                     // For those who have mailboxes in memory.
+  std::int64_t without_scram_keys = 0;              // How many more accounts there are that lack keys (LacksScramKeys).
+  std::vector<MailboxName> changed;                 // Mailboxes with a new MODSEQ, or gone.
+  std::vector<MailboxName> garbage;                 // Deleted mailboxes whose messages are to be purged.
+  std::vector<replog::PartitionId> rights_changed;  // An account there has another AccessList.
+  MailboxNews news;                                 // For those who have mailboxes in memory.
 };
 
 // Thread: the apply worker. Borrows the index.
@@ -109,8 +110,8 @@ class Changeset {
   // The row is written with the batch, and waiters on the mailbox are woken.
   void MailboxChanged(replog::PartitionId partition, std::uint32_t mailbox);
   void AddMailbox(replog::PartitionId partition, std::uint32_t mailbox, MailboxRow row);
-  // The row goes; its messages are left to purging.
-  void DropMailbox(replog::PartitionId partition, std::uint32_t mailbox);
+  // The row goes; its messages are left to purging. `garbage`: the value of its G row.
+  void DropMailbox(replog::PartitionId partition, std::uint32_t mailbox, std::string_view garbage = {});
 
   const QuotaRow& Quota(replog::PartitionId partition, std::uint32_t account) {
     return LoadQuota(partition, account).row;

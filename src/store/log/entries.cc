@@ -6,29 +6,13 @@
 #include "store/account_value.h"
 #include "store/engine/fresh_ids.h"
 #include "store/index/rows.h"
+#include "store/log/entry_fields.h"
 #include "store/site_value.h"
 #include "store/types.h"
 
 namespace store {
 
 namespace {
-
-bool ReadU32(base::Decoder& in, std::uint32_t& value) {
-  const std::uint64_t wide = in.Varint();
-  value = static_cast<std::uint32_t>(wide);
-  return in.ok() && wide <= UINT32_MAX;
-}
-
-bool ReadBool(base::Decoder& in, bool& value) {
-  const std::uint8_t byte = in.U8();
-  value = byte == 1;
-  return in.ok() && byte <= 1;
-}
-
-bool ReadText(base::Decoder& in, std::string_view& value) {
-  value = in.Text();
-  return in.ok();
-}
 
 constexpr std::size_t kTargetBytesMin = 1 + 1 + 1;
 constexpr std::size_t kSettledBytesMin = 3;
@@ -349,7 +333,7 @@ bool EntryFlags::Read(base::Decoder& in) {
   system = in.U8();
   keywords.clear();
   const std::uint64_t count = in.Varint();
-  if (count > kKeywordsPerMailboxMax) return false;
+  if (count > kKeywordsAndMarksMax) return false;
   for (std::uint64_t i = 0; i < count; ++i) {
     const std::string_view keyword = in.Text();
     if (keyword.empty() || keyword.size() > kKeywordBytesMax) return false;

@@ -46,11 +46,16 @@ enum class EntryType : std::uint8_t {
   kCloseAnswers = 24,
   kSiteValue = 25,
   kChangeValues = 26,
+  kFile = 27,
+  kStoreSharedFlags = 28,
+  kStage = 29,
+  kRestore = 30,
+  kForget = 31,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kChangeValues;
+inline constexpr EntryType kNewestEntryType = EntryType::kForget;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
-inline constexpr std::uint8_t kEntryVersion = 8;
+inline constexpr std::uint8_t kEntryVersion = 9;
 inline constexpr std::uint8_t kEntryVersionPlain = 1;  // Of all entries without an EntryQuota.
 inline constexpr std::uint8_t kEntryVersionWithQuota = 2;
 inline constexpr std::uint8_t kEntryVersionMadeBefore = 2;   // Of CredentialsEntry with a UIDVALIDITY. Only read.
@@ -61,6 +66,16 @@ inline constexpr std::uint8_t kEntryVersionWithMark = 5;  // Of DeliverDirectEnt
 inline constexpr std::uint8_t kEntryVersionWithMailboxes = 6;        // Of DeliverEntry. Older programs refuse it.
 inline constexpr std::uint8_t kEntryVersionDirectWithMailboxes = 7;  // Of DeliverDirectEntry. The same.
 inline constexpr std::uint8_t kEntryVersionWithUidValidity = 8;      // Of CredentialsEntry. The same.
+// An EntryKeep follows, and then the entry with the version that it has without.
+inline constexpr std::uint8_t kEntryVersionWithKeep = 9;
+
+// The entry keeps what it removes for undelete (deleted/deleted_mail.h).
+struct EntryKeep {
+  std::int64_t time_us = 0;
+  bool is_expiry = false;  // A retention rule removes the mail, and not its user.
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
 
 // How the account's quota counts for an entry that brings mail: what is configured travels with it, so that nodes with
 // another configuration decide the same.
@@ -160,6 +175,7 @@ struct DeleteMailboxEntry {
   std::uint32_t account = 0;
   std::string_view name;
   bool drops_bare_parents = true;  // Those that have nothing below them any more. False: as older programs did.
+  std::optional<EntryKeep> keep{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -230,12 +246,75 @@ struct StoreFlagsIfEntry {
   bool Read(base::Decoder& in);
 };
 
+// The flags that somebody may change. By default those of a mailbox's owner: all but the seen marks of others.
+struct FlagScope {
+  std::uint8_t system = mail::kAllSystemFlags;
+  bool keywords = true;
+  std::string_view seen_mark{};
+};
+
+// StoreFlagsIf by a user who is not the owner. Flags outside the scope stay, also when the flags are replaced.
+struct StoreSharedFlagsEntry {
+  StoreFlagsIfEntry store;
+  FlagScope scope;
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// A delivery to one account whose Sieve script has chosen the mailboxes and flags.
+inline constexpr std::size_t kFiledCopiesMax = 64;
+struct FileEntry {
+  struct Copy {
+    std::uint32_t mailbox = 0;  // As DeliverEntry::Target::mailbox.
+    EntryFlags flags;
+  };
+  DeliverEntry delivery;     // With one target, and without a quota of its own.
+  std::vector<Copy> copies;  // None: the script has discarded the mail.
+  bool keeps_discarded = false;
+  std::optional<EntryQuota> quota{};
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Puts a message among the account's deleted mail, from where a RestoreEntry moves it into the mailbox with others.
+struct StageEntry {
+  AppendEntry append;  // Without a quota of its own.
+  std::int64_t time_us = 0;
+  Usage earlier;  // What was staged before for the same command. It counts for the quota too.
+  std::optional<EntryQuota> quota{};
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Moves deleted or staged messages of the mailbox's account into the mailbox, in this order.
+struct RestoreEntry {
+  std::uint32_t mailbox = 0;
+  bool is_staged = false;              // Then all of them must be there, or nothing changes.
+  std::vector<std::uint32_t> numbers;  // None twice; at most kUidsPerEntryMax.
+  std::int64_t time_us = 0;
+  std::optional<EntryQuota> quota{};
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Removes deleted mail for good.
+struct ForgetEntry {
+  struct Item {
+    std::uint32_t account = 0;
+    std::vector<std::uint32_t> numbers;  // Ascending; at most kPurgeStep.
+  };
+  std::vector<Item> items;  // Ascending by account, none twice; at most kPurgeStep.
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
 struct CopyEntry {
   std::uint32_t from = 0;
   std::uint32_t to = 0;
   bool move = false;  // The sources are expunged in the same entry.
   std::vector<std::uint32_t> uids;
   std::optional<EntryQuota> quota{};
+  std::optional<EntryKeep> keep{};  // Where its messages came from is kept.
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -244,6 +323,7 @@ struct ExpungeEntry {
   std::uint32_t mailbox = 0;
   bool only_deleted = false;
   std::vector<std::uint32_t> uids;
+  std::optional<EntryKeep> keep{};
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };
@@ -377,6 +457,9 @@ template <class Entry>
 concept TakesNamesAway = requires(const Entry& entry) { entry.drops_bare_parents; };
 
 template <class Entry>
+concept MayKeepDeleted = requires(const Entry& entry) { entry.keep.has_value(); };
+
+template <class Entry>
 std::uint8_t VersionOf(const Entry& entry) {
   bool is_amended = false;
   if constexpr (TakesNamesAway<Entry>) is_amended = entry.drops_bare_parents;
@@ -391,6 +474,12 @@ template <class Entry>
 std::string EncodeEntry(const Entry& entry) {
   std::string text;
   base::Encoder out(text);
+  if constexpr (MayKeepDeleted<Entry>) {
+    if (entry.keep.has_value()) {
+      out.U8(kEntryVersionWithKeep);
+      entry.keep->Write(out);
+    }
+  }
   out.U8(VersionOf(entry));
   entry.Write(out);
   if constexpr (BringsMailUnderQuota<Entry>) {
@@ -403,7 +492,11 @@ std::string EncodeEntry(const Entry& entry) {
 template <class Entry>
 bool DecodeEntry(std::string_view text, Entry& entry) {
   base::Decoder in(text);
-  const std::uint8_t version = in.U8();
+  std::uint8_t version = in.U8();
+  if constexpr (MayKeepDeleted<Entry>) {
+    entry.keep.reset();
+    if (version == kEntryVersionWithKeep) version = entry.keep.emplace().Read(in) ? in.U8() : 0;
+  }
   if constexpr (BringsMailUnderQuota<Entry>) {
     entry.quota.reset();
     if (version == kEntryVersionWithQuota || version == kEntryVersionAmended) {

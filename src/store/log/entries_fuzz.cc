@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/check.h"
+#include "store/deleted/deleted_rows.h"
 #include "store/index/account_values.h"
 #include "store/index/rows.h"
 #include "store/index/site_values.h"
@@ -47,7 +48,7 @@ void TryWatermark(std::string_view text) {
 }
 
 // The first byte of an input says which: new ones go last, so that the corpus keeps its meaning.
-constexpr std::array<void (*)(std::string_view), 39> kTries = {TryEntry<store::CreateAccountEntry>,
+constexpr std::array<void (*)(std::string_view), 47> kTries = {TryEntry<store::CreateAccountEntry>,
                                                                TryEntry<store::SetPasswordEntry>,
                                                                TryEntry<store::RemoveAccountEntry>,
                                                                TryEntry<store::DeliverEntry>,
@@ -85,7 +86,15 @@ constexpr std::array<void (*)(std::string_view), 39> kTries = {TryEntry<store::C
                                                                TryRow<store::SiteValueRow>,
                                                                TryEntry<store::ChangeValuesEntry>,
                                                                TryRow<store::ValueRow>,
-                                                               TryRow<store::ValueSummaryRow>};
+                                                               TryRow<store::ValueSummaryRow>,
+                                                               TryEntry<store::FileEntry>,
+                                                               TryEntry<store::StoreSharedFlagsEntry>,
+                                                               TryEntry<store::StageEntry>,
+                                                               TryEntry<store::RestoreEntry>,
+                                                               TryEntry<store::ForgetEntry>,
+                                                               TryRow<store::DeletedRow>,
+                                                               TryRow<store::DeletedSummaryRow>,
+                                                               TryRow<store::KeptMailboxRow>};
 
 }  // namespace
 

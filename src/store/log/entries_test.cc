@@ -165,6 +165,34 @@ TEST(Entries, HaveAscendingPercentages) {
   }
 }
 
+TEST(Entries, OfFilingSharingAndUndeleteAreReadBackAsWritten) {
+  const EntryKeep keep{.time_us = 7, .is_expiry = true};
+  ExpectRoundTrip("expunge and keep", ExpungeEntry{.mailbox = 3, .uids = {1, 2}, .keep = keep});
+  ExpectRoundTrip("move and keep",
+                  CopyEntry{.from = 3, .to = 4, .move = true, .uids = {1}, .quota = EntryQuota(), .keep = keep});
+  ExpectRoundTrip("delete and keep", DeleteMailboxEntry{.account = 1, .name = "a", .keep = keep});
+  const EntryFlags flags{.system = 1, .keywords = {"a"}};
+  FileEntry filed{.delivery = SomeDelivery(), .copies = {{0, {}}, {9, flags}}, .quota = EntryQuota()};
+  filed.delivery.targets.pop_back();
+  ExpectRoundTrip("file", filed);
+  ExpectRoundTrip(
+      "store shared flags",
+      StoreSharedFlagsEntry{.store = {.change = {.mailbox = 3, .flags = flags, .uids = {4}}, .unchanged_since = 9},
+                            .scope = {.system = 2, .keywords = false, .seen_mark = "\\Seen-1"}});
+  ExpectRoundTrip(
+      "stage",
+      StageEntry{.append = {.mailbox = 3, .flags = flags}, .time_us = 5, .earlier = {6, 7}, .quota = EntryQuota()});
+  ExpectRoundTrip("restore", RestoreEntry{.mailbox = 3, .is_staged = true, .numbers = {9, 2}, .quota = EntryQuota()});
+  ExpectRoundTrip("forget", ForgetEntry{.items = {{1, {2, 3}}, {5, {1}}}});
+}
+
+TEST(Entries, NameNoDeletedMessageTwice) {
+  RestoreEntry restore{.mailbox = 3, .numbers = {9, 2, 9}};
+  EXPECT_FALSE(DecodeEntry(EncodeEntry(restore), restore));
+  ForgetEntry forget{.items = {{1, {2}}, {1, {2}}}};
+  EXPECT_FALSE(DecodeEntry(EncodeEntry(forget), forget));
+}
+
 TEST(Entries, AreReadBackAsWritten) {
   ExpectRoundTrip("create account", CreateAccountEntry{.address = "a@x", .password_hash = "$y$"});
   ExpectRoundTrip("set password", SetPasswordEntry{.address = "a@x", .password_hash = "$y$"});

@@ -61,6 +61,15 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
       return ApplyAs<SiteValueEntry>(changes, view);
     case EntryType::kChangeValues:
       return ApplyAs<ChangeValuesEntry>(changes, view);
+    case EntryType::kFile:
+      return ApplyAs<FileEntry>(changes, view);
+    case EntryType::kStoreSharedFlags:
+      return ApplyAs<StoreSharedFlagsEntry>(changes, view);
+    case EntryType::kStage:
+      return ApplyAs<StageEntry>(changes, view);
+    // These name deleted mail by numbers, which the lost entries may have given to other mail.
+    case EntryType::kRestore:
+    case EntryType::kForget:
     // These make accounts and mailboxes, or use names, which the lost entries may have given to others.
     case EntryType::kCreateAccount:
     case EntryType::kSetPassword:
@@ -82,6 +91,8 @@ template <class Entry>
 bool GapReplay::ApplyAs(Changeset& changes, const replog::EntryView& view) {
   Entry entry;
   if (!DecodeEntry(view.meta, entry) || !Limit(changes, view, entry)) return false;
+  // What is removed behind a gap has to show as given up.
+  if constexpr (MayKeepDeleted<Entry>) entry.keep.reset();
   // The result is what the proposer was told.
   if constexpr (requires { store::Apply(changes, view.partition, entry, view.body); }) {
     base::Ignore(store::Apply(changes, view.partition, entry, view.body));
@@ -108,6 +119,22 @@ bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, Deliver
 
 bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, DeliverDirectEntry& entry) {
   return Limit(changes, view, entry.delivery);
+}
+
+bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, FileEntry& entry) {
+  entry.quota.reset();
+  for (const FileEntry::Copy& copy : entry.copies) Knows(changes, view.partition, copy.mailbox);
+  return Limit(changes, view, entry.delivery);
+}
+
+// Whether its command completed is not known, so the mail counts as one that has not reached its mailbox.
+bool GapReplay::Limit(Changeset&, const replog::EntryView& view, StageEntry&) {
+  if (!view.body.empty()) undelivered_.push_back(view.body.id);
+  return false;
+}
+
+bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, StoreSharedFlagsEntry& entry) {
+  return Limit(changes, view, entry.store);
 }
 
 bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, AppendEntry& entry) {

@@ -38,6 +38,9 @@ class GapReplay {
   // Takes away what the entry cannot name for certain. False: nothing is left of it.
   bool Limit(Changeset& changes, const replog::EntryView& view, DeliverEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, DeliverDirectEntry& entry);
+  bool Limit(Changeset& changes, const replog::EntryView& view, FileEntry& entry);
+  bool Limit(Changeset& changes, const replog::EntryView& view, StageEntry& entry);
+  bool Limit(Changeset& changes, const replog::EntryView& view, StoreSharedFlagsEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, AppendEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, StoreFlagsEntry& entry);
   bool Limit(Changeset& changes, const replog::EntryView& view, StoreFlagsIfEntry& entry);

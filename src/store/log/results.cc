@@ -178,7 +178,7 @@ base::Result<std::vector<Message>> DecodeFlagsResult(std::string_view text) {
     message.modseq = in.Varint();
     message.modseq_before = in.Varint();
     const std::uint8_t system = in.U8();
-    std::vector<std::uint16_t> keywords(std::min<std::uint64_t>(in.Varint(), kKeywordsPerMailboxMax));
+    std::vector<std::uint16_t> keywords(std::min<std::uint64_t>(in.Varint(), kKeywordsAndMarksMax));
     for (std::uint16_t& keyword : keywords) keyword = static_cast<std::uint16_t>(in.Varint());
     message.flags = NamedFlags(system, keywords, table);
   }

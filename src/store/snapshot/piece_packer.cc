@@ -15,7 +15,10 @@ bool PiecePacker::Add(std::string_view key, std::string_view value) {
   } else if (piece_.size() + key.size() + value.size() + kLengthsMax > bytes_max_) {
     return false;
   }
-  if (key.starts_with(static_cast<char>(RowKind::kAccountValue))) piece_.front() = kSnapshotVersionWithValues;
+  if (key.starts_with(static_cast<char>(RowKind::kAccountValue)) ||
+      key.starts_with(static_cast<char>(RowKind::kDeleted))) {
+    piece_.front() = kSnapshotVersionWithValues;
+  }
   out.Text(key);
   out.Text(value);
   return true;

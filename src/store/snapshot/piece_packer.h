@@ -10,7 +10,7 @@ namespace store {
 
 inline constexpr std::size_t kSnapshotPieceBytes = 256u << 10;
 inline constexpr std::uint8_t kSnapshotVersion = 1;
-// Of a piece with account values. An older program must refuse it, since it would ignore them: a lock, for example.
+// Of a piece with account values or deleted mail. An older program must refuse it, since it would ignore them.
 inline constexpr std::uint8_t kSnapshotVersionWithValues = 2;
 
 inline bool IsKnownSnapshotVersion(std::uint8_t version) {

@@ -4,7 +4,6 @@ With OLDER_POSTHORN=PROGRAM a cluster of that program, with its engine beside it
 """
 
 import contextlib
-import glob
 import json
 import os
 import pathlib
@@ -20,15 +19,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.browser import Browser
 from fixtures.cluster_case import ACCOUNTS, ALICE, BOB, OLDER, PATIENCE, ClusterCase, run_cluster_tests
 from fixtures.monitoring import unknown_names
-from fixtures.posthorn_node import POSTHORN, await_log, message, wait_until
+from fixtures.posthorn_node import FAKETIME, POSTHORN, await_log, message, wait_until, with_clock
 from fixtures.remote_server import RemoteServer
 from fixtures.run_tests import long_test
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import GONE, close, fetch, open_inbox
 from cluster_nodes import await_fronts, form, map_voters, settle
-
-FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
 
 
 class ClusterTest(ClusterCase):
@@ -554,7 +551,7 @@ class ClusterTest(ClusterCase):
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
     @long_test
     def test_a_node_whose_clock_is_wrong_serves_only_if_no_other_can(self):
-        late = self.make_node(1, program=["env", f"LD_PRELOAD={FAKETIME}", "FAKETIME=-60", "DONT_FAKE_MONOTONIC=1", POSTHORN])
+        late = self.make_node(1, program=with_clock("-60"))
         nodes = [late, self.make_node(2), self.make_node(3)]
         form(nodes)
         wait_until(lambda: settle(nodes) is not late, "that it hands over", PATIENCE)

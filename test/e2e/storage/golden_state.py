@@ -56,6 +56,8 @@ def mailboxes_of(node, account):
     found = {}
     for line in client.list()[1]:
         attributes, name = re.fullmatch(rb'\((.*?)\) "/" (.*)', line).groups()
+        if b"\\Noselect" in attributes:
+            continue
         status = client.status(name.decode(), "(UIDNEXT UIDVALIDITY HIGHESTMODSEQ)")[1][0].decode()
         client.select(name.decode(), readonly=True)
         fetched = client.uid("FETCH", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])")[1]

@@ -34,7 +34,7 @@ OLDER = os.environ.get("OLDER_POSTHORN")
 FIRST_MAILBOX_ENTRIES = {store.CREATE_ACCOUNT, store.SET_PASSWORD}  # Today's programs write others. Volumes in test/released have them.
 NOT_STORED = {"src/cluster/peer/hello.h", "src/cluster/map/user_map.h", "src/filter/external/milter_packet.h", "src/filter/sender/spf/spf_record.cc",
               "src/filter/learn/general_model.cc", "src/transfer/decompressor.cc", "src/mffs/check/image_geometry.cc", "src/gateway/calls.h"}
-WITHOUT_GOLDEN = {"src/mail/spool_file.cc", "src/mffs/check/undo_file.cc"}  # versions.md says why.
+WITHOUT_GOLDEN = {"src/mail/spool_file.cc", "src/mffs/check/undo_file.cc", "src/search/index_file.cc"}  # versions.md says why.
 
 
 @contextlib.contextmanager
@@ -175,7 +175,7 @@ class GoldenFormats(unittest.TestCase):
 
     def test_all_types_of_log_entries_are_there_in_their_newest_versions(self):
         mailbox = {f"mailbox entry {kind}.{store.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, store.NEWEST_TYPE + 1) if kind not in FIRST_MAILBOX_ENTRIES}
-        queued = {f"queue entry {kind}.{queue.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, queue.DIGEST + 1)}
+        queued = {f"queue entry {kind}.{queue.NEWEST_VERSIONS.get(kind, 1)}" for kind in range(1, queue.NEWEST_TYPE + 1)}
         self.assertEqual((mailbox | queued) - self.formats, set())
 
     def test_the_second_reader_knows_the_newest_type_of_mailbox_entries(self):

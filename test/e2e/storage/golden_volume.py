@@ -22,8 +22,9 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import User, learned, letter, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send, spam
 from outgoing.forwarding_test import ANN, TEXT, say
-from storage.golden_state import REPORTS, state_of
+from storage.golden_state import REPORTS, rows, state_of
 from filtering.quarantine_test import BOB, write
+from fixtures.mailbox_user import MailboxUser
 from fixtures.posthorn_node import ROOT, Node, message, wait_until
 from fixtures.remote_server import RemoteServer
 from storage.transfer_test import Maildir
@@ -47,6 +48,7 @@ filter.relays_in_front = ["127.0.0.1"]
 dmarc.send_reports = true
 dmarc.report_every = {{report_every}}
 history.keep_days = {YEARS * 365}
+undelete.keep_days = {YEARS * 365}
 cluster.listen = ["127.0.0.1:0"]
 cluster.addresses = ["127.0.0.1:7770"]
 """
@@ -54,6 +56,9 @@ DELIVER = f"""
 routes = ["remote.test mx:remote.test", "* smtp:127.0.0.1:{PORT_OF_NOBODY}"]
 mx_port = {{mx_port}}
 tls_reports = true
+"""
+SCRIPT = """require ["fileinto", "imap4flags"];
+if header :is "subject" "scripted" { fileinto :flags "filed" "Letters"; redirect "copy@far.test"; }
 """
 QUEUE = f"""
 lifetime = {YEARS * 365 * 86400}
@@ -121,6 +126,8 @@ def live(node):
     bring_mail(node)
     keep_accounts(node)
     keep_values(node)
+    share_and_undelete(node)
+    run_script(node)
     node.stop()  # Writes what is known of senders, and the counts for reports.
     os.remove(os.path.join(node.folder, "epochs"))  # As after a restore: ids are raised.
     node.start()
@@ -216,6 +223,33 @@ def keep_values(node):
             node.run("user", "values", account, "--set", name, stdin=text)
         node.run("user", "values", account, "--remove", "site/gone")
     node.run("user", "remove", "--yes", "erin@example.test")
+
+
+def share_and_undelete(node):
+    """What was deleted so far is forgotten. Then alice works in a folder of bob's, and some of what she deletes comes back."""
+    node.change_config(f"undelete.keep_days = {YEARS * 365}", "undelete.keep_days = 0")
+    node.run("reload")
+    wait_until(lambda: not rows(node, "undelete", "list", BOB), "that the deleted mail is gone")
+    node.change_config("undelete.keep_days = 0", f"undelete.keep_days = {YEARS * 365}")
+    node.run("reload")
+    node.run("acl", "grant", BOB, ALICE, "--folder", "Letters")
+    shared = f"Other Users/{BOB}/Letters"
+    with MailboxUser(node, ALICE) as alice:
+        for subject in ("by alice", "undeleted", "stays deleted"):
+            alice.add(shared, subject, "theirs")
+        alice.act(shared, "by alice", "STORE", r"+FLAGS (\Seen)")
+        alice.expunge(shared, "deleted")
+    node.run("undelete", "mail", BOB, str(rows(node, "undelete", "list", BOB, "--subject", "undeleted")[0]["id"]))
+
+
+def run_script(node):
+    """It files and redirects. The mail waits for its other recipient, so the queue keeps the slot that the redirect has used."""
+    script = os.path.join(node.folder, "main.sieve")
+    with open(script, "w") as file:
+        file.write(SCRIPT)
+    node.run("sieve", "put", BOB, "main", script, "--activate")
+    send(node, message("scripted"), recipients=(BOB, "info@example.test"))
+    wait_until(lambda: "scripted" in mails(node, "Letters", BOB), "the filed mail")
 
 
 def hold_mail(node):

@@ -28,7 +28,7 @@ def image(path):
 
 class RepairTest(unittest.TestCase):
     def setUp(self):
-        self.node = Node(volume_size="64MiB", segment_size="1MiB")
+        self.node = Node(volume_size="64MiB", segment_size="1MiB", top="undelete.keep_days = 0")
         self.addCleanup(shutil.rmtree, self.node.folder)
         self.volume = os.path.join(self.node.folder, "volume.mffs")
         self.undo = os.path.join(self.node.folder, "undo")

@@ -26,6 +26,7 @@
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
 #include "node/sessions/listeners.h"
+#include "node/sieve/sieve_service.h"
 #include "node/tls/acme_config.h"
 
 namespace app {
@@ -113,6 +114,7 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
   if (const auto routes = node::ReadRoutes(*config); !routes) problems.push_back({path, 0, routes.error().message()});
   if (const auto files = node::ReadSenderFiles(*config); !files) problems.push_back({path, 0, files.error().message()});
   if (const auto lists = node::LoadDomainLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
+  if (const auto site = node::LoadSiteScripts(*config); !site) problems.push_back({path, 0, site.error().message()});
   for (Problem& problem : routing::AddressBook::Check(node::AddressSources(*config)))
     problems.push_back(std::move(problem));
   std::ranges::move(node::CheckFilterRules(*config), std::back_inserter(problems));

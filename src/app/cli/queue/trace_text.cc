@@ -11,6 +11,7 @@
 
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "deliver/local/script_note.h"
 #include "mail/delivery_status.h"
 #include "queue/delivery_log.h"
 
@@ -69,6 +70,9 @@ std::string DiscardText(const json::object& recipient) {
 
 // "delivered to the Junk folder of ann@example.org", from the answer of a local delivery. Empty: it is another answer.
 std::string LocalDeliveryText(std::string_view answer) {
+  if (answer.starts_with(std::string(deliver::kDeliveredByScript).append(deliver::kScriptNoteStart))) {
+    return std::string(answer.substr(answer.find(' ') + 1));
+  }
   constexpr std::pair<mail::Class, std::string_view> kFolders[] = {{mail::Class::kSuspect, "the Junk folder"},
                                                                    {mail::Class::kNormal, "the mailbox INBOX"}};
   for (const auto& [cls, folder] : kFolders) {
@@ -146,6 +150,7 @@ std::string FateText(const json::object& recipient, bool is_direct) {
   if (now == "claimed") return "is being delivered now";
   if (now == "held") return "held, until an operator releases or removes it" + because;
   if (now == "bounced") return "bounced" + at + because;
+  if (now == "expired") return answer + "," + at + "; `posthorn undelete` can bring it back for a while";
   if (now == "removed") return "removed by an operator" + at;
   return "not in the queue any more; how it ended is not in the history";
 }
@@ -162,7 +167,8 @@ std::string TracedMailText(const json::object& mail) {
   text += "\n";
   if (mail.contains("header_from")) text += fmt::format("  From: {}\n", Printable(TextOf(mail, "header_from")));
   if (mail.contains("subject")) text += fmt::format("  Subject: {}\n", Printable(TextOf(mail, "subject")));
-  text += is_known ? Line(mail, AcceptedText(mail)) : std::string("  it was accepted before the history begins\n");
+  if (!is_known) text += "  it was accepted before the history begins\n";
+  if (is_known && TextOf(mail, "path") != "retention") text += Line(mail, AcceptedText(mail));
   if (const std::string verdict = VerdictText(mail); !verdict.empty()) text += Line(mail, "verdict " + verdict);
   for (const json::object& event : RowsOf(mail, "events")) text += EventLines(event);
   if (FlagOf(mail, "more_events")) text += "  (and more)\n";

@@ -34,6 +34,7 @@ constexpr const char* kAliases = "mail.alias_files";
 // Of the keys that a reload changes all are shared, but those that tell of one machine.
 constexpr std::string_view kOfOneNode[] = {"log.",
                                            "history.",
+                                           "search.",
                                            "http.",
                                            "limits.",
                                            "dns.",

@@ -1,4 +1,4 @@
-// TextSieve: sorts out the messages that have none of some texts.
+// TextFilter: sorts out the messages that have none of some texts.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace mail {
 // Goes through the parts of a message that is whole in memory. It decodes only what a WordProbe leaves open.
 //
 // Pure. A look takes a millisecond or two at most: what would take longer is not ruled out.
-class TextSieve {
+class TextFilter {
  public:
   struct Text {
     std::string text;
@@ -25,7 +25,7 @@ class TextSieve {
     texts_.push_back({std::string(text), in_header});
     sought_.push_back({WordProbe(text), TextSearch(text), in_header});
   }
-  // All that were added: they make the same sieve elsewhere.
+  // All that were added: they make the same filter elsewhere.
   const std::vector<Text>& texts() const { return texts_; }
 
   // True: the message has none of the texts. False: it may have.

@@ -1,4 +1,4 @@
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 
 #include <string>
 
@@ -17,14 +17,14 @@ std::string Repeated(const std::string& text, int times) {
   return all;
 }
 
-TEST(TextSieve, SeeksOtherLettersThanThoseOfAscii) {
-  TextSieve sieve;
-  sieve.Add("\xd0\xb4\xd0\xb0", true);
-  EXPECT_FALSE(sieve.RulesOut("Content-Type: text/plain; charset=koi8-r\r\n\r\n\xe4\xe1"));
-  EXPECT_TRUE(sieve.RulesOut("Content-Type: text/plain; charset=koi8-r\r\n\r\n\xee\xe5\xf4"));
+TEST(TextFilter, SeeksOtherLettersThanThoseOfAscii) {
+  TextFilter text_filter;
+  text_filter.Add("\xd0\xb4\xd0\xb0", true);
+  EXPECT_FALSE(text_filter.RulesOut("Content-Type: text/plain; charset=koi8-r\r\n\r\n\xe4\xe1"));
+  EXPECT_TRUE(text_filter.RulesOut("Content-Type: text/plain; charset=koi8-r\r\n\r\n\xee\xe5\xf4"));
 }
 
-TEST(TextSieve, RulesOutOnlyWhatHasNoneOfTheTexts) {
+TEST(TextFilter, RulesOutOnlyWhatHasNoneOfTheTexts) {
   const struct {
     const char* what;
     std::string message;
@@ -47,10 +47,10 @@ TEST(TextSieve, RulesOutOnlyWhatHasNoneOfTheTexts) {
       {"too long for a look", "\r\n" + std::string(100'000, 'x'), false, false},
   };
   for (const auto& row : rows) {
-    TextSieve sieve;
-    sieve.Add("invoice", row.in_header);
-    sieve.Add("budget", row.in_header);
-    EXPECT_EQ(sieve.RulesOut(row.message), row.is_ruled_out) << row.what;
+    TextFilter text_filter;
+    text_filter.Add("invoice", row.in_header);
+    text_filter.Add("budget", row.in_header);
+    EXPECT_EQ(text_filter.RulesOut(row.message), row.is_ruled_out) << row.what;
   }
 }
 

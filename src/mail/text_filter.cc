@@ -1,4 +1,4 @@
-#include "mail/text_sieve.h"
+#include "mail/text_filter.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -29,7 +29,7 @@ MimePart PartsOf(std::string_view message) {
 }  // namespace
 
 // At one message.
-class TextSieve::Look {
+class TextFilter::Look {
  public:
   Look(const std::vector<Sought>* sought, std::string_view message) : sought_(sought), message_(message) {}
 
@@ -80,7 +80,7 @@ class TextSieve::Look {
   int decodings_ = 0;
 };
 
-bool TextSieve::RulesOut(std::string_view message) const {
+bool TextFilter::RulesOut(std::string_view message) const {
   return message.size() * sought_.size() <= kLookBytesMax && Look(&sought_, message).RulesOut(PartsOf(message), true);
 }
 

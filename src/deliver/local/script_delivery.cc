@@ -1,0 +1,256 @@
+#include "deliver/local/script_delivery.h"
+
+#include <algorithm>
+#include <functional>
+#include <vector>
+
+#include "deliver/local/script_follow_ups.h"
+#include "deliver/local/script_note.h"
+#include "mail/spam_trap.h"
+#include "queue/delivery_log.h"
+#include "sieve/account/evaluation.h"
+#include "sieve/lexer.h"
+#include "sieve/replies.h"
+
+namespace deliver {
+namespace {
+
+using async::Task;
+using base::Errc;
+using base::Result;
+using MaybeOutcome = std::optional<queue::RecipientOutcome>;
+
+constexpr int kAttemptsWithChangedScriptMax = 3;
+constexpr std::string_view kQuarantinedByScript = "5.7.1 quarantined by a site script";
+constexpr std::string_view kReleasedFromScript = "released from quarantine";
+
+// Only a release from a site script's quarantine gets past that script. One from the spam filter's, which users can
+// do themselves, does not.
+bool WasReleasedFromScript(const queue::MailQueue& queue, queue::QueueId id, std::uint32_t recipient) {
+  const std::optional<queue::QueuedMail> queued = queue.Show(id);
+  if (!queued) return false;
+  const queue::RecipientStatus& status = queued->recipients[recipient];
+  const std::string& answer = status.last_answer;
+  return status.was_released &&
+         (answer.starts_with(kQuarantinedByScript) || answer.ends_with(ScriptNote({std::string(kReleasedFromScript)})));
+}
+
+store::Flags StoredFlagsOf(const std::vector<std::string>& names) {
+  store::Flags flags;
+  for (const std::string& name : names) {
+    const mail::NamedFlag* const system = mail::FindSystemFlag(name);
+    if (system != nullptr) flags.system |= system->flag;
+    if (system == nullptr) flags.keywords.push_back(name);
+  }
+  return flags;
+}
+
+// Nothing: the store does not take a folder of this name, or no further one.
+Task<Result<std::optional<sieve::Folder>>> CreateFolder(gateway::Client* client, store::AccountId account,
+                                                        sieve::Store store) {
+  const store::SpecialUse use = sieve::UseOfAttribute(store.special_use);
+  Result<> created =
+      co_await (use == store::SpecialUse::kNone ? client->CreateMailbox(account, *store.folder)
+                                                : client->CreateSpecialMailbox(account, *store.folder, use));
+  const Errc code = created ? Errc::kExists : created.error().code();
+  if (code == Errc::kInvalid || code == Errc::kLimit) co_return std::nullopt;
+  if (code != Errc::kExists) co_return std::move(created).error();
+  // Many clients show only subscribed folders. If this fails, the mail is still in the right place.
+  base::Ignore(co_await client->Subscribe(account, *store.folder, true));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox mailbox, co_await client->FindMailbox(account, *store.folder));
+  co_return sieve::Folder{.name = mailbox.name, .id = mailbox.id.value()};
+}
+
+}  // namespace
+
+// With one revision of the account's scripts.
+class ScriptDelivery::Attempt {
+ public:
+  Attempt(const World* world, const ScriptedMail* mail, store::Recipient account)
+      : world_(world), mail_(mail), client_(world->runner->client()), account_(account) {}
+
+  // Errors: also kExists (the scripts have changed, and nothing was done).
+  Task<Result<MaybeOutcome>> Run() {
+    CO_RETURN_IF_ERROR(co_await Evaluate(false));
+    if (IsQuarantined() && WasReleasedFromScript(*world_->queue, mail_->claim->id, mail_->recipient)) {
+      CO_RETURN_IF_ERROR(co_await Evaluate(true));
+    }
+    CO_RETURN_IF_ERROR(co_await PlaceCopies());
+    if (IsUsual() && account_.script_revision == 0) co_return std::nullopt;
+    // Only the store knows for sure that the scripts are current, so this comes before any mail is sent.
+    const bool files = !IsQuarantined() && (!copies_.empty() || plan_.FinalDiscard() != nullptr);
+    CO_RETURN_IF_ERROR(co_await (files ? mail_->file({.copies = copies_, .script_revision = account_.script_revision})
+                                       : CheckRevision()));
+    if (!IsQuarantined()) CO_RETURN_IF_ERROR(co_await FollowUp());
+    co_return MakeOutcome();
+  }
+
+ private:
+  Task<Result<>> Evaluate(bool ignores_site_discard) {
+    const queue::Claim* const claim = mail_->claim;
+    ASSIGN_OR_CO_RETURN(auto scripts, co_await world_->runner->ActiveScriptsOf(account_));
+    evaluation_.emplace(world_->runner, sieve::Job{.address = mail_->account,
+                                                   .account = account_,
+                                                   .scripts = std::move(scripts),
+                                                   .tables = world_->tables(),
+                                                   .envelope = &claim->envelope,
+                                                   .recipient = mail_->recipient,
+                                                   .cls = claim->cls,
+                                                   .delivery_id = claim->DeliveryIdOf(mail_->recipient),
+                                                   .arrived = claim->queued_at,
+                                                   .now = world_->clock->WallNow(),
+                                                   .ignores_site_discard = ignores_site_discard,
+                                                   .prefix = mail_->prefix,
+                                                   .size_bytes = claim->body.size_bytes,
+                                                   .read_start = std::bind_front(&Attempt::ReadStart, this)});
+    if (IsFailureReport(claim->envelope)) {
+      plan_.actions = {{sieve::Store{}}};
+      co_return Result<>();
+    }
+    ASSIGN_OR_CO_RETURN(plan_, co_await evaluation_->Run());
+    world_->metrics.runs->Add();
+    co_return Result<>();
+  }
+
+  // The queue reads at most 1 MiB a call.
+  Task<Result<std::string>> ReadStart(std::uint64_t size) const {
+    std::string start;
+    while (start.size() < std::min<std::uint64_t>(size, mail_->claim->body.size_bytes)) {
+      ASSIGN_OR_CO_RETURN(const std::string piece,
+                          co_await world_->queue->ReadBody(*mail_->claim, start.size(), size - start.size()));
+      start += piece;
+    }
+    co_return start;
+  }
+
+  Task<Result<>> PlaceCopies() {
+    remarks_.resize(plan_.actions.size());
+    for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
+      const sieve::Action& action = plan_.actions[i];
+      if (std::holds_alternative<sieve::Store>(action.what)) {
+        ASSIGN_OR_CO_RETURN(remarks_[i], co_await Place(&action));
+      } else if (const std::string_view why = evaluation_->WhyLeftOut(action); !why.empty()) {
+        remarks_[i] = "not sent: " + std::string(why);
+        if (std::holds_alternative<sieve::Redirect>(action.what)) copies_.emplace_back();  // It must not vanish.
+      }
+    }
+    co_return Result<>();
+  }
+
+  // Returns the remark on the action.
+  Task<Result<std::string>> Place(const sieve::Action* action) {
+    const auto& store = std::get<sieve::Store>(action->what);
+    ASSIGN_OR_CO_RETURN(std::optional<sieve::Folder> folder, co_await evaluation_->FolderFor(store));
+    if (!folder && store.creates) {
+      const sieve::Store named{.folder = evaluation_->NameToCreate(store), .special_use = store.special_use};
+      ASSIGN_OR_CO_RETURN(folder, co_await CreateFolder(client_, account_.id, named));
+    }
+    if (!folder) {
+      const std::string why = store.creates ? " cannot be created" : " does not exist";
+      plan_.failures.push_back({"the folder " + sieve::Quoted(*store.folder) + why, action->origin});
+      copies_.emplace_back();
+      co_return "kept instead";
+    }
+    copies_.push_back({store::MailboxId(folder->id), StoredFlagsOf(store.flags)});
+    if (folder->id == 0) co_return mail_->claim->cls == mail::Class::kSuspect ? "in Junk" : "";
+    co_return folder->name == store.folder ? "" : "in " + sieve::Quoted(folder->name);
+  }
+
+  Task<Result<>> CheckRevision() {
+    ASSIGN_OR_CO_RETURN(const store::Recipient current, co_await client_->FindRecipient(mail_->account));
+    if (current.script_revision == account_.script_revision) co_return Result<>();
+    co_return base::Error(Errc::kExists, "the account's Sieve script has changed meanwhile");
+  }
+
+  Task<Result<>> FollowUp() {
+    ScriptFollowUps follow_ups(world_, mail_, &*evaluation_);
+    for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
+      if (!remarks_[i].empty()) continue;
+      ASSIGN_OR_CO_RETURN(remarks_[i], co_await follow_ups.Send(&plan_.actions[i]));
+    }
+    for (const sieve::Failure& failure : plan_.failures)
+      CO_RETURN_IF_ERROR(co_await follow_ups.ReportFailure(&failure));
+    // Last, because a mail that was not delivered must not make its next copy a duplicate (RFC 7352 §3).
+    for (const sieve::TrackedId& tracked : plan_.tracked) {
+      CO_RETURN_IF_ERROR(co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kDuplicates, tracked));
+    }
+    co_return Result<>();
+  }
+
+  queue::RecipientOutcome MakeOutcome() const {
+    const std::uint32_t recipient = mail_->recipient;
+    if (IsUsual())
+      return {recipient, queue::Outcome::kDelivered, std::string(queue::AnswerOfMailbox(mail_->claim->cls))};
+    std::vector<std::string> parts;
+    for (const sieve::Failure& failure : plan_.failures) parts.push_back("failed: " + sieve::Describe(failure));
+    for (std::size_t i = 0; i < plan_.actions.size(); ++i) {
+      parts.push_back(sieve::Describe(plan_.actions[i]) + (remarks_[i].empty() ? "" : " ") + remarks_[i]);
+    }
+    const std::string note = ScriptNote(parts);
+    if (IsQuarantined()) return {recipient, queue::Outcome::kQuarantined, std::string(kQuarantinedByScript) + note};
+    if (const sieve::Action* const reject = plan_.Find<sieve::Reject>()) {
+      return {recipient, queue::Outcome::kRejected,
+              "5.7.1 rejected" + note + ": " + sieve::OneLine(std::get<sieve::Reject>(reject->what).reason)};
+    }
+    const std::string_view answer = plan_.IsDiscarded() ? kDiscardedByScript : kDeliveredByScript;
+    return {recipient, queue::Outcome::kDelivered, std::string(answer) + note};
+  }
+
+  // No rule has applied.
+  bool IsUsual() const {
+    const bool is_implicit_keep = plan_.actions.size() == 1 && plan_.actions.front().origin.line == 0;
+    return is_implicit_keep && plan_.failures.empty() && plan_.tracked.empty() &&
+           copies_.front().mailbox == store::MailboxId() && copies_.front().flags == store::Flags();
+  }
+
+  bool IsQuarantined() const {
+    const sieve::Action* const discard = plan_.FinalDiscard();
+    return discard != nullptr && discard->origin.is_site;
+  }
+
+  const World* world_;
+  const ScriptedMail* mail_;
+  gateway::Client* client_;
+  store::Recipient account_;
+  std::optional<sieve::Evaluation> evaluation_;
+  sieve::Plan plan_;
+  std::vector<std::string> remarks_;  // For each action: what became of it, unless it was done as it stands.
+  std::vector<store::Filing::Copy> copies_;
+};
+
+bool ScriptDelivery::SiteAppliesTo(const std::string& address) const {
+  const sieve::SiteSettings& settings = world_.runner->settings();
+  return world_.runner->has_site_scripts() ||
+         (settings.files_by_detail && address.find(settings.delimiter) < address.rfind('@'));
+}
+
+void ScriptDelivery::KeepRelease(queue::QueueId id, queue::RecipientOutcome* deferral) const {
+  if (!WasReleasedFromScript(*world_.queue, id, deferral->recipient)) return;
+  constexpr std::size_t kReasonBytesMax = 150;  // The queue keeps only the beginning of an answer.
+  deferral->answer =
+      std::string(sieve::CutText(deferral->answer, kReasonBytesMax)) + ScriptNote({std::string(kReleasedFromScript)});
+}
+
+Task<Result<MaybeOutcome>> ScriptDelivery::Deliver(ScriptedMail mail) {
+  // A site script must not move or answer what a trap has caught.
+  if (mail.account == mail::kSpamTrapAccount) co_return std::nullopt;
+  gateway::Client* const client = world_.runner->client();
+  const bool site_applies = SiteAppliesTo(mail.claim->envelope.recipients[mail.recipient].address);
+  std::optional<store::Recipient> account = mail.trusts_cache ? client->FindKnownRecipient(mail.account) : std::nullopt;
+  for (int attempts = 1;; ++attempts) {
+    if (!account) {
+      Result<store::Recipient> found = co_await client->FindRecipient(mail.account);
+      if (!found && found.error().code() == Errc::kNotFound) co_return std::nullopt;
+      ASSIGN_OR_CO_RETURN(account, std::move(found));
+    }
+    if (account->script_revision == 0 && !site_applies) co_return std::nullopt;
+    Attempt attempt(&world_, &mail, *account);
+    Result<MaybeOutcome> outcome = co_await attempt.Run();
+    const bool is_stale =
+        !outcome && (outcome.error().code() == Errc::kExists || outcome.error().code() == Errc::kNotFound);
+    if (!is_stale || attempts == kAttemptsWithChangedScriptMax) co_return outcome;
+    account.reset();
+  }
+}
+
+}  // namespace deliver

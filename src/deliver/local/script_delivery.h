@@ -1,0 +1,77 @@
+// ScriptDelivery: delivers a queued mail to one account as the Sieve scripts decide. docs/design/sieve.md
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "async/asio.h"
+#include "base/clock.h"
+#include "base/metrics.h"
+#include "base/result.h"
+#include "deliver/reports/bounce_recipients.h"
+#include "queue/mail_queue.h"
+#include "routing/address_book.h"
+#include "store/mail_store.h"
+
+namespace sieve {
+class Runner;
+}
+
+namespace deliver {
+
+// None is null.
+struct ScriptMetrics {
+  base::Counter* runs;
+  base::Counter* failures;
+  base::Counter* redirects;
+  base::Counter* vacation_replies;
+  base::Counter* notifications;
+};
+
+// One recipient of a claim, and the courier's means to move the mail's bytes.
+struct ScriptedMail {
+  const queue::Claim* claim = nullptr;
+  std::uint32_t recipient = 0;
+  std::string account;
+  std::string prefix;
+  bool trusts_cache = true;  // False: the store has just refused a delivery that left out a script.
+  std::function<async::Task<base::Result<>>(store::Filing)> file;  // Adds the delivery to the filing.
+  std::function<async::Task<base::Result<replog::Body>>(replog::BodyWriter)> copy_body;
+};
+
+// Each step of a delivery may be repeated: the copies are filed once for the delivery id, each further mail has a slot
+// of its own in the queue, and what the scripts remember carries the delivery id.
+//
+// Thread: the queue's shard. Borrows the world.
+class ScriptDelivery {
+ public:
+  struct World {
+    queue::MailQueue* queue = nullptr;
+    sieve::Runner* runner = nullptr;
+    const base::Clock* clock = nullptr;
+    std::function<std::shared_ptr<const routing::AddressBook>()> tables;  // Those in force.
+    NoticeRecipients recipients_of;
+    ScriptMetrics metrics;
+  };
+  explicit ScriptDelivery(World world) : world_(std::move(world)) {}
+
+  // Whether anything but the account's own script may apply to mail for this address.
+  bool SiteAppliesTo(const std::string& address) const;
+
+  // Nothing: no script changes where the mail goes, or there is no such account, and the courier does as usual.
+  // Errors: kDenied (over quota), and those that pass.
+  async::Task<base::Result<std::optional<queue::RecipientOutcome>>> Deliver(ScriptedMail mail);
+  // For the outcome of a delivery that has failed: the next attempt must still get past a site script's quarantine.
+  void KeepRelease(queue::QueueId id, queue::RecipientOutcome* deferral) const;
+
+ private:
+  class Attempt;
+
+  World world_;
+};
+
+}  // namespace deliver

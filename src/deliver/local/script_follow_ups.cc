@@ -1,0 +1,184 @@
+#include "deliver/local/script_follow_ups.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/log.h"
+#include "base/random.h"
+#include "mail/ascii.h"
+#include "mail/delivery_status.h"
+#include "mail/header.h"
+#include "sieve/reply_rules.h"
+
+namespace deliver {
+namespace {
+
+using async::Task;
+using base::Result;
+
+// Redirects have the first slots.
+constexpr std::uint8_t kFirstNotificationSlot = sieve::kRedirectsMax;
+constexpr std::uint8_t kVacationSlot = kFirstNotificationSlot + sieve::kNotificationsMax;
+constexpr std::uint8_t kReportSlot = kVacationSlot + 1;
+static_assert(kReportSlot < queue::MailQueue::kFollowUpSlots);
+
+// As a field of the envelope, which no sender can write.
+constexpr std::string_view kReportField = "X-Sieve-Report: failure\r\n";
+constexpr std::chrono::hours kBetweenReports{24};
+constexpr std::chrono::hours kRedirectsRemembered{1};
+
+mail::Address StoredAddress(const std::string& text) {
+  return mail::Address::Parse(text, mail::kStoredAddress).value_or(mail::Address{.local = text});
+}
+
+bool NeedsSmtpUtf8(const std::vector<mail::Recipient>& recipients) {
+  return std::ranges::any_of(recipients, [](const mail::Recipient& one) { return !mail::IsAscii(one.address); });
+}
+
+}  // namespace
+
+bool IsFailureReport(const mail::Envelope& envelope) {
+  return envelope.fields == kReportField;
+}
+
+Task<Result<std::string>> ScriptFollowUps::Send(const sieve::Action* action) {
+  if (const auto* const vacation = std::get_if<sieve::Vacation>(&action->what)) co_return co_await Reply(vacation);
+  if (const auto* const notify = std::get_if<sieve::Notify>(&action->what)) CO_RETURN_IF_ERROR(co_await Notify(notify));
+  if (const auto* const redirect = std::get_if<sieve::Redirect>(&action->what))
+    co_return co_await RedirectOnce(redirect->to);
+  co_return std::string();
+}
+
+Task<Result<>> ScriptFollowUps::ReportFailure(const sieve::Failure* failure) {
+  world_->metrics.failures->Add();
+  const sieve::Job& job = evaluation_->job();
+  base::LogWarning("sieve_failed", {{"id", job.envelope->id},
+                                    {"account", job.address},
+                                    {"owner", failure->origin.is_site ? "site" : "user"},
+                                    {"error", sieve::Describe(*failure)}});
+  if (failure->origin.is_site) co_return Result<>();
+  const sieve::TrackedId report{.id = fmt::format("report {}", job.account.script_revision), .period = kBetweenReports};
+  ASSIGN_OR_CO_RETURN(const bool is_due, co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kReplies, report));
+  if (!is_due) co_return Result<>();
+  sieve::Letterhead head = LetterheadFor("");
+  head.from = {"Mail system", {.local = "postmaster", .domain = StoredAddress(job.address).domain}};
+  co_return co_await Queue(
+      kReportSlot, {.id = head.id, .recipients = {{.address = job.address}}, .fields = std::string(kReportField)},
+      sieve::ComposeFailureReport(head, *failure, job.address, evaluation_->message()));
+}
+
+// An account can get a mail several times, by two addresses or by the redirects of others. Passing on each of them
+// would multiply it among accounts that redirect to each other.
+Task<Result<std::string>> ScriptFollowUps::RedirectOnce(mail::Address to) {
+  const mail::Envelope& envelope = mail_->claim->envelope;
+  const std::uint8_t slot = redirects_++;
+  const bool may_repeat = envelope.recipients.size() > 1 || envelope.fields.contains(sieve::kRedirectedField);
+  const sieve::TrackedId sent{.id = "redirect " + envelope.id + " " + to.CanonicalKey(),
+                              .period = kRedirectsRemembered};
+  if (may_repeat) {
+    const sieve::SeenIds& seen = evaluation_->seen();
+    ASSIGN_OR_CO_RETURN(const bool is_first, co_await seen.Insert(sieve::SeenIds::Kind::kReplies, sent));
+    // Insert() also says no if the account has no room to remember it.
+    if (!is_first) {
+      ASSIGN_OR_CO_RETURN(const bool is_sent, co_await seen.Contains(sieve::SeenIds::Kind::kReplies, sent.id));
+      if (is_sent) co_return "not sent: already redirected";
+    }
+  }
+  CO_RETURN_IF_ERROR(co_await Redirect(slot, std::move(to)));
+  co_return std::string();
+}
+
+// The envelope stays as it came, as for an alias, so that the mail gets SRS and ARC when it leaves.
+Task<Result<>> ScriptFollowUps::Redirect(std::uint8_t slot, mail::Address to) {
+  const queue::Claim& claim = *mail_->claim;
+  const mail::Recipient& before = claim.envelope.recipients[mail_->recipient];
+  queue::Notice notice{.envelope = claim.envelope};
+  mail::Envelope& envelope = notice.envelope;
+  envelope.cls = claim.cls;
+  envelope.fields += fmt::format("{}: {}\r\n", sieve::kRedirectedField, mail_->account);
+  envelope.aliases = {before.address};
+  envelope.recipients = co_await RecipientsOf({std::move(to)});
+  envelope.smtputf8 = envelope.smtputf8 || NeedsSmtpUtf8(envelope.recipients);
+  for (mail::Recipient& recipient : envelope.recipients) {
+    // The sender hears of the success from this delivery, and must not learn the address from a second report.
+    recipient.notify =
+        before.notify == mail::kNotifySuccess ? mail::kNotifyNever : before.notify & ~mail::kNotifySuccess;
+    recipient.original = before.original;
+  }
+  ASSIGN_OR_CO_RETURN(notice.body, co_await mail_->copy_body(world_->queue->NewNoticeBody()));
+  CO_RETURN_IF_ERROR(co_await world_->queue->FollowUp(claim.id, mail_->recipient, slot, std::move(notice)));
+  world_->metrics.redirects->Add();
+  co_return Result<>();
+}
+
+Task<Result<std::string>> ScriptFollowUps::Reply(const sieve::Vacation* vacation) {
+  const mail::Address to = StoredAddress(mail_->claim->envelope.sender);
+  if (vacation->period.count() > 0) {
+    // Before the reply is queued, so that of two mails that arrive together only one gets it.
+    const sieve::TrackedId reply{.id = to.CanonicalKey() + "\n" + vacation->handle, .period = vacation->period};
+    ASSIGN_OR_CO_RETURN(const bool is_due, co_await evaluation_->seen().Insert(sieve::SeenIds::Kind::kReplies, reply));
+    if (!is_due) co_return "not sent: already answered";
+  }
+  const sieve::Letterhead head = LetterheadFor(vacation->from);
+  mail::Envelope envelope{.id = head.id};
+  envelope.recipients = co_await RecipientsOf({to});
+  CO_RETURN_IF_ERROR(co_await Queue(kVacationSlot, std::move(envelope),
+                                    sieve::ComposeVacation(head, *vacation, to, evaluation_->message())));
+  world_->metrics.vacation_replies->Add();
+  co_return std::string();
+}
+
+Task<Result<>> ScriptFollowUps::Notify(const sieve::Notify* notify) {
+  std::vector<mail::Address> addresses = notify->mailto.to;
+  addresses.insert(addresses.end(), notify->mailto.cc.begin(), notify->mailto.cc.end());
+  const sieve::Letterhead head = LetterheadFor(notify->from);
+  mail::Envelope envelope{.id = head.id};
+  envelope.recipients = co_await RecipientsOf(std::move(addresses));
+  CO_RETURN_IF_ERROR(co_await Queue(kFirstNotificationSlot + notifications_++, std::move(envelope),
+                                    sieve::ComposeNotification(head, *notify, mail_->account, evaluation_->message())));
+  world_->metrics.notifications->Add();
+  co_return Result<>();
+}
+
+Task<std::vector<mail::Recipient>> ScriptFollowUps::RecipientsOf(std::vector<mail::Address> addresses) const {
+  std::vector<mail::Recipient> recipients;
+  for (const mail::Address& address : addresses) {
+    std::vector<mail::Recipient> found = co_await world_->recipients_of(address.ToString());
+    for (mail::Recipient& recipient : found) {
+      if (std::ranges::find(recipients, recipient) == recipients.end()) recipients.push_back(std::move(recipient));
+    }
+  }
+  co_return recipients;
+}
+
+Task<Result<>> ScriptFollowUps::Queue(std::uint8_t slot, mail::Envelope envelope, std::string text) {
+  // RFC 3834 §3.3. Otherwise the postmaster would hear of each one that fails.
+  for (mail::Recipient& recipient : envelope.recipients) recipient.notify = mail::kNotifyNever;
+  envelope.smtputf8 = NeedsSmtpUtf8(envelope.recipients) || !mail::IsAscii(text.substr(0, mail::HeaderSize(text)));
+  envelope.body = mail::IsAscii(text) ? mail::BodyType::k7Bit : mail::BodyType::k8BitMime;
+  envelope.received = evaluation_->job().now;
+  replog::BodyWriter writer = world_->queue->NewNoticeBody();
+  CO_RETURN_IF_ERROR(co_await writer.Write(text));
+  queue::Notice notice{.envelope = std::move(envelope)};
+  ASSIGN_OR_CO_RETURN(notice.body, co_await writer.Finish());
+  co_return co_await world_->queue->FollowUp(mail_->claim->id, mail_->recipient, slot, std::move(notice));
+}
+
+// We sign these mails, so the author can only be an address that the account could also send as.
+sieve::Letterhead ScriptFollowUps::LetterheadFor(const std::string& from) const {
+  const sieve::Job& job = evaluation_->job();
+  sieve::Letterhead head{.from = {"", StoredAddress(job.address)}, .id = base::RandomHex(8), .now = job.now};
+  // Who wrote to an alias of the user hears from that, and does not learn the name of the account.
+  const std::string& original = job.envelope->recipients[job.recipient].original;
+  const auto alias = sieve::ParseMailbox(mail::FromXtext(original.substr(original.find(';') + 1)));
+  if (alias && evaluation_->IsOwn(alias->address)) head.from.address = alias->address;
+  if (const auto wanted = sieve::ParseMailbox(from)) {
+    head.from.name = wanted->name;
+    if (job.tables->MaySendAs(job.address, wanted->address)) head.from.address = wanted->address;
+  }
+  return head;
+}
+
+}  // namespace deliver

@@ -1,0 +1,51 @@
+// ScriptFollowUps: queues the mail that Sieve scripts cause for one recipient: redirects, a vacation reply,
+// notifications, and the report of a failure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "deliver/local/script_delivery.h"
+#include "sieve/account/evaluation.h"
+#include "sieve/replies.h"
+
+namespace deliver {
+
+// Such a report goes past all scripts, which could otherwise discard it or fail again.
+bool IsFailureReport(const mail::Envelope& envelope);
+
+// Each mail takes the same slot in each attempt, and so is queued once (queue::MailQueue::FollowUp).
+//
+// Thread: the queue's shard. Borrows all arguments. Errors: those of the queue and of the store.
+class ScriptFollowUps {
+ public:
+  ScriptFollowUps(const ScriptDelivery::World* world, const ScriptedMail* mail, sieve::Evaluation* evaluation)
+      : world_(world), mail_(mail), evaluation_(evaluation) {}
+
+  // Returns why nothing was sent after all, or an empty text. Actions that cause no mail are ignored.
+  async::Task<base::Result<std::string>> Send(const sieve::Action* action);
+  // Logs it, and tells the owner of the script once a day and after each change of the scripts.
+  async::Task<base::Result<>> ReportFailure(const sieve::Failure* failure);
+
+ private:
+  async::Task<base::Result<std::string>> RedirectOnce(mail::Address to);
+  async::Task<base::Result<>> Redirect(std::uint8_t slot, mail::Address to);
+  async::Task<base::Result<std::string>> Reply(const sieve::Vacation* vacation);
+  async::Task<base::Result<>> Notify(const sieve::Notify* notify);
+  async::Task<std::vector<mail::Recipient>> RecipientsOf(std::vector<mail::Address> addresses) const;
+  // Queues a mail of our own, with the null sender.
+  async::Task<base::Result<>> Queue(std::uint8_t slot, mail::Envelope envelope, std::string text);
+  // `from` is what the script asks for; may be empty.
+  sieve::Letterhead LetterheadFor(const std::string& from) const;
+
+  const ScriptDelivery::World* world_;
+  const ScriptedMail* mail_;
+  sieve::Evaluation* evaluation_;
+  std::uint8_t redirects_ = 0;
+  std::uint8_t notifications_ = 0;
+};
+
+}  // namespace deliver

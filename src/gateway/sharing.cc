@@ -1,0 +1,84 @@
+#include "gateway/sharing.h"
+
+#include <optional>
+#include <utility>
+
+#include "gateway/account_records.h"
+
+namespace gateway {
+namespace {
+
+template <class T>
+bool IsNotFound(const base::Result<T>& result) {
+  return !result.has_value() && result.error().code() == base::Errc::kNotFound;
+}
+
+}  // namespace
+
+async::Task<base::Result<>> IntroduceOwner(Client* client, std::string owner, std::string user) {
+  if (user == owner) co_return base::Error(base::Errc::kInvalid, "the owner of a mailbox always has all rights");
+  if (owner.contains('/')) {
+    co_return base::Error(base::Errc::kInvalid, "an account whose address contains a slash cannot share mailboxes");
+  }
+  const base::Result<store::Account> account = co_await client->FindAccount(user);
+  if (IsNotFound(account)) co_return base::Error(base::Errc::kNotFound, "there is no account " + user);
+  if (!account.has_value()) co_return base::Error(account.error());
+  co_return co_await UpdateRecord<SharingAccount>(client, account->id, std::move(owner),
+                                                  [](std::optional<SharingAccount>& record) {
+                                                    record.emplace();
+                                                    return base::Result<>();
+                                                  });
+}
+
+async::Task<base::Result<std::vector<store::Account>>> ListSharingAccounts(Client* client, store::AccountId user) {
+  ASSIGN_OR_CO_RETURN(const auto records, co_await ListRecords<SharingAccount>(client, user));
+  std::vector<store::Account> accounts;
+  for (const auto& [owner, record] : records) {
+    base::Result<store::Account> account = co_await client->FindAccount(owner);
+    if (IsNotFound(account)) continue;
+    if (!account.has_value()) co_return std::move(account).error();
+    accounts.push_back(*std::move(account));
+  }
+  co_return accounts;
+}
+
+async::Task<base::Result<store::AccountId>> FindSharingAccount(Client* client, store::AccountId user,
+                                                               std::string owner) {
+  ASSIGN_OR_CO_RETURN(const auto record, co_await ReadRecord<SharingAccount>(client, user, owner));
+  if (!record.has_value()) co_return base::Error(base::Errc::kNotFound, "there is no such mailbox");
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await client->FindAccount(std::move(owner)));
+  co_return account.id;
+}
+
+async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user) {
+  return UpdateRecord<store::AccessList>(
+      client, owner, {}, [user = std::move(user)](std::optional<store::AccessList>& list) {
+        if (list.has_value())
+          std::erase_if(list->grants, [&user](const store::Grant& grant) { return grant.user == user; });
+        return base::Result<>();
+      });
+}
+
+async::Task<base::Result<>> RevokeRightsEverywhere(Client* client, std::string user) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await client->FindAccount(user));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> owners, co_await ListSharingAccounts(client, account.id));
+  for (const store::Account& owner : owners) CO_RETURN_IF_ERROR(co_await RevokeRights(client, owner.id, user));
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity) {
+  return UpdateRecord<store::AccessList>(client, owner, {}, [uid_validity](std::optional<store::AccessList>& list) {
+    return list.has_value() ? list->Inherit(store::kDeletedMailboxes, uid_validity) : base::Result<>();
+  });
+}
+
+async::Task<base::Result<bool>> MaySendAsTeam(Client* client, std::string team, std::string user) {
+  const base::Result<store::Account> account = co_await client->FindAccount(std::move(team));
+  if (IsNotFound(account)) co_return false;
+  if (!account.has_value()) co_return base::Error(account.error());
+  ASSIGN_OR_CO_RETURN(const auto list, co_await ReadRecord<store::AccessList>(client, account->id));
+  if (!list.has_value() || !list->is_team) co_return false;
+  co_return store::HasAll(list->RightsOf(user, store::kAllMailboxes), store::right::kPost);
+}
+
+}  // namespace gateway

@@ -1,0 +1,58 @@
+// Sharing between accounts: who finds whose mailboxes, and who may send as a team.
+// docs/design/storage.md, "Shared mailboxes"
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "gateway/client.h"
+#include "store/sharing/access_list.h"
+
+namespace gateway {
+
+// The IMAP namespaces (RFC 2342). The owner's address comes next, and then the mailbox's own name.
+inline constexpr std::string_view kOtherUsersPrefix = "Other Users/";
+inline constexpr std::string_view kTeamsPrefix = "Shared/";
+
+// In the place of a recipient's ORCPT: the recipient is the team that sends the mail, and its copy goes into the team's
+// Sent folder. No client can give this value, because it has a space.
+inline constexpr std::string_view kSentCopy = "Sent folder";
+
+// An account record of a user, whose key is the address of an account that has granted that user rights at some time.
+// It grants nothing itself. It is written before the grant, so that no crash hides a shared mailbox.
+struct SharingAccount {
+  static constexpr std::string_view kName = "shared/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  friend bool operator==(const SharingAccount&, const SharingAccount&) = default;
+  friend auto Fields(base::Of<SharingAccount> auto& /*v*/) { return std::tie(); }
+};
+
+// All addresses below are canonical. Each function borrows the client, which outlives the task.
+
+// To be called before `user` is granted a right by `owner`. Errors: kNotFound (no such user), kInvalid.
+async::Task<base::Result<>> IntroduceOwner(Client* client, std::string owner, std::string user);
+
+// The accounts whose mailboxes the user may have rights on.
+async::Task<base::Result<std::vector<store::Account>>> ListSharingAccounts(Client* client, store::AccountId user);
+// kNotFound: it has never shared with the user.
+async::Task<base::Result<store::AccountId>> FindSharingAccount(Client* client, store::AccountId user,
+                                                               std::string owner);
+
+// Takes all rights on the owner's mailboxes away from the user.
+async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user);
+// The same on all accounts. A later account with the same address would have these rights otherwise.
+async::Task<base::Result<>> RevokeRightsEverywhere(Client* client, std::string user);
+
+// For a mailbox that an administrator's command has just made, before it gets mail: see store::kDeletedMailboxes.
+async::Task<base::Result<>> RestrictRecreated(Client* client, store::AccountId owner, std::uint32_t uid_validity);
+
+// Whether `team` is a team account on all of whose mailboxes the user has the right to post.
+async::Task<base::Result<bool>> MaySendAsTeam(Client* client, std::string team, std::string user);
+
+}  // namespace gateway

@@ -1,0 +1,89 @@
+#include "imap/server/namespaces.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+
+#include "gateway/sharing.h"
+
+namespace imap {
+namespace {
+
+constexpr std::array kSharedPrefixes{gateway::kOtherUsersPrefix, gateway::kTeamsPrefix};
+
+// The second level of a name that looks shared; else empty.
+std::string_view OwnerIn(std::string_view name) {
+  for (const std::string_view prefix : kSharedPrefixes) {
+    if (!name.starts_with(prefix)) continue;
+    const std::string_view level = name.substr(prefix.size(), name.find('/', prefix.size()) - prefix.size());
+    if (level.contains('@')) return level;
+  }
+  return {};
+}
+
+}  // namespace
+
+bool LooksShared(std::string_view name) {
+  return !OwnerIn(name).empty();
+}
+
+async::Task<base::Result<Location>> Locate(const Conversation* c, std::string name) {
+  if (const std::string owner(OwnerIn(name)); !owner.empty()) {
+    const std::size_t prefix_size = name.find('/') + 1 + owner.size() + 1;
+    const base::Result<store::AccountId> account = co_await gateway::FindSharingAccount(c->store(), c->account, owner);
+    if (!account.has_value() && account.error().code() != base::Errc::kNotFound) co_return base::Error(account.error());
+    if (account.has_value() && name.size() > prefix_size) {
+      co_return Location{.account = {c->store(), *account, c->address},
+                         .owner = owner,
+                         .prefix = name.substr(0, prefix_size),
+                         .name = name.substr(prefix_size)};
+    }
+  }
+  co_return Location{.account = {c->store(), c->account}, .owner = c->address, .prefix = {}, .name = std::move(name)};
+}
+
+async::Task<base::Result<FoundMailbox>> FindMailbox(const Conversation* c, std::string name,
+                                                    store::MailboxDetail detail) {
+  ASSIGN_OR_CO_RETURN(Location location, co_await Locate(c, std::move(name)));
+  ASSIGN_OR_CO_RETURN(store::SharedMailbox found, co_await location.account.Find(std::move(location.name), detail));
+  store::Mailbox& mailbox = found.listing.mailbox;
+  std::string own_name = std::exchange(mailbox.name, location.prefix + mailbox.name);
+  co_return FoundMailbox{.mail = {std::move(location.account), mailbox.id, found.rights},
+                         .owner = std::move(location.owner),
+                         .listing = std::move(found.listing),
+                         .name = std::move(own_name)};
+}
+
+bool MayMatchShared(std::string_view pattern) {
+  const std::string_view fixed = pattern.substr(0, pattern.find_first_of("*%"));
+  return std::ranges::any_of(kSharedPrefixes, [fixed](std::string_view prefix) {
+    return prefix.starts_with(fixed) || fixed.starts_with(prefix);
+  });
+}
+
+async::Task<base::Result<>> AddSharedMailboxes(const Conversation* c, std::vector<store::Mailbox>* mailboxes) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> owners,
+                      co_await gateway::ListSharingAccounts(c->store(), c->account));
+  std::map<std::string, store::Mailbox> shared;
+  for (const store::Account& owner : owners) {
+    const gateway::AccountAccess account(c->store(), owner.id, c->address);
+    ASSIGN_OR_CO_RETURN(store::SharedMailboxes listed, co_await account.List());
+    const std::string prefix =
+        std::string(listed.is_team ? gateway::kTeamsPrefix : gateway::kOtherUsersPrefix) + owner.address + '/';
+    for (store::SharedMailbox& one : listed.mailboxes) {
+      store::Mailbox& mailbox = one.listing.mailbox;
+      mailbox.name.insert(0, prefix);
+      shared.emplace(mailbox.name, mailbox);
+    }
+  }
+  std::erase_if(*mailboxes, [&shared](const store::Mailbox& own) {
+    const auto same = shared.find(own.name);
+    if (same != shared.end()) same->second.subscribed = own.subscribed;
+    return same != shared.end();
+  });
+  for (auto& [name, mailbox] : shared) mailboxes->push_back(std::move(mailbox));
+  co_return base::Result<>();
+}
+
+}  // namespace imap

@@ -1,0 +1,44 @@
+// The three namespaces of a session (RFC 2342): the user's own mailboxes, those of other users, and those of teams.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "gateway/mail_access.h"
+#include "imap/server/conversation.h"
+
+namespace imap {
+
+// What a mailbox name of the client stands for. The mailbox need not exist.
+struct Location {
+  gateway::AccountAccess account;
+  std::string owner;   // The account's address.
+  std::string prefix;  // "Shared/info@example.org/"; empty for the user's own account.
+  std::string name;    // Within the account.
+};
+
+// Whether the name has the form of a shared mailbox's. No new personal mailbox may have such a name.
+bool LooksShared(std::string_view name);
+
+// A name is personal unless it looks shared and its owner has shared something with the user.
+async::Task<base::Result<Location>> Locate(const Conversation* c, std::string name);
+
+struct FoundMailbox {
+  gateway::MailboxAccess mail;
+  std::string owner;
+  store::MailboxListing listing;  // The mailbox has the name that the client knows it by.
+  std::string name;               // Within its account.
+};
+// Errors: kNotFound, kDenied.
+async::Task<base::Result<FoundMailbox>> FindMailbox(const Conversation* c, std::string name,
+                                                    store::MailboxDetail detail);
+
+// Whether a LIST pattern can match a name outside the personal namespace.
+bool MayMatchShared(std::string_view pattern);
+// Adds the shared mailboxes that the user may look up to the user's own, which hold their subscriptions.
+async::Task<base::Result<>> AddSharedMailboxes(const Conversation* c, std::vector<store::Mailbox>* mailboxes);
+
+}  // namespace imap

@@ -1,0 +1,93 @@
+#include "imap/server/search_candidates.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <numeric>
+#include <string>
+#include <string_view>
+
+#include "imap/proto/search_evaluation.h"
+
+namespace imap {
+namespace {
+
+// Combining lists takes time for each key, and the session does not yield meanwhile.
+constexpr std::size_t kCombinedUidsMax = 500'000;
+
+}  // namespace
+
+SearchCandidates::SearchCandidates(const SearchKey* key) : key_(key) {
+  std::map<std::string_view, std::size_t> positions;
+  const auto add = [&](std::string_view text, bool in_header) {
+    const auto [known, is_new] = positions.emplace(text, texts_.size());
+    if (is_new) texts_.push_back({.text = std::string(text)});
+    texts_[known->second].in_header |= in_header;
+    return known->second;
+  };
+  for (const ContentText& text : ContentTexts(*key)) content_texts_.push_back(add(text.text, text.in_header));
+  for (const HeaderText& text : HeaderTexts(*key)) header_texts_.push_back(add(text.text, true));
+}
+
+std::vector<std::uint32_t> SearchCandidates::Numbers(const MailboxView& view) const {
+  std::size_t listed = 0;
+  for (const auto* positions : {&content_texts_, &header_texts_}) {
+    for (const std::size_t position : *positions)
+      listed += UidsOfText(position) == nullptr ? 0 : UidsOfText(position)->size();
+  }
+  const std::optional<Uids> uids = listed <= kCombinedUidsMax ? UidsOfKey(*key_) : std::nullopt;
+  std::vector<std::uint32_t> numbers;
+  std::uint32_t ruled_on = 0;  // The index has decided about so many messages.
+  if (uids.has_value()) {
+    for (const std::uint32_t uid : *uids) {
+      if (const auto number = view.SequenceOf(uid); number.has_value()) numbers.push_back(*number);
+    }
+    ruled_on = view.CountBefore(candidates_.indexed_below);
+  }
+  const auto indexed = std::ssize(numbers);
+  numbers.resize(numbers.size() + view.size() - ruled_on);
+  std::iota(numbers.begin() + indexed, numbers.end(), ruled_on + 1);
+  return numbers;
+}
+
+const SearchCandidates::Uids* SearchCandidates::UidsOfText(std::size_t position) const {
+  const bool is_narrowed = position < candidates_.uids.size() && candidates_.uids[position].has_value();
+  return is_narrowed ? &*candidates_.uids[position] : nullptr;
+}
+
+std::optional<SearchCandidates::Uids> SearchCandidates::UidsOfKey(const SearchKey& key) const {
+  using Kind = SearchKey::Kind;
+  if (key.kind == Kind::kBody || key.kind == Kind::kText || key.kind == Kind::kHeader) {
+    const Uids* const uids = UidsOfText((key.kind == Kind::kHeader ? header_texts_ : content_texts_)[key.text_index]);
+    return uids == nullptr ? std::nullopt : std::optional(*uids);
+  }
+  // A candidate need not contain its text, so NOT rules nothing out.
+  if (key.kind != Kind::kAnd && key.kind != Kind::kOr) return std::nullopt;
+  std::optional<Uids> combined;
+  for (const SearchKey& child : key.children) {
+    std::optional<Uids> uids = UidsOfKey(child);
+    if (!uids.has_value() && key.kind == Kind::kOr) return std::nullopt;
+    if (!uids.has_value()) continue;
+    if (!combined.has_value()) {
+      combined = std::move(uids);
+      continue;
+    }
+    const Uids before = std::exchange(*combined, {});
+    if (key.kind == Kind::kOr) {
+      std::ranges::set_union(before, *uids, std::back_inserter(*combined));
+    } else {
+      std::ranges::set_intersection(before, *uids, std::back_inserter(*combined));
+    }
+  }
+  return combined;
+}
+
+bool SearchCandidates::LacksAll(std::span<const std::size_t> positions, std::uint32_t uid) const {
+  if (uid >= candidates_.indexed_below) return false;
+  return std::ranges::all_of(positions, [&](std::size_t position) {
+    const Uids* const uids = UidsOfText(position);
+    return uids != nullptr && !std::ranges::binary_search(*uids, uid);
+  });
+}
+
+}  // namespace imap

@@ -1,0 +1,53 @@
+// SearchCandidates: what the search index says about the texts of a search key.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "imap/proto/search_key.h"
+#include "imap/server/mailbox_view.h"
+#include "mail/text_filter.h"
+#include "store/text_index.h"
+
+namespace imap {
+
+// The index can only rule messages out. Whether another one matches is still decided by reading it.
+// Pure. Borrows the key.
+class SearchCandidates {
+ public:
+  // Rules out nothing until Set().
+  explicit SearchCandidates(const SearchKey* key);
+
+  // What to ask the index for, each text once.
+  const std::vector<mail::TextFilter::Text>& texts() const { return texts_; }
+  void Set(store::Candidates candidates) { candidates_ = std::move(candidates); }
+
+  // The ascending sequence numbers of the messages that may match. Takes no time for the others.
+  std::vector<std::uint32_t> Numbers(const MailboxView& view) const;
+
+  // Whether the message has none of the texts of the BODY and TEXT keys, or none of those of the header keys.
+  bool LacksContentTexts(std::uint32_t uid) const { return LacksAll(content_texts_, uid); }
+  bool LacksHeaderTexts(std::uint32_t uid) const { return LacksAll(header_texts_, uid); }
+
+ private:
+  using Uids = std::vector<std::uint32_t>;
+
+  // Null: any message may contain the text at this position of texts().
+  const Uids* UidsOfText(std::size_t position) const;
+  // Of the indexed messages. Nothing: any of them may match.
+  std::optional<Uids> UidsOfKey(const SearchKey& key) const;
+  bool LacksAll(std::span<const std::size_t> positions, std::uint32_t uid) const;
+
+  const SearchKey* key_;
+  std::vector<mail::TextFilter::Text> texts_;
+  // Positions in texts_, by SearchKey::text_index.
+  std::vector<std::size_t> content_texts_;
+  std::vector<std::size_t> header_texts_;
+  store::Candidates candidates_;
+};
+
+}  // namespace imap

@@ -1,0 +1,73 @@
+#include "node/storage/retention.h"
+
+#include <utility>
+
+#include "gateway/router.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+retention::FolderExpiry::World FolderWorldOf(Node::Parts* parts) {
+  base::Counter* const expunged =
+      &parts->metrics.AddCounter("posthorn_retention_expunged_mails", "Messages that retention rules have expunged.");
+  return {.executor = parts->executor(),
+          .clock = parts->world.clock,
+          .log = parts->log.get(),
+          .store = parts->store.get(),
+          .mail = parts->mail.get(),
+          .on_removed = [parts, expunged](history::Arrival removed) {
+            expunged->Add();
+            parts->history->AddRemoval(std::move(removed));
+          }};
+}
+
+}  // namespace
+
+RetentionKeys RetentionKeysOf(const NodeConfig& config) {
+  return {.keep_days = config.undelete_keep_days,
+          .trash_days = config.retention_trash_days,
+          .junk_days = config.retention_junk_days,
+          .folders = config.retention_folders};
+}
+
+Retention::Retention(Node::Parts* parts)
+    : deleted_({.executor = parts->executor(),
+                .clock = parts->world.clock,
+                .log = parts->log.get(),
+                .deleted = parts->store->deleted(),
+                .mail = parts->mail.get(),
+                .has_replica =
+                    [parts](replog::PartitionId partition) {
+                      return parts->replicas == nullptr || parts->router->leaders().HasCopy(partition);
+                    }}),
+      folders_(FolderWorldOf(parts)) {
+  parts->metrics.AddCallback(
+      "posthorn_deleted_mail_bytes",
+      "Size of the deleted messages that this node keeps for undelete, counted every ten minutes.",
+      [this] { return static_cast<double>(deleted_.kept().bytes); });
+  parts->metrics.AddCounterCallback("posthorn_deleted_mails_removed_early",
+                                    "Deleted messages that were removed before their time, for their space.",
+                                    [this] { return static_cast<double>(deleted_.removed_for_space()); });
+}
+
+void Retention::Set(const RetentionKeys& keys) {
+  deleted_.SetKeepTime(std::chrono::days(keys.keep_days));
+  retention::FolderRules rules{.trash = std::chrono::days(keys.trash_days), .junk = std::chrono::days(keys.junk_days)};
+  for (const std::string& text : keys.folders) {
+    if (auto rule = retention::ParseFolderRule(text)) rules.named.push_back(*std::move(rule));
+  }
+  folders_.SetRules(std::move(rules));
+}
+
+void Retention::Start() {
+  deleted_.Start();
+  folders_.Start();
+}
+
+async::Task<void> Retention::Stop() {
+  co_await folders_.Stop();
+  co_await deleted_.Stop();
+}
+
+}  // namespace node

@@ -1,0 +1,86 @@
+#include "node/storage/search_index.h"
+
+#include <functional>
+#include <memory>
+#include <string_view>
+
+#include <boost/json/object.hpp>
+
+#include "admin/control/json_values.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+std::string_view SearchStateOf(const search::IndexStatus& status) {
+  if (status.failure.has_value()) return "failing";
+  if (status.mode == search::IndexMode::kOff) return "off";
+  if (status.mode == search::IndexMode::kPaused) return "paused";
+  if (status.waiting_messages > 0) return "indexing";
+  return status.is_current ? "current" : "checking";
+}
+
+async::Task<base::Result<boost::json::object>> ShowSearchIndex(Node::Parts* parts, admin::Arguments) {
+  const search::IndexStatus status = parts->search_index->Status();
+  boost::json::object answer;
+  answer["state"] = SearchStateOf(status);
+  if (status.failure.has_value()) answer["error"] = admin::JsonText(status.failure->message());
+  answer["folder"] = admin::JsonText(parts->config.SearchFolder());
+  answer["mailboxes"] = status.mailboxes;
+  answer["messages"] = status.messages;
+  answer["waiting_messages"] = status.waiting_messages;
+  answer["size_bytes"] = status.size_bytes;
+  answer["mailbox_size_min"] = parts->config.search_mailbox_size_min;
+  co_return answer;
+}
+
+async::Task<base::Result<boost::json::object>> RebuildSearchIndex(Node::Parts* parts, admin::Arguments) {
+  if (parts->config.search_index != "on") {
+    co_return base::Error(base::Errc::kUnsupported, "search.index is \"" + parts->config.search_index +
+                                                        "\": set it to \"on\" and run `posthorn reload` first");
+  }
+  parts->search_index->Rebuild();
+  co_return boost::json::object();
+}
+
+void AddSearchMetrics(base::MetricsRegistry* metrics, const search::Indexer* index) {
+  using Status = search::IndexStatus;
+  const auto read = [index](std::uint64_t Status::* member) {
+    return [index, member] { return static_cast<double>(index->Status().*member); };
+  };
+  metrics->AddCallback("posthorn_search_index_bytes", "Size of the search index on disk.", read(&Status::size_bytes));
+  metrics->AddCallback("posthorn_search_index_mailboxes", "Mailboxes that have a search index.",
+                       read(&Status::mailboxes));
+  metrics->AddCallback("posthorn_search_index_waiting_messages", "Messages that are due to be indexed.",
+                       read(&Status::waiting_messages));
+  metrics->AddCallback("posthorn_search_index_failing", "1 while indexing fails, for example on a full disk.",
+                       [index] { return index->Status().failure.has_value() ? 1.0 : 0.0; });
+  metrics->AddCounterCallback("posthorn_search_indexed_messages", "Messages that were added to the search index.",
+                              read(&Status::indexed_messages));
+  metrics->AddCounterCallback("posthorn_search_index_lookups", "Searches that used the search index.",
+                              read(&Status::searches));
+}
+
+}  // namespace
+
+search::IndexSettings SearchSettingsOf(const NodeConfig& config) {
+  search::IndexSettings settings{.mailbox_bytes_min = config.search_mailbox_size_min};
+  if (config.search_index == "paused") settings.mode = search::IndexMode::kPaused;
+  if (config.search_index == "off") settings.mode = search::IndexMode::kOff;
+  return settings;
+}
+
+void MakeSearchIndex(Node::Parts* parts) {
+  parts->search_index = std::make_unique<search::Indexer>(
+      parts->executor(), parts->store.get(),
+      search::IndexerOptions{.folder = parts->config.SearchFolder(), .settings = SearchSettingsOf(parts->config)});
+  AddSearchMetrics(&parts->metrics, parts->search_index.get());
+  admin::CommandTable* const table = parts->commands->table();
+  table->Add("search.status",
+             {.effect = admin::Effect::kReads, .arguments = {}, .handler = std::bind_front(ShowSearchIndex, parts)});
+  table->Add(
+      "search.rebuild",
+      {.effect = admin::Effect::kChanges, .arguments = {}, .handler = std::bind_front(RebuildSearchIndex, parts)});
+}
+
+}  // namespace node

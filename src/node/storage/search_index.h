@@ -1,0 +1,16 @@
+// The search index of a node: its settings, metrics and commands.
+#pragma once
+
+#include "node/config/config.h"
+#include "node/node.h"
+#include "search/indexer.h"
+
+namespace node {
+
+search::IndexSettings SearchSettingsOf(const NodeConfig& config);
+
+// Makes Parts::search_index, and adds its metrics and the commands search.status and search.rebuild. The commands of
+// the node must exist.
+void MakeSearchIndex(Node::Parts* parts);
+
+}  // namespace node

@@ -1,0 +1,24 @@
+// How much more mail a volume can take before it runs out of segments.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "mffs/volume.h"
+#include "replog/body.h"
+
+namespace replog {
+
+// Those that mail can take now, or when cleaning has packed all that is live (docs/format/mffs.md, "Space").
+inline std::uint64_t BytesInSpareSegments(const mffs::SpaceStatus& space) {
+  constexpr std::uint64_t kLeftAlone = 7;
+  constexpr std::uint64_t kOpen = mffs::kStreamCount;
+  const std::uint64_t segment_bytes = space.capacity_bytes / space.segments;
+  // Cleaning leaves a segment alone that is so full.
+  const std::uint64_t packed_bytes = segment_bytes * 95 / 100 - BodyWriter::kPartBytes;
+  const std::uint64_t taken = std::min(space.segments, space.live_bytes / packed_bytes + kOpen);
+  const std::uint64_t free = std::max(space.free_segments, space.segments - taken);
+  return (free - std::min(free, kLeftAlone)) * segment_bytes;
+}
+
+}  // namespace replog

@@ -1,0 +1,70 @@
+// DeletedExpiry: removes deleted mail for good when its time is over, or when the volume needs its space.
+// docs/design/storage.md, "Undelete"
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "async/asio.h"
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "gateway/client.h"
+#include "store/deleted/deleted_mail.h"
+
+namespace retention {
+
+// Each node expires the partitions that it leads. A node whose volume is short of space has the oldest deleted mail of
+// all its replicas removed, whoever leads them.
+//
+// Thread: the engine's. Borrows what the world names. Start() once, and await Stop() before the store stops.
+class DeletedExpiry {
+ public:
+  struct World {
+    async::Executor executor;
+    const base::Clock* clock = nullptr;
+    replog::Log* log = nullptr;
+    store::DeletedMail* deleted = nullptr;
+    gateway::Client* mail = nullptr;
+    std::function<bool(replog::PartitionId)> has_replica;
+  };
+
+  explicit DeletedExpiry(World world) : world_(std::move(world)), tasks_(world_.executor, "deleted mail") {}
+
+  // Zero: nothing is kept from now on.
+  void SetKeepTime(std::chrono::days keep);
+  void Start();
+  async::Task<void> Stop() { return tasks_.Stop(); }
+
+  // Does what is due now. Run() calls it several times a second.
+  async::Task<void> Tend();
+
+  // In this node's replicas, as of the last round.
+  const store::Usage& kept() const { return kept_; }
+  // Messages that were removed before their time, since the start.
+  std::uint64_t removed_for_space() const { return removed_for_space_; }
+
+ private:
+  using Surveys = std::map<replog::PartitionId, store::DeletedSurvey>;
+
+  async::Task<void> Run();
+  async::Task<void> ExpireOld();
+  async::Task<void> MakeRoom(std::uint64_t bytes);
+  // Warns once if making room does not end the shortage.
+  void TellIfShort();
+  // Of the replicas that have deleted items.
+  async::Task<Surveys> Survey();
+  async::Task<store::Usage> Forget(replog::PartitionId partition, base::WallTime before, std::uint64_t bytes_max);
+
+  World world_;
+  std::chrono::days keep_{0};
+  base::SteadyTime next_expiry_{};
+  base::SteadyTime next_room_{};
+  std::uint64_t rounds_short_ = 0;
+  store::Usage kept_;
+  std::uint64_t removed_for_space_ = 0;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace retention

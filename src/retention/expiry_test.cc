@@ -1,0 +1,96 @@
+// FolderExpiry and DeletedExpiry on a real store, with a simulated clock.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "retention/deleted_expiry.h"
+#include "retention/folder_expiry.h"
+#include "store/testing.h"
+
+namespace retention {
+namespace {
+
+using std::chrono::days;
+using std::chrono::hours;
+using ::testing::ElementsAre;
+
+class Expiry : public testing::Test {
+ protected:
+  Expiry() { deleted_.SetKeepTime(days(14)); }
+  ~Expiry() override {
+    node_.Run(folders_.Stop());
+    node_.Run(deleted_.Stop());
+  }
+
+  store::MailboxId Find(std::string name) { return node_.Do(node_.store().FindMailbox(alice_, std::move(name))).id; }
+  std::vector<std::uint32_t> UidsOf(std::string name) {
+    return node_.Do(node_.store().ListUids(Find(std::move(name))));
+  }
+  // Dated 1970.
+  std::uint32_t Append(std::string folder, std::string text) {
+    return node_.Do(node_.store().Append(Find(std::move(folder)), {}, {}, node_.MakeBody(std::move(text)))).uid;
+  }
+  void Pass(hours time) {
+    for (; time > hours(0); time -= hours(6)) {
+      node_.clock().Advance(hours(6));
+      node_.Do(folders_.RunRound());
+      node_.Run(deleted_.Tend());
+    }
+  }
+  store::DeletedPage Deleted() { return node_.Do(mail_.ListDeleted(alice_, {})); }
+
+  store::TestNode node_{{.store = {.index_memory_bytes = 8u << 20}}};
+  store::AccountId alice_ = node_.AddAccount("alice@example.test").id;
+  gateway::Client mail_{{.executor = node_.executor(), .log = &node_.log(), .store = &node_.store(), .queue = nullptr}};
+  std::vector<history::Arrival> removed_;
+  FolderExpiry folders_{{node_.executor(), &node_.clock(), &node_.log(), &node_.store(), &mail_,
+                         [this](history::Arrival arrival) { removed_.push_back(std::move(arrival)); }}};
+  DeletedExpiry deleted_{{node_.executor(), &node_.clock(), &node_.log(), node_.store().deleted(), &mail_,
+                          [](replog::PartitionId) { return true; }}};
+};
+
+TEST_F(Expiry, MailGoesAfterItsDaysInTheFolderAndCanBeUndeletedForAWhile) {
+  folders_.SetRules({.trash = days(30)});
+  Append("INBOX", "Subject: stays\r\n\r\n");
+  Append("Trash", "Return-Path: <a@x>\r\nReceived: by mx id 00ff;\r\n now\r\nSubject: old\r\n\r\n");
+  Pass(days(10));
+  Append("Trash", "Subject: newer\r\n\r\n");
+  Pass(days(20));
+  EXPECT_THAT(UidsOf("Trash"), ElementsAre(1, 2));
+  Pass(days(1));
+  EXPECT_THAT(UidsOf("Trash"), ElementsAre(2));
+  ASSERT_EQ(removed_.size(), 1u);
+  EXPECT_EQ(std::tie(removed_[0].mail_id, removed_[0].sender, removed_[0].headline.subject),
+            std::tuple("00ff", "a@x", "old"));
+  EXPECT_EQ(removed_[0].removal, "removed from Trash by the retention rule for Trash, after 30 days");
+  Pass(days(13));
+  EXPECT_EQ(Deleted().total.mails, 2u);
+  EXPECT_EQ(Deleted().items.at(0).kind, store::DeletedKind::kExpired);
+  Pass(days(1));
+  EXPECT_EQ(Deleted().total.mails, 1u);
+  EXPECT_THAT(UidsOf("INBOX"), ElementsAre(1));
+  EXPECT_TRUE(node_.Do(node_.store().ListValues(alice_, "")).values.empty()) << "an empty folder needs no record";
+}
+
+TEST_F(Expiry, WithoutARuleNothingGoes) {
+  Append("Trash", "a");
+  Append("Junk", "b");
+  Pass(days(40));
+  EXPECT_EQ(node_.Do(node_.store().FindAccount(alice_)).usage.mails, 2u);
+}
+
+TEST_F(Expiry, TheOldestDeletedMailYieldsToNewMail) {
+  const std::string large(1u << 20, 'x');
+  for (int mail = 0; mail < 16; ++mail) {
+    node_.Do(node_.store().Expunge(Find("INBOX"), {Append("INBOX", large)}, false));
+    Pass(hours(6));
+  }
+  ASSERT_EQ(Deleted().total.mails, 16u);
+  while (node_.store().deleted()->BytesToFree() == 0) Append("INBOX", large);
+  Pass(hours(6));
+  const store::DeletedPage left = Deleted();
+  EXPECT_THAT(left.total.mails, testing::AllOf(testing::Ge(12u), testing::Lt(16u)));
+  EXPECT_EQ(left.items.back().number, deleted_.removed_for_space() + 1);
+}
+
+}  // namespace
+}  // namespace retention

@@ -1,0 +1,139 @@
+#include "retention/folder_expiry.h"
+
+#include <algorithm>
+#include <optional>
+
+#include <fmt/format.h>
+
+#include "base/log.h"
+#include "gateway/account_records.h"
+#include "gateway/host.h"
+#include "mail/ascii.h"
+#include "mail/header.h"
+#include "store/deleted/deleted_mail.h"
+
+namespace retention {
+namespace {
+
+constexpr std::chrono::hours kRoundEvery{6};
+constexpr std::uint32_t kAccountsPerPage = 1000;
+constexpr std::uint32_t kExpiredAtOnce = 250;
+
+// The word behind "id" in the first Received field, which is ours for mail that was delivered here.
+std::string MailIdIn(std::string_view header) {
+  const std::string received = mail::Unfold(mail::FindHeader(header, "Received").value_or(""));
+  for (std::size_t at = received.find("id "); at != std::string::npos; at = received.find("id ", at + 1)) {
+    const std::string_view word = std::string_view(received).substr(at + 3, 64);
+    if (at > 0 && (received[at - 1] == ' ' || received[at - 1] == '\t'))
+      return std::string(word.substr(0, word.find_first_of(" \t;")));
+  }
+  return {};
+}
+
+std::string SenderIn(std::string_view header) {
+  const std::string field = mail::Unfold(mail::FindHeader(header, "Return-Path").value_or(""));
+  std::string_view path = mail::Trim(field).substr(0, history::Headline::kFromBytesMax);
+  if (path.starts_with('<') && path.ends_with('>')) path = path.substr(1, path.size() - 2);
+  return std::string(path);
+}
+
+async::Task<base::Result<>> StoreAges(gateway::Client* mail, store::AccountId account, std::string key,
+                                      std::optional<FolderAges> ages) {
+  return gateway::UpdateRecord<FolderAges>(mail, account, std::move(key),
+                                           [ages = std::move(ages)](std::optional<FolderAges>& record) {
+                                             record = ages;
+                                             return base::Result<>();
+                                           });
+}
+
+}  // namespace
+
+void FolderExpiry::SetRules(FolderRules rules) {
+  rules_ = std::move(rules);
+  is_due_ = true;
+  changed_.NotifyAll();
+}
+
+async::Task<void> FolderExpiry::Run() {
+  is_due_ = false;
+  for (std::chrono::minutes wait = kWaitAfterStart;; wait = kRoundEvery) {
+    if (!is_due_) co_await changed_.WaitFor(wait);
+    is_due_ = false;
+    if (const base::Result<> done = co_await RunRound(); !done.has_value()) {
+      base::LogWarning("retention_failed", {{"error", done.error().message()}, {"note", "the next round tries again"}});
+    }
+  }
+}
+
+async::Task<base::Result<>> FolderExpiry::RunRound() {
+  std::vector<replog::PartitionId> led = gateway::MailboxPartitions(*world_.log);
+  std::erase_if(led, [this](replog::PartitionId partition) { return !world_.log->Leads(partition); });
+  base::Result<> round;
+  for (std::string after; !rules_.empty();) {
+    ASSIGN_OR_CO_RETURN(const auto accounts, co_await world_.store->ListAccountsOf(led, after, kAccountsPerPage));
+    if (accounts.empty()) break;
+    for (const store::Account& account : accounts) {
+      base::Result<> applied = co_await ApplyTo(account);
+      // An account or a folder may be removed at any moment.
+      if (!applied.has_value() && applied.error().code() != base::Errc::kNotFound && round.has_value())
+        round = std::move(applied);
+    }
+    after = accounts.back().address;
+  }
+  co_return round;
+}
+
+async::Task<base::Result<>> FolderExpiry::ApplyTo(store::Account account) {
+  ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await world_.store->ListMailboxes(account.id));
+  ASSIGN_OR_CO_RETURN(auto unused, co_await gateway::ListRecords<FolderAges>(world_.mail, account.id));
+  for (const store::Mailbox& folder : folders) {
+    const std::optional<FolderRule> rule = folder.messages == 0 ? std::nullopt : rules_.RuleFor(folder.name, folders);
+    if (!rule.has_value()) continue;
+    const std::string key = std::to_string(folder.uid_validity);
+    const FolderAges before = unused[key];
+    unused.erase(key);
+    FolderAges ages = before;
+    const std::uint32_t below = ages.Advance(world_.clock->WallNow(), folder.uid_next, *rule);
+    if (ages != before) CO_RETURN_IF_ERROR(co_await StoreAges(world_.mail, account.id, key, std::move(ages)));
+    if (below > 1) CO_RETURN_IF_ERROR(co_await Expire({account.address, folder, *rule, below}));
+  }
+  for (const auto& [key, ages] : unused)
+    CO_RETURN_IF_ERROR(co_await StoreAges(world_.mail, account.id, key, std::nullopt));
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> FolderExpiry::Expire(Due due) {
+  const std::string reason = fmt::format("removed from {} by the retention rule for {}, after {} days", due.folder.name,
+                                         due.rule.folder, due.rule.days.count());
+  std::uint64_t removed = 0;
+  for (std::uint32_t first = 1; first < due.below;) {
+    ASSIGN_OR_CO_RETURN(const auto messages,
+                        co_await world_.store->ListStates(due.folder.id, first, due.below - 1, kExpiredAtOnce));
+    if (messages.empty()) break;
+    std::vector<std::uint32_t> uids;
+    for (const store::MessageState& message : messages) uids.push_back(message.uid);
+    ASSIGN_OR_CO_RETURN(const auto headers,
+                        co_await world_.store->ReadMany(due.folder.id, uids, store::MailPart::kHeader));
+    ASSIGN_OR_CO_RETURN(const auto gone, co_await world_.store->deleted()->Expire(due.folder.id, uids));
+    for (std::size_t i = 0; i < uids.size(); ++i) {
+      if (!std::ranges::binary_search(gone, uids[i])) continue;
+      const std::string header = headers[i].value_or("");
+      world_.on_removed({.size_bytes = messages[i].size_bytes,
+                         .mail_id = MailIdIn(header),
+                         .sender = SenderIn(header),
+                         .recipients = {{due.account, {}}},
+                         .headline = history::HeadlineOf(header),
+                         .removal = reason});
+    }
+    removed += gone.size();
+    first = uids.back() + 1;
+  }
+  if (removed > 0) {
+    base::LogInfo(
+        "retention_expunged",
+        {{"account", due.account}, {"folder", due.folder.name}, {"mails", removed}, {"days", due.rule.days.count()}});
+  }
+  co_return base::Result<>();
+}
+
+}  // namespace retention

@@ -1,0 +1,169 @@
+#include "search/catalog.h"
+
+#include <cerrno>
+#include <charconv>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/random.h"
+
+namespace search {
+namespace {
+
+namespace fs = std::filesystem;
+
+// At the lowest priority a busy machine would leave the thread too little time to release the lock of a file.
+constexpr int kWriterNiceness = 10;
+
+// A name is never used again. Otherwise a search that still has a removed file open would take the journal of the new
+// file for its own.
+std::string NewFileName(store::MailboxId mailbox) {
+  return fmt::format("{:016x}-{}.sqlite", mailbox.value(), base::RandomHex(8));
+}
+
+std::optional<store::MailboxId> MailboxOfFileName(std::string_view name) {
+  constexpr std::size_t kIdDigits = 16;
+  std::uint64_t id = 0;
+  const char* const end = std::from_chars(name.data(), name.data() + name.size(), id, 16).ptr;
+  if (end - name.data() != kIdDigits || !name.ends_with(".sqlite")) return std::nullopt;
+  return store::MailboxId(id);
+}
+
+base::Result<> RemoveIndexFile(const std::string& path) {
+  for (const std::string& name : {path + "-journal", path}) {
+    if (::unlink(name.c_str()) != 0 && errno != ENOENT) return base::ErrnoError("remove " + name, errno);
+  }
+  return {};
+}
+
+std::uint64_t SizeOfIndexFile(const std::string& path) {
+  std::error_code error;
+  const std::uint64_t size = fs::file_size(path, error);
+  return error ? 0 : size;
+}
+
+base::Result<> ListIndexFiles(const std::string& folder, std::map<store::MailboxId, Catalog::Entry>* entries) {
+  std::error_code error;
+  for (fs::directory_iterator file(folder, error); !error && file != fs::directory_iterator(); file.increment(error)) {
+    const auto mailbox = MailboxOfFileName(file->path().filename().string());
+    if (!mailbox.has_value()) continue;
+    const Catalog::Entry entry{.path = file->path().string(), .size_bytes = SizeOfIndexFile(file->path().string())};
+    // A power cut may bring back a file that was removed.
+    if (!entries->emplace(*mailbox, entry).second) RETURN_IF_ERROR(RemoveIndexFile(entry.path));
+  }
+  if (error && error.value() != ENOENT) return base::ErrnoError("list " + folder, error.value());
+  return {};
+}
+
+}  // namespace
+
+Catalog::Catalog(std::string folder, std::uint64_t free_bytes_min)
+    : folder_(std::move(folder)), free_bytes_min_(free_bytes_min) {
+  // On Linux this affects one thread. If it fails, indexing runs at the usual priority.
+  writer_.Post([] { ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kWriterNiceness); });
+}
+
+async::Task<base::Result<>> Catalog::Load() {
+  std::map<store::MailboxId, Entry> listed;
+  base::Result<> result;
+  co_await Run([&] { result = ListIndexFiles(folder_, &listed); });
+  CO_RETURN_IF_ERROR(result);
+  for (auto& [mailbox, entry] : listed) {
+    const Entry* const known = Find(mailbox);
+    entry.is_discarded = known != nullptr && known->is_discarded;
+  }
+  entries_ = std::move(listed);
+  co_return base::Result<>();
+}
+
+Catalog::Entry* Catalog::Find(store::MailboxId mailbox) {
+  const auto found = entries_.find(mailbox);
+  return found == entries_.end() ? nullptr : &found->second;
+}
+
+async::Task<base::Result<Coverage>> Catalog::ReadCoverage(store::MailboxId mailbox) {
+  Entry* const entry = Find(mailbox);
+  if (entry->coverage.has_value()) co_return *entry->coverage;
+  base::Result<Coverage> coverage;
+  co_await Run([&] {
+    auto file = IndexFile::Open(entry->path, &stop_);
+    coverage = file.has_value() ? file->ReadCoverage() : std::unexpected(file.error());
+  });
+  if (coverage.has_value()) entry->coverage = *coverage;
+  co_return coverage;
+}
+
+async::Task<base::Result<>> Catalog::Append(store::MailboxId mailbox, const Batch* batch, Coverage coverage) {
+  return Write(mailbox, [batch, coverage](IndexFile* file) { return file->Append(*batch, coverage); });
+}
+
+async::Task<base::Result<>> Catalog::Merge(store::MailboxId mailbox) {
+  for (bool has_more = true; has_more;) {
+    CO_RETURN_IF_ERROR(co_await Write(mailbox, [&has_more](IndexFile* file) -> base::Result<> {
+      ASSIGN_OR_RETURN(has_more, file->MergeSome());
+      return {};
+    }));
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> Catalog::Create(store::MailboxId mailbox) {
+  const std::string path = folder_ + "/" + NewFileName(mailbox);
+  const auto create = [&]() -> base::Result<> {
+    std::error_code error;
+    fs::create_directories(folder_, error);
+    if (error) return base::ErrnoError("make the folder " + folder_, error.value());
+    RETURN_IF_ERROR(CheckFreeSpace());
+    auto file = IndexFile::Create(path, &stop_);
+    if (file.has_value()) return {};
+    base::Ignore(RemoveIndexFile(path));  // Otherwise the next start finds it damaged, and removes it.
+    return std::move(file).error();
+  };
+  base::Result<> result;
+  co_await Run([&] { result = create(); });
+  if (result.has_value()) entries_[mailbox] = {.path = path, .coverage = Coverage()};
+  co_return result;
+}
+
+async::Task<base::Result<>> Catalog::Remove(store::MailboxId mailbox) {
+  Entry* const entry = Find(mailbox);
+  if (entry == nullptr) co_return base::Result<>();
+  entry->is_discarded = true;
+  base::Result<> result;
+  co_await Run([&] { result = RemoveIndexFile(entry->path); });
+  if (result.has_value()) entries_.erase(mailbox);
+  co_return result;
+}
+
+base::Result<> Catalog::CheckFreeSpace() const {
+  std::error_code error;
+  const fs::space_info space = fs::space(folder_, error);
+  if (error || space.available >= free_bytes_min_) return {};
+  return base::Error(base::Errc::kNoSpace,
+                     fmt::format("the disk of {} has less than {} MiB free", folder_, free_bytes_min_ >> 20));
+}
+
+async::Task<base::Result<>> Catalog::Write(store::MailboxId mailbox, std::function<base::Result<>(IndexFile*)> write) {
+  Entry* const entry = Find(mailbox);
+  std::uint64_t size_bytes = 0;
+  const auto open_and_write = [&]() -> base::Result<Coverage> {
+    RETURN_IF_ERROR(CheckFreeSpace());
+    ASSIGN_OR_RETURN(IndexFile file, IndexFile::Open(entry->path, &stop_));
+    RETURN_IF_ERROR(write(&file));
+    size_bytes = SizeOfIndexFile(entry->path);
+    return file.ReadCoverage();
+  };
+  base::Result<Coverage> coverage;
+  co_await Run([&] { coverage = open_and_write(); });
+  entry->coverage.reset();  // A commit that reports an error may still have taken effect.
+  ASSIGN_OR_CO_RETURN(entry->coverage, std::move(coverage));
+  entry->size_bytes = size_bytes;
+  co_return base::Result<>();
+}
+
+}  // namespace search

@@ -1,0 +1,144 @@
+#include "search/index_file.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+
+#include "base/bytes.h"
+#include "base/crc32c.h"
+#include "mail/charset.h"
+#include "search/terms.h"
+#include "search/vocabulary.h"
+
+namespace search {
+namespace {
+
+// Raise it with any change to the tables, the words, the terms, or the way a message is decoded.
+constexpr std::uint32_t kIndexFormatVersion = 1;
+
+constexpr std::size_t kTextsLookedUpMax = 16;
+// Of one text. Once all texts together have so many, no more is looked up.
+constexpr std::size_t kCandidatesMax = 200'000;
+constexpr std::int64_t kPagesPerMerge = 1000;
+
+// `pgsz` lets a block of FTS5 fit into a page with a checksum, and `hashsize` makes one segment of a batch.
+constexpr const char* kSchema = R"(
+  PRAGMA auto_vacuum = FULL;
+  BEGIN;
+  CREATE TABLE coverage (format, last_uid, last_message, uid_validity, highest_modseq, messages, merged_messages);
+  CREATE TABLE vocabulary (first_term INTEGER PRIMARY KEY, words);
+  CREATE VIRTUAL TABLE terms USING fts5(text, content = '', detail = none, columnsize = 0, tokenize = ascii);
+  INSERT INTO terms (terms, rank) VALUES ('pgsz', 4000), ('hashsize', 33554432), ('automerge', 8);
+)";
+
+// A newer ICU folds characters that were unassigned before, so the format includes how all of them are folded.
+std::int64_t IndexFormat() {
+  static const std::uint32_t format = [] {
+    std::string characters;
+    for (std::uint32_t code_point = 0x80; code_point < 0x20000; ++code_point) {
+      for (const int shift : {24, 16, 8, 0}) characters += static_cast<char>(code_point >> shift);
+    }
+    return base::Crc32c(base::AsBytes(mail::FoldUtf8(mail::ToUtf8(characters, "utf-32be"))), kIndexFormatVersion);
+  }();
+  return format;
+}
+
+// `word_terms`: the term that each word of the batch has in the file.
+std::string TermsText(const Batch& batch, const Batch::Message& message,
+                      std::span<const std::optional<Term>> word_terms) {
+  std::string text;
+  std::vector<Term> trigrams;
+  for (const Term term : message.terms) {
+    const std::optional<Term> in_file = term < kFirstWord ? term : word_terms[term - kFirstWord];
+    if (in_file.has_value()) {
+      AppendTerm(*in_file, &text);
+    } else {
+      AppendTrigrams(batch.words()[term - kFirstWord], &trigrams);
+    }
+  }
+  for (const Term term : trigrams) AppendTerm(term, &text);
+  return text;
+}
+
+}  // namespace
+
+base::Result<IndexFile> IndexFile::Create(const std::string& path, const std::atomic<bool>* stop) {
+  ASSIGN_OR_RETURN(Database database, Database::Open(path, Database::Mode::kCreate, stop));
+  RETURN_IF_ERROR(database.Execute(kSchema));
+  RETURN_IF_ERROR(database.Run("INSERT INTO coverage VALUES (?, 0, 0, 0, 0, 0, 0)", {IndexFormat()}));
+  RETURN_IF_ERROR(database.Execute("COMMIT"));
+  return IndexFile(std::move(database));
+}
+
+base::Result<IndexFile> IndexFile::Open(const std::string& path, const std::atomic<bool>* stop) {
+  ASSIGN_OR_RETURN(Database database, Database::Open(path, Database::Mode::kExisting, stop));
+  bool has_our_format = false;
+  RETURN_IF_ERROR(database.Run("SELECT format FROM coverage", {}, [&has_our_format](const SqlRow& row) {
+    has_our_format = row.Number(0) == IndexFormat();
+    return false;
+  }));
+  if (!has_our_format) return base::Error(base::Errc::kUnsupported, "another version has written it");
+  return IndexFile(std::move(database));
+}
+
+base::Result<Coverage> IndexFile::ReadCoverage() {
+  Coverage coverage;
+  RETURN_IF_ERROR(database_.Run("SELECT * FROM coverage", {}, [&coverage](const SqlRow& row) {
+    coverage = {.last_uid = static_cast<std::uint32_t>(row.Number(1)),
+                .last_message = static_cast<std::uint64_t>(row.Number(2)),
+                .uid_validity = static_cast<std::uint32_t>(row.Number(3)),
+                .highest_modseq = static_cast<std::uint64_t>(row.Number(4)),
+                .messages = static_cast<std::uint32_t>(row.Number(5)),
+                .merged_messages = static_cast<std::uint32_t>(row.Number(6))};
+    return false;
+  }));
+  return coverage;
+}
+
+base::Result<IndexFile::Found> IndexFile::Find(std::span<const std::string> texts) {
+  RETURN_IF_ERROR(database_.Execute("BEGIN"));
+  Found found{.coverage = {}, .uids = std::vector<UidsOrAll>(texts.size())};
+  ASSIGN_OR_RETURN(found.coverage, ReadCoverage());
+  // Listing most of a mailbox takes longer than it saves.
+  const auto uids_max =
+      std::clamp<std::size_t>(found.coverage.messages - found.coverage.messages / 4, 1000, kCandidatesMax);
+  std::size_t candidates = 0;
+  for (std::size_t i = 0; i < texts.size() && i < kTextsLookedUpMax && candidates < kCandidatesMax; ++i) {
+    ASSIGN_OR_RETURN(found.uids[i], LookUp(&database_, texts[i], uids_max));
+    if (found.uids[i].has_value()) candidates += found.uids[i]->size();
+  }
+  RETURN_IF_ERROR(database_.Execute("COMMIT"));
+  return found;
+}
+
+base::Result<> IndexFile::Append(const Batch& batch, const Coverage& coverage, std::size_t vocabulary_bytes_max) {
+  RETURN_IF_ERROR(BeginWriting());
+  ASSIGN_OR_RETURN(const auto word_terms, AddToVocabulary(&database_, batch, vocabulary_bytes_max));
+  for (const Batch::Message& message : batch.messages()) {
+    const std::string text = TermsText(batch, message, word_terms);
+    RETURN_IF_ERROR(database_.Run("INSERT INTO terms (rowid, text) VALUES (?, ?)", {message.uid, text}));
+  }
+  RETURN_IF_ERROR(database_.Run(
+      "UPDATE coverage SET last_uid = ?, last_message = ?, uid_validity = ?, highest_modseq = ?, messages = ?",
+      {coverage.last_uid, static_cast<std::int64_t>(coverage.last_message), coverage.uid_validity,
+       static_cast<std::int64_t>(coverage.highest_modseq), coverage.messages}));
+  return database_.Execute("COMMIT");
+}
+
+base::Result<bool> IndexFile::MergeSome() {
+  RETURN_IF_ERROR(BeginWriting());
+  const std::int64_t changes_before = database_.changes();
+  RETURN_IF_ERROR(database_.Run("INSERT INTO terms (terms, rank) VALUES ('merge', ?)", {-kPagesPerMerge}));
+  // The command itself counts as one change.
+  const bool has_merged = database_.changes() - changes_before > 1;
+  if (!has_merged) RETURN_IF_ERROR(database_.Execute("UPDATE coverage SET merged_messages = messages"));
+  RETURN_IF_ERROR(database_.Execute("COMMIT"));
+  return has_merged;
+}
+
+// Searches are locked out from the first page that is written, so up to 16 MiB stay in memory until the commit.
+base::Result<> IndexFile::BeginWriting() {
+  return database_.Execute("PRAGMA temp_store = MEMORY; PRAGMA cache_spill = 4096; BEGIN IMMEDIATE");
+}
+
+}  // namespace search

@@ -1,0 +1,114 @@
+// Indexer: the full-text index of a node. It keeps a file for each large mailbox of which the node has a replica, and
+// tells searches which messages they need not read. docs/design/storage.md, "The search index"
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "async/worker_pool.h"
+#include "base/result.h"
+#include "search/catalog.h"
+#include "store/mail_store.h"
+#include "store/text_index.h"
+
+namespace search {
+
+enum class IndexMode : std::uint8_t {
+  kOff,     // The files are removed.
+  kPaused,  // Searches use the files, but nothing is added to them.
+  kOn,
+};
+
+struct IndexSettings {
+  IndexMode mode = IndexMode::kOn;
+  std::uint64_t mailbox_bytes_min = 0;  // See MailboxUpdate.
+  friend bool operator==(const IndexSettings&, const IndexSettings&) = default;
+};
+
+struct IndexerOptions {
+  std::string folder;  // Made when the first file is.
+  IndexSettings settings{};
+  std::uint64_t free_bytes_min = 1u << 30;        // See Catalog.
+  std::chrono::milliseconds interval{5'000};      // Between two looks at the mailboxes that have changed.
+  std::chrono::milliseconds retry_delay{60'000};  // After a failure.
+};
+
+struct IndexStatus {
+  IndexMode mode = IndexMode::kOn;
+  bool is_current = false;  // No mailbox waits to be checked or indexed.
+  std::uint64_t mailboxes = 0;
+  std::uint64_t messages = 0;
+  std::uint64_t size_bytes = 0;
+  std::uint64_t waiting_messages = 0;
+  std::optional<base::Error> failure{};  // Why indexing makes no progress.
+  // Since the start.
+  std::uint64_t indexed_messages = 0;
+  std::uint64_t searches = 0;
+};
+
+// Thread: the store's shard. Borrows the store. Start() once, and await Stop() before the store stops.
+// Durability: none is needed. Whatever is missing, damaged or out of date is rebuilt, and is scanned until then.
+class Indexer final : public store::TextIndex {
+ public:
+  Indexer(async::Executor executor, store::MailStore* store, IndexerOptions options);
+
+  void Start();
+  async::Task<void> Stop();
+
+  void SetSettings(const IndexSettings& settings);
+  // Discards all files, and makes them again in the background.
+  void Rebuild();
+  IndexStatus Status() const;
+
+  // Never fails: without a usable file it says that nothing is indexed.
+  async::Task<base::Result<store::Candidates>> Find(store::MailboxId mailbox,
+                                                    std::vector<mail::TextFilter::Text> texts) override;
+  void Changed(store::MailboxId mailbox) override;
+  void Reset(replog::PartitionId partition) override;
+
+ private:
+  async::Task<void> Run();
+  async::Task<base::Result<>> RunRound();
+  async::Task<base::Result<>> LoadCatalog();
+  async::Task<base::Result<>> RemoveDiscarded();
+  async::Task<base::Result<>> MarkLargeMailboxes();
+  async::Task<base::Result<>> CheckChanged();
+  async::Task<base::Result<>> IndexBacklog();
+  async::Task<base::Result<>> Update(store::MailboxId mailbox, bool may_index);
+  async::Task<base::Result<store::Candidates>> FindInFile(store::MailboxId mailbox, std::string path,
+                                                          std::vector<std::string> texts);
+  // False: the error does not show that the mailbox's file is useless.
+  bool DiscardAfter(const base::Error& error, store::MailboxId mailbox);
+  void Wake();
+
+  store::MailStore* store_;
+  IndexerOptions options_;
+  Catalog catalog_;
+  async::WorkerPool readers_{{.name = "search", .threads = 2}};
+
+  bool must_load_ = true;                           // The folder may differ from the catalog.
+  bool must_mark_all_ = true;                       // Any mailbox may lack its file.
+  std::set<replog::PartitionId> reset_partitions_;  // Those of these partitions may.
+  std::unordered_set<store::MailboxId> changed_;
+  std::map<store::MailboxId, std::uint32_t> backlog_;  // How many messages of each are due.
+  store::MailboxId last_indexed_;                      // The backlog is served in turns.
+  bool is_woken_ = false;
+  bool is_in_round_ = false;
+  std::optional<base::Error> failure_;
+  std::uint64_t indexed_messages_ = 0;
+  std::uint64_t searches_ = 0;
+
+  async::Notifier woken_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace search

@@ -1,0 +1,75 @@
+#include "search/lookup.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "mail/charset.h"
+#include "search/terms.h"
+#include "search/vocabulary.h"
+#include "search/words.h"
+
+namespace search {
+namespace {
+
+constexpr std::size_t kWordsLookedUpMax = 6;
+constexpr std::size_t kContainingWordsMax = 2000;  // Each of them is one query.
+constexpr std::size_t kFewCandidates = 8;          // Reading them is quicker than looking up another word.
+
+// The longest come first, since they tend to be the rarest.
+std::vector<Word> WordsToLookUp(std::string_view folded) {
+  std::vector<Word> words;
+  WordReader reader(folded);
+  while (const auto word = reader.Next()) {
+    const auto shorter =
+        std::ranges::find_if(words, [&](const Word& other) { return other.text.size() < word->text.size(); });
+    words.insert(shorter, *word);
+    if (words.size() > kWordsLookedUpMax) words.pop_back();
+  }
+  return words;
+}
+
+// One query after the other: FTS5 takes time for each row and each operand of an OR, and memory for each operand.
+base::Result<UidsOrAll> MatchAny(Database* database, const std::vector<std::string>& queries, std::size_t uids_max) {
+  std::vector<std::uint32_t> uids;
+  for (const std::string& query : queries) {
+    RETURN_IF_ERROR(database->Run("SELECT rowid FROM terms WHERE terms MATCH ?", {query}, [&](const SqlRow& row) {
+      uids.push_back(static_cast<std::uint32_t>(row.Number(0)));
+      return uids.size() <= uids_max;
+    }));
+    if (uids.size() > uids_max) return UidsOrAll();
+  }
+  std::ranges::sort(uids);
+  uids.erase(std::ranges::unique(uids).begin(), uids.end());
+  return uids;
+}
+
+base::Result<UidsOrAll> LookUpWord(Database* database, const Word& word, std::size_t uids_max) {
+  ASSIGN_OR_RETURN(auto terms, FindInVocabulary(database, word, kContainingWordsMax));
+  if (!terms.has_value()) return UidsOrAll();
+  terms->push_back(kUnknownText);
+  std::vector<std::string> queries = TrigramQueries(word);
+  for (const Term term : *terms) AppendTerm(term, &queries.emplace_back());
+  return MatchAny(database, queries, uids_max);
+}
+
+}  // namespace
+
+base::Result<UidsOrAll> LookUp(Database* database, std::string_view text, std::size_t uids_max) {
+  const std::string folded = mail::FoldUtf8(text);
+  // The scan compares bytes, so it would find a piece of a character too.
+  if (!mail::IsValidUtf8(folded)) return UidsOrAll();
+  UidsOrAll candidates;
+  for (const Word& word : WordsToLookUp(folded)) {
+    ASSIGN_OR_RETURN(UidsOrAll uids, LookUpWord(database, word, uids_max));
+    if (!uids.has_value()) continue;
+    if (candidates.has_value()) {
+      std::erase_if(*uids, [&](std::uint32_t uid) { return !std::ranges::binary_search(*candidates, uid); });
+    }
+    candidates = std::move(uids);
+    if (candidates->size() <= kFewCandidates) break;
+  }
+  return candidates;
+}
+
+}  // namespace search

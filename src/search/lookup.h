@@ -1,0 +1,22 @@
+// Finds the messages of an index file that may contain a text.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "search/database.h"
+
+namespace search {
+
+// Ascending UIDs. Nothing stands for all messages: the text is too short or too common for the index to help.
+using UidsOrAll = std::optional<std::vector<std::uint32_t>>;
+
+// Every indexed message that contains `text` in any case is among them. A word that more than about `uids_max` messages
+// have is not used. Errors: those of Database.
+base::Result<UidsOrAll> LookUp(Database* database, std::string_view text, std::size_t uids_max);
+
+}  // namespace search

@@ -1,0 +1,79 @@
+#include "search/message_text.h"
+
+#include <algorithm>
+#include <array>
+
+#include "mail/address_list.h"
+#include "mail/ascii.h"
+#include "mail/charset.h"
+#include "mail/header.h"
+#include "mail/mime.h"
+#include "mail/structure_scanner.h"
+#include "mail/text.h"
+
+namespace search {
+namespace {
+
+mail::MimePart StructureOf(std::string_view message) {
+  if (message.size() <= kWholeMessageBytesMax) return mail::ScanMime(message);
+  mail::StructureScanner scanner;
+  scanner.Add(message);
+  scanner.End();
+  while (scanner.Step(message.size())) {
+  }
+  return scanner.Take();
+}
+
+void AppendAddressFields(std::string_view header, std::string* text) {
+  constexpr std::array<std::string_view, 4> kNames = {"from", "to", "cc", "bcc"};
+  mail::HeaderReader fields(header);
+  while (const auto field = fields.Next()) {
+    const auto is_name = [&field](std::string_view name) { return mail::EqualsIgnoreCase(field->name, name); };
+    if (std::ranges::any_of(kNames, is_name)) text->append(mail::FoldUtf8(DecodeAddressText(field->body))) += '\n';
+  }
+}
+
+void AppendPart(std::string_view message, const mail::MimePart& part, std::string* text) {
+  if (text->size() > kMessageTextBytesMax) return;
+  mail::HeaderReader fields(message.substr(part.header.offset, part.header.size));
+  while (const auto field = fields.Next()) text->append(mail::FoldUtf8(mail::DecodeFieldText(*field))) += '\n';
+  for (const mail::MimePart& child : part.children) AppendPart(message, child, text);
+  if (part.type != "text" || !part.children.empty()) return;
+  const std::string_view body = message.substr(part.body.offset, part.body.size);
+  mail::PartTextDecoder decoder(part);
+  for (std::size_t at = 0; at < body.size() && text->size() <= kMessageTextBytesMax; at += kTextPieceBytes) {
+    text->append(mail::FoldUtf8(decoder.Add(body.substr(at, kTextPieceBytes))));
+  }
+  text->append(mail::FoldUtf8(decoder.Finish())) += '\n';
+}
+
+}  // namespace
+
+std::optional<std::string> FoldedTextOf(std::string_view message) {
+  const mail::MimePart root = StructureOf(message);
+  // The header is longer than the MIME parser's limit. Header keys would see fields that the structure lacks.
+  if (root.header.size != mail::HeaderSize(message)) return std::nullopt;
+  std::string text;
+  AppendAddressFields(message.substr(0, root.header.size), &text);
+  AppendPart(message, root, &text);
+  if (text.size() > kMessageTextBytesMax) return std::nullopt;
+  return text;
+}
+
+std::string DecodeAddressText(std::string_view field_body) {
+  std::string text;
+  for (const mail::ListedAddress& address : mail::ParseAddressList(field_body)) {
+    if (address.IsGroupStart() || address.IsGroupEnd()) {
+      text += address.IsGroupStart() ? *address.mailbox + ": " : ";";
+      continue;
+    }
+    if (address.name.has_value()) text += *address.name + ' ';
+    text += '<';
+    if (address.mailbox != mail::kMissingMailbox) text += *address.mailbox;
+    if (address.host != mail::kMissingHost) text += '@' + *address.host;
+    text += ">, ";
+  }
+  return mail::DecodeHeaderText(text);
+}
+
+}  // namespace search

@@ -1,0 +1,26 @@
+// The texts of a message that IMAP's SEARCH looks into. They must be the same here as in imap::MessageSearch.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace search {
+
+// The structure of a larger message comes from mail::StructureScanner.
+inline constexpr std::size_t kWholeMessageBytesMax = 256u << 10;
+// A text part is decoded in pieces of this size. Where a part does not name its charset, the pieces affect the guess.
+inline constexpr std::size_t kTextPieceBytes = 64u << 10;
+
+inline constexpr std::size_t kMessageTextBytesMax = 8u << 20;
+
+// All header fields and text parts, decoded, folded, and joined by line breaks. Nothing if the message has more text
+// than kMessageTextBytesMax. Pure.
+std::optional<std::string> FoldedTextOf(std::string_view message);
+
+// What FROM, TO, CC and BCC look into: "Ann <ann@x.test>, team: <bob@x.test>, ;". That is the field as the ENVELOPE
+// shows it (RFC 3501 §6.4.4), so that neither a comment nor a space within an address hides the address.
+std::string DecodeAddressText(std::string_view field_body);
+
+}  // namespace search

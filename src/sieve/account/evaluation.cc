@@ -1,0 +1,162 @@
+#include "sieve/account/evaluation.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "deliver/quarantine/time_of_day.h"
+#include "filter/sender/forged_sender.h"
+#include "mail/ascii.h"
+#include "mail/header.h"
+#include "sieve/interpreter.h"
+#include "sieve/reply_rules.h"
+
+namespace sieve {
+namespace {
+
+using async::Task;
+using base::Result;
+
+// A run within both limits takes a few milliseconds at most, and stays on the engine's thread. Others go to the worker.
+constexpr std::uint64_t kFirstReadBytes = 64u << 10;
+constexpr std::uint64_t kQuickStepsMax = 20'000;
+
+// In the order of store::SpecialUse.
+constexpr auto kUseAttributes =
+    std::to_array<std::string_view>({"", "\\Drafts", "\\Sent", "\\Junk", "\\Trash", "\\Archive"});
+static_assert(kUseAttributes.size() == static_cast<std::size_t>(store::kLastSpecialUse) + 1);
+
+std::vector<Stage> StagesOf(const SiteScripts& site, const CompiledScripts& own) {
+  std::vector<Stage> stages;
+  for (const std::string& name : site.before) stages.push_back({&site.scripts, name, true});
+  if (!own.active.empty()) stages.push_back({&own.scripts, own.active, false});
+  for (const std::string& name : site.after) stages.push_back({&site.scripts, name, true});
+  return stages;
+}
+
+Folder FolderOf(const store::Mailbox& mailbox) {
+  return {.name = mailbox.name, .use = AttributeOf(mailbox.use), .id = mailbox.id.value()};
+}
+
+}  // namespace
+
+Evaluation::Evaluation(Runner* runner, Job job)
+    : runner_(runner),
+      job_(std::move(job)),
+      seen_(runner->client(), job_.account.id, job_.delivery_id, job_.now),
+      inputs_{.sender = job_.envelope->sender,
+              .recipient = job_.envelope->recipients[job_.recipient].address,
+              .delimiter = runner->settings().delimiter,
+              .now = job_.arrived,
+              .local_zone = deliver::held::ZoneAt(job_.arrived),
+              .spam_percent = SpamPercent(job_.envelope->fields, job_.cls, runner->settings().suspect_at),
+              .ignores_site_discard = job_.ignores_site_discard,
+              .steps_max = kQuickStepsMax} {}
+
+Task<Result<Plan>> Evaluation::Run() {
+  const std::shared_ptr<const SiteScripts> site = runner_->site_scripts();
+  const std::vector<Stage> stages = StagesOf(*site, *job_.scripts);
+  const auto run = [&] { return sieve::Run(stages, inputs_); };
+  CO_RETURN_IF_ERROR(co_await Read(kFirstReadBytes));
+  for (;;) {
+    std::variant<Plan, Need> result;
+    if (inputs_.steps_max == kQuickStepsMax) {
+      result = run();
+    } else {
+      ASSIGN_OR_CO_RETURN(result, co_await runner_->worker()->Run(run));
+    }
+    if (auto* const plan = std::get_if<Plan>(&result)) co_return std::move(*plan);
+    CO_RETURN_IF_ERROR(co_await Fetch(std::get<Need>(std::move(result))));
+  }
+}
+
+Task<Result<std::optional<Folder>>> Evaluation::FolderFor(Store store) {
+  const auto optional_of = [](const Folder* folder) {
+    return folder == nullptr ? std::nullopt : std::optional(*folder);
+  };
+  if (!store.folder) {
+    const auto address = mail::Address::Parse(inputs_.recipient, mail::kStoredAddress);
+    const bool has_detail = address && !address->Detail(inputs_.delimiter).empty();
+    if (!has_detail || !runner_->settings().files_by_detail || job_.cls == mail::Class::kSuspect) co_return Folder{};
+    CO_RETURN_IF_ERROR(co_await ListFolders());
+    co_return optional_of(FindFolderOfDetail(folders_, address->Detail(inputs_.delimiter))).value_or(Folder{});
+  }
+  // An account may have thousands of folders, so the usual case does without their list.
+  if (inputs_.folders == nullptr && store.special_use.empty()) {
+    const auto mailbox = co_await runner_->client()->FindMailbox(job_.account.id, *store.folder);
+    if (mailbox && mailbox->exists) co_return FolderOf(*mailbox);
+  }
+  CO_RETURN_IF_ERROR(co_await ListFolders());
+  const Folder* const by_use = FindFolderByUse(folders_, store.special_use);
+  co_return optional_of(by_use != nullptr ? by_use : FindFolder(folders_, *store.folder));
+}
+
+std::string_view Evaluation::WhyLeftOut(const Action& action) {
+  if (const auto* const redirect = std::get_if<Redirect>(&action.what)) {
+    return WhyNoRedirect(message(), job_.address, redirect->to.CanonicalKey());
+  }
+  const auto* const vacation = std::get_if<Vacation>(&action.what);
+  if (vacation == nullptr && !std::holds_alternative<Notify>(action.what)) return {};
+  const mail::Envelope& envelope = *job_.envelope;
+  if (job_.cls == mail::Class::kSuspect) return "spam";
+  if (vacation == nullptr) return WhyNoNotification(message());
+  if (filter::sender::IsSenderForged(envelope.fields, envelope.sender)) return "a forged sender";
+  if (job_.cls == mail::Class::kBulk) return "list mail";
+  return WhyNoVacation(message(), envelope.sender, *vacation, std::bind_front(&Evaluation::IsOwn, this));
+}
+
+bool Evaluation::IsOwn(const mail::Address& address) const {
+  if (address.WithoutDetail(inputs_.delimiter).CanonicalKey() == job_.address) return true;
+  if (job_.tables == nullptr) return false;
+  std::vector<routing::Destination> reached = job_.tables->Resolve(address).destinations;
+  std::erase_if(reached, [](const routing::Destination& one) { return !one.is_local(); });
+  return !reached.empty() &&
+         std::ranges::all_of(reached, [this](const auto& one) { return one.account == job_.address; });
+}
+
+Task<Result<>> Evaluation::Read(std::uint64_t size) {
+  ASSIGN_OR_CO_RETURN(const std::string start, co_await job_.read_start(size));
+  const bool is_all = size >= std::min<std::uint64_t>(job_.size_bytes, kMessageBytesMax);
+  if (!is_all && mail::HeaderSize(start) == start.size()) co_return co_await Read(kMessageBytesMax);
+  if (start.size() > kFirstReadBytes) inputs_.steps_max = kStepsMax;
+  inputs_.message = &message_.emplace(job_.prefix + start, job_.prefix.size() + job_.size_bytes, is_all);
+  co_return Result<>();
+}
+
+Task<Result<>> Evaluation::Fetch(Need need) {
+  if (need.kind == Need::Kind::kBody) co_return co_await Read(kMessageBytesMax);
+  if (need.kind == Need::Kind::kFolders) co_return co_await ListFolders();
+  if (need.kind == Need::Kind::kMoreSteps) inputs_.steps_max = kStepsMax;
+  if (need.kind == Need::Kind::kGlobalScripts) {
+    ASSIGN_OR_CO_RETURN(global_scripts_, co_await runner_->GlobalScripts());
+    inputs_.global_scripts = &global_scripts_->scripts;
+  }
+  if (need.kind == Need::Kind::kDuplicate) {
+    if (duplicates_lock_ == nullptr) duplicates_lock_ = co_await runner_->LockDuplicates(job_.account.id);
+    ASSIGN_OR_CO_RETURN(inputs_.is_duplicate[need.id], co_await seen_.Contains(SeenIds::Kind::kDuplicates, need.id));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> Evaluation::ListFolders() {
+  if (inputs_.folders != nullptr) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const auto mailboxes, co_await runner_->client()->ListMailboxes(job_.account.id));
+  for (const store::Mailbox& mailbox : mailboxes) {
+    if (mailbox.exists) folders_.push_back(FolderOf(mailbox));
+  }
+  inputs_.folders = &folders_;
+  co_return Result<>();
+}
+
+std::string_view AttributeOf(store::SpecialUse use) {
+  return kUseAttributes[static_cast<std::size_t>(use)];
+}
+
+store::SpecialUse UseOfAttribute(std::string_view attribute) {
+  const auto* const found = std::ranges::find_if(
+      kUseAttributes, [attribute](std::string_view known) { return mail::EqualsIgnoreCase(known, attribute); });
+  return static_cast<store::SpecialUse>(found == kUseAttributes.end() ? 0 : found - kUseAttributes.begin());
+}
+
+}  // namespace sieve

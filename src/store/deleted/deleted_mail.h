@@ -1,0 +1,54 @@
+// DeletedMail: the part of the store that keeps expunged messages and deleted mailboxes for undelete.
+// docs/design/storage.md, "Undelete"
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/result.h"
+#include "store/deleted/deleted_item.h"
+#include "store/mail_store.h"
+
+namespace store {
+
+// Deleted messages keep their bodies and count for no quota. They stay until Forget() or the removal of their account.
+// Nothing is kept while the volume is short of space, or while a node of the cluster runs a program that cannot.
+//
+// Thread: the store's shard. Owned by the store (MailStore::deleted). Durability and errors: as MailStore.
+class DeletedMail {
+ public:
+  explicit DeletedMail(MailStore::Engine* engine) : engine_(engine) {}
+
+  // Whether what is deleted from now on is kept.
+  void SetKeeping(bool is_keeping);
+  // How much deleted mail should go so that new mail has room. 0: the volume is not short of space.
+  std::uint64_t BytesToFree() const;
+
+  // kNotFound: there is no such account.
+  async::Task<base::Result<DeletedPage>> List(AccountId account, DeletedQuery query);
+  // The fields that clients list mailboxes by (mail/list_fields.h), in the order of `numbers`. Empty for a message that
+  // is gone or cannot be read.
+  async::Task<base::Result<std::vector<std::string>>> ReadListFields(AccountId account,
+                                                                     std::vector<std::uint32_t> numbers);
+  // Moves deleted messages of the mailbox's account into it, with new UIDs and without \Deleted. The result pairs each
+  // number that was still there with its UID. The item of a deleted mailbox is only removed: that mailbox is back. At
+  // most kRestoredAtOnce. Errors: kNotFound, kDenied (over quota).
+  static constexpr std::size_t kRestoredAtOnce = 1000;
+  async::Task<base::Result<Copied>> Restore(MailboxId mailbox, std::vector<std::uint32_t> numbers);
+
+  // Of this node's replica.
+  async::Task<base::Result<DeletedSurvey>> Survey(replog::PartitionId partition);
+  // Removes for good what was deleted before that time, and stops once `bytes_max` are gone. Returns how much that was.
+  async::Task<base::Result<Usage>> Forget(replog::PartitionId partition, base::WallTime before,
+                                          std::uint64_t bytes_max);
+  // Expunges for a retention rule. Returns the UIDs that were there.
+  async::Task<base::Result<std::vector<std::uint32_t>>> Expire(MailboxId mailbox, std::vector<std::uint32_t> uids);
+
+ private:
+  MailStore::Engine* engine_;
+};
+
+}  // namespace store

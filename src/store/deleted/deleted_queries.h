@@ -1,0 +1,45 @@
+// What is asked of the rows of deleted mail.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "store/deleted/deleted_rows.h"
+#include "store/index/queries.h"
+#include "store/log/entries.h"
+
+namespace store {
+
+// Without staged messages. Errors: kNotFound (there is no such account).
+base::Result<DeletedPage> QueryDeleted(const ReadView& view, AccountId account, const DeletedQuery& query);
+
+struct DeletedBytes {
+  std::string prefix;
+  replog::BodyRef body;
+};
+// In the order of `numbers`. Empty for a number that is no message.
+base::Result<std::vector<DeletedBytes>> QueryDeletedBytes(const ReadView& view, AccountId account,
+                                                          const std::vector<std::uint32_t>& numbers);
+
+// An account's items are in the order of their times, except those that a wrong clock has dated after `now`.
+base::Result<DeletedSurvey> QueryDeletedSurvey(const ReadView& view, replog::PartitionId partition, base::WallTime now);
+
+struct ForgetLimits {
+  base::WallTime now;
+  base::WallTime before;         // Items deleted before this time are forgotten.
+  base::WallTime staged_before;  // Staged messages must also be older than this.
+  std::uint64_t bytes_max = 0;   // No further item is taken once so many bytes are.
+};
+// The state of a walk through the accounts of a partition.
+struct ForgetWalk {
+  std::uint32_t account = 1;  // Where it goes on. 0: it is over.
+  std::uint32_t number = 0;
+  Usage taken;
+};
+// The next items to be forgotten, as many as fit into an entry.
+base::Result<ForgetEntry> QueryForgettable(const ReadView& view, replog::PartitionId partition,
+                                           const ForgetLimits& limits, ForgetWalk* walk);
+
+}  // namespace store

@@ -1,0 +1,50 @@
+// MailStore::Engine: when removed mail is kept for undelete, and the entries that remove and restore it.
+#include <utility>
+
+#include "store/engine/engine.h"
+#include "store/log/results.h"
+
+namespace store {
+namespace {
+
+// Deleted mail gives way while this much of the volume can still be filled before mail is deferred.
+constexpr std::uint64_t kMarginPercent = 3;
+// More is freed then, so that the next few mails do not make the volume short again.
+constexpr std::uint64_t kMarginAfterPercent = 5;
+
+}  // namespace
+
+std::uint64_t MailStore::Engine::BytesToFree() const {
+  return log_->BytesOverMargin(kMarginPercent) == 0 ? 0 : log_->BytesOverMargin(kMarginAfterPercent);
+}
+
+std::optional<EntryKeep> MailStore::Engine::KeepOfNow(replog::PartitionId partition) const {
+  const bool keeps = options_.keeps_deleted && BytesToFree() == 0 &&
+                     log_->AllNodesKnow(partition, static_cast<std::uint8_t>(EntryType::kForget));
+  if (!keeps) return std::nullopt;
+  return EntryKeep{.time_us = base::MicrosOf(clock_->WallNow())};
+}
+
+async::Task<base::Result<std::vector<std::uint32_t>>> MailStore::Engine::Expunge(replog::PartitionId partition,
+                                                                                 ExpungeEntry all) {
+  const std::vector<std::uint32_t> uids = std::exchange(all.uids, {});
+  std::vector<std::uint32_t> gone;
+  for (std::size_t at = 0; at < uids.size(); at += kChangedAtOnce) {
+    all.uids = OneEntry(uids, at);
+    ASSIGN_OR_CO_RETURN(const std::string applied, co_await Propose(partition, EntryType::kExpunge, all));
+    ASSIGN_OR_CO_RETURN(const std::vector<std::uint32_t> part, DecodeUidsResult(applied));
+    gone.insert(gone.end(), part.begin(), part.end());
+  }
+  co_return gone;
+}
+
+async::Task<base::Result<Copied>> MailStore::Engine::Restore(replog::PartitionId partition, RestoreEntry entry) {
+  entry.time_us = base::MicrosOf(clock_->WallNow());
+  entry.quota = QuotaOfEntry(true);
+  // How much it is, only the apply sees.
+  const QuotaLedger::Passage passage(&ledger_, partition, std::nullopt);
+  ASSIGN_OR_CO_RETURN(const std::string applied, co_await Propose(partition, EntryType::kRestore, entry));
+  co_return DecodeCopied(applied);
+}
+
+}  // namespace store

@@ -1,0 +1,62 @@
+#include "store/sharing/access_list.h"
+
+#include <algorithm>
+#include <map>
+
+namespace store {
+
+Rights AccessList::RightsOf(std::string_view user, std::uint32_t uid_validity) const {
+  Rights on_all = 0;
+  for (const Grant& grant : grants) {
+    if (grant.uid_validity == uid_validity && grant.user == user) return grant.rights;
+    if (grant.uid_validity == kAllMailboxes && grant.user == user) on_all = grant.rights;
+  }
+  return on_all;
+}
+
+std::vector<Grant> AccessList::GrantsOn(std::uint32_t uid_validity) const {
+  std::map<std::string_view, Rights> rights;
+  for (const Grant& grant : grants) {
+    if (grant.uid_validity == uid_validity) rights[grant.user] = grant.rights;
+    if (grant.uid_validity == kAllMailboxes) rights.try_emplace(grant.user, grant.rights);
+  }
+  std::vector<Grant> effective;
+  for (const auto& [user, granted] : rights) {
+    if (granted != 0) effective.push_back({std::string(user), uid_validity, granted});
+  }
+  return effective;
+}
+
+base::Result<> AccessList::Set(const Grant& grant) {
+  std::erase_if(grants,
+                [&](const Grant& old) { return old.uid_validity == grant.uid_validity && old.user == grant.user; });
+  // A grant without rights is needed only to override one for all mailboxes.
+  if (grant.rights == 0 && RightsOf(grant.user, kAllMailboxes) == 0) return {};
+  if (grants.size() >= kGrantsMax) {
+    return base::Error(base::Errc::kLimit, "the mailboxes of an account may have at most " +
+                                               std::to_string(kGrantsMax) + " ACL entries in all; remove some first");
+  }
+  grants.push_back(grant);
+  return {};
+}
+
+base::Result<> AccessList::Inherit(std::uint32_t parent, std::uint32_t child) {
+  const std::vector<Grant> before = grants;
+  for (const Grant& grant : before) {
+    if (grant.uid_validity == parent) RETURN_IF_ERROR(Set({grant.user, child, grant.rights}));
+  }
+  return {};
+}
+
+base::Result<> AccessList::KeepRestrictions(std::uint32_t uid_validity) {
+  const std::vector<Grant> before = grants;
+  for (const Grant& grant : before) {
+    const Rights so_far = RightsOf(grant.user, kDeletedMailboxes);
+    if (grant.uid_validity == uid_validity && !HasAll(grant.rights, so_far)) {
+      RETURN_IF_ERROR(Set({grant.user, kDeletedMailboxes, so_far & grant.rights}));
+    }
+  }
+  return {};
+}
+
+}  // namespace store

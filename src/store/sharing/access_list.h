@@ -1,0 +1,58 @@
+// AccessList: who may do what with the mailboxes of one account. docs/format/account-values.md, "Records"
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "base/fields.h"
+#include "base/result.h"
+#include "store/account_value.h"
+#include "store/sharing/rights.h"
+
+namespace store {
+
+// A mailbox is named by its UIDVALIDITY, which a rename and a restore from a backup keep. This one stands for all.
+inline constexpr std::uint32_t kAllMailboxes = 0;
+// This one stands for the deleted mailboxes on which a user had fewer rights than on all. A mailbox that an undelete or
+// a restore brings back inherits from it, so that it shows nothing that was hidden.
+inline constexpr std::uint32_t kDeletedMailboxes = UINT32_MAX;
+
+struct Grant {
+  std::string user;  // A canonical address.
+  std::uint32_t uid_validity = kAllMailboxes;
+  Rights rights = 0;
+
+  friend bool operator==(const Grant&, const Grant&) = default;
+  friend auto Fields(base::Of<Grant> auto& v) { return std::tie(v.user, v.uid_validity, v.rights); }
+};
+
+// An account record. A user's grant for one mailbox takes the place of that user's grant for all mailboxes. The owner
+// has all rights, and needs no grant.
+struct AccessList {
+  static constexpr std::string_view kName = kAccessListName;
+  static constexpr std::uint8_t kRecordVersion = 1;
+  static constexpr std::size_t kGrantsMax = 2500;
+
+  bool is_team = false;  // The account belongs to no single person, and its mailboxes are in the shared namespace.
+  std::vector<Grant> grants{};
+
+  Rights RightsOf(std::string_view user, std::uint32_t uid_validity) const;
+  // Everybody who has a right on the mailbox, by address.
+  std::vector<Grant> GrantsOn(std::uint32_t uid_validity) const;
+
+  // Errors of all three: kLimit.
+  base::Result<> Set(const Grant& grant);
+  // A new mailbox gets the grants that its parent has of its own (RFC 4314 §4).
+  base::Result<> Inherit(std::uint32_t parent, std::uint32_t child);
+  // Before the mailbox is deleted: see kDeletedMailboxes.
+  base::Result<> KeepRestrictions(std::uint32_t uid_validity);
+
+  friend bool operator==(const AccessList&, const AccessList&) = default;
+  friend auto Fields(base::Of<AccessList> auto& v) { return std::tie(v.is_team, v.grants); }
+};
+
+}  // namespace store

@@ -1,0 +1,238 @@
+// SharedMail's calls about mailboxes and their rights.
+#include <algorithm>
+#include <utility>
+
+#include "store/account_record.h"
+#include "store/engine/engine.h"
+#include "store/index/message_rows.h"
+#include "store/index/query_rows.h"
+#include "store/names.h"
+#include "store/sharing/shared_mail.h"
+#include "store/sharing/user_view.h"
+
+namespace store {
+namespace {
+
+constexpr int kEditAttemptsMax = 16;
+
+Rights RightsOfUser(const AccessList& list, std::string_view user, std::uint32_t uid_validity) {
+  return user.empty() ? right::kAll : list.RightsOf(user, uid_validity);
+}
+
+const Mailbox* FindExisting(const std::vector<Mailbox>& mailboxes, std::string_view name) {
+  const auto found = std::ranges::find(mailboxes, name, &Mailbox::name);
+  return found != mailboxes.end() && found->exists ? &*found : nullptr;
+}
+
+// The UIDVALIDITY of the nearest mailbox above the name; kAllMailboxes if there is none.
+std::uint32_t ParentOf(const std::vector<Mailbox>& mailboxes, std::string_view name) {
+  std::uint32_t nearest = kAllMailboxes;
+  for (const std::string_view parent : ParentNames(name)) {
+    if (const Mailbox* const mailbox = FindExisting(mailboxes, parent)) nearest = mailbox->uid_validity;
+  }
+  return nearest;
+}
+
+// The same error whether or not the parent exists, since the user may not know that.
+base::Result<> CheckMayCreate(const AccessList& list, std::string_view user, std::uint32_t parent) {
+  if (HasAll(RightsOfUser(list, user, parent), right::kCreate)) return {};
+  return base::Error(base::Errc::kDenied, "you do not have the right to create a mailbox there");
+}
+
+SharedMailbox NameOnly(const Mailbox& mailbox, Rights rights) {
+  return {.listing = {.mailbox = {.id = mailbox.id,
+                                  .name = mailbox.name,
+                                  .uid_validity = mailbox.uid_validity,
+                                  .keywords = {}},
+                      .uids = {}},
+          .rights = rights};
+}
+
+struct Unseen {
+  std::uint32_t count = 0;
+  std::optional<std::uint32_t> first;
+};
+
+base::Result<Unseen> QueryUnseen(const ReadView& view, MailboxId mailbox, const std::string& seen_mark) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> keywords, QueryKeywords(view, mailbox));
+  const auto position = static_cast<std::uint16_t>(std::ranges::find(keywords, seen_mark) - keywords.begin());
+  Unseen unseen;
+  RETURN_IF_ERROR(ForEachMessage(view, mailbox, 1, [&](std::uint32_t uid, const MessageRow& row) {
+    if (!std::ranges::binary_search(row.keywords, position) && unseen.count++ == 0) unseen.first = uid;
+    return true;
+  }));
+  return unseen;
+}
+
+Rights Changed(Rights rights, const RightsUpdate& update) {
+  if (update.change == FlagsChange::kReplace) return update.rights;
+  return update.change == FlagsChange::kAdd ? rights | update.rights : rights & ~update.rights;
+}
+
+}  // namespace
+
+base::Result<> CheckRights(Rights rights, Rights needed) {
+  if ((rights & ~right::kPost) == 0) return NoMailbox();
+  if (HasAll(rights, needed)) return {};
+  return base::Error(base::Errc::kDenied,
+                     "you lack the right \"" + FormatRights(needed & ~rights) + "\" on this mailbox");
+}
+
+SharedMail::Answer<SharedMailboxes> SharedMail::List(AccountId account, std::string user) {
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await store_->ListMailboxes(account));
+  ASSIGN_OR_CO_RETURN(AccessList list, co_await ReadAccessList(account));
+  std::erase_if(list.grants, [&user](const Grant& grant) { return grant.user != user; });
+  SharedMailboxes visible{.is_team = list.is_team};
+  for (const Mailbox& mailbox : mailboxes) {
+    const Rights rights = list.RightsOf(user, mailbox.uid_validity);
+    if (mailbox.exists && HasAll(rights, right::kLookup)) visible.mailboxes.push_back(NameOnly(mailbox, rights));
+  }
+  co_return visible;
+}
+
+SharedMail::Answer<SharedMailbox> SharedMail::Find(AccountId account, std::string user, std::string name,
+                                                   MailboxDetail detail) {
+  base::Result<Mailbox> found = co_await store_->FindMailbox(account, name);
+  if (found.has_value() ? !found->exists : found.error().code() == base::Errc::kNotFound) co_return NoMailbox();
+  ASSIGN_OR_CO_RETURN(Mailbox mailbox, std::move(found));
+  ASSIGN_OR_CO_RETURN(const Rights rights,
+                      co_await Require(mailbox.id, user, detail == MailboxDetail::kName ? 0 : right::kRead));
+  if (detail == MailboxDetail::kName) co_return NameOnly(mailbox, rights);
+  SharedMailbox shared{.listing = {.mailbox = mailbox, .uids = {}}, .rights = rights};
+  if (detail == MailboxDetail::kUids) {
+    ASSIGN_OR_CO_RETURN(shared.listing, co_await store_->FindMailboxWithUids(account, std::move(name)));
+    // The name may have gone to another mailbox since the rights were checked.
+    if (shared.listing.mailbox.id != mailbox.id) co_return NoMailbox();
+  }
+  shared.listing.mailbox.subscribed = false;
+  shared.listing.mailbox.use = SpecialUse::kNone;
+  std::erase_if(shared.listing.mailbox.keywords, IsSeenMark);
+  CO_RETURN_IF_ERROR(co_await CountUnseen(std::move(user), &shared.listing));
+  co_return shared;
+}
+
+SharedMail::Answer<> SharedMail::CountUnseen(std::string user, MailboxListing* listing) {
+  const MailboxId id = listing->mailbox.id;
+  const auto query = [id, mark = UserView(user).seen_mark()](const ReadView& view) {
+    return QueryUnseen(view, id, mark);
+  };
+  const bool is_large = listing->mailbox.messages > kReadQuickly;
+  ASSIGN_OR_CO_RETURN(const Unseen unseen, co_await (is_large ? engine_->Scan(PartitionOf(id), query)
+                                                              : engine_->Read(PartitionOf(id), query)));
+  listing->mailbox.unseen = std::min(unseen.count, listing->mailbox.messages);
+  listing->first_unseen = unseen.first;
+  co_return base::Result<>();
+}
+
+SharedMail::Answer<> SharedMail::Create(AccountId account, std::string user, std::string name) {
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await ReadAccessList(account));
+  if (user.empty() && list.grants.empty()) co_return co_await store_->CreateMailbox(account, std::move(name));
+  ASSIGN_OR_CO_RETURN(name, CanonicalMailboxName(name, engine_->options().mailbox_name_bytes_max));
+  ASSIGN_OR_CO_RETURN(std::vector<Mailbox> before, co_await store_->ListMailboxes(account));
+  CO_RETURN_IF_ERROR(CheckMayCreate(list, user, ParentOf(before, name)));
+  CO_RETURN_IF_ERROR(co_await store_->CreateMailbox(account, name));
+  co_return co_await InheritGrants(account, std::move(name), std::move(before));
+}
+
+SharedMail::Answer<> SharedMail::InheritGrants(AccountId account, std::string name, std::vector<Mailbox> before) {
+  const std::uint32_t parent = ParentOf(before, name);
+  if (parent == kAllMailboxes) co_return base::Result<>();
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> after, co_await store_->ListMailboxes(account));
+  co_return co_await EditAccessList(account, [&](AccessList& edited) -> base::Result<> {
+    for (const Mailbox& mailbox : after) {
+      const bool is_made = (mailbox.name == name || IsBelow(name, mailbox.name)) &&
+                           std::ranges::find(before, mailbox.id, &Mailbox::id) == before.end();
+      if (mailbox.exists && is_made) RETURN_IF_ERROR(edited.Inherit(parent, mailbox.uid_validity));
+    }
+    return {};
+  });
+}
+
+SharedMail::Answer<> SharedMail::Delete(AccountId account, std::string user, std::string name) {
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await ReadAccessList(account));
+  if (user.empty() && list.grants.empty()) co_return co_await store_->DeleteMailbox(account, std::move(name));
+  const base::Result<Mailbox> doomed = co_await store_->FindMailbox(account, name);
+  if (!doomed.has_value() && doomed.error().code() != base::Errc::kNotFound) co_return base::Error(doomed.error());
+  const bool exists = doomed.has_value() && doomed->exists;
+  if (!user.empty()) {
+    CO_RETURN_IF_ERROR(CheckRights(exists ? list.RightsOf(user, doomed->uid_validity) : 0, right::kDeleteMailbox));
+  }
+  if (!exists) co_return co_await store_->DeleteMailbox(account, std::move(name));
+  const std::uint32_t gone = doomed->uid_validity;
+  CO_RETURN_IF_ERROR(
+      co_await EditAccessList(account, [gone](AccessList& edited) { return edited.KeepRestrictions(gone); }));
+  CO_RETURN_IF_ERROR(co_await store_->DeleteMailbox(account, std::move(name)));
+  // Grants that are left behind do no harm: no other mailbox gets this UIDVALIDITY.
+  base::Ignore(co_await EditAccessList(account, [gone](AccessList& edited) {
+    std::erase_if(edited.grants, [gone](const Grant& grant) { return grant.uid_validity == gone; });
+    return base::Result<>();
+  }));
+  co_return base::Result<>();
+}
+
+SharedMail::Answer<> SharedMail::Rename(AccountId account, std::string user, std::string from, std::string to) {
+  ASSIGN_OR_CO_RETURN(from, CanonicalMailboxName(from, engine_->options().mailbox_name_bytes_max));
+  ASSIGN_OR_CO_RETURN(to, CanonicalMailboxName(to, engine_->options().mailbox_name_bytes_max));
+  ASSIGN_OR_CO_RETURN(const std::vector<Mailbox> mailboxes, co_await store_->ListMailboxes(account));
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await ReadAccessList(account));
+  const Mailbox* const renamed = FindExisting(mailboxes, from);
+  CO_RETURN_IF_ERROR(
+      CheckRights(renamed == nullptr ? 0 : list.RightsOf(user, renamed->uid_validity), right::kDeleteMailbox));
+  CO_RETURN_IF_ERROR(CheckMayCreate(list, user, ParentOf(mailboxes, to)));
+  const bool takes_others_along = std::ranges::any_of(mailboxes, [&](const Mailbox& mailbox) {
+    return mailbox.exists && IsBelow(mailbox.name, from) &&
+           !HasAll(list.RightsOf(user, mailbox.uid_validity), right::kDeleteMailbox);
+  });
+  // To rename the INBOX would move all its mail.
+  if (takes_others_along || from == kInbox)
+    co_return base::Error(base::Errc::kDenied, "only its owner can rename this mailbox");
+  CO_RETURN_IF_ERROR(co_await store_->RenameMailbox(account, std::move(from), to));
+  co_return co_await InheritGrants(account, std::move(to), mailboxes);
+}
+
+SharedMail::Answer<std::vector<Grant>> SharedMail::ListGrants(AccountId account, std::string user, std::string name) {
+  ASSIGN_OR_CO_RETURN(const SharedMailbox found, co_await Find(account, user, std::move(name), MailboxDetail::kName));
+  const std::uint32_t uid_validity = found.listing.mailbox.uid_validity;
+  ASSIGN_OR_CO_RETURN(const AccessList list, co_await ReadAccessList(account));
+  CO_RETURN_IF_ERROR(CheckRights(RightsOfUser(list, user, uid_validity), right::kAdminister));
+  co_return list.GrantsOn(uid_validity);
+}
+
+SharedMail::Answer<> SharedMail::ChangeRights(AccountId account, std::string user, std::string name,
+                                              RightsUpdate update) {
+  ASSIGN_OR_CO_RETURN(const SharedMailbox found, co_await Find(account, user, std::move(name), MailboxDetail::kName));
+  const std::uint32_t uid_validity = found.listing.mailbox.uid_validity;
+  co_return co_await EditAccessList(account, [&](AccessList& list) -> base::Result<> {
+    RETURN_IF_ERROR(CheckRights(RightsOfUser(list, user, uid_validity), right::kAdminister));
+    return list.Set(
+        {update.user, uid_validity, Changed(list.RightsOf(update.user, uid_validity), update) & right::kAll});
+  });
+}
+
+SharedMail::Answer<AccessList> SharedMail::ReadAccessList(AccountId account) {
+  ASSIGN_OR_CO_RETURN(const auto value, co_await store_->GetValue(account, std::string(AccessList::kName)));
+  if (!value.has_value()) co_return AccessList();
+  ASSIGN_OR_CO_RETURN(auto decoded, base::DecodeRecord<AccessList>(value->bytes));
+  co_return std::move(decoded.record);
+}
+
+SharedMail::Answer<> SharedMail::EditAccessList(AccountId account, AccessListEdit edit) {
+  const std::string name(AccessList::kName);
+  const RecordEdit<AccessList> edit_record = [&edit](std::optional<AccessList>& record) -> base::Result<> {
+    if (!record.has_value()) record.emplace();
+    RETURN_IF_ERROR(edit(*record));
+    if (*record == AccessList()) record.reset();
+    return {};
+  };
+  for (int attempt = 0; attempt < kEditAttemptsMax; ++attempt) {
+    ASSIGN_OR_CO_RETURN(const auto stored, co_await store_->GetValue(account, name));
+    ASSIGN_OR_CO_RETURN(auto change, EditValue<AccessList>(name, stored, edit_record));
+    if (!change.has_value()) co_return base::Result<>();
+    auto changed = co_await store_->ChangeValues(account, store_->NewValueBatch({*std::move(change)}));
+    if (changed.has_value()) co_return base::Result<>();
+    if (changed.error().code() != base::Errc::kExists) co_return std::move(changed).error();
+  }
+  co_return base::Error(base::Errc::kBusy, "others keep changing the rights of this account; try again");
+}
+
+}  // namespace store

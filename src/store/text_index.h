@@ -1,0 +1,41 @@
+// TextIndex: what the store asks of a full-text index, and what it tells it. src/search implements it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <tuple>
+#include <vector>
+
+#include "async/asio.h"
+#include "base/fields.h"
+#include "base/result.h"
+#include "mail/text_filter.h"
+#include "store/types.h"
+
+namespace store {
+
+// The messages of a mailbox that may contain each of some texts. The default says that nothing is indexed.
+struct Candidates {
+  // The index knows nothing of messages with this UID or a greater one.
+  std::uint32_t indexed_below = 0;
+  // For each text, ascending: no other message below `indexed_below` contains it. It may name expunged messages.
+  // Nothing, or no element: the index cannot narrow the search for that text.
+  std::vector<std::optional<std::vector<std::uint32_t>>> uids{};
+
+  friend auto Fields(base::Of<Candidates> auto& v) { return std::tie(v.indexed_below, v.uids); }
+};
+
+// Thread: the store's shard.
+class TextIndex {
+ public:
+  virtual ~TextIndex() = default;
+
+  virtual async::Task<base::Result<Candidates>> Find(MailboxId mailbox, std::vector<mail::TextFilter::Text> texts) = 0;
+
+  // An applied entry has changed or deleted the mailbox, on a leader or on a follower. Must be quick.
+  virtual void Changed(MailboxId mailbox) = 0;
+  // The node's replica of the partition was erased or replaced by a snapshot, or its ids were raised.
+  virtual void Reset(replog::PartitionId partition) = 0;
+};
+
+}  // namespace store
