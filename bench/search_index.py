@@ -37,7 +37,7 @@ index = "paused"
 MAIL_BYTES = 4096
 MAILS_PER_IMPORT = 50_000
 ROUNDS = 7
-DELIVERY_PAIRS = 7
+DELIVERY_PAIRS = 16
 RARE_WORD, RARE_MAILS = "marzipan", 10
 SEARCH_BAR_MS = 50
 SIZE_BAR_PERCENT = 25
@@ -179,9 +179,13 @@ def delivery(results: Results, indexing_seconds: float) -> None:
         mails: int = load(node.port, 1, MAIL_BYTES, 20, True)[0]
         return float(cpu_seconds(node.pid) - before) / mails
 
-    with paused_node(2 << 30) as node:
+    pairs = []
+    with paused_node(4 << 30) as node:
         seconds_per_mail(node, "off")  # Warms the caches.
-        pairs = [(seconds_per_mail(node, "off"), seconds_per_mail(node, "paused")) for _ in range(DELIVERY_PAIRS)]
+        for number in range(DELIVERY_PAIRS):
+            # The modes take turns at going first, so that a drift of the cost favours neither.
+            taken = {mode: seconds_per_mail(node, mode) for mode in (("paused", "off") if number % 2 else ("off", "paused"))}
+            pairs.append((taken["off"], taken["paused"]))
     off, paused = (median(seconds) * 1e6 for seconds in zip(*pairs))
     ratio = median([with_pause / without for without, with_pause in pairs])
     results.add("delivery-of-4-KiB", "CPU, indexing paused", paused, "us a mail", "index off", off, ratio, DELIVERY_BAR,
