@@ -41,11 +41,6 @@ std::string PrefixOfShared(const std::string& owner, const store::AccessList& li
   return std::string(list.is_team ? gateway::kTeamsPrefix : gateway::kOtherUsersPrefix) + owner + '/';
 }
 
-std::string OwnerAndUser(const Arguments& arguments) {
-  const auto text = [&arguments](std::string_view name) { return arguments.OptionalText(name, SIZE_MAX).value_or(""); };
-  return fmt::format("{} {} {} {}", text("address"), text("user"), text("folder"), text("rights"));
-}
-
 }  // namespace
 
 void SharingCommands::AddTo(CommandTable* table) {
@@ -61,11 +56,11 @@ void SharingCommands::AddTo(CommandTable* table) {
   table->Add("acl.grant", {.effect = Effect::kChanges,
                            .arguments = {"address", "user", "folder", "rights"},
                            .handler = std::bind_front(&SharingCommands::Grant, this),
-                           .target = OwnerAndUser});
+                           .target = TargetFrom({"address", "user", "folder", "rights"})});
   table->Add("acl.revoke", {.effect = Effect::kChanges,
                             .arguments = {"address", "user", "folder"},
                             .handler = std::bind_front(&SharingCommands::Revoke, this),
-                            .target = OwnerAndUser});
+                            .target = TargetFrom({"address", "user", "folder", "rights"})});
 }
 
 SharingCommands::Answer SharingCommands::AddTeam(Arguments arguments) {

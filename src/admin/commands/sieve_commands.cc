@@ -22,11 +22,6 @@ using base::Result;
 constexpr std::size_t kSieveArgumentBytesMax = 1000;
 constexpr std::string_view kTriedScript = "(given)";
 
-std::string AddressAndScriptName(const Arguments& arguments) {
-  const auto text = [&arguments](std::string_view name) { return arguments.OptionalText(name, SIZE_MAX).value_or(""); };
-  return text("address") + " " + text("name");
-}
-
 Task<Result<std::string>> ReadScript(RequestBody* body, std::uint64_t size) {
   CO_RETURN_IF_ERROR(sieve::CheckScriptSize(size));
   co_return co_await ReadFromBody(body, size);
@@ -106,15 +101,15 @@ void SieveCommands::AddTo(CommandTable* table) {
   table->Add("sieve.put", {.effect = Effect::kChanges,
                            .arguments = {"address", "name", "activate", kBodyBytesArgument},
                            .body_handler = std::bind_front(&SieveCommands::Put, this),
-                           .target = AddressAndScriptName});
+                           .target = TargetFrom({"address", "name"})});
   table->Add("sieve.activate", {.effect = Effect::kChanges,
                                 .arguments = {"address", "name"},
                                 .handler = std::bind_front(&SieveCommands::Activate, this),
-                                .target = AddressAndScriptName});
+                                .target = TargetFrom({"address", "name"})});
   table->Add("sieve.remove", {.effect = Effect::kChanges,
                               .arguments = {"address", "name"},
                               .handler = std::bind_front(&SieveCommands::Remove, this),
-                              .target = AddressAndScriptName});
+                              .target = TargetFrom({"address", "name"})});
   table->Add("sieve.try", {.effect = Effect::kReads,
                            .arguments = {"address", "from", "to", "script_bytes", kBodyBytesArgument},
                            .body_handler = std::bind_front(&SieveCommands::Try, this)});

@@ -28,11 +28,6 @@ boost::json::object DescribeValue(const store::AccountValue& value) {
   return row;
 }
 
-std::string AddressAndValueName(const Arguments& arguments) {
-  const auto text = [&arguments](std::string_view name) { return arguments.OptionalText(name, SIZE_MAX).value_or(""); };
-  return text("address") + " " + text("name");
-}
-
 }  // namespace
 
 void ValueCommands::AddTo(CommandTable* table) {
@@ -45,11 +40,11 @@ void ValueCommands::AddTo(CommandTable* table) {
   table->Add("user.values.set", {.effect = Effect::kChanges,
                                  .arguments = {"address", "name", "if_revision", kBodyBytesArgument},
                                  .body_handler = std::bind_front(&ValueCommands::Set, this),
-                                 .target = AddressAndValueName});
+                                 .target = TargetFrom({"address", "name"})});
   table->Add("user.values.remove", {.effect = Effect::kChanges,
                                     .arguments = {"address", "name", "if_revision"},
                                     .handler = std::bind_front(&ValueCommands::Remove, this),
-                                    .target = AddressAndValueName});
+                                    .target = TargetFrom({"address", "name"})});
 }
 
 ValueCommands::Answer ValueCommands::List(Arguments arguments) {

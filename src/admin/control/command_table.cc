@@ -162,4 +162,12 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   co_return result;
 }
 
+std::function<std::string(const Arguments&)> TargetFrom(std::vector<std::string> names) {
+  return [names = std::move(names)](const Arguments& arguments) {
+    std::string target;
+    for (const std::string& name : names) target += " " + arguments.OptionalText(name, SIZE_MAX).value_or("");
+    return target.erase(0, 1);
+  };
+}
+
 }  // namespace admin

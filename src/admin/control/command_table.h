@@ -45,6 +45,9 @@ struct Command {
   std::function<std::string(const Arguments&)> target;
 };
 
+// A command's target: the texts of these arguments, with a space between them.
+std::function<std::string(const Arguments&)> TargetFrom(std::vector<std::string> names);
+
 // A request that is known to be one, before it is carried out.
 struct PassedCommand {
   std::string name;
