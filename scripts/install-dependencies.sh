@@ -42,6 +42,12 @@ build  libpsl-dev            registrable domains (Public Suffix List)
 build  libre2-dev            patterns of filter rules
 build  libgoogle-perftools-dev the allocator (tcmalloc)
 build  libcrypt-dev          password hashes
+build  libargon2-dev         imported password hashes: Argon2
+build  libldap-dev           accounts from LDAP and Active Directory
+build  libpq-dev             accounts from PostgreSQL
+build  libmariadb-dev        accounts from MariaDB and MySQL
+build  libcjose-dev          signatures of OAuth 2.0 access tokens
+build  libjansson-dev        the JSON of libcjose
 build  zlib1g-dev            imports of compressed mail: gzip
 build  libbz2-dev            imports of compressed mail: bzip2
 build  liblzma-dev           imports of compressed mail: xz

@@ -36,8 +36,10 @@ posthorn_module(filter/known DEPS posthorn_async posthorn_mail)
 posthorn_module(filter SUBFOLDERS steps attachments reputation training
   DEPS posthorn_filter_dnsbl posthorn_filter_known posthorn_filter_external posthorn_filter_sender posthorn_filter_signals posthorn_filter_rules posthorn_store ZLIB::ZLIB)
 posthorn_module(smtp/client DEPS posthorn_smtp_proto posthorn_net)
-posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ICU OpenSSL::Crypto)
-posthorn_module(routing DEPS posthorn_mail)
+posthorn_module(auth DEPS posthorn_net posthorn_mail PkgConfig::CRYPT PkgConfig::ARGON2 PkgConfig::ICU OpenSSL::Crypto)
+posthorn_module(routing DEPS posthorn_mail posthorn_async)
+posthorn_module(directory COLD DEPS posthorn_net posthorn_mail PkgConfig::LDAP PkgConfig::PQ PkgConfig::MARIADB)
+posthorn_module(oidc COLD DEPS posthorn_net_http Boost::json PkgConfig::CJOSE OpenSSL::Crypto)
 posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
 posthorn_module(gateway DEPS posthorn_queue posthorn_store)
@@ -48,6 +50,10 @@ posthorn_module(sieve/account DEPS posthorn_sieve posthorn_gateway posthorn_rout
 posthorn_module(deliver SUBFOLDERS local remote signing reports
   DEPS posthorn_gateway posthorn_filter posthorn_deliver_tls_policy posthorn_deliver_quarantine posthorn_smtp_client posthorn_queue posthorn_store posthorn_routing
   posthorn_filter_sender posthorn_sieve_account)
+posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
+  ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
+posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_gateway posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
+posthorn_module(migration COLD DEPS posthorn_accounts posthorn_transfer)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
 posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
@@ -59,12 +65,10 @@ posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_his
 posthorn_module(retention COLD DEPS posthorn_gateway posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy PkgConfig::XML2)
 posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
-posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
-  ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
-posthorn_module(admin COLD SUBFOLDERS control commands cluster queue trace pages
+posthorn_module(admin COLD SUBFOLDERS control commands accounts api cluster queue trace pages
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
-  posthorn_retention Boost::json)
+  posthorn_retention posthorn_migration Boost::json)
 # The pages' scripts and styles are files of their own, and parts of the program.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
   admin/pages/queue_page.js admin/pages/queue_controls.js admin/pages/queue_page.css admin/pages/cluster_page.js admin/pages/cluster_page.css)
@@ -75,12 +79,12 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config accounts addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server
   tomlplusplus::tomlplusplus $<$<NOT:$<BOOL:${POSTHORN_SANITIZE}>>:PkgConfig::TCMALLOC>)
-posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/dns cli/queue cli/filter cli/mail cli/node backup mffs transfer sendmail
+posthorn_module(app COLD SUBFOLDERS cli cli/setup cli/accounts cli/dns cli/queue cli/filter cli/mail cli/node backup mffs transfer sendmail
   DEPS posthorn_node posthorn_transfer CLI11::CLI11)
 # `posthorn setup` fills in the package's configuration, so the program has it.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/packaging/posthorn.toml)

@@ -27,10 +27,10 @@ LEVELS = [
     ["filter/sender", "filter/learn", "filter/rules", "filter/external", "filter/dnsbl", "filter/known"],
     ["filter/signals"],
     ["filter", "smtp/client", "auth", "routing", "history", "gateway", "deliver/tls_policy", "deliver/quarantine",
-     "cluster/member", "search"],
-    ["smtp/intake", "sieve/account"],
+     "cluster/member", "search", "directory", "oidc", "transfer"],
+    ["smtp/intake", "sieve/account", "accounts"],
     ["smtp/server", "imap/server", "pop3/server", "managesieve/server", "deliver", "campaign", "retention", "discovery", "salvage",
-     "transfer"],
+     "migration"],
     ["admin", "front"],
     ["node"],
     ["app"],
@@ -38,7 +38,7 @@ LEVELS = [
 LEVEL_OF = {folder: level for level, folders in enumerate(LEVELS) for folder in folders}
 
 # Folders of pure functions and state machines: bytes in, values out.
-PURE = ["base", "mail", "raft", "cluster/map", "routing", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto", "managesieve/proto",
+PURE = ["base", "mail", "raft", "cluster/map", "smtp/proto", "imap/proto", "imap/sort", "pop3/proto", "managesieve/proto",
         "sieve"]
 IMPURE = [folder for folder in LEVEL_OF if folder not in PURE]
 
@@ -51,9 +51,11 @@ CONTAINED = [
     (r"spdlog/", ["base/log.cc"]),
     (r"liburing", ["mffs/device"]),
     (r"dlfcn\.h$", ["raft"]),
-    (r"crypt\.h$", ["auth"]),
+    (r"crypt\.h$|argon2", ["auth"]),
+    (r"ldap|lber|libpq|mysql|errmsg", ["directory"]),
+    (r"cjose/", ["oidc"]),
     (r"openssl/", ["net", "acme", "cluster/peer", "auth", "filter", "filter/sender", "deliver/quarantine", "node", "app", "mail/digest.cc",
-                   "admin/queue/queue_keys.cc"]),
+                   "admin/queue/queue_keys.cc", "oidc"]),
     (r"boost/asio/ssl", ["net"]),
     (r"boost/asio", IMPURE),
     (r"boost/beast", ["net/http/codec.cc"]),

@@ -91,7 +91,7 @@ class ClusterNode(NodeProcess):
         for account in accounts:
             self.call("user.restore", address=account, password_hash=CHEAP_HASH)
 
-    def call(self, command: str, **arguments: str) -> Json:
+    def call(self, command: str, **arguments: object) -> Json:
         """At its control socket: without the start of a program."""
         with socket.socket(socket.AF_UNIX) as control, control.makefile() as answers:
             control.settimeout(60)

@@ -110,10 +110,11 @@ def read_mails(log):
 
 
 def account_values(machine: store.StoreState) -> list[dict]:
-    """A secret has no digest here, since a short one could be guessed from it."""
+    """A secret has no digest here, since a short one could be guessed from it. The address of account 0 is empty."""
+    accounts = [machine.account_zero, *(account for _, account in sorted(machine.accounts.items()))]
     return [{"account": account.address, "name": name.decode("utf-8", "replace"), "revision": revision, "size": len(text),
              "sha256": None if name.startswith(b"secret/") else hashlib.sha256(text).hexdigest()}
-            for _, account in sorted(machine.accounts.items()) for name, (revision, text) in sorted(account.values.items())]
+            for account in accounts for name, (revision, text) in sorted(account.values.items())]
 
 
 def queued_mails(machine):
@@ -224,7 +225,7 @@ def print_text(result):
     for value in result.get("site", ()):
         print(printable(f"site value {value['name']}, {value['size']} bytes"))     # What it holds may be a secret.
     for value in result.get("values", ()):
-        print(printable(f"value {value['name']} of {value['account']}, {value['size']} bytes"))
+        print(printable(f"value {value['name']} of {value['account'] or 'the site'}, {value['size']} bytes"))
     if "mails" in result:
         for mail in result["mails"]:
             print(printable(mail_line(mail)))

@@ -14,15 +14,16 @@ async::Task<base::Result<boost::json::object>> TakeCheckpoint(mffs::Volume* volu
 Commands::Commands(async::Executor executor, const NodeParts& parts)
     : users_({.mail = parts.mail,
               .authenticator = parts.authenticator,
-              .hashing = parts.hashing,
+              .site = parts.site,
               .domains = parts.domains,
               .recipient_delimiter = parts.recipient_delimiter,
               .is_bypassed = parts.is_bypassed,
               .aliases_of = parts.aliases_of,
-              .remote_sessions = parts.remote_sessions}),
+              .remote_sessions = parts.remote_sessions,
+              .check_removal = parts.check_removal}),
       values_(parts.mail, &users_),
-      sharing_(parts.mail, &users_),
-      undelete_(parts.mail, &users_, parts.hashing, parts.undelete_keep_days),
+      sharing_(parts.site, &users_),
+      undelete_(parts.mail, &users_, parts.site->worker, parts.undelete_keep_days),
       mailboxes_(executor, {.mail = parts.mail,
                             .log = parts.log,
                             .volume_id = parts.volume_id,
@@ -45,7 +46,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .serving = parts.serving,
                .cluster_status = parts.cluster_status}),
       trace_(parts.history, parts.mail->queues(), parts.clock, parts.cluster),
-      dkim_(parts.signing_keys, parts.domains, parts.is_configured_domain),
+      dkim_(parts.signing_keys, parts.served_domains, parts.is_configured_domain),
       learn_(parts.teacher, parts.mail) {
   users_.AddTo(&table_);
   values_.AddTo(&table_);

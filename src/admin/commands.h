@@ -34,7 +34,7 @@ struct NodeParts {
   history::History* history = nullptr;  // Null: nothing can be traced.
   cluster::member::Cluster* cluster = nullptr;
   auth::Authenticator* authenticator;
-  async::WorkerPool* hashing;  // auth::HashPassword takes a tenth of a second. Plans for undelete are made here too.
+  const accounts::Site* site;  // Its worker also hashes passwords, and plans an undelete.
   const base::Clock* clock;
 
   std::string version;  // Of the program.
@@ -66,7 +66,9 @@ struct NodeParts {
   deliver::KeyRing* signing_keys = nullptr;  // Null: mail is not signed here.
   filter::Trainer* teacher = nullptr;        // Null: the filter learns nothing.
   QueueChanges::BeforeRelease before_release{};
-  DkimCommands::IsConfigured is_configured_domain{};  // Needed with `signing_keys`.
+  DkimCommands::IsConfigured is_configured_domain{};         // Needed with `signing_keys`.
+  const std::vector<std::string>* served_domains = nullptr;  // The same: `domains`, and those that commands manage.
+  UserCommands::CheckRemoval check_removal{};
 };
 
 // Thread: the node's shard.
@@ -81,7 +83,7 @@ class Commands {
 
   // One of a part that is not known here. Before the first request.
   CommandTable* table() { return &table_; }
-  const UserCommands* users() const { return &users_; }
+  UserCommands* users() { return &users_; }
   QueueKeys* queue_keys() { return &queue_keys_; }
 
  private:

@@ -20,6 +20,7 @@
 #include "mffs/write/buffer_pool.h"
 #include "queue/testing.h"
 #include "replog/local_coordinator.h"
+#include "store/account_admin.h"
 #include "store/testing.h"
 
 namespace admin {
@@ -38,6 +39,10 @@ class StoreDirectory final : public auth::Directory {
   }
   Task<Result<>> AddScramKeys(std::string address, auth::Credentials made) override {
     return store_->AddScramKeys(std::move(address), {std::move(made.password_hash), std::move(made.scram_keys)});
+  }
+  Task<Result<>> SwapCredentials(std::string address, std::string old_hash, auth::Credentials made) override {
+    return store_->admin()->SwapCredentials(std::move(address), std::move(old_hash),
+                                            {std::move(made.password_hash), std::move(made.scram_keys)});
   }
   bool AllHaveScramKeys() const override { return store_->AccountsWithoutScramKeys() == 0; }
 
@@ -64,6 +69,7 @@ class CommandsTest : public testing::Test {
     authenticator_.emplace(&*directory_, &clock_, auth::AuthenticatorOptions{});
     mail_.emplace(
         gateway::Client::Engine{.executor = executor(), .log = &*log_, .store = store_.get(), .queue = &*queue_});
+    site_ = {.mail = &*mail_, .clock = &clock_, .worker = &workers_, .changes = &changes_};
     commands_.emplace(
         executor(),
         NodeParts{.mail = &*mail_,
@@ -71,7 +77,7 @@ class CommandsTest : public testing::Test {
                   .volume = volume_.get(),
                   .log = &*log_,
                   .authenticator = &*authenticator_,
-                  .hashing = &workers_,
+                  .site = &site_,
                   .clock = &clock_,
                   .version = "1.2.3",
                   .hostname = "mx.example.test",
@@ -116,7 +122,7 @@ class CommandsTest : public testing::Test {
     return std::string(answer.at("code").as_string()) + ": " + std::string(answer.at("error").as_string());
   }
   bool LogsIn(std::string address, std::string password) {
-    return Run(authenticator_->Verify(std::move(address), std::move(password), "127.0.0.1")).has_value();
+    return Run(authenticator_->Verify(std::move(address), std::move(password), {.ip = "127.0.0.1"})).has_value();
   }
   std::string Enqueue(std::vector<std::string> recipients) {
     mail::Envelope envelope{
@@ -132,6 +138,8 @@ class CommandsTest : public testing::Test {
   mffs::SimDevice device_{executor(), 64u << 20};
   mffs::BufferPool pool_{executor(), {.budget_bytes = 32u << 20}};
   replog::LocalCoordinator coordinator_{executor(), &workers_, (folder_ / "epochs").string()};
+  async::TaskLock changes_{executor()};
+  accounts::Site site_;
   std::unique_ptr<mffs::Volume> volume_;
   std::optional<replog::Log> log_;
   std::unique_ptr<store::MailStore> store_;
@@ -224,7 +232,7 @@ TEST_F(CommandsTest, SaysWhatIsWrongWithAnAccountAndWhatToDo) {
        "exists: the account alice@example.test exists; `posthorn user passwd` sets its password"},
       {{{"command", "user.add"}, {"address", "bob@elsewhere.test"}, {"password", "x"}},
        "invalid: elsewhere.test is not a domain of this node (it has example.test, xn--bcher-kva.example); add it to "
-       "mail.domains in the configuration and reload, or use another"},
+       "mail.domains in the configuration and reload, or run `posthorn domain add elsewhere.test`"},
       {{{"command", "user.add"}, {"address", "bob+list@example.test"}, {"password", "x"}},
        "invalid: \"+\" in bob+list@example.test starts a sub-address, which has no account of its own; use "
        "bob@example.test"},

@@ -6,6 +6,8 @@
 #include <CLI/CLI.hpp>
 
 #include "app/backup/commands.h"
+#include "app/cli/accounts/addresses.h"
+#include "app/cli/accounts/people.h"
 #include "app/cli/completion.h"
 #include "app/cli/dns/dkim.h"
 #include "app/cli/dns/dns.h"
@@ -93,6 +95,8 @@ int RunCommandLine(int argc, const char* const* argv, Terminal terminal) {
   AcmeSubcommands acme(&root, &invocation);
   TlsReportsSubcommand tls_reports(&root, &invocation);
   UserSubcommands users(&root, &invocation);
+  AddAddressSubcommands(&root, &invocation);
+  AddPeopleSubcommands(&root, &invocation);
   SharingSubcommands sharing(&root, &invocation);
   UndeleteSubcommands undelete(&root, &invocation);
   SieveSubcommands sieve(&root, &invocation);

@@ -45,9 +45,9 @@ TEST(CommandLine, KnowsWhichCommandWasMeant) {
 }
 
 TEST(CommandLine, NamesAnUnknownSubcommandOfEachCommand) {
-  EXPECT_EQ(RunPosthorn({"user", "--config", "x.toml", "rename", "a", "b"}).err,
-            "posthorn: `posthorn user` has no subcommand \"rename\"; it has: add, passwd, remove, quota, list, "
-            "values, sessions, kick\n");
+  EXPECT_EQ(RunPosthorn({"user", "--config", "x.toml", "move", "a", "b"}).err,
+            "posthorn: `posthorn user` has no subcommand \"move\"; it has: add, passwd, remove, quota, list, "
+            "values, sessions, kick, show, set, import, lock, unlock, rename, handover, erase, erasures\n");
   for (const char* group : {"cluster", "config", "dkim", "export", "filter", "import", "mffs", "queue"}) {
     const Ran ran = RunPosthorn({"--json", group, "lock"});
     EXPECT_EQ(ran.exit_code, 2) << group;

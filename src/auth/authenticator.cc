@@ -1,33 +1,22 @@
 #include "auth/authenticator.h"
 
 #include <algorithm>
-#include <array>
 #include <functional>
-#include <initializer_list>
 #include <memory>
 #include <optional>
-#include <span>
 #include <utility>
 #include <vector>
 
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-
 #include "async/deadline.h"
 #include "auth/guessing_limit.h"
-#include "auth/hashing_queue.h"
 #include "auth/known_clients.h"
-#include "auth/password_hash.h"
-#include "auth/prepared_password.h"
+#include "auth/password_verifier.h"
 #include "auth/scram_exchange.h"
 #include "auth/scram_keys.h"
 #include "auth/session_recheck.h"
 #include "auth/session_registry.h"
 #include "base/bounded_table.h"
-#include "base/bytes.h"
-#include "base/check.h"
 #include "base/guarded.h"
-#include "base/log.h"
 #include "base/random.h"
 #include "mail/address.h"
 
@@ -46,22 +35,6 @@ std::string Canonical(const std::string& name, const std::string& domain) {
   return address.has_value() ? address->CanonicalKey() : name;
 }
 
-constexpr std::size_t kSaltBytes = 16;
-
-std::string RandomBytes(std::size_t size) {
-  std::string bytes(size, '\0');
-  base::SecureRandom(std::as_writable_bytes(std::span(bytes)));
-  return bytes;
-}
-
-// The forms of a password that its hash may be of: as typed, which is what hashes of other servers and older ones are
-// of, and prepared, as it is set here.
-std::vector<std::string> FormsOf(const std::string& password) {
-  std::vector<std::string> forms{password};
-  if (std::string prepared = PreparedPassword(password); prepared != password) forms.push_back(std::move(prepared));
-  return forms;
-}
-
 // Of what a password is compared with; 0: there is no account.
 std::size_t HashOf(const std::optional<Credentials>& credentials) {
   return credentials.has_value() ? std::hash<std::string>()(credentials->password_hash) : 0;
@@ -74,20 +47,14 @@ Error Wrong() {
 }  // namespace
 
 struct Authenticator::State {
-  struct Verified {
-    std::string account;
-    base::SteadyTime since;
-  };
   struct Refused {
     std::size_t credentials = 0;  // A hash of those that the password did not match.
     base::SteadyTime last;
   };
   struct Memory {
-    explicit Memory(const AuthenticatorOptions& options)
-        : guessing(options), verified(options.cache_entries_max), refused(options.failures_tracked_max) {}
+    explicit Memory(const AuthenticatorOptions& options) : guessing(options), refused(options.failures_tracked_max) {}
     GuessingLimit guessing;
-    base::BoundedTable<Verified> verified;  // By the keyed hash of account, password and password hash.
-    base::BoundedTable<Refused> refused;    // By that of account, network and password.
+    base::BoundedTable<Refused> refused;  // By the keyed hash of account, network and password.
   };
 
   State(Directory* from, const base::Clock* with, AuthenticatorOptions by)
@@ -95,13 +62,10 @@ struct Authenticator::State {
         clock(with),
         options(std::move(by)),
         rules(options.rules),
-        scram_secret(options.scram_secret.empty() ? RandomBytes(kScramHashBytes) : options.scram_secret),
+        scram_secret(options.scram_secret.empty() ? base::RandomHex(kScramHashBytes) : options.scram_secret),
         memory(options),
         sessions(with, options.hostname),
-        hashing({.threads = options.hashing_threads,
-                 .jobs_max = options.hashing_jobs_max,
-                 .jobs_per_network_max = options.hashing_jobs_per_network_max}) {
-    base::SecureRandom(key);
+        passwords(from, &sessions, with, &options) {
     if (!options.known_clients_file.empty()) ReadKnownClients();
   }
 
@@ -115,9 +79,6 @@ struct Authenticator::State {
   Attempt AttemptOf(const std::string& account, const std::string& client_ip);
   void ReadKnownClients();
   void KeepKnownClient(const Attempt& attempt);
-  // A hash that only this process can make.
-  std::string KeyedHash(std::initializer_list<std::string_view> texts) const;
-  bool IsCached(const std::string& cache_key);
   // Whether the password was refused lately, and would be again.
   Task<bool> IsRefusedAgain(const Attempt* attempt, std::string guess);
   // False: it was already.
@@ -132,20 +93,27 @@ struct Authenticator::State {
   Task<Result<std::optional<Credentials>>> Find(std::string account);
   // The same for a login. `session` may be null.
   Task<Result<std::optional<Credentials>>> FindForLogin(std::string account, UserSession* session);
-  Task<Result<bool>> Matches(const Attempt* attempt, std::string password, std::optional<Credentials> credentials);
-  Task<void> AddScramKeys(std::string account, Credentials credentials);
+  // One guess, with the waiting before it and the counting after it.
+  Task<Result<>> CheckPassword(std::string account, std::string password, LoginClient client, bool takes_app_password);
+  Task<Result<bool>> MatchesOwnPassword(const Attempt* attempt, std::string password,
+                                        std::optional<Credentials> credentials);
+  // Lets the client in with the first app password of its service that passes the test.
+  Task<Result<bool>> UseAppPassword(std::string account, LoginClient client,
+                                    std::function<bool(const AppPassword&)> is_it);
+  // The account that the token lets in. `claimed` may be empty.
+  Task<Result<std::string>> AccountOfToken(std::string claimed, std::string token, LoginClient client);
   // Those of the account, or made up ones that nobody can prove a password of.
   ScramKeys KeysOf(const std::string& account, const std::optional<Credentials>& credentials) const;
 
   Directory* directory;
+  LoginMethods* methods = nullptr;
   const base::Clock* clock;
   const AuthenticatorOptions options;  // But for `rules`, which are below.
   base::Guarded<LoginRules> rules;
   mutable base::Guarded<std::string> scram_secret;
-  std::array<std::byte, 32> key;  // Of this process only: what a core dump shows of the cache cannot be looked up.
   base::Guarded<Memory> memory;
   SessionRegistry sessions;
-  HashingQueue hashing;
+  PasswordVerifier passwords;
   std::optional<KnownClients> known_clients;
   std::optional<OtherNodes> others;
 };
@@ -155,22 +123,64 @@ Authenticator::Authenticator(Directory* directory, const base::Clock* clock, Aut
 
 Authenticator::~Authenticator() = default;
 
-Task<Result<std::string>> Authenticator::Verify(std::string address, std::string password, std::string client_ip,
-                                                UserSession* session) {
-  State& state = *state_;
-  const std::string account = state.AccountOf(address);
-  const Attempt attempt = state.AttemptOf(account, client_ip);
-  const std::string guess = state.KeyedHash({account, attempt.network, password});
-  if (co_await state.IsRefusedAgain(&attempt, guess)) co_return Wrong();
-  CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
-  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.FindForLogin(account, session));
-  const std::size_t compared = HashOf(credentials);
-  ASSIGN_OR_CO_RETURN(const bool matches,
-                      co_await state.Matches(&attempt, std::move(password), std::move(credentials)));
-  // A device tries on several connections at once: its one password is one failure all the same.
-  if (matches || state.Refuse(guess, compared)) state.Count(attempt, matches);
-  if (!matches) co_return Wrong();
+Task<Result<std::string>> Authenticator::Verify(std::string address, std::string password, LoginClient client) {
+  // Dovecot's form for clients without an authzid. No address has two at signs outside of quotes.
+  const std::size_t star = address.starts_with('"') ? std::string::npos : address.find('*', address.find('@'));
+  if (star != std::string::npos && address.find('@', star) != std::string::npos) {
+    co_return co_await VerifyAs(address.substr(0, star), address.substr(star + 1), std::move(password),
+                                std::move(client));
+  }
+  std::string account = state_->AccountOf(address);
+  CO_RETURN_IF_ERROR(co_await state_->CheckPassword(account, std::move(password), std::move(client), true));
   co_return account;
+}
+
+Task<Result<std::string>> Authenticator::VerifyAs(std::string user, std::string administrator, std::string password,
+                                                  LoginClient client) {
+  State& state = *state_;
+  user = state.AccountOf(user);
+  administrator = state.AccountOf(administrator);
+  const bool is_self = user == administrator;
+  const LoginClient own{.ip = client.ip, .service = client.service, .session = is_self ? client.session : nullptr};
+  CO_RETURN_IF_ERROR(co_await state.CheckPassword(administrator, std::move(password), own, is_self));
+  if (is_self) co_return user;
+  if (state.methods == nullptr || client.service == Service::kApi) co_return Wrong();
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.FindForLogin(user, client.session));
+  if (!credentials) co_return Wrong();
+  CO_RETURN_IF_ERROR(co_await state.methods->AdmitAdministrator(std::move(administrator), user, std::move(client)));
+  co_return user;
+}
+
+bool Authenticator::TakesTokens() const {
+  return state_->methods != nullptr && state_->methods->TakesTokens();
+}
+
+Task<Result<std::string>> Authenticator::VerifyToken(std::string address, std::string token, LoginClient client) {
+  State& state = *state_;
+  if (!TakesTokens()) co_return Wrong();
+  const std::string claimed = address.empty() ? std::string() : state.AccountOf(address);
+  // Apart from passwords: a client whose token has expired must not slow down the account's other logins.
+  const Attempt attempt = state.AttemptOf("oauth:" + claimed, client.ip);
+  const std::string guess = state.passwords.KeyedHash({attempt.account, attempt.network, token});
+  CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
+  Result<std::string> account = co_await state.AccountOfToken(claimed, std::move(token), std::move(client));
+  if (account || (account.error().code() == Errc::kDenied && state.Refuse(guess, 0)))
+    state.Count(attempt, account.has_value());
+  co_return account;
+}
+
+Task<Result<>> Authenticator::Throttle(std::string name, std::string client_ip,
+                                       std::function<Task<Result<bool>>()> check) {
+  const Attempt attempt = state_->AttemptOf(name, client_ip);
+  CO_RETURN_IF_ERROR(co_await state_->WaitForTurn(&attempt));
+  ASSIGN_OR_CO_RETURN(const bool is_right, co_await check());
+  state_->Count(attempt, is_right);
+  if (!is_right) co_return Wrong();
+  co_return Result<>();
+}
+
+void Authenticator::SetMethods(LoginMethods* methods) {
+  state_->methods = methods;
 }
 
 void Authenticator::SetRules(LoginRules rules) {
@@ -196,31 +206,29 @@ Task<Result<std::string>> Authenticator::BeginScram(ScramExchange* exchange) {
 }
 
 Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const ScramExchange* exchange,
-                                                                     std::string client_final, std::string client_ip,
-                                                                     UserSession* session) {
+                                                                     std::string client_final, LoginClient client) {
   State& state = *state_;
   const std::string account = state.AccountOf(exchange->username());
-  const Attempt attempt = state.AttemptOf(account, client_ip);
+  const Attempt attempt = state.AttemptOf(account, client.ip);
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
   // Once more: the password may have been changed, or the account removed, since the challenge.
-  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await state.FindForLogin(account, session));
+  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await state.FindForLogin(account, client.session));
+  if (credentials && credentials->is_locked) credentials.reset();
   auto message = exchange->Finish(client_final, state.KeysOf(account, credentials));
   if (!message.has_value() && message.error().code() == Errc::kInvalid) co_return std::move(message).error();
+  if (!message.has_value() && credentials) {
+    CO_RETURN_IF_ERROR(co_await state.UseAppPassword(account, std::move(client), [&](const AppPassword& password) {
+      if (const auto keys = ScramKeys::Parse(password.scram_keys)) message = exchange->Finish(client_final, *keys);
+      return message.has_value();
+    }));
+  }
   state.Count(attempt, message.has_value());
   if (!message.has_value()) co_return Wrong();
   co_return ScramOutcome{.account = account, .message = *std::move(message)};
 }
 
-Result<Credentials> Authenticator::MakeCredentials(const std::string& password) const {
-  Credentials credentials;
-  auto hash = HashPassword(PreparedPassword(password));
-  if (!hash) hash = HashPassword(password);  // Preparing it may have made it too long.
-  ASSIGN_OR_RETURN(credentials.password_hash, std::move(hash));
-  if (state_->Rules().scram != ScramOffer::kOff) {
-    credentials.scram_keys =
-        DeriveScramKeys(password, RandomBytes(kSaltBytes), state_->options.scram_iterations).ToText();
-  }
-  return credentials;
+Result<Credentials> Authenticator::MakeCredentials(const std::string& password, std::string_view old_scram_keys) const {
+  return state_->passwords.MakeCredentials(password, state_->Rules(), old_scram_keys);
 }
 
 void Authenticator::Forget(const std::string& address) {
@@ -230,18 +238,21 @@ void Authenticator::Forget(const std::string& address) {
 
 void Authenticator::ForgetHere(const std::string& address) {
   const std::string account = state_->AccountOf(address);
-  state_->memory.With([&](State::Memory& memory) {
-    memory.guessing.Forget(account);
-    memory.verified.EraseIf([&](const std::string&, const State::Verified& v) { return v.account == account; });
-  });
+  state_->memory.With([&](State::Memory& memory) { memory.guessing.Forget(account); });
+  state_->passwords.Forget(account);
+}
+
+Task<Result<>> Authenticator::EraseKnownClients(std::string account) {
+  if (!state_->known_clients) co_return Result<>();
+  co_return co_await state_->known_clients->Remove(std::move(account));
 }
 
 SessionRegistry* Authenticator::sessions() {
   return &state_->sessions;
 }
 
-Task<bool> Authenticator::RecheckSessions() {
-  return EndStaleSessions(&state_->sessions, state_->directory);
+Task<bool> Authenticator::RecheckSessions(AccountChoice is_chosen) {
+  return EndStaleSessions({&state_->sessions, state_->directory, state_->methods}, std::move(is_chosen));
 }
 
 void Authenticator::SetOtherNodes(OtherNodes others) {
@@ -300,6 +311,7 @@ Task<bool> Authenticator::State::IsRefusedAgain(const Attempt* attempt, std::str
   const auto credentials = co_await Find(attempt->account);
   // The password may be right by now.
   if (!credentials.has_value() || HashOf(*credentials) != *compared) co_return false;
+  if (const std::optional<Credentials>& found = *credentials; found && found->is_remote) co_return false;
   Refuse(guess, *compared);
   co_return true;
 }
@@ -361,50 +373,71 @@ Task<Result<std::optional<Credentials>>> Authenticator::State::FindForLogin(std:
   co_return credentials;
 }
 
-Task<Result<bool>> Authenticator::State::Matches(const Attempt* attempt, std::string password,
-                                                 std::optional<Credentials> credentials) {
-  if (!credentials.has_value()) {
-    co_return co_await hashing.Run(attempt->network, [password] {
-      for (const std::string& form : FormsOf(password)) PretendToMatch(form);
-      return false;
-    });
+Task<Result<>> Authenticator::State::CheckPassword(std::string account, std::string password, LoginClient client,
+                                                   bool takes_app_password) {
+  const Attempt attempt = AttemptOf(account, client.ip);
+  const std::optional<std::string> digest = DigestOfAppPassword(password);
+  // An app password that is refused here may be right for another service.
+  const std::string_view scope = digest && takes_app_password ? ToString(client.service) : "";
+  const std::string guess = passwords.KeyedHash({account, attempt.network, password, scope});
+  if (co_await IsRefusedAgain(&attempt, guess)) co_return Wrong();
+  CO_RETURN_IF_ERROR(co_await WaitForTurn(&attempt));
+  ASSIGN_OR_CO_RETURN(std::optional<Credentials> credentials, co_await FindForLogin(account, client.session));
+  const std::size_t compared = HashOf(credentials);
+  if (credentials && credentials->is_locked) credentials.reset();
+  bool matches = false;
+  if (digest && takes_app_password && credentials) {
+    const auto is_it = [&digest](const AppPassword& one) { return one.digest == digest; };
+    ASSIGN_OR_CO_RETURN(matches, co_await UseAppPassword(account, std::move(client), is_it));
   }
-  const std::string& hash = credentials->password_hash;
-  // The hash is part of the key: after a change of password the old entry matches nothing, whoever forgot to say
-  // Forget().
-  const std::string cache_key = KeyedHash({attempt->account, password, hash});
-  if (IsCached(cache_key)) co_return true;
-  const LoginRules now = Rules();
-  const bool wants_keys = credentials->scram_keys.empty() && now.scram_upgrade && now.scram != ScramOffer::kOff;
-  // Shared with the job, which goes on if this task is given up.
-  const auto keys = std::make_shared<std::string>();
-  ASSIGN_OR_CO_RETURN(const bool matches,
-                      co_await hashing.Run(attempt->network, [password, hash, keys, this, wants_keys] {
-                        const auto matches_hash = [&](const std::string& form) { return MatchesHash(form, hash); };
-                        if (std::ranges::none_of(FormsOf(password), matches_hash)) return false;
-                        if (wants_keys) {
-                          *keys = DeriveScramKeys(password, RandomBytes(kSaltBytes), options.scram_iterations).ToText();
-                        }
-                        return true;
-                      }));
-  if (!matches) co_return false;
-  memory.With(
-      [&](Memory& m) { m.verified.Touch(cache_key) = {.account = attempt->account, .since = clock->SteadyNow()}; });
-  if (wants_keys) {
-    credentials->scram_keys = std::move(*keys);
-    co_await AddScramKeys(attempt->account, *std::move(credentials));
+  // A device with a revoked app password would get its user locked out of the directory.
+  if (digest && credentials && credentials->is_remote) credentials.reset();
+  if (!matches) {
+    ASSIGN_OR_CO_RETURN(matches, co_await MatchesOwnPassword(&attempt, std::move(password), std::move(credentials)));
   }
+  // A device tries on several connections at once: its one password is one failure all the same.
+  if (matches || Refuse(guess, compared)) Count(attempt, matches);
+  if (!matches) co_return Wrong();
+  co_return Result<>();
+}
+
+Task<Result<bool>> Authenticator::State::MatchesOwnPassword(const Attempt* attempt, std::string password,
+                                                            std::optional<Credentials> credentials) {
+  if (!credentials || !credentials->is_remote) {
+    co_return co_await passwords.Matches(*attempt, std::move(password), std::move(credentials), Rules());
+  }
+  // RFC 4513 §5.1.2: a directory takes a bind with an empty password for an anonymous one, and says yes.
+  if (methods == nullptr || password.empty() || password.contains('\0')) co_return false;
+  ASSIGN_OR_CO_RETURN(const bool matches, co_await methods->CheckRemotely(attempt->account, password));
+  if (matches) co_await passwords.Update(*attempt, std::move(password), *std::move(credentials), Rules());
+  co_return matches;
+}
+
+Task<Result<bool>> Authenticator::State::UseAppPassword(std::string account, LoginClient client,
+                                                        std::function<bool(const AppPassword&)> is_it) {
+  if (methods == nullptr) co_return false;
+  ASSIGN_OR_CO_RETURN(const std::vector<AppPassword> all, co_await methods->ListAppPasswords(account));
+  const auto used =
+      std::ranges::find_if(all, [&](const AppPassword& one) { return one.Allows(client.service) && is_it(one); });
+  if (used == all.end()) co_return false;
+  if (client.session != nullptr) {
+    client.session->SetPasswordHash(used->SessionKey());
+    // A revocation since the first read has not seen this session's key, and so has not ended it.
+    ASSIGN_OR_CO_RETURN(const std::vector<AppPassword> now, co_await methods->ListAppPasswords(account));
+    if (std::ranges::find(now, used->digest, &AppPassword::digest) == now.end()) co_return Wrong();
+  }
+  co_await methods->NoteUse(std::move(account), *used, std::move(client.ip));
   co_return true;
 }
 
-// Nobody is kept from logging in by it: it is tried again when the password is no longer cached.
-Task<void> Authenticator::State::AddScramKeys(std::string account, Credentials credentials) {
-  const auto added = co_await directory->AddScramKeys(account, std::move(credentials));
-  if (added.has_value()) {
-    base::LogInfo("scram_keys_added", {{"account", account}});
-  } else {
-    base::LogWarning("scram_keys_not_added", {{"account", account}, {"error", added.error().message()}});
-  }
+Task<Result<std::string>> Authenticator::State::AccountOfToken(std::string claimed, std::string token,
+                                                               LoginClient client) {
+  ASSIGN_OR_CO_RETURN(const std::string name, co_await methods->VerifyToken(std::move(token)));
+  std::string account = AccountOf(name);
+  if (!claimed.empty() && claimed != account) co_return Wrong();
+  ASSIGN_OR_CO_RETURN(const std::optional<Credentials> credentials, co_await FindForLogin(account, client.session));
+  if (!credentials || credentials->is_locked) co_return Wrong();
+  co_return account;
 }
 
 ScramKeys Authenticator::State::KeysOf(const std::string& account,
@@ -413,47 +446,11 @@ ScramKeys Authenticator::State::KeysOf(const std::string& account,
   // Made up in any case, so that it takes its time in any case. The salt stays: a name that has another one each time
   // would be known to have no account (RFC 5802 §9).
   ScramKeys keys{.iterations = options.scram_iterations,
-                 .salt = std::string(View(ScramHmac(secret, "salt " + account)).substr(0, kSaltBytes)),
+                 .salt = std::string(View(ScramHmac(secret, "salt " + account)).substr(0, kScramSaltBytes)),
                  .stored_key = ScramHmac(View(ScramDigest(secret)), "stored key " + account),
                  .server_key = ScramHmac(View(ScramDigest(secret)), "server key " + account)};
   const auto own = ScramKeys::Parse(credentials.has_value() ? credentials->scram_keys : std::string());
   return own.value_or(std::move(keys));
-}
-
-std::string Authenticator::State::KeyedHash(std::initializer_list<std::string_view> texts) const {
-  std::string fields;
-  base::Encoder encoder(fields);
-  for (const std::string_view text : texts) encoder.Text(text);
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned int size = 0;
-  const auto* bytes = reinterpret_cast<const unsigned char*>(fields.data());
-  CHECK(HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), bytes, fields.size(), digest, &size) != nullptr);
-  OPENSSL_cleanse(fields.data(), fields.size());
-  return {reinterpret_cast<const char*>(digest), size};
-}
-
-bool Authenticator::State::IsCached(const std::string& cache_key) {
-  const std::chrono::seconds ttl = Rules().cache_ttl;
-  return memory.With([&](Memory& m) {
-    const Verified* const verified = m.verified.Find(cache_key);
-    return verified != nullptr && clock->SteadyNow() < verified->since + ttl;
-  });
-}
-
-Result<PlainCredentials> ParsePlain(std::string_view message) {
-  const Error malformed(Errc::kInvalid, "the PLAIN message is not authzid NUL authcid NUL password");
-  const std::size_t first = message.find('\0');
-  if (first == std::string_view::npos) return Error(malformed);
-  const std::size_t second = message.find('\0', first + 1);
-  if (second == std::string_view::npos) return Error(malformed);
-  const std::string_view authzid = message.substr(0, first);
-  const std::string_view authcid = message.substr(first + 1, second - first - 1);
-  const std::string_view password = message.substr(second + 1);
-  if (authcid.empty() || password.empty() || password.find('\0') != std::string_view::npos) return Error(malformed);
-  if (!authzid.empty() && authzid != authcid) {
-    return Error(Errc::kInvalid, "logging in as one user on behalf of another is not supported");
-  }
-  return PlainCredentials{.address = std::string(authcid), .password = std::string(password)};
 }
 
 }  // namespace auth

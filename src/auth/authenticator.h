@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "async/asio.h"
+#include "auth/login_methods.h"
 #include "base/clock.h"
 #include "base/result.h"
 
@@ -17,12 +18,14 @@ namespace auth {
 
 class ScramExchange;
 class SessionRegistry;
-class UserSession;
 
 // What an account's password is checked against.
 struct Credentials {
-  std::string password_hash;  // crypt(5).
+  std::string password_hash;  // crypt(5), or as ParseForeignPassword() gives it.
   std::string scram_keys;     // ScramKeys::ToText(); empty: none.
+  bool is_locked = false;     // Nothing lets its user in.
+  bool is_remote = false;     // LoginMethods::CheckRemotely() knows the password.
+  bool is_kept_here = true;   // A password that was found right may replace the hash. Not so in a directory.
 };
 
 // What the authenticator needs of the accounts; implemented above (src/node) over store::MailStore.
@@ -35,6 +38,9 @@ class Directory {
   virtual async::Task<base::Result<Credentials>> Find(std::string address) = 0;
   // Keeps the keys if the account has this hash still, and no keys. Errors: kNotFound, kIo, kBusy.
   virtual async::Task<base::Result<>> AddScramKeys(std::string address, Credentials credentials) = 0;
+  // Sets them if the account has `old_hash` still. Errors: kExists (it has not), kNotFound, kIo, kBusy.
+  virtual async::Task<base::Result<>> SwapCredentials(std::string address, std::string old_hash,
+                                                      Credentials credentials) = 0;
   // Whether everybody who can log in with a password can with SCRAM too. Asked for at every greeting.
   virtual bool AllHaveScramKeys() const = 0;
 };
@@ -55,6 +61,9 @@ struct OtherNodes {
   // For their Authenticator::ForgetHere().
   std::function<void(const std::string& address)> forget;
 };
+
+// Which accounts something is done for. Null: all.
+using AccountChoice = std::function<bool(const std::string& account)>;
 
 enum class ScramOffer : std::uint8_t {
   kAuto,  // While all accounts have keys: a client that prefers SCRAM would be refused where an account has none.
@@ -127,38 +136,52 @@ class Authenticator {
 
   // Verifies, and returns the account's address in its canonical form (mail::Address::CanonicalKey, as the directory is
   // asked for it). A wrong password and an unknown account take the same time.
-  // The login of `session`, if there is one, begins here; its owner completes it with UserSession::Open().
+  // An app password counts for its services. "user@domain*administrator@domain" as the name means VerifyAs().
   // Errors: kDenied (wrong), kBusy (one of the limits above), kIo: both mean try again later.
-  async::Task<base::Result<std::string>> Verify(std::string address, std::string password, std::string client_ip,
-                                                UserSession* session = nullptr);
+  async::Task<base::Result<std::string>> Verify(std::string address, std::string password, LoginClient client);
+  // The same for an administrator who logs in as `user`, with the administrator's own password.
+  async::Task<base::Result<std::string>> VerifyAs(std::string user, std::string administrator, std::string password,
+                                                  LoginClient client);
+  // The same for an OAuth 2.0 access token. `address` may be empty, else the token must be that account's.
+  bool TakesTokens() const;
+  async::Task<base::Result<std::string>> VerifyToken(std::string address, std::string token, LoginClient client);
+  // Runs `check` for any other secret of `name`, which is slowed and counted as a password is. Errors: kDenied (it
+  // said false), kBusy, and its own.
+  async::Task<base::Result<>> Throttle(std::string name, std::string client_ip,
+                                       std::function<async::Task<base::Result<bool>>()> check);
 
+  // Before the first login. Borrowed. Without them only an account's own password counts.
+  void SetMethods(LoginMethods* methods);
   // For logins from now on, and for what is cached already.
   void SetRules(LoginRules rules);
 
   bool OffersScram() const;
-  // The two halves of a SCRAM-SHA-256 login, for ScramLogin. A name that no account has, and an account without keys,
+  // The two halves of a SCRAM-SHA-256 login, for SaslLogin. A name that no account has, and an account without keys,
   // are asked to prove a password all the same, and take the same time; guesses are counted and slowed as those of
-  // Verify() are. No password is hashed here. Errors: as ScramLogin::Step.
+  // Verify() are. No password is hashed here. Errors: as SaslLogin::Step.
   struct ScramOutcome {
     std::string account;  // Canonical, as from Verify().
     std::string message;  // The server-final-message.
   };
   async::Task<base::Result<std::string>> BeginScram(ScramExchange* exchange);
   async::Task<base::Result<ScramOutcome>> FinishScram(const ScramExchange* exchange, std::string client_final,
-                                                      std::string client_ip, UserSession* session);
+                                                      LoginClient client);
 
-  // A new password's hash, and its keys unless SCRAM is off. Slow: call it on a worker. Errors: as HashPassword.
-  base::Result<Credentials> MakeCredentials(const std::string& password) const;
+  // A new password's hash, and its keys unless SCRAM is off. Slow: call it on a worker. The keys have the salt of
+  // `old_scram_keys`, if there are any. Errors: as HashPassword.
+  base::Result<Credentials> MakeCredentials(const std::string& password, std::string_view old_scram_keys = {}) const;
 
   // Forgets what is cached for an account whose password or existence changed.
   void Forget(const std::string& address);
+  // Forgets the networks that an erased account has logged in from, on this node. Errors: those of the file.
+  async::Task<base::Result<>> EraseKnownClients(std::string account);
 
   // Those that have logged in here.
   SessionRegistry* sessions();
 
   // ---- In a cluster ----
   // As EndStaleSessions(), on the engine's thread.
-  async::Task<bool> RecheckSessions();
+  async::Task<bool> RecheckSessions(AccountChoice is_chosen = nullptr);
   // Before the first login.
   void SetOtherNodes(OtherNodes others);
   // How long the attempt has to wait. Errors: kBusy.
@@ -178,12 +201,5 @@ class Authenticator {
 
 // A new yescrypt hash (crypt_gensalt of libcrypt, default cost). Slow: call it on a worker.
 base::Result<std::string> HashPassword(const std::string& password);
-
-// RFC 4616: "authzid NUL authcid NUL password", already base64-decoded. authzid must be empty or equal authcid.
-struct PlainCredentials {
-  std::string address;
-  std::string password;
-};
-base::Result<PlainCredentials> ParsePlain(std::string_view message);
 
 }  // namespace auth

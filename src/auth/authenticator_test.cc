@@ -28,13 +28,13 @@ class AuthenticatorTest : public LoginTest {
   AuthenticatorTest() : LoginTest({.hashing_jobs_per_network_max = 64}) {}
 
   Task<void> Guess(std::string account, int* done, int* refused = nullptr) {
-    const auto result = co_await authenticator_->Verify(std::move(account), "guess", "192.0.2.1");
+    const auto result = co_await authenticator_->Verify(std::move(account), "guess", {.ip = "192.0.2.1"});
     *done += 1;
     if (refused != nullptr && result.error().code() == Errc::kBusy) *refused += 1;
   }
   // alice, from a network that did nothing wrong. `guesses` is noted as it was when she got in.
   Task<void> LogIn(std::string* account, const int* guesses, int* guesses_before) {
-    auto result = co_await authenticator_->Verify("alice@example.test", "secret", "198.51.100.1");
+    auto result = co_await authenticator_->Verify("alice@example.test", "secret", {.ip = "198.51.100.1"});
     *guesses_before = *guesses;
     *account = result.has_value() ? *std::move(result) : result.error().message();
   }
@@ -79,7 +79,7 @@ TEST_F(AuthenticatorTest, TheCacheSparesTheHashing) {
   // With no room in the queue of jobs, only what is cached can be answered.
   EXPECT_EQ(Verify("alice@example.test", "secret"), "alice@example.test");
   Authenticator closed(&directory_, &clock_, {.hashing_jobs_max = 0});
-  const auto busy = RunTask(context_, closed.Verify("alice@example.test", "secret", "192.0.2.1"));
+  const auto busy = RunTask(context_, closed.Verify("alice@example.test", "secret", {.ip = "192.0.2.1"}));
   EXPECT_EQ(busy.error().code(), Errc::kBusy);
   clock_.Advance(599s);
   const auto start = std::chrono::steady_clock::now();
@@ -258,28 +258,6 @@ TEST(PasswordHash, TakesTheHashesOfOtherSystems) {
       {"unknown method", "$zz$salt$hash", false},
   };
   for (const auto& row : rows) EXPECT_EQ(MatchesHash("secret", row.hash), row.matches) << row.label;
-}
-
-TEST(ParsePlain, TakesWhatRfc4616Says) {
-  const struct {
-    std::string message;
-    std::string expected;
-  } rows[] = {
-      {"\0alice@example.test\0secret"s, "alice@example.test/secret"},
-      {"alice\0alice\0secret"s, "alice/secret"},
-      {"bob\0alice\0secret"s, "error"},
-      {"alice\0secret"s, "error"},
-      {"\0\0secret"s, "error"},
-      {"\0alice\0"s, "error"},
-      {"\0alice\0se\0cret"s, "error"},
-      {"", "error"},
-      {"\0"s, "error"},
-      {"\0\0"s, "error"},
-  };
-  for (const auto& row : rows) {
-    const auto parsed = ParsePlain(row.message);
-    EXPECT_EQ(parsed.has_value() ? parsed->address + "/" + parsed->password : "error", row.expected);
-  }
 }
 
 }  // namespace

@@ -64,6 +64,12 @@ base::Result<std::vector<KnownClient>> KnownClientsFile::Read(sys_seconds oldest
   return clients;
 }
 
+base::Result<> KnownClientsFile::Remove(std::string_view account) {
+  ASSIGN_OR_RETURN(std::vector<KnownClient> clients, Read(oldest_));
+  std::erase_if(clients, [account](const KnownClient& client) { return client.account == account; });
+  return Replace(clients);
+}
+
 base::Result<> KnownClientsFile::Add(const KnownClient& client) {
   if (lines_ >= 3 * clients_max_) RETURN_IF_ERROR(Read(std::max(oldest_, client.last - std::chrono::days(30))));
   std::ofstream file(path_, std::ios::binary | std::ios::app);
@@ -95,6 +101,11 @@ void KnownClients::Keep(KnownClient client) {
     const auto added = file_.Add(client);
     Report(added.has_value() ? nullptr : &added.error());
   });
+}
+
+async::Task<base::Result<>> KnownClients::Remove(std::string account) {
+  ASSIGN_OR_CO_RETURN(base::Result<> removed, co_await writer_.Run([this, &account] { return file_.Remove(account); }));
+  co_return removed;
 }
 
 void KnownClients::Report(const base::Error* error) {

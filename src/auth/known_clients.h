@@ -30,6 +30,8 @@ class KnownClientsFile {
   // missing is empty, and a line that cannot be read is left out. Errors: what the system says.
   base::Result<std::vector<KnownClient>> Read(std::chrono::sys_seconds oldest);
 
+  // The same without those of this account.
+  base::Result<> Remove(std::string_view account);
   base::Result<> Add(const KnownClient& client);
 
  private:
@@ -52,6 +54,8 @@ class KnownClients {
   // At the start: blocks on the disk.
   std::vector<KnownClient> Read(std::chrono::sys_seconds oldest);
   void Keep(KnownClient client);
+  // Returns when the file no longer names the account.
+  async::Task<base::Result<>> Remove(std::string account);
 
  private:
   void Report(const base::Error* error);

@@ -29,8 +29,8 @@ class LoginTest : public testing::Test {
   }
   // The account, or what went wrong.
   std::string Verify(std::string address, std::string password, std::string ip = "192.0.2.1") {
-    const auto verified =
-        async::RunTask(context_, authenticator_->Verify(std::move(address), std::move(password), std::move(ip)));
+    const auto verified = async::RunTask(
+        context_, authenticator_->Verify(std::move(address), std::move(password), {.ip = std::move(ip)}));
     return verified.has_value() ? *verified : std::string(base::ToString(verified.error().code()));
   }
 

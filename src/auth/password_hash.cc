@@ -7,6 +7,7 @@
 #include <openssl/crypto.h>
 
 #include "auth/authenticator.h"
+#include "auth/foreign_hash.h"
 
 namespace auth {
 namespace {
@@ -33,7 +34,16 @@ std::optional<std::string> NewSetting() {
 
 }  // namespace
 
+bool IsCurrentHash(const std::string& hash) {
+  return hash.starts_with(kYescrypt);
+}
+
 bool MatchesHash(const std::string& password, const std::string& hash) {
+  if (const std::optional<bool> matches = MatchesForeignHash(password, hash)) {
+    // A digest takes no time, and a quick refusal would show that the account exists.
+    if (!*matches) PretendToMatch(password);
+    return *matches;
+  }
   const std::optional<std::string> computed = Crypt(password, hash);
   if (!computed.has_value()) {
     PretendToMatch(password);

@@ -1,6 +1,7 @@
 #include "auth/scram_keys.h"
 
 #include <charconv>
+#include <span>
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
@@ -8,6 +9,7 @@
 #include "auth/prepared_password.h"
 #include "base/base64.h"
 #include "base/check.h"
+#include "base/random.h"
 
 namespace auth {
 namespace {
@@ -94,6 +96,12 @@ ScramHash ScramDigest(std::string_view bytes) {
                      nullptr) == 1);
   CHECK(size == hash.size());
   return hash;
+}
+
+std::string NewScramSalt() {
+  std::string salt(kScramSaltBytes, '\0');
+  base::SecureRandom(std::as_writable_bytes(std::span(salt)));
+  return salt;
 }
 
 }  // namespace auth

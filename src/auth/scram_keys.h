@@ -10,6 +10,7 @@
 namespace auth {
 
 inline constexpr std::size_t kScramHashBytes = 32;  // SHA-256.
+inline constexpr std::size_t kScramSaltBytes = 16;
 inline constexpr std::uint32_t kScramIterationsMax = 10'000'000;
 using ScramHash = std::array<char, kScramHashBytes>;
 
@@ -29,6 +30,8 @@ struct ScramKeys {
 // Slow by `iterations`: call it on a worker. The password is prepared with SASLprep (RFC 4013). One that SASLprep
 // refuses (a control character, no UTF-8) is taken as its bytes, which is what clients do that take it at all.
 ScramKeys DeriveScramKeys(std::string_view password, std::string salt, std::uint32_t iterations);
+
+std::string NewScramSalt();
 
 // HMAC-SHA-256 and SHA-256.
 ScramHash ScramHmac(std::string_view key, std::string_view text);

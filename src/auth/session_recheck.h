@@ -7,8 +7,15 @@
 
 namespace auth {
 
-// Ends the sessions whose account is gone, or has another password hash than they logged in with. Returns false if some
-// accounts could not be read; their sessions stay. Thread: the engine's. Both arguments outlive the task.
-async::Task<bool> EndStaleSessions(SessionRegistry* sessions, Directory* directory);
+// All borrowed. `methods` may be null if nobody has logged in by one.
+struct RecheckParts {
+  SessionRegistry* sessions = nullptr;
+  Directory* directory = nullptr;
+  LoginMethods* methods = nullptr;
+};
+
+// Ends the sessions whose account is gone or locked, or no longer has the password that they logged in with. Returns
+// false if some accounts could not be read; their sessions stay. Thread: the engine's.
+async::Task<bool> EndStaleSessions(RecheckParts parts, AccountChoice is_chosen = nullptr);
 
 }  // namespace auth

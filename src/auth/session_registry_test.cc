@@ -19,7 +19,8 @@ class Sessions : public LoginTest {
   // Its password has matched, and it has not been opened.
   TestSession& Verified(const std::string& account = kAccount) {
     TestSession& session = sessions_.emplace_back(context_.get_executor(), &clock_);
-    EXPECT_TRUE(async::RunTask(context_, authenticator_->Verify(account, "secret", "192.0.2.7", &session.user)));
+    EXPECT_TRUE(async::RunTask(
+        context_, authenticator_->Verify(account, "secret", {.ip = "192.0.2.7", .session = &session.user})));
     return session;
   }
   TestSession& LoggedIn(const std::string& account = kAccount) {

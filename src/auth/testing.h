@@ -28,6 +28,12 @@ class MapDirectory final : public Directory {
     accounts[address] = std::move(credentials);
     co_return base::Result<>();
   }
+  async::Task<base::Result<>> SwapCredentials(std::string address, std::string old_hash,
+                                              Credentials credentials) override {
+    if (accounts[address].password_hash != old_hash) co_return base::Error(base::Errc::kExists, "it has changed");
+    accounts[address] = std::move(credentials);
+    co_return base::Result<>();
+  }
   bool AllHaveScramKeys() const override {
     return std::ranges::none_of(accounts, [](const auto& account) { return account.second.scram_keys.empty(); });
   }

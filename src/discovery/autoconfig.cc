@@ -35,7 +35,7 @@ constexpr std::string_view kAutoconfigDocument = R"(<?xml version="1.0" encoding
 
 std::string AutoconfigXml(const Site& site, const std::string& domain) {
   constexpr std::array<std::string_view, 3> kTypes = {"imap", "pop3", "smtp"};
-  const std::string& account_domain = site.domains.at(domain);
+  const std::string account_domain = site.AccountDomainOf(domain).value_or(domain);
   const std::string login = account_domain == domain ? "%EMAILADDRESS%" : "%EMAILLOCALPART%@" + account_domain;
   // Clients take the first server of each kind, and offer the others as alternatives.
   std::string servers;

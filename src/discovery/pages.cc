@@ -47,7 +47,7 @@ std::string QueryValue(const Request& request, std::string_view name) {
 // Empty unless the text is one of the site's domains, in whatever form.
 std::string OwnDomain(const Site& site, std::string_view text) {
   std::string domain = mail::CanonicalDomain(text, {.utf8 = true}).value_or("");
-  return site.domains.contains(domain) ? domain : std::string();
+  return site.AccountDomainOf(domain) ? domain : std::string();
 }
 
 // The domain of ours that follows `prefix` in the Host field, or empty.

@@ -84,8 +84,9 @@ std::string PortRows(const Site& site) {
 }
 
 std::string LoginAdvice(const Site& site, const std::string& domain) {
-  if (domain.empty() || site.domains.at(domain) == domain) return "your full email address";
-  return fmt::format("your email address, with <b>@{}</b> in place of @{}", base::EscapeMarkup(site.domains.at(domain)),
+  const std::string account_domain = site.AccountDomainOf(domain).value_or(domain);
+  if (account_domain == domain) return "your full email address";
+  return fmt::format("your email address, with <b>@{}</b> in place of @{}", base::EscapeMarkup(account_domain),
                      base::EscapeMarkup(domain));
 }
 

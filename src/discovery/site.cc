@@ -19,10 +19,15 @@ std::optional<Endpoint> Site::BestIncoming() const {
   return imap ? imap : Best(Protocol::kPop3);
 }
 
+std::optional<std::string> Site::AccountDomainOf(std::string_view domain) const {
+  if (const auto found = domains.find(domain); found != domains.end()) return found->second;
+  return managed == nullptr ? std::nullopt : (*managed)(domain);
+}
+
 std::optional<std::string> Site::LoginOf(const mail::Address& address) const {
-  const auto domain = domains.find(address.domain);
-  if (domain == domains.end()) return std::nullopt;
-  return mail::Address{.local = address.local, .domain = domain->second}.CanonicalKey();
+  const std::optional<std::string> domain = AccountDomainOf(address.domain);
+  if (!domain) return std::nullopt;
+  return mail::Address{.local = address.local, .domain = *domain}.CanonicalKey();
 }
 
 std::string Site::HttpsUrl(std::string_view path) const {

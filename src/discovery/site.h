@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -31,6 +32,9 @@ struct Endpoint {
   friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
 
+// As Site::AccountDomainOf(), for the domains that commands manage. Thread: any.
+using ManagedDomains = std::function<std::optional<std::string>(std::string_view domain)>;
+
 // A value. It knows no accounts, so no document can reveal whether one exists. Names are lower-case A-labels.
 struct Site {
   std::string host{};  // Mail clients connect to this name.
@@ -40,6 +44,7 @@ struct Site {
   // domain.
   std::map<std::string, std::string, std::less<>> domains{};
   std::optional<deliver::tls_policy::StsPolicy> sts_policy{};  // One for all domains.
+  const ManagedDomains* managed = nullptr;                     // Borrowed; may be null.
 
   // The best endpoint of a protocol, or the best for reading mail.
   std::optional<Endpoint> Best(Protocol protocol) const;
@@ -47,6 +52,8 @@ struct Site {
   // Clients reject a configuration that does not let them both read and send.
   bool ServesMailClients() const { return BestIncoming() && Best(Protocol::kSubmission); }
 
+  // The domain of the accounts for a domain of ours; nothing for any other.
+  std::optional<std::string> AccountDomainOf(std::string_view domain) const;
   // The name with which the owner of an address logs in. Nothing if its domain is not ours.
   std::optional<std::string> LoginOf(const mail::Address& address) const;
   // `path` begins with a slash.

@@ -35,7 +35,7 @@ class UsersAtFronts : public ::testing::Test {
     }
   }
   void Guess(std::size_t node) {
-    auto verified = cluster_.node(node).authenticator.Verify(kAnn, std::to_string(guesses_++), "192.0.2.1");
+    auto verified = cluster_.node(node).authenticator.Verify(kAnn, std::to_string(guesses_++), {.ip = "192.0.2.1"});
     EXPECT_EQ(cluster_.Run(std::move(verified)).error().code(), base::Errc::kDenied);
     Settle(node);
   }

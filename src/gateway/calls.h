@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "gateway/host.h"
+#include "store/account_admin.h"
 #include "store/deleted/deleted_mail.h"
 #include "store/mail_store.h"
 #include "store/sharing/shared_mail.h"
@@ -84,6 +85,8 @@ struct Call<method, nature, cache, version, repeat> {
   static async::Task<Answer> MakeInStore(store::MailStore* store, Arguments* arguments, bool is_repeat = false) {
     if constexpr (std::is_same_v<Part, store::DeletedMail>) {
       return MakeAt(store->deleted(), arguments, is_repeat);
+    } else if constexpr (std::is_same_v<Part, store::AccountAdmin>) {
+      return MakeAt(store->admin(), arguments, is_repeat);
     } else if constexpr (std::is_same_v<Part, store::SharedMail>) {
       return MakeAt(store->shared(), arguments, is_repeat);
     } else {
@@ -98,6 +101,7 @@ struct Call<method, nature, cache, version, repeat> {
 
 namespace call {
 
+using store::AccountAdmin;
 using store::DeletedMail;
 using store::MailStore;
 using store::SharedMail;
@@ -190,6 +194,16 @@ struct ReadDeletedFields : Call<&DeletedMail::ReadListFields, kReads, kKeeps, 4>
 struct RestoreDeleted : Call<&DeletedMail::Restore, kChangesAgain, kInvalidates, 4> {};
 struct ForgetDeleted : Call<&DeletedMail::Forget, kChanges, kKeeps, 4> {};
 
+struct SearchAccounts : Call<&Host::SearchAccounts, kWaits, kKeeps, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct ListValuePage : Call<&AccountAdmin::ListValuePage, kReads, kKeeps, 4> {
+  static async::Task<Answer> Fallback(Router* router, Arguments arguments);
+};
+struct SwapCredentials : Call<&AccountAdmin::SwapCredentials, kChanges, kKeeps, 4> {};
+struct RenameAccount : Call<&AccountAdmin::Rename, kChanges, kInvalidates, 4> {};
+struct ForgetAddress : Call<&AccountAdmin::ForgetAddress, kChanges, kKeeps, 4> {};
+
 namespace shared {
 struct List : Call<&SharedMail::List, kReads, kKeeps, 4> {};
 struct Find : Call<&SharedMail::Find, kReads, kKeeps, 4> {};
@@ -247,7 +261,8 @@ using All =
                RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
                shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
                shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
-               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit>;
+               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts,
+               ListValuePage, SwapCredentials, RenameAccount, ForgetAddress>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

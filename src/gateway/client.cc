@@ -58,6 +58,23 @@ Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Param
   return Ask<Call>(key, std::move(args)...);
 }
 
+template <class Call>
+Task<typename Call::Answer> Client::AskByAddress(std::string address) {
+  const std::optional<AccountId> renamed = MayBeInCluster() ? site_table().FindPlacement(address) : std::nullopt;
+  return renamed ? AskOfRenamed<Call>(std::move(address), *renamed) : Ask<Call>(std::move(address));
+}
+
+// A leader whose site table is behind looks in the wrong partition. Its "no such account" must not bounce mail.
+template <class Call>
+Task<typename Call::Answer> Client::AskOfRenamed(std::string address, AccountId account) {
+  typename Call::Answer answer = co_await Ask<Call>(address);
+  if (answer || answer.error().code() != base::Errc::kNotFound) co_return answer;
+  const Result<store::Account> by_id = co_await FindAccount(account);
+  if (!by_id && by_id.error().code() != base::Errc::kNotFound) co_return base::Error(by_id.error());
+  if (!by_id || by_id->address != address) co_return answer;
+  co_return base::Error(base::Errc::kBusy, "the leader of this account has not heard of its new address yet");
+}
+
 bool Client::IsHere(replog::PartitionId partition) const {
   return engine_.router == nullptr || engine_.router->leaders().IsHere(partition);
 }
@@ -299,7 +316,7 @@ Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::Close
 // ---- Accounts ----
 
 Task<Result<store::Account>> Client::FindAccount(std::string address) {
-  return Ask<call::FindAccount>(std::move(address));
+  return AskByAddress<call::FindAccount>(std::move(address));
 }
 
 Task<Result<store::Account>> Client::FindAccount(AccountId account) {
@@ -307,7 +324,7 @@ Task<Result<store::Account>> Client::FindAccount(AccountId account) {
 }
 
 Task<Result<store::Recipient>> Client::FindRecipient(std::string address) {
-  return Ask<call::FindRecipient>(std::move(address));
+  return AskByAddress<call::FindRecipient>(std::move(address));
 }
 
 Task<Result<store::Account>> Client::CreateAccount(std::string address, store::Credentials credentials) {
@@ -315,7 +332,7 @@ Task<Result<store::Account>> Client::CreateAccount(std::string address, store::C
 }
 
 Task<Result<store::Credentials>> Client::FindCredentials(std::string address) {
-  return Ask<call::FindCredentials>(std::move(address));
+  return AskByAddress<call::FindCredentials>(std::move(address));
 }
 
 Task<Result<std::vector<store::Account>>> Client::ListAccounts(std::string after, std::uint32_t limit) {
@@ -341,6 +358,26 @@ Task<Result<>> Client::RemoveAccount(std::string address) {
   co_return removed;
 }
 
+Task<Result<std::vector<store::ListedAccount>>> Client::SearchAccounts(store::AccountQuery query) {
+  if (engine_.router != nullptr) return AskPart(engine_.router, &Router::SearchAccounts, std::move(query));
+  return AskPart(engine_.store->admin(), &store::AccountAdmin::Search, MailboxPartitions(*engine_.log),
+                 std::move(query));
+}
+
+Task<Result<>> Client::SwapCredentials(std::string address, std::string old_hash, store::Credentials credentials) {
+  return Ask<call::SwapCredentials>(std::move(address), std::move(old_hash), std::move(credentials));
+}
+
+Task<Result<>> Client::RenameAccount(store::Account account, std::string to) {
+  Result<> renamed = co_await Ask<call::RenameAccount>(account.id, std::move(to));
+  if (engine_.router != nullptr) engine_.router->DropAccount(account.address);
+  co_return renamed;
+}
+
+Task<Result<>> Client::ForgetAddress(std::string address) {
+  return Ask<call::ForgetAddress>(std::move(address));
+}
+
 // ---- Account values ----
 
 Task<Result<std::optional<store::AccountValue>>> Client::GetValue(AccountId account, std::string name) {
@@ -349,6 +386,10 @@ Task<Result<std::optional<store::AccountValue>>> Client::GetValue(AccountId acco
 
 Task<Result<store::ValueListing>> Client::ListValues(AccountId account, std::string prefix) {
   return Ask<call::ListValues>(account, std::move(prefix));
+}
+
+Task<Result<store::ValueListing>> Client::ListValuePage(AccountId account, store::ValueQuery query) {
+  return Ask<call::ListValuePage>(account, std::move(query));
 }
 
 Task<Result<std::uint64_t>> Client::ChangeValues(AccountId account, std::vector<store::ValueChange> changes) {

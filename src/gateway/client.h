@@ -24,8 +24,10 @@
 #include "queue/mail_queue.h"
 #include "replog/body.h"
 #include "replog/log.h"
+#include "store/account_admin.h"
 #include "store/deleted/deleted_item.h"
 #include "store/mail_store.h"
+#include "store/site_table.h"
 
 namespace gateway {
 
@@ -80,6 +82,10 @@ class Client {
   // Changes when a node of a cluster sends its clients away.
   std::uint32_t era() const;
   replog::PartitionId PartitionOf(std::string_view address) const { return engine_.store->PartitionOf(address); }
+  // For an id that a client has sent.
+  bool IsMailboxPartition(replog::PartitionId partition) const {
+    return partition.value() < engine_.log->mailbox_partition_count();
+  }
   // Nobody leads it, or mail for it waits far longer than for the queue. Never on a node that leads all.
   bool IsHeldUp(replog::PartitionId partition) const;
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
@@ -95,6 +101,8 @@ class Client {
   // Whether it is read without a word with another node.
   bool MayRead(replog::PartitionId partition) const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
+  // As this node's replica has it. It is changed through the values of store::kSiteTableAccount.
+  const store::SiteTable& site_table() const { return engine_.store->site_table(); }
   mffs::Stream StreamOf(store::MailboxId mailbox) const { return engine_.store->StreamOf(mailbox); }
   mffs::Stream StreamOfDelivery(std::span<const std::string> addresses) const {
     return engine_.store->StreamOfDelivery(addresses);
@@ -143,10 +151,17 @@ class Client {
   async::Task<base::Result<>> AddScramKeys(std::string address, store::Credentials credentials);
   async::Task<base::Result<>> SetQuota(std::string address, store::OwnQuota own);
   async::Task<base::Result<>> RemoveAccount(std::string address);
+  // As in store::AccountAdmin.
+  async::Task<base::Result<std::vector<store::ListedAccount>>> SearchAccounts(store::AccountQuery query);
+  async::Task<base::Result<>> SwapCredentials(std::string address, std::string old_hash,
+                                              store::Credentials credentials);
+  async::Task<base::Result<>> RenameAccount(store::Account account, std::string to);
+  async::Task<base::Result<>> ForgetAddress(std::string address);
 
   // ---- Account values. account_records.h reads and changes them as structs. ----
   async::Task<base::Result<std::optional<store::AccountValue>>> GetValue(store::AccountId account, std::string name);
   async::Task<base::Result<store::ValueListing>> ListValues(store::AccountId account, std::string prefix);
+  async::Task<base::Result<store::ValueListing>> ListValuePage(store::AccountId account, store::ValueQuery query);
   // One batch, which takes effect at most once, also if it is retried after a failover. While a node of the cluster
   // runs an older program it fails with kUnsupported (that node leads) or kBusy.
   async::Task<base::Result<std::uint64_t>> ChangeValues(store::AccountId account,
@@ -247,6 +262,11 @@ class Client {
   template <class Call, class T, class... Params, class Key, class... Args>
   async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
+  // Makes a call that finds an account by its address.
+  template <class Call>
+  async::Task<typename Call::Answer> AskByAddress(std::string address);
+  template <class Call>
+  async::Task<typename Call::Answer> AskOfRenamed(std::string address, store::AccountId account);
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers(Gaps gaps);
   async::Task<void> Settle(replog::PartitionId partition, base::Result<>* all);
   async::Task<void> KeepTelling();

@@ -69,5 +69,21 @@ async::Task<shared::Delete::Answer> shared::Delete::Fallback(Router* router, Arg
   co_return co_await router->Ask<DeleteMailbox>({account, std::move(name)});
 }
 
+// An older leader cannot filter, and does not tell password hashes. None of its accounts is locked.
+async::Task<SearchAccounts::Answer> SearchAccounts::Fallback(Router* router, Arguments arguments) {
+  const auto& [partitions, query] = arguments;
+  if (!query.domains.empty() || !query.text.empty()) co_return LeaderIsTooOld(kVersion);
+  ASSIGN_OR_CO_RETURN(auto share, co_await router->Ask<ListAccounts>({partitions, query.after, query.limit}));
+  Share<store::ListedAccount> listed{.partitions = std::move(share.partitions), .rows = {}};
+  for (store::Account& account : share.rows) listed.rows.push_back({.account = std::move(account)});
+  co_return listed;
+}
+
+// No value can be written before all nodes know them.
+async::Task<ListValuePage::Answer> ListValuePage::Fallback(Router* /*router*/, Arguments /*arguments*/) {
+  co_return store::ValueListing();
+}
+
 }  // namespace call
+
 }  // namespace gateway

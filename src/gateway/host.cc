@@ -46,12 +46,18 @@ Task<Result<>> Host::WaitForChange(store::MailboxId mailbox, std::uint64_t modse
 
 Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox, std::vector<std::uint32_t> uids,
                                                         std::vector<mail::TextFilter::Text> texts) {
-  return store_->Sift(mailbox, std::move(uids), FilterOf(texts));
+  co_return co_await store_->Sift(mailbox, std::move(uids), FilterOf(texts));
 }
 
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {
   Share<store::Account> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
   ASSIGN_OR_CO_RETURN(share.rows, co_await store_->ListAccountsOf(share.partitions, std::move(after), limit));
+  co_return share;
+}
+
+Task<Result<Share<store::ListedAccount>>> Host::SearchAccounts(Partitions partitions, store::AccountQuery query) {
+  Share<store::ListedAccount> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
+  ASSIGN_OR_CO_RETURN(share.rows, co_await store_->admin()->Search(share.partitions, std::move(query)));
   co_return share;
 }
 

@@ -12,6 +12,7 @@
 #include "gateway/queue_host.h"
 #include "gateway/wire.h"
 #include "queue/mail_queue.h"
+#include "store/account_admin.h"
 #include "store/mail_store.h"
 
 namespace gateway {
@@ -42,6 +43,8 @@ class Host {
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,
                                                                 std::uint32_t limit);
+  async::Task<base::Result<Share<store::ListedAccount>>> SearchAccounts(Partitions partitions,
+                                                                        store::AccountQuery query);
   // Of those that are led here, and whose earlier calls end in time.
   async::Task<base::Result<Share<replog::OpenAnswer>>> OpenAnswers(Partitions partitions);
 

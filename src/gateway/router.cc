@@ -190,15 +190,23 @@ NodeNumber Router::WhoTakesPartsOf(PartitionId partition) const {
 
 // ---- All partitions ----
 
-// Each round asks the leader of the first partition that is left, which answers for all that it has.
 Task<Result<std::vector<store::Account>>> Router::ListAccounts(std::string after, std::uint32_t limit) {
+  ASSIGN_OR_CO_RETURN(auto found, co_await SearchAccounts({.after = std::move(after), .limit = limit}));
   std::vector<store::Account> accounts;
+  for (store::ListedAccount& listed : found) accounts.push_back(std::move(listed.account));
+  co_return accounts;
+}
+
+// Each round asks the leader of the first partition that is left, which answers for all that it has.
+Task<Result<std::vector<store::ListedAccount>>> Router::SearchAccounts(store::AccountQuery query) {
+  std::vector<store::ListedAccount> accounts;
   for (Host::Partitions left = MailboxPartitions(*world_.log); !left.empty();) {
-    ASSIGN_OR_CO_RETURN(Share<store::Account> share, co_await Ask<call::ListAccounts>({left, after, limit}));
+    ASSIGN_OR_CO_RETURN(Share<store::ListedAccount> share, co_await Ask<call::SearchAccounts>({left, query}));
     TakeShare(std::move(share), &left, &accounts);
   }
-  std::ranges::sort(accounts, {}, &store::Account::address);
-  if (accounts.size() > limit) accounts.resize(limit);
+  std::ranges::sort(accounts, {},
+                    [](const store::ListedAccount& one) { return std::string_view(one.account.address); });
+  if (accounts.size() > query.limit) accounts.resize(query.limit);
   co_return accounts;
 }
 

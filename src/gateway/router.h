@@ -84,6 +84,7 @@ class Router {
 
   // As in store::MailStore, of all partitions.
   async::Task<base::Result<std::vector<store::Account>>> ListAccounts(std::string after, std::uint32_t limit);
+  async::Task<base::Result<std::vector<store::ListedAccount>>> SearchAccounts(store::AccountQuery query);
   // With the queues of nodes. Waits for partitions that change hands, or still store what came before the call.
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers(Gaps gaps);
   // Ends with its caller.

@@ -50,6 +50,28 @@ async::Task<base::Result<store::AccountId>> FindSharingAccount(Client* client, s
   co_return account.id;
 }
 
+std::string PrefixOfShared(const std::string& owner, const store::AccessList& list) {
+  return std::string(list.is_team ? kTeamsPrefix : kOtherUsersPrefix) + owner + '/';
+}
+
+async::Task<base::Result<>> AdjustSubscriptions(Client* client, store::Account owner, std::string user,
+                                                std::vector<store::Mailbox> folders) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await client->FindAccount(user));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(client, owner.id));
+  for (const store::Mailbox& folder : folders) {
+    if (!folder.exists) continue;
+    const bool is_shown = store::HasAll(list.RightsOf(user, folder.uid_validity), store::right::kLookup);
+    CO_RETURN_IF_ERROR(
+        co_await client->Subscribe(account.id, PrefixOfShared(owner.address, list) + folder.name, is_shown));
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, store::AccountId owner) {
+  ASSIGN_OR_CO_RETURN(const auto list, co_await ReadRecord<store::AccessList>(client, owner));
+  co_return list.value_or(store::AccessList());
+}
+
 async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user) {
   return UpdateRecord<store::AccessList>(
       client, owner, {}, [user = std::move(user)](std::optional<store::AccessList>& list) {

@@ -44,6 +44,15 @@ async::Task<base::Result<std::vector<store::Account>>> ListSharingAccounts(Clien
 async::Task<base::Result<store::AccountId>> FindSharingAccount(Client* client, store::AccountId user,
                                                                std::string owner);
 
+// What the names of the owner's mailboxes begin with for other users.
+std::string PrefixOfShared(const std::string& owner, const store::AccessList& list);
+// Mail clients show only subscribed mailboxes. Subscribes the user to those of `folders` that the user may see, and
+// unsubscribes from the others. Errors: kNotFound (no such user).
+async::Task<base::Result<>> AdjustSubscriptions(Client* client, store::Account owner, std::string user,
+                                                std::vector<store::Mailbox> folders);
+// An account without one has an empty list.
+async::Task<base::Result<store::AccessList>> ReadAccessList(Client* client, store::AccountId owner);
+
 // Takes all rights on the owner's mailboxes away from the user.
 async::Task<base::Result<>> RevokeRights(Client* client, store::AccountId owner, std::string user);
 // The same on all accounts. A later account with the same address would have these rights otherwise.

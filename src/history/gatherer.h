@@ -50,6 +50,8 @@ class Gatherer {
   std::optional<base::SteadyTime> WaitsSince() const;
   // The number of the last batch that has an event of the partition; 0: none waits.
   std::uint64_t LastBatchWith(replog::PartitionId partition) const;
+  // That of the last batch that was begun.
+  std::uint64_t last_number() const { return last_number_; }
   // The first that waits, full or not; the caller writes it, then says Done.
   Batch Take();
   // Its bytes no longer count.

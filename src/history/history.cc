@@ -12,6 +12,7 @@ History::History(async::Executor executor, mffs::Volume* volume, const base::Clo
                  const HistoryOptions& options)
     : volume_(volume),
       clock_(clock),
+      workers_(workers),
       gatherer_(&directory_, options.gathering),
       keeper_(executor, volume, clock, workers, &directory_, &gatherer_, options.keeping),
       pieces_(executor, volume, options.read_bytes_max),
@@ -39,6 +40,39 @@ void History::AddMove(Move move) {
 void History::AddRemoval(Arrival removed) {
   if (is_on())
     Add({.partition = {}, .index = {}, .time = clock_->WallNow(), .what = std::move(removed)}, Entry::kGoesOn);
+}
+
+async::Task<base::Result<>> History::Erase(EventEraser eraser) {
+  co_await keeper_.AwaitAllWritten();
+  std::vector<std::pair<RunNumber, Slot>> runs;
+  for (const auto& [number, run] : directory_.runs()) runs.emplace_back(number, static_cast<Slot>(run.records.size()));
+  for (const auto& [number, slots] : runs) {
+    bool has_changed = false;
+    for (Slot slot = 0; slot < slots; ++slot) {
+      // Until a read finds nothing: a record that cleaning moves meanwhile is not replaced.
+      for (bool is_again = true; is_again; has_changed = has_changed || is_again) {
+        ASSIGN_OR_CO_RETURN(is_again, co_await EraseIn(number, slot, &eraser));
+      }
+    }
+    // Its index has hashes of the address.
+    if (has_changed) keeper_.DropIndex(number);
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<bool>> History::EraseIn(RunNumber run, Slot slot, EventEraser* eraser) {
+  const EventRecord* const known = directory_.FindRecord(run, slot);
+  if (known == nullptr || !known->IsDurable()) co_return false;
+  const mffs::Location place = known->place;
+  const std::uint32_t event_bytes = known->event_bytes;
+  base::Result<mffs::Record> record = co_await volume_->Read(place);
+  if (!record && !volume_->IsLive(place)) co_return true;
+  CO_RETURN_IF_ERROR(record);
+  const std::span<char> events(record->body.data(), std::min<std::size_t>(event_bytes, record->body.size()));
+  ASSIGN_OR_CO_RETURN(const bool has_changed,
+                      co_await workers_->Run([eraser, events] { return eraser->Erase(events); }));
+  if (has_changed) CO_RETURN_IF_ERROR(co_await volume_->Replace(place, *std::move(record)));
+  co_return has_changed;
 }
 
 HistoryStatus History::Status() const {

@@ -9,6 +9,7 @@
 #include "async/worker_pool.h"
 #include "base/clock.h"
 #include "history/directory.h"
+#include "history/erasure.h"
 #include "history/finder.h"
 #include "history/gatherer.h"
 #include "history/keeper.h"
@@ -56,6 +57,9 @@ class History final : public replog::Guest {
   void LogEndsAt(replog::PartitionId partition, replog::Index last) { keeper_.CutMark(partition, last); }
   async::Task<void> AwaitWritten(replog::PartitionId partition) { return keeper_.AwaitWritten(partition); }
 
+  // Rewrites the records in which `eraser` changes anything, and releases the old ones. Errors: those of the volume.
+  async::Task<base::Result<>> Erase(EventEraser eraser);
+
   // Errors: kInvalid (a question that nothing can answer), and those of reading.
   async::Task<base::Result<FoundMails>> Find(Query query) { return finder_.Find(std::move(query)); }
   async::Task<base::Result<std::vector<Event>>> FindMoves(std::vector<std::string> mail_ids, base::WallTime since) {
@@ -71,9 +75,12 @@ class History final : public replog::Guest {
 
  private:
   async::Task<base::Result<>> LoadMarks(SavedState saved, std::vector<Found> found);
+  // False: the record had nothing to erase.
+  async::Task<base::Result<bool>> EraseIn(RunNumber run, Slot slot, EventEraser* eraser);
 
   mffs::Volume* volume_;
   const base::Clock* clock_;
+  async::WorkerPool* workers_;
   Directory directory_;
   Gatherer gatherer_;
   Keeper keeper_;

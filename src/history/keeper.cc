@@ -50,10 +50,18 @@ async::Task<void> Keeper::Stop() {
 async::Task<void> Keeper::AwaitWritten(replog::PartitionId partition) {
   std::uint64_t through = gatherer_->LastBatchWith(partition);
   if (in_flight_.has_value() && in_flight_->marks.contains(partition)) through = std::max(through, in_flight_->number);
-  if (through == 0) co_return;
-  asked_through_ = std::max(asked_through_, through);
+  co_await AwaitBatch(through);
+}
+
+async::Task<void> Keeper::AwaitAllWritten() {
+  return AwaitBatch(gatherer_->last_number());
+}
+
+async::Task<void> Keeper::AwaitBatch(std::uint64_t number) {
+  if (number <= written_through_) co_return;
+  asked_through_ = std::max(asked_through_, number);
   wanted_.NotifyAll();
-  while (written_through_ < through) co_await written_.Wait();
+  while (written_through_ < number) co_await written_.Wait();
 }
 
 async::Task<void> Keeper::AwaitKeys() {
@@ -66,6 +74,12 @@ void Keeper::Rebuild(RunNumber number) {
   if (run == nullptr || !run->has_index()) return;
   base::LogWarning("history_index_rebuilt",
                    {{"run", number.value()}, {"note", "its blocks are damaged; it is rebuilt from the events"}});
+  DropIndex(number);
+}
+
+void Keeper::DropIndex(RunNumber number) {
+  Run* const run = directory_->Find(number);
+  if (run == nullptr || !run->has_index()) return;
   for (const mffs::Location& part : run->parts) volume_->Release(part);
   run->parts.clear();
   run->fences.reset();

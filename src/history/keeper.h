@@ -54,10 +54,14 @@ class Keeper {
   void CountLost(std::uint64_t events) { counts_.events_lost += events; }
   // Returns when all events of the partition that were gathered before the call are durable or lost.
   async::Task<void> AwaitWritten(replog::PartitionId partition);
+  // The same for the events of all partitions.
+  async::Task<void> AwaitAllWritten();
   // Returns when each run has an index or all its keys in memory.
   async::Task<void> AwaitKeys();
   // The index of the run cannot be read: it is made again.
   void Rebuild(RunNumber number);
+  // The same for an index that is sound.
+  void DropIndex(RunNumber number);
 
   // For a checkpoint. Marks of durable records only.
   const Marks& marks() const { return marks_; }
@@ -70,6 +74,7 @@ class Keeper {
   const KeepingCounts& counts() const { return counts_; }
 
  private:
+  async::Task<void> AwaitBatch(std::uint64_t number);
   async::Task<void> Loop();
   bool WritingIsDue() const;
   async::Task<void> WriteDue();

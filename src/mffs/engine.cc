@@ -349,9 +349,9 @@ async::Task<void> Volume::Engine::AwaitRoom(std::chrono::milliseconds patience) 
 // --- Cleaning ---
 
 async::Task<void> Volume::Engine::CleanLoop() {
-  while (!is_closing_ || !replacements_.empty()) {
-    if (!replacements_.empty()) {
-      co_await ReplaceNext();
+  while (!is_closing_ || !moves_.empty()) {
+    if (!moves_.empty()) {
+      co_await RunNextMove();
       continue;
     }
     const std::chrono::milliseconds pause = co_await CleanOnce();
@@ -361,22 +361,26 @@ async::Task<void> Volume::Engine::CleanLoop() {
 
 async::Task<base::Result<>> Volume::Engine::Replace(Location damaged, Record record) {
   CHECK(owner_ != nullptr);
-  if (is_closing_) co_return base::Error(base::Errc::kClosed, "the volume is being closed");
   CO_RETURN_IF_ERROR(Admit(Stream::kCold, record.head.size() + record.body.size(), Need::kAccepted));
+  co_return co_await AmongCleaning([&] { return cleaner_.Replace(damaged, std::move(record), owner_); });
+}
+
+async::Task<base::Result<>> Volume::Engine::AmongCleaning(Move move) {
+  if (is_closing_) co_return base::Error(base::Errc::kClosed, "the volume is being closed");
   async::OneShot<base::Result<>> done;
-  replacements_.push_back({.damaged = damaged, .record = std::move(record), .done = &done});
+  moves_.push_back({.move = std::move(move), .done = &done});
   cleaning_wanted_.Set();
   co_return co_await done.Wait();
 }
 
-async::Task<void> Volume::Engine::ReplaceNext() {
-  Replacement next = std::move(replacements_.front());
-  replacements_.pop_front();
+async::Task<void> Volume::Engine::RunNextMove() {
+  const WaitingMove next = std::move(moves_.front());
+  moves_.pop_front();
   is_cleaning_ = true;
-  base::Result<> replaced = co_await cleaner_.Replace(next.damaged, std::move(next.record), owner_);
+  base::Result<> moved = co_await next.move();
   is_cleaning_ = false;
   checkpoint_wanted_.Set();
-  next.done->Set(std::move(replaced));
+  next.done->Set(std::move(moved));
 }
 
 // Returns how long to wait before the next step.

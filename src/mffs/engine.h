@@ -55,6 +55,7 @@ class Volume::Engine {
   VolumeStatus Status() const;
   bool HasSpareTime() const { return writer_.load().has_spare_time(); }
   async::Task<base::Result<>> Grow();
+  async::Task<base::Result<>> Wipe(std::function<void(std::uint64_t, std::uint64_t)> progress);
   Scrubber& scrubber() { return scrubber_; }
   std::function<void()> ClaimRetry();
   async::Task<base::Result<>> Close();
@@ -63,10 +64,10 @@ class Volume::Engine {
   // Segments that new records leave alone; docs/format/mffs.md, "Space".
   static constexpr std::int64_t kSegmentsForNew = 6;
 
-  // It waits for its turn among the steps of cleaning: one move is noted at a time.
-  struct Replacement {
-    Location damaged;
-    Record record;
+  // It moves records, and waits for its turn among the steps of cleaning: one move is noted at a time.
+  using Move = std::function<async::Task<base::Result<>>()>;
+  struct WaitingMove {
+    Move move;
     async::OneShot<base::Result<>>* done;
   };
 
@@ -91,6 +92,10 @@ class Volume::Engine {
   // ---- engine_growth.cc: more segments ----
   void BeginGrowth();
   void EndGrowth();
+  // ---- engine_wipe.cc ----
+  async::Task<base::Result<>> Evacuate(std::uint32_t segment);
+  async::Task<base::Result<>> MoveSomeOf(std::uint32_t segment);
+
   // ---- engine_silence.cc: a device that did not answer for long ----
   void OnReadOnly();
   void TellIfItAnswersAgain();
@@ -104,7 +109,8 @@ class Volume::Engine {
   void ResolveStall();
   async::Task<void> CleanLoop();
   async::Task<std::chrono::milliseconds> CleanOnce();
-  async::Task<void> ReplaceNext();
+  async::Task<base::Result<>> AmongCleaning(Move move);
+  async::Task<void> RunNextMove();
   void OnBlockDurable();
 
   async::Executor executor_;
@@ -129,7 +135,7 @@ class Volume::Engine {
   bool is_closing_ = false;  // No more cleaning.
   bool is_closed_ = false;   // No more checkpoints.
   bool is_cleaning_ = false;
-  std::deque<Replacement> replacements_;
+  std::deque<WaitingMove> moves_;
   std::uint64_t checkpoints_asked_ = 0;  // Tickets of Checkpoint().
   std::uint64_t checkpoints_served_ = 0;
   base::Result<> last_checkpoint_;

@@ -160,6 +160,10 @@ bool Volume::HasSpareTime() const {
 async::Task<base::Result<>> Volume::Grow() {
   return engine_->Grow();
 }
+async::Task<base::Result<>> Volume::Wipe(std::function<void(std::uint64_t done, std::uint64_t total)> progress) {
+  return engine_->Wipe(std::move(progress));
+}
+
 base::Result<> Volume::BeginScrub(std::uint64_t bytes_per_second) {
   return engine_->scrubber().Begin(bytes_per_second);
 }

@@ -260,6 +260,12 @@ class Volume {
   // the next one that does), kReadOnly, kIo.
   async::Task<base::Result<>> Grow();
 
+  // Overwrites every record that has been released, and whatever else earlier writes have left in free space. It moves
+  // the live records of each segment that has a dead one, so it may rewrite most of the volume. `progress` counts
+  // segments, and may be empty. One at a time, only with an owner; it may be cancelled.
+  // Errors: kBusy (some segments cannot be wiped now), kCorrupt, kReadOnly, kClosed, kIo, kTimeout.
+  async::Task<base::Result<>> Wipe(std::function<void(std::uint64_t done, std::uint64_t total)> progress);
+
   // Verifies all sectors in use from now on at this rate (above 0), instead of in the background. Only after Start().
   // Errors: kBusy (such a scrub is under way).
   base::Result<> BeginScrub(std::uint64_t bytes_per_second);

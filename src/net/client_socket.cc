@@ -78,6 +78,7 @@ Result<ClientSocket> ClientSocket::Connect(ClientSocketOptions options) {
     sockaddr_storage storage{};
     std::memcpy(&storage, address->ai_addr, std::min<std::size_t>(address->ai_addrlen, sizeof storage));
     ClientSocket socket(options, descriptor, ToPeerAddress(storage).is_loopback);
+    if (options.breaker != nullptr) options.breaker->Watch(descriptor);
     const timeval wait{.tv_sec = options.wait_max.count(), .tv_usec = 0};
     ::setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
     ::setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
@@ -125,9 +126,8 @@ Result<> ClientSocket::StartTls() {
   if (done == 1) return {};
   const long verified = ::SSL_get_verify_result(tls_.get());
   if (options_.verifies_tls && verified != X509_V_OK) {
-    return Error(Errc::kDenied, fmt::format("{} has a certificate that cannot be verified ({}); give --ca-file with "
-                                            "its certificate authority, or --no-verify-tls if the network is trusted",
-                                            options_.host, ::X509_verify_cert_error_string(verified)));
+    return Error(Errc::kDenied, fmt::format("{} has a certificate that cannot be verified ({}); {}", options_.host,
+                                            ::X509_verify_cert_error_string(verified), options_.tls_advice));
   }
   return TlsFailure("start TLS with", done);
 }

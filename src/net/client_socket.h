@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "net/socket_breaker.h"
 
 struct ssl_st;
 struct ssl_ctx_st;
@@ -22,6 +23,10 @@ struct ClientSocketOptions {
   std::chrono::seconds wait_max{120};  // For each read and write, and for the connection.
   bool verifies_tls = true;            // The certificate must be for `host`, by the system's certificate authorities.
   std::string ca_file;                 // PEM; empty: those of the system.
+  // Ends the error about a certificate that cannot be verified.
+  std::string tls_advice =
+      "give --ca-file with its certificate authority, or --no-verify-tls if the network is trusted";
+  SocketBreaker* breaker = nullptr;  // Watches the socket from before it connects. May be null.
 };
 
 // Thread: one; calls block. Owns the descriptor. Movable.
@@ -37,6 +42,7 @@ class ClientSocket {
   base::Result<> StartTls();
   bool is_tls() const { return tls_ != nullptr; }
   bool is_loopback() const { return is_loopback_; }
+  int descriptor() const { return descriptor_; }
 
   // At least one byte. Errors: kClosed, kTimeout; the connection is of no use then.
   base::Result<std::size_t> Read(std::span<char> into);

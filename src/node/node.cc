@@ -12,6 +12,7 @@
 #include "front/home.h"
 #include "gateway/router.h"
 #include "mail/address.h"
+#include "node/accounts/account_service.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
 #include "node/cluster/cluster.h"
@@ -54,6 +55,7 @@ base::Result<> MakeDataFolder(const std::string& path);
 async::Task<base::Result<>> OpenWhatRootMay(Node::Parts* parts);
 async::Task<base::Result<>> OpenVolume(Node::Parts* parts);
 async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times);
+base::Result<> MakeLogins(Node::Parts* parts);
 base::Result<> LoadTls(Node::Parts* parts);
 void ReportRecovery(const mffs::RecoveryReport& report);
 async::Task<base::Result<>> StopParts(Node::Parts* parts);
@@ -93,6 +95,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   co_await parts->cluster->Start();
   StartServices(parts.get());
   parts->retention->Start();
+  parts->accounts->Start();
   parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
@@ -280,16 +283,22 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
   if (parts->replicas == nullptr) CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
   parts->retention = std::make_unique<Retention>(parts);
   MakeJoinGate(parts);
-  parts->directory = std::make_unique<StoreDirectory>(parts->mail.get(), parts->join_gate.get());
+  co_return MakeLogins(parts);
+}
+
+base::Result<> MakeLogins(Node::Parts* parts) {
+  const NodeConfig& config = parts->config;
+  ASSIGN_OR_RETURN(parts->accounts, AccountService::Make(parts));
   auth::AuthenticatorOptions auth_options;
   auth_options.hostname = parts->config.HostName();
   auth_options.hashing_threads = static_cast<std::uint32_t>(config.hashing_threads);
   auth_options.rules = LoginRulesOf(config);
   auth_options.known_clients_file = config.data_folder + "/known-clients";
-  ASSIGN_OR_CO_RETURN(auth_options.scram_secret, EnsureSecretFile(ScramSecretPath(config)));
+  ASSIGN_OR_RETURN(auth_options.scram_secret, EnsureSecretFile(ScramSecretPath(config)));
   parts->authenticator =
-      std::make_unique<auth::Authenticator>(parts->directory.get(), parts->world.clock, auth_options);
-  co_return base::Result<>();
+      std::make_unique<auth::Authenticator>(parts->accounts->logins(), parts->world.clock, auth_options);
+  parts->authenticator->SetMethods(parts->accounts->logins());
+  return {};
 }
 
 base::Result<> LoadTls(Node::Parts* parts) {
@@ -332,6 +341,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->open_answers) co_await parts->open_answers->Stop();
   if (parts->control) co_await parts->control->Stop();
   if (parts->commands) co_await parts->commands->Stop();
+  if (parts->accounts) co_await parts->accounts->Stop();
   if (parts->lost_domains) co_await parts->lost_domains->Stop();
   if (parts->campaigns) co_await parts->campaigns->Stop();
   if (parts->implicit_labels) co_await parts->implicit_labels->Stop();

@@ -53,7 +53,6 @@
 #include "node/sessions/listeners.h"
 #include "node/sessions/load_watch.h"
 #include "node/sessions/session_threads.h"
-#include "node/sessions/store_directory.h"
 #include "node/start_progress.h"
 #include "node/storage/volume_file.h"
 #include "pop3/server/maildrop_locks.h"
@@ -80,6 +79,7 @@ class Indexer;
 
 namespace node {
 
+class AccountService;
 class AcmeService;
 class Campaigns;
 class QueueRunner;
@@ -119,7 +119,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<smtp::OpenAnswers> open_answers;
   std::unique_ptr<Retention> retention;
   std::unique_ptr<JoinGate> join_gate;
-  std::unique_ptr<StoreDirectory> directory;
+  std::unique_ptr<AccountService> accounts;
   std::unique_ptr<auth::Authenticator> authenticator;
   std::unique_ptr<net::TlsContext> tls;
   // Whether the certificate is valid for the host name; kLost: an earlier one of this run was.

@@ -209,6 +209,25 @@ async::Task<base::Result<>> Log::SnapshotNow(PartitionId id) {
   co_return co_await engine_->snapshots()->Now(partition);
 }
 
+async::Task<base::Result<>> Log::CutLog(PartitionId id) {
+  Partition* partition = engine_->context()->partitions.Find(id);
+  if (partition == nullptr) co_return base::Error(base::Errc::kInvalid, "there is no " + NameOf(id));
+  if (partition->tail.empty()) co_return base::Result<>();
+  partition->snapshot_is_urgent = true;
+  const base::Result<> cut = co_await engine_->snapshots()->Anew(partition);
+  partition->snapshot_is_urgent = false;
+  co_return cut;
+}
+
+std::map<PartitionId, Index> Log::AppliedIndexes() const {
+  std::map<PartitionId, Index> applied;
+  for (const Partition* partition : engine_->context()->partitions.All()) {
+    if (partition->id != kNotesPartition && !partition->never_used())
+      applied.emplace(partition->id, partition->applied);
+  }
+  return applied;
+}
+
 const RecoverTimes& Log::recover_times() const {
   return engine_->context()->times;
 }

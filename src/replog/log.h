@@ -206,6 +206,11 @@ class Log final : private mffs::RecordOwner {
 
   // Writes a snapshot of a partition and checkpoints: for tests, tools and clean shutdown.
   async::Task<base::Result<>> SnapshotNow(PartitionId partition);
+  // The same, whole and without waiting for replicas that are behind. Afterwards the log needs no record of the entries
+  // that were applied, but for mail that is kept. Errors: also kBusy (the replica is catching up).
+  async::Task<base::Result<>> CutLog(PartitionId partition);
+  // The last entry that was applied here, of each partition that has any.
+  std::map<PartitionId, Index> AppliedIndexes() const;
 
   LogStatus Status() const;
   const RecoverTimes& recover_times() const;

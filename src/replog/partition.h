@@ -76,7 +76,7 @@ struct Partition {
   std::unique_ptr<Snapshot> written;  // Complete; the next checkpoint puts it in force.
   bool installing = false;            // A checkpoint that names `written` is under way.
   bool is_loading = false;            // Its state machine has only a part of the state that is in force.
-  bool snapshot_is_urgent = false;    // The next one ends a damaged record, and waits for no other member.
+  bool snapshot_is_urgent = false;    // The next one ends a damaged or erased record, and waits for no other member.
   Index removed_up_to;  // The last entry in the tail whose mail was removed: only a snapshot frees its room.
   // Of a copy in a cluster: why a start could not load the snapshot in force. Until the copy is erased no entry of it
   // is applied, none of its mails released, and no other snapshot written: a repair may want all as it is.

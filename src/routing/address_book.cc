@@ -42,18 +42,24 @@ std::vector<std::string> AddressBook::AliasesOf(std::string_view account) const 
   return aliases;
 }
 
+bool AddressBook::IsInFiles(std::string_view key) const {
+  return key.starts_with('@') ? catch_alls_.Find(key.substr(1)).has_value() : entries_.Find(key).has_value();
+}
+
 std::string AddressBook::AccountOf(const mail::Address& address) const {
   const mail::Address own = InOwnDomain(address);
   return IsLocalDomain(own.domain) ? LocalDestination(own).account : std::string();
 }
 
 bool AddressBook::MaySendAs(std::string_view account, const mail::Address& sender) const {
+  return AccountOf(sender) == account || MaySendAs(account, sender, Resolve(sender));
+}
+
+bool AddressBook::MaySendAs(std::string_view account, const mail::Address& sender, const Expansion& expansion) const {
   // Also when an alias sends its mail elsewhere.
   if (AccountOf(sender) == account) return true;
-  const Expansion expansion = Resolve(sender);
-  if (std::ranges::any_of(expansion.destinations, [&](const Destination& d) { return d.account == account; })) {
-    return true;
-  }
+  const auto is_own = [account](const Destination& destination) { return destination.account == account; };
+  if (!expansion.has_list && std::ranges::any_of(expansion.destinations, is_own)) return true;
   if (senders_.empty()) return false;
   const mail::Address plain = sender.WithoutDetail(delimiter_);
   return SenderFileAllows(account, sender.CanonicalKey()) || SenderFileAllows(account, plain.CanonicalKey()) ||
@@ -69,9 +75,43 @@ bool AddressBook::SenderFileAllows(std::string_view account, const std::string& 
   return allows;
 }
 
+bool AddressBook::MayPost(const Expansion& expansion, const Poster& poster) const {
+  if (expansion.restrictions.empty()) return true;
+  const auto sender = ParseKey(poster.account.empty() ? poster.sender : poster.account);
+  // Anybody can claim a sender. One of our own domains is believed only of a trusted client.
+  if (!sender || (!poster.is_trusted && IsOwnDomain(sender->domain))) return false;
+  const std::string key = InOwnDomain(*sender).WithoutDetail(delimiter_).CanonicalKey();
+  return std::ranges::all_of(expansion.restrictions, [&](const Restriction& restriction) {
+    const std::vector<std::string>& others = restriction.list->senders;
+    return restriction.members.contains(key) || std::ranges::count(others, key) > 0 ||
+           std::ranges::count(others, "@" + sender->domain) > 0;
+  });
+}
+
+std::vector<std::string> AddressBook::ArchivesOf(std::string_view domain) const {
+  std::vector<std::string> archives;
+  if (!archive_.empty()) archives.push_back(archive_);
+  std::optional<LiveDomain> managed = live_ ? live_->FindDomain(TargetOf(domain)) : std::nullopt;
+  if (managed && !managed->archive.empty()) archives.push_back(std::move(managed->archive));
+  return archives;
+}
+
+bool AddressBook::IsLocalDomain(std::string_view domain) const {
+  if (local_.contains(domain)) return true;
+  if (live_ == nullptr || relay_.contains(domain) || domain_aliases_.contains(domain)) return false;
+  const std::optional<LiveDomain> managed = live_->FindDomain(domain);
+  return managed && managed->is_served && managed->alias_of.empty();
+}
+
+std::string AddressBook::TargetOf(std::string_view domain) const {
+  if (const auto alias = domain_aliases_.find(domain); alias != domain_aliases_.end()) return alias->second;
+  if (live_ == nullptr || local_.contains(domain) || relay_.contains(domain)) return std::string(domain);
+  std::optional<LiveDomain> managed = live_->FindDomain(domain);
+  return managed && !managed->alias_of.empty() ? std::move(managed->alias_of) : std::string(domain);
+}
+
 mail::Address AddressBook::InOwnDomain(mail::Address address) const {
-  const auto alias = domain_aliases_.find(address.domain);
-  if (alias != domain_aliases_.end()) address.domain = alias->second;
+  address.domain = TargetOf(address.domain);
   return address;
 }
 

@@ -20,6 +20,7 @@
 #include "mail/spam_trap.h"
 #include "routing/flat_table.h"
 #include "routing/limits.h"
+#include "routing/live_entries.h"
 #include "routing/networks.h"
 #include "routing/problem.h"
 #include "routing/table_text.h"
@@ -43,6 +44,10 @@ struct Sources {
   Limits limits;
   // Nothing is in force that could be kept instead: bad lines of alias files are left out, too, and not refused.
   bool is_start = false;
+  std::string archive{};  // Gets a copy of all mail. Empty: nobody.
+  // The files win over these, and know nothing of their domains. Owners: all books that are made from here. May be
+  // null.
+  std::shared_ptr<const LiveEntries> live{};
 };
 
 // Where mail goes that an alias throws away: no mailbox, and no client can name it, since it has no domain. The mail is
@@ -66,6 +71,20 @@ enum class Outcome : std::uint8_t {
   kNotOurs,     // Somebody else's domain: the destination is the address itself, for those who may relay.
   kLoop,        // Entries lead back to themselves, and nobody on the way keeps a copy: the operator's to mend.
   kTableError,  // Entries lead too far or to too many: the same.
+  kPending,     // A directory has to be asked first: see lookup.h.
+};
+
+// A members-only list that an address leads to.
+struct Restriction {
+  SharedEntry list;
+  std::set<std::string, std::less<>> members{};  // Every address on the way from it, canonical and without detail.
+};
+
+// Who writes to a list.
+struct Poster {
+  std::string_view account;  // That has logged in; may be empty.
+  std::string_view sender;   // Of the envelope.
+  bool is_trusted = false;
 };
 
 struct Expansion {
@@ -75,10 +94,14 @@ struct Expansion {
   std::string owner;      // owner-NAME of an alias NAME that has one: gets the bounces. Empty: the sender does.
   // Targets that no relay domain knows, and aliases of which nothing is left; the others are in `destinations`.
   std::vector<std::string> missing;
-  std::string reason;  // For the log, of kLoop and kTableError.
+  std::string reason;                       // For the log, of kLoop and kTableError.
+  std::vector<std::string> unasked{};       // Of kPending: the keys that the directory has to be asked for.
+  std::vector<Restriction> restrictions{};  // Those of lists within such a list are left out.
+  bool has_list = false;                    // A LiveEntry::Kind::kList stood between.
+  bool is_live = false;                     // LiveEntries had a part in it.
 };
 
-// A value: nothing in it changes once it is made; a reload makes another one. Thread: any.
+// Nothing in it changes once it is made, but for its LiveEntries; a reload makes another one. Thread: any.
 // Owners: whoever serves mail holds the one in force, and sessions the one they began to use.
 // Memory: the bytes of keys and targets, and about 20 an entry.
 class AddressBook {
@@ -105,26 +128,35 @@ class AddressBook {
   // catch-all is "@domain". Takes as long as resolving all entries.
   std::vector<std::string> AliasesOf(std::string_view account) const;
 
+  // Whether an alias file or a virtual file has an entry of this canonical address, or of "@domain".
+  bool IsInFiles(std::string_view key) const;
+
   // The canonical account that has this address as its own, whether or not it exists. Empty: the domain is not ours.
   std::string AccountOf(const mail::Address& address) const;
   // May the account (canonical) use this address as a sender's? Its own, with any detail, those that lead to it, and
-  // those that a sender login file gives it.
+  // those that a sender login file gives it. A list gives its members no such right.
   bool MaySendAs(std::string_view account, const mail::Address& sender) const;
+  // The same, when it is known where the sender's address leads to.
+  bool MaySendAs(std::string_view account, const mail::Address& sender, const Expansion& expansion) const;
+  // Whether all members-only lists of the expansion take this mail.
+  bool MayPost(const Expansion& expansion, const Poster& poster) const;
+  // Who gets a copy of the mail from or to this domain: nobody, the site's archive, the domain's, or both.
+  std::vector<std::string> ArchivesOf(std::string_view domain) const;
   // May clients of this IP address relay without a login?
   bool IsTrusted(std::string_view ip) const { return trusted_.Contains(ip); }
 
-  bool IsLocalDomain(std::string_view domain) const { return local_.contains(domain); }
+  bool IsLocalDomain(std::string_view domain) const;
   // The same, or another name of such a domain.
-  bool IsOwnDomain(std::string_view domain) const {
-    const auto alias = domain_aliases_.find(domain);
-    return IsLocalDomain(alias == domain_aliases_.end() ? domain : std::string_view(alias->second));
-  }
+  bool IsOwnDomain(std::string_view domain) const { return IsLocalDomain(TargetOf(domain)); }
+  // The domain that it is another name of, or itself.
+  std::string TargetOf(std::string_view domain) const;
   bool IsRelayDomain(std::string_view domain) const { return relay_.contains(domain); }
   // What the alias files have and Posthorn cannot serve or, at a start, read: the first ones. An alias goes to its
   // other targets; one without any is kTableError.
   const std::vector<Problem>& left_out() const { return left_out_; }
   // That of names without one; empty: there is no domain of ours.
   const std::string& default_domain() const { return default_domain_; }
+  const LiveEntries* live() const { return live_.get(); }
   std::size_t size() const { return entries_.size() + catch_alls_.size() + senders_.size() + relay_recipients_.size(); }
 
  private:
@@ -162,6 +194,8 @@ class AddressBook {
   bool knows_relay_recipients_ = false;
   std::vector<Problem> left_out_;
   Networks trusted_;
+  std::string archive_;
+  std::shared_ptr<const LiveEntries> live_;
 };
 
 }  // namespace routing

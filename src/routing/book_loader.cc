@@ -61,6 +61,9 @@ std::unique_ptr<AddressBook> BookLoader::Finish() {
         "they name nobody, so all mail for mail.relay_domains is refused; without files every address is accepted");
   }
   book_->left_out_ = left_out_.kept();
+  // Last, so that the files are judged by the configuration alone, and the same at every reload.
+  book_->live_ = sources_.live;
+  book_->archive_ = sources_.archive;
   return std::move(book_);
 }
 

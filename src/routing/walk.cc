@@ -46,10 +46,9 @@ Expansion Walk::Resolve(const mail::Address& recipient) {
 
 Expansion Walk::ResolveUnknown(const mail::Address& recipient) {
   const mail::Address address = book_.InOwnDomain(recipient);
-  if (const auto entry = book_.catch_alls_.Find(address.domain)) {
+  if (const std::optional<Found> found = FindFallback(address)) {
     out_.is_alias = true;
-    path_.push_back({entry->key});
-    FollowTargets(address, entry->value.substr(1), {});
+    FollowEntry(address, *found);
   } else if (book_.IsLocalDomain(address.domain) && mail::EqualsIgnoreCase(address.local, "root")) {
     // cron and others write to it from the first day on, and throw away what is refused.
     out_.is_alias = true;
@@ -62,6 +61,9 @@ Expansion Walk::Finish() {
   const bool failed = out_.outcome == Outcome::kLoop || out_.outcome == Outcome::kTableError;
   if (failed) {
     out_.destinations.clear();
+  } else if (!out_.unasked.empty()) {
+    out_.outcome = Outcome::kPending;
+    out_.destinations.clear();
   } else if (out_.destinations.empty() && !dead_end_.empty()) {
     out_.outcome = Outcome::kTableError;
     out_.reason = fmt::format("{} has no target that Posthorn can serve", dead_end_);
@@ -72,21 +74,76 @@ Expansion Walk::Finish() {
 }
 
 void Walk::Visit(const mail::Address& address) {
+  if (is_in_restricted_list_) {
+    out_.restrictions.back().members.insert(book_.InOwnDomain(address).WithoutDetail(book_.delimiter_).CanonicalKey());
+  }
   if (const auto found = FindEntry(address)) return Follow(address, *found);
-  if (!book_.domain_aliases_.contains(address.domain)) return Arrive(address);
   const mail::Address own = book_.InOwnDomain(address);
-  if (const auto found = FindEntry(own)) return Follow(own, *found);
+  if (own.domain != address.domain) {
+    if (const auto found = FindEntry(own)) return Follow(own, *found);
+  }
   Arrive(own);
 }
 
-std::optional<Walk::Found> Walk::FindEntry(const mail::Address& address) const {
-  if (book_.entries_.empty()) return std::nullopt;
-  if (const auto entry = book_.entries_.Find(address.CanonicalKey())) return Found{*entry, {}};
+std::optional<Walk::Found> Walk::FindEntry(const mail::Address& address) {
+  if (book_.entries_.empty() && book_.live_ == nullptr) return std::nullopt;
+  std::string key = address.CanonicalKey();
+  std::optional<Found> found = FindInTables(key);
+  if (found) return found;
   const std::string_view detail = address.Detail(book_.delimiter_);
-  if (detail.empty()) return std::nullopt;
-  const auto entry = book_.entries_.Find(address.WithoutDetail(book_.delimiter_).CanonicalKey());
-  if (!entry) return std::nullopt;
-  return Found{*entry, detail};
+  if (address.local.contains(book_.delimiter_)) key = address.WithoutDetail(book_.delimiter_).CanonicalKey();
+  if (!detail.empty()) found = FindInTables(key);
+  if (!found && book_.live_ != nullptr && book_.live_->HasDirectory(address.domain)) {
+    SharedEntry entry = FindInDirectory(key);
+    if (entry && (entry->kind == LiveEntry::Kind::kAlias || entry->kind == LiveEntry::Kind::kList))
+      found = Keep(std::move(entry));
+  }
+  if (found) found->detail = detail;
+  return found;
+}
+
+std::optional<Walk::Found> Walk::FindInTables(const std::string& key) {
+  if (const auto entry = book_.entries_.Find(key)) return Found{*entry, {}};
+  SharedEntry managed = book_.live_ == nullptr ? nullptr : book_.live_->FindManaged(key);
+  if (managed == nullptr || managed->kind == LiveEntry::Kind::kFallback) return std::nullopt;
+  return Keep(std::move(managed));
+}
+
+SharedEntry Walk::FindInDirectory(const std::string& key) {
+  out_.is_live = true;
+  if (answers_ != nullptr) {
+    if (const auto answer = answers_->find(key); answer != answers_->end()) return answer->second;
+  }
+  SharedEntry cached = book_.live_->FindCached(key);
+  if (cached != nullptr && answers_ != nullptr) answers_->emplace(key, cached);
+  if (cached == nullptr && (out_.unasked.empty() || out_.unasked.back() != key)) out_.unasked.push_back(key);
+  return cached;
+}
+
+Walk::Found Walk::Keep(SharedEntry entry) {
+  out_.is_live = true;
+  std::vector<Target> targets;
+  for (const std::string& text : entry->targets) {
+    const bool is_domain = text.starts_with('@');
+    targets.push_back(
+        {.kind = is_domain ? TargetKind::kDomain : TargetKind::kAddress, .text = text.substr(is_domain ? 1 : 0)});
+  }
+  const auto& [live, value] = kept_.emplace_front(std::move(entry), AddressBook::kVirtual + PackTargets(targets));
+  return {.entry = {.key = live->key, .value = value, .origin = {}}, .detail = {}, .live = live};
+}
+
+// The old address of an account that is being renamed, or the domain's catch-all.
+std::optional<Walk::Found> Walk::FindFallback(const mail::Address& address) {
+  const LiveEntries* const live = book_.live_.get();
+  SharedEntry entry =
+      live == nullptr ? nullptr : live->FindManaged(address.WithoutDetail(book_.delimiter_).CanonicalKey());
+  if (entry != nullptr && entry->kind == LiveEntry::Kind::kFallback) return Keep(std::move(entry));
+  if (const auto of_file = book_.catch_alls_.Find(address.domain)) return Found{*of_file, {}};
+  if (live == nullptr) return std::nullopt;
+  entry = live->FindManaged("@" + address.domain);
+  if (entry == nullptr && live->HasDirectory(address.domain)) entry = FindInDirectory("@" + address.domain);
+  if (entry == nullptr || entry->targets.empty()) return std::nullopt;
+  return Keep(std::move(entry));
 }
 
 void Walk::Follow(const mail::Address& address, const Found& found) {
@@ -96,7 +153,7 @@ void Walk::Follow(const mail::Address& address, const Found& found) {
   if (!path_.empty() && path_.back().key == key) return Arrive(address);
   if (ComesBack(key) || !followed_.insert(key).second) return;
   if (found.entry.value.size() == 1) {  // The kind alone: all its targets were left out.
-    dead_end_ = key;
+    if (found.live == nullptr) dead_end_ = key;
     out_.missing.emplace_back(key);
     return;
   }
@@ -105,9 +162,24 @@ void Walk::Follow(const mail::Address& address, const Found& found) {
   }
   const bool is_virtual = found.entry.value.front() == AddressBook::kVirtual;
   if (path_.empty() && !is_virtual) TakeOwner(key);
-  path_.push_back({key, NamesItself(found.entry)});
-  FollowTargets(address, found.entry.value.substr(1), is_virtual ? found.detail : std::string_view());
+  FollowEntry(address, found);
+}
+
+void Walk::FollowEntry(const mail::Address& address, const Found& found) {
+  const bool is_list = found.live != nullptr && found.live->kind == LiveEntry::Kind::kList;
+  const bool restricts = is_list && found.live->is_for_members_only && !is_in_restricted_list_;
+  if (path_.empty() && found.live != nullptr) out_.owner = found.live->owner;
+  out_.has_list = out_.has_list || is_list;
+  if (restricts) {
+    out_.restrictions.push_back({.list = found.live});
+    is_in_restricted_list_ = true;
+  }
+  // A detail would choose the folder of each member of a list.
+  const bool keeps_detail = found.entry.value.front() == AddressBook::kVirtual && !is_list;
+  path_.push_back({found.entry.key, NamesItself(found.entry)});
+  FollowTargets(address, found.entry.value.substr(1), keeps_detail ? found.detail : std::string_view());
   path_.pop_back();
+  if (restricts) is_in_restricted_list_ = false;
 }
 
 // Whether the entry is being followed already. Two people who get copies of each other's mail lead to each other, and
@@ -152,6 +224,10 @@ void Walk::Arrive(const mail::Address& address) {
 void Walk::ArriveHere(const mail::Address& address) {
   Destination destination = book_.LocalDestination(address);
   if (destination.address != address) out_.is_alias = true;
+  if (book_.live_ != nullptr && book_.live_->HasDirectory(destination.address.domain)) {
+    const SharedEntry known = FindInDirectory(destination.account);
+    if (known != nullptr && known->kind == LiveEntry::Kind::kGone) return out_.missing.push_back(destination.account);
+  }
   AddDestination(std::move(destination));
 }
 

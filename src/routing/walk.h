@@ -1,10 +1,13 @@
 // Walk: one address on its way through the entries of an AddressBook to its destinations.
 #pragma once
 
+#include <forward_list>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "mail/address.h"
@@ -12,11 +15,15 @@
 
 namespace routing {
 
+// What a directory has answered for one lookup, by key. Its cache may forget an answer at any time.
+using DirectoryAnswers = std::map<std::string, SharedEntry, std::less<>>;
+
 // Used once. Time: each entry is followed once at most, so that entries that lead to each other many times over cost no
 // more than their number.
 class Walk {
  public:
-  explicit Walk(const AddressBook* book) : book_(*book) {}
+  // Borrows both. `answers` may be null; it gets what the walk finds in the cache.
+  explicit Walk(const AddressBook* book, DirectoryAnswers* answers = nullptr) : book_(*book), answers_(answers) {}
 
   Expansion Resolve(const mail::Address& recipient);
   Expansion ResolveUnknown(const mail::Address& recipient);
@@ -25,13 +32,21 @@ class Walk {
   struct Found {
     FlatTable::Entry entry;
     std::string_view detail;  // Of the address, when the entry is that of the address without it.
+    SharedEntry live{};       // Null: it is from a file.
   };
   // An entry that led here.
   struct Step {
     std::string_view key;
     bool keeps_copy = false;  // It names itself: its own mailbox gets the mail too.
   };
-  std::optional<Found> FindEntry(const mail::Address& address) const;
+  std::optional<Found> FindEntry(const mail::Address& address);
+  std::optional<Found> FindInTables(const std::string& key);
+  // The entry, or null and a note in the expansion that it must be asked for.
+  SharedEntry FindInDirectory(const std::string& key);
+  // With its targets packed as those of files are.
+  Found Keep(SharedEntry entry);
+  std::optional<Found> FindFallback(const mail::Address& address);
+  void FollowEntry(const mail::Address& address, const Found& found);
   void Visit(const mail::Address& address);
   void Follow(const mail::Address& address, const Found& found);
   void FollowTargets(const mail::Address& from, std::string_view value, std::string_view detail);
@@ -45,6 +60,9 @@ class Walk {
   Expansion Finish();
 
   const AddressBook& book_;
+  DirectoryAnswers* answers_;
+  std::forward_list<std::pair<SharedEntry, std::string>> kept_;  // What the views of a Found point into.
+  bool is_in_restricted_list_ = false;
   Expansion out_;
   std::vector<Step> path_;
   std::set<std::string_view> followed_;      // Keys of all entries that were followed.

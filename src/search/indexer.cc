@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "async/deadline.h"
 #include "base/log.h"
 #include "search/mailbox_update.h"
 
@@ -89,12 +90,24 @@ void Indexer::Reset(replog::PartitionId partition) {
   reset_partitions_.insert(partition);
 }
 
+// The round that is under way may have missed the removal. The next one finds it, and the third deletes the file.
+async::Task<Result<>> Indexer::AwaitRemovals() {
+  for (const auto& [mailbox, entry] : catalog_.entries()) changed_.insert(mailbox);
+  for (const std::uint64_t end = rounds_ + 3; rounds_ < end;) {
+    Wake();
+    co_await async::Sleep(std::chrono::milliseconds(10));
+  }
+  if (failure_) co_return base::Error(*failure_);
+  co_return Result<>();
+}
+
 async::Task<void> Indexer::Run() {
   for (;;) {
     is_woken_ = false;
     is_in_round_ = true;
     const Result<> round = co_await RunRound();
     is_in_round_ = false;
+    rounds_ += 1;
     if (tasks_.stopping()) co_return;
     if (!round.has_value() && !failure_.has_value()) {
       base::LogWarning("search_index_failed",

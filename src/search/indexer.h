@@ -67,6 +67,8 @@ class Indexer final : public store::TextIndex {
   void SetSettings(const IndexSettings& settings);
   // Discards all files, and makes them again in the background.
   void Rebuild();
+  // Returns when no file is left of a mailbox that was removed before the call. Errors: why indexing fails.
+  async::Task<base::Result<>> AwaitRemovals();
   IndexStatus Status() const;
 
   // Never fails: without a usable file it says that nothing is indexed.
@@ -103,6 +105,7 @@ class Indexer final : public store::TextIndex {
   store::MailboxId last_indexed_;                      // The backlog is served in turns.
   bool is_woken_ = false;
   bool is_in_round_ = false;
+  std::uint64_t rounds_ = 0;
   std::optional<base::Error> failure_;
   std::uint64_t indexed_messages_ = 0;
   std::uint64_t searches_ = 0;

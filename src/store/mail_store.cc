@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "store/account_admin.h"
 #include "store/deleted/deleted_mail.h"
 #include "store/engine/engine.h"
 #include "store/flags.h"
@@ -24,7 +25,8 @@ base::Result<std::unique_ptr<MailStore>> MailStore::Open(async::Executor executo
 MailStore::MailStore(std::unique_ptr<Engine> engine)
     : engine_(std::move(engine)),
       deleted_(std::make_unique<DeletedMail>(engine_.get())),
-      shared_(std::make_unique<SharedMail>(this, engine_.get())) {}
+      shared_(std::make_unique<SharedMail>(this, engine_.get())),
+      admin_(std::make_unique<AccountAdmin>(engine_.get())) {}
 MailStore::~MailStore() = default;
 
 void MailStore::BeginStop() {
@@ -63,7 +65,11 @@ replog::BodyWriter MailStore::NewBody(mffs::Need need, mffs::Stream stream) {
 }
 
 replog::PartitionId MailStore::PartitionOf(std::string_view canonical_address) const {
-  return engine_->log().MailboxPartitionOf(canonical_address);
+  return engine_->PartitionOfAddress(canonical_address);
+}
+
+const SiteTable& MailStore::site_table() const {
+  return engine_->site_table();
 }
 
 // ---- Accounts ----

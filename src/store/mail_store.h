@@ -26,9 +26,11 @@
 
 namespace store {
 
+class AccountAdmin;
 class DeletedMail;
 class KnownMailboxes;
 class SharedMail;
+class SiteTable;
 enum class CredentialsChange : std::uint8_t;
 
 struct SiftedMail {
@@ -202,9 +204,12 @@ class MailStore final : public replog::StateMachine {
   // Ends background work (purging deleted mailboxes). Before destruction, and before Log::Stop().
   async::Task<void> Stop();
 
-  // The parts of the store for undelete and for the mailboxes of other users. They live as long as the store.
+  // The parts of the store for undelete, for the mailboxes of other users, and for administrators. They live as long
+  // as the store.
   DeletedMail* deleted() { return deleted_.get(); }
   SharedMail* shared() { return shared_.get(); }
+  AccountAdmin* admin() { return admin_.get(); }
+  const SiteTable& site_table() const;
 
   // ---- Accounts. Addresses are canonical. ----
   // With its mailboxes of special use; if those cannot be made now, MakeSpecialMailboxes() does it later. kExists.
@@ -433,6 +438,7 @@ class MailStore final : public replog::StateMachine {
   std::unique_ptr<Engine> engine_;
   std::unique_ptr<DeletedMail> deleted_;
   std::unique_ptr<SharedMail> shared_;
+  std::unique_ptr<AccountAdmin> admin_;
 };
 
 }  // namespace store

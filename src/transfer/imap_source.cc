@@ -102,13 +102,21 @@ Result<ImapUrl> ParseImapUrl(std::string_view text) {
 // ---- The dialogue ----
 
 Result<ImapSource> ImapSource::Open(ImapSourceOptions options) {
-  ASSIGN_OR_RETURN(net::ClientSocket socket, net::ClientSocket::Connect({.host = options.url.host,
-                                                                         .port = options.url.port,
-                                                                         .verifies_tls = options.verifies_tls,
-                                                                         .ca_file = options.ca_file}));
+  ASSIGN_OR_RETURN(ImapSource source, Connect(std::move(options)));
+  RETURN_IF_ERROR(source.LogIn());
+  return source;
+}
+
+Result<ImapSource> ImapSource::Connect(ImapSourceOptions options) {
+  net::ClientSocketOptions server{.host = options.url.host,
+                                  .port = options.url.port,
+                                  .verifies_tls = options.verifies_tls,
+                                  .ca_file = options.ca_file,
+                                  .breaker = options.breaker};
+  if (options.breaker != nullptr) server.tls_advice = "put its certificate authority into migration.ca_file";
+  ASSIGN_OR_RETURN(net::ClientSocket socket, net::ClientSocket::Connect(std::move(server)));
   ImapSource source(std::move(options), std::move(socket));
   RETURN_IF_ERROR(source.Begin());
-  RETURN_IF_ERROR(source.LogIn());
   return source;
 }
 
@@ -127,6 +135,7 @@ Result<> ImapSource::Begin() {
     reader_ = ImapReader(options_.reader);
     return ReadCapabilities();
   }
+  if (options_.breaker != nullptr) return Error(Errc::kDenied, options_.url.host + " offers no TLS");
   if (socket_.is_loopback() || options_.allows_plaintext) return {};
   return Error(Errc::kDenied, fmt::format("{} offers no TLS: the password would cross the network in the clear; give "
                                           "--allow-plaintext if that is meant",
@@ -158,6 +167,11 @@ Result<> ImapSource::LogIn() {
     return Error(Errc::kUnsupported, "the server takes only user names and passwords of ASCII characters");
   }
   if (!done && done.error().code() == Errc::kDenied) {
+    // RFC 5530 §3.
+    for (const std::string_view code : {"[UNAVAILABLE]", "[SERVERBUG]", "[INUSE]", "[LIMIT]"}) {
+      if (Upper(done.error().message()).contains(code))
+        return Error(Errc::kBusy, done.error().message()).In(options_.url.host);
+    }
     return Error(Errc::kDenied,
                  fmt::format("{} does not take the user and password: {}", options_.url.host, done.error().message()));
   }

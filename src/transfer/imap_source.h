@@ -34,6 +34,8 @@ struct ImapSourceOptions {
   pop3::UidlFormat uidl_format;   // Of the POP3 server beside it.
   ImapReaderOptions reader;
   std::uint64_t mails_max = 20'000'000;
+  // Not null: for a node. Even a server on this machine must have TLS, and advice names keys in place of options.
+  net::SocketBreaker* breaker = nullptr;
 };
 
 // Reads with EXAMINE and BODY.PEEK: nothing changes there. Thread: one; calls block. Memory: about 300 bytes a mail of
@@ -42,6 +44,10 @@ class ImapSource final : public MailSource {
  public:
   // Connects, encrypts and logs in. Errors: kDenied (password, certificate, no TLS), kClosed, kTimeout, kNotFound, kIo.
   static base::Result<ImapSource> Open(ImapSourceOptions options);
+  // Its two steps. LogIn() fails with kDenied for a wrong password alone, and with kBusy if the server cannot check it.
+  static base::Result<ImapSource> Connect(ImapSourceOptions options);
+  base::Result<> LogIn();
+  int socket() const { return socket_.descriptor(); }
 
   base::Result<std::vector<SourceFolder>> Folders() override;
   base::Result<std::vector<SourceMail>> Mails(const SourceFolder& folder) override;
@@ -59,7 +65,6 @@ class ImapSource final : public MailSource {
   base::Result<> Do(const std::string& command, Visit visit);
   base::Result<> Do(const std::string& command);
   base::Result<> Begin();
-  base::Result<> LogIn();
   base::Result<> ReadCapabilities();
   bool Can(std::string_view capability) const;
   base::Result<std::vector<ImapListed>> List(std::string_view command);

@@ -31,6 +31,7 @@ struct Cut {
   std::uint64_t at = kNever;  // So many writes and flushes of the load are done, the next one is not.
   bool flushes_count = true;  // False: a disk that says yes to every flush and does nothing.
   Unflushed unflushed = Unflushed::kBySeed;
+  bool in_wipe = false;  // `at` counts from the start of a wipe that follows the whole load.
   IndexFate index() const { return (seed + at) % 2 == 0 ? IndexFate::kKept : IndexFate::kDeleted; }
 };
 
@@ -51,12 +52,17 @@ CutRun RunLoadUntil(const Cut& cut, const Folder& folder) {
   NodeRig rig({.image = TheBase().image, .folder = folder.path(), .reorder_seed = cut.at});
   EXPECT_EQ(rig.start_error(), "");
   std::uint64_t operations_before = 0;
-  rig.OnShard([&] {
+  const auto arm = [&] {
     operations_before = rig.device().operations_done();
     rig.device().IgnoreSync(!cut.flushes_count);
     rig.device().CutPowerAfter(cut.at);
-  });
+  };
+  if (!cut.in_wipe) rig.OnShard(arm);
   Ledger ledger = RunLoad(&rig, TheBase(), cut.seed);
+  if (cut.in_wipe) {
+    rig.OnShard(arm);
+    base::Ignore(rig.Run(rig.OnShard([&rig] { return rig.volume().Wipe({}); })));
+  }
   base::Ignore(rig.Stop());  // Fails after a cut, as it should.
   const std::uint64_t operations = rig.OnShard([&] { return rig.device().operations_done() - operations_before; });
   return {.ledger = std::move(ledger),
@@ -101,6 +107,17 @@ TEST(NodePowerCut, WhatWasAcknowledgedSurvivesACutAtEveryOperation) {
     }
     fmt::print("seed {}: the power was cut at {} operations\n", seed, cuts);
     EXPECT_TRUE(only.has_value() || cuts > 40 / stride);
+  }
+}
+
+TEST(NodePowerCut, NoMailIsLostByACutWhileTheVolumeIsWiped) {
+  const std::uint64_t seed = Seeds().front();
+  const CutRun whole = RunWithCut({.seed = seed, .in_wipe = true});
+  ASSERT_EQ(Text(whole.findings), "");
+  ASSERT_GT(whole.operations, 40u);
+  const std::uint64_t stride = base::SampleOrWhole<std::uint64_t>(whole.operations / 8 | 1, 1);
+  for (std::uint64_t cut_at = 1; cut_at < whole.operations; cut_at += stride) {
+    ASSERT_EQ(Text(RunWithCut({.seed = seed, .at = cut_at, .in_wipe = true}).findings), "") << "cut at " << cut_at;
   }
 }
 

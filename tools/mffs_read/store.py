@@ -12,8 +12,9 @@ from mffs_read.wire import Cursor, Damaged
 
 (CREATE_ACCOUNT, SET_PASSWORD, REMOVE_ACCOUNT, DELIVER, CREATE_MAILBOX, DELETE_MAILBOX, RENAME_MAILBOX, SUBSCRIBE, APPEND, STORE_FLAGS, COPY,
  EXPUNGE, PURGE, IMPORT, SET_UIDS, IMPORT_FLAGS, STORE_FLAGS_IF, SPECIAL_MAILBOXES, SET_QUOTA, QUOTA_WARNING, CREDENTIALS, DELIVER_DIRECT, RAISE_IDS,
- CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET) = range(1, 32)
-NEWEST_TYPE = FORGET
+ CLOSE_ANSWERS, SITE_VALUE, CHANGE_VALUES, FILE, STORE_SHARED_FLAGS, STAGE, RESTORE, FORGET, SWAP_CREDENTIALS, RENAME_ACCOUNT,
+ FORGET_ADDRESS) = range(1, 35)
+NEWEST_TYPE = FORGET_ADDRESS
 MAKES_ACCOUNT, ADDS_KEYS = 0, 2
 SYSTEM_FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Deleted", "\\Draft")
 DELETED = 8
@@ -130,6 +131,7 @@ class Account:
     warned: int = 0
     names: dict = dataclasses.field(default_factory=dict)
     values: dict = dataclasses.field(default_factory=dict)      # Name (bytes) -> (revision, bytes).
+    values_usage: tuple[int, int] = (0, 0)      # Their count and their bytes.
     batches: list = dataclasses.field(default_factory=list)     # (id, revision) of the last ones that changed them, the oldest first.
 
     def in_tree(self, name):
@@ -231,6 +233,7 @@ class StoreState:
         self.time = self.horizon = 0
         self.applied = 0            # The last entry of which the snapshot shows the effect.
         self.accounts = {}
+        self.account_zero = Account("", 0)      # It has only values: the site table, or the audit log.
         self.mailboxes = {}
         self.delivered = set()      # (queue partition, index, recipient)
         self.direct = {}            # (mailbox, id) -> time
@@ -294,7 +297,8 @@ class StoreState:
         elif kind == b"V":
             self.warnings[number()] = value.u8()
         elif kind == b"U":
-            self._load_value_row(self._account(number()), fields.take(fields.left()), value)
+            account = number()
+            self._load_value_row(self._account(account) if account else self.account_zero, fields.take(fields.left()), value)
         elif kind == b"I":
             self.uid_validities[fields.take(fields.left()).decode("utf-8", "surrogateescape")] = [value.varint() for _ in range(3)]
         elif kind == b"W":
@@ -311,7 +315,7 @@ class StoreState:
         if name:
             account.values[name] = value.varint(), value.take(value.left())
         else:
-            value.varint(), value.varint()
+            account.values_usage = value.varint(), value.varint()
             account.batches = [(value.u64(), value.varint()) for _ in range(value.count(BATCHES_REMEMBERED))]
 
     def _load_mailbox_row(self, number, kind, fields, value):
@@ -472,6 +476,28 @@ class StoreState:
         uid_validity = cursor.varint() if self._version >= 2 else 0
         if change == MAKES_ACCOUNT:
             self._make_account(address, uid_validity)
+
+    def _swap_credentials(self, cursor: Cursor, _: object) -> None:
+        """This reader keeps no credentials."""
+        for _ in range(4):
+            cursor.text()
+        cursor.end()
+
+    def _rename_account(self, cursor: Cursor, _: object) -> None:
+        account, address = self.accounts.get(cursor.varint()), cursor.string()
+        cursor.end()
+        if account is None or not address or self._by_address(address) is not None:
+            return
+        if account.address in self.uid_validities:
+            self.uid_validities[address] = self.uid_validities.pop(account.address)
+        account.address = address
+        self.uid_validity_floor = max(self.uid_validity_floor, account.uid_validity_next - 1)
+
+    def _forget_address(self, cursor: Cursor, _: object) -> None:
+        address = cursor.string()
+        cursor.end()
+        if self._by_address(address) is None:
+            self.uid_validities.pop(address, None)
 
     def _raise_ids(self, cursor, _):
         first, uid_validity, uid_next, modseq = (cursor.varint() for _ in range(4))
@@ -875,7 +901,8 @@ class StoreState:
 
     def _change_values(self, cursor: Cursor, _: object) -> None:
         """docs/format/account-values.md"""
-        owner, batch, created, is_retry = self.accounts.get(cursor.varint()), cursor.u64(), cursor.varint(), cursor.u8()
+        number, batch, created, is_retry = cursor.varint(), cursor.u64(), cursor.varint(), cursor.u8()
+        owner = self.accounts.get(number) if number else self.account_zero
         limits = cursor.varint(), cursor.varint()
         changes = [(cursor.text(), cursor.text() if cursor.u8() else None, cursor.varint() if cursor.u8() else None)
                    for _ in range(cursor.count(BATCH_CHANGES_MAX, 4))]
@@ -887,10 +914,16 @@ class StoreState:
         if any(expected not in (None, owner.values.get(name, (0,))[0]) for name, _, expected in changes):
             return
         revision = max(owner.batches[-1][1] + 1 if owner.batches else 1, created)
-        changed = {**owner.values, **{name: (revision, text) for name, text, _ in changes}}
-        values = {name: value for name, value in changed.items() if value[1] is not None}
-        if all(after <= max(limit, before) for after, limit, before in zip(usage_of(values), limits, usage_of(owner.values))):
-            owner.values, owner.batches = values, [*owner.batches, (batch, revision)][-BATCHES_REMEMBERED:]
+        # Account 0 may have millions of values, so only the changed ones are looked at.
+        old = {name: owner.values[name] for name, _, _ in changes if name in owner.values}
+        new = {name: (revision, text) for name, text, _ in changes if text is not None}
+        usage = [before - less + more for before, less, more in zip(owner.values_usage, usage_of(old), usage_of(new))]
+        if any(after > max(limit, before) for after, limit, before in zip(usage, limits, owner.values_usage)):
+            return
+        for name in old:
+            del owner.values[name]
+        owner.values.update(new)
+        owner.values_usage, owner.batches = (usage[0], usage[1]), [*owner.batches, (batch, revision)][-BATCHES_REMEMBERED:]
 
     _HANDLERS = {CREATE_ACCOUNT: _create_account, SET_PASSWORD: _set_password, REMOVE_ACCOUNT: _remove_account, DELIVER: _deliver, DELIVER_DIRECT: _deliver_direct,
                  CREATE_MAILBOX: _create_mailbox, DELETE_MAILBOX: _delete_mailbox, RENAME_MAILBOX: _rename_mailbox, SUBSCRIBE: _subscribe,
@@ -899,4 +932,4 @@ class StoreState:
                  SPECIAL_MAILBOXES: _special_mailboxes, SET_QUOTA: _set_quota, QUOTA_WARNING: _quota_warning,
                  CREDENTIALS: _credentials, RAISE_IDS: _raise_ids, CLOSE_ANSWERS: _close_answers, SITE_VALUE: _site_value,
                  CHANGE_VALUES: _change_values, FILE: _file, STORE_SHARED_FLAGS: _store_flags, STAGE: _stage, RESTORE: _restore,
-                 FORGET: _forget}
+                 FORGET: _forget, SWAP_CREDENTIALS: _swap_credentials, RENAME_ACCOUNT: _rename_account, FORGET_ADDRESS: _forget_address}

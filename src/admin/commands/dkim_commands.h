@@ -20,7 +20,7 @@ class DkimCommands {
   // Whether the configuration has a use for keys of a domain.
   using IsConfigured = std::function<bool(const std::string& domain)>;
 
-  // The pointers are borrowed. `domains` as in NodeParts.
+  // The pointers are borrowed. `domains` as NodeParts::served_domains.
   DkimCommands(deliver::KeyRing* keys, const std::vector<std::string>* domains, IsConfigured is_configured)
       : keys_(keys), domains_(domains), is_configured_(std::move(is_configured)) {}
 

@@ -63,10 +63,12 @@ void MailboxCommands::AddTo(CommandTable* table) {
                                .handler = std::bind_front(&MailboxCommands::Known, this)});
   table->Add("mailbox.flags", {.effect = Effect::kChanges,
                                .arguments = {"id", "mails"},
-                               .handler = std::bind_front(&MailboxCommands::ImportFlags, this)});
+                               .handler = std::bind_front(&MailboxCommands::ImportFlags, this),
+                               .is_batch = true});
   table->Add("mailbox.import", {.effect = Effect::kChanges,
                                 .arguments = {"id", "mails", kBodyBytesArgument},
-                                .body_handler = std::bind_front(&MailboxCommands::Import, this)});
+                                .body_handler = std::bind_front(&MailboxCommands::Import, this),
+                                .is_batch = true});
 }
 
 async::Task<Result<store::AccountId>> MailboxCommands::FindAccount(std::string address) {

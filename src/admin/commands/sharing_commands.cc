@@ -8,6 +8,7 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
+#include "accounts/group_rights.h"
 #include "admin/control/json_values.h"
 #include "gateway/account_records.h"
 #include "gateway/sharing.h"
@@ -37,10 +38,6 @@ Result<store::Rights> ReadRights(std::string_view text) {
                                            store::FormatRights(kAll)));
 }
 
-std::string PrefixOfShared(const std::string& owner, const store::AccessList& list) {
-  return std::string(list.is_team ? gateway::kTeamsPrefix : gateway::kOtherUsersPrefix) + owner + '/';
-}
-
 }  // namespace
 
 void SharingCommands::AddTo(CommandTable* table) {
@@ -48,7 +45,7 @@ void SharingCommands::AddTo(CommandTable* table) {
                           .arguments = {"address", "convert"},
                           .handler = std::bind_front(&SharingCommands::AddTeam, this)});
   table->Add("team.list", {.effect = Effect::kReads,
-                           .arguments = {"after", "limit"},
+                           .arguments = {"domains", "after", "limit"},
                            .handler = std::bind_front(&SharingCommands::ListTeams, this)});
   table->Add(
       "acl.list",
@@ -61,6 +58,12 @@ void SharingCommands::AddTo(CommandTable* table) {
                             .arguments = {"address", "user", "folder"},
                             .handler = std::bind_front(&SharingCommands::Revoke, this),
                             .target = TargetFrom({"address", "user", "folder", "rights"})});
+  table->Add("acl.grant_group", {.effect = Effect::kChanges,
+                                 .arguments = {"address", "group", "rights"},
+                                 .handler = std::bind_front(&SharingCommands::SetGroupRights, this, true)});
+  table->Add("acl.revoke_group", {.effect = Effect::kChanges,
+                                  .arguments = {"address", "group"},
+                                  .handler = std::bind_front(&SharingCommands::SetGroupRights, this, false)});
 }
 
 SharingCommands::Answer SharingCommands::AddTeam(Arguments arguments) {
@@ -85,14 +88,15 @@ SharingCommands::Answer SharingCommands::AddTeam(Arguments arguments) {
 
 // A page has the teams among `limit` accounts, so it may be empty although more follow.
 SharingCommands::Answer SharingCommands::ListTeams(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string after, arguments.OptionalText("after", kSharingTextBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kAccountsScannedMax, kAccountsScannedMax));
-  ASSIGN_OR_CO_RETURN(const std::vector<store::Account> accounts,
-                      co_await mail_->ListAccounts(std::move(after), limit));
+  store::AccountQuery query;
+  ASSIGN_OR_CO_RETURN(query.after, arguments.OptionalText("after", kSharingTextBytesMax));
+  ASSIGN_OR_CO_RETURN(query.limit, arguments.Count("limit", kAccountsScannedMax, kAccountsScannedMax));
+  ASSIGN_OR_CO_RETURN(query.domains, DomainsIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::ListedAccount> page, co_await mail_->SearchAccounts(query));
   json::array teams;
-  for (const store::Account& account : accounts) {
+  for (const auto& [account, password_hash] : page) {
     if (account.values_revision == store::kNoRevision) continue;
-    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(account.id));
+    ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, account.id));
     if (!list.is_team) continue;
     json::array members;
     for (const store::Grant& grant : list.GrantsOn(store::kAllMailboxes)) members.push_back(JsonText(grant.user));
@@ -102,13 +106,13 @@ SharingCommands::Answer SharingCommands::ListTeams(Arguments arguments) {
                                  {"members", std::move(members)}});
   }
   json::object answer{{"teams", std::move(teams)}};
-  if (accounts.size() == limit) answer["next"] = JsonText(accounts.back().address);
+  if (page.size() == query.limit) answer["next"] = JsonText(page.back().account.address);
   co_return answer;
 }
 
 SharingCommands::Answer SharingCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::Account owner, co_await users_->FindNamedAccount(arguments));
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(owner.id));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, owner.id));
   ASSIGN_OR_CO_RETURN(const std::vector<store::Mailbox> folders, co_await mail_->ListMailboxes(owner.id));
   json::array grants;
   for (const store::Grant& grant : list.grants) {
@@ -121,6 +125,12 @@ SharingCommands::Answer SharingCommands::List(Arguments arguments) {
     grants.push_back(std::move(row));
   }
   json::object answer{{"address", JsonText(owner.address)}, {"team", list.is_team}, {"grants", std::move(grants)}};
+  if (const auto row = accounts::FindRow<accounts::GroupRights>(mail_->site_table(), accounts::KeyOf(owner.id))) {
+    json::array& groups = answer["groups"].emplace_array();
+    for (const auto& [group, rights] : row->groups) {
+      groups.push_back(json::object{{"group", JsonText(group)}, {"rights", store::FormatRights(rights)}});
+    }
+  }
   co_return answer;
 }
 
@@ -131,7 +141,7 @@ SharingCommands::Answer SharingCommands::Grant(Arguments arguments) {
   CO_RETURN_IF_ERROR(co_await gateway::IntroduceOwner(mail_, subject.owner.address, subject.user));
   CO_RETURN_IF_ERROR(co_await SetRights(&subject, rights));
   CO_RETURN_IF_ERROR(co_await AdjustSubscriptions(&subject));
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(subject.owner.id));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, subject.owner.id));
   json::array exceptions;
   for (const store::Mailbox& folder : subject.folders) {
     if (list.RightsOf(subject.user, folder.uid_validity) != rights) exceptions.push_back(JsonText(folder.name));
@@ -139,13 +149,13 @@ SharingCommands::Answer SharingCommands::Grant(Arguments arguments) {
   json::object answer{{"user", JsonText(subject.user)},
                       {"rights", store::FormatRights(rights)},
                       {"except", std::move(exceptions)},
-                      {"shown_as", JsonText(PrefixOfShared(subject.owner.address, list) + subject.folder)}};
+                      {"shown_as", JsonText(gateway::PrefixOfShared(subject.owner.address, list) + subject.folder)}};
   co_return answer;
 }
 
 SharingCommands::Answer SharingCommands::Revoke(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const Subject subject, co_await FindSubject(arguments));
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(subject.owner.id));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, subject.owner.id));
   // Else a mistyped address would look like a success, and the rights would stay.
   if (std::ranges::find(list.grants, subject.user, &store::Grant::user) == list.grants.end()) {
     co_return Error(Errc::kNotFound, fmt::format("{0} has no rights on {1}; `posthorn acl list {1}` shows who has",
@@ -156,6 +166,36 @@ SharingCommands::Answer SharingCommands::Revoke(Arguments arguments) {
   const Result<> adjusted = co_await AdjustSubscriptions(&subject);
   if (!adjusted && adjusted.error().code() != Errc::kNotFound) co_return Error(adjusted.error());
   json::object answer{{"user", JsonText(subject.user)}};
+  co_return answer;
+}
+
+SharingCommands::Answer SharingCommands::SetGroupRights(bool grants, Arguments arguments) {
+  using accounts::GroupRights;
+  ASSIGN_OR_CO_RETURN(const store::Account owner, co_await users_->FindNamedAccount(arguments));
+  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("group", kSharingTextBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string group, co_await users_->NameOf(std::move(text)));
+  json::object answer{{"group", JsonText(group)}};
+  store::Rights rights = 0;
+  if (grants) {
+    ASSIGN_OR_CO_RETURN(text, arguments.Text("rights", kSharingTextBytesMax));
+    ASSIGN_OR_CO_RETURN(rights, ReadRights(text));
+    ASSIGN_OR_CO_RETURN(const std::set<std::string> members, co_await accounts::MembersOf(site_, group));
+    answer["rights"] = store::FormatRights(rights);
+    answer["members"] = members.size();
+  }
+  CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<GroupRights>(
+      site_, accounts::KeyOf(owner.id), [&](std::optional<GroupRights>& row) -> Result<> {
+        if (!row) row = GroupRights{.owner = owner.id};
+        const bool had_rights =
+            std::erase_if(row->groups, [&group](const auto& one) { return one.first == group; }) > 0;
+        if (!grants && !had_rights)
+          return Error(Errc::kNotFound, fmt::format("the group {} has no rights on {}", group, owner.address));
+        if (grants) row->groups.emplace_back(group, rights);
+        if (row->groups.size() <= GroupRights::kGroupsMax) return {};
+        return Error(Errc::kLimit,
+                     fmt::format("at most {} groups can have rights on an account", GroupRights::kGroupsMax));
+      }));
+  CO_RETURN_IF_ERROR(co_await accounts::SyncGroupRights(site_));
   co_return answer;
 }
 
@@ -178,11 +218,6 @@ async::Task<Result<SharingCommands::Subject>> SharingCommands::FindSubject(Argum
   co_return subject;
 }
 
-async::Task<Result<store::AccessList>> SharingCommands::ReadAccessList(store::AccountId owner) {
-  ASSIGN_OR_CO_RETURN(const auto list, co_await gateway::ReadRecord<store::AccessList>(mail_, owner));
-  co_return list.value_or(store::AccessList());
-}
-
 async::Task<Result<>> SharingCommands::SetRights(const Subject* subject, store::Rights rights) {
   return gateway::UpdateRecord<store::AccessList>(
       mail_, subject->owner.id, {}, [subject, rights](std::optional<store::AccessList>& list) -> Result<> {
@@ -196,14 +231,7 @@ async::Task<Result<>> SharingCommands::SetRights(const Subject* subject, store::
 }
 
 async::Task<Result<>> SharingCommands::AdjustSubscriptions(const Subject* subject) {
-  ASSIGN_OR_CO_RETURN(const store::Account user, co_await mail_->FindAccount(subject->user));
-  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await ReadAccessList(subject->owner.id));
-  for (const store::Mailbox& folder : subject->folders) {
-    const bool is_shown = store::HasAll(list.RightsOf(subject->user, folder.uid_validity), store::right::kLookup);
-    CO_RETURN_IF_ERROR(
-        co_await mail_->Subscribe(user.id, PrefixOfShared(subject->owner.address, list) + folder.name, is_shown));
-  }
-  co_return Result<>();
+  return gateway::AdjustSubscriptions(mail_, subject->owner, subject->user, subject->folders);
 }
 
 }  // namespace admin

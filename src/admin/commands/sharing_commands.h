@@ -1,5 +1,5 @@
-// SharingCommands: team.add, team.list, acl.list, acl.grant, acl.revoke: team mailboxes, and the rights on any
-// account's folders. docs/guide/shared-mailboxes.md
+// SharingCommands: team.add, team.list, acl.list, acl.grant, acl.revoke, acl.grant_group, acl.revoke_group: team
+// mailboxes, and the rights on any account's folders. docs/guide/shared-mailboxes.md
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ namespace admin {
 // Thread: the node's shard. Borrows both parts, which outlive it.
 class SharingCommands {
  public:
-  SharingCommands(gateway::Client* mail, UserCommands* users) : mail_(mail), users_(users) {}
+  SharingCommands(const accounts::Site* site, UserCommands* users) : site_(site), mail_(site->mail), users_(users) {}
 
   void AddTo(CommandTable* table);
 
@@ -37,13 +37,13 @@ class SharingCommands {
   Answer List(Arguments arguments);
   Answer Grant(Arguments arguments);
   Answer Revoke(Arguments arguments);
+  Answer SetGroupRights(bool grants, Arguments arguments);
 
   async::Task<base::Result<Subject>> FindSubject(Arguments arguments);
-  async::Task<base::Result<store::AccessList>> ReadAccessList(store::AccountId owner);
   async::Task<base::Result<>> SetRights(const Subject* subject, store::Rights rights);
-  // Mail clients show only the folders that a user has subscribed to.
   async::Task<base::Result<>> AdjustSubscriptions(const Subject* subject);
 
+  const accounts::Site* site_;
   gateway::Client* mail_;
   UserCommands* users_;
 };

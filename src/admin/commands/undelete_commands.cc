@@ -93,7 +93,7 @@ json::object DescribeDeleted(store::DeletedItem item, std::string_view fields) {
   row["uid"] = item.uid;
   row["date"] = JsonTime(item.internal_date);
   row["bytes"] = item.size_bytes;
-  row["flags"] = ToJson(item.flags);
+  row["flags"] = admin::ToJson(item.flags);
   row["from"] = JsonText(DecodedField(fields, "From"));
   row["subject"] = JsonText(DecodedField(fields, "Subject"));
   return row;

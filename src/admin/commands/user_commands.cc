@@ -10,6 +10,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "accounts/aliases.h"
+#include "accounts/api_tokens.h"
+#include "accounts/app_passwords.h"
+#include "accounts/domains.h"
+#include "accounts/login_state.h"
+#include "accounts/migration_row.h"
+#include "accounts/profile.h"
+#include "accounts/role.h"
 #include "admin/control/json_values.h"
 #include "auth/password_mistakes.h"
 #include "gateway/account_records.h"
@@ -59,25 +67,46 @@ Result<> ReadLimit(std::string_view name, std::string_view text, std::optional<s
   return {};
 }
 
-async::Task<Result<>> CheckIsNoTeam(gateway::Client* mail, std::string address) {
-  const Result<store::Account> account = co_await mail->FindAccount(address);
-  if (!account) co_return OfAccount(account.error(), address);
-  ASSIGN_OR_CO_RETURN(const auto list, co_await gateway::ReadRecord<store::AccessList>(mail, account->id));
-  if (!list || !list->is_team) co_return Result<>();
-  co_return Error(Errc::kInvalid, address + " is a team and has no password; its members log in as themselves");
+async::Task<Result<>> CheckIsNoTeam(gateway::Client* mail, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail, account.id));
+  if (!list.is_team) co_return Result<>();
+  co_return Error(Errc::kInvalid, account.address + " is a team and has no password; its members log in as themselves");
+}
+
+async::Task<Result<>> RemoveOtherLogins(gateway::Client* mail, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const store::ValueListing secrets, co_await mail->ListValues(account.id, "secret/"));
+  std::vector<store::ValueChange> removals;
+  for (const store::AccountValue& value : secrets.values) {
+    const bool is_login =
+        value.name == accounts::AppPasswords::kName || value.name.starts_with(accounts::ApiToken::kName);
+    if (is_login) removals.push_back({.name = value.name});
+  }
+  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(account.id, std::move(removals)));
+  co_return Result<>();
+}
+
+// Those rows of the site table that give an account a way in or a right.
+async::Task<Result<>> RemoveRowsOf(const accounts::Site* site, const store::Account& account) {
+  const store::SiteTable& table = site->mail->site_table();
+  std::vector<store::ValueChange> removals;
+  if (table.Find(accounts::Role::kName, accounts::KeyOf(account.id)))
+    removals.push_back(accounts::RemoveRow<accounts::Role>(accounts::KeyOf(account.id)));
+  if (table.Find(accounts::Migration::kName, account.address))
+    removals.push_back(accounts::RemoveRow<accounts::Migration>(account.address));
+  return accounts::Commit(site, std::move(removals));
 }
 
 }  // namespace
 
 void UserCommands::AddTo(CommandTable* table) {
   table->Add("user.add", {.effect = Effect::kChanges,
-                          .arguments = {"address", "password"},
+                          .arguments = {"address", "password", "no_password", "name"},
                           .handler = std::bind_front(&UserCommands::Add, this)});
   table->Add("user.restore", {.effect = Effect::kChanges,
                               .arguments = {"address", "password_hash", "scram_keys"},
                               .handler = std::bind_front(&UserCommands::Restore, this)});
   table->Add("user.passwd", {.effect = Effect::kChanges,
-                             .arguments = {"address", "password", "keep_sessions"},
+                             .arguments = {"address", "password", "keep_sessions", "keep_app_passwords"},
                              .handler = std::bind_front(&UserCommands::SetPassword, this)});
   table->Add(
       "user.remove",
@@ -86,7 +115,7 @@ void UserCommands::AddTo(CommandTable* table) {
                             .arguments = {"address", "bytes_max", "mails_max"},
                             .handler = std::bind_front(&UserCommands::Quota, this)});
   table->Add("user.list", {.effect = Effect::kReads,
-                           .arguments = {"after", "limit"},
+                           .arguments = {"domains", "text", "after", "limit"},
                            .handler = std::bind_front(&UserCommands::List, this)});
   table->Add("user.sessions", {.effect = Effect::kReads,
                                .arguments = {"address", "after", "limit"},
@@ -98,39 +127,65 @@ void UserCommands::AddTo(CommandTable* table) {
 
 UserCommands::Answer UserCommands::Add(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address,
-                      AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
-  ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
-  const auto account = co_await parts_.mail->CreateAccount(address, std::move(made));
+  ASSIGN_OR_CO_RETURN(const bool has_no_password, arguments.Flag("no_password"));
+  ASSIGN_OR_CO_RETURN(const std::string name, arguments.OptionalText("name", accounts::Profile::kTextBytesMax));
+  if (has_no_password && arguments.Has("password"))
+    co_return Error(Errc::kInvalid, "give a password or no_password, not both");
+  ASSIGN_OR_CO_RETURN(const std::string password,
+                      has_no_password ? std::string() : arguments.Text("password", kPasswordBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
+  store::Credentials made{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
+  if (!has_no_password) {
+    ASSIGN_OR_CO_RETURN(made, co_await MakeCredentials(password));
+  }
+  const auto account = co_await Create(address, std::move(made));
   if (!account && account.error().code() == Errc::kExists) {
     co_return Error(Errc::kExists,
                     fmt::format("the account {} exists; `posthorn user passwd` sets its password", address));
   }
   CO_RETURN_IF_ERROR(account);
+  if (!name.empty()) {
+    CO_RETURN_IF_ERROR(co_await accounts::EditProfile(parts_.mail, account->id,
+                                                      [&name](accounts::Profile* profile) { profile->name = name; }));
+  }
   parts_.authenticator->Forget(address);
   json::object answer = ToJson(*account);
   if (parts_.is_bypassed && parts_.is_bypassed(address)) answer["bypassed"] = true;
   co_return answer;
 }
 
+// Only a domain with a limit needs the lock. Without it, accounts that are created at the same time share a flush.
+async::Task<Result<store::Account>> UserCommands::Create(std::string address, store::Credentials credentials) const {
+  const std::string domain(accounts::DomainOf(address));
+  async::TaskLock::Held held;
+  if (accounts::FindRow<accounts::Domain>(parts_.mail->site_table(), domain)
+          .value_or(accounts::Domain())
+          .accounts_max != 0) {
+    held = co_await parts_.site->changes->Take();
+    if (!co_await parts_.mail->FindAccount(address))
+      CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAccounts(parts_.mail, domain, 1));
+  }
+  co_return co_await accounts::CreateAccount(parts_.mail, std::move(address), std::move(credentials));
+}
+
 async::Task<Result<store::Account>> UserCommands::AddWithoutPassword(std::string text, bool may_exist) {
-  ASSIGN_OR_CO_RETURN(const std::string address,
-                      AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
-  const store::Credentials none{.password_hash = "!", .scram_keys = {}};
-  Result<store::Account> account = co_await parts_.mail->CreateAccount(address, none);
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
+  const store::Credentials none{.password_hash = std::string(accounts::kNoPassword), .scram_keys = {}};
+  Result<store::Account> account = co_await Create(address, none);
   if (account || account.error().code() != Errc::kExists || !may_exist) co_return account;
+  ASSIGN_OR_CO_RETURN(store::Account old, co_await FindAccount(address));
+  CO_RETURN_IF_ERROR(co_await RemoveOtherLogins(parts_.mail, old));
+  CO_RETURN_IF_ERROR(co_await RemoveRowsOf(parts_.site, old));
   Result<> set = co_await parts_.mail->SetCredentials(address, none);
   CO_RETURN_IF_ERROR(co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
-  co_return co_await FindAccount(address);
+  co_return old;
 }
 
 UserCommands::Answer UserCommands::Restore(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(std::string password_hash, arguments.Text("password_hash", kPasswordBytesMax));
   ASSIGN_OR_CO_RETURN(std::string scram_keys, arguments.OptionalText("scram_keys", store::kScramKeysBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string address,
-                      AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front()));
+  ASSIGN_OR_CO_RETURN(const std::string address, NewAddress(text));
   const auto account = co_await parts_.mail->CreateAccount(
       address, {.password_hash = std::move(password_hash), .scram_keys = std::move(scram_keys)});
   const bool existed = !account && account.error().code() == Errc::kExists;
@@ -143,20 +198,37 @@ UserCommands::Answer UserCommands::SetPassword(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kPasswordBytesMax));
   ASSIGN_OR_CO_RETURN(const bool keeps_sessions, arguments.Flag("keep_sessions"));
+  ASSIGN_OR_CO_RETURN(const bool keeps_app_passwords, arguments.Flag("keep_app_passwords"));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
-  CO_RETURN_IF_ERROR(co_await CheckIsNoTeam(parts_.mail, address));
-  ASSIGN_OR_CO_RETURN(store::Credentials made, co_await MakeCredentials(password));
-  if (keeps_sessions) co_return co_await SetPasswordKeepingSessions(address, std::move(made));
-  Result<> set = co_await parts_.mail->SetCredentials(address, std::move(made));
-  co_return co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged);
-}
-
-UserCommands::Answer UserCommands::SetPasswordKeepingSessions(std::string address, store::Credentials credentials) {
-  const auto old = co_await parts_.mail->FindCredentials(address);
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
+  CO_RETURN_IF_ERROR(co_await CheckIsNoTeam(parts_.mail, account));
+  const async::TaskLock::Held held = co_await parts_.site->changes->Take();
+  const Result<store::Credentials> old = co_await parts_.mail->FindCredentials(address);
   if (!old) co_return OfAccount(old.error(), address);
-  const Result<> set = co_await parts_.mail->SetCredentials(address, credentials);
+  accounts::LoginState state = accounts::LoginState::Of(old->password_hash);
+  if (state.is_in_directory() && parts_.site->addresses()->live()->HasDirectory(accounts::DomainOf(address))) {
+    co_return Error(Errc::kInvalid, fmt::format("the password of {} is in the directory; change it there", address));
+  }
+  ASSIGN_OR_CO_RETURN(const auto app_passwords, co_await accounts::ReadAppPasswords(parts_.mail, account.id));
+  // Whoever had the old password may have made one. They share the salt of the account's SCRAM keys, if they stay.
+  const std::size_t revoked = keeps_sessions || keeps_app_passwords ? 0 : app_passwords.size();
+  ASSIGN_OR_CO_RETURN(store::Credentials made,
+                      co_await MakeCredentials(password, app_passwords.size() > revoked ? old->scram_keys : ""));
+  state.hash = std::move(made.password_hash);
+  made.password_hash = state.ToStored();
+  Result<> set = co_await parts_.mail->SetCredentials(address, made);
+  Result<std::uint64_t> removed;
+  if (set && revoked > 0)
+    removed = co_await parts_.mail->ChangeValues(account.id, {accounts::RemoveRow<accounts::AppPasswords>({})});
+  if (!keeps_sessions) {
+    ASSIGN_OR_CO_RETURN(json::object ended,
+                        co_await EndSessions(address, std::move(set), auth::EndReason::kPasswordChanged));
+    if (!removed) co_return std::move(removed).error().In("the password is set, but the app passwords are not revoked");
+    if (revoked > 0) ended["app_passwords_revoked"] = revoked;
+    co_return ended;
+  }
   if (!set) co_return OfAccount(set.error(), address);
-  sessions_.Keep({.account = address, .password_hash = old->password_hash}, credentials.password_hash);
+  sessions_.Keep({.account = address, .password_hash = old->password_hash}, made.password_hash);
   parts_.authenticator->Forget(address);
   json::object answer;
   answer["address"] = JsonText(address);
@@ -166,6 +238,13 @@ UserCommands::Answer UserCommands::SetPasswordKeepingSessions(std::string addres
 UserCommands::Answer UserCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kAddressBytesMax));
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
+  co_return co_await RemoveAccount(address);
+}
+
+UserCommands::Answer UserCommands::RemoveAccount(std::string address) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindAccount(address));
+  if (parts_.check_removal) CO_RETURN_IF_ERROR(co_await parts_.check_removal(address));
+  CO_RETURN_IF_ERROR(co_await RemoveRowsOf(parts_.site, account));
   if (const Result<> revoked = co_await gateway::RevokeRightsEverywhere(parts_.mail, address); !revoked) {
     co_return OfAccount(revoked.error(), address);
   }
@@ -240,6 +319,7 @@ UserCommands::Answer UserCommands::Quota(Arguments arguments) {
   store::OwnQuota own = account->own_quota;
   CO_RETURN_IF_ERROR(ReadLimit("bytes_max", bytes_max, &own.bytes));
   CO_RETURN_IF_ERROR(ReadLimit("mails_max", mails_max, &own.mails));
+  CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts_.mail, accounts::DomainOf(address), own));
   auto set = co_await parts_.mail->SetQuota(address, own);
   if (!set) co_return OfAccount(set.error(), address);
   account->own_quota = own;
@@ -262,16 +342,33 @@ json::object UserCommands::ToJson(const store::Account& account) const {
   return out;
 }
 
+json::object UserCommands::ToJson(const store::ListedAccount& listed) const {
+  const accounts::LoginState state = accounts::LoginState::Of(listed.password_hash);
+  json::object out = ToJson(listed.account);
+  out["locked"] = state.is_locked;
+  out["password"] = state.has_password() ? "own" : "none";
+  if (state.is_in_directory()) out["password"] = "directory";
+  return out;
+}
+
 UserCommands::Answer UserCommands::List(Arguments arguments) {
-  ASSIGN_OR_CO_RETURN(std::string after, arguments.OptionalText("after", kAddressBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", kPageDefault, kPageMax));
-  ASSIGN_OR_CO_RETURN(const auto accounts, co_await parts_.mail->ListAccounts(std::move(after), limit));
+  store::AccountQuery query;
+  ASSIGN_OR_CO_RETURN(query.after, arguments.OptionalText("after", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(query.limit, arguments.Count("limit", kPageDefault, kPageMax));
+  ASSIGN_OR_CO_RETURN(query.domains, DomainsIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.OptionalText("text", kAddressBytesMax));
+  query.text = mail::LowerAscii(mail::Trim(text));
+  ASSIGN_OR_CO_RETURN(const auto page, co_await parts_.mail->SearchAccounts(query));
   json::array rows;
-  for (const store::Account& account : accounts) rows.push_back(ToJson(account));
+  for (const store::ListedAccount& listed : page) rows.push_back(ToJson(listed));
   json::object answer;
   answer["accounts"] = std::move(rows);
-  if (accounts.size() == limit) answer["next"] = JsonText(accounts.back().address);
+  if (page.size() == query.limit) answer["next"] = JsonText(page.back().account.address);
   co_return answer;
+}
+
+Result<std::string> UserCommands::NewAddress(std::string_view text) const {
+  return AccountAddress(text, *parts_.domains, parts_.recipient_delimiter->front(), &parts_.mail->site_table());
 }
 
 async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
@@ -284,28 +381,32 @@ async::Task<Result<std::string>> UserCommands::NameOf(std::string text) const {
   co_return typed.CanonicalKey();
 }
 
-async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::string password) {
+async::Task<Result<store::Credentials>> UserCommands::MakeCredentials(std::string password,
+                                                                      std::string old_scram_keys) const {
   CO_RETURN_IF_ERROR(auth::CheckIsNoHash(password));
-  ASSIGN_OR_CO_RETURN(auto made, co_await parts_.hashing->Run([password, authenticator = parts_.authenticator] {
-    return authenticator->MakeCredentials(password);
-  }));
+  ASSIGN_OR_CO_RETURN(
+      auto made, co_await parts_.site->worker->Run([password, old_scram_keys, authenticator = parts_.authenticator] {
+        return authenticator->MakeCredentials(password, old_scram_keys);
+      }));
   if (!made) co_return std::move(made).error().In("set the password");
   co_return store::Credentials{.password_hash = std::move(made->password_hash),
                                .scram_keys = std::move(made->scram_keys)};
 }
 
 Result<std::string> AccountAddress(std::string_view text, const std::vector<std::string>& domains,
-                                   char recipient_delimiter) {
+                                   char recipient_delimiter, const store::SiteTable* table) {
   auto parsed = mail::Address::Parse(mail::TypedAddress(std::string(text)), {.utf8 = true});
   if (!parsed) {
     return Error(Errc::kInvalid,
                  fmt::format("\"{}\" is not an address ({}); write it as name@domain", text, parsed.error().message()));
   }
-  if (std::ranges::find(domains, parsed->domain) == domains.end()) {
+  const bool is_managed = table != nullptr && accounts::IsManagedDomain(*table, parsed->domain);
+  if (!is_managed && std::ranges::find(domains, parsed->domain) == domains.end()) {
     const std::string ours = domains.empty() ? "it has none yet" : fmt::format("it has {}", fmt::join(domains, ", "));
-    return Error(Errc::kInvalid, fmt::format("{} is not a domain of this node ({}); add it to mail.domains in the "
-                                             "configuration and reload, or use another",
-                                             parsed->domain, ours));
+    return Error(Errc::kInvalid,
+                 fmt::format("{0} is not a domain of this node ({1}); add it to mail.domains in the configuration and "
+                             "reload, or run `posthorn domain add {0}`",
+                             parsed->domain, ours));
   }
   if (!parsed->Detail(recipient_delimiter).empty() || *parsed != parsed->WithoutDetail(recipient_delimiter)) {
     return Error(
@@ -314,6 +415,17 @@ Result<std::string> AccountAddress(std::string_view text, const std::vector<std:
                     parsed->ToString(), parsed->WithoutDetail(recipient_delimiter).ToString()));
   }
   return parsed->CanonicalKey();
+}
+
+Result<std::vector<std::string>> DomainsIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(std::vector<std::string> domains,
+                   arguments.Texts("domains", accounts::Role::kDomainsMax, kAddressBytesMax));
+  for (std::string& domain : domains) {
+    ASSIGN_OR_RETURN(domain, mail::CanonicalDomain(mail::TypedAddress(domain), {.utf8 = true}));
+  }
+  std::ranges::sort(domains);
+  domains.erase(std::ranges::unique(domains).begin(), domains.end());
+  return domains;
 }
 
 }  // namespace admin

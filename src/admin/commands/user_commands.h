@@ -7,12 +7,14 @@
 
 #include <boost/json/object.hpp>
 
+#include "accounts/site.h"
 #include "admin/commands/site_sessions.h"
 #include "admin/control/command_table.h"
 #include "async/worker_pool.h"
 #include "auth/authenticator.h"
 #include "base/result.h"
 #include "gateway/client.h"
+#include "store/account_admin.h"
 
 namespace admin {
 
@@ -21,16 +23,19 @@ namespace admin {
 class UserCommands {
  public:
   using FindAliases = std::function<async::Task<base::Result<std::vector<std::string>>>(std::string account)>;
+  // Errors: why this account must not be removed. May be null.
+  using CheckRemoval = std::function<async::Task<base::Result<>>(std::string account)>;
   // As in NodeParts.
   struct Parts {
     gateway::Client* mail;
     auth::Authenticator* authenticator;
-    async::WorkerPool* hashing;
+    const accounts::Site* site;
     const std::vector<std::string>* domains;
     const std::string* recipient_delimiter;
     std::function<bool(const std::string& account)> is_bypassed;
     FindAliases aliases_of;
     auth::RemoteSessions* remote_sessions;
+    CheckRemoval check_removal;
   };
   explicit UserCommands(const Parts& parts)
       : parts_(parts), sessions_(parts.authenticator->sessions(), parts.remote_sessions) {}
@@ -45,8 +50,22 @@ class UserCommands {
   // Makes an account that nobody can log in to. With `may_exist`, an existing one loses its password and its sessions.
   async::Task<base::Result<store::Account>> AddWithoutPassword(std::string text, bool may_exist);
 
- private:
+  // ---- For the other commands about accounts. Addresses are canonical. ----
   using Answer = async::Task<base::Result<boost::json::object>>;
+  // As AccountAddress(), with the domains that commands manage.
+  base::Result<std::string> NewAddress(std::string_view text) const;
+  // Errors: kNotFound, with a sentence for the operator.
+  async::Task<base::Result<store::Account>> FindAccount(std::string address) const;
+  async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password,
+                                                                std::string old_scram_keys = {}) const;
+  Answer RemoveAccount(std::string address);
+  // After an attempt to change or remove the account, whose outcome is `changed`.
+  Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
+  boost::json::object ToJson(const store::Account& account) const;
+  // With "locked" and "password".
+  boost::json::object ToJson(const store::ListedAccount& listed) const;
+
+ private:
   Answer Add(Arguments arguments);
   // Makes the account with the credentials that a backup has of it, unless it exists.
   Answer Restore(Arguments arguments);
@@ -57,15 +76,7 @@ class UserCommands {
   Answer Sessions(Arguments arguments);
   Answer Kick(Arguments arguments);
 
-  Answer SetPasswordKeepingSessions(std::string address, store::Credentials credentials);
-  // After an attempt to change or remove the account, whose outcome is `changed`.
-  Answer EndSessions(std::string address, base::Result<> changed, auth::EndReason reason);
-  // Errors: kNotFound, with a sentence for the operator.
-  async::Task<base::Result<store::Account>> FindAccount(std::string address) const;
-
-  boost::json::object ToJson(const store::Account& account) const;
-
-  async::Task<base::Result<store::Credentials>> MakeCredentials(std::string password);
+  async::Task<base::Result<store::Account>> Create(std::string address, store::Credentials credentials) const;
 
   Parts parts_;
   SiteSessions sessions_;
@@ -73,7 +84,11 @@ class UserCommands {
 
 // The canonical form of a new account's address as an operator wrote it. Errors: kInvalid (no address, a foreign
 // domain, a sub-address).
+// `table` has further domains, and may be null.
 base::Result<std::string> AccountAddress(std::string_view text, const std::vector<std::string>& domains,
-                                         char recipient_delimiter);
+                                         char recipient_delimiter, const store::SiteTable* table = nullptr);
+
+// The canonical form of the argument "domains", which narrows a list down.
+base::Result<std::vector<std::string>> DomainsIn(const Arguments& arguments);
 
 }  // namespace admin

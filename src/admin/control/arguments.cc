@@ -1,5 +1,7 @@
 #include "admin/control/arguments.h"
 
+#include <algorithm>
+
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
@@ -11,6 +13,7 @@ namespace admin {
 namespace json = boost::json;
 
 std::string NameOf(const Caller& caller) {
+  if (!caller.actor.empty()) return caller.actor;
   return fmt::format("{}uid {}", caller.is_queue_page ? "queue page, " : "", caller.user_id);
 }
 
@@ -49,6 +52,33 @@ base::Result<std::string> Arguments::SoughtAddress(std::string_view name, std::s
   }
   const auto address = mail::Address::Parse(text, mail::kStoredAddress);
   return address ? address->ToString() : text;
+}
+
+base::Result<std::vector<std::string>> Arguments::Texts(std::string_view name, std::size_t count_max,
+                                                        std::size_t bytes_max) const {
+  std::vector<std::string> texts;
+  const json::value* const value = members_.if_contains(name);
+  if (value == nullptr) return texts;
+  if (!value->is_array() || value->get_array().size() > count_max) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("the argument \"{}\" must be a list of at most {} strings", name, count_max));
+  }
+  for (const json::value& element : value->get_array()) {
+    ASSIGN_OR_RETURN(texts.emplace_back(), Arguments(json::object{{name, element}}).Text(name, bytes_max));
+  }
+  return texts;
+}
+
+base::Result<std::vector<Arguments>> Arguments::Objects(std::string_view name, std::size_t count_max) const {
+  const json::value* const value = members_.if_contains(name);
+  const json::array* const list = value == nullptr ? nullptr : value->if_array();
+  if (list == nullptr || list->size() > count_max || !std::ranges::all_of(*list, &json::value::is_object)) {
+    return base::Error(base::Errc::kInvalid,
+                       fmt::format("the argument \"{}\" must be a list of at most {} objects", name, count_max));
+  }
+  std::vector<Arguments> objects;
+  for (const json::value& element : *list) objects.emplace_back(element.get_object());
+  return objects;
 }
 
 base::Result<std::uint32_t> Arguments::Count(std::string_view name, std::uint32_t fallback, std::uint32_t max) const {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/json/object.hpp>
 
@@ -18,16 +19,20 @@ struct Caller {
   std::uint32_t group_id = 0;
   std::int32_t process_id = 0;
   bool is_queue_page = false;  // In a browser, with a key that this process asked for.
+  // Of a request to the HTTP API, which has none of the above: its token or account, and its client.
+  std::string actor{};
+  std::string client_ip{};
 };
 
-// For the log: "uid 0", "queue page, uid 0".
+// For the log: "uid 0", "queue page, uid 0", "token backup".
 std::string NameOf(const Caller& caller);
 
 // A value: what a client sent beside the name of the command. Every call answers kInvalid with a sentence that names
 // the argument and what is allowed.
 class Arguments {
  public:
-  explicit Arguments(boost::json::object members, Caller caller = {}) : members_(std::move(members)), caller_(caller) {}
+  explicit Arguments(boost::json::object members, Caller caller = {})
+      : members_(std::move(members)), caller_(std::move(caller)) {}
 
   // A text that must be there. May be empty; has no NUL.
   base::Result<std::string> Text(std::string_view name, std::size_t bytes_max) const;
@@ -36,11 +41,17 @@ class Arguments {
   // The same of an address that mail is looked for by, or "@domain", as an operator types and copies it: in the form
   // that mail has it. "<>" is the empty sender.
   base::Result<std::string> SoughtAddress(std::string_view name, std::size_t bytes_max) const;
+  // A list of texts, empty when it is absent.
+  base::Result<std::vector<std::string>> Texts(std::string_view name, std::size_t count_max,
+                                               std::size_t bytes_max) const;
+  // A list of objects that must be there.
+  base::Result<std::vector<Arguments>> Objects(std::string_view name, std::size_t count_max) const;
   // A whole number from 1 to `max`, `fallback` when it is absent.
   base::Result<std::uint32_t> Count(std::string_view name, std::uint32_t fallback, std::uint32_t max) const;
   // True or false, false when it is absent.
   base::Result<bool> Flag(std::string_view name) const;
 
+  bool Has(std::string_view name) const { return members_.contains(name); }
   const boost::json::object& members() const { return members_; }
   const Caller& caller() const { return caller_; }
 

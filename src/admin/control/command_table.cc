@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "admin/commands/mailbox_json.h"
+#include "admin/control/control_client.h"
 #include "admin/control/json_values.h"
 #include "base/check.h"
 #include "base/log.h"
@@ -68,13 +69,23 @@ std::string TargetOf(const json::object& arguments) {
   return "";
 }
 
+std::string DetailsOf(json::object arguments) {
+  for (const std::string_view name :
+       {"password", "password_hash", "scram_keys", "key", "token", "accounts", "aliases", "mails"}) {
+    arguments.erase(name);
+  }
+  return arguments.empty() ? std::string() : json::serialize(arguments);
+}
+
 void LogChange(std::string_view command, std::string_view target, const Caller& caller,
                const Result<json::object>& result) {
   const LogField name("command", command);
   const LogField what("target", target);
-  const LogField user("uid", caller.user_id);
-  const LogField process("pid", caller.process_id);
-  const LogField way("over", caller.is_queue_page ? "queue_page" : "socket");
+  const bool is_api = !caller.actor.empty();
+  const LogField user = is_api ? LogField("actor", caller.actor) : LogField("uid", caller.user_id);
+  const LogField process = is_api ? LogField("client", caller.client_ip) : LogField("pid", caller.process_id);
+  const std::string_view local_way = caller.is_queue_page ? "queue_page" : "socket";
+  const LogField way("over", is_api ? "api" : local_way);
   if (result) {
     base::LogInfo("admin_command", {name, what, user, process, way, LogField("result", "ok")});
   } else {
@@ -99,14 +110,19 @@ void CommandTable::Add(std::string_view name, Command command) {
   CHECK(commands_.emplace(name, std::move(command)).second);
 }
 
+const Command* CommandTable::Find(std::string_view name) const {
+  const auto found = commands_.find(name);
+  return found == commands_.end() ? nullptr : &found->second;
+}
+
 void CommandTable::SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on) {
   passes_on_ = std::move(is_needed);
   pass_on_ = std::move(pass_on);
 }
 
 async::Task<std::string> CommandTable::Answer(std::string line, Caller caller, RequestBody* body) const {
-  if (passes_on_ && passes_on_()) return AnswerAnywhere(std::move(line), caller, body);
-  return AnswerHere(std::move(line), caller, body);
+  if (passes_on_ && passes_on_()) return AnswerAnywhere(std::move(line), std::move(caller), body);
+  return AnswerHere(std::move(line), std::move(caller), body);
 }
 
 // What is wrong with a request this node can say itself.
@@ -124,12 +140,17 @@ async::Task<std::string> CommandTable::AnswerAnywhere(std::string line, Caller c
 }
 
 async::Task<std::string> CommandTable::AnswerHere(std::string line, Caller caller, RequestBody* body) const {
-  auto result = co_await Execute(std::move(line), caller, body);
+  auto result = co_await Execute(std::move(line), std::move(caller), body);
   if (!result) co_return Refusal(result.error());
   json::object answer;
   answer["ok"] = true;
   answer["result"] = *std::move(result);
   co_return json::serialize(answer);
+}
+
+async::Task<Result<json::object>> CommandTable::Run(std::string name, json::object arguments, Caller caller) const {
+  arguments["command"] = name;
+  co_return ParseAnswer(co_await Answer(json::serialize(arguments), std::move(caller)));
 }
 
 std::string CommandTable::Refusal(const Error& error) {
@@ -155,10 +176,20 @@ async::Task<Result<json::object>> CommandTable::Execute(std::string line, Caller
   Arguments arguments(std::move(request.arguments), caller);
   const std::string target = command.target ? command.target(arguments) : TargetOf(arguments.members());
   if (command.body_handler && body == nullptr) co_return Error(Errc::kInvalid, "this command needs a body");
+  const bool is_audited = auditor_ && command.effect == Effect::kChanges && !arguments.Flag("dry_run").value_or(false);
+  std::string details = is_audited ? DetailsOf(arguments.members()) : std::string();
   auto answer =
       command.body_handler ? command.body_handler(std::move(arguments), body) : command.handler(std::move(arguments));
   auto result = co_await std::move(answer);
   if (command.effect == Effect::kChanges) LogChange(found->first, target, caller, result);
+  if (is_audited) {
+    co_await auditor_({.name = found->first,
+                       .is_batch = command.is_batch,
+                       .caller = std::move(caller),
+                       .target = target,
+                       .details = std::move(details),
+                       .error = result ? std::string() : result.error().message()});
+  }
   co_return result;
 }
 

@@ -43,10 +43,21 @@ struct Command {
   BodyHandler body_handler;
   // What it is about, for the log; without it the argument "address" or "id". Never a password.
   std::function<std::string(const Arguments&)> target;
+  bool is_batch = false;  // One job gives it many times, and the audit log has it once a minute.
 };
 
 // A command's target: the texts of these arguments, with a space between them.
 std::function<std::string(const Arguments&)> TargetFrom(std::vector<std::string> names);
+
+// A command that changes something, after it has run.
+struct CommandReport {
+  std::string name;
+  bool is_batch = false;
+  Caller caller;
+  std::string target;
+  std::string details;  // Its arguments as JSON, without secrets and bulk data.
+  std::string error;    // Empty: it has succeeded.
+};
 
 // A request that is known to be one, before it is carried out.
 struct PassedCommand {
@@ -70,12 +81,20 @@ class CommandTable {
   // It is asked only while `is_needed` says so.
   void SetPassOn(std::function<bool()> is_needed, PassCommandOn pass_on);
 
+  // It hears of each change before the caller does.
+  void SetAuditor(std::function<async::Task<void>(CommandReport)> auditor) { auditor_ = std::move(auditor); }
+  // Null: there is none.
+  const Command* Find(std::string_view name) const;
+
   // Any bytes may be in `line`. Never fails; the answer has no line end. `body` is what follows the line; null: nothing
   // can.
   async::Task<std::string> Answer(std::string line, Caller caller, RequestBody* body = nullptr) const;
   // The same, and never by another node.
   async::Task<std::string> AnswerHere(std::string line, Caller caller, RequestBody* body) const;
 
+  // Answer() for a caller in this process.
+  async::Task<base::Result<boost::json::object>> Run(std::string name, boost::json::object arguments,
+                                                     Caller caller) const;
   // The answer that says no, for what never gets to be a request.
   static std::string Refusal(const base::Error& error);
 
@@ -87,6 +106,7 @@ class CommandTable {
   std::map<std::string, Command, std::less<>> commands_;
   std::function<bool()> passes_on_;
   PassCommandOn pass_on_;
+  std::function<async::Task<void>(CommandReport)> auditor_;
 };
 
 }  // namespace admin

@@ -75,6 +75,8 @@ Error NoAnswer() {
                "the node's response is invalid; the node and this program must be the same version");
 }
 
+}  // namespace
+
 Result<json::object> ParseAnswer(std::string_view line) {
   json::error_code code;
   const json::value value = json::parse(line, code);
@@ -89,8 +91,6 @@ Result<json::object> ParseAnswer(std::string_view line) {
   if (sentence == nullptr || !sentence->is_string() || name == nullptr || !name->is_string()) return NoAnswer();
   return Error(CodeNamed(name->get_string()), std::string(sentence->get_string()));
 }
-
-}  // namespace
 
 Result<ControlClient> ControlClient::Connect(const std::string& path, ControlClientOptions options) {
   ControlClient client(path, options);

@@ -13,6 +13,9 @@
 
 namespace admin {
 
+// The result in an answer line. Errors: that of the answer; kUnsupported (it is none).
+base::Result<boost::json::object> ParseAnswer(std::string_view line);
+
 struct ControlClientOptions {
   std::chrono::seconds wait_max{120};  // For one answer: a commit on a slow disk, the hashing of a password.
   std::size_t answer_bytes_max = 64u << 20;

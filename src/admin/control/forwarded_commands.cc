@@ -17,8 +17,8 @@ using cluster::member::PeerSession;
 namespace {
 
 // These are about the node at which they are given.
-constexpr std::array<std::string_view, 7> kOwnCommands = {"cluster.", "volume.", "scrub.",    "search.",
-                                                          "reload",   "status",  "queue.page"};
+constexpr std::array<std::string_view, 8> kOwnCommands = {"node.",   "cluster.", "volume.", "scrub.",
+                                                          "search.", "reload",   "status",  "queue.page"};
 constexpr std::chrono::milliseconds kChangeWaitsMax{10'000};
 constexpr std::chrono::milliseconds kReadWaitsMax{1'000};  // Then this node's copies answer.
 constexpr std::size_t kPassedLineBytesMax = 1u << 20;
@@ -47,6 +47,30 @@ class SessionBody final : public RequestBody {
   std::uint64_t left_ = 0;
 };
 
+// The byte that says which way a command has come.
+constexpr std::uint8_t kOverQueuePage = 1;
+constexpr std::uint8_t kOverApi = 2;
+
+void WriteCaller(const Caller& caller, base::Encoder* out) {
+  out->U32(caller.user_id);
+  out->U32(caller.group_id);
+  out->U32(static_cast<std::uint32_t>(caller.process_id));
+  if (caller.actor.empty()) return out->U8(caller.is_queue_page ? kOverQueuePage : 0);
+  out->U8(kOverApi);
+  out->Text(caller.actor);
+  out->Text(caller.client_ip);
+}
+
+Caller ReadCaller(base::Decoder* in) {
+  Caller caller{.user_id = in->U32(), .group_id = in->U32(), .process_id = static_cast<std::int32_t>(in->U32())};
+  const std::uint8_t way = in->U8();
+  caller.is_queue_page = way == kOverQueuePage;
+  if (way != kOverApi) return caller;
+  caller.actor = in->Text();
+  caller.client_ip = in->Text();
+  return caller;
+}
+
 Task<void> SkipToEnd(PeerSession* session) {
   while (co_await session->Read()) {
   }
@@ -56,10 +80,7 @@ Task<void> AnswerPassed(const CommandTable* table, std::shared_ptr<PeerSession> 
   std::string came;
   for (;;) {
     base::Decoder in(came);
-    const Caller caller{.user_id = in.U32(),
-                        .group_id = in.U32(),
-                        .process_id = static_cast<std::int32_t>(in.U32()),
-                        .is_queue_page = in.U8() != 0};
+    const Caller caller = ReadCaller(&in);
     std::string line(in.Text());
     if (in.ok()) {
       SessionBody body(session.get(), std::string(in.Rest()));
@@ -79,10 +100,7 @@ Task<void> AnswerPassed(const CommandTable* table, std::shared_ptr<PeerSession> 
 Task<Result<std::string>> AskOver(PeerSession* session, const PassedCommand* command) {
   std::string bytes;
   base::Encoder out(bytes);
-  out.U32(command->caller.user_id);
-  out.U32(command->caller.group_id);
-  out.U32(static_cast<std::uint32_t>(command->caller.process_id));
-  out.U8(command->caller.is_queue_page ? 1 : 0);
+  WriteCaller(command->caller, &out);
   out.Text(command->line);
   CO_RETURN_IF_ERROR(co_await session->Write(bytes));
   bytes.resize(kPassedPieceBytes);

@@ -26,4 +26,9 @@ std::uint64_t CountIn(const boost::json::object& object, std::string_view name) 
   return value == nullptr ? 0 : value->to_number<std::uint64_t>();
 }
 
+std::string StringIn(const boost::json::object& object, std::string_view name) {
+  const boost::json::value* const value = object.if_contains(name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
 }  // namespace admin

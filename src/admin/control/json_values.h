@@ -24,4 +24,7 @@ boost::json::string JsonTime(base::WallTime time);
 // A number in an answer; 0 if it is missing.
 std::uint64_t CountIn(const boost::json::object& object, std::string_view name);
 
+// A text in an object; empty if it is missing, or is no text.
+std::string StringIn(const boost::json::object& object, std::string_view name);
+
 }  // namespace admin

@@ -46,6 +46,7 @@ MemberWorld Cluster::WorldOfMember() {
           .serve_client = world_.serve_client,
           .talkers = talkers_,
           .trace = trace_host_,
+          .command = command_host_,
           .clients_go_to = [this](std::optional<raft::NodeId> node) { SendClientsTo(node); },
           .lost_after = world_.lost_after,
           .hosting = world_.hosting};

@@ -83,6 +83,10 @@ class Cluster {
   void SetTraceHost(std::function<async::Task<base::Result<std::string>>(std::string)> host) {
     trace_host_ = std::move(host);
   }
+  // The same for MemberWorld::command.
+  void SetCommandHost(std::function<async::Task<base::Result<std::string>>(std::string)> host) {
+    command_host_ = std::move(host);
+  }
 
   // Of connections to other nodes, and of clients that they serve. While this node is a member.
   net::DeadlineSweep* sweep() const { return sweep_.get(); }
@@ -105,6 +109,7 @@ class Cluster {
   ClusterWorld world_;
   Talkers talkers_;
   std::function<async::Task<base::Result<std::string>>(std::string)> trace_host_;
+  std::function<async::Task<base::Result<std::string>>(std::string)> command_host_;
   std::unique_ptr<net::DeadlineSweep> sweep_;  // Of connections to other nodes; from the first need on.
   std::unique_ptr<Member> member_;
   std::string trouble_;

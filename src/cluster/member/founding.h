@@ -34,6 +34,8 @@ struct MemberWorld {
   Talkers talkers;  // While this node serves.
   // Answers what another node asks of this one's history. May be empty.
   std::function<async::Task<base::Result<std::string>>(std::string question)> trace{};
+  // Runs a request of the control protocol at this node, for another one.
+  std::function<async::Task<base::Result<std::string>>(std::string request)> command{};
   // Told whenever that may have changed: which node serves the clients that come here. Null: this one. Zero: it is not
   // known yet.
   std::function<void(std::optional<raft::NodeId>)> clients_go_to;

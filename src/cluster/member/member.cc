@@ -349,6 +349,7 @@ Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) 
     case Word::kGoOnAlone:
     case Word::kLeaveCopy:
     case Word::kTrace:
+    case Word::kCommand:
       if (copies_ == nullptr) co_return Error(Errc::kBusy, "this node has no replicas");
       co_return co_await AnswerOfCopies(static_cast<Word>(question.front()), question.substr(1));
     default:

@@ -117,6 +117,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   }
   // What MemberWorld::trace says there. Errors: kClosed, kTimeout, and its own.
   async::Task<base::Result<std::string>> AskOfHistory(raft::NodeId node, std::string question);
+  // The same for MemberWorld::command.
+  async::Task<base::Result<std::string>> AskToRun(raft::NodeId node, std::string command);
   // With which one node may join, within a day.
   async::Task<base::Result<peer::JoinToken>> MakeToken();
 

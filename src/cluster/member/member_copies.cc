@@ -50,6 +50,8 @@ Task<Result<std::string>> Member::AnswerOfCopies(Word word, std::string question
   }
   if (word == Word::kTrace && world_.trace) co_return co_await world_.trace(std::move(question));
   if (word == Word::kTrace) co_return Error(Errc::kUnsupported, "this node keeps no history");
+  if (word == Word::kCommand && world_.command) co_return co_await world_.command(std::move(question));
+  if (word == Word::kCommand) co_return Error(Errc::kUnsupported, "this node takes no commands");
   if (word != Word::kAttempt) co_return co_await copies_->Answer(word, std::move(question));
   base::Decoder decoder(question);
   const replog::PartitionId partition(decoder.U32());
@@ -68,6 +70,10 @@ Task<Result<std::string>> Member::AskCopies(NodeId node, Word word, std::string 
 
 Task<Result<std::string>> Member::AskOfHistory(NodeId node, std::string question) {
   return links_->Ask(node, Begin(Word::kTrace) + question);
+}
+
+Task<Result<std::string>> Member::AskToRun(NodeId node, std::string command) {
+  return links_->Ask(node, Begin(Word::kCommand) + std::move(command));
 }
 
 void Member::Tell(const Leads& leads) {

@@ -32,6 +32,7 @@ enum class Word : std::uint8_t {
   kGoOnAlone = 24,    // From that node: this copy is all that counts of its partition.
   kLeaveCopy = 25,    // From that node: another copy does.
   kTrace = 26,        // What does the history there know?
+  kCommand = 27,      // A command of the control protocol, for that node itself.
 };
 
 inline std::string Begin(Word word) {

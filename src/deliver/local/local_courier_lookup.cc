@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "mail/address.h"
+#include "routing/lookup.h"
 
 namespace deliver {
 namespace {
@@ -23,7 +24,7 @@ async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
   std::vector<routing::Destination> found;
   const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
   if (!parsed) co_return found;
-  routing::Expansion expansion = book->Resolve(*parsed);
+  ASSIGN_OR_CO_RETURN(routing::Expansion expansion, co_await routing::LookUp(book, *parsed));
   if (IsBroken(expansion)) co_return Error(Errc::kInvalid, expansion.reason);
   std::vector<routing::Destination> wanted = std::move(expansion.destinations);
   const std::size_t catchable = wanted.size();  // What a catch-all leads to is not caught again.
@@ -34,7 +35,8 @@ async::Task<base::Result<std::vector<routing::Destination>>> LookUpAgain(
       if (!account && !is_missing) co_return Error(account.error());
       if (is_missing) {
         if (i >= catchable) continue;
-        routing::Expansion caught = book->ResolveUnknown(wanted[i].address);
+        ASSIGN_OR_CO_RETURN(routing::Expansion caught,
+                            co_await routing::LookUp(book, wanted[i].address, routing::LookupOf::kUnknown));
         if (IsBroken(caught)) co_return Error(Errc::kInvalid, caught.reason);
         std::ranges::move(caught.destinations, std::back_inserter(wanted));
         continue;

@@ -28,17 +28,37 @@ base::Result<Releases::Held> Releases::Find(const mail::Address& address) const 
   Held held{.mail = name->mail, .account = world_.account_of(mail->recipients[name->recipient].address)};
   const std::string proof = ProofOf(world_.key->bytes(), *name, mail->envelope.id, held.account);
   if (held.account.empty() || !IsSameProof(proof, name->proof)) return Error(never_made);
-  for (std::uint32_t i = 0; i < mail->recipients.size(); ++i) {
-    const queue::RecipientStatus& recipient = mail->recipients[i];
-    const bool is_his = IsHeldFor(*mail, recipient) && world_.account_of(recipient.address) == held.account;
-    if (is_his) held.recipients.push_back(i);
-  }
+  held.recipients = RecipientsOf(*mail)[held.account];
   if (held.recipients.empty()) return Error(is_gone);
   return held;
 }
 
 async::Task<base::Result<>> Releases::Release(mail::Address address) {
-  ASSIGN_OR_CO_RETURN(const Held held, Find(address));
+  ASSIGN_OR_CO_RETURN(Held held, Find(address));
+  co_return co_await Let(std::move(held));
+}
+
+async::Task<base::Result<>> Releases::ReleaseFor(queue::QueueId id, std::string account) {
+  const std::optional<queue::QueuedMail> mail = world_.queue->Show(id);
+  Held held{.mail = id, .account = std::move(account)};
+  if (mail) held.recipients = RecipientsOf(*mail)[held.account];
+  if (!mail || held.recipients.empty())
+    co_return Error(Errc::kNotFound, "there is no such mail in the quarantine of " + held.account);
+  if (!IsForUsers(*mail))
+    co_return Error(Errc::kDenied, "this mail has a virus; only `posthorn queue release` releases it");
+  co_return co_await Let(std::move(held));
+}
+
+std::map<std::string, std::vector<std::uint32_t>> Releases::RecipientsOf(const queue::QueuedMail& mail) const {
+  std::map<std::string, std::vector<std::uint32_t>> recipients;
+  for (std::uint32_t i = 0; i < mail.recipients.size(); ++i) {
+    if (IsHeldFor(mail, mail.recipients[i])) recipients[world_.account_of(mail.recipients[i].address)].push_back(i);
+  }
+  recipients.erase(std::string());
+  return recipients;
+}
+
+async::Task<base::Result<>> Releases::Let(Held held) {
   if (world_.before_release) co_await world_.before_release(held.mail, held.account);
   // Still of class held: others may wait for it, and whoever has it released finds it in the INBOX.
   CO_RETURN_IF_ERROR(co_await world_.queue->Release(held.mail, held.recipients, mail::Class::kHeld));

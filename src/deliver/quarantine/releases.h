@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,10 @@ class Releases {
   base::Result<> Check(const mail::Address& address) const;
   // Lets the held mail through to its user. Durable when it returns. Errors: as Check(), and those of the queue.
   async::Task<base::Result<>> Release(mail::Address address);
+  // The same for a user who has been identified in another way. Errors: kNotFound, kDenied (it has a virus).
+  async::Task<base::Result<>> ReleaseFor(queue::QueueId id, std::string account);
+  // The indexes of the recipients for whom the mail is in quarantine, by their accounts.
+  std::map<std::string, std::vector<std::uint32_t>> RecipientsOf(const queue::QueuedMail& mail) const;
 
  private:
   struct Held {
@@ -45,6 +50,7 @@ class Releases {
     std::vector<std::uint32_t> recipients;  // All that are this user's.
   };
   base::Result<Held> Find(const mail::Address& address) const;
+  async::Task<base::Result<>> Let(Held held);
 
   World world_;
 };

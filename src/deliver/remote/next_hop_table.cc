@@ -65,6 +65,7 @@ bool NextHopTable::LeadsTo(const NextHop& hop) const {
 NextHop NextHopTable::Find(const std::string& domain) const {
   if (local_.contains(domain)) return {.kind = NextHop::Kind::kLocal, .host = domain};
   if (const auto exact = hops_.find(domain); exact != hops_.end()) return exact->second;
+  if (is_managed_ && is_managed_(domain)) return {.kind = NextHop::Kind::kLocal, .host = domain};
   if (!hops_.empty()) {
     for (std::size_t dot = domain.find('.'); dot != std::string::npos; dot = domain.find('.', dot + 1)) {
       if (const auto below = hops_.find(domain.substr(dot)); below != hops_.end()) return below->second;

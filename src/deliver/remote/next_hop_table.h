@@ -28,6 +28,8 @@ class NextHopTable {
  public:
   // Mailboxes of this node. Errors: kInvalid.
   base::Result<> AddLocal(std::string_view domain);
+  // The same for the domains that commands manage. Unlike those of AddLocal(), they give way to a route of their own.
+  void SetManaged(std::function<bool(std::string_view domain)> is_managed) { is_managed_ = std::move(is_managed); }
   // `pattern`: "example.org" that domain alone, ".example.org" all below it, "*" all others (a smarthost). The closest
   // one counts. Errors: kInvalid, kExists.
   base::Result<> Add(std::string_view pattern, const NextHop& hop);
@@ -52,8 +54,9 @@ class NextHopTable {
 
  private:
   std::set<std::string> local_;
-  std::map<std::string, NextHop> hops_;              // By pattern.
-  std::map<std::string, NextHopSettings> settings_;  // By NextHop::ToString().
+  std::function<bool(std::string_view domain)> is_managed_;  // May be null.
+  std::map<std::string, NextHop> hops_;                      // By pattern.
+  std::map<std::string, NextHopSettings> settings_;          // By NextHop::ToString().
 };
 
 }  // namespace deliver

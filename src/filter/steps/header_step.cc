@@ -91,7 +91,7 @@ void HeaderStep::LookAtSender(const Mail& mail, const std::vector<std::string_vi
   }
   for (const std::string& address : claimed) {
     const auto domain = mail::CanonicalDomain(DomainOf(address), {.utf8 = true, .underscores = true});
-    if (!domain || !options_.domains.contains(*domain)) continue;
+    if (!domain || !IsOurs(*domain)) continue;
     findings->Add("own_domain", 2, address + " has not logged in");
     return;
   }
@@ -102,7 +102,7 @@ void HeaderStep::LookAtHelo(const Mail& mail, Findings* findings) const {
   const std::string_view helo = mail.helo;
   const std::string_view address = WithoutBrackets(helo);
   if (helo.empty()) return;
-  if (mail::EqualsIgnoreCase(helo, options_.hostname) || options_.domains.contains(mail::LowerAscii(helo))) {
+  if (mail::EqualsIgnoreCase(helo, options_.hostname) || IsOurs(mail::LowerAscii(helo))) {
     findings->Add("helo_is_ours", 3.5, "the client calls itself " + mail.helo);
   } else if (IsAddress(address)) {
     if (!IsSameAddress(address, mail.client_ip)) {

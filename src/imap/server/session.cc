@@ -3,7 +3,11 @@
 #include <exception>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "auth/login_gate.h"
+#include "auth/sasl_login.h"
 #include "base/log.h"
 #include "imap/proto/response.h"
 #include "imap/server/acl_commands.h"
@@ -244,8 +248,9 @@ std::string Session::Capabilities() const {
                     " APPENDLIMIT=" + std::to_string(settings_->message_bytes_max);
   if (conversation_.logged_in()) return out;
   if (services_->tls != nullptr && !connection_->is_tls()) out += " STARTTLS";
-  out += may_log_in() ? " AUTH=PLAIN" : " LOGINDISABLED";
-  if (may_log_in() && services_->authenticator->OffersScram()) out += " AUTH=SCRAM-SHA-256";
+  out += may_log_in()
+             ? fmt::format(" AUTH={}", fmt::join(auth::SaslLogin::Mechanisms(*services_->authenticator), " AUTH="))
+             : " LOGINDISABLED";
   return out;
 }
 

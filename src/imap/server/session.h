@@ -26,7 +26,7 @@ namespace imap {
 
 class AppendTarget;
 
-// Extensions: those of kExtensions, with APPENDLIMIT, STARTTLS and AUTH=PLAIN, AUTH=SCRAM-SHA-256.
+// Extensions: those of kExtensions, with APPENDLIMIT, STARTTLS and AUTH= for each SASL mechanism.
 //
 // Thread: any one shard, which is the connection's. Owns the connection; borrows settings and services.
 // Durability: OK to a command that changes something is sent when the change is committed, never before.
@@ -74,9 +74,7 @@ class Session {
   async::Task<Reply> Do(Authenticate authenticate);
   async::Task<Reply> Do(Login login);
   async::Task<std::expected<std::string, Reply>> AskForAnswer(std::string challenge);
-  async::Task<Reply> AuthenticatePlain(std::string message);
-  async::Task<Reply> AuthenticateScram(std::string message);
-  async::Task<Reply> LogIn(std::string address, std::string password);
+  async::Task<Reply> RunSasl(std::string mechanism, std::string message);
   async::Task<Reply> OpenAccount(std::string address);
   Reply RefuseLogin(const std::string& address, const base::Error& error);
   async::Task<void> UpgradeToTls();

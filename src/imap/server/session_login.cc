@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "auth/login_gate.h"
-#include "auth/scram_login.h"
+#include "auth/sasl_login.h"
 #include "base/base64.h"
 #include "base/log.h"
 #include "imap/server/session.h"
@@ -27,8 +27,7 @@ async::Task<void> Session::UpgradeToTls() {
 }
 
 async::Task<Reply> Session::Do(Authenticate authenticate) {
-  const bool is_scram = authenticate.mechanism == "SCRAM-SHA-256" && services_->authenticator->OffersScram();
-  if (!is_scram && authenticate.mechanism != "PLAIN") {
+  if (!auth::SaslLogin::IsOffered(*services_->authenticator, authenticate.mechanism)) {
     co_return No("", "this SASL mechanism is not offered; CAPABILITY tells which are");
   }
   if (!may_log_in()) co_return No(kCodePrivacyRequired, "start TLS first");
@@ -42,32 +41,20 @@ async::Task<Reply> Session::Do(Authenticate authenticate) {
     if (!answer.has_value()) co_return answer.error();
     message = *std::move(answer);
   }
-  if (is_scram) co_return co_await AuthenticateScram(std::move(message));
-  co_return co_await AuthenticatePlain(std::move(message));
+  co_return co_await RunSasl(std::move(authenticate.mechanism), std::move(message));
 }
 
-async::Task<Reply> Session::AuthenticatePlain(std::string message) {
-  auto credentials = auth::ParsePlain(message);
-  if (!credentials.has_value()) co_return Bad(credentials.error().message());
-  co_return co_await LogIn(std::move(credentials->address), std::move(credentials->password));
-}
-
-// RFC 5802. OK has no place for data, so what proves the server to the client is one more continuation, which the
-// client answers with an empty line (RFC 3501 §6.2.2).
-async::Task<Reply> Session::AuthenticateScram(std::string message) {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &user_);
-  for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
+async::Task<Reply> Session::RunSasl(std::string mechanism, std::string message) {
+  auth::SaslLogin login(services_->authenticator, mechanism, {connection_->peer().ip, auth::Service::kImap, &user_});
+  for (;;) {
     auto said = co_await login.Step(std::move(message));
-    if (!said.has_value()) {
-      if (said.error().code() == base::Errc::kInvalid) co_return Bad(said.error().message());
-      co_return RefuseLogin(login.username(), said.error());
-    }
+    if (!said.has_value() && said.error().code() == base::Errc::kInvalid) co_return Bad(said.error().message());
+    if (!said.has_value()) co_return RefuseLogin(login.username(), said.error());
+    if (login.is_done()) co_return co_await OpenAccount(login.account());
     auto answer = co_await AskForAnswer(*std::move(said));
     if (!answer.has_value()) co_return answer.error();
     message = *std::move(answer);
   }
-  if (!message.empty()) co_return Bad("the exchange was over");
-  co_return co_await OpenAccount(login.account());
 }
 
 // Sends a challenge and returns the client's answer, both without their base64.
@@ -90,13 +77,9 @@ async::Task<std::expected<std::string, Reply>> Session::AskForAnswer(std::string
 
 async::Task<Reply> Session::Do(Login login) {
   if (!may_log_in()) co_return No(kCodePrivacyRequired, "start TLS first");
-  co_return co_await LogIn(std::move(login.user), std::move(login.password));
-}
-
-async::Task<Reply> Session::LogIn(std::string address, std::string password) {
-  auto verified =
-      co_await services_->authenticator->Verify(address, std::move(password), connection_->peer().ip, &user_);
-  if (!verified.has_value()) co_return RefuseLogin(address, verified.error());
+  auto verified = co_await services_->authenticator->Verify(login.user, std::move(login.password),
+                                                            {connection_->peer().ip, auth::Service::kImap, &user_});
+  if (!verified.has_value()) co_return RefuseLogin(login.user, verified.error());
   co_return co_await OpenAccount(*std::move(verified));
 }
 

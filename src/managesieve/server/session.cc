@@ -3,12 +3,12 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "auth/login_gate.h"
-#include "auth/scram_login.h"
+#include "auth/sasl_login.h"
 #include "base/base64.h"
 #include "base/log.h"
-#include "mail/ascii.h"
 #include "managesieve/server/script_commands.h"
 #include "sieve/script.h"
 
@@ -135,7 +135,8 @@ void Session::SayCapabilities() {
   const auto say = [this](std::string_view name, std::string_view value) {
     out_ += fmt::format("\"{}\" {}\r\n", name, FormatString(value));
   };
-  const std::string_view mechanisms = services_->authenticator->OffersScram() ? "PLAIN SCRAM-SHA-256" : "PLAIN";
+  const std::string mechanisms =
+      fmt::format("{}", fmt::join(auth::SaslLogin::Mechanisms(*services_->authenticator), " "));
   say("IMPLEMENTATION", "Posthorn");
   say("SIEVE", sieve::ExtensionNames());
   say("NOTIFY", "mailto");
@@ -165,44 +166,26 @@ void Session::Dismiss(std::string_view end, std::string_view text) {
 Task<void> Session::Authenticate(Command command) {
   if (account_) co_return RefuseBadCommand("", "you are logged in already");
   if (!may_log_in()) co_return RefuseBadCommand("ENCRYPT-NEEDED", "use STARTTLS first");
-  const std::string mechanism = mail::LowerAscii(command.strings.front());
-  const bool is_scram = mechanism == "scram-sha-256" && services_->authenticator->OffersScram();
-  if (!is_scram && mechanism != "plain") co_return RefuseBadCommand("", "this mechanism is not offered");
+  const std::string& mechanism = command.strings.front();
+  if (!auth::SaslLogin::IsOffered(*services_->authenticator, mechanism))
+    co_return RefuseBadCommand("", "this mechanism is not offered");
   Result<std::string> message;
   if (command.strings.size() > 1) {
     message = base::DecodeBase64(command.strings.back());
   } else {
     message = co_await Challenge("");
   }
-  std::string name;
-  if (!message) co_return RefuseLogin(name, message.error());
-  const Result<std::string> code = co_await (is_scram ? AuthenticateScram(*std::move(message), &name)
-                                                      : AuthenticatePlain(*std::move(message), &name));
-  if (!code) co_return RefuseLogin(name, code.error());
-  const Result<> opened = co_await OpenAccount(name);
-  if (!opened) co_return RefuseLogin(name, opened.error());
-  Respond("OK", *code, "logged in");
-}
-
-Task<Result<std::string>> Session::AuthenticatePlain(std::string message, std::string* name) {
-  ASSIGN_OR_CO_RETURN(auto credentials, auth::ParsePlain(message));
-  *name = credentials.address;
-  ASSIGN_OR_CO_RETURN(
-      *name, co_await services_->authenticator->Verify(std::move(credentials.address), std::move(credentials.password),
-                                                       connection_->peer().ip, &login_));
-  co_return std::string();
-}
-
-// The server's proof goes along with the OK.
-Task<Result<std::string>> Session::AuthenticateScram(std::string message, std::string* name) {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &login_);
-  Result<std::string> challenge = co_await login.Step(std::move(message));
-  *name = login.username();
-  if (!challenge) co_return challenge;
-  ASSIGN_OR_CO_RETURN(std::string proof, co_await Challenge(*std::move(challenge)));
-  ASSIGN_OR_CO_RETURN(const std::string verifier, co_await login.Step(std::move(proof)));
-  *name = login.account();
-  co_return "SASL " + FormatString(base::EncodeBase64(verifier));
+  auth::SaslLogin login(services_->authenticator, mechanism, {connection_->peer().ip, auth::Service::kSieve, &login_},
+                        auth::SaslLogin::LastMessage::kWithSuccess);
+  while (message) {
+    message = co_await login.Step(*std::move(message));
+    if (!message || login.is_done()) break;
+    message = co_await Challenge(*std::move(message));
+  }
+  if (!message) co_return RefuseLogin(login.username(), message.error());
+  const Result<> opened = co_await OpenAccount(login.account());
+  if (!opened) co_return RefuseLogin(login.account(), opened.error());
+  Respond("OK", message->empty() ? "" : "SASL " + FormatString(base::EncodeBase64(*message)), "logged in");
 }
 
 Task<Result<std::string>> Session::Challenge(std::string challenge) {

@@ -41,10 +41,6 @@ class Session {
   void Dismiss(std::string_view end, std::string_view text);
 
   async::Task<void> Authenticate(Command command);
-  // Each returns the response code of its OK, and sets `name` to what the client has called itself, then to the
-  // account.
-  async::Task<base::Result<std::string>> AuthenticatePlain(std::string message, std::string* name);
-  async::Task<base::Result<std::string>> AuthenticateScram(std::string message, std::string* name);
   // Both without base64. Errors: kInvalid (cancelled, or malformed), kClosed (the session has ended).
   async::Task<base::Result<std::string>> Challenge(std::string challenge);
   async::Task<base::Result<>> OpenAccount(std::string address);

@@ -8,6 +8,7 @@
 #include "mffs/format/superblock.h"
 #include "mffs/read/block_walker.h"
 #include "mffs/recovery/segment_scan.h"
+#include "mffs/space/wiper.h"
 
 namespace mffs {
 namespace {
@@ -87,6 +88,7 @@ async::Task<base::Result<CopyPlan>> PlanCopy(BlockDevice* device, IoDeadline dea
 async::Task<bool> IsUnchanged(BlockDevice* device, Geometry geometry, CopiedSegment segment, IoDeadline deadline) {
   const auto sector = co_await ReadSectors(device, geometry.SegmentOffset(segment.segment), kSectorBytes, deadline);
   if (!sector.has_value()) co_return true;  // As it was when it was planned: the start of a damaged segment.
+  if (base::AsText(sector->span()).starts_with(kWipedMagic)) co_return false;
   const auto header = DecodeSegmentHeader(sector->span(), geometry.uuid, segment.segment);
   co_return !header.has_value() || header->generation == segment.generation;
 }

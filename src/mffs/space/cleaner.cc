@@ -51,8 +51,8 @@ std::optional<std::uint32_t> Cleaner::Victim(std::uint32_t below_percent) const 
 
 bool Cleaner::CanBeCleaned(std::uint32_t number) const {
   const Segment& segment = (*table_)[number];
-  return segment.state == SegmentState::kSealed && segment.holds == 0 &&
-         !unmovable_.contains({number, segment.generation}) && !checkpointer_->IsInUse(number);
+  return segment.state == SegmentState::kSealed && segment.holds == 0 && !IsUnmovable(number) &&
+         !checkpointer_->IsInUse(number);
 }
 
 double Cleaner::ScoreOf(const Segment& segment) const {

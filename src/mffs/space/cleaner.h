@@ -40,6 +40,9 @@ class Cleaner {
   // Whether all that is live in the victim has somewhere to go, and the notes of its move too. One that was begun and
   // cannot be finished would hold its segment and the room that its copies took.
   bool HasRoomFor(std::uint32_t victim) const;
+  bool CanBeCleaned(std::uint32_t number) const;
+  // It has live records that cannot be read.
+  bool IsUnmovable(std::uint32_t number) const { return unmovable_.contains({number, (*table_)[number].generation}); }
   // Moves a part of the victim's records. Returns the bytes copied; 0: it is done with. The caller has asked
   // HasRoomFor().
   async::Task<base::Result<std::uint64_t>> Step(std::uint32_t victim, RecordOwner* owner);
@@ -65,7 +68,6 @@ class Cleaner {
     std::uint64_t bytes = 0;
     bool lacks_room = false;  // A record was left for a step that has more room.
   };
-  bool CanBeCleaned(std::uint32_t number) const;
   bool GainsSpace(const Segment& segment) const;
   bool HasSpareSegment() const { return table_->free_count() > GroupCommitWriter::kReserveForMeta; }
   std::uint64_t StepRoom(Stream copies_to) const {

@@ -111,7 +111,7 @@ Checkpointer::Image Checkpointer::TakeImage(RecordOwner* owner) {
   image.root.segment_count = table_->size();
   std::vector<Location> released = image.owner.releases;
   released.insert(released.end(), image.outdated.begin(), image.outdated.end());
-  const bool full = MustBeFull();
+  const bool full = std::exchange(is_full_wanted_, false) || MustBeFull();
   image.table.emplace(table_, released, !full);
   table_->BeginImage();
   if (full) {

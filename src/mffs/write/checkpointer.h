@@ -23,6 +23,8 @@ class Checkpointer {
 
   // `owner` may be null: the state of the last checkpoint is kept then.
   async::Task<base::Result<>> Run(RecordOwner* owner);
+  // The next one refers to no record of an earlier one.
+  void MakeNextFull() { is_full_wanted_ = true; }
 
   // Goes into the superblock with the next checkpoint.
   void SetScrubMark(const ScrubMark& mark) { superblock_.scrub = mark; }
@@ -70,6 +72,7 @@ class Checkpointer {
   std::vector<Location> appended_;    // Its records so far.
   std::vector<Location> full_parts_;  // Empty: the next checkpoint is a full one.
   std::size_t full_bytes_ = 0;
+  bool is_full_wanted_ = false;
   std::vector<Location> newest_records_;
   std::vector<Location> previous_records_;
 };

@@ -115,6 +115,12 @@ void GroupCommitWriter::SealIfIdle(Stream stream) {
   if (lane.segment.has_value() && !InFlight() && lane.filled.empty() && lane.queue_bytes == 0) SealLane(lane, true);
 }
 
+void GroupCommitWriter::SealSegmentIfIdle(std::uint32_t segment) {
+  const auto lane = std::ranges::find(lanes_, segment, &Lane::segment);
+  if (lane == lanes_.end() || read_only_ || !lane->filled.empty() || lane->queue_bytes > 0) return;
+  if (std::ranges::find(round_, &*lane, &Block::lane) == round_.end()) SealLane(*lane, true);
+}
+
 // --- Filling ---
 
 BlockRoom GroupCommitWriter::FreshRoom() const {

@@ -105,6 +105,8 @@ class GroupCommitWriter {
   void SealOpenSegments();
   // Seals the stream's open segment, unless something is being written or waits for it.
   void SealIfIdle(Stream stream);
+  // The same for the lane that has this segment, also while other lanes are being written.
+  void SealSegmentIfIdle(std::uint32_t segment);
   // From now on every append fails; what is pending fails now.
   void Latch(std::string reason);
 

@@ -20,6 +20,10 @@ void SegmentSealer::Add(SealedSegment segment) {
   changed_.NotifyAll();
 }
 
+bool SegmentSealer::IsWaiting(std::uint32_t segment) const {
+  return std::ranges::find(waiting_, segment, &SealedSegment::segment) != waiting_.end();
+}
+
 void SegmentSealer::Stop() {
   stopping_ = true;
   changed_.NotifyAll();

@@ -21,6 +21,7 @@ class SegmentSealer {
       : device_(device), table_(table), geometry_(geometry), deadline_(deadline), changed_(executor) {}
 
   void Add(SealedSegment segment);
+  bool IsWaiting(std::uint32_t segment) const;
   // Writes what is added until Stop(), then what is left. Never cancelled.
   async::Task<void> Run();
   void Stop();

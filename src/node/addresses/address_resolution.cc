@@ -7,6 +7,9 @@
 
 #include <boost/json/array.hpp>
 
+#include "node/node_parts.h"
+#include "routing/lookup.h"
+
 namespace node {
 
 namespace json = boost::json;
@@ -25,11 +28,13 @@ json::array DestinationsJson(const routing::Expansion& expansion) {
   return destinations;
 }
 
-}  // namespace
+// Whether the address is an account's own, whose mail a catch-all gets if that does not exist.
+bool MayBeCaught(const routing::Expansion& expansion) {
+  return !expansion.is_alias && !expansion.destinations.empty() && expansion.destinations[0].is_local();
+}
 
-json::object ResolutionJson(const routing::AddressBook& book, const mail::Address& address) {
-  constexpr std::array kOutcomes = {"resolved", "unknown", "not_ours", "loop", "table_error"};
-  const routing::Expansion expansion = book.Resolve(address);
+json::object ExpansionJson(const routing::Expansion& expansion, const routing::Expansion& caught) {
+  constexpr std::array kOutcomes = {"resolved", "unknown", "not_ours", "loop", "table_error", "pending"};
   json::object object;
   object["outcome"] = kOutcomes.at(static_cast<std::size_t>(expansion.outcome));
   object["destinations"] = DestinationsJson(expansion);
@@ -38,10 +43,32 @@ json::object ResolutionJson(const routing::AddressBook& book, const mail::Addres
   object["missing"] = std::move(missing);
   if (!expansion.owner.empty()) object["owner"] = expansion.owner;
   if (!expansion.reason.empty()) object["reason"] = expansion.reason;
-  const bool is_own = !expansion.is_alias && !expansion.destinations.empty() && expansion.destinations[0].is_local();
-  const routing::Expansion caught = is_own ? book.ResolveUnknown(address) : routing::Expansion();
   if (!caught.destinations.empty()) object["catch_all"] = DestinationsJson(caught);
   return object;
+}
+
+}  // namespace
+
+json::object ResolutionJson(const routing::AddressBook& book, const mail::Address& address) {
+  const routing::Expansion expansion = book.Resolve(address);
+  return ExpansionJson(expansion, MayBeCaught(expansion) ? book.ResolveUnknown(address) : routing::Expansion());
+}
+
+async::Task<base::Result<json::object>> ResolveAddress(Node::Parts* parts, admin::Arguments arguments) {
+  constexpr std::size_t kTypedBytesMax = 4096;
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kTypedBytesMax));
+  ASSIGN_OR_CO_RETURN(const mail::Address address, mail::Address::Parse(text, kResolvedAddressSyntax));
+  const std::shared_ptr<const routing::AddressBook> book = parts->smtp_services.addresses;
+  ASSIGN_OR_CO_RETURN(const routing::Expansion expansion, co_await routing::LookUp(book, address));
+  routing::Expansion caught;
+  if (MayBeCaught(expansion)) {
+    ASSIGN_OR_CO_RETURN(caught, co_await routing::LookUp(book, address, routing::LookupOf::kUnknown));
+  }
+  json::object answer = ExpansionJson(expansion, caught);
+  const bool is_managed =
+      book->live()->FindDomain(address.domain).value_or(routing::LiveDomain{.is_served = false}).is_served;
+  if (expansion.is_live || caught.is_live || is_managed) answer["live"] = true;
+  co_return answer;
 }
 
 }  // namespace node

@@ -68,12 +68,15 @@ routing::Sources AddressSources(const NodeConfig& config) {
           .spam_traps = config.filter_spam_traps,
           .postmaster = config.postmaster,
           .recipient_delimiter = config.recipient_delimiter.front(),
-          .limits = limits};
+          .limits = limits,
+          .archive = config.archive};
 }
 
-base::Result<std::shared_ptr<const routing::AddressBook>> LoadAddresses(const NodeConfig& config, bool is_start) {
+base::Result<std::shared_ptr<const routing::AddressBook>> LoadAddresses(
+    const NodeConfig& config, bool is_start, std::shared_ptr<const routing::LiveEntries> live) {
   routing::Sources sources = AddressSources(config);
   sources.is_start = is_start;
+  sources.live = std::move(live);
   return routing::AddressBook::Load(sources);
 }
 

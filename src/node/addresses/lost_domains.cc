@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "accounts/domains.h"
 #include "base/log.h"
 #include "mail/spam_trap.h"
 
@@ -40,7 +41,10 @@ async::Task<void> LostDomains::LookThroughAccounts(std::vector<std::string> serv
     const auto accounts = co_await mail_->ListAccounts(after, kPage);
     if (!accounts || number != searches_) co_return;
     rows = accounts->size();
-    for (const store::Account& account : *accounts) lost.Add(account.address);
+    for (const store::Account& account : *accounts) {
+      if (!accounts::IsManagedDomain(mail_->site_table(), accounts::DomainOf(account.address)))
+        lost.Add(account.address);
+    }
     if (rows > 0) after = accounts->back().address;
   }
   for (const auto& [domain, accounts] : lost.domains()) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "net/certificate_facts.h"
+#include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 #include "node/tls/acme_service.h"
 #include "node/tls/certificate_files.h"
@@ -14,7 +15,7 @@ namespace node {
 async::Task<admin::Serving> FindServing(Node::Parts* parts) {
   // The status is asked for often, and must not cost more on a large site.
   constexpr std::uint32_t kAccountsCountedMax = 1000;
-  admin::Serving serving{.domains = parts->config.domains, .relay_domains = parts->config.relay_domains};
+  admin::Serving serving{.domains = parts->accounts->domains().served(), .relay_domains = parts->config.relay_domains};
   if (const auto accounts = co_await parts->mail->ListAccounts("", kAccountsCountedMax + 1)) {
     serving.accounts = std::min<std::uint64_t>(accounts->size(), kAccountsCountedMax);
     serving.has_more_accounts = accounts->size() > kAccountsCountedMax;

@@ -13,6 +13,7 @@
 #include "front/front.h"
 #include "front/home.h"
 #include "gateway/router.h"
+#include "node/accounts/account_service.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/front_users.h"
 #include "node/filter/campaigns.h"
@@ -56,6 +57,7 @@ Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
 
 Task<void> PrepareForSessions(Node::Parts* parts) {
   co_await parts->shared_config->AwaitInForce();
+  co_await parts->accounts->CatchUp();
   parts->lost_domains->Search(parts->config.domains);
 }
 

@@ -23,10 +23,12 @@
 #include "mail/ascii.h"
 #include "mail/typed_text.h"
 #include "net/resolver_settings.h"
+#include "node/accounts/account_keys.h"
 #include "node/cluster/shared_config/shared_keys.h"
 #include "node/config/config_environment.h"
 #include "node/config/config_hint.h"
 #include "node/config/config_text.h"
+#include "node/config/directory_tables.h"
 #include "node/config/first_account.h"
 #include "node/config/mailname.h"
 #include "node/public/public_site.h"
@@ -207,6 +209,9 @@ void ReadTable(const toml::table& table, const std::string& prefix, NodeConfig& 
       findings.Add(path, ReadAccounts(node, config));
     } else if (path == "next_hop") {
       findings.Add(path, ReadNextHops(node, config));
+    } else if (path == "directory") {
+      const base::Result<> read = ReadDirectoryTables(node, &config.directories);
+      findings.Add(path, read ? read : Bad(path, read.error().message()));
     } else if (key != keys.end()) {
       findings.Add(path, std::visit(Reader{config, *key, node}, key->member));
     } else if (node.is_table()) {
@@ -459,6 +464,7 @@ void Check(NodeConfig& config, Findings& findings) {
   check("account", CheckDevOnly(config));
   check("pop3.uidl_format", CheckUidlFormat(config));
   check("mail.postmaster", CanonicalizeAccount("mail.postmaster", config.postmaster));
+  check("mail.archive", CanonicalizeAccount("mail.archive", config.archive));
   check("sieve.global_account", CanonicalizeAccount("sieve.global_account", config.sieve_global_account));
   must(config.recipient_delimiter.size() == 1, "mail.recipient_delimiter", "must be one character");
   must(config.recipients_max >= 100, "mail.recipients_max", "must be at least 100 (RFC 5321 §4.5.3.1.8)");
@@ -505,6 +511,7 @@ void Check(NodeConfig& config, Findings& findings) {
   must(config.tls_certificate.empty() == config.tls_key.empty(), config.tls_key.empty() ? "tls.certificate" : "tls.key",
        "tls.certificate and tls.key are given together or not at all");
   for (const routing::Problem& problem : CheckAcmeKeys(&config)) must(false, problem.where, problem.text);
+  for (const routing::Problem& problem : CheckAccountKeys(config)) must(false, problem.where, problem.text);
 }
 
 NodeConfig ReadConfig(std::string_view text, std::string_view name, std::span<const std::string> variables,

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "directory/settings.h"
 #include "pop3/proto/uidl_format.h"
 #include "routing/problem.h"
 
@@ -76,6 +77,7 @@ struct NodeConfig {
   std::vector<std::string> domains;
   std::vector<std::string> auto_create_accounts;
   std::string postmaster;
+  std::string archive;  // Empty: none.
   std::string recipient_delimiter = "+";
   std::uint64_t mail_size_max = 50ull << 20;
   std::uint64_t recipients_max = 1000;
@@ -223,6 +225,22 @@ struct NodeConfig {
   std::string auth_scram = "auto";
   bool auth_scram_upgrade = true;
   std::vector<std::string> auth_shared_networks;
+
+  std::vector<directory::Settings> directories;
+  std::string oidc_issuer;  // Empty: no access tokens are accepted.
+  std::vector<std::string> oidc_audiences;
+  std::string oidc_user_claim = "email";
+  std::string oidc_scope;
+  std::string oidc_ca_file;
+  std::string oidc_client_id;
+  std::string oidc_client_secret_file;
+  std::string migration_server;  // Empty: none.
+  std::string migration_ca_file;
+  std::string migration_login = "address";
+  std::uint64_t migration_follow_days = 7;
+  bool api_enabled = true;
+  std::uint64_t api_requests_per_second = 100;
+  std::uint64_t audit_keep_days = 365;
 
   std::string first_account_address;  // Empty: none is created.
   std::string first_account_password;

@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view kVariablePrefix = "POSTHORN_";
 constexpr std::string_view kFirstPasswordKey = "first_account.password";
 // Arrays of tables, which have no entry in ConfigKeys(). Their variables hold TOML.
-constexpr std::array<std::string_view, 2> kTableArrays = {"next_hop", "account"};
+constexpr std::array<std::string_view, 3> kTableArrays = {"next_hop", "directory", "account"};
 
 // `docker run --env-file` leaves quotes and the CR of a line in the value.
 std::string_view Unquoted(std::string_view value) {

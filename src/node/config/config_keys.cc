@@ -639,14 +639,50 @@ std::vector<ConfigKey> AcmeKeys() {
   };
 }
 
+// An organisation's accounts.
+std::vector<ConfigKey> AccountKeys() {
+  return {
+      {"mail.archive", &C::archive,
+       "Address that gets a copy of all mail, sent and received (Postfix: `always_bcc`). Empty: none.", kReload},
+      {"oidc.issuer", &C::oidc_issuer,
+       "Issuer URL of the OpenID Connect provider whose access tokens log in, with OAUTHBEARER and XOAUTH2. Empty: none.",
+       kReload},
+      {"oidc.audiences", &C::oidc_audiences, "A token must have one of these as its audience (`aud`).", kReload},
+      {"oidc.user_claim", &C::oidc_user_claim, "The claim that has the account's address.", kReload},
+      {"oidc.scope", &C::oidc_scope, "A scope that a token must have. Empty: none.", kReload},
+      {"oidc.ca_file", &C::oidc_ca_file,
+       "PEM file with the certificate authorities to trust for the provider. Empty: the system's.", kReload},
+      {"oidc.client_id", &C::oidc_client_id,
+       "Client with which each token is introspected (RFC 7662). Empty: tokens must be JWTs, and are checked with the provider's keys.",
+       kReload},
+      {"oidc.client_secret_file", &C::oidc_client_secret_file, "File whose first line is that client's secret.",
+       kReload},
+      {"migration.server", &C::migration_server,
+       "The old IMAP server of the accounts of `posthorn migrate add`: `imaps://HOST`, or `imap://HOST` for STARTTLS. Empty: none.",
+       kReload},
+      {"migration.ca_file", &C::migration_ca_file,
+       "PEM file with the certificate authorities to trust for it. Empty: the system's.", kReload},
+      OneOf({"address", "local_part"},
+            {"migration.login", &C::migration_login, "What users log in with there.", kReload}),
+      {"migration.follow_days", &C::migration_follow_days,
+       "For how many days after an account's first login mail that still arrives there is fetched, every 10 minutes.",
+       kReload},
+      {"api.enabled", &C::api_enabled, "Serves the HTTP API and SCIM on `public.listen_tls`.", kReload},
+      {"api.requests_per_second", &C::api_requests_per_second,
+       "Rate limit of the API for one client address, at each node.", kReload},
+      {"audit.keep_days", &C::audit_keep_days, "How long entries stay in the audit log.", kReload},
+  };
+}
+
 }  // namespace
 
 const std::vector<ConfigKey>& ConfigKeys() {
   static const std::vector<ConfigKey> keys = [] {
     std::vector<ConfigKey> all;
-    for (auto part : {StorageKeys(), ResourceKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(),
-                      FilterListKeys(), FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SieveKeys(), SiteKeys(),
-                      SubmissionKeys(), ServiceKeys(), AcmeKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
+    for (auto part :
+         {StorageKeys(), ResourceKeys(), MailKeys(), QuotaKeys(), AddressKeys(), FilterTableKeys(), FilterListKeys(),
+          FilterPolicyKeys(), ListenKeys(), LmtpKeys(), SieveKeys(), SiteKeys(), SubmissionKeys(), ServiceKeys(),
+          AccountKeys(), AcmeKeys(), OutgoingKeys(), ForwardKeys(), ClusterKeys()}) {
       std::ranges::move(part, std::back_inserter(all));
     }
     return all;

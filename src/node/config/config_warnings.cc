@@ -159,7 +159,7 @@ void WarnOfFiles(const NodeConfig& config, std::vector<Problem>* warnings) {
   for (const NamedFile& file : FilesOf(config)) {
     const int opened = ::open(file.path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     const int why = errno;
-    const bool is_needed = file.key == "next_hop" || file.key.starts_with("tls.");
+    const bool is_needed = file.key == "next_hop" || file.key == "directory" || file.key.starts_with("tls.");
     if (opened >= 0) {
       ::close(opened);
     } else if (why == EACCES || is_needed) {

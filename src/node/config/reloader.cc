@@ -49,6 +49,10 @@ ConfigChanges CompareConfigs(const NodeConfig& in_force, const NodeConfig& next)
     changes.effective.next_hops = next.next_hops;
     changes.applied.emplace_back("next_hop");
   }
+  if (in_force.directories != next.directories) {
+    changes.effective.directories = next.directories;
+    changes.applied.emplace_back("directory");
+  }
   if (!std::ranges::equal(in_force.dev_accounts, next.dev_accounts, same)) changes.need_restart.emplace_back("account");
   return changes;
 }

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/log.h"
+#include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/implicit_labels.h"
@@ -84,8 +85,7 @@ constexpr std::tuple kOfParts{
     Setting{[](const NodeConfig& config) { return config.served_within; },
             [](Node::Parts* parts, std::chrono::seconds within) { parts->queue->SetServedWithin(within); }},
     Setting{PostmasterOf, [](Node::Parts* parts, const auto& address) { parts->notices->SetPostmaster(address); }},
-    Setting{LocalCourierOptionsOf,
-            [](Node::Parts* parts, const auto& options) { parts->courier->SetOptions(options); }},
+    Setting{LocalCourierOptionsOf, SetCourierOptions},
     Setting{[](const NodeConfig& config) { return static_cast<std::uint32_t>(config.deliver_workers); },
             [](Node::Parts* parts, std::uint32_t workers) {
               parts->queue->SetLocalWorkers(workers);
@@ -112,7 +112,12 @@ constexpr std::tuple kOfParts{
             [](Node::Parts* parts, std::uint32_t copies) {
               if (parts->replicas != nullptr) parts->replicas->SetCopiesMin(copies);
             }},
-    Setting{SiteOf, [](Node::Parts* parts, const auto& site) { parts->site_pages.SetSite(site); }},
+    Setting{SiteOf,
+            [](Node::Parts* parts, discovery::Site site) {
+              site.managed = parts->accounts->domains().for_discovery();
+              parts->site_pages.SetSite(std::move(site));
+            }},
+    Setting{ApiSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->accounts->api()->Set(settings); }},
     Setting{RetentionKeysOf, [](Node::Parts* parts, const auto& keys) { parts->retention->Set(keys); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{SearchSettingsOf,
@@ -180,6 +185,11 @@ deliver::LocalCourierOptions LocalCourierOptionsOf(const NodeConfig& config) {
           .postmaster = config.postmaster,
           .when_full = WhenFullOf(config),
           .domains = config.domains};
+}
+
+void SetCourierOptions(Node::Parts* parts, deliver::LocalCourierOptions options) {
+  options.domains = parts->accounts->domains().served();
+  parts->courier->SetOptions(std::move(options));
 }
 
 std::string PostmasterOf(const NodeConfig& config) {

@@ -13,6 +13,8 @@ auth::LoginRules LoginRulesOf(const NodeConfig& config);
 // What accounts may store.
 store::QuotaRule QuotaRuleOf(const NodeConfig& config);
 deliver::LocalCourierOptions LocalCourierOptionsOf(const NodeConfig& config);
+// With the domains that commands manage.
+void SetCourierOptions(Node::Parts* parts, deliver::LocalCourierOptions options);
 // Who is told of mail that failed and has no sender.
 std::string PostmasterOf(const NodeConfig& config);
 // The sender and contact of DMARC and TLS reports: a role address, so that no user's own address is disclosed.

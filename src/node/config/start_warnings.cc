@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "base/log.h"
+#include "node/accounts/account_service.h"
 #include "node/addresses/address_sources.h"
 #include "node/config/certificate_warnings.h"
 #include "node/config/config_warnings.h"
@@ -99,7 +100,7 @@ async::Task<std::vector<routing::Problem>> FindReachWarnings(Node::Parts* parts)
 // Once for all domains: who signs nothing may mean to.
 void AddSigningWarnings(const Node::Parts& parts, std::vector<routing::Problem>* warnings) {
   std::vector<std::string> unsigned_domains;
-  for (const std::string& domain : parts.config.domains) {
+  for (const std::string& domain : parts.accounts->domains().served()) {
     if (parts.signing_keys->SignersOf(domain).empty()) unsigned_domains.push_back(domain);
   }
   // A smarthost may sign.

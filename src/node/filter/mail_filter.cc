@@ -16,6 +16,7 @@
 #include "filter/steps/sender_steps.h"
 #include "filter/steps/signals_step.h"
 #include "filter/training/learn_sample.h"
+#include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/implicit_labels.h"
@@ -49,7 +50,8 @@ FilterKnowledge KnowledgeOf(const Node::Parts* parts) {
   return {.classifier = parts->classifier,
           .own_rules = parts->filter_rules,
           .domain_lists = parts->domain_lists,
-          .dns_lists = parts->dns_list_monitor->lists()};
+          .dns_lists = parts->dns_list_monitor->lists(),
+          .is_managed_domain = parts->accounts->domains().Test()};
 }
 
 ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
@@ -98,7 +100,9 @@ filter::Rules FilterKeys::Rules(FilterKnowledge knowledge) const {
     };
   }
   rules.steps.push_back(std::make_shared<filter::HeaderStep>(
-      filter::HeaderStep::Options{.hostname = hostname, .domains = {domains.begin(), domains.end()}}));
+      filter::HeaderStep::Options{.hostname = hostname,
+                                  .domains = {domains.begin(), domains.end()},
+                                  .is_managed = std::move(knowledge.is_managed_domain)}));
   rules.steps.push_back(std::make_shared<filter::AttachmentStep>());
   if (knowledge.domain_lists != nullptr) {
     rules.steps.push_back(std::make_shared<filter::SignalsStep>(std::move(knowledge.domain_lists)));

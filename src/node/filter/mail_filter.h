@@ -3,8 +3,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "filter/dnsbl/list_set.h"
@@ -22,6 +24,7 @@ struct FilterKnowledge {
   std::shared_ptr<const filter::rules::RuleSet> own_rules{};     // The operator's.
   std::shared_ptr<const filter::signals::DomainLists> domain_lists{};
   filter::dnsbl::Lists dns_lists{};
+  std::function<bool(std::string_view domain)> is_managed_domain{};
 };
 
 // What filter::Rules are made of: these hold the steps, and cannot be compared.

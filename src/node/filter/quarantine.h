@@ -41,7 +41,7 @@ class Quarantine {
   async::Task<void> Stop();
 
   void SetRules(const deliver::held::DigestRules& rules) { digests_.SetRules(rules); }
-  const deliver::held::Releases* releases() const { return &releases_; }
+  deliver::held::Releases* releases() { return &releases_; }
   deliver::held::Digests* digests() { return &digests_; }
   QuarantineReplay* replay() { return &replay_; }
 

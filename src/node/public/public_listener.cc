@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "node/accounts/account_service.h"
 #include "node/dns/dns_records.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
@@ -11,7 +12,10 @@ namespace node {
 
 base::Result<> OpenPublicListener(Node::Parts* parts) {
   // All routes are added here, before the server is made.
-  if (ServesSite(parts->config)) parts->site_pages.AddTo(&parts->public_routes);
+  if (ServesSite(parts->config)) {
+    parts->site_pages.AddTo(&parts->public_routes);
+    parts->accounts->api()->AddTo(&parts->public_routes);
+  }
   parts->public_http =
       std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, net::http::ServerOptions{});
   Service service{

@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <fmt/format.h>
 
+#include "accounts/aliases.h"
 #include "admin/control/json_values.h"
 #include "admin/node_metrics.h"
 #include "admin/pages/http_pages.h"
@@ -15,6 +16,7 @@
 #include "filter/dnsbl/list_monitor.h"
 #include "front/home.h"
 #include "mail/address.h"
+#include "node/accounts/account_service.h"
 #include "node/addresses/address_sources.h"
 #include "node/addresses/forwarding.h"
 #include "node/addresses/routes.h"
@@ -77,8 +79,9 @@ base::Result<> OpenPlainAndTls(Node::Parts* parts, const Service& service, std::
 }
 
 // On any thread.
-base::Result<std::shared_ptr<const routing::AddressBook>> ReadAddresses(const NodeConfig& config, bool is_start) {
-  ASSIGN_OR_RETURN(auto addresses, LoadAddresses(config, is_start));
+base::Result<std::shared_ptr<const routing::AddressBook>> ReadAddresses(const Node::Parts* parts,
+                                                                        const NodeConfig& config, bool is_start) {
+  ASSIGN_OR_RETURN(auto addresses, LoadAddresses(config, is_start, parts->accounts->live()));
   for (const routing::Problem& problem : addresses->left_out()) {
     base::LogWarning(
         "alias_left_out",
@@ -100,10 +103,10 @@ void SearchLostDomains(Node::Parts* parts) {
 
 base::Result<> OpenSmtp(Node::Parts* parts) {
   parts->reloader.Add("addresses", [parts](const NodeConfig& effective) -> base::Result<Reloader::Apply> {
-    ASSIGN_OR_RETURN(auto addresses, ReadAddresses(effective, false));
+    ASSIGN_OR_RETURN(auto addresses, ReadAddresses(parts, effective, false));
     return [parts, addresses] { parts->smtp_services.addresses = addresses; };
   });
-  ASSIGN_OR_RETURN(auto addresses, ReadAddresses(parts->config, true));
+  ASSIGN_OR_RETURN(auto addresses, ReadAddresses(parts, parts->config, true));
   smtp::Services& services = parts->smtp_services;
   services.addresses = std::move(addresses);
   services.mail = parts->mail.get();
@@ -232,14 +235,20 @@ async::Task<base::Result<json::object>> Reload(Node::Parts* parts) {
 bool IsBypassed(const Node::Parts* parts, const std::string& account) {
   const auto address = mail::Address::Parse(account, mail::kStoredAddress);
   if (!address) return false;
-  return std::ranges::none_of(parts->smtp_services.addresses->Resolve(*address).destinations,
-                              [&account](const routing::Destination& d) { return d.account == account; });
+  const routing::Expansion expansion = parts->smtp_services.addresses->Resolve(*address);
+  return expansion.outcome != routing::Outcome::kPending &&
+         std::ranges::count(expansion.destinations, account, &routing::Destination::account) == 0;
 }
 
 // On a worker: the tables may have a million entries.
 async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(Node::Parts* parts, std::string account) {
-  return parts->file_worker.Run(
-      [book = parts->smtp_services.addresses, account = std::move(account)] { return book->AliasesOf(account); });
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> aliases,
+                      co_await parts->file_worker.Run(
+                          [book = parts->smtp_services.addresses, &account] { return book->AliasesOf(account); }));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> managed,
+                      co_await accounts::FindAliasesOf(parts->accounts->site(), account));
+  aliases.insert(aliases.end(), managed.begin(), managed.end());
+  co_return aliases;
 }
 
 async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* parts) {
@@ -251,7 +260,9 @@ async::Task<std::vector<admin::StatusWarning>> WarningsForStatus(Node::Parts* pa
   if (const auto failure = parts->search_index->Status().failure) {
     warnings.push_back({"search.index", "mail is not being indexed, so searches get slower: " + failure->message()});
   }
-  for (routing::Problem& warning : co_await FindWarnings(parts)) {
+  std::vector<routing::Problem> found = parts->accounts->Warnings();
+  std::ranges::move(co_await FindWarnings(parts), std::back_inserter(found));
+  for (routing::Problem& warning : found) {
     warnings.push_back({std::move(warning.where), std::move(warning.text)});
   }
   co_return warnings;
@@ -285,6 +296,10 @@ async::Task<void> BeforeRelease(Node::Parts* parts, queue::QueueId id) {
   co_await TrustSenderOf(parts, id);
 }
 
+bool NeedsKey(const Node::Parts* parts, const std::string& domain) {
+  return parts->smtp_services.addresses->IsOwnDomain(domain) || HasUseForKey(parts->config, domain);
+}
+
 base::Result<> OpenControl(Node::Parts* parts) {
   std::function<async::Task<base::Result<json::object>>()> reload;
   if (parts->world.reload) reload = [parts] { return Reload(parts); };
@@ -299,7 +314,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .history = parts->history.get(),
                        .cluster = parts->cluster.get(),
                        .authenticator = parts->authenticator.get(),
-                       .hashing = &parts->file_worker,
+                       .site = parts->accounts->site(),
                        .clock = parts->world.clock,
                        .version = std::string(Build().version),
                        .hostname = parts->config.HostName(),
@@ -322,7 +337,9 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .signing_keys = parts->signing_keys.get(),
                        .teacher = parts->teacher.get(),
                        .before_release = std::move(before_release),
-                       .is_configured_domain = std::bind_front(HasUseForKey, std::cref(parts->config))});
+                       .is_configured_domain = std::bind_front(NeedsKey, parts),
+                       .served_domains = &parts->accounts->domains().served(),
+                       .check_removal = std::bind_front(&AccountService::CheckRemoval, parts->accounts.get())});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
   MakeSearchIndex(parts);
@@ -338,6 +355,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                                                      parts->known_keeper.get(), parts->mail.get());
     parts->sender_commands->AddTo(parts->commands->table());
   }
+  parts->accounts->AddCommands();
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
   parts->control = std::make_unique<admin::ControlServer>(parts->executor(), std::move(socket),
                                                           parts->commands->table(), admin::ControlServerOptions{});
@@ -468,6 +486,7 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
     ASSIGN_OR_RETURN(deliver::NextHopTable table, ReadRoutes(effective));
     return [parts, table = std::move(table)]() mutable {
       table.KeepSettings(parts->next_hops);
+      table.SetManaged(parts->accounts->domains().Test());
       parts->next_hops = std::move(table);
     };
   });
@@ -486,7 +505,8 @@ async::Task<base::Result<>> CheckRelease(const deliver::held::Releases* releases
 void MakeHeldMail(Node::Parts* parts) {
   const auto account_of = [parts](const std::string& recipient) {
     const bool is_elsewhere = deliver::IsRemoteDestination(parts->next_hops.DestinationOf(recipient));
-    return is_elsewhere ? std::string() : parts->courier->AccountOf(recipient);
+    return is_elsewhere ? std::string()
+                        : accounts::CurrentAddress(parts->store->site_table(), parts->courier->AccountOf(recipient));
   };
   // A user who wants a mail says that it is good, but vouches for no account of ours that was stopped.
   std::function<async::Task<void>(queue::QueueId, std::string account)> before_release;

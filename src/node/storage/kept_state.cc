@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "mail/address.h"
+#include "node/accounts/account_service.h"
 #include "node/config/first_account.h"
 #include "node/node_parts.h"
 
@@ -52,6 +53,7 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
 }
 
 async::Task<base::Result<>> LoadKeptState(Node::Parts* parts) {
+  co_await parts->accounts->CatchUp();
   CO_RETURN_IF_ERROR(co_await parts->signing_keys->Load());
   if (parts->teacher) co_await parts->teacher->Load();
   if (parts->implicit_labels) parts->implicit_labels->Resume();

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "cluster/map/node_settings.h"
 #include "net/http/https.h"
+#include "node/accounts/account_service.h"
 #include "node/node_parts.h"
 
 namespace node {
@@ -142,7 +143,7 @@ std::vector<acme::Wanted> AcmeService::WantedNow() const {
       if (is_other) hosts.push_back(cluster::map::HostNameOf(map, id));
     }
   }
-  return WantedCertificatesOf(config_, std::move(hosts));
+  return WantedCertificatesOf(parts_->accounts->domains().AddTo(config_), std::move(hosts));
 }
 
 std::vector<std::string> AcmeService::Warnings() const {

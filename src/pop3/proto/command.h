@@ -12,8 +12,8 @@ namespace pop3 {
 
 // RFC 2449 §4: a command has 255 bytes at most with its CRLF. Twice that is taken, for long addresses and passwords.
 inline constexpr std::size_t kCommandBytesMax = 512;
-// An answer in a SASL exchange: base64 of two addresses and a password, of 254 and 511 bytes at most.
-inline constexpr std::size_t kAuthBytesMax = 2000;
+// A line of a SASL exchange, which may have an OAuth access token.
+inline constexpr std::size_t kAuthBytesMax = 12288;
 
 struct User {
   std::string name;

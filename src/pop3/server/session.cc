@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "mail/ascii.h"
 
 namespace pop3 {
 namespace {
@@ -21,7 +22,7 @@ Task<void> Session::Run() {
   Accept(settings_->hostname + " POP3 ready");
   Next next = Next::kGoOn;
   while (next == Next::kGoOn) {
-    auto line = co_await NextLine(kCommandBytesMax);
+    auto line = co_await NextLine(kAuthBytesMax);
     // POP3 has no response that could say why. Messages marked with DELE stay.
     if (!line.has_value() || login_.is_ended()) {
       if (!line.has_value() && line.error().code() == base::Errc::kTimeout) end_ = "timeout";
@@ -54,7 +55,9 @@ Task<Result<Session::InputLine>> Session::NextLine(std::size_t bytes_max) {
 
 Task<Session::Next> Session::HandleLine(InputLine line) {
   Command command = BadCommand{"the line is too long"};
-  if (!line.is_too_long) command = ParseCommand(line.text);
+  // Despite RFC 5034 §4, clients that were written for Gmail send a whole access token in the AUTH command.
+  const bool fits = line.text.size() <= kCommandBytesMax || mail::StartsWithIgnoreCase(line.text, "AUTH ");
+  if (!line.is_too_long && fits) command = ParseCommand(line.text);
   Task<Next> handling =
       std::visit([this](auto&& c) { return Handle(std::forward<decltype(c)>(c)); }, std::move(command));
   co_return co_await std::move(handling);

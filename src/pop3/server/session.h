@@ -63,8 +63,7 @@ class Session {
   // is said then. Errors: the client is gone.
   async::Task<base::Result<std::optional<std::string>>> AskClient(std::string challenge);
   std::optional<std::string> DecodeAnswer(std::string_view base64);
-  async::Task<Next> AuthenticatePlain(std::string message);
-  async::Task<Next> AuthenticateScram(std::string message);
+  async::Task<Next> RunSasl(std::string mechanism, std::string message);
   async::Task<Next> LogIn(std::string address, std::string password);
   Next RefuseLogin(std::string_view address, const base::Error& error);
   async::Task<Next> OpenMaildrop(std::string address);

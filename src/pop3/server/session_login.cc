@@ -2,8 +2,11 @@
 #include <algorithm>
 #include <limits>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "auth/login_gate.h"
-#include "auth/scram_login.h"
+#include "auth/sasl_login.h"
 #include "base/base64.h"
 #include "base/log.h"
 #include "pop3/server/session.h"
@@ -34,8 +37,7 @@ Task<Session::Next> Session::Handle(Capa) {
     out_.append(name).append("\r\n");
   }
   if (!drop_.has_value() && may_log_in()) {
-    out_.append("USER\r\nSASL PLAIN");
-    out_.append(services_->authenticator->OffersScram() ? " SCRAM-SHA-256\r\n" : "\r\n");
+    out_ += fmt::format("USER\r\nSASL {}\r\n", fmt::join(auth::SaslLogin::Mechanisms(*services_->authenticator), " "));
   }
   if (offers_stls()) out_.append("STLS\r\n");
   out_.append("IMPLEMENTATION Posthorn\r\n.\r\n");
@@ -89,8 +91,7 @@ Task<Session::Next> Session::Handle(Auth auth) {
     Refuse(drop_.has_value() ? "you are logged in already" : "the password would travel in the clear: say STLS first");
     co_return CountBadCommand();
   }
-  const bool is_scram = auth.mechanism == "SCRAM-SHA-256" && services_->authenticator->OffersScram();
-  if (!is_scram && auth.mechanism != "PLAIN") {
+  if (!auth::SaslLogin::IsOffered(*services_->authenticator, auth.mechanism)) {
     Refuse("this mechanism is not offered; CAPA lists those that are");
     co_return CountBadCommand();
   }
@@ -103,8 +104,7 @@ Task<Session::Next> Session::Handle(Auth auth) {
     message = *std::move(answer);
   }
   if (!message.has_value()) co_return CountBadCommand();
-  if (is_scram) co_return co_await AuthenticateScram(*std::move(message));
-  co_return co_await AuthenticatePlain(*std::move(message));
+  co_return co_await RunSasl(std::move(auth.mechanism), *std::move(message));
 }
 
 Task<Result<std::optional<std::string>>> Session::AskClient(std::string challenge) {
@@ -128,43 +128,27 @@ std::optional<std::string> Session::DecodeAnswer(std::string_view base64) {
   return std::nullopt;
 }
 
-// RFC 5802. +OK has no place for data, so what proves the server to the client is one more challenge, which the client
-// answers with an empty line (RFC 5034 §4).
-Task<Session::Next> Session::AuthenticateScram(std::string message) {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &login_);
-  for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
+Task<Session::Next> Session::RunSasl(std::string mechanism, std::string message) {
+  auth::SaslLogin login(services_->authenticator, mechanism, {connection_->peer().ip, auth::Service::kPop3, &login_});
+  for (;;) {
     auto said = co_await login.Step(std::move(message));
     if (!said.has_value() && said.error().code() == Errc::kInvalid) {
       Refuse(said.error().message());
       co_return CountBadCommand();
     }
     if (!said.has_value()) co_return RefuseLogin(login.username(), said.error());
+    if (login.is_done()) co_return co_await OpenMaildrop(login.account());
     auto answer = co_await AskClient(*std::move(said));
     if (!answer.has_value()) co_return Next::kClose;
     if (!answer->has_value()) co_return CountBadCommand();
     message = **std::move(answer);
   }
-  if (!message.empty()) {
-    Refuse("the exchange was over");
-    co_return CountBadCommand();
-  }
-  co_return co_await OpenMaildrop(login.account());
-}
-
-Task<Session::Next> Session::AuthenticatePlain(std::string message) {
-  auto credentials = auth::ParsePlain(message);
-  if (!credentials.has_value()) {
-    Refuse(credentials.error().message());
-    co_return CountBadCommand();
-  }
-  co_return co_await LogIn(std::move(credentials->address), std::move(credentials->password));
 }
 
 Task<Session::Next> Session::LogIn(std::string address, std::string password) {
-  const std::string as_given = address;
-  auto verified = co_await services_->authenticator->Verify(std::move(address), std::move(password),
-                                                            connection_->peer().ip, &login_);
-  if (!verified.has_value()) co_return RefuseLogin(as_given, verified.error());
+  auto verified = co_await services_->authenticator->Verify(address, std::move(password),
+                                                            {connection_->peer().ip, auth::Service::kPop3, &login_});
+  if (!verified.has_value()) co_return RefuseLogin(address, verified.error());
   co_return co_await OpenMaildrop(*std::move(verified));
 }
 

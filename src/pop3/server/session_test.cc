@@ -12,6 +12,7 @@
 #include "auth/testing.h"
 #include "base/base64.h"
 #include "net/memory_connection.h"
+#include "store/account_admin.h"
 #include "store/testing.h"
 
 namespace pop3 {
@@ -37,6 +38,10 @@ class StoreDirectory final : public auth::Directory {
   }
   Task<Result<>> AddScramKeys(std::string address, auth::Credentials made) override {
     return store_->AddScramKeys(std::move(address), {std::move(made.password_hash), std::move(made.scram_keys)});
+  }
+  Task<Result<>> SwapCredentials(std::string address, std::string old_hash, auth::Credentials made) override {
+    return store_->admin()->SwapCredentials(std::move(address), std::move(old_hash),
+                                            {std::move(made.password_hash), std::move(made.scram_keys)});
   }
   bool AllHaveScramKeys() const override { return store_->AccountsWithoutScramKeys() == 0; }
 

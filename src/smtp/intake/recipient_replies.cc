@@ -27,13 +27,17 @@ async::Task<void> RecipientReplies::RemoveUndeliverable(const IntakeContext* con
     const auto destination = destinations_.find(accepted.recipient.address);
     return destination != destinations_.end() && destination->second.is_removed;
   });
+  // The client will send the mail again, and then it is archived.
+  if (std::ranges::all_of(context->transaction->recipients(), &Accepted::is_archive)) {
+    context->transaction->RemoveRecipients([](const Accepted&) { return true; });
+  }
   co_await FindRepeated(source, std::move(removed));
 }
 
 async::Task<void> RecipientReplies::CheckMailboxes(const IntakeContext* context, std::uint64_t size_bytes) {
   gateway::Client* const mailboxes = context->services->mail;
   for (const Accepted& accepted : context->transaction->recipients()) {
-    if (!accepted.is_local()) continue;
+    if (!accepted.is_local() || accepted.is_archive) continue;
     std::optional<Refusal>& refusal = destinations_[accepted.recipient.address].refusal;
     if (!mailboxes->IsKnownRecipient(accepted.account)) {
       const auto found = co_await mailboxes->FindRecipient(accepted.account);

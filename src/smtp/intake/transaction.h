@@ -23,6 +23,7 @@ struct Accepted {
   std::string alias{};                           // What the client said, when an alias stood between.
   std::string owner{};                           // Of that alias; see routing::Expansion::owner.
   bool is_release = false;                       // No mailbox: the mail lets a held one through.
+  bool is_archive = false;                       // The client has not named it, and hears nothing of it.
 
   bool is_local() const { return partition.has_value(); }
 };
@@ -48,6 +49,9 @@ class Transaction {
     addresses_.insert(accepted.recipient.address);
     recipients_.push_back(std::move(accepted));
   }
+  // The addresses that get a copy once the body has begun. Each takes the place of a recipient.
+  const std::set<std::string>& archives() const { return archives_; }
+  void set_archives(std::set<std::string> archives) { archives_ = std::move(archives); }
   // Those who need the mail no more.
   template <class Predicate>
   void RemoveRecipients(Predicate has_it) {
@@ -143,6 +147,7 @@ class Transaction {
   std::size_t recipient_bytes_ = 0;
   std::set<std::string, std::less<>> addresses_;  // Theirs.
   std::vector<Expanded> expanded_;
+  std::set<std::string> archives_;
   std::vector<std::string> aliases_;
   std::size_t alias_bytes_ = 0;
 };

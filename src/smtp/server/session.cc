@@ -205,7 +205,7 @@ Session::Next Session::Handle(MailFrom&& from) {
     Reply(503, "5.5.1 A transaction is already in progress; use RSET to start over");
   } else if (settings_->submission && account_.empty()) {
     RefuseSender(from, 530, "5.7.0 Authentication required");
-  } else if (!OtherAccountOf(from).empty()) {
+  } else if (!account_.empty() && !from.null_path && services_->addresses->AccountOf(from.sender) != account_) {
     pending_sender_ = std::move(from);
     return Next::kFindTeam;
   } else {
@@ -215,8 +215,8 @@ Session::Next Session::Handle(MailFrom&& from) {
   return Next::kNothing;
 }
 
-void Session::BeginTransaction(MailFrom from) {
-  if (!MaySendAs(from)) {
+void Session::BeginTransaction(MailFrom from, const routing::Expansion& expansion) {
+  if (!MaySendAs(from, expansion)) {
     RefuseSender(from, 550, fmt::format("5.7.1 {} may not send mail as {}", account_, from.sender.ToString()));
   } else if (from.size_bytes > settings_->message_bytes_max) {
     RefuseSender(from, 552, "5.3.4 The mail is larger than this server accepts");

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,7 +70,8 @@ class Session final : private MailSource {
   async::Task<void> SayGoodbye(base::Error error);
   Next Handle(Helo&& helo);
   Next Handle(MailFrom&& from);
-  void BeginTransaction(MailFrom from);
+  // `expansion`: where the sender's address leads, if that is not the user's own.
+  void BeginTransaction(MailFrom from, const routing::Expansion& expansion = {});
   Next Handle(RcptTo&& rcpt);
   Next Handle(Data&&);
   Next Handle(Bdat&& bdat);
@@ -95,14 +97,13 @@ class Session final : private MailSource {
   void RefuseSender(const MailFrom& from, int code, std::string_view text);
 
   // ---- session_submission.cc: what our users send (RFC 6409) ----
-  bool MaySendAs(const MailFrom& from) const;
-  std::string OtherAccountOf(const MailFrom& from) const;
+  bool MaySendAs(const MailFrom& from, const routing::Expansion& expansion) const;
   async::Task<void> FindTeam();
   void AddSentCopy();
   std::optional<Refusal> TakeFromAllowance();
   std::optional<MissingFields> FieldsForSubmission() const;
   bool ChecksAuthors() const;
-  void CheckAuthors();
+  async::Task<void> CheckAuthors();
   std::optional<Refusal> CheckPermission() override;
 
   // ---- session_release.cc: mail that lets held mail through ----
@@ -122,11 +123,17 @@ class Session final : private MailSource {
   bool MustBeChecked(const routing::Destination& destination) const;
   async::Task<bool> AskForRecipients(PendingRecipient* pending);
   void AddRecipients(const RcptTo& rcpt, const routing::Expansion& expansion);
+  bool RefusesPoster(const RcptTo& rcpt, const routing::Expansion& expansion);
   void AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations);
   void RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text);
   bool RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
-  bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original);
+  bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original,
+                      const std::set<std::string>& archives);
+
+  // ---- session_archive.cc: copies of all mail ----
+  std::set<std::string> ArchivesWith(const RcptTo& rcpt, const routing::Expansion& expansion) const;
+  void AddArchiveCopies();
 
   // ---- session_data.cc: DATA and BDAT ----
   async::Task<base::Result<>> ReceiveData();
@@ -169,10 +176,8 @@ class Session final : private MailSource {
   std::string Mechanisms() const;
   bool OffersMechanism(std::string_view mechanism) const;
   async::Task<base::Result<std::optional<std::string>>> InitialResponse(std::string challenge);
-  async::Task<base::Result<>> AuthenticatePlain();
   async::Task<base::Result<>> AuthenticateLogin();
-  async::Task<base::Result<>> AuthenticateScram();
-  async::Task<void> Verify(std::string address, std::string password);
+  async::Task<base::Result<>> RunSasl();
   async::Task<void> LoggedIn(std::string account);
   void Disconnect();
   void ReplyEnded();

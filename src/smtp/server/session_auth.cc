@@ -1,6 +1,12 @@
 // STARTTLS (RFC 3207) and AUTH (RFC 4954).
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "auth/login_gate.h"
-#include "auth/scram_login.h"
+#include "auth/sasl_login.h"
 #include "base/base64.h"
 #include "base/log.h"
 #include "smtp/server/session.h"
@@ -32,18 +38,20 @@ async::Task<bool> Session::UpgradeToTls() {
 }
 
 async::Task<base::Result<>> Session::Authenticate() {
-  if (auth_.mechanism == "PLAIN") co_return co_await AuthenticatePlain();
-  if (auth_.mechanism == "LOGIN") co_return co_await AuthenticateLogin();
-  co_return co_await AuthenticateScram();
+  return auth_.mechanism == "LOGIN" ? AuthenticateLogin() : RunSasl();
 }
 
+// SCRAM stands first for the clients that take the first one that they know.
 std::string Session::Mechanisms() const {
-  return services_->authenticator->OffersScram() ? "SCRAM-SHA-256 PLAIN LOGIN" : "PLAIN LOGIN";
+  std::vector<std::string_view> names = auth::SaslLogin::Mechanisms(*services_->authenticator);
+  std::ranges::rotate(names,
+                      std::ranges::find_if(names, [](std::string_view name) { return name.starts_with("SCRAM"); }));
+  names.insert(std::ranges::find(names, "PLAIN") + 1, "LOGIN");
+  return fmt::format("{}", fmt::join(names, " "));
 }
 
 bool Session::OffersMechanism(std::string_view mechanism) const {
-  if (mechanism == "SCRAM-SHA-256") return services_->authenticator->OffersScram();
-  return mechanism == "PLAIN" || mechanism == "LOGIN";
+  return mechanism == "LOGIN" || auth::SaslLogin::IsOffered(*services_->authenticator, mechanism);
 }
 
 // Sends a challenge and returns the client's decoded answer; nothing when it cancelled or sent no base64: the reply is
@@ -79,60 +87,34 @@ async::Task<base::Result<std::optional<std::string>>> Session::InitialResponse(s
   co_return std::nullopt;
 }
 
-async::Task<base::Result<>> Session::AuthenticatePlain() {
-  ASSIGN_OR_CO_RETURN(const std::optional<std::string> message, co_await InitialResponse(""));
-  if (!message) co_return base::Result<>();
-  auto credentials = auth::ParsePlain(*message);
-  if (!credentials) {
-    Reply(501, "5.5.2 " + credentials.error().message());
-    co_return base::Result<>();
-  }
-  co_await Verify(std::move(credentials->address), std::move(credentials->password));
-  co_return base::Result<>();
-}
-
 // The LOGIN mechanism has no RFC; clients expect these two words.
 async::Task<base::Result<>> Session::AuthenticateLogin() {
   ASSIGN_OR_CO_RETURN(std::optional<std::string> address, co_await InitialResponse("Username:"));
   if (!address) co_return base::Result<>();
   ASSIGN_OR_CO_RETURN(std::optional<std::string> password, co_await AskClient("Password:"));
   if (!password) co_return base::Result<>();
-  co_await Verify(*std::move(address), *std::move(password));
-  co_return base::Result<>();
-}
-
-// RFC 5802. AUTH has no place for data in its 235, so what proves the server to the client is one more challenge, which
-// the client answers with nothing (RFC 4954 §4).
-async::Task<base::Result<>> Session::AuthenticateScram() {
-  auth::ScramLogin login(services_->authenticator, connection_->peer().ip, &user_);
-  ASSIGN_OR_CO_RETURN(std::optional<std::string> message, co_await InitialResponse(""));
-  for (int step = 0; step < auth::ScramLogin::kSteps; ++step) {
-    if (!message) co_return base::Result<>();
-    auto answer = co_await login.Step(*std::move(message));
-    if (!answer) {
-      RefuseLogin(login.username(), answer.error());
-      co_return base::Result<>();
-    }
-    ASSIGN_OR_CO_RETURN(message, co_await AskClient(*std::move(answer)));
-  }
-  if (!message) co_return base::Result<>();
-  if (message->empty()) {
-    co_await LoggedIn(login.account());
-  } else {
-    Reply(501, "5.5.2 The exchange was over");
-  }
-  co_return base::Result<>();
-}
-
-async::Task<void> Session::Verify(std::string address, std::string password) {
-  const std::string name = address;
-  auto verified = co_await services_->authenticator->Verify(std::move(address), std::move(password),
-                                                            connection_->peer().ip, &user_);
+  auto verified = co_await services_->authenticator->Verify(*address, *std::move(password),
+                                                            {connection_->peer().ip, auth::Service::kSmtp, &user_});
   if (verified) {
     co_await LoggedIn(*std::move(verified));
   } else {
-    RefuseLogin(name, verified.error());
+    RefuseLogin(*address, verified.error());
   }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> Session::RunSasl() {
+  auth::SaslLogin login(services_->authenticator, auth_.mechanism,
+                        {connection_->peer().ip, auth::Service::kSmtp, &user_});
+  ASSIGN_OR_CO_RETURN(std::optional<std::string> message, co_await InitialResponse(""));
+  while (message) {
+    auto answer = co_await login.Step(*std::move(message));
+    if (!answer) RefuseLogin(login.username(), answer.error());
+    if (login.is_done()) co_await LoggedIn(login.account());
+    if (!answer || login.is_done()) break;
+    ASSIGN_OR_CO_RETURN(message, co_await AskClient(*std::move(answer)));
+  }
+  co_return base::Result<>();
 }
 
 async::Task<void> Session::LoggedIn(std::string account) {

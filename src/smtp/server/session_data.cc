@@ -19,6 +19,7 @@ async::Task<base::Result<>> Session::ReceiveData() {
     RefuseMail(*body_->refusal());
     co_return base::Result<>();
   }
+  AddArchiveCopies();
   Reply(354, "End data with <CR><LF>.<CR><LF>");
   if (input_.buffered().empty()) {
     if (BatchesReplies()) co_await asio::post(co_await asio::this_coro::executor, async::use_task);
@@ -48,6 +49,7 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
     co_await BeginBody(DataScanner::Framing::kChunk);
     if (auto refusal = TakeFromAllowance()) body_->Refuse(*std::move(refusal));
     AddSentCopy();
+    AddArchiveCopies();
   }
   std::vector<char> discarded(in_order ? 0 : 16u << 10);
   for (std::uint64_t left = chunk_.size_bytes; left > 0;) {
@@ -147,7 +149,7 @@ async::Task<void> Session::Complete() {
   if (!body_->refusal() && body_->needs_end()) {
     if (const auto ended = co_await body_->End(); !ended) body_->Refuse(RefusalOf(ended.error()));
   }
-  if (!body_->refusal()) CheckAuthors();
+  if (!body_->refusal() && ChecksAuthors()) co_await CheckAuthors();
   IntakeOutcome outcome;
   if (body_->refusal()) {
     outcome.refusal = *body_->refusal();

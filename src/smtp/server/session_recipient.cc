@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "mail/ascii.h"
 #include "mail/delivery_status.h"
+#include "routing/lookup.h"
 #include "smtp/proto/reply_parser.h"
 #include "smtp/server/session.h"
 
@@ -104,12 +105,12 @@ Session::Next Session::Handle(RcptTo&& rcpt) {
     RefuseRecipient(rcpt, 452, kTooManyRecipients);
     return Next::kNothing;
   }
-  if (IsForRelease(rcpt) || LooksForwarded(rcpt.recipient) || MayAwaitJoin(*services_)) {
-    special_recipient_ = std::move(rcpt);
-    return Next::kAskOfAddress;
+  if (!IsForRelease(rcpt) && !LooksForwarded(rcpt.recipient) && !MayAwaitJoin(*services_)) {
+    routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
+    if (expansion.outcome != routing::Outcome::kPending) return Consider(std::move(rcpt), std::move(expansion));
   }
-  routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
-  return Consider(std::move(rcpt), std::move(expansion));
+  special_recipient_ = std::move(rcpt);
+  return Next::kAskOfAddress;
 }
 
 // Where the address leads to is known.
@@ -127,7 +128,7 @@ Session::Next Session::Consider(RcptTo&& rcpt, routing::Expansion expansion) {
   return Next::kFindAccounts;
 }
 
-// Of the few addresses that mean something besides, which their owner on the engine's thread has to say.
+// For an address that a directory has to be asked for, or that has a special meaning which the engine's thread knows.
 async::Task<void> Session::AskOfAddress() {
   RcptTo rcpt = *std::exchange(special_recipient_, std::nullopt);
   if (MayAwaitJoin(*services_)) {
@@ -146,14 +147,18 @@ async::Task<void> Session::AskOfAddress() {
 // A notice for forwarded mail goes on to who has sent that. Nothing: that is not known now.
 async::Task<std::optional<routing::Expansion>> Session::ExpandForwarded(const mail::Address* recipient) {
   std::optional<base::Result<mail::Address>> original;
-  if (services_->original_sender) original = co_await services_->original_sender(*recipient);
-  if (!original.has_value()) co_return services_->addresses->Resolve(*recipient);
-  if (!*original && original->error().code() == base::Errc::kBusy) co_return std::nullopt;
-  if (!*original) co_return routing::Expansion{.outcome = routing::Outcome::kUnknown};
-  routing::Expansion expansion = services_->addresses->Resolve(**original);
-  if (expansion.outcome == routing::Outcome::kNotOurs) expansion.outcome = routing::Outcome::kResolved;
-  expansion.is_alias = true;
-  co_return expansion;
+  if (services_->original_sender && LooksForwarded(*recipient))
+    original = co_await services_->original_sender(*recipient);
+  if (original && !*original) {
+    if (original->error().code() == base::Errc::kBusy) co_return std::nullopt;
+    co_return routing::Expansion{.outcome = routing::Outcome::kUnknown};
+  }
+  base::Result<routing::Expansion> expansion =
+      co_await routing::LookUp(services_->addresses, original ? **original : *recipient);
+  if (!expansion) co_return std::nullopt;
+  if (original && expansion->outcome == routing::Outcome::kNotOurs) expansion->outcome = routing::Outcome::kResolved;
+  expansion->is_alias = expansion->is_alias || original.has_value();
+  co_return *std::move(expansion);
 }
 
 // Says no itself, for all that is known without the accounts.
@@ -169,7 +174,7 @@ bool Session::MayTake(const RcptTo& rcpt, const routing::Expansion& expansion) {
   } else if (expansion.outcome == routing::Outcome::kUnknown) {
     RefuseRecipient(rcpt, 550, "5.1.1 No such user here");
   } else {
-    return !RefusesTable(rcpt, expansion);
+    return !RefusesTable(rcpt, expansion) && !RefusesPoster(rcpt, expansion);
   }
   return false;
 }
@@ -197,6 +202,14 @@ bool Session::RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansi
   }
   // Ours to mend, and the mail waits for that.
   RefuseRecipient(rcpt, 451, "4.3.5 The address is misconfigured here, try again later");
+  return true;
+}
+
+bool Session::RefusesPoster(const RcptTo& rcpt, const routing::Expansion& expansion) {
+  if (expansion.restrictions.empty()) return false;
+  const routing::Poster poster{.account = account_, .sender = transaction_->sender(), .is_trusted = is_trusted()};
+  if (services_->addresses->MayPost(expansion, poster)) return false;
+  RefuseRecipient(rcpt, 550, "5.7.2 Only members may write to this list");  // RFC 3463 §3.8.
   return true;
 }
 
@@ -254,11 +267,12 @@ async::Task<bool> Session::AskForRecipients(PendingRecipient* pending) {
 
 // The address goes the way of a RCPT, and the reply to that is taken back before the client can see it.
 async::Task<std::optional<Refusal>> Session::AddRecipient(mail::Address address) {
+  base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, address);
+  if (!expansion) co_return Refusal{451, std::string(kNotLookedUp)};
   const std::size_t replies_bytes = out_.size();
-  routing::Expansion expansion = services_->addresses->Resolve(address);
   RcptTo rcpt{.recipient = std::move(address)};
-  if (!RefusesTable(rcpt, expansion)) {
-    pending_recipient_ = {std::move(rcpt), std::move(expansion), services_->addresses};
+  if (!RefusesTable(rcpt, *expansion)) {
+    pending_recipient_ = {std::move(rcpt), *std::move(expansion), services_->addresses};
     co_await FindAccounts();
   }
   const std::string reply = out_.substr(replies_bytes);
@@ -287,14 +301,15 @@ async::Task<void> Session::FindAccounts() {
       expansion.destinations.push_back(std::move(wanted[i]));
       continue;
     }
-    routing::Expansion caught{.outcome = routing::Outcome::kUnknown};
-    if (i < catchable) caught = pending.book->ResolveUnknown(wanted[i].address);
-    if (RefusesTable(pending.rcpt, caught)) co_return;
-    if (caught.destinations.empty()) {
+    base::Result<routing::Expansion> caught = routing::Expansion{.outcome = routing::Outcome::kUnknown};
+    if (i < catchable) caught = co_await routing::LookUp(pending.book, wanted[i].address, routing::LookupOf::kUnknown);
+    if (!caught) co_return RefuseRecipient(pending.rcpt, 451, kNotLookedUp);
+    if (RefusesTable(pending.rcpt, *caught) || RefusesPoster(pending.rcpt, *caught)) co_return;
+    if (caught->destinations.empty()) {
       expansion.missing.push_back(wanted[i].account);
     } else {
       expansion.is_alias = true;
-      std::ranges::move(caught.destinations, std::back_inserter(wanted));
+      std::ranges::move(caught->destinations, std::back_inserter(wanted));
     }
   }
   // Last, since a catch-all may lead to relay domains too.
@@ -337,9 +352,11 @@ bool Session::RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansio
 }
 
 // Those that find no place come in another transaction (RFC 5321 §4.5.3.1.10).
-bool Session::RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original) {
-  std::size_t count = 0;
+bool Session::RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original,
+                             const std::set<std::string>& archives) {
+  std::size_t count = archives.size();
   std::size_t bytes = 0;
+  for (const std::string& archive : archives) bytes += Transaction::BytesInEntry(archive, {});
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;
     count += 1;
@@ -360,7 +377,9 @@ void Session::AddRecipients(const RcptTo& rcpt, const routing::Expansion& expans
   if (expansion.destinations.empty()) return RefuseRecipient(rcpt, 550, "5.1.1 No such user here");
   if (RefusesFull(rcpt, expansion)) return;
   const std::string original = OriginalFor(rcpt, expansion);
-  if (RefusesTooMany(rcpt, expansion, original)) return;
+  std::set<std::string> archives = ArchivesWith(rcpt, expansion);
+  if (RefusesTooMany(rcpt, expansion, original, archives)) return;
+  transaction_->set_archives(std::move(archives));
   transaction_->CountRcpt();
   for (const routing::Destination& destination : expansion.destinations) {
     if (!IsNew(expansion, destination, *transaction_)) continue;

@@ -6,31 +6,27 @@
 #include "base/log.h"
 #include "gateway/sharing.h"
 #include "mail/date.h"
+#include "routing/lookup.h"
 #include "smtp/server/session.h"
 
 namespace smtp {
 
 // Of the null sender, which receipts need (RFC 8098 §3): everybody may. It says of nobody that they wrote the mail.
-bool Session::MaySendAs(const MailFrom& from) const {
+bool Session::MaySendAs(const MailFrom& from, const routing::Expansion& expansion) const {
   if (account_.empty() || !settings_->check_sender || from.null_path || !team_.empty()) return true;
-  return services_->addresses->MaySendAs(account_, from.sender);
-}
-
-// The account that the sender's address would belong to, if that is not the user's own. Else empty.
-std::string Session::OtherAccountOf(const MailFrom& from) const {
-  if (account_.empty() || from.null_path) return {};
-  std::string account = services_->addresses->AccountOf(from.sender);
-  return account == account_ ? std::string() : account;
+  return services_->addresses->MaySendAs(account_, from.sender, expansion);
 }
 
 // Asked for each mail, so that a right that was taken away ends at once.
 async::Task<void> Session::FindTeam() {
   MailFrom from = *std::exchange(pending_sender_, std::nullopt);
-  const std::string account = OtherAccountOf(from);
-  const base::Result<bool> is_member = co_await gateway::MaySendAsTeam(services_->mail, account, account_);
-  if (!is_member.has_value()) co_return RefuseSender(from, 451, kNotLookedUp);
+  const std::string account = services_->addresses->AccountOf(from.sender);
+  base::Result<bool> is_member = false;
+  if (!account.empty()) is_member = co_await gateway::MaySendAsTeam(services_->mail, account, account_);
+  const base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, from.sender);
+  if (!is_member || !expansion) co_return RefuseSender(from, 451, kNotLookedUp);
   team_ = *is_member ? account : std::string();
-  BeginTransaction(std::move(from));
+  BeginTransaction(std::move(from), *expansion);
 }
 
 // The copy is a recipient of the same mail, so that it is as durable as the mail and is filed once.
@@ -88,16 +84,19 @@ bool Session::ChecksAuthors() const {
   return !account_.empty() && settings_->check_from;
 }
 
-void Session::CheckAuthors() {
+async::Task<void> Session::CheckAuthors() {
   const SubmissionHeader* const header = body_->submission();
-  if (header == nullptr || !ChecksAuthors()) return;
+  if (header == nullptr) co_return;
   if (!header->names_authors()) {
-    return body_->Refuse({550, "5.7.1 The mail needs a From field that names its author's address"});
+    co_return body_->Refuse({550, "5.7.1 The mail needs a From field that names its author's address"});
   }
   for (const mail::Address& author : header->authors()) {
-    if (services_->addresses->MaySendAs(account_, author)) continue;
-    if (!team_.empty() && services_->addresses->AccountOf(author) == team_) continue;
-    return body_->Refuse({550, fmt::format("5.7.1 {} may not send mail with this From field", account_)});
+    const std::string account = services_->addresses->AccountOf(author);
+    if (account == account_ || (!team_.empty() && account == team_)) continue;
+    const base::Result<routing::Expansion> expansion = co_await routing::LookUp(services_->addresses, author);
+    if (!expansion) co_return body_->Refuse({451, std::string(kNotLookedUp)});
+    if (services_->addresses->MaySendAs(account_, author, *expansion)) continue;
+    co_return body_->Refuse({550, fmt::format("5.7.1 {} may not send mail with this From field", account_)});
   }
 }
 

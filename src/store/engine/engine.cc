@@ -134,8 +134,20 @@ async::Task<base::Result<std::string>> MailStore::Engine::ProposeDraft(replog::P
   co_return std::move(committed.applied);
 }
 
+replog::PartitionId MailStore::Engine::PartitionOfAddress(std::string_view address) const {
+  const std::optional<AccountId> placed = site_table_.FindPlacement(address);
+  return placed ? store::PartitionOf(*placed) : log_->MailboxPartitionOf(address);
+}
+
+async::Task<base::Result<>> MailStore::Engine::CompactIndex(replog::PartitionId partition) {
+  CO_RETURN_IF_ERROR(co_await queue_.Applied());
+  ASSIGN_OR_CO_RETURN(base::Result<> compacted,
+                      co_await scanner_.Run([this, partition] { return index_->Compact(partition); }));
+  co_return compacted;
+}
+
 async::Task<base::Result<FoundAccount>> MailStore::Engine::FindAccount(std::string address) {
-  const replog::PartitionId partition = log_->MailboxPartitionOf(address);
+  const replog::PartitionId partition = PartitionOfAddress(address);
   const std::uint64_t removals = accounts_.removals();
   const std::uint64_t evictions = ledger_.evictions();
   ASSIGN_OR_CO_RETURN(FoundAccount found, co_await Read(partition, [partition, address](const ReadView& view) {
@@ -151,7 +163,7 @@ async::Task<base::Result<FoundAccount>> MailStore::Engine::FindAccount(std::stri
 async::Task<base::Result<AccountId>> MailStore::Engine::LookUp(std::string address) {
   if (const auto known = accounts_.Find(address); known.has_value()) co_return *known;
   ASSIGN_OR_CO_RETURN(const FoundAccount found, co_await FindAccount(address));
-  co_return AccountId(IdIn(log_->MailboxPartitionOf(address), found.number));
+  co_return AccountId(IdIn(PartitionOfAddress(address), found.number));
 }
 
 // ---- Purging ----

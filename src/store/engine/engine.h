@@ -29,6 +29,7 @@
 #include "store/log/apply_queue.h"
 #include "store/log/entries.h"
 #include "store/mail_store.h"
+#include "store/site_table.h"
 #include "store/snapshot/snapshot.h"
 #include "store/snapshot/snapshot_marks.h"
 
@@ -74,6 +75,9 @@ class MailStore::Engine {
   ApplyQueue& queue() { return queue_; }
   Index& index() { return *index_; }
   async::TaskGroup& background() { return background_; }
+  const SiteTable& site_table() const { return site_table_; }
+  replog::PartitionId PartitionOfAddress(std::string_view address) const;
+  async::Task<base::Result<>> CompactIndex(replog::PartitionId partition);
 
   // Asks the index on a reader: `query` gets a view that has every entry of the partition committed before this call,
   // and does not wait for those of others. It must be a plain function object with its values, not a coroutine.
@@ -204,6 +208,8 @@ class MailStore::Engine {
   async::Task<base::Result<>> RepeatReleases(replog::PartitionId partition, replog::Index snapshot);
   async::Task<base::Result<>> RaiseIdsPutBack();
   void ClearMemoryOf(replog::PartitionId partition);
+  // On the apply thread, which keeps the table current from then on.
+  base::Result<std::string> MirrorSiteTable(Changeset& changes);
   async::Task<base::Result<>> CountWithoutScramKeys();
   async::Task<base::Result<>> StartDueWork();
   void StartPurging(MailboxId mailbox);
@@ -214,6 +220,7 @@ class MailStore::Engine {
   const base::Clock* clock_;
   MailStoreOptions options_;
   std::unique_ptr<Index> index_;
+  SiteTable site_table_;
   Gate gate_;
   AccountCache accounts_;
   QuotaLedger ledger_;

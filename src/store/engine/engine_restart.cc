@@ -4,6 +4,7 @@
 
 #include "base/log.h"
 #include "store/engine/engine.h"
+#include "store/index/account_values.h"
 #include "store/log/results.h"
 
 namespace store {
@@ -98,14 +99,23 @@ base::Result<> MailStore::Engine::LoadPiece(std::string_view piece) {
 }
 
 async::Task<base::Result<>> MailStore::Engine::EndSnapshot(replog::PartitionId partition) {
-  auto end = [this](Changeset& changes) -> base::Result<std::string> {
+  const bool has_new_table = recovered_ && partition == store::PartitionOf(kSiteTableAccount);
+  auto end = [this, has_new_table](Changeset& changes) -> base::Result<std::string> {
     const auto ended = loader_.End(changes);
     if (!ended.has_value()) return base::Error(ended.error());
+    if (has_new_table) return MirrorSiteTable(changes);
     return std::string();
   };
   CO_RETURN_IF_ERROR(co_await queue_.Run(std::move(end)));
   if (recovered_) ClearMemoryOf(partition);
   co_return base::Result<>();
+}
+
+base::Result<std::string> MailStore::Engine::MirrorSiteTable(Changeset& changes) {
+  RETURN_IF_ERROR(changes.Flush());
+  RETURN_IF_ERROR(LoadSiteTable(ReadView(&index_->db()), &site_table_));
+  changes.SetSiteTable(&site_table_);
+  return std::string();
 }
 
 async::Task<base::Result<>> MailStore::Engine::Erase(replog::PartitionId partition) {
@@ -164,6 +174,7 @@ async::Task<base::Result<>> MailStore::Engine::Recovered() {
   for (const auto& [partition, snapshot] : partitions) {
     CO_RETURN_IF_ERROR(co_await RepeatReleases(partition, snapshot));
   }
+  CO_RETURN_IF_ERROR(co_await queue_.Run([this](Changeset& changes) { return MirrorSiteTable(changes); }));
   // Nothing is proposed before the log has recovered: what is counted here is what the applies to come add to.
   CO_RETURN_IF_ERROR(co_await CountWithoutScramKeys());
   recovered_ = true;

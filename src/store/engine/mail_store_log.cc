@@ -90,6 +90,7 @@ bool MailStore::IsRemoval(std::uint8_t type, std::string_view meta) const {
     case EntryType::kExpunge:
     case EntryType::kPurge:
     case EntryType::kForget:
+    case EntryType::kForgetAddress:
     case EntryType::kRaiseIds:  // A restored volume does not start without it.
       return true;
     case EntryType::kStoreFlags: {

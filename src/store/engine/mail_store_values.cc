@@ -46,8 +46,8 @@ base::Result<ChangeValuesEntry> EntryOfBatch(AccountId account, const ValueBatch
   ChangeValuesEntry entry{.account = NumberOf(account),
                           .id = batch.id,
                           .created_us = static_cast<std::uint64_t>(created_us),
-                          .count_max = kAccountValuesMax,
-                          .bytes_max = kAccountValueBytesMax,
+                          .count_max = NumberOf(account) == 0 ? kSiteRowsMax : kAccountValuesMax,
+                          .bytes_max = NumberOf(account) == 0 ? kSiteRowBytesMax : kAccountValueBytesMax,
                           .changes = {}};
   for (const ValueChange& change : batch.changes) {
     RETURN_IF_ERROR(CheckValueChange(change));

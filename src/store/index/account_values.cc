@@ -1,6 +1,8 @@
 #include "store/index/account_values.h"
 
 #include <algorithm>
+#include <functional>
+#include <memory>
 #include <utility>
 
 #include <fmt/format.h>
@@ -76,12 +78,42 @@ void NoteRevision(Changeset& changes, replog::PartitionId partition, const Chang
   }
 }
 
+// Rows that are set come first: whoever follows a reference from one row to another finds the new one or the old one.
+void Mirror(const ChangeValuesEntry& entry, std::uint64_t revision, SiteTable* table) {
+  if (table == nullptr) return;
+  for (const bool sets : {true, false}) {
+    for (const ChangeValuesEntry::Change& change : entry.changes) {
+      if (change.bytes.has_value() == sets) table->Put(change.name, change.bytes);
+    }
+  }
+  table->SetRevision(revision);
+}
+
+// Calls `visit` for the values that the query names, until it returns false.
+base::Result<> VisitValues(const ReadView& view, AccountId account, const ValueQuery& query,
+                           const std::function<bool(AccountValue)>& visit) {
+  const RowKey all = ValuesKey(PartitionOf(account), NumberOf(account));
+  const RowKey first = RowKey(all).Text(query.prefix);
+  const auto rows = view.Iterate();
+  rows->Seek(RowKey(all).Text(std::max(query.prefix, query.after)).text());
+  for (; rows->Valid() && rows->key().starts_with(first.text()); rows->Next()) {
+    const std::string_view name = rows->key().ToStringView().substr(kValueNameOffset);
+    if (name.empty() || name == query.after) continue;
+    ValueRow row;
+    if (!row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
+    if (!visit({.name = std::string(name), .revision = row.revision, .bytes = std::move(row.bytes)})) break;
+  }
+  if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  return {};
+}
+
 template <class Row>
 base::Result<std::optional<Row>> FindRowOfAccount(const ReadView& view, AccountId account, std::string_view name) {
   const replog::PartitionId partition = PartitionOf(account);
   auto row = view.GetRow<Row>(ValuesKey(partition, NumberOf(account)).Text(name));
   if (row.has_value()) return *std::move(row);
   if (row.error().code() != base::Errc::kNotFound) return std::move(row).error();
+  if (NumberOf(account) == 0) return std::nullopt;
   const auto owner = view.Get(RowKey(partition, RowKind::kAccount).U32(NumberOf(account)));
   if (owner.has_value()) return std::nullopt;
   return owner.error().code() == base::Errc::kNotFound ? NoAccount() : base::Error(owner.error());
@@ -124,7 +156,8 @@ bool ValueSummaryRow::DecodeFrom(std::string_view in) {
 }
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ChangeValuesEntry& entry) {
-  if (!changes.Get(RowKey(partition, RowKind::kAccount).U32(entry.account)).has_value()) return NoAccount();
+  const bool is_of_site = entry.account == 0;
+  if (!is_of_site && !changes.Get(RowKey(partition, RowKind::kAccount).U32(entry.account))) return NoAccount();
   const RowKey key = ValuesKey(partition, entry.account);
   const ValueSummaryRow before = changes.GetRow<ValueSummaryRow>(key).value_or(ValueSummaryRow());
   const auto earlier = std::ranges::find(before.recent, entry.id, &ValueSummaryRow::Batch::id);
@@ -148,7 +181,8 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
   if (after.recent.size() == ValueSummaryRow::kBatchesRemembered) after.recent.erase(after.recent.begin());
   after.recent.push_back({.id = entry.id, .revision = revision});
   changes.PutRow(key, after);
-  NoteRevision(changes, partition, entry, revision);
+  if (!is_of_site) NoteRevision(changes, partition, entry, revision);
+  if (MakeId<AccountId>(partition, entry.account) == kSiteTableAccount) Mirror(entry, revision, changes.site_table());
   return EncodeRevision(revision);
 }
 
@@ -170,17 +204,36 @@ base::Result<ValueListing> QueryValues(const ReadView& view, AccountId account, 
 base::Result<std::vector<AccountValue>> QueryValueRows(const ReadView& view, AccountId account,
                                                        std::string_view prefix) {
   std::vector<AccountValue> values;
-  const RowKey first = ValuesKey(PartitionOf(account), NumberOf(account)).Text(prefix);
-  const auto rows = view.Iterate();
-  for (rows->Seek(first.text()); rows->Valid() && rows->key().starts_with(first.text()); rows->Next()) {
-    const std::string_view name = rows->key().ToStringView().substr(kValueNameOffset);
-    if (name.empty()) continue;
-    ValueRow row;
-    if (!row.DecodeFrom(rows->value().ToStringView())) return ReadView::UnreadableRow();
-    values.push_back({.name = std::string(name), .revision = row.revision, .bytes = std::move(row.bytes)});
-  }
-  if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+  RETURN_IF_ERROR(VisitValues(view, account, {.prefix = std::string(prefix)}, [&values](AccountValue value) {
+    values.push_back(std::move(value));
+    return true;
+  }));
   return values;
+}
+
+base::Result<ValueListing> QueryValuePage(const ReadView& view, AccountId account, const ValueQuery& query) {
+  ASSIGN_OR_RETURN(const auto summary, FindRowOfAccount<ValueSummaryRow>(view, account, ""));
+  ValueListing page{.revision = summary.value_or(ValueSummaryRow()).revision(), .values = {}};
+  if (query.limit == 0) return page;
+  std::size_t bytes = 0;
+  RETURN_IF_ERROR(VisitValues(view, account, query, [&](AccountValue value) {
+    bytes += value.name.size() + value.bytes.size();
+    page.values.push_back(std::move(value));
+    return page.values.size() < query.limit && bytes < kBatchBytesMax;
+  }));
+  return page;
+}
+
+base::Result<> LoadSiteTable(const ReadView& view, SiteTable* table) {
+  const auto loaded = std::make_unique<SiteTable>();
+  ASSIGN_OR_RETURN(const ValueListing none, QueryValuePage(view, kSiteTableAccount, {}));
+  loaded->SetRevision(none.revision);
+  RETURN_IF_ERROR(VisitValues(view, kSiteTableAccount, {}, [&loaded](const AccountValue& value) {
+    loaded->Put(value.name, value.bytes);
+    return true;
+  }));
+  table->Adopt(loaded.get());
+  return {};
 }
 
 base::Result<std::vector<AccountId>> QueryAccountsWithValues(const ReadView& view) {

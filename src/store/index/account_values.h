@@ -9,10 +9,12 @@
 #include <vector>
 
 #include "base/result.h"
+#include "store/account_admin.h"
 #include "store/account_value.h"
 #include "store/index/queries.h"
 #include "store/log/changeset.h"
 #include "store/log/entries.h"
+#include "store/site_table.h"
 
 namespace store {
 
@@ -49,9 +51,13 @@ inline RowKey ValuesKey(replog::PartitionId partition, std::uint32_t account) {
 // Thread: the apply worker. The result and the errors are those of MailStore::ChangeValues.
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ChangeValuesEntry& entry);
 
-// Errors of both: kNotFound (there is no such account).
+// Errors of these three: kNotFound (there is no such account).
 base::Result<std::optional<AccountValue>> QueryValue(const ReadView& view, AccountId account, std::string_view name);
 base::Result<ValueListing> QueryValues(const ReadView& view, AccountId account, std::string_view prefix);
+
+base::Result<ValueListing> QueryValuePage(const ReadView& view, AccountId account, const ValueQuery& query);
+// Replaces all rows of `table`.
+base::Result<> LoadSiteTable(const ReadView& view, SiteTable* table);
 
 // For salvage, where the row of an account may be lost: neither asks whether the account exists.
 base::Result<std::vector<AccountValue>> QueryValueRows(const ReadView& view, AccountId account,

@@ -56,6 +56,9 @@ rocksdb::Options MakeOptions(std::uint64_t memory_bytes, const rocksdb::Compacti
   options.memtable_whole_key_filtering = true;  // A delivery id is nearly always new.
   options.memtable_prefix_bloom_size_ratio = 0.05;
   options.keep_log_file_num = 2;
+  // A new one for each change: a manifest names the first and the last key of files that are long gone, and so may keep
+  // an address that was erased.
+  options.max_manifest_file_size = 1;
   options.max_log_file_size = 1u << 20;
   options.info_log_level = rocksdb::WARN_LEVEL;
   options.stats_dump_period_sec = 0;
@@ -90,6 +93,19 @@ bool IsDamage(const rocksdb::Status& status) {
 Index::Index(std::uint64_t memory_bytes)
     : id_filter_(std::make_unique<ExpiredIdFilter>(&horizons_)),
       options_(MakeOptions(memory_bytes, id_filter_.get())) {}
+
+base::Result<> Index::Compact(replog::PartitionId partition) {
+  const RowKey first(partition);
+  const std::string end = EndOfPrefix(first.text());
+  const rocksdb::Slice from(first.text());
+  const rocksdb::Slice to(end);
+  rocksdb::CompactRangeOptions options;
+  // A file that has only been moved to the last level still has its deleted rows.
+  options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+  const rocksdb::Status status = db_->CompactRange(options, &from, &to);
+  if (!status.ok()) return ToError(status, "compact the index");
+  return {};
+}
 
 Index::~Index() {
   // Closing flushes the memtables, since the WAL is off; the destructor can only report.

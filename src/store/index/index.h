@@ -44,6 +44,8 @@ class Index {
 
   rocksdb::DB& db() { return *db_; }
   IdHorizons& horizons() { return horizons_; }
+  // Flushes, and rewrites the files that have rows of the partition. Blocks.
+  base::Result<> Compact(replog::PartitionId partition);
 
  private:
   explicit Index(std::uint64_t memory_bytes);

@@ -57,6 +57,29 @@ base::Result<FoundAccount> ReadAccountRows(const ReadView& view, replog::Partiti
   return found;
 }
 
+// The next few address rows of one partition. All partitions share one iterator, which is costly to create.
+struct AddressCursor {
+  replog::PartitionId partition;
+  std::vector<std::pair<std::string, std::string>> ahead{};  // Addresses with their rows, the first one last.
+  bool is_at_end = false;
+
+  const std::string& address() const { return ahead.back().first; }
+
+  base::Result<> ReadAhead(rocksdb::Iterator* rows, const AccountQuery& query, std::string_view after,
+                           std::size_t count) {
+    const RowKey prefix(partition, RowKind::kAddress);
+    rows->Seek(RowKey(prefix).Text(after).text());
+    for (; ahead.size() < count && rows->Valid() && rows->key().starts_with(prefix.text()); rows->Next()) {
+      const std::string_view name = rows->key().ToStringView().substr(prefix.text().size());
+      if (name != after && query.Matches(name)) ahead.emplace_back(name, rows->value().ToStringView());
+    }
+    if (!rows->status().ok()) return ToError(rows->status(), "read the index");
+    is_at_end = ahead.size() < count;
+    std::ranges::reverse(ahead);
+    return {};
+  }
+};
+
 }  // namespace
 
 base::Error ReadView::UnreadableRow() {
@@ -153,39 +176,40 @@ base::Result<std::vector<AccountId>> QueryDueWarnings(const ReadView& view) {
 base::Result<std::vector<Account>> QueryAccounts(const ReadView& view,
                                                  const std::vector<replog::PartitionId>& partitions,
                                                  const std::string& after, std::uint32_t limit) {
-  // Addresses are ordered within each partition only. A merge reads as many rows as it returns, and one a partition.
-  struct Cursor {
-    replog::PartitionId partition;
-    std::string prefix;
-    std::unique_ptr<rocksdb::Iterator> rows;
+  ASSIGN_OR_RETURN(std::vector<ListedAccount> found,
+                   SearchAccounts(view, partitions, {.after = after, .limit = limit}));
+  std::vector<Account> accounts;
+  for (ListedAccount& listed : found) accounts.push_back(std::move(listed.account));
+  return accounts;
+}
 
-    bool has_row() const { return rows->Valid() && rows->key().starts_with(prefix); }
-    std::string_view address() const { return rows->key().ToStringView().substr(prefix.size()); }
-  };
-  const auto is_later = [](const Cursor& a, const Cursor& b) { return a.address() > b.address(); };
-  std::vector<Cursor> heap;
+base::Result<std::vector<ListedAccount>> SearchAccounts(const ReadView& view,
+                                                        const std::vector<replog::PartitionId>& partitions,
+                                                        const AccountQuery& query) {
+  // Addresses are ordered within each partition only, so they are merged.
+  const auto is_later = [](const AddressCursor& a, const AddressCursor& b) { return a.address() > b.address(); };
+  const std::size_t at_once = 2 + query.limit / std::max<std::size_t>(partitions.size(), 1);
+  const auto rows = view.Iterate();
+  std::vector<AddressCursor> heap;
   for (const replog::PartitionId partition : partitions) {
-    const RowKey prefix(partition, RowKind::kAddress);
-    Cursor cursor{.partition = partition, .prefix = std::string(prefix.text()), .rows = view.Iterate()};
-    cursor.rows->Seek(RowKey(prefix).Text(after).text());
-    if (cursor.has_row() && cursor.address() == after) cursor.rows->Next();
-    if (!cursor.rows->status().ok()) return ToError(cursor.rows->status(), "read the index");
-    if (cursor.has_row()) heap.push_back(std::move(cursor));
+    AddressCursor cursor{.partition = partition};
+    RETURN_IF_ERROR(cursor.ReadAhead(rows.get(), query, query.after, at_once));
+    if (!cursor.ahead.empty()) heap.push_back(std::move(cursor));
   }
   std::ranges::make_heap(heap, is_later);
-  std::vector<Account> accounts;
-  while (!heap.empty() && accounts.size() < limit) {
+  std::vector<ListedAccount> accounts;
+  while (!heap.empty() && accounts.size() < query.limit) {
     std::ranges::pop_heap(heap, is_later);
-    Cursor& first = heap.back();
-    ASSIGN_OR_RETURN(const FoundAccount found,
-                     ReadAccountRows(view, first.partition, first.rows->value().ToStringView()));
-    accounts.push_back(AccountOf(first.partition, found));
-    first.rows->Next();
-    if (!first.rows->status().ok()) return ToError(first.rows->status(), "read the index");
-    if (first.has_row()) {
-      std::ranges::push_heap(heap, is_later);
-    } else {
+    AddressCursor& first = heap.back();
+    const auto [address, row] = std::move(first.ahead.back());
+    first.ahead.pop_back();
+    ASSIGN_OR_RETURN(const FoundAccount found, ReadAccountRows(view, first.partition, row));
+    accounts.push_back({.account = AccountOf(first.partition, found), .password_hash = found.row.password_hash});
+    if (first.ahead.empty() && !first.is_at_end) RETURN_IF_ERROR(first.ReadAhead(rows.get(), query, address, at_once));
+    if (first.ahead.empty()) {
       heap.pop_back();
+    } else {
+      std::ranges::push_heap(heap, is_later);
     }
   }
   return accounts;

@@ -9,6 +9,7 @@
 
 #include "base/result.h"
 #include "replog/types.h"
+#include "store/account_admin.h"
 #include "store/index/keys.h"
 #include "store/index/rows.h"
 #include "store/mail_store.h"
@@ -66,6 +67,9 @@ base::Result<std::vector<AccountId>> QueryDueWarnings(const ReadView& view);
 base::Result<std::vector<Account>> QueryAccounts(const ReadView& view,
                                                  const std::vector<replog::PartitionId>& partitions,
                                                  const std::string& after, std::uint32_t limit);
+base::Result<std::vector<ListedAccount>> SearchAccounts(const ReadView& view,
+                                                        const std::vector<replog::PartitionId>& partitions,
+                                                        const AccountQuery& query);
 
 // Reads the row of every account: once, at the start.
 base::Result<std::uint64_t> QueryAccountsWithoutScramKeys(const ReadView& view);

@@ -127,6 +127,12 @@ base::Result<std::string> Dispatch(Changeset& changes, const replog::EntryView& 
       return DecodeAndApply<RestoreEntry>(changes, view);
     case EntryType::kForget:
       return DecodeAndApply<ForgetEntry>(changes, view);
+    case EntryType::kSwapCredentials:
+      return DecodeAndApply<SwapCredentialsEntry>(changes, view);
+    case EntryType::kRenameAccount:
+      return DecodeAndApply<RenameAccountEntry>(changes, view);
+    case EntryType::kForgetAddress:
+      return DecodeAndApply<ForgetAddressEntry>(changes, view);
   }
   return TooNew(changes, view);
 }

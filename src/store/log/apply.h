@@ -31,6 +31,9 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SetPasswordEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CredentialsEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RemoveAccountEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SwapCredentialsEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RenameAccountEntry& entry);
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ForgetAddressEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SetQuotaEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CreateMailboxEntry& entry);
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const DeleteMailboxEntry& entry);

@@ -1,5 +1,6 @@
 // Applies of entries about accounts.
 #include <algorithm>
+#include <utility>
 
 #include <rocksdb/db.h>
 
@@ -87,6 +88,53 @@ base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partitio
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const CredentialsEntry& entry) {
   return entry.change == CredentialsChange::kCreateAccount ? Create(changes, partition, entry)
                                                            : Replace(changes, partition, entry);
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const SwapCredentialsEntry& entry) {
+  const auto number = FindAccountNumber(changes, partition, entry.address);
+  const auto account = changes.GetRow<AccountRow>(RowKey(partition, RowKind::kAccount).U32(number.value_or(0)));
+  if (!account.has_value()) return NoAccount();
+  // With the new hash it is a retry of this entry.
+  if (account->password_hash != entry.old_hash && account->password_hash != entry.password_hash) {
+    return base::Error(base::Errc::kExists, "the account's password or lock has changed meanwhile; try again");
+  }
+  return Replace(changes, partition,
+                 {.change = CredentialsChange::kReplace,
+                  .address = entry.address,
+                  .password_hash = entry.password_hash,
+                  .scram_keys = entry.scram_keys});
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RenameAccountEntry& entry) {
+  const RowKey key = RowKey(partition, RowKind::kAccount).U32(entry.account);
+  auto account = changes.GetRow<AccountRow>(key);
+  if (!account.has_value()) return NoAccount();
+  if (account->address == entry.to) return std::string();
+  if (FindAccountNumber(changes, partition, entry.to).has_value()) {
+    return base::Error(base::Errc::kExists, "the account " + std::string(entry.to) + " exists already");
+  }
+  const std::string from = std::exchange(account->address, std::string(entry.to));
+  changes.PutRow(key, *account);
+  for (const RowKind kind : {RowKind::kAddress, RowKind::kUidValidity}) {
+    const RowKey old_key = RowKey(partition, kind).Text(from);
+    if (const std::optional<std::string> row = changes.Get(old_key)) {
+      changes.Put(RowKey(partition, kind).Text(entry.to), *row);
+      changes.Delete(old_key);
+    }
+  }
+  // As after a removal: the old address may become another account.
+  PartitionRow& state = changes.ChangePartition(partition);
+  state.uid_validity_floor = std::max(state.uid_validity_floor, account->uid_validity_next - 1);
+  changes.effects().accounts.push_back({partition, from, 0});
+  changes.effects().accounts.push_back({partition, account->address, entry.account});
+  return std::string();
+}
+
+base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const ForgetAddressEntry& entry) {
+  if (!FindAccountNumber(changes, partition, entry.address).has_value()) {
+    changes.Delete(RowKey(partition, RowKind::kUidValidity).Text(entry.address));
+  }
+  return std::string();
 }
 
 base::Result<std::string> Apply(Changeset& changes, replog::PartitionId partition, const RemoveAccountEntry& entry) {

@@ -23,6 +23,8 @@
 
 namespace store {
 
+class SiteTable;
+
 // What applied entries ask of the shard, once they are visible.
 struct Effects {
   struct Release {
@@ -170,6 +172,10 @@ class Changeset {
 
   Effects& effects() { return effects_; }
 
+  // Where changes of the site table are repeated. Null: nowhere.
+  SiteTable* site_table() const { return site_table_; }
+  void SetSiteTable(SiteTable* table) { site_table_ = table; }
+
  private:
   struct LoadedPartition {
     PartitionRow row;
@@ -204,6 +210,7 @@ class Changeset {
 
   Index* index_;
   rocksdb::DB* db_;
+  SiteTable* site_table_ = nullptr;
   std::size_t cached_mailboxes_max_;
   AdjacentRows run_{db_};
   SortedBatch batch_;

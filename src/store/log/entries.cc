@@ -79,6 +79,35 @@ bool CreateAccountEntry::Read(base::Decoder& in) {
   return ReadText(in, address) && ReadText(in, password_hash) && !address.empty();
 }
 
+void SwapCredentialsEntry::Write(base::Encoder& out) const {
+  out.Text(address);
+  out.Text(old_hash);
+  out.Text(password_hash);
+  out.Text(scram_keys);
+}
+
+bool SwapCredentialsEntry::Read(base::Decoder& in) {
+  return ReadText(in, address) && ReadText(in, old_hash) && ReadText(in, password_hash) && ReadText(in, scram_keys) &&
+         scram_keys.size() <= kScramKeysBytesMax;
+}
+
+void RenameAccountEntry::Write(base::Encoder& out) const {
+  out.Varint(account);
+  out.Text(to);
+}
+
+bool RenameAccountEntry::Read(base::Decoder& in) {
+  return ReadU32(in, account) && ReadText(in, to) && !to.empty();
+}
+
+void ForgetAddressEntry::Write(base::Encoder& out) const {
+  out.Text(address);
+}
+
+bool ForgetAddressEntry::Read(base::Decoder& in) {
+  return ReadText(in, address);
+}
+
 void SetPasswordEntry::Write(base::Encoder& out) const {
   out.Text(address);
   out.Text(password_hash);

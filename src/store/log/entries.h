@@ -51,8 +51,11 @@ enum class EntryType : std::uint8_t {
   kStage = 29,
   kRestore = 30,
   kForget = 31,
+  kSwapCredentials = 32,
+  kRenameAccount = 33,
+  kForgetAddress = 34,
 };
-inline constexpr EntryType kNewestEntryType = EntryType::kForget;
+inline constexpr EntryType kNewestEntryType = EntryType::kForgetAddress;
 // The newest. A new version is this and 1, whichever entry it is of: a program stops at what is above its own newest
 // one, and leaves out what it cannot read below that.
 inline constexpr std::uint8_t kEntryVersion = 9;
@@ -122,6 +125,33 @@ struct CredentialsEntry {
 
 struct RemoveAccountEntry {
   std::string_view address;
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// A compare-and-set of an account's credentials.
+struct SwapCredentialsEntry {
+  std::string_view address;
+  std::string_view old_hash;
+  std::string_view password_hash;
+  std::string_view scram_keys;  // kScramKeysBytesMax at most.
+
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+struct RenameAccountEntry {
+  std::uint32_t account = 0;
+  std::string_view to;
+
+  void Write(base::Encoder& out) const;
+  bool Read(base::Decoder& in);
+};
+
+// Removes what the partition still knows of an address that has no account.
+struct ForgetAddressEntry {
+  std::string_view address;
+
   void Write(base::Encoder& out) const;
   bool Read(base::Decoder& in);
 };

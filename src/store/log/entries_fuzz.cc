@@ -48,7 +48,7 @@ void TryWatermark(std::string_view text) {
 }
 
 // The first byte of an input says which: new ones go last, so that the corpus keeps its meaning.
-constexpr std::array<void (*)(std::string_view), 47> kTries = {TryEntry<store::CreateAccountEntry>,
+constexpr std::array<void (*)(std::string_view), 50> kTries = {TryEntry<store::CreateAccountEntry>,
                                                                TryEntry<store::SetPasswordEntry>,
                                                                TryEntry<store::RemoveAccountEntry>,
                                                                TryEntry<store::DeliverEntry>,
@@ -94,7 +94,10 @@ constexpr std::array<void (*)(std::string_view), 47> kTries = {TryEntry<store::C
                                                                TryEntry<store::ForgetEntry>,
                                                                TryRow<store::DeletedRow>,
                                                                TryRow<store::DeletedSummaryRow>,
-                                                               TryRow<store::KeptMailboxRow>};
+                                                               TryRow<store::KeptMailboxRow>,
+                                                               TryEntry<store::SwapCredentialsEntry>,
+                                                               TryEntry<store::RenameAccountEntry>,
+                                                               TryEntry<store::ForgetAddressEntry>};
 
 }  // namespace
 

@@ -201,6 +201,10 @@ TEST(Entries, AreReadBackAsWritten) {
                                                   .password_hash = "$y$",
                                                   .scram_keys = "SCRAM-SHA-256$1:a$b:c"});
   ExpectRoundTrip("remove account", RemoveAccountEntry{.address = "a@x"});
+  ExpectRoundTrip("swap credentials",
+                  SwapCredentialsEntry{.address = "a@x", .old_hash = "$1$", .password_hash = "$y$", .scram_keys = "k"});
+  ExpectRoundTrip("rename account", RenameAccountEntry{.account = 7, .to = "b@x"});
+  ExpectRoundTrip("forget address", ForgetAddressEntry{.address = "a@x"});
   ExpectRoundTrip("deliver", SomeDelivery());
   const EntryQuota quota{.is_enforced = true,
                          .rule = {.limits = {.bytes = 1u << 30, .mails = 5}, .warn_at = {80, 95, 100}}};

@@ -74,6 +74,9 @@ bool GapReplay::ApplyKnown(Changeset& changes, const replog::EntryView& view) {
     case EntryType::kCreateAccount:
     case EntryType::kSetPassword:
     case EntryType::kCredentials:
+    case EntryType::kSwapCredentials:
+    case EntryType::kRenameAccount:
+    case EntryType::kForgetAddress:
     case EntryType::kSetQuota:
     case EntryType::kCreateMailbox:
     case EntryType::kDeleteMailbox:
@@ -192,12 +195,13 @@ bool GapReplay::Limit(Changeset&, const replog::EntryView&, SiteValueEntry&) {
 // taken to have held. Any other condition is checked as usual, so a change that was refused does not bring a value
 // back.
 bool GapReplay::Limit(Changeset& changes, const replog::EntryView& view, ChangeValuesEntry& entry) {
-  const std::uint64_t known = changes.Quota(view.partition, entry.account).values_revision;
+  const auto summary = changes.GetRow<ValueSummaryRow>(ValuesKey(view.partition, entry.account));
+  const std::uint64_t known = summary.value_or(ValueSummaryRow()).revision();
   for (ChangeValuesEntry::Change& change : entry.changes) {
     if (change.expected_revision > known) change.expected_revision.reset();
   }
-  // The INBOX has the number of its account.
-  return Knows(changes, view.partition, entry.account);
+  // The INBOX has the number of its account. The site has neither.
+  return entry.account == 0 || Knows(changes, view.partition, entry.account);
 }
 
 // All else names a mailbox, and messages only by what they were elsewhere.

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "app/cli/accounts/addresses.h"
 #include "app/cli/dns/dns_dkim.h"
 #include "app/cli/dns/dns_lookup.h"
 #include "app/cli/dns/dns_text.h"
@@ -127,8 +128,9 @@ DnsSubcommand::DnsSubcommand(CLI::App* root, Invocation* invocation) : invocatio
 }
 
 int DnsSubcommand::Run() {
-  const auto config = LoadWithSiteOfCluster(*invocation_);
+  auto config = LoadWithSiteOfCluster(*invocation_);
   if (!config) return invocation_->Fail(config.error());
+  config = WithManagedDomains(*invocation_, *std::move(config));
   if (config->domains.empty() && config->relay_domains.empty()) {
     return invocation_->Fail(
         base::Error(base::Errc::kInvalid, invocation_->ConfigPath() + " has no domain yet: set mail.domains"));

@@ -58,6 +58,8 @@ void SharingSubcommands::AddAclCommands(CLI::App* root) {
     command->add_option("USER", users_, "The users' accounts")->required()->type_name("");
     command->add_option("--folder", folder_, "Only this folder and those below it; else all, also future ones")
         ->type_name("NAME");
+    command->add_flag("--group", are_groups_, "USER is a list or a directory's group; the rights follow its members")
+        ->excludes("--folder");
   }
   grant->add_option("--rights", rights_, kRightsHelp)->type_name("RIGHTS");
   invocation_->SetNodeAction(list, std::bind_front(&SharingSubcommands::List, this));
@@ -95,6 +97,9 @@ base::Result<> SharingSubcommands::List(admin::ControlClient* node) const {
     table.AddRow({TextOf(grant, "user"), rights.empty() ? "(none)" : rights,
                   grant.contains("folder") ? TextOf(grant, "folder") : "(all)"});
   }
+  for (const boost::json::object& group : RowsOf(answer, "groups")) {
+    table.AddRow({"members of " + TextOf(group, "group"), TextOf(group, "rights"), "(all)"});
+  }
   if (invocation_->is_json() || table.size() == 0) {
     Tell(answer, TextOf(answer, "address") + " shares no folder");
   } else {
@@ -104,6 +109,7 @@ base::Result<> SharingSubcommands::List(admin::ControlClient* node) const {
 }
 
 base::Result<> SharingSubcommands::Grant(admin::ControlClient* node) const {
+  if (are_groups_) return ChangeGroups(node, true);
   for (const std::string& user : users_) {
     ASSIGN_OR_RETURN(
         const boost::json::object granted,
@@ -119,11 +125,25 @@ base::Result<> SharingSubcommands::Grant(admin::ControlClient* node) const {
 }
 
 base::Result<> SharingSubcommands::Revoke(admin::ControlClient* node) const {
+  if (are_groups_) return ChangeGroups(node, false);
   for (const std::string& user : users_) {
     ASSIGN_OR_RETURN(const boost::json::object revoked,
                      node->Call("acl.revoke", {{"address", address_}, {"user", user}, {"folder", folder_}}));
     Tell(revoked,
          fmt::format("{} has no rights on {} any more", TextOf(revoked, "user"), folder_.empty() ? address_ : folder_));
+  }
+  return {};
+}
+
+base::Result<> SharingSubcommands::ChangeGroups(admin::ControlClient* node, bool grants) const {
+  for (const std::string& group : users_) {
+    boost::json::object arguments{{"address", address_}, {"group", group}};
+    if (grants) arguments["rights"] = rights_;
+    ASSIGN_OR_RETURN(const boost::json::object answer,
+                     node->Call(grants ? "acl.grant_group" : "acl.revoke_group", arguments));
+    Tell(answer, grants ? fmt::format("the members of {} have the rights {} on {}; now they are {}", group,
+                                      TextOf(answer, "rights"), address_, NumberOf(answer, "members"))
+                        : fmt::format("{} has no rights on {} any more", group, address_));
   }
   return {};
 }

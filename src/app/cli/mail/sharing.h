@@ -27,6 +27,7 @@ class SharingSubcommands {
   base::Result<> List(admin::ControlClient* node) const;
   base::Result<> Grant(admin::ControlClient* node) const;
   base::Result<> Revoke(admin::ControlClient* node) const;
+  base::Result<> ChangeGroups(admin::ControlClient* node, bool grants) const;
   void Tell(const boost::json::object& answer, const std::string& sentence) const;
 
   Invocation* invocation_;
@@ -35,6 +36,7 @@ class SharingSubcommands {
   std::string folder_;
   std::string rights_ = "write";
   bool converts_ = false;
+  bool are_groups_ = false;
 };
 
 }  // namespace app

@@ -8,12 +8,14 @@
 
 #include <boost/json/array.hpp>
 
+#include "app/cli/accounts/addresses.h"
 #include "app/cli/node/config_user.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 #include "net/tls_context.h"
+#include "node/accounts/account_keys.h"
 #include "node/addresses/address_resolution.h"
 #include "node/addresses/address_sources.h"
 #include "node/addresses/lost_domains.h"
@@ -74,16 +76,27 @@ void PrintResolution(const Invocation& invocation, const json::object& resolutio
   if (resolution.contains("owner")) out << "bounces go to " << Printable(TextOf(resolution, "owner")) << '\n';
 }
 
-// A node whose files differ from its cluster's configuration does not serve by them, and has to be asked. Otherwise the
-// files answer, so that an edit can be tried before its reload.
+// A node whose files differ from its cluster's configuration does not serve by them, and has to be asked. So it
+// has for what commands or a directory manage. Otherwise the files answer, so that an edit can be tried before its
+// reload.
 base::Result<json::object> FindResolution(const Invocation& invocation, const node::NodeConfig& config,
                                           const mail::Address& address) {
-  if (auto node = invocation.ConnectToNode(); node && node::MayHavePartInCluster(config)) {
+  auto node = invocation.ConnectToNode();
+  if (node && node::MayHavePartInCluster(config)) {
     auto answer = node->Call("cluster.resolve", {{"address", address.ToString()}});
     if (answer && !TextsOf(*answer, "config_differs").empty()) return answer;
   }
+  if (node) {
+    auto answer = node->Call("node.resolve", {{"address", address.ToString()}});
+    if (answer ? FlagOf(*answer, "live") : answer.error().code() == base::Errc::kBusy) return answer;
+  }
   ASSIGN_OR_RETURN(const auto book, node::LoadAddresses(config));
   return node::ResolutionJson(*book, address);
+}
+
+// An entry of a file may lead to an alias or a list that a command has made.
+bool IsManagedAddress(admin::ControlClient* node, const std::string& address) {
+  return node->Call("alias.show", {{"address", address}}) || node->Call("list.show", {{"address", address}});
 }
 
 // Why the text is no address. Where it lacks only a domain, what to type instead.
@@ -111,6 +124,8 @@ std::vector<Problem> CheckConfigFile(const std::string& path) {
   CheckCertificate(*config, &problems);
   if (const auto access = node::ReadAcmeAccess(*config); !access)
     problems.push_back({path, 0, access.error().message()});
+  if (const auto servers = node::ReadAccountServers(*config); !servers)
+    problems.push_back({path, 0, servers.error().message()});
   if (const auto routes = node::ReadRoutes(*config); !routes) problems.push_back({path, 0, routes.error().message()});
   if (const auto files = node::ReadSenderFiles(*config); !files) problems.push_back({path, 0, files.error().message()});
   if (const auto lists = node::LoadDomainLists(*config); !lists) problems.push_back({path, 0, lists.error().message()});
@@ -128,7 +143,7 @@ ConfigSubcommands::ConfigSubcommands(CLI::App* root, Invocation* invocation) : i
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn config check --config /etc/posthorn/posthorn.toml");
   CLI::App* const check =
-      group->add_subcommand("check", "Report all errors in the configuration, its tables and its certificate");
+      group->add_subcommand("check", "Report all errors in the configuration, its tables, certificate and directories");
   check->footer(
       "Examples:\n"
       "  posthorn config check\n"
@@ -161,15 +176,20 @@ void ConfigSubcommands::CheckAccounts(const node::NodeConfig& config, std::vecto
     }
     return;
   }
+  auto node = invocation_->ConnectToNode();
   const auto exists = [&](const std::string& account) {
     const std::string domain = account.substr(account.rfind('@') + 1);
-    return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0;
+    const auto has_domain = [&domain](const directory::Settings& settings) {
+      return std::ranges::count(settings.domains, domain) > 0;
+    };
+    return accounts->contains(account) || std::ranges::count(config.auto_create_accounts, domain) > 0 ||
+           std::ranges::any_of(config.directories, has_domain) || (node && IsManagedAddress(&*node, account));
   };
   std::ranges::move(routing::AddressBook::CheckAccounts(node::AddressSources(config), exists),
                     std::back_inserter(*problems));
   const auto book = node::LoadAddresses(config);
   if (book) std::ranges::move(node::PostmasterWarnings(config, **book, exists), std::back_inserter(*warnings));
-  node::LostAccounts lost(config.domains);
+  node::LostAccounts lost(WithManagedDomains(*invocation_, config).domains);
   for (const std::string& account : *accounts) lost.Add(account);
   for (const auto& [domain, some] : lost.domains()) warnings->push_back(node::WarningOf(domain, some));
 }
@@ -180,6 +200,7 @@ int ConfigSubcommands::Check() {
   if (const auto config = node::LoadConfig(invocation_->ConfigPath())) {
     warnings = node::ConfigWarnings(*config);
     CheckAccounts(*config, &problems, &warnings);
+    std::ranges::move(node::TryDirectories(*config), std::back_inserter(problems));
   }
   PrintProblems(problems, "problem", "");
   PrintProblems(warnings, "warning", "warning: ");

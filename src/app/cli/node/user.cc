@@ -71,9 +71,10 @@ std::string WarningOfAliases(const json::object& removed) {
   if (named.empty()) return {};
   const std::uint64_t count = NumberOf(removed, "alias_count");
   const std::string more = count > named.size() ? fmt::format(" and {} more", count - named.size()) : "";
-  return Printable(fmt::format("warning: these addresses still lead to it: {}{}; change the tables or mail.postmaster, "
-                               "and reload (`posthorn config check` names the lines)",
-                               fmt::join(named, ", "), more)) +
+  return Printable(fmt::format(
+             "warning: these addresses still lead to it: {}{}; use `posthorn alias remove` or `posthorn list remove`, or change the tables or mail.postmaster, "
+             "and reload (`posthorn config check` names the lines)",
+             fmt::join(named, ", "), more)) +
          '\n';
 }
 
@@ -81,7 +82,7 @@ std::string WarningOfAliases(const json::object& removed) {
 
 UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invocation_(invocation) {
   CLI::App* const group =
-      root->add_subcommand("user", "Manage accounts: add, passwd, remove, quota, values, list, sessions, kick");
+      root->add_subcommand("user", "Manage accounts: add, import, passwd, lock, rename, remove, erase, list and more");
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn user add alice@example.test");
   CLI::App* const add = AddCommand(group, "add", "Create an account; asks for its password",
@@ -97,7 +98,11 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
   for (CLI::App* const command : {add, passwd}) {
     command->add_flag("--password-stdin", password_stdin_, "Read the password from the first line of standard input");
   }
-  passwd->add_flag("--keep-sessions", keep_sessions_, "Do not end the sessions that are logged in");
+  add->add_flag("--no-password", no_password_, "It has none, and logs in by OAuth 2.0 or an app password")
+      ->excludes("--password-stdin");
+  add->add_option("--name", name_, "The person's name")->type_name("NAME");
+  passwd->add_flag("--keep-sessions", keep_sessions_, "Do not end the sessions that are logged in, nor app passwords");
+  passwd->add_flag("--keep-app-passwords", keep_app_passwords_, "Do not revoke its app passwords");
   remove->add_flag("--yes", yes_, "Do not ask for confirmation");
   CLI::App* const quota = AddCommand(group, "quota", "Show or change an account's quota",
                                      "Examples:\n  posthorn user quota alice@example.test\n"
@@ -108,6 +113,8 @@ UserSubcommands::UserSubcommands(CLI::App* root, Invocation* invocation) : invoc
   quota->add_option("--mails", mails_max_, "Message limit: a number, `none`, or `default` for quota.mails")
       ->type_name("NUMBER");
   CLI::App* const list = group->add_subcommand("list", "List all accounts by address");
+  list->add_option("TEXT", text_, "Only those whose address contains this")->type_name("");
+  list->add_option("--domain", domains_, "Only those of this domain")->type_name("DOMAIN")->allow_extra_args(false);
   list->footer("Examples:\n  posthorn user list\n  posthorn user list --json");
   invocation->SetAction(add, [this] { return Add(); });
   invocation->SetAction(passwd, [this] { return SetPassword(); });
@@ -152,7 +159,10 @@ int UserSubcommands::Add() {
 int UserSubcommands::SetPassword() {
   const auto account = CallWithPassword("user.passwd");
   if (!account) return invocation_->Fail(account.error());
-  return Report(*account, "the password of " + TextOf(*account, "address") + " is set\n", kSilentNodesRecheck);
+  std::string done = "the password of " + TextOf(*account, "address") + " is set\n";
+  if (const std::uint64_t revoked = NumberOf(*account, "app_passwords_revoked"); revoked > 0)
+    done += fmt::format("app passwords revoked: {}\n", revoked);
+  return Report(*account, done, kSilentNodesRecheck);
 }
 
 int UserSubcommands::Remove() {
@@ -251,21 +261,27 @@ int UserSubcommands::List() {
                    {"SIZE", TextTable::Align::kRight},
                    {"QUOTA", TextTable::Align::kRight},
                    {"USED", TextTable::Align::kRight},
-                   {"SCRAM"}});
-  const auto listed = ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000},
-                                 [&](const json::object& account) {
-                                   if (invocation_->is_json()) {
-                                     invocation_->PrintJson(account);
-                                     return;
-                                   }
-                                   table.AddRow({TextOf(account, "address"), std::to_string(NumberOf(account, "mails")),
-                                                 ReadableBytes(NumberOf(account, "bytes")), LimitsText(account),
-                                                 UsedText(account), FlagOf(account, "scram") ? "yes" : "no"});
-                                 });
+                   {"SCRAM"},
+                   {""}});
+  json::object wanted;
+  if (!text_.empty()) wanted["text"] = text_;
+  if (!domains_.empty()) wanted["domains"] = json::array(domains_.begin(), domains_.end());
+  const auto show = [&](const json::object& account) {
+    if (invocation_->is_json()) {
+      invocation_->PrintJson(account);
+      return;
+    }
+    table.AddRow({TextOf(account, "address"), std::to_string(NumberOf(account, "mails")),
+                  ReadableBytes(NumberOf(account, "bytes")), LimitsText(account), UsedText(account),
+                  FlagOf(account, "scram") ? "yes" : "no", FlagOf(account, "locked") ? "locked" : ""});
+  };
+  const auto listed =
+      ForEachRow(&*node, {.command = "user.list", .rows = "accounts", .page_size = 1000, .arguments = wanted}, show);
   if (!listed) return invocation_->Fail(listed.error());
   if (invocation_->is_json()) return kExitOk;
-  invocation_->out() << (table.size() == 0 ? "there is no account yet; `posthorn user add` creates one\n"
-                                           : table.ToString());
+  const char* const none =
+      wanted.empty() ? "there is no account yet; `posthorn user add` creates one\n" : "there is no such account\n";
+  invocation_->out() << (table.size() == 0 ? none : table.ToString());
   return kExitOk;
 }
 
@@ -286,10 +302,16 @@ Result<> UserSubcommands::ConfirmRemoval() const {
 // connection that is silent for as long as people may think about one.
 Result<json::object> UserSubcommands::CallWithPassword(const char* command) const {
   RETURN_IF_ERROR(invocation_->ConnectToNode());
-  ASSIGN_OR_RETURN(const std::string password, Password());
+  json::object arguments{{"address", address_}};
+  if (no_password_) {
+    arguments["no_password"] = true;
+  } else {
+    ASSIGN_OR_RETURN(arguments["password"], Password());
+  }
   ASSIGN_OR_RETURN(auto node, invocation_->ConnectToNode());
-  json::object arguments{{"address", address_}, {"password", password}};
+  if (!name_.empty()) arguments["name"] = name_;
   if (keep_sessions_) arguments["keep_sessions"] = true;
+  if (keep_app_passwords_) arguments["keep_app_passwords"] = true;
   return node.Call(command, std::move(arguments));
 }
 

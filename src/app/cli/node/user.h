@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include <CLI/App.hpp>
 
@@ -40,8 +41,13 @@ class UserSubcommands {
   std::string address_;
   std::string bytes_max_;
   std::string mails_max_;
+  std::string name_;
+  std::string text_;
+  std::vector<std::string> domains_;
+  bool no_password_ = false;
   bool password_stdin_ = false;
   bool keep_sessions_ = false;
+  bool keep_app_passwords_ = false;
   bool yes_ = false;
 };
 

@@ -50,9 +50,7 @@ async::Task<base::Result<json::object>> ShowSharedConfig(Node::Parts* parts, adm
 
 async::Task<base::Result<json::object>> ResolveInCluster(Node::Parts* parts, admin::Arguments arguments) {
   CO_RETURN_IF_ERROR(parts->cluster_commands->Member());
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kSharedArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const mail::Address address, mail::Address::Parse(text, kResolvedAddressSyntax));
-  json::object answer = ResolutionJson(*parts->smtp_services.addresses, address);
+  ASSIGN_OR_CO_RETURN(json::object answer, co_await ResolveAddress(parts, std::move(arguments)));
   answer["config_differs"] = admin::JsonTexts(OwnDifferences(*parts));
   co_return answer;
 }

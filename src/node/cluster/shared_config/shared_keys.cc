@@ -29,6 +29,7 @@ using base::Result;
 
 constexpr std::uint8_t kSharedKeysVersion = 1;
 constexpr std::string_view kNextHops = "next_hop";
+constexpr std::string_view kDirectories = "directory";
 constexpr const char* kAliases = "mail.alias_files";
 
 // Of the keys that a reload changes all are shared, but those that tell of one machine.
@@ -76,6 +77,15 @@ struct AsToml {
                        toml(hop.hop), toml(hop.tls), toml(hop.ca_file), toml(hop.username), toml(hop.password),
                        toml(hop.password_file));
   }
+  std::string operator()(const directory::Settings& settings) const {
+    std::string text = "{domains = " + (*this)(settings.domains);
+    for (const auto& [name, member] : directory::NumberKeys())
+      base::AppendFormat(&text, ", {} = {}", name, settings.*member);
+    for (const auto& [name, member] : directory::TextKeys()) {
+      if (!(settings.*member).empty()) base::AppendFormat(&text, ", {} = {}", name, TomlString(settings.*member));
+    }
+    return text + "}";
+  }
   template <class Value>
   std::string operator()(const std::vector<Value>& values) const {
     std::vector<std::string> texts;
@@ -93,6 +103,7 @@ std::map<std::string, std::string> ItemsOf(const NodeConfig& config) {
     base::AppendFormat(&items[ItemOf(key.name)], "{} = {}\n", key.name, value);
   }
   items[std::string(kNextHops)] = fmt::format("{} = {}\n", kNextHops, AsToml()(config.next_hops));
+  items[std::string(kDirectories)] = fmt::format("{} = {}\n", kDirectories, AsToml()(config.directories));
   return items;
 }
 
@@ -139,7 +150,7 @@ Result<std::map<std::string, std::string>> IncludedCopies(const SharedKeys& shar
 
 bool IsSharedItem(std::string_view name) {
   const auto is_it = [name](const ConfigKey& key) { return IsShared(key) && ItemOf(key.name) == name; };
-  return name == kNextHops || std::ranges::any_of(ConfigKeys(), is_it);
+  return name == kNextHops || name == kDirectories || std::ranges::any_of(ConfigKeys(), is_it);
 }
 
 std::string DigestOf(std::string_view bytes) {
@@ -196,6 +207,7 @@ Result<NodeConfig> WithSharedKeys(NodeConfig own, const SharedKeys& shared, cons
     std::visit([&](auto member) { own.*member = std::move(read.*member); }, key.member);
   }
   if (is_taken(std::string(kNextHops))) own.next_hops = std::move(read.next_hops);
+  if (is_taken(std::string(kDirectories))) own.directories = std::move(read.directories);
   if (!IsKeptOwn(own, kAliases)) {
     ASSIGN_OR_RETURN(own.included_copies, IncludedCopies(shared, folder));
   }

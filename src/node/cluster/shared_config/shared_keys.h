@@ -12,7 +12,8 @@
 
 namespace node {
 
-// An item is a key, as "mail.domains". "tls.certificate" has its key with it, and "next_hop" is all such tables.
+// An item is a key, as "mail.domains". "tls.certificate" has its key with it, and "next_hop" and "directory" are all
+// such tables.
 bool IsSharedItem(std::string_view name);
 
 // The names of the items that are included files begin so.

@@ -1,4 +1,4 @@
-#include "auth/scram_login.h"
+#include "auth/sasl_login.h"
 
 #include <gtest/gtest.h>
 
@@ -13,13 +13,16 @@ using base::Errc;
 
 class ScramLoginTest : public LoginTest {
  protected:
-  std::string Step(ScramLogin& login, std::string message) {
+  SaslLogin Begin(const std::string& ip = "192.0.2.1") {
+    return {authenticator_.get(), "SCRAM-SHA-256", {.ip = ip}, SaslLogin::LastMessage::kWithSuccess};
+  }
+  std::string Step(SaslLogin& login, std::string message) {
     auto answer = RunTask(context_, login.Step(std::move(message)));
     return answer.has_value() ? *std::move(answer) : std::string(base::ToString(answer.error().code()));
   }
   // The account, or what went wrong.
   std::string LogIn(const std::string& username, const std::string& password, const std::string& ip = "192.0.2.1") {
-    ScramLogin login(authenticator_.get(), ip);
+    SaslLogin login = Begin(ip);
     ScramClient client(username, password);
     const std::string challenge = Step(login, client.First());
     if (!challenge.starts_with("r=")) return challenge;
@@ -29,7 +32,7 @@ class ScramLoginTest : public LoginTest {
     return login.account();
   }
   std::string ChallengeOf(const std::string& username) {
-    ScramLogin login(authenticator_.get(), "192.0.2.1");
+    SaslLogin login = Begin();
     const std::string challenge = Step(login, ScramClient(username, "x").First());
     return challenge.substr(std::min(challenge.find(",s="), challenge.size()));
   }
@@ -44,7 +47,7 @@ TEST_F(ScramLoginTest, TakesTheRightPasswordOnlyAndTellsTheCanonicalAddress) {
 }
 
 TEST_F(ScramLoginTest, EachExchangeHasANonceOfItsOwn) {
-  ScramLogin first(authenticator_.get(), "192.0.2.1"), second(authenticator_.get(), "192.0.2.1");
+  SaslLogin first = Begin(), second = Begin();
   const ScramClient client("alice@example.test", "secret");
   const std::string a = Step(first, client.First()), b = Step(second, client.First());
   EXPECT_NE(a, b);
@@ -91,7 +94,7 @@ TEST_F(ScramLoginTest, NamesWithoutAnAccountAreSlowedLikeOthers) {
 }
 
 TEST_F(ScramLoginTest, APasswordChangedSinceTheChallengeNoLongerFits) {
-  ScramLogin login(authenticator_.get(), "192.0.2.1");
+  SaslLogin login = Begin();
   ScramClient client("alice@example.test", "secret");
   const std::string challenge = Step(login, client.First());
   directory_.Add("alice@example.test", "other", true);

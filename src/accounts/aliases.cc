@@ -1,0 +1,111 @@
+#include "accounts/aliases.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/domains.h"
+
+namespace accounts {
+namespace {
+
+bool Names(const Alias& alias, const std::string& address) {
+  return alias.use != Alias::Use::kRenaming && std::ranges::count(alias.targets, address) > 0;
+}
+
+bool Names(const MailingList& list, const std::string& address) {
+  return std::ranges::count(list.targets, address) + std::ranges::count(list.senders, address) > 0 ||
+         list.owner == address;
+}
+
+// Calls `visit(key, row)` for each row of this kind that names the address.
+template <class Row>
+void ForEachNaming(const store::SiteTable& table, const std::string& address, const auto& visit) {
+  table.ForEach(Row::kName, [&](std::string_view key, std::string_view bytes) {
+    if (!bytes.contains(address)) return;
+    auto decoded = base::DecodeRecord<Row>(bytes);
+    if (decoded && Names(decoded->record, address)) visit(key, std::move(decoded->record));
+  });
+}
+
+void ReplaceTarget(std::vector<std::string>* targets, const std::string& from, const std::optional<std::string>& to) {
+  if (to && std::ranges::count(*targets, *to) == 0) std::ranges::replace(*targets, from, *to);
+  std::erase(*targets, from);
+}
+
+std::vector<store::ValueChange> PlanReplacement(const store::SiteTable& table, const std::string& from,
+                                                const std::optional<std::string>& to) {
+  std::vector<store::ValueChange> changes;
+  ForEachNaming<Alias>(table, from, [&](std::string_view key, Alias alias) {
+    ReplaceTarget(&alias.targets, from, to);
+    changes.push_back(alias.targets.empty() ? RemoveRow<Alias>(key) : PutRow(key, alias));
+  });
+  ForEachNaming<MailingList>(table, from, [&](std::string_view key, MailingList list) {
+    ReplaceTarget(&list.targets, from, to);
+    ReplaceTarget(&list.senders, from, to);
+    if (list.owner == from) list.owner = to.value_or("");
+    changes.push_back(PutRow(key, list));
+  });
+  return changes;
+}
+
+}  // namespace
+
+std::string AliasKey(std::string_view address) {
+  const std::size_t at = address.rfind('@');
+  return fmt::format("{}/{}", address.substr(at + 1), at == 0 ? "@" : address.substr(0, at));
+}
+
+std::string AddressOfAliasKey(std::string_view key) {
+  const std::size_t slash = key.find('/');
+  const std::string_view local = key.substr(slash + 1);
+  return fmt::format("{}@{}", local == "@" ? "" : local, key.substr(0, slash));
+}
+
+std::string CurrentAddress(const store::SiteTable& table, std::string address) {
+  std::optional<Alias> alias = address.contains('@') ? FindRow<Alias>(table, AliasKey(address)) : std::nullopt;
+  const bool is_former = alias && alias->use == Alias::Use::kFormerAddress && alias->targets.size() == 1;
+  return is_former ? std::move(alias->targets.front()) : std::move(address);
+}
+
+async::Task<base::Result<>> CheckRoomForAliases(gateway::Client* mail, std::string domain, std::uint64_t more) {
+  const std::uint64_t most = FindRow<Domain>(mail->site_table(), domain).value_or(Domain()).aliases_max;
+  if (most == 0 || more == 0) co_return base::Result<>();
+  const store::ValueQuery query{
+      .prefix = domain + "/", .limit = static_cast<std::uint32_t>(std::min<std::uint64_t>(most, store::kSiteRowsMax))};
+  ASSIGN_OR_CO_RETURN(const auto aliases, co_await ListRows<Alias>(mail, query));
+  ASSIGN_OR_CO_RETURN(const auto lists, co_await ListRows<MailingList>(mail, query));
+  if (aliases.size() + lists.size() + more <= most) co_return base::Result<>();
+  co_return base::Error(
+      base::Errc::kLimit,
+      fmt::format("{0} may have {1} aliases and lists; `posthorn domain set {0} --aliases-max` changes that", domain,
+                  most));
+}
+
+async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* site, std::string account) {
+  return site->worker->Run([table = &site->mail->site_table(), account = std::move(account)] {
+    std::vector<std::string> addresses;
+    const auto add = [&](std::string_view key, const auto& row) {
+      if (std::ranges::count(row.targets, account) > 0) addresses.push_back(AddressOfAliasKey(key));
+    };
+    ForEachNaming<Alias>(*table, account, add);
+    ForEachNaming<MailingList>(*table, account, add);
+    std::ranges::sort(addresses);
+    return addresses;
+  });
+}
+
+async::Task<base::Result<>> ReplaceInAliases(const Site* site, std::string from, std::optional<std::string> to) {
+  ASSIGN_OR_CO_RETURN(std::vector<store::ValueChange> changes,
+                      co_await site->worker->Run([&] { return PlanReplacement(site->mail->site_table(), from, to); }));
+  co_return co_await Commit(site, std::move(changes));
+}
+
+}  // namespace accounts

@@ -1,0 +1,72 @@
+// Aliases and mailing lists that commands manage. docs/format/accounts.md
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "accounts/site.h"
+#include "base/fields.h"
+
+namespace accounts {
+
+inline constexpr std::size_t kTargetsMax = 1000;
+
+// Both are rows of the site table, by AliasKey(). An address has at most one of them. Targets are canonical.
+struct Alias {
+  static constexpr std::string_view kName = "alias/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  // On disk: never renumber.
+  enum class Use : std::uint8_t {
+    kPlain = 0,
+    kFormerAddress = 1,  // Of the renamed account that is its one target.
+    kRenaming = 2,       // Either address of an account that is being renamed. It counts while it has no account.
+  };
+  friend constexpr Use LastOf(Use /*any*/) { return Use::kRenaming; }
+
+  std::vector<std::string> targets{};
+  Use use = Use::kPlain;
+
+  friend bool operator==(const Alias&, const Alias&) = default;
+  friend auto Fields(base::Of<Alias> auto& v) { return std::tie(v.targets, v.use); }
+};
+
+struct MailingList {
+  static constexpr std::string_view kName = "list/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::vector<std::string> targets{};  // Its members.
+  bool is_for_members_only = false;
+  std::vector<std::string> senders{};  // Who else may write to it: addresses, or "@domain".
+  std::string owner{};                 // Gets the bounces.
+  std::string name{};                  // For people, and SCIM's displayName.
+  std::string external_id{};           // SCIM's.
+
+  friend bool operator==(const MailingList&, const MailingList&) = default;
+  friend auto Fields(base::Of<MailingList> auto& v) {
+    return std::tie(v.targets, v.is_for_members_only, v.senders, v.owner, v.name, v.external_id);
+  }
+};
+
+// "example.org/info" for info@example.org, so that the rows of a domain lie together. "@example.org" is the catch-all.
+std::string AliasKey(std::string_view address);
+std::string AddressOfAliasKey(std::string_view key);
+
+// The address that the account with this address has since it was renamed, or else the same. Thread: any.
+std::string CurrentAddress(const store::SiteTable& table, std::string address);
+
+// Errors: kLimit, if the domain may not have `more` aliases and lists.
+async::Task<base::Result<>> CheckRoomForAliases(gateway::Client* mail, std::string domain, std::uint64_t more);
+
+// The aliases and lists that name the account themselves, in order. It reads the whole table, on the worker.
+async::Task<base::Result<std::vector<std::string>>> FindAliasesOf(const Site* site, std::string account);
+// Puts `to` in the place of `from` in all of them. Without `to` it is taken out, and an alias that is left without a
+// target is removed.
+async::Task<base::Result<>> ReplaceInAliases(const Site* site, std::string from, std::optional<std::string> to);
+
+}  // namespace accounts

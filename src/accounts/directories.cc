@@ -1,0 +1,173 @@
+#include "accounts/directories.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "accounts/domains.h"
+#include "accounts/login_state.h"
+#include "async/hop.h"
+#include "base/log.h"
+#include "gateway/sharing.h"
+
+namespace accounts {
+
+using async::Task;
+using base::Result;
+using routing::LiveEntry;
+
+void Directories::Set(const std::vector<directory::Settings>& all) {
+  std::erase_if(retired_, [](const Server& server) { return server.use_count() == 1; });
+  std::map<std::string, Server, std::less<>> servers;
+  for (const directory::Settings& settings : all) {
+    Server server = ServerOf(settings.domains.front());
+    if (server == nullptr || server->settings() != settings)
+      server = std::make_shared<directory::Client>(settings, clock_);
+    for (const std::string& domain : settings.domains) servers.emplace(domain, server);
+  }
+  state_.With([&](State& state) {
+    state.servers.swap(servers);
+    state.cache.EraseIf([](const std::string&, const Cached&) { return true; });
+  });
+  is_empty_.store(all.empty(), std::memory_order_release);
+  for (const auto& [domain, old] : servers) {
+    if (old != ServerOf(domain) && std::ranges::count(retired_, old) == 0) retired_.push_back(old);
+  }
+}
+
+routing::SharedEntry Directories::FindCached(std::string_view key) const {
+  const base::SteadyTime now = clock_->SteadyNow();
+  return state_.With([&](State& state) {
+    const Cached* const cached = state.cache.Find(key);
+    return cached != nullptr && now < cached->until ? cached->entry : nullptr;
+  });
+}
+
+Task<Result<routing::SharedEntry>> Directories::Ask(std::string key) {
+  return async::WaitOn(mail_->home(), [this, key = std::move(key)] { return AskHere(key); });
+}
+
+Task<Result<std::optional<directory::User>>> Directories::FindUser(std::string address) {
+  return async::WaitOn(mail_->home(), [this, address = std::move(address)] { return FindUserHere(address); });
+}
+
+Task<Result<bool>> Directories::CheckPassword(std::string address, std::string password) {
+  return async::WaitOn(mail_->home(), [this, address = std::move(address), password = std::move(password)] {
+    return CheckPasswordHere(address, password);
+  });
+}
+
+directory::Settings Directories::SettingsOf(std::string_view domain) const {
+  const Server server = ServerOf(domain);
+  return server == nullptr ? directory::Settings() : server->settings();
+}
+
+std::vector<std::string> Directories::Failures() const {
+  return state_.With([](const State& state) {
+    std::set<std::string> failures;
+    for (const auto& [domain, server] : state.servers) failures.insert(server->failure());
+    failures.erase(std::string());
+    return std::vector(failures.begin(), failures.end());
+  });
+}
+
+std::chrono::seconds Directories::ShortestCacheTime() const {
+  return state_.With([](const State& state) {
+    std::chrono::seconds shortest = std::chrono::minutes(1);
+    for (const auto& [domain, server] : state.servers)
+      shortest = std::min(shortest, std::chrono::seconds(server->settings().cache_seconds));
+    return shortest;
+  });
+}
+
+Directories::Server Directories::ServerOf(std::string_view domain) const {
+  if (is_empty()) return nullptr;
+  return state_.With([domain](const State& state) {
+    const auto found = state.servers.find(domain);
+    return found == state.servers.end() ? nullptr : found->second;
+  });
+}
+
+Task<Result<directory::Entry>> Directories::Find(Server server, std::string key, directory::Wanted wanted) {
+  if (server == nullptr) co_return base::Error(base::Errc::kBusy, "the directories have just been reconfigured");
+  ASSIGN_OR_CO_RETURN(directory::Entry entry, co_await server->Find(key, wanted));
+  if (key.starts_with('@')) entry.user.reset();
+  if (!entry.user) co_return entry;
+  const Result<> provisioned = co_await Provision(std::move(key), *entry.user);
+  if (!provisioned) co_return base::Error(base::Errc::kBusy, provisioned.error().message());
+  co_return entry;
+}
+
+Task<Result<routing::SharedEntry>> Directories::AskHere(std::string key) {
+  const Server server = ServerOf(DomainOf(key));
+  ASSIGN_OR_CO_RETURN(directory::Entry found, co_await Find(server, key, directory::Wanted::kAll));
+  // PostfixAdmin gives each mailbox an alias to itself.
+  if (found.targets == std::vector{key}) found.targets.clear();
+  LiveEntry entry{.kind = LiveEntry::Kind::kAccount, .key = key, .targets = std::move(found.targets)};
+  if (found.is_group) {
+    entry.kind = LiveEntry::Kind::kList;
+    entry.is_for_members_only = server->settings().group_senders == "members";
+  } else if (!entry.targets.empty()) {
+    entry.kind = LiveEntry::Kind::kAlias;
+  } else if (!found.user && !key.starts_with('@')) {
+    const Result<store::Credentials> own = co_await mail_->FindCredentials(key);
+    if (!own && !IsNotFound(own)) co_return base::Error(base::Errc::kBusy, own.error().message());
+    if (!own || LoginState::Of(own->password_hash).is_in_directory()) {
+      entry.kind = own ? LiveEntry::Kind::kGone : LiveEntry::Kind::kAbsent;
+      co_return std::make_shared<const LiveEntry>(std::move(entry));
+    }
+  }
+  const Cached cached{.entry = std::make_shared<const LiveEntry>(std::move(entry)),
+                      .until = clock_->SteadyNow() + std::chrono::seconds(server->settings().cache_seconds)};
+  state_.With([&](State& state) { state.cache.Touch(key) = cached; });
+  co_return cached.entry;
+}
+
+Task<Result<std::optional<directory::User>>> Directories::FindUserHere(std::string address) {
+  ASSIGN_OR_CO_RETURN(directory::Entry entry,
+                      co_await Find(ServerOf(DomainOf(address)), address, directory::Wanted::kUser));
+  co_return std::move(entry.user);
+}
+
+Task<Result<bool>> Directories::CheckPasswordHere(std::string address, std::string password) {
+  const Server server = ServerOf(DomainOf(address));
+  ASSIGN_OR_CO_RETURN(directory::Entry entry, co_await Find(server, address, directory::Wanted::kUser));
+  if (!entry.user || entry.user->is_disabled) co_return false;
+  co_return co_await server->CheckPassword(*std::move(entry.user), std::move(password));
+}
+
+// A password that the account had before must not come back to life when the directory drops its user.
+Task<Result<>> Directories::Provision(std::string address, directory::User user) {
+  const store::OwnQuota quota{.bytes = user.quota_bytes, .mails = {}};
+  Result<store::Account> account = co_await mail_->FindAccount(address);
+  if (IsNotFound(account)) {
+    account = co_await CreateAccount(mail_, address,
+                                     {.password_hash = std::string(kDirectoryPassword), .scram_keys = {}}, quota);
+    if (account) base::LogInfo("account_created", {{"account", address}});
+    if (account || account.error().code() == base::Errc::kExists) co_return Result<>();
+  }
+  CO_RETURN_IF_ERROR(account);
+  if (quota.bytes && account->own_quota.bytes != quota.bytes) {
+    CO_RETURN_IF_ERROR(co_await mail_->SetQuota(address, {.bytes = quota.bytes, .mails = account->own_quota.mails}));
+  }
+  ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail_->FindCredentials(address));
+  if (LoginState::Of(stored.password_hash).is_in_directory()) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail_, account->id));
+  if (list.is_team) co_return Result<>();
+  base::LogInfo("account_taken_over", {{"account", address}, {"by", "directory"}});
+  CO_RETURN_IF_ERROR(co_await EditLogin(mail_, std::move(address), [](LoginState* state, std::string* scram_keys) {
+    state->hash = kDirectoryPassword;
+    scram_keys->clear();
+    return Result<>();
+  }));
+  co_return Result<>();
+}
+
+}  // namespace accounts

@@ -1,0 +1,81 @@
+// Directories: the LDAP and SQL servers that have the accounts of some domains. docs/design/accounts.md, "Directories"
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/bounded_table.h"
+#include "base/clock.h"
+#include "base/guarded.h"
+#include "directory/client.h"
+#include "gateway/client.h"
+#include "routing/live_entries.h"
+
+namespace accounts {
+
+// A user that a directory knows gets an account here the first time that anybody asks for the address. What leads
+// somewhere is cached for `cache_ttl`. That an address is unknown is not, so a new user gets mail at once.
+//
+// Thread: any; the servers are asked from the engine's. Borrows client and clock. Addresses are canonical.
+// Errors: all are temporary.
+class Directories {
+ public:
+  static constexpr std::size_t kCachedMax = 100'000;
+
+  Directories(gateway::Client* mail, const base::Clock* clock) : mail_(mail), clock_(clock) {}
+
+  // On the engine's thread. The settings are complete, and have their passwords.
+  void Set(const std::vector<directory::Settings>& all);
+
+  bool is_empty() const { return is_empty_.load(std::memory_order_acquire); }
+  bool Has(std::string_view domain) const { return ServerOf(domain) != nullptr; }
+
+  // As in routing::LiveEntries.
+  routing::SharedEntry FindCached(std::string_view key) const;
+  async::Task<base::Result<routing::SharedEntry>> Ask(std::string key);
+
+  // Never from the cache, so that a user who was disabled cannot log in any more. Nothing: there is no such user.
+  async::Task<base::Result<std::optional<directory::User>>> FindUser(std::string address);
+  async::Task<base::Result<bool>> CheckPassword(std::string address, std::string password);
+  // Of the domain's directory, which must exist.
+  directory::Settings SettingsOf(std::string_view domain) const;
+
+  // On the engine's thread: why the last request has failed, for each server where it has.
+  std::vector<std::string> Failures() const;
+  // The shortest `cache_ttl`, and at most a minute.
+  std::chrono::seconds ShortestCacheTime() const;
+
+ private:
+  // Owners: this, and the requests that are under way when a reload replaces it.
+  using Server = std::shared_ptr<directory::Client>;
+  struct Cached {
+    routing::SharedEntry entry;
+    base::SteadyTime until;
+  };
+  struct State {
+    std::map<std::string, Server, std::less<>> servers{};  // By domain.
+    base::BoundedTable<Cached> cache{kCachedMax};
+  };
+
+  Server ServerOf(std::string_view domain) const;
+  async::Task<base::Result<directory::Entry>> Find(Server server, std::string key, directory::Wanted wanted);
+  async::Task<base::Result<routing::SharedEntry>> AskHere(std::string key);
+  async::Task<base::Result<std::optional<directory::User>>> FindUserHere(std::string address);
+  async::Task<base::Result<bool>> CheckPasswordHere(std::string address, std::string password);
+  async::Task<base::Result<>> Provision(std::string address, directory::User user);
+
+  gateway::Client* mail_;
+  const base::Clock* clock_;
+  std::atomic<bool> is_empty_{true};
+  mutable base::Guarded<State> state_;
+  std::vector<Server> retired_;  // Its workers may take a while to end, which a request must not wait for.
+};
+
+}  // namespace accounts

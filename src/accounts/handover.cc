@@ -1,0 +1,97 @@
+#include "accounts/handover.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/import_batch.h"
+#include "mail/digest.h"
+
+namespace accounts {
+namespace {
+
+using async::Task;
+using base::Result;
+
+constexpr std::uint32_t kHandedOverAtOnce = 500;
+constexpr std::uint64_t kHandedOverBytesMax = 64u << 20;
+
+store::Origin OriginOfHandover(const store::Mailbox& mailbox, std::uint32_t uid) {
+  mail::Digest digest;
+  digest.Update(fmt::format("handover {} {} {}", mailbox.id.value(), mailbox.uid_validity, uid));
+  return digest.Finish();
+}
+
+// A message that has been expunged meanwhile is left out.
+Task<Result<>> CopyMessage(gateway::Client* mail, const store::Mailbox* from, store::MessageState state,
+                           ImportBatch* batch) {
+  constexpr std::uint64_t kPieceBytes = 256u << 10;
+  replog::BodyWriter writer = batch->NewBody();
+  writer.Expect(state.size_bytes);
+  for (std::uint64_t offset = 0; offset < state.size_bytes; offset += kPieceBytes) {
+    const Result<std::string> piece = co_await mail->ReadMessage(from->id, state.uid, offset, kPieceBytes);
+    if (IsNotFound(piece)) co_return Result<>();
+    CO_RETURN_IF_ERROR(piece);
+    CO_RETURN_IF_ERROR(co_await writer.Write(*piece));
+  }
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  std::erase_if(state.flags.keywords, store::IsSeenMark);
+  store::ImportedMessage message{.flags = std::move(state.flags),
+                                 .internal_date = state.internal_date,
+                                 .origin = OriginOfHandover(*from, state.uid),
+                                 .uidl = {}};
+  co_return co_await batch->Add(std::move(message), std::move(body), state.size_bytes);
+}
+
+// Without a `next` if the mailbox has nothing left.
+Task<Result<HandoverStep>> CopySome(gateway::Client* mail, const Handover* handover, store::Mailbox from,
+                                    std::uint32_t after) {
+  ASSIGN_OR_CO_RETURN(const auto states, co_await mail->ListStates(from.id, after + 1, UINT32_MAX, kHandedOverAtOnce));
+  if (states.empty()) co_return HandoverStep();
+  ASSIGN_OR_CO_RETURN(const store::Mailbox to,
+                      co_await EnsureMailbox(mail, handover->to, handover->folder + "/" + from.name, true));
+  std::vector<store::Origin> origins;
+  for (const store::MessageState& state : states) origins.push_back(OriginOfHandover(from, state.uid));
+  ASSIGN_OR_CO_RETURN(const std::vector<store::KnownOrigin> known,
+                      co_await mail->FindOrigins(to.id, std::move(origins)));
+  ImportBatch batch(mail, to.id);
+  std::size_t count = 0;
+  for (std::uint64_t bytes = 0; count < states.size() && bytes < kHandedOverBytesMax; ++count) {
+    if (known[count].uid != 0) continue;
+    bytes += states[count].size_bytes;
+    CO_RETURN_IF_ERROR(co_await CopyMessage(mail, &from, states[count], &batch));
+  }
+  CO_RETURN_IF_ERROR(co_await batch.Flush());
+  co_return HandoverStep{
+      .mails = count, .mails_copied = batch.stored(), .next = fmt::format("{}/{}", states[count - 1].uid, from.name)};
+}
+
+}  // namespace
+
+// A cursor is the last UID that is done, a slash, and the name of its mailbox.
+Task<Result<HandoverStep>> HandOver(gateway::Client* mail, Handover handover) {
+  const std::string& cursor = handover.after;
+  const std::size_t slash = std::min(cursor.find('/'), cursor.size());
+  std::uint32_t uid = 0;
+  const bool has_uid = std::from_chars(cursor.data(), cursor.data() + slash, uid).ec == std::errc() && uid < UINT32_MAX;
+  if (!cursor.empty() && (!has_uid || slash == cursor.size())) {
+    co_return base::Error(base::Errc::kInvalid, "\"after\" must be the \"next\" of the step before");
+  }
+  const std::string name = cursor.empty() ? "" : cursor.substr(slash + 1);
+  ASSIGN_OR_CO_RETURN(std::vector<store::Mailbox> mailboxes, co_await mail->ListMailboxes(handover.from));
+  std::ranges::sort(mailboxes, {}, &store::Mailbox::name);
+  for (const store::Mailbox& mailbox : mailboxes) {
+    if (!mailbox.exists || mailbox.name < name) continue;
+    ASSIGN_OR_CO_RETURN(HandoverStep step, co_await CopySome(mail, &handover, mailbox, mailbox.name == name ? uid : 0));
+    if (!step.next.empty()) co_return step;
+  }
+  co_return HandoverStep();
+}
+
+}  // namespace accounts

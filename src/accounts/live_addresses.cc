@@ -1,0 +1,40 @@
+#include "accounts/live_addresses.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "accounts/aliases.h"
+#include "accounts/domains.h"
+
+namespace accounts {
+
+std::optional<routing::LiveDomain> LiveAddresses::FindDomain(std::string_view domain) const {
+  std::optional<Domain> row = FindRow<Domain>(*table_, domain);
+  if (!row) return std::nullopt;
+  return routing::LiveDomain{
+      .is_served = row->is_served, .alias_of = std::move(row->alias_of), .archive = std::move(row->archive)};
+}
+
+routing::SharedEntry LiveAddresses::FindManaged(std::string_view key) const {
+  using Kind = routing::LiveEntry::Kind;
+  if (!table_->MayHave(Alias::kName) && !table_->MayHave(MailingList::kName)) return nullptr;
+  const std::string row_key = AliasKey(key);
+  if (std::optional<Alias> alias = FindRow<Alias>(*table_, row_key)) {
+    const Kind kind = alias->use == Alias::Use::kRenaming ? Kind::kFallback : Kind::kAlias;
+    return std::make_shared<const routing::LiveEntry>(
+        routing::LiveEntry{.kind = kind, .key = std::string(key), .targets = std::move(alias->targets)});
+  }
+  std::optional<MailingList> list = FindRow<MailingList>(*table_, row_key);
+  if (!list) return nullptr;
+  return std::make_shared<const routing::LiveEntry>(routing::LiveEntry{.kind = Kind::kList,
+                                                                       .key = std::string(key),
+                                                                       .targets = std::move(list->targets),
+                                                                       .owner = std::move(list->owner),
+                                                                       .is_for_members_only = list->is_for_members_only,
+                                                                       .senders = std::move(list->senders)});
+}
+
+}  // namespace accounts

@@ -1,0 +1,192 @@
+#include "accounts/logins.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/app_passwords.h"
+#include "accounts/login_state.h"
+#include "accounts/role.h"
+#include "async/hop.h"
+#include "auth/foreign_hash.h"
+#include "auth/scram_keys.h"
+#include "base/base64.h"
+#include "base/log.h"
+#include "base/utc_time.h"
+
+namespace accounts {
+namespace {
+
+using async::Task;
+using base::Result;
+
+constexpr std::chrono::minutes kUseNotedEvery{1};
+constexpr std::chrono::hours kLoginToldEvery{1};
+constexpr std::chrono::seconds kAuditAwaitedMax{5};
+
+// What an SQL directory has as a password, in a form that auth checks. What cannot be read fits no password.
+std::string HashOfSqlUser(const std::string& address, const directory::User& user, std::string_view scheme) {
+  const Result<auth::ForeignPassword> parsed = auth::ParseForeignPassword(user.password, scheme);
+  if (parsed && parsed->is_plaintext)
+    return "{SHA256}" + base::EncodeBase64(auth::View(auth::ScramDigest(parsed->text)));
+  if (parsed) return parsed->text;
+  base::LogWarning(
+      "directory_password_unusable",
+      {{"account", address}, {"why", parsed.error().message()}, {"do", "set password_scheme, or a new password"}});
+  return std::string(kNoPassword);
+}
+
+}  // namespace
+
+void Logins::SetProvider(const std::optional<oidc::Settings>& settings) {
+  if (provider_ != nullptr && provider_->settings() == settings) return;
+  provider_ = settings ? std::make_shared<oidc::Provider>(mail_->home(), *settings, clock_) : nullptr;
+  takes_tokens_ = settings.has_value();
+}
+
+Task<Result<auth::Credentials>> Logins::Find(std::string address) {
+  CO_RETURN_IF_ERROR(co_await world_.check_ready());
+  std::optional<directory::User> user;
+  if (address.contains('@') && world_.directories->Has(DomainOf(address))) {
+    ASSIGN_OR_CO_RETURN(user, co_await world_.directories->FindUser(address));
+  }
+  ASSIGN_OR_CO_RETURN(store::Credentials stored, co_await mail_->FindCredentials(address));
+  const LoginState state = LoginState::Of(stored.password_hash);
+  auth::Credentials found{.password_hash = std::move(stored.password_hash),
+                          .scram_keys = std::move(stored.scram_keys),
+                          .is_locked = state.is_locked};
+  if (!state.is_in_directory()) {
+    found.is_remote = state.hash == kNoPassword && world_.is_migrating(address);
+    co_return found;
+  }
+  found.is_kept_here = false;
+  found.is_locked = state.is_locked || !user || user->is_disabled;
+  if (found.is_locked) {
+    // Another hash than its sessions have, so that they are ended.
+    found.password_hash = LoginState{.hash = state.hash, .is_locked = true}.ToStored();
+  } else if (user->dn.empty()) {
+    found.password_hash =
+        HashOfSqlUser(address, *user, world_.directories->SettingsOf(DomainOf(address)).password_scheme);
+  } else {
+    found.is_remote = true;
+  }
+  co_return found;
+}
+
+Task<Result<>> Logins::AddScramKeys(std::string address, auth::Credentials credentials) {
+  return mail_->AddScramKeys(std::move(address), {.password_hash = std::move(credentials.password_hash),
+                                                  .scram_keys = std::move(credentials.scram_keys)});
+}
+
+Task<Result<>> Logins::SwapCredentials(std::string address, std::string old_hash, auth::Credentials credentials) {
+  return mail_->SwapCredentials(
+      std::move(address), std::move(old_hash),
+      {.password_hash = std::move(credentials.password_hash), .scram_keys = std::move(credentials.scram_keys)});
+}
+
+// A directory and an old server can only check a password that the client has sent.
+bool Logins::AllHaveScramKeys() const {
+  return world_.directories->is_empty() && !has_old_server_ && mail_->AllHaveScramKeys();
+}
+
+Task<Result<bool>> Logins::CheckRemotely(std::string address, std::string password) {
+  ASSIGN_OR_CO_RETURN(const store::Credentials stored, co_await mail_->FindCredentials(address));
+  if (LoginState::Of(stored.password_hash).is_in_directory()) {
+    co_return co_await world_.directories->CheckPassword(std::move(address), std::move(password));
+  }
+  co_return co_await async::WaitOn(mail_->home(), [&] { return world_.check_at_old_server(address, password); });
+}
+
+Task<Result<std::vector<auth::AppPassword>>> Logins::ListAppPasswords(std::string address) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail_->FindAccount(std::move(address)));
+  co_return co_await ReadAppPasswords(mail_, account.id);
+}
+
+Task<void> Logins::NoteUse(std::string address, auth::AppPassword used, std::string client_ip) {
+  const base::WallTime now = clock_->WallNow();
+  if (now - used.last_used < kUseNotedEvery) co_return;
+  const Result<store::Account> account = co_await mail_->FindAccount(std::move(address));
+  if (!account) co_return;
+  // The login goes on without it.
+  base::Ignore(co_await EditAppPasswords(mail_, account->id, [&](std::vector<auth::AppPassword>* all) {
+    const auto found = std::ranges::find(*all, used.digest, &auth::AppPassword::digest);
+    if (found != all->end()) std::tie(found->last_used, found->last_client) = std::tie(now, client_ip);
+    return Result<>();
+  }));
+}
+
+Task<Result<std::string>> Logins::VerifyToken(std::string token) {
+  return async::WaitOn(mail_->home(), [this, token = std::move(token)] { return VerifyTokenHere(token); });
+}
+
+Task<Result<std::string>> Logins::VerifyTokenHere(std::string token) {
+  const std::shared_ptr<oidc::Provider> provider = provider_;
+  if (provider == nullptr) co_return base::Error(base::Errc::kDenied, "no OpenID Connect provider is configured");
+  Result<std::string> user = co_await provider->Verify(std::move(token));
+  if (!user && user.error().code() == base::Errc::kDenied)
+    base::LogInfo("token_refused", {{"why", user.error().message()}});
+  co_return user;
+}
+
+Task<Result<>> Logins::AdmitAdministrator(std::string administrator, std::string user, auth::LoginClient client) {
+  const AdministratorLogin login{.time = clock_->WallNow(),
+                                 .administrator = std::move(administrator),
+                                 .service = std::string(auth::ToString(client.service)),
+                                 .client_ip = std::move(client.ip)};
+  return async::RunOn(mail_->home(),
+                      [this, user = std::move(user), login] { return AdmitAdministratorHere(user, login); });
+}
+
+Task<Result<>> Logins::AdmitAdministratorHere(std::string user, AdministratorLogin login) {
+  ASSIGN_OR_CO_RETURN(const store::Account own, co_await mail_->FindAccount(login.administrator));
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await mail_->FindAccount(user));
+  ASSIGN_OR_CO_RETURN(const Role role, co_await ReadRole(mail_, own.id));
+  ASSIGN_OR_CO_RETURN(const bool may_manage, co_await MayManage(world_.site, role, account));
+  const bool is_allowed = role.level >= Level::kDomainAdministrator && may_manage;
+  base::LogInfo("administrator_login", {{"administrator", login.administrator},
+                                        {"account", user},
+                                        {"protocol", login.service},
+                                        {"client", login.client_ip},
+                                        {"result", is_allowed ? "ok" : "denied"}});
+  if (!is_allowed) co_return base::Error(base::Errc::kDenied, "the address or the password is wrong");
+  co_return co_await RecordLogin(std::move(account), std::move(login));
+}
+
+// Nobody gets in unseen: the login fails unless all of this has been stored.
+Task<Result<>> Logins::RecordLogin(store::Account user, AdministratorLogin login) {
+  ASSIGN_OR_CO_RETURN(const Profile profile, co_await ReadProfile(mail_, user));
+  const bool was_told = std::ranges::any_of(profile.administrator_logins, [&login](const AdministratorLogin& earlier) {
+    return earlier.administrator == login.administrator && login.time - earlier.time < kLoginToldEvery;
+  });
+  const AuditEntry entry{.actor = login.administrator,
+                         .source = login.client_ip,
+                         .action = "login.as_user",
+                         .target = user.address,
+                         .details = fmt::format(R"({{"protocol":"{}"}})", login.service)};
+  if (!co_await world_.audit->Add(entry, kAuditAwaitedMax))
+    co_return base::Error(base::Errc::kBusy, "the audit log cannot be written");
+  if (was_told) co_return Result<>();
+  CO_RETURN_IF_ERROR(co_await world_.notify(
+      user.address, "An administrator has logged in to your account",
+      fmt::format(
+          "The administrator {} has logged in to your account\r\n{}.\r\n\r\nTime: {}\r\nProtocol: {}\r\nFrom: {}\r\n\r\n"
+          "Your password was not used and has not changed.\r\n",
+          login.administrator, user.address,
+          base::FormatUtc(std::chrono::floor<std::chrono::seconds>(login.time), "%Y-%m-%d %H:%M UTC"), login.service,
+          login.client_ip)));
+  co_return co_await EditProfile(mail_, user.id, [&login](Profile* stored) {
+    std::vector<AdministratorLogin>& logins = stored->administrator_logins;
+    if (logins.size() >= Profile::kAdministratorLoginsMax) logins.erase(logins.begin());
+    logins.push_back(login);
+  });
+}
+
+}  // namespace accounts

@@ -1,0 +1,72 @@
+// Profile: what is known of the person who has an account. docs/format/accounts.md
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/fields.h"
+#include "base/result.h"
+#include "gateway/account_records.h"
+
+namespace accounts {
+
+struct AdministratorLogin {
+  base::WallTime time{};
+  std::string administrator{};
+  std::string service{};
+  std::string client_ip{};
+
+  friend bool operator==(const AdministratorLogin&, const AdministratorLogin&) = default;
+  friend auto Fields(base::Of<AdministratorLogin> auto& v) {
+    return std::tie(v.time, v.administrator, v.service, v.client_ip);
+  }
+};
+
+// An account record.
+struct Profile {
+  static constexpr std::string_view kName = "profile";
+  static constexpr std::uint8_t kRecordVersion = 1;
+  static constexpr std::size_t kTextBytesMax = 256;
+  static constexpr std::size_t kAdministratorLoginsMax = 20;
+
+  std::string name{};
+  std::string given_name{};
+  std::string family_name{};
+  std::string external_id{};      // SCIM's.
+  bool is_deprovisioned = false;  // A SCIM client has deleted it, which locks it and keeps its mail.
+  std::vector<std::string> former_addresses{};
+  std::vector<AdministratorLogin> administrator_logins{};  // The newest last.
+
+  friend bool operator==(const Profile&, const Profile&) = default;
+  friend auto Fields(base::Of<Profile> auto& v) {
+    return std::tie(v.name, v.given_name, v.family_name, v.external_id, v.is_deprovisioned, v.former_addresses,
+                    v.administrator_logins);
+  }
+};
+
+inline async::Task<base::Result<Profile>> ReadProfile(gateway::Client* mail, store::Account account) {
+  if (account.values_revision == store::kNoRevision) co_return Profile();
+  ASSIGN_OR_CO_RETURN(const std::optional<Profile> profile, co_await gateway::ReadRecord<Profile>(mail, account.id));
+  co_return profile.value_or(Profile());
+}
+
+// `edit` may run more than once.
+inline async::Task<base::Result<>> EditProfile(gateway::Client* mail, store::AccountId account,
+                                               std::function<void(Profile*)> edit) {
+  return gateway::UpdateRecord<Profile>(mail, account, {}, [edit = std::move(edit)](std::optional<Profile>& stored) {
+    Profile profile = stored.value_or(Profile());
+    edit(&profile);
+    if (stored || profile != Profile()) stored = std::move(profile);
+    return base::Result<>();
+  });
+}
+
+}  // namespace accounts

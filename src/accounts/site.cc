@@ -1,0 +1,39 @@
+#include "accounts/site.h"
+
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace accounts {
+
+std::string KeyOf(store::AccountId account) {
+  return fmt::format("{:016x}", account.value());
+}
+
+store::AccountId AccountOfKey(std::string_view key) {
+  std::uint64_t value = 0;
+  std::from_chars(key.data(), key.data() + key.size(), value, 16);
+  return store::AccountId(value);
+}
+
+async::Task<base::Result<>> Commit(const Site* site, std::vector<store::ValueChange> changes) {
+  std::uint64_t revision = store::kNoRevision;
+  for (auto next = changes.begin(); next != changes.end();) {
+    std::vector<store::ValueChange> batch;
+    for (std::size_t bytes = 0; next != changes.end() && batch.size() < store::kBatchChangesMax; ++next) {
+      bytes += next->name.size() + (next->bytes ? next->bytes->size() : 0);
+      if (bytes > store::kBatchBytesMax && !batch.empty()) break;
+      batch.push_back(std::move(*next));
+    }
+    ASSIGN_OR_CO_RETURN(revision, co_await site->mail->ChangeValues(store::kSiteTableAccount, std::move(batch)));
+  }
+  if (revision != store::kNoRevision) co_await site->spread(revision);
+  co_return base::Result<>();
+}
+
+}  // namespace accounts

@@ -1,0 +1,305 @@
+#include "admin/accounts/access_commands.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "accounts/api_tokens.h"
+#include "accounts/app_passwords.h"
+#include "accounts/role.h"
+#include "admin/control/json_values.h"
+#include "auth/scram_keys.h"
+#include "base/printable.h"
+#include "gateway/sharing.h"
+#include "mail/ascii.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::ApiToken;
+using accounts::Role;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::size_t kSecretNameBytesMax = 64;
+
+Result<std::string> SecretNameIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string text, arguments.Text("name", kSecretNameBytesMax));
+  const std::string_view name = mail::Trim(text);
+  if (name.empty() || base::ReplaceUnprintable(name, "") != name)
+    return Error(Errc::kInvalid, "the name must be printable text");
+  return std::string(name);
+}
+
+async::Task<Result<store::Account>> FindPerson(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(parts->mail(), account.id));
+  if (list.is_team) co_return Error(Errc::kInvalid, account.address + " is a team; its members log in as themselves");
+  co_return account;
+}
+
+// ---- App passwords ----
+
+json::object AppPasswordJson(const auth::AppPassword& password) {
+  json::array scope;
+  for (std::size_t i = 0; i < auth::kMailServices.size(); ++i) {
+    if (password.Allows(static_cast<auth::Service>(i))) scope.emplace_back(auth::kMailServices.at(i));
+  }
+  json::object out{
+      {"name", JsonText(password.name)}, {"scope", std::move(scope)}, {"created", JsonTime(password.created)}};
+  if (password.last_used != base::WallTime()) {
+    out["last_used"] = JsonTime(password.last_used);
+    out["last_client"] = password.last_client;
+  }
+  return out;
+}
+
+Result<std::uint8_t> ScopeIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> names,
+                   arguments.Texts("scope", 2 * auth::kMailServices.size(), kSecretNameBytesMax));
+  unsigned services = names.empty() ? (1u << auth::kMailServices.size()) - 1 : 0;
+  for (const std::string& name : names) {
+    const auto* const found = std::ranges::find(auth::kMailServices, mail::LowerAscii(mail::Trim(name)));
+    if (found == auth::kMailServices.end()) {
+      return Error(Errc::kInvalid, fmt::format("a scope is some of {}", fmt::join(auth::kMailServices, ", ")));
+    }
+    services |= 1u << static_cast<unsigned>(found - auth::kMailServices.begin());
+  }
+  return static_cast<std::uint8_t>(services);
+}
+
+CommandAnswer AddAppPassword(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, arguments));
+  const std::string text = auth::NewAppPassword();
+  auth::AppPassword password{
+      .name = {}, .digest = auth::DigestOfAppPassword(text).value_or(""), .created = parts->site->clock->WallNow()};
+  ASSIGN_OR_CO_RETURN(password.name, SecretNameIn(arguments));
+  ASSIGN_OR_CO_RETURN(password.services, ScopeIn(arguments));
+  ASSIGN_OR_CO_RETURN(const store::Credentials own, co_await parts->mail()->FindCredentials(account.address));
+  if (const std::optional<auth::ScramKeys> keys = auth::ScramKeys::Parse(own.scram_keys)) {
+    ASSIGN_OR_CO_RETURN(password.scram_keys, co_await parts->site->worker->Run([&] {
+      return auth::DeriveScramKeys(text, keys->salt, keys->iterations).ToText();
+    }));
+  }
+  CO_RETURN_IF_ERROR(co_await accounts::EditAppPasswords(
+      parts->mail(), account.id, [&](std::vector<auth::AppPassword>* all) -> Result<> {
+        if (std::ranges::count(*all, password.name, &auth::AppPassword::name) > 0) {
+          return Error(Errc::kExists,
+                       fmt::format("{} has an app password named \"{}\" already", account.address, password.name));
+        }
+        if (all->size() >= accounts::AppPasswords::kMax) {
+          return Error(Errc::kLimit,
+                       fmt::format("an account may have {} app passwords; revoke one", accounts::AppPasswords::kMax));
+        }
+        all->push_back(password);
+        return {};
+      }));
+  json::object answer = AppPasswordJson(password);
+  answer["password"] = text;
+  co_return answer;
+}
+
+CommandAnswer ListAppPasswords(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const std::vector<auth::AppPassword> all,
+                      co_await accounts::ReadAppPasswords(parts->mail(), account.id));
+  json::array rows;
+  for (const auth::AppPassword& password : all) rows.push_back(AppPasswordJson(password));
+  co_return json::object{{"app_passwords", std::move(rows)}};
+}
+
+CommandAnswer RevokeAppPassword(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+  ASSIGN_OR_CO_RETURN(const std::string name, SecretNameIn(arguments));
+  CO_RETURN_IF_ERROR(co_await accounts::EditAppPasswords(
+      parts->mail(), account.id, [&](std::vector<auth::AppPassword>* all) -> Result<> {
+        if (std::erase_if(*all, [&name](const auth::AppPassword& one) { return one.name == name; }) > 0) return {};
+        return Error(Errc::kNotFound, fmt::format("{} has no app password named \"{}\"", account.address, name));
+      }));
+  const std::vector<json::object> rechecked =
+      co_await parts->every_node->Run("node.recheck_sessions", {{"address", account.address}});
+  const std::size_t nodes = parts->every_node->nodes().size();
+  co_return json::object{{"name", JsonText(name)}, {"silent_nodes", nodes - std::min(nodes, rechecked.size())}};
+}
+
+// ---- Roles ----
+
+Result<Role> RoleIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string level, arguments.Text("role", kSecretNameBytesMax));
+  ASSIGN_OR_RETURN(std::vector<std::string> domains, arguments.Texts("domains", Role::kDomainsMax, kArgumentBytesMax));
+  return Role::Parse(level, std::move(domains));
+}
+
+json::object RoleJson(const std::string& address, const Role& role) {
+  return {{"address", JsonText(address)}, {"role", role.name()}, {"domains", JsonTexts(role.domains)}};
+}
+
+Result<> CheckDomainsOfRole(const AccountParts* parts, const Role& role) {
+  for (const std::string& domain : role.domains) {
+    if (!parts->site->addresses()->IsOwnDomain(domain))
+      return Error(Errc::kNotFound, fmt::format("there is no domain {}", domain));
+  }
+  return {};
+}
+
+CommandAnswer SetRole(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const Role role, RoleIn(arguments));
+  CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, role));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, std::move(arguments)));
+  const std::string key = accounts::KeyOf(account.id);
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(
+      parts->site, {role == Role() ? accounts::RemoveRow<Role>(key) : accounts::PutRow(key, role)}));
+  co_return RoleJson(account.address, role);
+}
+
+CommandAnswer ListRoles(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+  ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Role>(parts->mail(), page));
+  std::map<std::string, std::string> addresses;
+  for (const auto& [key, role] : rows) {
+    const Result<store::Account> account = co_await parts->mail()->FindAccount(accounts::AccountOfKey(key));
+    if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
+    if (account) addresses[key] = account->address;
+  }
+  co_return PageOf("roles", rows, page.limit,
+                   [&](const std::string& key, const Role& role) { return RoleJson(addresses[key], role); });
+}
+
+// ---- Tokens ----
+
+json::object TokenJson(const ApiToken& token) {
+  json::object out{{"name", JsonText(token.name)},
+                   {"role", token.role.name()},
+                   {"domains", JsonTexts(token.role.domains)},
+                   {"created", JsonTime(token.created)}};
+  if (token.expires != base::WallTime()) out["expires"] = JsonTime(token.expires);
+  return out;
+}
+
+// The account of the argument "address", or else the site.
+async::Task<Result<store::AccountId>> TokenOwnerIn(const AccountParts* parts, Arguments arguments) {
+  if (!arguments.Has("address")) co_return store::kSiteTableAccount;
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await FindPerson(parts, std::move(arguments)));
+  co_return account.id;
+}
+
+CommandAnswer AddToken(const AccountParts* parts, Arguments arguments) {
+  ApiToken token{.created = parts->site->clock->WallNow()};
+  ASSIGN_OR_CO_RETURN(token.name, SecretNameIn(arguments));
+  ASSIGN_OR_CO_RETURN(token.role, RoleIn(arguments));
+  CO_RETURN_IF_ERROR(CheckDomainsOfRole(parts, token.role));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", 0, 36'500));
+  if (days != 0) token.expires = token.created + std::chrono::days(days);
+  if (arguments.Has("address") != (token.role.level == accounts::Level::kUser)) {
+    co_return Error(Errc::kInvalid,
+                    "a token with the role user needs an account's address, and other tokens take none");
+  }
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  json::object answer = TokenJson(token);
+  ASSIGN_OR_CO_RETURN(answer["token"], co_await accounts::AddApiToken(parts->mail(), owner, std::move(token)));
+  co_return answer;
+}
+
+CommandAnswer ListTokens(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
+  json::array rows;
+  for (const auto& [id, token] : tokens) rows.push_back(TokenJson(token));
+  co_return json::object{{"tokens", std::move(rows)}};
+}
+
+CommandAnswer RevokeToken(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string name, SecretNameIn(arguments));
+  ASSIGN_OR_CO_RETURN(const store::AccountId owner, co_await TokenOwnerIn(parts, std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const auto tokens, co_await gateway::ListRecords<ApiToken>(parts->mail(), owner));
+  std::vector<store::ValueChange> removals;
+  for (const auto& [id, token] : tokens) {
+    if (token.name == name) removals.push_back(accounts::RemoveRow<ApiToken>(id));
+  }
+  if (removals.empty())
+    co_return Error(Errc::kNotFound,
+                    fmt::format("there is no token named \"{}\"; `posthorn token list` shows all", name));
+  CO_RETURN_IF_ERROR(co_await parts->mail()->ChangeValues(owner, std::move(removals)));
+  co_return json::object{{"name", JsonText(name)}};
+}
+
+// ---- The audit log ----
+
+json::object AuditJson(const std::string& /*key*/, const accounts::AuditEntry& entry) {
+  json::object out{{"time", JsonTime(entry.time)},     {"actor", JsonText(entry.actor)},
+                   {"source", JsonText(entry.source)}, {"action", JsonText(entry.action)},
+                   {"target", JsonText(entry.target)}, {"details", JsonText(entry.details)}};
+  if (!entry.error.empty()) out["error"] = JsonText(entry.error);
+  return out;
+}
+
+// A page has the matches among `limit` entries, so it may be empty although more follow.
+CommandAnswer ListAudit(accounts::AuditLog* audit, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(auto rows, co_await audit->List(page.after, page.limit));
+  const std::string next = rows.size() == page.limit ? rows.back().first : std::string();
+  std::erase_if(rows, [text = mail::LowerAscii(mail::Trim(typed))](const auto& row) {
+    const accounts::AuditEntry& entry = row.second;
+    return !mail::LowerAscii(
+                fmt::format("{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action, entry.target, entry.details))
+                .contains(text);
+  });
+  json::object answer = PageOf("entries", rows, page.limit, AuditJson);
+  if (!next.empty()) answer["next"] = next;
+  co_return answer;
+}
+
+// The change has been made, so its answer waits for the entry only briefly. The entry is not lost by that.
+async::Task<void> AuditCommand(accounts::AuditLog* audit, CommandReport report) {
+  if (report.name == "volume.checkpoint") co_return;  // It changes nothing that anybody could see.
+  const Caller& caller = report.caller;
+  accounts::AuditEntry entry{.actor = caller.actor.empty() ? fmt::format("uid {}", caller.user_id) : caller.actor,
+                             .source = caller.is_queue_page ? "queue page" : "socket",
+                             .action = std::move(report.name),
+                             .target = std::move(report.target),
+                             .details = std::move(report.details),
+                             .error = std::move(report.error)};
+  if (!caller.client_ip.empty()) entry.source = caller.client_ip;
+  if (!report.is_batch || !audit->IsRepeated(entry)) co_await audit->Add(std::move(entry), std::chrono::seconds(1));
+}
+
+}  // namespace
+
+void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, CommandTable* table) {
+  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
+                       std::vector<std::string_view> arguments) {
+    table->Add(name, {.effect = effect,
+                      .arguments = std::move(arguments),
+                      .handler = std::bind_front(handler, parts),
+                      .target = TargetFrom({name.starts_with("token.") ? "name" : "address"})});
+  };
+  add("app_password.add", Effect::kChanges, AddAppPassword, {"address", "name", "scope"});
+  add("app_password.list", Effect::kReads, ListAppPasswords, {"address"});
+  add("app_password.revoke", Effect::kChanges, RevokeAppPassword, {"address", "name"});
+  add("role.set", Effect::kChanges, SetRole, {"address", "role", "domains"});
+  add("role.list", Effect::kReads, ListRoles, {"after", "limit"});
+  add("token.add", Effect::kChanges, AddToken, {"name", "role", "domains", "address", "days"});
+  add("token.list", Effect::kReads, ListTokens, {"address"});
+  add("token.revoke", Effect::kChanges, RevokeToken, {"name", "address"});
+  table->Add("audit.list", {.effect = Effect::kReads,
+                            .arguments = {"text", "after", "limit"},
+                            .handler = std::bind_front(ListAudit, audit)});
+  table->SetAuditor(std::bind_front(AuditCommand, audit));
+}
+
+}  // namespace admin

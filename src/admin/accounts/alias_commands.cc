@@ -1,0 +1,312 @@
+#include "admin/accounts/alias_commands.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/aliases.h"
+#include "accounts/group_rights.h"
+#include "accounts/profile.h"
+#include "admin/control/json_values.h"
+#include "routing/lookup.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::Alias;
+using accounts::AliasKey;
+using accounts::MailingList;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::size_t kAliasesImportedMax = 1000;
+constexpr std::size_t kTargetsCheckedMax = 50;
+
+// What differs between the two kinds of rows.
+template <class Row>
+struct AliasKind;
+template <>
+struct AliasKind<Alias> {
+  using Other = MailingList;
+  static constexpr std::string_view kWord = "alias";
+  static constexpr std::string_view kPlural = "aliases";
+  static constexpr std::string_view kTargets = "targets";
+};
+template <>
+struct AliasKind<MailingList> {
+  using Other = Alias;
+  static constexpr std::string_view kWord = "list";
+  static constexpr std::string_view kPlural = "lists";
+  static constexpr std::string_view kTargets = "members";
+};
+
+json::object AliasJson(const std::string& key, const Alias& alias) {
+  return {{"address", JsonText(accounts::AddressOfAliasKey(key))}, {"targets", JsonTexts(alias.targets)}};
+}
+
+json::object AliasJson(const std::string& key, const MailingList& list) {
+  return {{"address", JsonText(accounts::AddressOfAliasKey(key))},
+          {"members", JsonTexts(list.targets)},
+          {"members_only", list.is_for_members_only},
+          {"senders", JsonTexts(list.senders)},
+          {"owner", JsonText(list.owner)},
+          {"name", JsonText(list.name)},
+          {"external_id", JsonText(list.external_id)}};
+}
+
+Result<std::string> AliasAddressIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
+  return CanonicalAddressOrDomain(text);
+}
+
+Result<> CheckIsOwnAlias(const AccountParts* parts, const std::string& address) {
+  const std::string_view domain = accounts::DomainOf(address);
+  const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
+  if (address.starts_with('@') ? book->IsLocalDomain(domain) : book->IsOwnDomain(domain)) return {};
+  return Error(Errc::kInvalid,
+               fmt::format("{0} is no domain with accounts here; `posthorn domain add {0}` adds it", domain));
+}
+
+Result<std::vector<std::string>> AddressesIn(const Arguments& arguments, std::string_view name, bool takes_domains) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> texts,
+                   arguments.Texts(name, accounts::kTargetsMax, kArgumentBytesMax));
+  std::vector<std::string> addresses;
+  for (const std::string& text : texts) {
+    ASSIGN_OR_RETURN(std::string address, takes_domains ? CanonicalAddressOrDomain(text) : CanonicalAddress(text));
+    if (std::ranges::count(addresses, address) == 0) addresses.push_back(std::move(address));
+  }
+  return addresses;
+}
+
+Result<> ReadAliasSettings(const Arguments& /*arguments*/, Alias* alias) {
+  alias->use = Alias::Use::kPlain;
+  if (alias->targets.empty()) return Error(Errc::kInvalid, "an alias needs at least one target");
+  return {};
+}
+
+Result<> ReadAliasSettings(const Arguments& arguments, MailingList* list) {
+  if (arguments.Has("members_only")) {
+    ASSIGN_OR_RETURN(list->is_for_members_only, arguments.Flag("members_only"));
+  }
+  if (arguments.Has("senders")) {
+    ASSIGN_OR_RETURN(list->senders, AddressesIn(arguments, "senders", true));
+  }
+  if (arguments.Has("owner")) {
+    ASSIGN_OR_RETURN(const std::string text, arguments.Text("owner", kArgumentBytesMax));
+    ASSIGN_OR_RETURN(list->owner, text.empty() || text == "none" ? std::string() : CanonicalAddress(text));
+  }
+  for (const auto& [name, text] : {std::pair("name", &list->name), std::pair("external_id", &list->external_id)}) {
+    if (!arguments.Has(name)) continue;
+    ASSIGN_OR_RETURN(*text, arguments.Text(name, accounts::Profile::kTextBytesMax));
+  }
+  return {};
+}
+
+// What the operator may not have meant, a sentence each.
+async::Task<json::array> WarningsOfAlias(const AccountParts* parts, std::string address,
+                                         std::vector<std::string> added) {
+  json::array warnings;
+  const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
+  if (book->IsInFiles(address)) warnings.emplace_back("an alias file has this address too, and the file wins");
+  if (const auto parsed = mail::Address::Parse(address, mail::kStoredAddress)) {
+    const routing::Expansion expansion = (co_await routing::LookUp(book, *parsed)).value_or(routing::Expansion());
+    if (!expansion.reason.empty()) warnings.push_back(JsonText("mail for it is deferred: " + expansion.reason));
+    const bool is_reached = std::ranges::count(expansion.destinations, address, &routing::Destination::account) > 0;
+    if (!is_reached && co_await parts->mail()->FindAccount(address)) {
+      warnings.emplace_back("the account of this address gets no more mail; name it as a target too, to keep a copy");
+    }
+  }
+  added.resize(std::min(added.size(), kTargetsCheckedMax));
+  for (const std::string& target : added) {
+    const auto parsed = mail::Address::Parse(target, mail::kStoredAddress);
+    if (!parsed || !book->IsOwnDomain(parsed->domain)) continue;
+    const Result<routing::Expansion> expansion = co_await routing::LookUp(book, *parsed);
+    if (expansion && !expansion->is_alias &&
+        accounts::IsNotFound(co_await parts->mail()->FindAccount(book->AccountOf(*parsed)))) {
+      warnings.push_back(JsonText("there is no account " + target));
+    }
+  }
+  co_return warnings;
+}
+
+// A directory that is down must not fail the change of a list. The coordinator tries again.
+async::Task<Result<>> CommitAlias(const AccountParts* parts, store::ValueChange change, async::TaskLock::Held held) {
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {std::move(change)}));
+  held.reset();
+  base::Ignore(co_await accounts::SyncGroupRights(parts->site));
+  co_return Result<>();
+}
+
+template <class Row>
+async::Task<Result<Row>> FindAlias(const AccountParts* parts, std::string address) {
+  ASSIGN_OR_CO_RETURN(std::optional<Row> row, co_await accounts::ReadRow<Row>(parts->mail(), AliasKey(address)));
+  if (row) co_return *std::move(row);
+  co_return Error(Errc::kNotFound,
+                  fmt::format("there is no {0} {1}; `posthorn {0} list` shows those that commands have made",
+                              AliasKind<Row>::kWord, address));
+}
+
+template <class Row>
+Result<> CheckIsNotOtherKind(const AccountParts* parts, const std::string& address) {
+  using Other = typename AliasKind<Row>::Other;
+  if (!parts->mail()->site_table().Find(Other::kName, AliasKey(address))) return {};
+  return Error(Errc::kExists,
+               fmt::format("{0} is in use; `posthorn {1} remove {0}` frees it", address, AliasKind<Other>::kWord));
+}
+
+template <class Row>
+CommandAnswer AddAlias(const AccountParts* parts, Arguments arguments) {
+  constexpr bool kIsAlias = std::is_same_v<Row, Alias>;
+  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> added, AddressesIn(arguments, AliasKind<Row>::kTargets, kIsAlias));
+  ASSIGN_OR_CO_RETURN(const bool replaces, arguments.Flag("replace"));
+  if (!kIsAlias && address.starts_with('@')) co_return Error(Errc::kInvalid, "a list needs an address: name@domain");
+  async::TaskLock::Held held = co_await parts->site->changes->Take();
+  CO_RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
+  CO_RETURN_IF_ERROR(CheckIsNotOtherKind<Row>(parts, address));
+  const std::string key = AliasKey(address);
+  ASSIGN_OR_CO_RETURN(const std::optional<Row> old, co_await accounts::ReadRow<Row>(parts->mail(), key));
+  if (!old)
+    CO_RETURN_IF_ERROR(
+        co_await accounts::CheckRoomForAliases(parts->mail(), std::string(accounts::DomainOf(address)), 1));
+  Row row = old.value_or(Row());
+  if (replaces) row.targets.clear();
+  std::ranges::copy_if(added, std::back_inserter(row.targets),
+                       [&row](const std::string& one) { return std::ranges::count(row.targets, one) == 0; });
+  if (row.targets.size() > accounts::kTargetsMax) {
+    co_return Error(Errc::kLimit,
+                    fmt::format("{} may have at most {} {}", address, accounts::kTargetsMax, AliasKind<Row>::kTargets));
+  }
+  CO_RETURN_IF_ERROR(ReadAliasSettings(arguments, &row));
+  CO_RETURN_IF_ERROR(co_await CommitAlias(parts, accounts::PutRow(key, row), std::move(held)));
+  json::object answer = AliasJson(key, row);
+  answer["warnings"] = co_await WarningsOfAlias(parts, address, added);
+  co_return answer;
+}
+
+// Without targets it removes the whole. An alias goes with its last target, whereas a list may be empty.
+template <class Row>
+CommandAnswer RemoveAlias(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> targets, AddressesIn(arguments, AliasKind<Row>::kTargets, true));
+  async::TaskLock::Held held = co_await parts->site->changes->Take();
+  ASSIGN_OR_CO_RETURN(Row row, co_await FindAlias<Row>(parts, address));
+  for (const std::string& target : targets) {
+    if (std::erase(row.targets, target) == 0)
+      co_return Error(Errc::kNotFound,
+                      fmt::format("{} is not among the {} of {}", target, AliasKind<Row>::kTargets, address));
+  }
+  const bool is_removed =
+      !arguments.Has(AliasKind<Row>::kTargets) || (std::is_same_v<Row, Alias> && row.targets.empty());
+  const std::string key = AliasKey(address);
+  CO_RETURN_IF_ERROR(co_await CommitAlias(
+      parts, is_removed ? accounts::RemoveRow<Row>(key) : accounts::PutRow(key, row), std::move(held)));
+  json::object answer = AliasJson(key, row);
+  answer["removed"] = is_removed;
+  co_return answer;
+}
+
+template <class Row>
+CommandAnswer ShowAlias(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string address, AliasAddressIn(arguments));
+  ASSIGN_OR_CO_RETURN(const Row row, co_await FindAlias<Row>(parts, address));
+  co_return AliasJson(AliasKey(address), row);
+}
+
+template <class Row>
+CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> prefixes, DomainsIn(arguments));
+  for (std::string& prefix : prefixes) prefix += '/';
+  std::ranges::sort(prefixes);
+  if (prefixes.empty()) prefixes.emplace_back();
+  std::vector<std::pair<std::string, Row>> rows;
+  for (const std::string& prefix : prefixes) {
+    const store::ValueQuery query{
+        .prefix = prefix, .after = page.after, .limit = static_cast<std::uint32_t>(page.limit - rows.size())};
+    ASSIGN_OR_CO_RETURN(auto more, co_await accounts::ListRows<Row>(parts->mail(), query));
+    std::ranges::move(more, std::back_inserter(rows));
+  }
+  co_return PageOf(AliasKind<Row>::kPlural, rows, page.limit,
+                   [](const std::string& key, const Row& row) { return AliasJson(key, row); });
+}
+
+Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& entry) {
+  ASSIGN_OR_RETURN(std::string address, AliasAddressIn(entry));
+  RETURN_IF_ERROR(CheckIsOwnAlias(parts, address));
+  RETURN_IF_ERROR(CheckIsNotOtherKind<Alias>(parts, address));
+  Alias alias;
+  ASSIGN_OR_RETURN(alias.targets, AddressesIn(entry, "targets", true));
+  RETURN_IF_ERROR(ReadAliasSettings(entry, &alias));
+  return std::pair(std::move(address), std::move(alias));
+}
+
+// Each entry replaces an alias of its address. If any is wrong, none is stored.
+CommandAnswer ImportAliases(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::vector<Arguments> entries, arguments.Objects("aliases", kAliasesImportedMax));
+  ASSIGN_OR_CO_RETURN(const bool is_dry_run, arguments.Flag("dry_run"));
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  std::map<std::string, Alias> rows;
+  std::map<std::string, std::uint64_t> new_by_domain;
+  json::array errors;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    Result<std::pair<std::string, Alias>> read = ReadImportedAlias(parts, entries[i]);
+    if (!read) {
+      errors.push_back(json::object{{"index", i}, {"error", JsonText(read.error().message())}});
+      continue;
+    }
+    std::string key = AliasKey(read->first);
+    if (!rows.contains(key) && !parts->mail()->site_table().Find(Alias::kName, key))
+      new_by_domain[std::string(accounts::DomainOf(read->first))] += 1;
+    rows[std::move(key)] = std::move(read->second);
+  }
+  std::uint64_t created = 0;
+  for (const auto& [domain, count] : new_by_domain) {
+    CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAliases(parts->mail(), domain, count));
+    created += count;
+  }
+  std::vector<store::ValueChange> changes;
+  for (const auto& [key, alias] : rows) changes.push_back(accounts::PutRow(key, alias));
+  if (errors.empty() && !is_dry_run) CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, std::move(changes)));
+  const bool is_valid = errors.empty();
+  co_return json::object{{"created", is_valid ? created : 0},
+                         {"existing", is_valid ? rows.size() - created : 0},
+                         {"errors", std::move(errors)}};
+}
+
+}  // namespace
+
+void AddAliasCommands(const AccountParts* parts, CommandTable* table) {
+  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
+                       std::vector<std::string_view> arguments) {
+    table->Add(name, {.effect = effect, .arguments = std::move(arguments), .handler = std::bind_front(handler, parts)});
+  };
+  add("alias.add", Effect::kChanges, AddAlias<Alias>, {"address", "targets", "replace"});
+  add("alias.remove", Effect::kChanges, RemoveAlias<Alias>, {"address", "targets"});
+  add("alias.show", Effect::kReads, ShowAlias<Alias>, {"address"});
+  add("alias.list", Effect::kReads, ListAliases<Alias>, {"domains", "after", "limit"});
+  add("list.add", Effect::kChanges, AddAlias<MailingList>,
+      {"address", "members", "replace", "members_only", "senders", "owner", "name", "external_id"});
+  add("list.remove", Effect::kChanges, RemoveAlias<MailingList>, {"address", "members"});
+  add("list.show", Effect::kReads, ShowAlias<MailingList>, {"address"});
+  add("list.list", Effect::kReads, ListAliases<MailingList>, {"domains", "after", "limit"});
+  table->Add("alias.import", {.effect = Effect::kChanges,
+                              .arguments = {"aliases", "dry_run"},
+                              .handler = std::bind_front(ImportAliases, parts),
+                              .target = TargetOfBatch("aliases")});
+}
+
+}  // namespace admin

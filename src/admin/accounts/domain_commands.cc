@@ -1,0 +1,213 @@
+#include "admin/accounts/domain_commands.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/aliases.h"
+#include "accounts/domains.h"
+#include "accounts/role.h"
+#include "admin/commands/mailbox_json.h"
+#include "admin/control/json_values.h"
+#include "base/random.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::Domain;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::array<std::pair<std::string_view, std::uint64_t Domain::*>, 5> kDomainNumbers{{
+    {"quota_bytes", &Domain::quota_bytes},
+    {"quota_mails", &Domain::quota_mails},
+    {"quota_bytes_max", &Domain::quota_bytes_max},
+    {"accounts_max", &Domain::accounts_max},
+    {"aliases_max", &Domain::aliases_max},
+}};
+
+bool IsConfigured(const AccountParts* parts, const std::string& name) {
+  return std::ranges::count(*parts->configured_domains, name) > 0;
+}
+
+Result<std::string> DomainNameIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string text, arguments.Text("domain", kArgumentBytesMax));
+  return CanonicalDomainName(text);
+}
+
+json::object DomainJson(const AccountParts* parts, const std::string& name, const Domain& domain) {
+  json::object out{{"domain", name}, {"source", IsConfigured(parts, name) ? "configuration" : "command"}};
+  out["directory"] = parts->site->addresses()->live()->HasDirectory(name);
+  if (!domain.alias_of.empty()) out["alias_of"] = domain.alias_of;
+  if (!domain.archive.empty()) out["archive"] = JsonText(domain.archive);
+  for (const auto& [key, member] : kDomainNumbers) out[key] = domain.*member;
+  return out;
+}
+
+Result<> ReadDomainSettings(const Arguments& arguments, Domain* domain) {
+  for (const auto& [key, member] : kDomainNumbers) {
+    if (!arguments.Has(key)) continue;
+    ASSIGN_OR_RETURN(domain->*member, NumberIn(arguments.members(), key, INT64_MAX));
+  }
+  if (arguments.Has("archive")) {
+    ASSIGN_OR_RETURN(const std::string text, arguments.Text("archive", kArgumentBytesMax));
+    ASSIGN_OR_RETURN(domain->archive, text.empty() || text == "none" ? std::string() : CanonicalAddress(text));
+  }
+  if (domain->quota_bytes_max != 0 && domain->quota_bytes > domain->quota_bytes_max) {
+    return Error(Errc::kInvalid, "the default quota is greater than the domain's maximum");
+  }
+  if (!domain->alias_of.empty() && *domain != Domain{.is_served = true, .alias_of = domain->alias_of}) {
+    return Error(Errc::kInvalid, "an alias domain has no settings of its own; set them for " + domain->alias_of);
+  }
+  return {};
+}
+
+// Copies for an address that has no mailbox would be dropped without a word.
+async::Task<Result<>> PrepareArchive(const AccountParts* parts, std::string archive) {
+  const auto address = mail::Address::Parse(archive, mail::kStoredAddress);
+  const std::string account = address ? parts->site->addresses()->AccountOf(*address) : std::string();
+  if (account.empty()) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const store::Account found, co_await parts->users->FindAccount(account));
+  CO_RETURN_IF_ERROR(co_await parts->mail()->ChangeValues(found.id, {accounts::PutRow({}, accounts::ArchiveMark())}));
+  co_return Result<>();
+}
+
+async::Task<Result<Domain>> FindDomain(const AccountParts* parts, std::string name) {
+  ASSIGN_OR_CO_RETURN(const std::optional<Domain> row, co_await accounts::ReadRow<Domain>(parts->mail(), name));
+  if (IsConfigured(parts, name) || (row && row->is_served)) co_return row.value_or(Domain());
+  co_return Error(Errc::kNotFound, fmt::format("there is no domain {}; `posthorn domain list` shows all", name));
+}
+
+store::ValueChange NewDomainStamp() {
+  return accounts::PutRow(accounts::DomainStamp::kKey, accounts::DomainStamp{base::SecureRandom64()});
+}
+
+CommandAnswer AddDomain(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::string target, arguments.OptionalText("alias_of", kArgumentBytesMax));
+  if (!name.contains('.'))
+    co_return Error(Errc::kInvalid, fmt::format("\"{}\" is not a full domain name, such as example.org", name));
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  const std::shared_ptr<const routing::AddressBook> book = parts->site->addresses();
+  if (book->IsOwnDomain(name) || book->IsRelayDomain(book->TargetOf(name))) {
+    co_return Error(Errc::kExists, fmt::format("{} is a domain of this server already", name));
+  }
+  Domain domain{.is_served = true};
+  if (!target.empty()) {
+    ASSIGN_OR_CO_RETURN(domain.alias_of, CanonicalDomainName(target));
+    if (!book->IsLocalDomain(domain.alias_of))
+      co_return Error(Errc::kNotFound, domain.alias_of + " is no domain with accounts here");
+  }
+  CO_RETURN_IF_ERROR(ReadDomainSettings(arguments, &domain));
+  CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain), NewDomainStamp()}));
+  co_return DomainJson(parts, name, domain);
+}
+
+CommandAnswer SetDomain(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  ASSIGN_OR_CO_RETURN(Domain domain, co_await FindDomain(parts, name));
+  CO_RETURN_IF_ERROR(ReadDomainSettings(arguments, &domain));
+  if (arguments.Has("archive")) CO_RETURN_IF_ERROR(co_await PrepareArchive(parts, domain.archive));
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(name, domain)}));
+  co_return DomainJson(parts, name, domain);
+}
+
+// Empty: nothing is left that needs the domain.
+async::Task<Result<std::string>> FindUseOfDomain(const AccountParts* parts, std::string name) {
+  ASSIGN_OR_CO_RETURN(const auto accounts, co_await parts->mail()->SearchAccounts({.limit = 1, .domains = {name}}));
+  if (!accounts.empty()) co_return "the account " + accounts.front().account.address;
+  const store::ValueQuery first{.prefix = name + "/", .limit = 1};
+  ASSIGN_OR_CO_RETURN(const auto aliases, co_await accounts::ListRows<accounts::Alias>(parts->mail(), first));
+  if (!aliases.empty()) co_return "the alias " + accounts::AddressOfAliasKey(aliases.front().first);
+  ASSIGN_OR_CO_RETURN(const auto lists, co_await accounts::ListRows<accounts::MailingList>(parts->mail(), first));
+  if (!lists.empty()) co_return "the list " + accounts::AddressOfAliasKey(lists.front().first);
+  co_return co_await parts->site->worker->Run([&] {
+    std::string use;
+    parts->mail()->site_table().ForEach(Domain::kName, [&](std::string_view other, std::string_view bytes) {
+      const auto decoded = base::DecodeRecord<Domain>(bytes);
+      if (decoded && decoded->record.alias_of == name) use = fmt::format("the alias domain {}", other);
+    });
+    return use;
+  });
+}
+
+CommandAnswer RemoveDomain(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  CO_RETURN_IF_ERROR(co_await FindDomain(parts, name));
+  if (IsConfigured(parts, name))
+    co_return Error(Errc::kInvalid, name + " is in mail.domains; remove it there, and reload");
+  ASSIGN_OR_CO_RETURN(const std::string use, co_await FindUseOfDomain(parts, name));
+  if (!use.empty()) co_return Error(Errc::kExists, fmt::format("{} still has {}; remove that first", name, use));
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::RemoveRow<Domain>(name), NewDomainStamp()}));
+  co_return json::object{{"domain", name}};
+}
+
+CommandAnswer ShowDomain(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string name, DomainNameIn(arguments));
+  ASSIGN_OR_CO_RETURN(const Domain domain, co_await FindDomain(parts, name));
+  json::object answer = DomainJson(parts, name, domain);
+  ASSIGN_OR_CO_RETURN(answer["accounts"], co_await accounts::CountAccounts(parts->mail(), name, UINT64_MAX));
+  co_return answer;
+}
+
+CommandAnswer ListDomains(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> wanted, DomainsIn(arguments));
+  std::map<std::string, Domain> found;
+  if (wanted.empty()) {
+    // Rows that have only settings are left out of the page, and there are no more of them than domains were
+    // configured.
+    for (store::ValueQuery query = page; found.size() < page.limit;) {
+      ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Domain>(parts->mail(), query));
+      std::ranges::copy_if(rows, std::inserter(found, found.end()),
+                           [](const auto& row) { return row.second.is_served; });
+      if (rows.size() < query.limit) break;
+      query.after = rows.back().first;
+    }
+  }
+  for (const std::string& name : wanted.empty() ? *parts->configured_domains : wanted) {
+    const Domain domain = accounts::FindRow<Domain>(parts->mail()->site_table(), name).value_or(Domain());
+    if (name > page.after && (domain.is_served || IsConfigured(parts, name))) found.emplace(name, domain);
+  }
+  std::vector<std::pair<std::string, Domain>> rows(found.begin(), found.end());
+  rows.resize(std::min<std::size_t>(rows.size(), page.limit));
+  co_return PageOf("domains", rows, page.limit, std::bind_front(DomainJson, parts));
+}
+
+}  // namespace
+
+void AddDomainCommands(const AccountParts* parts, CommandTable* table) {
+  const auto add = [&](std::string_view name, Effect effect, CommandAnswer (*handler)(const AccountParts*, Arguments),
+                       std::vector<std::string_view> arguments) {
+    table->Add(name, {.effect = effect,
+                      .arguments = std::move(arguments),
+                      .handler = std::bind_front(handler, parts),
+                      .target = TargetFrom({"domain"})});
+  };
+  std::vector<std::string_view> settings{"domain", "archive"};
+  for (const auto& [key, member] : kDomainNumbers) settings.push_back(key);
+  add("domain.set", Effect::kChanges, SetDomain, settings);
+  settings.emplace_back("alias_of");
+  add("domain.add", Effect::kChanges, AddDomain, settings);
+  add("domain.remove", Effect::kChanges, RemoveDomain, {"domain"});
+  add("domain.show", Effect::kReads, ShowDomain, {"domain"});
+  add("domain.list", Effect::kReads, ListDomains, {"domains", "after", "limit"});
+}
+
+}  // namespace admin

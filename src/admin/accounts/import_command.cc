@@ -1,0 +1,160 @@
+#include "admin/accounts/import_command.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "accounts/domains.h"
+#include "accounts/login_state.h"
+#include "accounts/profile.h"
+#include "admin/commands/mailbox_json.h"
+#include "admin/control/json_values.h"
+#include "async/side_by_side.h"
+#include "auth/foreign_hash.h"
+#include "auth/password_mistakes.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::size_t kAccountsImportedMax = 1000;
+constexpr std::size_t kPasswordsHashedMax = 100;  // Each takes some 50 ms.
+
+struct NewAccount {
+  std::string address;
+  std::string password{};  // Empty: `state` has its hash, or that it has none.
+  accounts::LoginState state{};
+  store::OwnQuota quota{};
+  std::string name{};
+  bool exists = false;
+  Result<> outcome{};
+};
+
+Result<> ReadImportedPassword(const Arguments& entry, NewAccount* account) {
+  ASSIGN_OR_RETURN(account->password, entry.OptionalText("password", kArgumentBytesMax));
+  ASSIGN_OR_RETURN(const std::string hash, entry.OptionalText("password_hash", kArgumentBytesMax));
+  account->state.hash = accounts::kNoPassword;
+  if (hash.empty()) return auth::CheckIsNoHash(account->password);
+  if (!account->password.empty()) return Error(Errc::kInvalid, "give a password or its hash, not both");
+  ASSIGN_OR_RETURN(auth::ForeignPassword parsed, auth::ParseForeignPassword(hash));
+  (parsed.is_plaintext ? account->password : account->state.hash) = std::move(parsed.text);
+  return {};
+}
+
+Result<> ReadNewAccount(const AccountParts* parts, const Arguments& entry, NewAccount* account) {
+  constexpr std::array<std::string_view, 6> kMembers = {"address", "password",    "password_hash",
+                                                        "name",    "quota_bytes", "locked"};
+  for (const auto& member : entry.members()) {
+    if (std::ranges::count(kMembers, std::string_view(member.key())) > 0) continue;
+    return Error(Errc::kInvalid, fmt::format("an account has only the members {}", fmt::join(kMembers, ", ")));
+  }
+  ASSIGN_OR_RETURN(const std::string text, entry.Text("address", kArgumentBytesMax));
+  ASSIGN_OR_RETURN(account->address, parts->users->NewAddress(text));
+  RETURN_IF_ERROR(ReadImportedPassword(entry, account));
+  ASSIGN_OR_RETURN(account->state.is_locked, entry.Flag("locked"));
+  ASSIGN_OR_RETURN(account->name, entry.OptionalText("name", accounts::Profile::kTextBytesMax));
+  if (!entry.Has("quota_bytes")) return {};
+  ASSIGN_OR_RETURN(account->quota.bytes, NumberIn(entry.members(), "quota_bytes", INT64_MAX));
+  return accounts::CheckQuota(*parts->mail(), accounts::DomainOf(account->address), account->quota);
+}
+
+async::Task<void> FindImported(gateway::Client* mail, NewAccount* account) {
+  const Result<store::Account> found = co_await mail->FindAccount(account->address);
+  account->exists = found.has_value();
+  if (!found && !accounts::IsNotFound(found)) account->outcome = Error(found.error());
+}
+
+async::Task<Result<>> CreateImported(const AccountParts* parts, NewAccount* account) {
+  store::Credentials credentials;
+  if (!account->password.empty()) {
+    ASSIGN_OR_CO_RETURN(credentials, co_await parts->users->MakeCredentials(account->password));
+    account->state.hash = credentials.password_hash;
+  }
+  credentials.password_hash = account->state.ToStored();
+  const Result<store::Account> made =
+      co_await accounts::CreateAccount(parts->mail(), account->address, std::move(credentials), account->quota);
+  account->exists = !made && made.error().code() == Errc::kExists;
+  if (!made) co_return account->exists ? Result<>() : Error(made.error());
+  if (account->name.empty()) co_return Result<>();
+  CO_RETURN_IF_ERROR(
+      co_await parts->mail()->ChangeValues(made->id, {accounts::PutRow({}, accounts::Profile{.name = account->name})}));
+  co_return Result<>();
+}
+
+async::Task<void> CreateAndNote(const AccountParts* parts, NewAccount* account) {
+  account->outcome = co_await CreateImported(parts, account);
+}
+
+bool AreAllWell(const std::vector<NewAccount>& batch) {
+  return std::ranges::all_of(batch, [](const NewAccount& account) { return account.outcome.has_value(); });
+}
+
+async::Task<Result<>> CheckLimitsOfImport(gateway::Client* mail, std::vector<NewAccount>* batch) {
+  std::vector<async::Task<void>> lookups;
+  for (NewAccount& account : *batch) lookups.push_back(FindImported(mail, &account));
+  co_await async::SideBySide(std::move(lookups));
+  std::map<std::string, std::uint64_t> new_by_domain;
+  std::size_t passwords = 0;
+  for (const NewAccount& account : *batch) {
+    new_by_domain[std::string(accounts::DomainOf(account.address))] += account.exists ? 0 : 1;
+    passwords += account.password.empty() ? 0 : 1;
+  }
+  if (passwords > kPasswordsHashedMax) {
+    co_return Error(Errc::kInvalid,
+                    fmt::format("one request takes at most {} passwords that are not hashed", kPasswordsHashedMax));
+  }
+  for (const auto& [domain, count] : new_by_domain)
+    CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAccounts(mail, domain, count));
+  co_return Result<>();
+}
+
+// If any entry is wrong, no account is created. One that exists is left as it is, so an import can be run again.
+CommandAnswer ImportAccounts(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::vector<Arguments> entries, arguments.Objects("accounts", kAccountsImportedMax));
+  ASSIGN_OR_CO_RETURN(const bool is_dry_run, arguments.Flag("dry_run"));
+  std::vector<NewAccount> batch(entries.size());
+  for (std::size_t i = 0; i < entries.size(); ++i) batch[i].outcome = ReadNewAccount(parts, entries[i], &batch[i]);
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  if (AreAllWell(batch)) CO_RETURN_IF_ERROR(co_await CheckLimitsOfImport(parts->mail(), &batch));
+  const bool is_valid = AreAllWell(batch);
+  std::vector<async::Task<void>> creations;
+  for (NewAccount& account : batch) {
+    if (is_valid && !is_dry_run && !account.exists) creations.push_back(CreateAndNote(parts, &account));
+  }
+  co_await async::SideBySide(std::move(creations));
+  json::array errors;
+  std::size_t created = 0;
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    if (!batch[i].outcome)
+      errors.push_back(json::object{{"index", i}, {"error", JsonText(batch[i].outcome.error().message())}});
+    if (is_valid && batch[i].outcome && !batch[i].exists) created += 1;
+  }
+  co_return json::object{{"created", created},
+                         {"existing", std::ranges::count_if(batch, &NewAccount::exists)},
+                         {"errors", std::move(errors)}};
+}
+
+}  // namespace
+
+void AddImportCommand(const AccountParts* parts, CommandTable* table) {
+  table->Add("user.import", {.effect = Effect::kChanges,
+                             .arguments = {"accounts", "dry_run"},
+                             .handler = std::bind_front(ImportAccounts, parts),
+                             .target = TargetOfBatch("accounts")});
+}
+
+}  // namespace admin

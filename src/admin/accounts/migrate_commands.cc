@@ -1,0 +1,114 @@
+#include "admin/accounts/migrate_commands.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "accounts/login_state.h"
+#include "accounts/migration_row.h"
+#include "admin/control/json_values.h"
+#include "gateway/sharing.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::Migration;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+json::object MigrationJson(const std::string& address, const Migration& row) {
+  json::object out{{"address", JsonText(address)},
+                   {"login", JsonText(row.login)},
+                   {"state", Migration::kStateNames.at(static_cast<std::size_t>(row.state))},
+                   {"mails", row.mails_fetched},
+                   {"left_out", row.mails_left_out},
+                   {"trouble", JsonText(row.trouble)}};
+  if (row.first_login != base::WallTime()) out["first_login"] = JsonTime(row.first_login);
+  if (row.last_round != base::WallTime()) out["last_round"] = JsonTime(row.last_round);
+  return out;
+}
+
+async::Task<Result<>> CheckMayMigrate(gateway::Client* mail, store::Account account) {
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await mail->FindCredentials(account.address));
+  ASSIGN_OR_CO_RETURN(const store::AccessList list, co_await gateway::ReadAccessList(mail, account.id));
+  if (!list.is_team && accounts::LoginState::Of(credentials.password_hash).hash == accounts::kNoPassword)
+    co_return Result<>();
+  co_return Error(Errc::kExists,
+                  account.address + " is a team or has a password here; `posthorn import` fetches its mail");
+}
+
+// An account that has begun to move in is left as it is, so a list can be given again.
+CommandAnswer AddMigration(const AccountParts* parts, const migration::Migrator* migrator, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.Text("address", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string address, parts->users->NewAddress(text));
+  Migration row;
+  ASSIGN_OR_CO_RETURN(row.login, arguments.OptionalText("login", kArgumentBytesMax));
+  if (migrator->settings().server.empty())
+    co_return Error(Errc::kInvalid, "set migration.server in the configuration, and reload");
+  if (row.login.empty())
+    row.login = migrator->settings().logs_in_with_local_part ? address.substr(0, address.rfind('@')) : address;
+  ASSIGN_OR_CO_RETURN(const std::optional<Migration> old,
+                      co_await accounts::ReadRow<Migration>(parts->mail(), address));
+  if (old && old->first_login != base::WallTime()) co_return MigrationJson(address, *old);
+  Result<store::Account> account = co_await parts->users->AddWithoutPassword(address, false);
+  if (!account && account.error().code() == Errc::kExists) account = co_await parts->users->FindAccount(address);
+  CO_RETURN_IF_ERROR(account);
+  CO_RETURN_IF_ERROR(co_await CheckMayMigrate(parts->mail(), *account));
+  row.account = account->id;
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts->site, {accounts::PutRow(address, row)}));
+  co_return MigrationJson(address, row);
+}
+
+CommandAnswer ListMigrations(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
+  const store::AccountQuery wanted{.domains = domains};
+  std::vector<std::pair<std::string, Migration>> found;
+  for (store::ValueQuery query = page; found.size() < page.limit;) {
+    ASSIGN_OR_CO_RETURN(const auto rows, co_await accounts::ListRows<Migration>(parts->mail(), query));
+    std::ranges::copy_if(rows, std::back_inserter(found),
+                         [&wanted](const auto& row) { return wanted.Matches(row.first); });
+    if (rows.size() < query.limit) break;
+    query.after = rows.back().first;
+  }
+  found.resize(std::min<std::size_t>(found.size(), page.limit));
+  co_return PageOf("accounts", found, page.limit, MigrationJson);
+}
+
+CommandAnswer FinishMigration(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  json::object answer;
+  CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<Migration>(
+      parts->site, account.address, [&](std::optional<Migration>& row) -> Result<> {
+        if (!row)
+          return Error(Errc::kNotFound, account.address + " is not moving in; `posthorn migrate status` shows who is");
+        if (row->state == Migration::State::kWaiting) row->state = Migration::State::kDone;
+        if (row->has_password()) row->state = Migration::State::kFinishing;
+        answer = MigrationJson(account.address, *row);
+        return {};
+      }));
+  co_return answer;
+}
+
+}  // namespace
+
+void AddMigrateCommands(const AccountParts* parts, const migration::Migrator* migrator, CommandTable* table) {
+  table->Add("migrate.add", {.effect = Effect::kChanges,
+                             .arguments = {"address", "login"},
+                             .handler = std::bind_front(AddMigration, parts, migrator)});
+  table->Add("migrate.status", {.effect = Effect::kReads,
+                                .arguments = {"domains", "after", "limit"},
+                                .handler = std::bind_front(ListMigrations, parts)});
+  table->Add(
+      "migrate.finish",
+      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(FinishMigration, parts)});
+}
+
+}  // namespace admin

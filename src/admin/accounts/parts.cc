@@ -1,0 +1,54 @@
+#include "admin/accounts/parts.h"
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "admin/control/json_values.h"
+#include "mail/address.h"
+#include "mail/typed_text.h"
+
+namespace admin {
+
+base::Result<std::string> CanonicalAddress(const std::string& typed) {
+  const auto address = mail::Address::Parse(mail::TypedAddress(typed), {.utf8 = true});
+  if (address && !address->domain.empty()) return address->CanonicalKey();
+  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not an address; write it as name@domain", typed));
+}
+
+base::Result<std::string> CanonicalDomainName(const std::string& typed) {
+  std::string text = mail::TypedAddress(typed);
+  if (text.starts_with('@')) text.erase(0, 1);
+  if (text.ends_with('.')) text.pop_back();
+  base::Result<std::string> domain = mail::CanonicalDomain(text, {.utf8 = true});
+  if (domain && !domain->starts_with('[')) return domain;
+  return base::Error(base::Errc::kInvalid, fmt::format("\"{}\" is not a domain; write it as example.org", typed));
+}
+
+base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed) {
+  std::string text = mail::TypedAddress(typed);
+  if (text.starts_with("*@")) text.erase(0, 1);
+  if (!text.starts_with('@')) return CanonicalAddress(typed);
+  ASSIGN_OR_RETURN(const std::string domain, CanonicalDomainName(text));
+  return "@" + domain;
+}
+
+std::function<std::string(const Arguments&)> TargetOfBatch(std::string name) {
+  return [name = std::move(name)](const Arguments& arguments) {
+    const boost::json::value* const value = arguments.members().if_contains(name);
+    const boost::json::array* const list = value == nullptr ? nullptr : value->if_array();
+    if (list == nullptr || list->empty() || !list->front().is_object() || !list->back().is_object())
+      return std::string();
+    return fmt::format("{} {}, {} to {}", list->size(), name, StringIn(list->front().get_object(), "address"),
+                       StringIn(list->back().get_object(), "address"));
+  };
+}
+
+base::Result<store::ValueQuery> PageIn(const Arguments& arguments) {
+  store::ValueQuery query;
+  ASSIGN_OR_RETURN(query.after, arguments.OptionalText("after", kArgumentBytesMax));
+  ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", 100, 1000));
+  return query;
+}
+
+}  // namespace admin

@@ -1,0 +1,60 @@
+// What the commands about an organisation's accounts work on, and how they read addresses.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "accounts/site.h"
+#include "admin/commands/user_commands.h"
+#include "admin/control/arguments.h"
+#include "admin/control/command_table.h"
+#include "admin/control/every_node.h"
+
+namespace admin {
+
+using CommandAnswer = async::Task<base::Result<boost::json::object>>;
+
+// All borrowed; they outlive the table's tasks. Thread: the node's shard.
+struct AccountParts {
+  const accounts::Site* site = nullptr;
+  UserCommands* users = nullptr;
+  const EveryNode* every_node = nullptr;
+  const std::vector<std::string>* configured_domains = nullptr;  // As NodeParts::domains.
+
+  gateway::Client* mail() const { return site->mail; }
+};
+
+inline constexpr std::size_t kArgumentBytesMax = 1024;
+
+// The canonical form of an address as a person types it. Errors: kInvalid.
+base::Result<std::string> CanonicalAddress(const std::string& typed);
+// The same for a domain.
+base::Result<std::string> CanonicalDomainName(const std::string& typed);
+// The same for an address or "@domain".
+base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed);
+
+// A command's target, for a list of objects with an "address": "250 accounts, a@example.org to z@example.org".
+std::function<std::string(const Arguments&)> TargetOfBatch(std::string name);
+
+// The arguments "after" and "limit" of a list.
+base::Result<store::ValueQuery> PageIn(const Arguments& arguments);
+
+// The answer of a list, with "next" if the page is full. `to_json(key, row)` gives a row.
+template <class Row>
+boost::json::object PageOf(std::string_view name, const std::vector<std::pair<std::string, Row>>& rows,
+                           std::uint32_t limit, const auto& to_json) {
+  boost::json::array array;
+  for (const auto& [key, row] : rows) array.push_back(to_json(key, row));
+  boost::json::object answer{{name, std::move(array)}};
+  if (rows.size() == limit) answer["next"] = rows.back().first;
+  return answer;
+}
+
+}  // namespace admin

@@ -1,0 +1,167 @@
+#include "admin/accounts/person_commands.h"
+
+#include <array>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "accounts/aliases.h"
+#include "accounts/domains.h"
+#include "accounts/handover.h"
+#include "accounts/login_state.h"
+#include "accounts/profile.h"
+#include "accounts/rename.h"
+#include "accounts/role.h"
+#include "admin/control/json_values.h"
+#include "store/names.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::Profile;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::array<std::pair<std::string_view, std::string Profile::*>, 4> kProfileTexts{{
+    {"name", &Profile::name},
+    {"given_name", &Profile::given_name},
+    {"family_name", &Profile::family_name},
+    {"external_id", &Profile::external_id},
+}};
+
+CommandAnswer ShowPerson(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Credentials credentials, co_await parts->mail()->FindCredentials(account.address));
+  ASSIGN_OR_CO_RETURN(const Profile profile, co_await accounts::ReadProfile(parts->mail(), account));
+  ASSIGN_OR_CO_RETURN(const accounts::Role role, co_await accounts::ReadRole(parts->mail(), account.id));
+  json::object answer = parts->users->ToJson(store::ListedAccount{account, credentials.password_hash});
+  for (const auto& [name, member] : kProfileTexts) answer[name] = JsonText(profile.*member);
+  answer["deprovisioned"] = profile.is_deprovisioned;
+  answer["role"] = role.name();
+  answer["domains"] = JsonTexts(role.domains);
+  answer["former_addresses"] = JsonTexts(profile.former_addresses);
+  json::array& logins = answer["administrator_logins"].emplace_array();
+  for (const accounts::AdministratorLogin& login : profile.administrator_logins) {
+    logins.push_back(json::object{{"time", JsonTime(login.time)},
+                                  {"administrator", JsonText(login.administrator)},
+                                  {"protocol", login.service},
+                                  {"client", login.client_ip}});
+  }
+  co_return answer;
+}
+
+CommandAnswer SetPerson(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+  Profile given;
+  for (const auto& [name, member] : kProfileTexts) {
+    ASSIGN_OR_CO_RETURN(given.*member, arguments.OptionalText(name, Profile::kTextBytesMax));
+  }
+  ASSIGN_OR_CO_RETURN(given.is_deprovisioned, arguments.Flag("deprovisioned"));
+  CO_RETURN_IF_ERROR(co_await accounts::EditProfile(parts->mail(), account.id, [&](Profile* profile) {
+    for (const auto& [name, member] : kProfileTexts) {
+      if (arguments.Has(name)) profile->*member = given.*member;
+    }
+    if (arguments.Has("deprovisioned")) profile->is_deprovisioned = given.is_deprovisioned;
+  }));
+  co_return co_await ShowPerson(parts, std::move(arguments));
+}
+
+// Mail is still delivered to a locked account, and its password is kept.
+CommandAnswer SetLocked(const AccountParts* parts, bool is_locked, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  async::TaskLock::Held held = co_await parts->site->changes->Take();
+  const Result<std::string> before = co_await accounts::EditLogin(
+      parts->mail(), account.address, [is_locked](accounts::LoginState* state, std::string*) {
+        state->is_locked = is_locked;
+        return Result<>();
+      });
+  held.reset();
+  Result<> changed = before ? Result<>() : Error(before.error());
+  json::object answer{{"address", JsonText(account.address)}};
+  if (is_locked) {
+    ASSIGN_OR_CO_RETURN(
+        answer, co_await parts->users->EndSessions(account.address, std::move(changed), auth::EndReason::kKicked));
+  } else {
+    CO_RETURN_IF_ERROR(changed);
+  }
+  answer["locked"] = is_locked;
+  co_return answer;
+}
+
+CommandAnswer RenamePerson(const AccountParts* parts, AfterRename after_rename, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("address", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string from, co_await parts->users->NameOf(std::move(text)));
+  ASSIGN_OR_CO_RETURN(text, arguments.Text("to", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string to, parts->users->NewAddress(text));
+  if (from == to) co_return Error(Errc::kInvalid, "the two addresses are the same");
+  const async::TaskLock::Held held = co_await parts->site->changes->Take();
+  if (const Result<store::Account> account = co_await parts->mail()->FindAccount(from);
+      account && accounts::DomainOf(from) != accounts::DomainOf(to)) {
+    CO_RETURN_IF_ERROR(co_await accounts::CheckRoomForAccounts(parts->mail(), std::string(accounts::DomainOf(to)), 1));
+    CO_RETURN_IF_ERROR(accounts::CheckQuota(*parts->mail(), accounts::DomainOf(to), account->own_quota));
+  }
+  const Result<store::Account> renamed = co_await accounts::RenameAccount(parts->site, from, to);
+  // Also after a failure: no session may go on under an address that its account no longer has.
+  const Result<store::Account> old = co_await parts->users->FindAccount(from);
+  json::object answer;
+  if (accounts::IsNotFound(old)) {
+    ASSIGN_OR_CO_RETURN(answer, co_await parts->users->EndSessions(from, {}, auth::EndReason::kKicked));
+  }
+  if (accounts::IsNotFound(renamed) && !old) co_return Error(old.error());
+  CO_RETURN_IF_ERROR(renamed);
+  CO_RETURN_IF_ERROR(co_await after_rename(from, to));
+  answer["address"] = JsonText(to);
+  answer["former_address"] = JsonText(from);
+  co_return answer;
+}
+
+CommandAnswer HandOverMail(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account from, co_await parts->users->FindNamedAccount(arguments));
+  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("to", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(text, co_await parts->users->NameOf(std::move(text)));
+  ASSIGN_OR_CO_RETURN(const store::Account to, co_await parts->users->FindAccount(std::move(text)));
+  if (from.id == to.id) co_return Error(Errc::kInvalid, "the two accounts are the same");
+  accounts::Handover handover{.from = from.id, .to = to.id, .folder = {}, .after = {}};
+  ASSIGN_OR_CO_RETURN(text, arguments.OptionalText("folder", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(handover.folder,
+                      store::CanonicalMailboxName(text.empty() ? from.address : text, kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(handover.after, arguments.OptionalText("after", 2 * kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const accounts::HandoverStep step, co_await accounts::HandOver(parts->mail(), handover));
+  json::object answer{{"address", JsonText(from.address)},   {"to", JsonText(to.address)},
+                      {"folder", JsonText(handover.folder)}, {"mails", step.mails},
+                      {"copied", step.mails_copied},         {"total", from.usage.mails}};
+  answer["over_quota"] =
+      !store::HasRoom(to.usage, {}, store::LimitsOf(to.own_quota, parts->mail()->quota_rule().limits));
+  if (!step.next.empty()) answer["next"] = JsonText(step.next);
+  co_return answer;
+}
+
+}  // namespace
+
+void AddPersonCommands(const AccountParts* parts, AfterRename after_rename, CommandTable* table) {
+  table->Add("user.show",
+             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowPerson, parts)});
+  table->Add("user.set", {.effect = Effect::kChanges,
+                          .arguments = {"address", "name", "given_name", "family_name", "external_id", "deprovisioned"},
+                          .handler = std::bind_front(SetPerson, parts)});
+  table->Add(
+      "user.lock",
+      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(SetLocked, parts, true)});
+  table->Add(
+      "user.unlock",
+      {.effect = Effect::kChanges, .arguments = {"address"}, .handler = std::bind_front(SetLocked, parts, false)});
+  table->Add("user.rename", {.effect = Effect::kChanges,
+                             .arguments = {"address", "to"},
+                             .handler = std::bind_front(RenamePerson, parts, std::move(after_rename)),
+                             .target = TargetFrom({"address", "to"})});
+  table->Add("user.handover", {.effect = Effect::kChanges,
+                               .arguments = {"address", "to", "folder", "after"},
+                               .handler = std::bind_front(HandOverMail, parts),
+                               .target = TargetFrom({"address", "to"}),
+                               .is_batch = true});
+}
+
+}  // namespace admin

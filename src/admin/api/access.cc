@@ -1,0 +1,243 @@
+#include "admin/api/access.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/login_state.h"
+#include "admin/accounts/parts.h"
+#include "admin/api/trace_view.h"
+#include "admin/control/json_values.h"
+#include "base/log.h"
+
+namespace admin::api {
+namespace {
+
+namespace json = boost::json;
+using accounts::Level;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+// As for IMAP, so that the same fail2ban filter finds it.
+void LogFailedLogin(std::string_view name, std::string_view client_ip) {
+  base::LogWarning("login_failed", {{"protocol", "api"},
+                                    {"account", name},
+                                    {"client", client_ip},
+                                    {"reason", "the address or the password is wrong"}});
+}
+
+Error NotPermitted(const Actor& actor, std::string_view what) {
+  return Error(Errc::kDenied, fmt::format("the role {} of {} does not permit {}", actor.role.name(), actor.name, what));
+}
+
+// The command reads the argument once more, so it must come to the same result as the check before it.
+Result<std::string> PinDown(json::value* argument, Result<std::string> (*canonical)(const std::string&)) {
+  if (argument == nullptr || !argument->is_string())
+    return Error(Errc::kInvalid, "an address or a domain is missing, or is no string");
+  ASSIGN_OR_RETURN(std::string text, canonical(std::string(argument->get_string())));
+  if (canonical(text).value_or("") != text)
+    return Error(Errc::kInvalid, "this address can only be managed by an administrator");
+  *argument = text;
+  return text;
+}
+
+bool IsInScope(const Actor& actor, std::string_view address) {
+  return (!actor.address.empty() && address == actor.address) || actor.role.HasDomain(accounts::DomainOf(address));
+}
+
+Result<> PermitTrace(const Actor& actor, json::object* arguments) {
+  if (actor.role.level == Level::kUser && !arguments->contains("address")) (*arguments)["address"] = actor.address;
+  for (const std::string_view name : {"address", "from", "to"}) {
+    json::value argument(StringIn(*arguments, name));
+    const Result<std::string> address = PinDown(&argument, CanonicalAddressOrDomain);
+    if (!address || !IsInScope(actor, *address)) continue;
+    (*arguments)[name] = std::move(argument);
+    return {};
+  }
+  return NotPermitted(
+      actor, "a trace unless \"address\", \"from\" or \"to\" is one of its addresses, or \"@\" and one of its domains");
+}
+
+}  // namespace
+
+Task<Result<Actor>> Access::Authenticate(std::string token, std::string client_ip) const {
+  const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
+  std::optional<Actor> actor;
+  Result<> checked = co_await world_.authenticator->Throttle("api:" + (name ? name->id : std::string()), client_ip,
+                                                             [&] { return CheckToken(token, &actor); });
+  if (checked && actor) {
+    actor->client_ip = std::move(client_ip);
+    co_return *std::move(actor);
+  }
+  if (!checked && checked.error().code() != Errc::kDenied) co_return std::move(checked).error();
+  LogFailedLogin("token", client_ip);
+  co_return Error(Errc::kDenied, "the token is wrong, has expired or was revoked");
+}
+
+Task<Result<bool>> Access::CheckToken(std::string token, std::optional<Actor>* actor) const {
+  ASSIGN_OR_CO_RETURN(*actor, co_await FindActor(std::move(token)));
+  co_return actor->has_value();
+}
+
+Task<Result<std::optional<Actor>>> Access::FindActor(std::string token) const {
+  const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
+  ASSIGN_OR_CO_RETURN(const auto found,
+                      co_await accounts::FindApiToken(mail(), std::move(token), world_.site->clock->WallNow()));
+  if (!name || !found) co_return std::nullopt;
+  Actor actor{.name = "token " + found->name, .address = {}, .role = found->role, .client_ip = {}};
+  if (name->owner == store::kSiteTableAccount) co_return actor;
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(name->owner));
+  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(account.address));
+  if (credentials.is_locked) co_return std::nullopt;
+  actor.address = account.address;
+  if (found->login_digest.empty()) {
+    actor.name += " of " + account.address;
+    co_return actor;
+  }
+  if (found->login_digest != accounts::DigestOfSecret(credentials.password_hash)) co_return std::nullopt;
+  actor.name = account.address;
+  actor.login = name;
+  ASSIGN_OR_CO_RETURN(actor.role, co_await accounts::ReadRole(mail(), account.id));
+  co_return actor;
+}
+
+Task<Result<json::object>> Access::LogIn(Arguments arguments, std::string client_ip) const {
+  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("address", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kArgumentBytesMax));
+  const auth::LoginClient client{.ip = client_ip, .service = auth::Service::kApi};
+  const Result<std::string> address = co_await world_.authenticator->Verify(typed, password, client);
+  if (!address && address.error().code() == Errc::kDenied) LogFailedLogin(typed, client_ip);
+  CO_RETURN_IF_ERROR(address);
+  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(*address));
+  // Once more, or the token could be bound to a password that was set a moment ago to lock this client out.
+  CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(*address, password, client));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(*address));
+  const base::WallTime now = world_.site->clock->WallNow();
+  const accounts::ApiToken token{.name = "login",
+                                 .created = now,
+                                 .expires = now + kLoginLasts,
+                                 .login_digest = accounts::DigestOfSecret(credentials.password_hash)};
+  ASSIGN_OR_CO_RETURN(const std::string text, co_await accounts::AddApiToken(mail(), account.id, token));
+  co_await world_.audit->Add(
+      {.actor = *address, .source = std::move(client_ip), .action = "api.login", .target = *address},
+      std::chrono::seconds(1));
+  co_return json::object{{"token", text}, {"expires", JsonTime(token.expires)}};
+}
+
+Task<Result<json::object>> Access::LogOut(Actor actor) const {
+  if (!actor.login) co_return Error(Errc::kInvalid, "no login has made this token; `posthorn token revoke` ends it");
+  CO_RETURN_IF_ERROR(
+      co_await mail()->ChangeValues(actor.login->owner, {accounts::RemoveRow<accounts::ApiToken>(actor.login->id)}));
+  co_return json::object();
+}
+
+Task<Result<json::object>> Access::Run(const Actor* actor, const Route* route, json::object arguments) const {
+  const bool has_all = actor->role.level == Level::kAdministrator;
+  if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, route, &arguments));
+  if (route->command == "user.passwd") CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, &arguments));
+  const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
+  ASSIGN_OR_CO_RETURN(json::object answer,
+                      co_await world_.table->Run(std::string(route->command), std::move(arguments), caller));
+  if (has_all || route->scope != Scope::kTrace) co_return answer;
+  const TraceViewer viewer{.is_in_scope = std::bind_front(IsInScope, *actor), .addresses = world_.site->addresses()};
+  co_return CutTraceDown(std::move(answer), viewer);
+}
+
+Task<Result<json::object>> Access::Run(const Actor* actor, std::string_view command, json::object arguments) const {
+  const auto route = std::ranges::find(Routes(), command, &Route::command);
+  CHECK(route != Routes().end());
+  return Run(actor, &*route, std::move(arguments));
+}
+
+Task<Result<>> Access::Permit(const Actor* actor, const Route* route, json::object* arguments) const {
+  const bool may_be_own = route->is_for_own_account && !actor->address.empty();
+  if (actor->role.level < route->level && !may_be_own) co_return NotPermitted(*actor, route->command);
+  switch (route->scope) {
+    case Scope::kSite:
+      break;
+    case Scope::kAddress:
+      CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, arguments->if_contains("address")));
+      for (const std::string_view name : {"to", "user", "group"}) {
+        if (arguments->contains(name)) CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, &arguments->at(name)));
+      }
+      co_return Result<>();
+    case Scope::kDomain: {
+      ASSIGN_OR_CO_RETURN(const std::string domain, PinDown(arguments->if_contains("domain"), CanonicalDomainName));
+      co_return actor->role.HasDomain(domain) ? Result<>() : NotPermitted(*actor, "the domain " + domain);
+    }
+    case Scope::kListing:
+      co_return co_await PermitListing(actor, route, arguments);
+    case Scope::kBatch:
+      co_return co_await PermitBatch(actor, route, arguments);
+    case Scope::kTrace:
+      co_return PermitTrace(*actor, arguments);
+  }
+  co_return NotPermitted(*actor, route->command);
+}
+
+// An alias of an account's address, or of a sub-address of it, would get that account's mail.
+Task<Result<>> Access::PermitAddress(const Actor* actor, const Route* route, json::value* argument) const {
+  ASSIGN_OR_CO_RETURN(const std::string address, PinDown(argument, CanonicalAddressOrDomain));
+  if (route->is_for_own_account && address == actor->address) co_return Result<>();
+  if (actor->role.level < route->level || !actor->role.HasDomain(accounts::DomainOf(address)))
+    co_return NotPermitted(*actor, "this for " + address);
+  const auto parsed = mail::Address::Parse(address, mail::kStoredAddress);
+  if (!parsed) co_return Result<>();
+  for (const std::string& name :
+       std::set{address, parsed->WithoutDetail(world_.recipient_delimiter->front()).CanonicalKey()}) {
+    const Result<store::Account> account = co_await mail()->FindAccount(name);
+    if (accounts::IsNotFound(account)) continue;
+    CO_RETURN_IF_ERROR(account);
+    ASSIGN_OR_CO_RETURN(const bool may, co_await accounts::MayManage(site(), actor->role, *account));
+    if (!may) co_return NotPermitted(*actor, fmt::format("this for {}, which has more rights or is an archive", name));
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> Access::PermitListing(const Actor* actor, const Route* route, json::object* arguments) const {
+  const bool is_own_only = actor->role.level < route->level;
+  if (is_own_only && !arguments->contains("address")) (*arguments)["address"] = actor->address;
+  if (arguments->contains("address")) co_return co_await PermitAddress(actor, route, &arguments->at("address"));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(Arguments(*arguments)));
+  for (const std::string& domain : domains) {
+    if (!actor->role.HasDomain(domain)) co_return NotPermitted(*actor, "the domain " + domain);
+  }
+  (*arguments)["domains"] = JsonTexts(domains.empty() ? actor->role.domains : domains);
+  co_return Result<>();
+}
+
+Task<Result<>> Access::PermitBatch(const Actor* actor, const Route* route, json::object* arguments) const {
+  for (auto& [name, list] : *arguments) {
+    if (!list.is_array()) continue;
+    for (json::value& entry : list.get_array()) {
+      CO_RETURN_IF_ERROR(co_await PermitAddress(
+          actor, route, entry.is_object() ? entry.get_object().if_contains("address") : nullptr));
+    }
+  }
+  co_return Result<>();
+}
+
+// Whoever has found a token must not be able to lock its user out.
+Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, json::object* arguments) const {
+  std::string current = StringIn(*arguments, "current_password");
+  arguments->erase("current_password");
+  if (actor->address.empty() || CanonicalAddress(StringIn(*arguments, "address")).value_or("") != actor->address)
+    co_return Result<>();
+  if (current.empty())
+    co_return Error(Errc::kDenied, "to change your own password, give the one you have as \"current_password\"");
+  CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(actor->address, std::move(current),
+                                                           {.ip = actor->client_ip, .service = auth::Service::kApi}));
+  co_return Result<>();
+}
+
+}  // namespace admin::api

@@ -1,0 +1,78 @@
+// Access: who calls the HTTP API, and what that caller may do. docs/design/accounts.md, "The HTTP API"
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "accounts/api_tokens.h"
+#include "accounts/audit_log.h"
+#include "accounts/role.h"
+#include "accounts/site.h"
+#include "admin/api/routes.h"
+#include "admin/control/command_table.h"
+#include "auth/authenticator.h"
+
+namespace admin::api {
+
+struct Actor {
+  std::string name;     // For the audit log: the account, or "token NAME".
+  std::string address;  // Of its account; empty: it has none.
+  accounts::Role role;
+  std::string client_ip;
+  std::optional<accounts::TokenName> login{};  // Its token, if a login has made that.
+};
+
+// Each request is judged here, at the node that gets it, by what the store says at that moment.
+//
+// Thread: the node's shard. Borrows the parts of its World.
+class Access {
+ public:
+  static constexpr std::chrono::hours kLoginLasts{12};
+
+  struct World {
+    const accounts::Site* site = nullptr;
+    const CommandTable* table = nullptr;
+    auth::Authenticator* authenticator = nullptr;
+    auth::Directory* logins = nullptr;
+    accounts::AuditLog* audit = nullptr;
+    const std::string* recipient_delimiter = nullptr;  // As in NodeParts.
+  };
+
+  explicit Access(const World& world) : world_(world) {}
+
+  // Wrong tokens and passwords are slowed as those of IMAP are. Errors of both: kDenied; others are temporary.
+  async::Task<base::Result<Actor>> Authenticate(std::string token, std::string client_ip) const;
+  async::Task<base::Result<boost::json::object>> LogIn(Arguments arguments, std::string client_ip) const;
+  async::Task<base::Result<boost::json::object>> LogOut(Actor actor) const;
+
+  // Runs the route's command, if the actor may. Errors: kDenied, and those of the command.
+  async::Task<base::Result<boost::json::object>> Run(const Actor* actor, const Route* route,
+                                                     boost::json::object arguments) const;
+  // The same by the first route of this command.
+  async::Task<base::Result<boost::json::object>> Run(const Actor* actor, std::string_view command,
+                                                     boost::json::object arguments) const;
+
+  gateway::Client* mail() const { return world_.site->mail; }
+  const accounts::Site* site() const { return world_.site; }
+  const CommandTable* table() const { return world_.table; }
+
+ private:
+  // Nothing: the token lets nobody in.
+  async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token) const;
+  async::Task<base::Result<bool>> CheckToken(std::string token, std::optional<Actor>* actor) const;
+  // These may change the arguments: to their canonical form, and to narrow a list down.
+  async::Task<base::Result<>> Permit(const Actor* actor, const Route* route, boost::json::object* arguments) const;
+  async::Task<base::Result<>> PermitAddress(const Actor* actor, const Route* route, boost::json::value* address) const;
+  async::Task<base::Result<>> PermitListing(const Actor* actor, const Route* route,
+                                            boost::json::object* arguments) const;
+  async::Task<base::Result<>> PermitBatch(const Actor* actor, const Route* route, boost::json::object* arguments) const;
+  async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, boost::json::object* arguments) const;
+
+  const World world_;
+};
+
+}  // namespace admin::api

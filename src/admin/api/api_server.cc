@@ -1,0 +1,182 @@
+#include "admin/api/api_server.h"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "admin/api/openapi.h"
+#include "admin/control/json_values.h"
+#include "async/hop.h"
+#include "mail/ascii.h"
+#include "net/http/target.h"
+
+namespace admin::api {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Result;
+using net::http::Request;
+using net::http::Response;
+
+constexpr std::string_view kJsonType = "application/json";
+constexpr int kPathSegmentsMax = 5;  // Below a prefix.
+
+Response Refuse(const Request& request, const Problem& problem) {
+  return net::http::PathOf(request.target).starts_with(kScimPrefix) ? ScimErrorResponse(problem)
+                                                                    : ProblemResponse(problem);
+}
+
+Response ResponseOf(const Result<json::object>& answer) {
+  return answer ? JsonResponse(200, kJsonType, *answer) : ProblemResponse(Problem::Of(answer.error()));
+}
+
+// A wrong password or token is 401. What a role does not permit is 403.
+Problem ProblemOfLogin(const base::Error& error) {
+  Problem problem = Problem::Of(error);
+  if (error.code() == base::Errc::kDenied) problem.status = 401;
+  return problem;
+}
+
+Task<std::optional<Problem>> ReadRequestBody(Request* request) {
+  const Problem too_large{413, "too_large", fmt::format("a request may have {} KiB", ApiServer::kBodyBytesMax >> 10)};
+  net::http::BodyStream* const stream = std::exchange(request->body_stream, nullptr);
+  if (stream == nullptr) co_return std::nullopt;
+  if (stream->size_bytes().value_or(0) > ApiServer::kBodyBytesMax) co_return too_large;
+  while (request->body.size() <= ApiServer::kBodyBytesMax) {
+    const Result<std::string> piece = co_await stream->Read();
+    if (!piece) co_return Problem{400, "invalid", piece.error().message()};
+    if (piece->empty()) co_return std::nullopt;
+    request->body += *piece;
+  }
+  co_return too_large;
+}
+
+Task<Response> DescribeActor(const Actor* actor, Request /*request*/) {
+  json::object me{
+      {"name", JsonText(actor->name)}, {"role", actor->role.name()}, {"domains", JsonTexts(actor->role.domains)}};
+  if (!actor->address.empty()) me["address"] = JsonText(actor->address);
+  co_return ResponseOf(me);
+}
+
+}  // namespace
+
+ApiServer::ApiServer(const Access::World& world, std::string_view version)
+    : access_(world), document_(json::serialize(OpenApiDocument(*world.table, version))) {
+  const std::string prefix(kApiPrefix);
+  routes_.Add({.method = "GET",
+               .pattern = prefix + "/openapi.json",
+               .handler = net::http::Immediate([this](const Request&) {
+                 return Response{.headers = {{"Content-Type", std::string(kJsonType)}}, .body = document_};
+               })});
+  routes_.Add({.method = "POST",
+               .pattern = prefix + "/login",
+               .handler = net::http::OnShard(access_.mail()->home(), std::bind_front(&ApiServer::LogIn, this))});
+  AddWithToken("POST", prefix + "/logout", std::bind_front(&ApiServer::LogOut, this));
+  AddWithToken("GET", prefix + "/me", DescribeActor);
+  for (const Route& route : Routes()) {
+    if (world.table->Find(route.command) == nullptr) continue;
+    AddWithToken(route.method, prefix + std::string(route.path), std::bind_front(&ApiServer::RunCommand, this, &route));
+  }
+  for (const Scim::Endpoint& endpoint : Scim::Endpoints()) {
+    AddWithToken(endpoint.method, fmt::format("{}{}", kScimPrefix, endpoint.path),
+                 std::bind_front(&Scim::Serve, &scim_, &endpoint));
+  }
+}
+
+// All paths below the two prefixes come here, so that each error has the form that their clients expect.
+void ApiServer::AddTo(net::http::Router* router) {
+  for (const std::string_view prefix : {kApiPrefix, kScimPrefix}) {
+    std::string pattern(prefix);
+    for (int segment = 0; segment < kPathSegmentsMax; ++segment) {
+      pattern += fmt::format("/{{segment{}}}", segment);
+      for (const char* const method : {"GET", "POST", "PUT", "PATCH", "DELETE"}) {
+        router->Add({.method = method,
+                     .pattern = pattern,
+                     .handler = std::bind_front(&ApiServer::Serve, this),
+                     .body_bytes_max = UINT64_MAX,
+                     .streams_body = true});
+      }
+    }
+  }
+}
+
+void ApiServer::Set(const ApiSettings& settings) {
+  limits_.With([&settings](Limits& limits) {
+    limits.settings = settings;
+    limits.clients.EraseIf([](const std::string&, const std::optional<base::Pace>&) { return true; });
+  });
+}
+
+void ApiServer::AddWithToken(std::string_view method, std::string pattern, Handler handler) {
+  routes_.Add({.method = std::string(method),
+               .pattern = std::move(pattern),
+               .handler = net::http::OnShard(access_.mail()->home(),
+                                             std::bind_front(&ApiServer::ServeWithToken, this, std::move(handler)))});
+}
+
+Task<Response> ApiServer::Serve(Request request) {
+  if (const std::optional<Problem> refusal = Admit(request)) co_return Refuse(request, *refusal);
+  request.path_parameters.clear();
+  const net::http::Route* const route = routes_.Find(&request);
+  if (route == nullptr) {
+    const Response plain = routes_.Reject(request);
+    Response response = Refuse(
+        request, {plain.status, "no_route", fmt::format("there is no such route; see {}/openapi.json", kApiPrefix)});
+    if (plain.status == 405) response.headers.Add("Allow", plain.headers.Get("Allow"));
+    co_return response;
+  }
+  if (const std::optional<Problem> refusal = co_await ReadRequestBody(&request)) co_return Refuse(request, *refusal);
+  co_return co_await route->handler(std::move(request));
+}
+
+std::optional<Problem> ApiServer::Admit(const Request& request) {
+  const base::SteadyTime now = access_.site()->clock->SteadyNow();
+  return limits_.With([&](Limits& limits) -> std::optional<Problem> {
+    const std::uint32_t rate = limits.settings.requests_per_second;
+    if (!limits.settings.is_on) return Problem{404, "no_route", "the API is switched off (api.enabled)"};
+    if (!request.is_tls) return Problem{403, "denied", "the API is served over HTTPS only"};
+    std::optional<base::Pace>& pace = limits.clients.Touch(request.peer.ip);
+    if (!pace) pace.emplace(std::chrono::microseconds(std::chrono::seconds(1)) / rate, 2 * rate);
+    if (now < pace->earliest())
+      return Problem{429, "rate_limit", fmt::format("a client may send {} requests a second", rate)};
+    pace->Went(now);
+    return std::nullopt;
+  });
+}
+
+Task<Response> ApiServer::ServeWithToken(Handler handler, Request request) const {
+  constexpr std::string_view kBearer = "Bearer ";
+  const std::string_view field = request.headers.Get("Authorization");
+  if (!mail::StartsWithIgnoreCase(field, kBearer)) {
+    co_return Refuse(request,
+                     {401, "denied", "send \"Authorization: Bearer TOKEN\"; `posthorn token add` creates a token"});
+  }
+  const Result<Actor> actor =
+      co_await access_.Authenticate(std::string(mail::Trim(field.substr(kBearer.size()))), request.peer.ip);
+  if (!actor) co_return Refuse(request, ProblemOfLogin(actor.error()));
+  co_return co_await handler(&*actor, std::move(request));
+}
+
+Task<Response> ApiServer::RunCommand(const Route* route, const Actor* actor, Request request) const {
+  Result<json::object> arguments = ArgumentsOf(request);
+  co_return ResponseOf(arguments ? co_await access_.Run(actor, route, *std::move(arguments)) : arguments);
+}
+
+Task<Response> ApiServer::LogIn(Request request) const {
+  Result<json::object> answer = ParseBody(request.body);
+  if (answer) answer = co_await access_.LogIn(Arguments(*answer), request.peer.ip);
+  co_return answer ? ResponseOf(answer) : ProblemResponse(ProblemOfLogin(answer.error()));
+}
+
+Task<Response> ApiServer::LogOut(const Actor* actor, Request /*request*/) const {
+  co_return ResponseOf(co_await access_.LogOut(*actor));
+}
+
+}  // namespace admin::api

@@ -1,0 +1,64 @@
+// ApiServer: the HTTP API and SCIM on the public HTTPS listener. docs/reference/http-api.md
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "admin/api/access.h"
+#include "admin/api/messages.h"
+#include "admin/api/scim.h"
+#include "base/bounded_table.h"
+#include "base/guarded.h"
+#include "base/pace.h"
+#include "net/http/router.h"
+
+namespace admin::api {
+
+struct ApiSettings {
+  bool is_on = true;
+  std::uint32_t requests_per_second = 0;  // Of one client address, which may send twice as many at once.
+
+  friend bool operator==(const ApiSettings&, const ApiSettings&) = default;
+};
+
+// A request is read and rate-limited on the thread of its connection, and answered on the node's shard.
+//
+// Borrows the parts of the World, and outlives the requests of the router that it was added to.
+class ApiServer {
+ public:
+  static constexpr std::size_t kBodyBytesMax = 512u << 10;
+
+  // The table has all its commands.
+  ApiServer(const Access::World& world, std::string_view version);
+
+  void AddTo(net::http::Router* router);
+  void Set(const ApiSettings& settings);
+
+ private:
+  // Answers a request whose token is right.
+  using Handler = std::function<async::Task<net::http::Response>(const Actor* actor, net::http::Request request)>;
+  struct Limits {
+    ApiSettings settings{};
+    base::BoundedTable<std::optional<base::Pace>> clients{100'000};
+  };
+
+  void AddWithToken(std::string_view method, std::string pattern, Handler handler);
+  async::Task<net::http::Response> Serve(net::http::Request request);
+  std::optional<Problem> Admit(const net::http::Request& request);
+  async::Task<net::http::Response> ServeWithToken(Handler handler, net::http::Request request) const;
+  async::Task<net::http::Response> RunCommand(const Route* route, const Actor* actor, net::http::Request request) const;
+  async::Task<net::http::Response> LogIn(net::http::Request request) const;
+  async::Task<net::http::Response> LogOut(const Actor* actor, net::http::Request request) const;
+
+  const Access access_;
+  const Scim scim_{&access_};
+  const std::string document_;
+  net::http::Router routes_;
+  base::Guarded<Limits> limits_;
+};
+
+}  // namespace admin::api

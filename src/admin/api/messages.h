@@ -1,0 +1,33 @@
+// Requests and responses of the HTTP API and of SCIM, as JSON.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "base/result.h"
+#include "net/http/message.h"
+
+namespace admin::api {
+
+// Why a request has failed.
+struct Problem {
+  unsigned status = 0;
+  std::string code;  // For programs: "not_found".
+  std::string detail;
+
+  static Problem Of(const base::Error& error);
+};
+
+net::http::Response JsonResponse(unsigned status, std::string_view media_type, const boost::json::object& body);
+// As RFC 9457 has it.
+net::http::Response ProblemResponse(const Problem& problem);
+
+// An empty body is an empty object. Takes hostile bytes. Errors: kInvalid.
+base::Result<boost::json::object> ParseBody(std::string_view body);
+// The members of its body, the parameters of its query and those of its path, with the types of TypeOfArgument().
+// Errors: kInvalid.
+base::Result<boost::json::object> ArgumentsOf(const net::http::Request& request);
+
+}  // namespace admin::api

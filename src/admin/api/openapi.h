@@ -1,0 +1,15 @@
+// The OpenAPI 3.0 document of the HTTP API, made from the routes and from the arguments of their commands.
+#pragma once
+
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "admin/control/command_table.h"
+
+namespace admin::api {
+
+// Routes whose command the table lacks are left out.
+boost::json::object OpenApiDocument(const CommandTable& table, std::string_view version);
+
+}  // namespace admin::api

@@ -1,0 +1,37 @@
+// Scim: the endpoints of SCIM 2.0 (RFC 7643, 7644), by which an identity provider manages users and groups.
+// docs/reference/http-api.md, "SCIM"
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "admin/api/access.h"
+#include "admin/api/messages.h"
+#include "net/http/message.h"
+
+namespace admin::api {
+
+inline constexpr std::string_view kScimPrefix = "/scim/v2";
+
+// RFC 7644 §3.12.
+net::http::Response ScimErrorResponse(const Problem& problem);
+
+// Thread: the node's shard. Borrows the access.
+class Scim {
+ public:
+  struct Endpoint {
+    std::string_view method;
+    std::string_view path;  // Below kScimPrefix.
+  };
+
+  explicit Scim(const Access* access) : access_(access) {}
+
+  static std::span<const Endpoint> Endpoints();
+  async::Task<net::http::Response> Serve(const Endpoint* endpoint, const Actor* actor,
+                                         net::http::Request request) const;
+
+ private:
+  const Access* access_;
+};
+
+}  // namespace admin::api

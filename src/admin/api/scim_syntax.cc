@@ -1,0 +1,151 @@
+#include "admin/api/scim_syntax.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "mail/ascii.h"
+
+namespace admin::api {
+namespace {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+enum class PatchOp : std::uint8_t { kAdd, kReplace, kRemove };
+
+// The member of this name in any case, which is created if there is none.
+json::value& AttributeOf(json::object* resource, std::string_view name) {
+  for (auto& member : *resource) {
+    if (mail::EqualsIgnoreCase(member.key(), name)) return member.value();
+  }
+  return (*resource)[name];
+}
+
+// "urn:ietf:params:scim:schemas:core:2.0:User:userName" is "userName".
+std::string_view WithoutCoreSchema(std::string_view path) {
+  constexpr std::string_view kCore = "urn:ietf:params:scim:schemas:core:2.0:";
+  if (!mail::StartsWithIgnoreCase(path, kCore)) return path;
+  return path.substr(path.find(':', kCore.size()) + 1);
+}
+
+void RemoveMember(json::array* members, const std::string& id) {
+  const auto is_it = [&id](const json::value& member) {
+    return member.is_object() && TextAttribute(member.get_object(), "value") == id;
+  };
+  members->erase(std::remove_if(members->begin(), members->end(), is_it), members->end());
+}
+
+Result<> PatchMembers(PatchOp op, std::string_view selector, const json::value& value, json::value* attribute) {
+  json::array& members = attribute->is_array() ? attribute->get_array() : attribute->emplace_array();
+  if (!selector.empty()) {
+    const Result<ScimFilter> filter = ScimFilter::Parse(selector.substr(1, selector.size() - 2));
+    if (op != PatchOp::kRemove || !selector.ends_with(']') || !filter || filter->attribute != "value") {
+      return Error(Errc::kInvalid, "of members with a filter only this is supported: remove members[value eq \"ID\"]");
+    }
+    RemoveMember(&members, filter->value);
+    return {};
+  }
+  if (op == PatchOp::kReplace || (op == PatchOp::kRemove && value.is_null())) members.clear();
+  if (value.is_null()) return {};
+  for (const json::value& member : value.is_array() ? value.get_array() : json::array(1, value)) {
+    if (!member.is_object()) return Error(Errc::kInvalid, "a member must be an object with a \"value\"");
+    // Microsoft Entra ID names the members to be removed in the value.
+    RemoveMember(&members, TextAttribute(member.get_object(), "value"));
+    if (op != PatchOp::kRemove) members.push_back(member);
+  }
+  return {};
+}
+
+Result<> PatchPath(PatchOp op, std::string_view path, const json::value& value, json::object* resource) {
+  path = WithoutCoreSchema(path);
+  const std::string_view name = path.substr(0, path.find_first_of(".["));
+  if (mail::EqualsIgnoreCase(name, "members"))
+    return PatchMembers(op, path.substr(name.size()), value, &AttributeOf(resource, name));
+  if (path.contains('[') || name.contains(':')) return {};
+  json::value* attribute = &AttributeOf(resource, name);
+  if (name.size() < path.size()) {
+    attribute = &AttributeOf(attribute->is_object() ? &attribute->get_object() : &attribute->emplace_object(),
+                             path.substr(name.size() + 1));
+  }
+  if (op != PatchOp::kRemove && value.is_object() && attribute->is_object()) {
+    for (const auto& member : value.get_object()) AttributeOf(&attribute->get_object(), member.key()) = member.value();
+  } else {
+    *attribute = op == PatchOp::kRemove ? json::value() : value;
+  }
+  return {};
+}
+
+std::size_t CountValues(const json::value& value) {
+  std::size_t count = 1;
+  if (const json::array* const array = value.if_array()) {
+    for (const json::value& element : *array) count += CountValues(element);
+  } else if (const json::object* const object = value.if_object()) {
+    for (const auto& member : *object) count += CountValues(member.value());
+  }
+  return count;
+}
+
+Result<> ApplyOperation(const json::object& operation, json::object* resource) {
+  constexpr std::array<std::string_view, 3> kOps = {"add", "replace", "remove"};
+  const auto* const found = std::ranges::find(kOps, mail::LowerAscii(TextAttribute(operation, "op")));
+  if (found == kOps.end()) return Error(Errc::kInvalid, "\"op\" must be add, replace or remove");
+  const auto op = static_cast<PatchOp>(found - kOps.begin());
+  const json::value* const given = FindAttribute(operation, "value");
+  const json::value value = given == nullptr ? json::value() : *given;
+  if (const std::string path = TextAttribute(operation, "path"); !path.empty())
+    return PatchPath(op, path, value, resource);
+  if (op == PatchOp::kRemove || !value.is_object()) return Error(Errc::kInvalid, "the operation needs a \"path\"");
+  for (const auto& member : value.get_object()) RETURN_IF_ERROR(PatchPath(op, member.key(), member.value(), resource));
+  return {};
+}
+
+}  // namespace
+
+const json::value* FindAttribute(const json::object& resource, std::string_view name) {
+  const auto* const found =
+      std::ranges::find_if(resource, [name](const auto& member) { return mail::EqualsIgnoreCase(member.key(), name); });
+  return found == resource.end() ? nullptr : &found->value();
+}
+
+std::string TextAttribute(const json::object& resource, std::string_view name) {
+  const json::value* const value = FindAttribute(resource, name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+Result<ScimFilter> ScimFilter::Parse(std::string_view text) {
+  constexpr std::string_view kEquals = " eq ";
+  text = mail::Trim(text);
+  const std::size_t at = mail::LowerAscii(text).find(kEquals);
+  json::error_code failed;
+  const json::value value =
+      at == std::string::npos ? json::value() : json::parse(text.substr(at + kEquals.size()), failed);
+  if (!value.is_string())
+    return Error(Errc::kInvalid, "only filters of this form are supported: userName eq \"alice@example.org\"");
+  return ScimFilter{.attribute = mail::LowerAscii(WithoutCoreSchema(mail::Trim(text.substr(0, at)))),
+                    .value = std::string(value.get_string())};
+}
+
+Result<> ApplyScimPatch(const json::object& patch, json::object* resource) {
+  constexpr std::size_t kOperationsMax = 1000;
+  constexpr std::size_t kValuesMax = 8000;
+  const json::value* const operations = FindAttribute(patch, "Operations");
+  if (operations == nullptr || !operations->is_array() || operations->get_array().size() > kOperationsMax) {
+    return Error(Errc::kInvalid, "\"Operations\" must be a list of at most 1000 operations");
+  }
+  // Members and attributes are found by a linear search.
+  if (CountValues(*operations) > kValuesMax)
+    return Error(Errc::kInvalid, "the request has too many values; change at most 1000 members at once");
+  for (const json::value& operation : operations->get_array()) {
+    if (!operation.is_object()) return Error(Errc::kInvalid, "an operation must be an object");
+    RETURN_IF_ERROR(ApplyOperation(operation.get_object(), resource));
+  }
+  return {};
+}
+
+}  // namespace admin::api

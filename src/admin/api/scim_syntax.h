@@ -1,0 +1,31 @@
+// The parts of SCIM 2.0 that are the same for all resources: attribute names, filters and PATCH (RFC 7644). Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "base/result.h"
+
+namespace admin::api {
+
+// The case of an attribute's name does not count (RFC 7643 §2.1). Null: there is none.
+const boost::json::value* FindAttribute(const boost::json::object& resource, std::string_view name);
+// Empty unless it is a string.
+std::string TextAttribute(const boost::json::object& resource, std::string_view name);
+
+// The one kind of filter that provisioning clients send: userName eq "alice@example.org".
+struct ScimFilter {
+  std::string attribute;  // In lower case.
+  std::string value;
+
+  // Takes hostile bytes. Errors: kInvalid.
+  static base::Result<ScimFilter> Parse(std::string_view text);
+};
+
+// Applies the Operations of a PATCH request (RFC 7644 §3.5.2). Of attributes with many values it knows "members" alone,
+// and ignores paths into others. Errors: kInvalid.
+base::Result<> ApplyScimPatch(const boost::json::object& patch, boost::json::object* resource);
+
+}  // namespace admin::api

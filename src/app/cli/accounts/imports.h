@@ -1,0 +1,16 @@
+// posthorn user import, posthorn alias import and posthorn migrate add: files that are sent to the node in batches.
+#pragma once
+
+#include "app/cli/accounts/node_command.h"
+
+namespace app {
+
+// Each is a NodeCommand::Run. The first two check the whole file before they change anything.
+base::Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node,
+                              const boost::json::object& arguments);
+base::Result<> ImportAliases(const Invocation& invocation, admin::ControlClient* node,
+                             const boost::json::object& arguments);
+base::Result<> AddMigrations(const Invocation& invocation, admin::ControlClient* node,
+                             const boost::json::object& arguments);
+
+}  // namespace app

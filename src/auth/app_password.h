@@ -1,0 +1,50 @@
+// App passwords: random passwords of an account, one for each device, which can be revoked one by one.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "base/clock.h"
+#include "base/fields.h"
+#include "base/result.h"
+
+namespace auth {
+
+// What a client logs in to. On disk as a bit of AppPassword::services: never renumber.
+enum class Service : std::uint8_t { kImap = 0, kPop3 = 1, kSmtp = 2, kSieve = 3, kApi = 4 };
+// By Service. No app password opens the API, where it could make itself another one.
+inline constexpr std::array<std::string_view, 4> kMailServices = {"imap", "pop3", "smtp", "sieve"};
+
+std::string_view ToString(Service service);
+
+struct AppPassword {
+  std::string name;
+  std::uint8_t services = 0;
+  std::string digest{};      // DigestOfAppPassword().
+  std::string scram_keys{};  // With the salt of the account's own keys. Empty: it had none.
+  base::WallTime created{};
+  base::WallTime last_used{};  // The epoch: never.
+  std::string last_client{};
+
+  bool Allows(Service service) const { return (services >> static_cast<unsigned>(service) & 1u) != 0; }
+  // Stands for the password hash of the sessions that have logged in with it.
+  std::string SessionKey() const;
+
+  friend bool operator==(const AppPassword&, const AppPassword&) = default;
+  friend auto Fields(base::Of<AppPassword> auto& v) {
+    return std::tie(v.name, v.services, v.digest, v.scram_keys, v.created, v.last_used, v.last_client);
+  }
+};
+
+bool IsSessionKeyOfAppPassword(std::string_view key);
+
+// Six groups of four letters. 22 of them are random (103 bits), so a fast hash protects it; two are a checksum.
+std::string NewAppPassword();
+// Case, hyphens and spaces do not count. Nothing: the text is no app password.
+std::optional<std::string> DigestOfAppPassword(std::string_view typed);
+
+}  // namespace auth

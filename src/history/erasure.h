@@ -1,0 +1,44 @@
+// EventEraser: takes one account out of the records of the history. docs/format/history.md, "Erased events"
+#pragma once
+
+#include <cstddef>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "history/event.h"
+
+namespace history {
+
+// A mail that the account has sent, or has got alone, goes with all its events. In other events the address is masked.
+// All sizes stay, so the positions in the index hold.
+//
+// Thread: one at a time. Pure.
+class EventEraser {
+ public:
+  // `addresses` are canonical. Later events than `until` are of another account with the same address.
+  EventEraser(std::vector<std::string> addresses, char recipient_delimiter, base::WallTime until)
+      : addresses_(std::move(addresses)), delimiter_(recipient_delimiter), until_(until) {}
+
+  // The events of one record; records must come in their order. False: nothing has changed.
+  bool Erase(std::span<char> events);
+
+ private:
+  bool IsOwn(std::string_view address) const;
+  // Remembers the mail if it is.
+  bool IsOfOwnMail(const Event& event);
+  // How many bytes at the front of `text` are the address, with or without a detail. 0: none.
+  std::size_t MatchAt(std::string_view text, std::string_view address) const;
+  bool Mask(std::span<char> event) const;
+
+  std::vector<std::string> addresses_;
+  char delimiter_;
+  base::WallTime until_;
+  std::set<std::pair<replog::PartitionId, replog::Index>> own_mails_;  // Queued ones.
+};
+
+}  // namespace history

@@ -1,0 +1,88 @@
+// Migrator: moves listed accounts in from the old IMAP server, without anybody knowing their passwords.
+// docs/design/accounts.md, "Migration"
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "accounts/migration_row.h"
+#include "accounts/site.h"
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "async/worker_pool.h"
+#include "migration/fetch.h"
+#include "migration/guess_limit.h"
+#include "migration/old_server.h"
+
+namespace migration {
+
+// An account record while its mail is being fetched. docs/format/accounts.md, "Migration"
+struct OldPassword {
+  static constexpr std::string_view kName = "secret/migration";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::string sealed{};  // By auth::Seal(), for the account's id.
+
+  friend bool operator==(const OldPassword&, const OldPassword&) = default;
+  friend auto Fields(base::Of<OldPassword> auto& v) { return std::tie(v.sealed); }
+};
+
+// Every node checks passwords. Only the coordinator fetches mail, for a few accounts at a time and in turns.
+//
+// Thread: the engine's, but for IsMigrating(). Borrows the site. Stop() before destruction.
+class Migrator {
+ public:
+  struct World {
+    const accounts::Site* site = nullptr;
+    std::function<std::string()> secret;  // The same on all nodes, and not in the volume.
+    std::function<bool()> is_coordinator;
+  };
+
+  explicit Migrator(World world);
+
+  void Set(Settings settings);
+  const Settings& settings() const { return settings_; }
+  void Start() { tasks_.Spawn(Watch()); }
+  async::Task<void> Stop() { return tasks_.Stop(); }
+
+  // Whether the account is listed, and its password may be tried. Thread: any.
+  bool IsMigrating(std::string_view address) const;
+  // When it is right, it is stored for the fetch before this returns. Errors: all are temporary.
+  async::Task<base::Result<bool>> CheckPassword(std::string address, std::string password);
+
+ private:
+  using Row = accounts::Migration;
+  using Rows = std::vector<std::pair<std::string, Row>>;
+
+  async::Task<base::Result<bool>> TryPassword(std::string address, std::string password);
+  async::Task<void> Watch();
+  // Those whose turn it is, and who has waited longest first.
+  async::Task<Rows> FindDue();
+  async::Task<void> TakeTurn(std::string address, Row row);
+  // Errors: kDenied (the password is of no use).
+  async::Task<base::Result<Fetched>> Fetch(Row row);
+  async::Task<base::Result<>> Record(std::string address, Row before, base::Result<Fetched> fetched);
+
+  const World world_;
+  Settings settings_;
+  std::atomic<bool> has_server_{false};
+  GuessLimit guesses_;
+  std::set<std::string> checking_;  // Addresses whose password is on its way.
+  std::set<store::AccountId> fetching_;
+  std::map<store::AccountId, base::SteadyTime> next_turn_;  // Of those that have had an unfinished one.
+  async::Notifier changed_;
+  async::TaskGroup tasks_;
+  std::optional<async::WorkerPool> logins_;  // Both from the first server on.
+  std::optional<async::WorkerPool> fetchers_;
+};
+
+}  // namespace migration

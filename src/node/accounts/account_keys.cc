@@ -1,0 +1,109 @@
+#include "node/accounts/account_keys.h"
+
+#include <chrono>
+#include <cstdint>
+#include <future>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "auth/foreign_hash.h"
+#include "directory/connection.h"
+#include "net/url.h"
+#include "node/config/password_file.h"
+
+namespace node {
+namespace {
+
+base::Result<> TryDirectory(const directory::Settings& settings) {
+  net::SocketBreaker breaker;
+  std::future<base::Result<>> tried = std::async(std::launch::async, [&]() -> base::Result<> {
+    ASSIGN_OR_RETURN(const auto connection, directory::Connect(&settings, &breaker));
+    RETURN_IF_ERROR(connection->Find("postmaster@" + settings.domains.front(), directory::Wanted::kAll));
+    return {};
+  });
+  if (tried.wait_for(std::chrono::seconds(settings.timeout_seconds)) == std::future_status::ready) return tried.get();
+  breaker.Break();
+  return base::Error(base::Errc::kTimeout, "it has not answered in time");
+}
+
+}  // namespace
+
+std::vector<routing::Problem> CheckAccountKeys(const NodeConfig& config) {
+  std::vector<routing::Problem> problems;
+  const auto must = [&problems](bool holds, const char* key, const std::string& what) {
+    if (!holds) problems.push_back({key, 0, what});
+  };
+  std::set<std::string> domains;
+  for (const directory::Settings& settings : config.directories) {
+    must(settings.password_scheme.empty() || auth::IsKnownScheme(settings.password_scheme), "directory",
+         "password_scheme must be one of Dovecot's names, such as \"SHA512-CRYPT\" or \"SSHA256\"");
+    for (const std::string& domain : settings.domains)
+      must(domains.insert(domain).second, "directory", domain + " is named twice");
+  }
+  if (!config.oidc_issuer.empty()) {
+    const base::Result<net::Url> url = net::ParseUrl(config.oidc_issuer);
+    must(url && url->scheme == "https" && !url->host.empty(), "oidc.issuer", "must be a URL that begins with https://");
+    must(!config.oidc_audiences.empty(), "oidc.issuer",
+         "needs oidc.audiences, or a token for any other application would let its user in");
+    must(!config.oidc_user_claim.empty(), "oidc.user_claim", "must name a claim, such as \"email\"");
+  }
+  must(config.oidc_client_id.empty() == config.oidc_client_secret_file.empty(),
+       config.oidc_client_id.empty() ? "oidc.client_secret_file" : "oidc.client_id",
+       "oidc.client_id and oidc.client_secret_file are given together or not at all");
+  if (const auto server = migration::ParseServer(config.migration_server);
+      !config.migration_server.empty() && !server) {
+    must(false, "migration.server", server.error().message());
+  }
+  must(config.migration_follow_days <= 365, "migration.follow_days", "must be at most 365");
+  must(config.api_requests_per_second > 0 && config.api_requests_per_second <= 100'000, "api.requests_per_second",
+       "must be 1 to 100000");
+  must(config.audit_keep_days > 0 && config.audit_keep_days <= 36'500, "audit.keep_days", "must be 1 to 36500");
+  return problems;
+}
+
+base::Result<AccountServers> ReadAccountServers(const NodeConfig& config) {
+  AccountServers servers{.directories = config.directories,
+                         .migration = {.server = config.migration_server,
+                                       .ca_file = config.migration_ca_file,
+                                       .logs_in_with_local_part = config.migration_login == "local_part",
+                                       .follow = std::chrono::days(config.migration_follow_days),
+                                       .uidl_format = config.pop3_uidl_format}};
+  for (directory::Settings& settings : servers.directories) {
+    if (settings.password_file.empty()) continue;
+    base::Result<std::string> password = ReadPasswordFile(settings.password_file);
+    if (!password) return std::move(password).error().In("directory " + settings.url);
+    settings.password = *std::move(password);
+  }
+  if (config.oidc_issuer.empty()) return servers;
+  oidc::Settings provider{.rules = {.issuer = config.oidc_issuer,
+                                    .audiences = config.oidc_audiences,
+                                    .user_claim = config.oidc_user_claim,
+                                    .scope = config.oidc_scope},
+                          .ca_file = config.oidc_ca_file,
+                          .client_id = config.oidc_client_id};
+  if (!config.oidc_client_secret_file.empty()) {
+    base::Result<std::string> secret = ReadPasswordFile(config.oidc_client_secret_file);
+    if (!secret) return std::move(secret).error().In("oidc.client_secret_file");
+    provider.client_secret = *std::move(secret);
+  }
+  servers.provider = std::move(provider);
+  return servers;
+}
+
+std::vector<routing::Problem> TryDirectories(const NodeConfig& config) {
+  std::vector<routing::Problem> problems;
+  for (const directory::Settings& settings : ReadAccountServers(config).value_or(AccountServers()).directories) {
+    const base::Result<> tried = TryDirectory(settings);
+    if (!tried) problems.push_back({"directory", 0, settings.url + ": " + tried.error().message()});
+  }
+  return problems;
+}
+
+admin::api::ApiSettings ApiSettingsOf(const NodeConfig& config) {
+  return {.is_on = config.api_enabled,
+          .requests_per_second = static_cast<std::uint32_t>(config.api_requests_per_second)};
+}
+
+}  // namespace node

@@ -1,0 +1,276 @@
+#include "node/accounts/account_service.h"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/group_rights.h"
+#include "admin/accounts/access_commands.h"
+#include "admin/accounts/alias_commands.h"
+#include "admin/accounts/domain_commands.h"
+#include "admin/accounts/import_command.h"
+#include "admin/accounts/migrate_commands.h"
+#include "admin/accounts/person_commands.h"
+#include "admin/commands/mailbox_json.h"
+#include "async/deadline.h"
+#include "base/log.h"
+#include "mail/date.h"
+#include "node/addresses/address_resolution.h"
+#include "node/config/settings.h"
+#include "node/node_parts.h"
+#include "node/version.h"
+
+namespace node {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Result;
+
+constexpr std::chrono::seconds kTableAwaitedMax{2};
+
+// A mail client that hears "wrong password" asks its user for a new one.
+Task<Result<>> CheckJoinGate(JoinGate* gate) {
+  if (co_await gate->IsClosed()) co_return base::Error(base::Errc::kBusy, std::string(kAwaitsJoin));
+  co_return Result<>();
+}
+
+bool HasUsedLog(const Node::Parts* parts) {
+  const replog::LogStatus log = parts->log->Status();
+  return parts->replicas != nullptr || log.tail_entries > 0 || log.snapshots_written > 0;
+}
+
+Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::string subject, std::string text) {
+  mail::Envelope envelope{.id = base::RandomHex(8),
+                          .recipients = {{.address = address}},
+                          .smtputf8 = !mail::IsAscii(text),
+                          .body = mail::BodyType::k8BitMime,
+                          .received = parts->world.clock->WallNow()};
+  replog::BodyWriter writer = parts->mail->NewNoticeBody();
+  CO_RETURN_IF_ERROR(co_await writer.Write(fmt::format(
+      "From: Mail system <{}>\r\nTo: <{}>\r\nSubject: {}\r\nDate: {}\r\nMessage-ID: <{}@{}>\r\nAuto-Submitted: auto-generated\r\n"
+      "MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: 8bit\r\n\r\n{}",
+      PostmasterOf(parts->config), address, subject, mail::FormatDate(envelope.received), envelope.id,
+      parts->config.HostName(), text)));
+  ASSIGN_OR_CO_RETURN(replog::Body body, co_await writer.Finish());
+  CO_RETURN_IF_ERROR(co_await parts->mail->Enqueue(std::move(envelope), std::move(body)));
+  co_return Result<>();
+}
+
+}  // namespace
+
+AccountService::AccountService(Node::Parts* parts)
+    : parts_(parts),
+      changes_(parts->executor()),
+      group_sync_(parts->executor()),
+      site_{.mail = parts->mail.get(),
+            .clock = parts->world.clock,
+            .worker = &parts->file_worker,
+            .addresses = [parts] { return parts->smtp_services.addresses; },
+            .spread = std::bind_front(&AccountService::Spread, this),
+            .changes = &changes_,
+            .group_sync = &group_sync_},
+      directories_(site_.mail, site_.clock),
+      live_(std::make_shared<const accounts::LiveAddresses>(&site_.mail->site_table(), &directories_)),
+      audit_({.executor = parts->executor(),
+              .mail = site_.mail,
+              .clock = site_.clock,
+              .may_write = std::bind_front(HasUsedLog, parts)}),
+      migrator_({.site = &site_,
+                 .secret = [parts] { return parts->authenticator->scram_secret(); },
+                 .is_coordinator = std::bind_front(&AccountService::IsCoordinator, this)}),
+      logins_({.site = &site_,
+               .directories = &directories_,
+               .audit = &audit_,
+               .check_ready = std::bind_front(CheckJoinGate, parts->join_gate.get()),
+               .is_migrating = std::bind_front(&migration::Migrator::IsMigrating, &migrator_),
+               .check_at_old_server = std::bind_front(&migration::Migrator::CheckPassword, &migrator_),
+               .notify = std::bind_front(NotifyAccount, parts)}),
+      domains_(parts),
+      tasks_(parts->executor(), "accounts") {}
+
+Result<std::unique_ptr<AccountService>> AccountService::Make(Node::Parts* parts) {
+  ASSIGN_OR_RETURN(const AccountServers first, ReadAccountServers(parts->config));
+  std::unique_ptr<AccountService> service(new AccountService(parts));
+  service->Set(first);
+  parts->next_hops.SetManaged(service->domains_.Test());
+  parts->reloader.Add("accounts", [self = service.get()](const NodeConfig& effective) -> Result<Reloader::Apply> {
+    ASSIGN_OR_RETURN(AccountServers servers, ReadAccountServers(effective));
+    return [self, servers = std::move(servers), domains = effective.domains] {
+      self->Set(servers);
+      self->domains_.SetConfigured(domains);
+    };
+  });
+  return service;
+}
+
+void AccountService::Set(const AccountServers& servers) {
+  directories_.Set(servers.directories);
+  logins_.SetProvider(servers.provider);
+  logins_.SetHasOldServer(!servers.migration.server.empty());
+  migrator_.Set(servers.migration);
+}
+
+void AccountService::AddCommands() {
+  using admin::Effect;
+  admin::CommandTable* const table = parts_->commands->table();
+  command_parts_ = {.site = &site_,
+                    .users = parts_->commands->users(),
+                    .every_node = &every_node_.emplace(table, parts_->cluster.get()),
+                    .configured_domains = &parts_->config.domains};
+  admin::AddDomainCommands(&command_parts_, table);
+  admin::AddAliasCommands(&command_parts_, table);
+  admin::AddImportCommand(&command_parts_, table);
+  admin::AddPersonCommands(&command_parts_, std::bind_front(&AccountService::MoveSenderLists, this), table);
+  admin::AddAccessCommands(&command_parts_, &audit_, table);
+  admin::AddMigrateCommands(&command_parts_, &migrator_, table);
+  quarantine_.emplace(site_.mail->queues(), parts_->held_mail->releases()).AddTo(table);
+  erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);
+  table->Add("node.await_table", {.effect = Effect::kReads,
+                                  .arguments = {"revision"},
+                                  .handler = std::bind_front(&AccountService::AwaitTable, this)});
+  table->Add("node.recheck_sessions", {.effect = Effect::kReads,
+                                       .arguments = {"address"},
+                                       .handler = std::bind_front(&AccountService::RecheckSessions, this)});
+  table->Add("node.resolve",
+             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ResolveAddress, parts_)});
+  api_.emplace(admin::api::Access::World{.site = &site_,
+                                         .table = table,
+                                         .authenticator = parts_->authenticator.get(),
+                                         .logins = &logins_,
+                                         .audit = &audit_,
+                                         .recipient_delimiter = &parts_->config.recipient_delimiter},
+               Build().version);
+}
+
+void AccountService::Start() {
+  audit_.Start();
+  migrator_.Start();
+  erasure_->Start();
+  tasks_.Spawn(FollowDomains());
+  tasks_.Spawn(FollowDirectories());
+  tasks_.Spawn(ExpireAuditLog());
+}
+
+Task<void> AccountService::Stop() {
+  co_await tasks_.Stop();
+  if (erasure_) co_await erasure_->Stop();
+  co_await migrator_.Stop();
+  co_await audit_.Stop();
+}
+
+Task<void> AccountService::CatchUp() {
+  const Result<store::ValueListing> newest = co_await site_.mail->ListValuePage(store::kSiteTableAccount, {});
+  if (newest) co_await AwaitRevision(newest->revision);
+  co_await domains_.Follow();
+}
+
+Task<Result<>> AccountService::CheckRemoval(std::string address) {
+  if (!directories_.Has(accounts::DomainOf(address))) co_return Result<>();
+  ASSIGN_OR_CO_RETURN(const std::optional<directory::User> user, co_await directories_.FindUser(address));
+  if (user)
+    co_return base::Error(base::Errc::kInvalid,
+                          address + " is in the directory, which would create it again; remove it there first");
+  co_return Result<>();
+}
+
+Task<Result<>> AccountService::MoveSenderLists(std::string from, std::optional<std::string> to) {
+  if (parts_->known_senders == nullptr) co_return Result<>();
+  for (const filter::known::SenderLists::Entry& entry : parts_->known_senders->lists().List(from)) {
+    if (to)
+      CO_RETURN_IF_ERROR(
+          co_await parts_->known_keeper->PutListed({.user = *to, .sender = entry.sender, .opinion = entry.opinion}));
+    CO_RETURN_IF_ERROR(co_await parts_->known_keeper->RemoveListed(from, entry.sender));
+  }
+  co_return Result<>();
+}
+
+bool AccountService::IsCoordinator() const {
+  return parts_->replicas == nullptr || parts_->replicas->serves();
+}
+
+std::vector<routing::Problem> AccountService::Warnings() const {
+  std::vector<routing::Problem> warnings;
+  for (const std::string& failure : directories_.Failures())
+    warnings.push_back({"directory", 0, "mail and logins are deferred: " + failure});
+  for (const directory::Settings& settings : parts_->config.directories) {
+    for (const std::string& domain : settings.domains) {
+      if (site_.addresses()->IsLocalDomain(domain)) continue;
+      warnings.push_back(
+          {"directory", 0,
+           fmt::format("{0} gets no mail; add it to mail.domains, or run `posthorn domain add {0}`", domain)});
+    }
+  }
+  if (!erasure_->trouble().empty())
+    warnings.push_back({"user erase", 0, "an erasure is not done: " + erasure_->trouble()});
+  return warnings;
+}
+
+// A follower learns that an entry is committed from the next message of its leader. So one is sent at once.
+Task<void> AccountService::Spread(std::uint64_t revision) {
+  if (every_node_->nodes().size() > 1)
+    base::Ignore(co_await site_.mail->CloseAnswers(store::PartitionOf(store::kSiteTableAccount), {}));
+  co_await every_node_->Run("node.await_table", {{"revision", revision}});
+}
+
+Task<bool> AccountService::AwaitRevision(std::uint64_t revision) {
+  const auto end = std::chrono::steady_clock::now() + kTableAwaitedMax;
+  while (site_.mail->site_table().revision() < revision) {
+    if (std::chrono::steady_clock::now() > end) co_return false;
+    co_await async::Sleep(std::chrono::milliseconds(1));
+  }
+  co_return true;
+}
+
+admin::CommandAnswer AccountService::AwaitTable(admin::Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::uint64_t revision, admin::NumberIn(arguments.members(), "revision", INT64_MAX));
+  if (!co_await AwaitRevision(revision))
+    co_return base::Error(base::Errc::kTimeout, "this node's site table is behind");
+  co_await domains_.Read();
+  co_return json::object();
+}
+
+admin::CommandAnswer AccountService::RecheckSessions(admin::Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string address, arguments.Text("address", admin::kArgumentBytesMax));
+  const bool has_all = co_await parts_->authenticator->RecheckSessions(
+      [&address](const std::string& account) { return account == address; });
+  if (!has_all) co_return base::Error(base::Errc::kBusy, "the account cannot be read now");
+  co_return json::object();
+}
+
+Task<void> AccountService::FollowDomains() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    co_await domains_.Follow();
+  }
+}
+
+// A directory tells nobody when a group changes or a user is disabled. What fails is tried again in the next round.
+Task<void> AccountService::FollowDirectories() {
+  constexpr int kRoundsPerRecheck = 5;
+  for (int round = 1;; round = round % kRoundsPerRecheck + 1) {
+    for (std::chrono::seconds waited{0}; waited < directories_.ShortestCacheTime(); ++waited)
+      co_await async::Sleep(std::chrono::seconds(1));
+    if (IsCoordinator()) base::Ignore(co_await accounts::SyncGroupRights(&site_));
+    if (round < kRoundsPerRecheck || directories_.is_empty()) continue;
+    co_await parts_->authenticator->RecheckSessions(
+        [this](const std::string& account) { return directories_.Has(accounts::DomainOf(account)); });
+  }
+}
+
+Task<void> AccountService::ExpireAuditLog() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::hours(1));
+    const base::WallTime oldest = site_.clock->WallNow() - std::chrono::days(parts_->config.audit_keep_days);
+    if (IsCoordinator()) base::Ignore(co_await audit_.RemoveOlderThan(oldest));  // The next hour tries again.
+  }
+}
+
+}  // namespace node

@@ -1,0 +1,85 @@
+// AccountService: the parts of a node for an organisation's accounts: the site table, directories, logins, migration,
+// the audit log, their commands and the HTTP API. docs/design/accounts.md
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "accounts/audit_log.h"
+#include "accounts/directories.h"
+#include "accounts/live_addresses.h"
+#include "accounts/logins.h"
+#include "accounts/site.h"
+#include "admin/accounts/parts.h"
+#include "admin/api/api_server.h"
+#include "admin/queue/quarantine_commands.h"
+#include "async/task_group.h"
+#include "async/task_lock.h"
+#include "migration/migrator.h"
+#include "node/accounts/account_keys.h"
+#include "node/accounts/erasure.h"
+#include "node/accounts/managed_domains.h"
+#include "node/node.h"
+
+namespace node {
+
+// Thread: the engine's. Made after the client and the join gate; Stop() before the store's.
+class AccountService {
+ public:
+  // Errors: those of ReadAccountServers().
+  static base::Result<std::unique_ptr<AccountService>> Make(Node::Parts* parts);
+
+  // After all other commands have been added, since the API is made from the table.
+  void AddCommands();
+  void Start();
+  async::Task<void> Stop();
+
+  // Returns when this node's site table is as new as its leader's, or after a few seconds, and the queue goes by it.
+  async::Task<void> CatchUp();
+  // Errors: kInvalid (its directory would create it again).
+  async::Task<base::Result<>> CheckRemoval(std::string address);
+  // The account's allowed and blocked senders get its new address, or are removed.
+  async::Task<base::Result<>> MoveSenderLists(std::string from, std::optional<std::string> to);
+  bool IsCoordinator() const;
+  std::vector<routing::Problem> Warnings() const;
+
+  const accounts::Site* site() const { return &site_; }
+  accounts::Logins* logins() { return &logins_; }
+  std::shared_ptr<const routing::LiveEntries> live() const { return live_; }
+  const ManagedDomains& domains() const { return domains_; }
+  admin::api::ApiServer* api() { return &*api_; }
+
+ private:
+  explicit AccountService(Node::Parts* parts);
+
+  void Set(const AccountServers& servers);
+  async::Task<void> Spread(std::uint64_t revision);
+  async::Task<bool> AwaitRevision(std::uint64_t revision);
+  admin::CommandAnswer AwaitTable(admin::Arguments arguments);
+  admin::CommandAnswer RecheckSessions(admin::Arguments arguments);
+  async::Task<void> FollowDomains();
+  async::Task<void> FollowDirectories();
+  async::Task<void> ExpireAuditLog();
+
+  Node::Parts* parts_;
+  async::TaskLock changes_;
+  async::TaskLock group_sync_;
+  const accounts::Site site_;
+  accounts::Directories directories_;
+  const std::shared_ptr<const accounts::LiveAddresses> live_;  // Shared with the address books.
+  accounts::AuditLog audit_;
+  migration::Migrator migrator_;
+  accounts::Logins logins_;
+  ManagedDomains domains_;
+  std::optional<admin::EveryNode> every_node_;  // These are made by AddCommands().
+  admin::AccountParts command_parts_;
+  std::optional<admin::QuarantineCommands> quarantine_;
+  std::optional<Erasure> erasure_;
+  std::optional<admin::api::ApiServer> api_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace node

@@ -1,0 +1,248 @@
+#include "node/accounts/erasure.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/aliases.h"
+#include "accounts/profile.h"
+#include "admin/control/json_values.h"
+#include "admin/queue/queue_walk.h"
+#include "async/deadline.h"
+#include "base/log.h"
+#include "node/accounts/account_service.h"
+#include "node/accounts/local_traces.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail, const std::vector<std::string>* accounts) {
+  for (auto& [account, recipients] : node->held_mail->releases()->RecipientsOf(*mail)) {
+    if (std::ranges::count(*accounts, account) == 0) continue;
+    const Result<> dropped = co_await node->queue->Drop(mail->id, std::move(recipients));
+    if (!accounts::IsNotFound(dropped)) CO_RETURN_IF_ERROR(dropped);
+  }
+  co_return Result<>();
+}
+
+Task<Result<>> DropQuarantinedMail(Node::Parts* node, std::vector<std::string> accounts) {
+  admin::QueueWalk walk(gateway::Queues(node->queue.get(), nullptr), {});
+  for (;;) {
+    const auto mails = co_await walk.Next(1000);
+    if (mails.empty()) co_return Result<>();
+    for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &accounts));
+  }
+}
+
+// For each partition the furthest that any node has come.
+std::vector<std::pair<replog::PartitionId, replog::Index>> BarrierOf(const std::vector<json::object>& reports) {
+  std::map<replog::PartitionId, replog::Index> furthest;
+  for (const json::object& report : reports) {
+    for (const json::value& row : report.at("applied").as_array()) {
+      replog::Index& index =
+          furthest[replog::PartitionId(static_cast<std::uint32_t>(admin::CountIn(row.as_object(), "partition")))];
+      index = std::max(index, replog::Index(admin::CountIn(row.as_object(), "index")));
+    }
+  }
+  return {furthest.begin(), furthest.end()};
+}
+
+}  // namespace
+
+Erasure::Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::AuditLog* audit)
+    : node_(node), parts_(parts), audit_(audit), task_(node->executor(), "erasure") {}
+
+void Erasure::AddTo(admin::CommandTable* table) {
+  using admin::Effect;
+  table->Add("user.erase", {.effect = Effect::kChanges,
+                            .arguments = {"address", "removed"},
+                            .handler = std::bind_front(&Erasure::Begin, this)});
+  table->Add("user.erasures",
+             {.effect = Effect::kReads, .arguments = {"domains"}, .handler = std::bind_front(&Erasure::List, this)});
+  table->Add("node.erasure",
+             {.effect = Effect::kReads, .arguments = {}, .handler = std::bind_front(&Erasure::Report, this)});
+}
+
+admin::CommandAnswer Erasure::Begin(admin::Arguments arguments) {
+  gateway::Client* const mail = parts_->mail();
+  ASSIGN_OR_CO_RETURN(std::string text, arguments.Text("address", admin::kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string address, co_await parts_->users->NameOf(std::move(text)));
+  ASSIGN_OR_CO_RETURN(const bool was_removed, arguments.Flag("removed"));
+  const Result<store::Account> account = co_await mail->FindAccount(address);
+  if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
+  ASSIGN_OR_CO_RETURN(const Rows rows, co_await accounts::ListAllRows<ErasureRow>(mail));
+  for (const auto& [id, row] : rows) {
+    if (row.addresses.front() == address && (!account || account->id == row.account)) co_return ToJson(id, row);
+  }
+  if (account && was_removed)
+    co_return Error(Errc::kExists, fmt::format("there is an account {}; leave out --removed to erase it", address));
+  if (!account && !was_removed) {
+    co_return Error(
+        Errc::kNotFound,
+        fmt::format("there is no account {}; --removed overwrites what a removed account has left", address));
+  }
+  ErasureRow row{
+      .addresses = {address}, .partition = mail->PartitionOf(address), .since = parts_->site->clock->WallNow()};
+  if (account) {
+    CO_RETURN_IF_ERROR(co_await node_->accounts->CheckRemoval(address));
+    ASSIGN_OR_CO_RETURN(const accounts::Profile profile, co_await accounts::ReadProfile(mail, *account));
+    std::ranges::copy_if(profile.former_addresses, std::back_inserter(row.addresses), [&](const std::string& former) {
+      return accounts::CurrentAddress(mail->site_table(), former) == address;
+    });
+    row.account = account->id;
+  }
+  const std::string id = base::RandomHex(8);
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts_->site, {accounts::PutRow(id, row)}));
+  CO_RETURN_IF_ERROR(co_await RemoveAccount(&row));
+  co_return ToJson(id, row);
+}
+
+admin::CommandAnswer Erasure::List(admin::Arguments arguments) {
+  store::AccountQuery wanted;
+  ASSIGN_OR_CO_RETURN(wanted.domains, admin::DomainsIn(arguments));
+  ASSIGN_OR_CO_RETURN(const Rows rows,
+                      co_await accounts::ListRows<ErasureRow>(parts_->mail(), {.limit = store::kSiteRowsMax}));
+  json::array erasures;
+  for (const auto& [id, row] : rows) {
+    if (wanted.Matches(row.addresses.front())) erasures.push_back(ToJson(id, row));
+  }
+  json::array nodes;
+  if (!erasures.empty()) {
+    for (json::object& report : co_await parts_->every_node->Run("node.erasure", {})) {
+      report.erase("applied");
+      nodes.push_back(std::move(report));
+    }
+  }
+  co_return json::object{{"erasures", std::move(erasures)}, {"nodes", std::move(nodes)}};
+}
+
+admin::CommandAnswer Erasure::Report(admin::Arguments /*arguments*/) {
+  json::array applied;
+  for (const auto& [partition, index] : node_->log->AppliedIndexes()) {
+    applied.push_back(json::object{{"partition", partition.value()}, {"index", index.value()}});
+  }
+  co_return json::object{{"node", parts_->every_node->self()},
+                         {"percent", percent_},
+                         {"trouble", admin::JsonText(trouble_)},
+                         {"applied", std::move(applied)}};
+}
+
+json::object Erasure::ToJson(const std::string& id, const ErasureRow& row) const {
+  const std::vector<std::uint32_t> left = NodesLeft(row);
+  return {{"id", id},
+          {"address", admin::JsonText(row.addresses.front())},
+          {"since", admin::JsonTime(row.since)},
+          {"step", row.is_removed() ? "overwriting" : "removing"},
+          {"waits_for", json::array(left.begin(), left.end())}};
+}
+
+std::vector<std::uint32_t> Erasure::NodesLeft(const ErasureRow& row) const {
+  std::vector<std::uint32_t> nodes = parts_->every_node->nodes();
+  std::erase_if(nodes, [&row](std::uint32_t node) { return std::ranges::count(row.nodes_done, node) > 0; });
+  return nodes;
+}
+
+Task<void> Erasure::Watch() {
+  for (;;) {
+    const Result<> done = co_await Step();
+    const bool is_waiting = !done && done.error().code() == Errc::kBusy;
+    const std::string trouble = done ? std::string() : done.error().message();
+    if (!done && !is_waiting && trouble != trouble_) {
+      base::LogWarning("erase_failed", {{"error", trouble}, {"do", "remove the cause; it is tried again by itself"}});
+    }
+    trouble_ = trouble;
+    co_await async::Sleep(std::chrono::seconds(done || is_waiting ? 1 : 30));
+  }
+}
+
+Task<Result<>> Erasure::Step() {
+  ASSIGN_OR_CO_RETURN(Rows rows, co_await accounts::ListAllRows<ErasureRow>(parts_->mail()));
+  Result<> result;
+  Rows due;
+  for (const auto& [id, row] : rows) {
+    const std::vector<std::uint32_t> left = NodesLeft(row);
+    if (row.is_removed() && std::ranges::count(left, parts_->every_node->self()) > 0) due.emplace_back(id, row);
+    if (!node_->accounts->IsCoordinator() || (row.is_removed() && !left.empty())) continue;
+    if (Result<> done = co_await (row.is_removed() ? Finish(id, row) : Remove(id, row)); !done)
+      result = std::move(done);
+  }
+  if (!due.empty()) CO_RETURN_IF_ERROR(co_await Overwrite(std::move(due)));
+  co_return result;
+}
+
+Task<Result<>> Erasure::RemoveAccount(const ErasureRow* row) {
+  const Result<store::Account> account = co_await parts_->mail()->FindAccount(row->addresses.front());
+  if (!accounts::IsNotFound(account)) CO_RETURN_IF_ERROR(account);
+  if (!account || account->id != row->account) co_return Result<>();
+  const Result<json::object> removed = co_await parts_->users->RemoveAccount(account->address);
+  if (!accounts::IsNotFound(removed)) CO_RETURN_IF_ERROR(removed);
+  co_return Result<>();
+}
+
+// What is kept by address is left alone if the address has a new account by now.
+Task<Result<>> Erasure::Remove(std::string id, ErasureRow row) {
+  gateway::Client* const mail = parts_->mail();
+  const std::string address = row.addresses.front();
+  CO_RETURN_IF_ERROR(co_await RemoveAccount(&row));
+  const async::TaskLock::Held held = co_await parts_->site->changes->Take();
+  const Result<store::Account> successor = co_await mail->FindAccount(address);
+  if (!accounts::IsNotFound(successor)) CO_RETURN_IF_ERROR(successor);
+  if (!successor) {
+    CO_RETURN_IF_ERROR(co_await DropQuarantinedMail(node_, row.addresses));
+    CO_RETURN_IF_ERROR(co_await accounts::ReplaceInAliases(parts_->site, address, std::nullopt));
+    CO_RETURN_IF_ERROR(co_await node_->accounts->MoveSenderLists(address, std::nullopt));
+  }
+  CO_RETURN_IF_ERROR(co_await mail->ForgetAddress(address));
+  std::vector<store::ValueChange> changes;
+  if (!successor) changes.push_back(accounts::RemoveRow<store::Placement>(address));
+  row.barrier = BarrierOf(co_await parts_->every_node->Run("node.erasure", {}));
+  row.removed = parts_->site->clock->WallNow();
+  changes.push_back(accounts::PutRow(id, row));
+  co_return co_await accounts::Commit(parts_->site, std::move(changes));
+}
+
+Task<Result<>> Erasure::Finish(std::string id, ErasureRow row) {
+  const accounts::AuditEntry entry{.actor = "posthorn",
+                                   .source = node_->config.HostName(),
+                                   .action = "user.erase.done",
+                                   .target = row.addresses.front()};
+  co_await audit_->Add(entry, std::chrono::seconds(5));
+  CO_RETURN_IF_ERROR(co_await accounts::Commit(parts_->site, {accounts::RemoveRow<ErasureRow>(id)}));
+  base::LogInfo("account_erased", {{"id", id}});
+  co_return Result<>();
+}
+
+// One pass over the volume serves all erasures that wait for it.
+Task<Result<>> Erasure::Overwrite(Rows rows) {
+  percent_ = 0;
+  for (const auto& [id, row] : rows) CO_RETURN_IF_ERROR(co_await ReleaseTraces(node_, &row));
+  CO_RETURN_IF_ERROR(co_await WipeVolume(node_, [this](std::uint64_t done, std::uint64_t total) {
+    percent_ = 100 * done / std::max<std::uint64_t>(total, 1);
+  }));
+  for (const auto& [id, row] : rows) {
+    CO_RETURN_IF_ERROR(co_await accounts::UpdateRow<ErasureRow>(
+        parts_->site, id, [self = parts_->every_node->self()](std::optional<ErasureRow>& stored) {
+          if (stored && std::ranges::count(stored->nodes_done, self) == 0) stored->nodes_done.push_back(self);
+          return Result<>();
+        }));
+  }
+  co_return Result<>();
+}
+
+}  // namespace node

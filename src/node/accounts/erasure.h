@@ -1,0 +1,83 @@
+// Erasure: `user erase`, which removes an account and then overwrites its traces on every node.
+// docs/design/accounts.md, "Erasing"
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "accounts/audit_log.h"
+#include "admin/accounts/parts.h"
+#include "async/task_group.h"
+#include "base/fields.h"
+#include "node/node.h"
+
+namespace node {
+
+// A row of the site table while an erasure is under way, by a random id. docs/format/accounts.md
+struct ErasureRow {
+  static constexpr std::string_view kName = "erasure/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  std::vector<std::string> addresses{};  // The account's own, then its former ones.
+  store::AccountId account{};            // 0: it had been removed before.
+  replog::PartitionId partition{};
+  base::WallTime since{};
+  // The epoch while the coordinator is removing the account. From then on the nodes overwrite.
+  base::WallTime removed{};
+  // How far the log of each partition had come by then. A node overwrites once it has applied that much.
+  std::vector<std::pair<replog::PartitionId, replog::Index>> barrier{};
+  std::vector<std::uint32_t> nodes_done{};
+
+  bool is_removed() const { return removed != base::WallTime(); }
+  friend bool operator==(const ErasureRow&, const ErasureRow&) = default;
+  friend auto Fields(base::Of<ErasureRow> auto& v) {
+    return std::tie(v.addresses, v.account, v.partition, v.since, v.removed, v.barrier, v.nodes_done);
+  }
+};
+
+// Each step may be repeated, so an erasure goes on after a crash or a failover, and waits for a node that is down.
+//
+// Thread: the engine's. Borrows its arguments. Stop() before destruction.
+class Erasure {
+ public:
+  Erasure(Node::Parts* node, const admin::AccountParts* parts, accounts::AuditLog* audit);
+
+  void AddTo(admin::CommandTable* table);
+  void Start() { task_.Spawn(Watch()); }
+  async::Task<void> Stop() { return task_.Stop(); }
+  // Why this node's part has failed last; empty if it has not.
+  const std::string& trouble() const { return trouble_; }
+
+ private:
+  using Rows = std::vector<std::pair<std::string, ErasureRow>>;
+
+  admin::CommandAnswer Begin(admin::Arguments arguments);
+  admin::CommandAnswer List(admin::Arguments arguments);
+  admin::CommandAnswer Report(admin::Arguments arguments);
+  boost::json::object ToJson(const std::string& id, const ErasureRow& row) const;
+  std::vector<std::uint32_t> NodesLeft(const ErasureRow& row) const;
+
+  async::Task<void> Watch();
+  async::Task<base::Result<>> Step();
+  // These three are the coordinator's.
+  async::Task<base::Result<>> Remove(std::string id, ErasureRow row);
+  async::Task<base::Result<>> RemoveAccount(const ErasureRow* row);
+  async::Task<base::Result<>> Finish(std::string id, ErasureRow row);
+  // Each node's own.
+  async::Task<base::Result<>> Overwrite(Rows rows);
+
+  Node::Parts* node_;
+  const admin::AccountParts* parts_;
+  accounts::AuditLog* audit_;
+  std::string trouble_;
+  std::uint64_t percent_ = 0;  // Of the volume, while it is being wiped.
+  async::TaskGroup task_;
+};
+
+}  // namespace node

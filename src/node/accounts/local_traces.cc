@@ -1,0 +1,48 @@
+#include "node/accounts/local_traces.h"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "history/erasure.h"
+#include "node/node_parts.h"
+#include "search/indexer.h"
+#include "store/account_admin.h"
+
+namespace node {
+
+async::Task<base::Result<>> ReleaseTraces(Node::Parts* parts, const ErasureRow* row) {
+  if (parts->replicas != nullptr) {
+    for (const auto& [partition, since] : parts->replicas->Trash())
+      CO_RETURN_IF_ERROR(co_await parts->replicas->Erase(partition));
+  }
+  const std::map<replog::PartitionId, replog::Index> applied = parts->log->AppliedIndexes();
+  for (const auto& [partition, index] : row->barrier) {
+    const auto here = applied.find(partition);
+    if (here != applied.end() && here->second < index)
+      co_return base::Error(base::Errc::kBusy, "this node's replicas are catching up");
+  }
+  CO_RETURN_IF_ERROR(co_await parts->history->Erase(
+      history::EventEraser(row->addresses, parts->config.recipient_delimiter.front(), row->removed)));
+  CO_RETURN_IF_ERROR(co_await parts->search_index->AwaitRemovals());
+  for (const std::string& address : row->addresses)
+    CO_RETURN_IF_ERROR(co_await parts->authenticator->EraseKnownClients(address));
+  for (const replog::PartitionId partition : {row->partition, store::PartitionOf(store::kSiteTableAccount)}) {
+    CO_RETURN_IF_ERROR(co_await parts->store->admin()->CompactIndex(partition));
+  }
+  co_return base::Result<>();
+}
+
+// The logs of all partitions, because a mail may have passed through a queue.
+async::Task<base::Result<>> WipeVolume(Node::Parts* parts, std::function<void(std::uint64_t, std::uint64_t)> progress) {
+  for (const auto& [partition, index] : parts->log->AppliedIndexes())
+    CO_RETURN_IF_ERROR(co_await parts->log->CutLog(partition));
+  // What a snapshot has replaced is released by the checkpoint after the one that has the snapshot.
+  CO_RETURN_IF_ERROR(co_await parts->volume->Checkpoint());
+  CO_RETURN_IF_ERROR(co_await parts->volume->Checkpoint());
+  co_return co_await parts->volume->Wipe(std::move(progress));
+}
+
+}  // namespace node

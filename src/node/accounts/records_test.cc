@@ -1,0 +1,65 @@
+// The records of docs/format/accounts.md against their golden samples.
+#include <gtest/gtest.h>
+
+#include "accounts/aliases.h"
+#include "accounts/api_tokens.h"
+#include "accounts/app_passwords.h"
+#include "accounts/audit_log.h"
+#include "accounts/domains.h"
+#include "accounts/group_rights.h"
+#include "accounts/migration_row.h"
+#include "accounts/profile.h"
+#include "accounts/role.h"
+#include "gateway/account_records_testing.h"
+#include "migration/fetch.h"
+#include "migration/migrator.h"
+#include "node/accounts/erasure.h"
+#include "store/site_table.h"
+
+namespace node {
+namespace {
+
+class GoldenRecords : public testing::Test {
+ protected:
+  static auto IsSiteRow(const auto& sample) {
+    return gateway::MatchesGoldenSample(sample, {"test/golden/records/site", "docs/format/accounts.md"});
+  }
+  static auto IsAccountRecord(const auto& sample) {
+    return gateway::MatchesGoldenSample(sample, {.page = "docs/format/accounts.md"});
+  }
+
+  const store::AccountId id_{0x300000007};
+  const base::WallTime first_ = base::WallTimeOf(1);
+  const base::WallTime second_ = base::WallTimeOf(2);
+  const accounts::Role role_{accounts::Level::kDomainAdministrator, {"a.test"}};
+};
+
+TEST_F(GoldenRecords, OfTheSiteTable) {
+  const replog::PartitionId partition(3);
+  EXPECT_TRUE(IsSiteRow(accounts::Domain{true, "a.test", "archive@a.test", 1, 2, 3, 4, 5}));
+  EXPECT_TRUE(IsSiteRow(accounts::DomainStamp{300}));
+  EXPECT_TRUE(IsSiteRow(accounts::Alias{{"bob@a.test"}, accounts::Alias::Use::kFormerAddress}));
+  EXPECT_TRUE(IsSiteRow(accounts::MailingList{{"bob@a.test"}, true, {"@b.test"}, "ann@a.test", "Staff", "g1"}));
+  EXPECT_TRUE(IsSiteRow(store::Placement{id_}));
+  EXPECT_TRUE(IsSiteRow(role_));
+  EXPECT_TRUE(IsSiteRow(accounts::GroupRights{id_, {{"staff@a.test", 3}}, {"bob@a.test"}}));
+  EXPECT_TRUE(IsSiteRow(
+      ErasureRow{{"bob@a.test", "old@a.test"}, id_, partition, first_, second_, {{partition, replog::Index(9)}}, {2}}));
+  EXPECT_TRUE(IsSiteRow(
+      accounts::Migration{id_, "bob", accounts::Migration::State::kFollowing, first_, second_, 30, 4, "down"}));
+  EXPECT_TRUE(IsSiteRow(accounts::AuditEntry{first_, "uid 0", "socket", "user.lock", "bob@a.test", "{}", "busy"}));
+}
+
+TEST_F(GoldenRecords, OfAnAccount) {
+  EXPECT_TRUE(IsAccountRecord(accounts::Profile{
+      "Bob Baker", "Bob", "Baker", "u1", true, {"old@a.test"}, {{first_, "ann@a.test", "imap", "192.0.2.1"}}}));
+  EXPECT_TRUE(IsAccountRecord(
+      accounts::AppPasswords{{auth::AppPassword{"phone", 5, "digest", "keys", first_, second_, "192.0.2.1"}}}));
+  EXPECT_TRUE(IsAccountRecord(accounts::ApiToken{"backup", role_, "digest", first_, second_, "login"}));
+  EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
+  EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));
+  EXPECT_TRUE(IsAccountRecord(migration::FolderProgress{store::MailboxId(0x300000007), 1000, 42, 30, 4}));
+}
+
+}  // namespace
+}  // namespace node
