@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the mail clients of the npm registry that tests use as peers (test/e2e/clients/npm/package.json) into build/peers/npm.
+# Installs the packages of the npm registry that tests use as peers (test/e2e/clients/npm/package.json) into build/peers/npm.
 # Nothing is installed in the system. Idempotent: does nothing when build/peers/npm has what the lock file names.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -15,7 +15,7 @@ stamp=$(cat "$source/package.json" "$source/package-lock.json" | sha256sum | cut
 if [ "$(cat "$target/installed" 2>/dev/null)" = "$stamp" ]; then exit 0; fi
 command -v npm >/dev/null || fail "npm is missing; on Debian: apt-get install --no-install-recommends nodejs npm"
 
-echo "Installing npm peers into build/peers/npm: $(sed -n '/"dependencies"/,/}/s/^ *"\([a-z]*\)".*/\1/p' "$source/package.json" | grep -v dependencies | xargs)"
+echo "Installing npm peers into build/peers/npm: $(sed -n '/"dependencies"/,/}/s/^ *"\([a-z@/-]*\)".*/\1/p' "$source/package.json" | grep -v dependencies | xargs)"
 rm -rf "$target"
 mkdir -p "$target"
 cp "$source/package.json" "$source/package-lock.json" "$target"

@@ -2,7 +2,7 @@
 # Unpacks the programs that tests and benchmarks use as peers into build/peers/root, with programs to call in build/peers/bin:
 # Postfix with smtp-source and smtp-sink, Dovecot, fail2ban, bogofilter, Rspamd, SpamAssassin, clamd, and OpenDKIM, dkimpy and
 # Mail::DKIM, which sign and verify mail; haproxy; promtool of Prometheus; Pebble, a test CA for ACME; and for Sieve, Dovecot's
-# interpreter with sieve-test, and the ManageSieve client sieve-connect.
+# interpreter with sieve-test, and the ManageSieve client sieve-connect; and as account directories OpenLDAP, PostgreSQL and MariaDB.
 # Nothing is installed and no daemon of the system is touched.
 # Idempotent: does nothing when build/peers/unpacked is from this script and this release of Debian.
 set -euo pipefail
@@ -16,12 +16,16 @@ servers=(postfix dovecot-core dovecot-imapd dovecot-pop3d dovecot-lmtpd fail2ban
 servers+=(rspamd publicsuffix clamav-daemon spamassassin)
 servers+=(haproxy pebble)
 servers+=(dovecot-sieve sieve-connect)
+postgresql=17
+[ "$debian_release" != 12 ] || postgresql=15
+servers+=(slapd ldap-utils "postgresql-$postgresql" "postgresql-client-$postgresql" mariadb-server mariadb-server-core mariadb-client-core)
 if [ "$debian_release" = 12 ]; then servers+=(prometheus); else servers+=(promtool); fi
 # dkimpy needs these for ARC and Ed25519, but does not depend on them.
 servers+=(python3-authres python3-nacl)
 programs=(usr/sbin/smtp-source usr/sbin/smtp-sink usr/sbin/postfix usr/sbin/postconf usr/sbin/dovecot usr/bin/doveconf usr/bin/doveadm
   usr/sbin/opendkim usr/bin/bogofilter-bdb usr/bin/rspamd usr/sbin/clamd)
 programs+=(usr/sbin/haproxy usr/bin/promtool usr/bin/pebble usr/bin/sieve-test)
+programs+=(usr/sbin/slapd usr/bin/ldapmodify "usr/lib/postgresql/$postgresql/bin/postgres" usr/sbin/mariadbd usr/bin/mariadb)
 
 fail() {
   echo "unpack-peers.sh: $*" >&2
@@ -74,6 +78,16 @@ write_wrapper clamd "exec $root/usr/sbin/clamd \"\$@\""
 write_wrapper haproxy "exec $root/usr/sbin/haproxy \"\$@\""
 write_wrapper promtool "exec $root/usr/bin/promtool \"\$@\""
 write_wrapper pebble "exec $root/usr/bin/pebble \"\$@\""
+for name in slapd slapadd mariadbd; do write_wrapper $name "exec $root/usr/sbin/$name \"\$@\""; done
+for name in ldapmodify mariadb mariadb-install-db; do write_wrapper $name "exec $root/usr/bin/$name \"\$@\""; done
+write_wrapper psql "exec $root/usr/lib/postgresql/$postgresql/bin/psql \"\$@\""
+# PostgreSQL refuses to run as root, and another user may not be able to enter this folder: it finds its files in a /usr of its own.
+for name in initdb postgres; do
+  program=/usr/lib/postgresql/$postgresql/bin/$name
+  write_wrapper $name "[ \"\$(id -u)\" = 0 ] || exec $root$program \"\$@\"
+exec unshare --mount --propagation private sh -c 'mount -t overlay overlay -o lowerdir=$root/usr:/usr /usr &&
+  exec setpriv --reuid 65534 --regid 65534 --clear-groups $program \"\$@\"' $name \"\$@\""
+done
 # It finds its Lua by these, and would keep files where Debian has them.
 write_wrapper rspamd "export LANG=C SHAREDIR=$root/usr/share/rspamd LUALIBDIR=$root/usr/share/rspamd/lualib
 export RULESDIR=$root/usr/share/rspamd/rules PLUGINSDIR=$root/usr/share/rspamd/plugins

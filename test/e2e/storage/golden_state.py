@@ -17,21 +17,27 @@ from mffs_read.wire import Cursor  # pylint: disable=wrong-import-position
 
 NOTES_PARTITION = 2**31 - 1  # docs/format/replica.md
 HISTORY_EVENTS = 0x40
+WIPED = b"MFFSwipe"
 EVER = "2000-01-01"
 REPORTS = "reports@outside.test"  # Gets reports from the node when their time has come.
+HALF_ERASED = "hugo@example.test"  # A volume has the erasure of this account under way, and the node that opens it goes on.
+# The programs that wrote the older volumes did not report these members.
+USUAL_LOGIN = {"locked": False, "password": "own"}
 
 
 def state_of(node):
-    accounts = rows(node, "user", "list")
+    accounts = [dict(item for item in account.items() if item not in USUAL_LOGIN.items()) for account in rows(node, "user", "list")]
+    can_log_in = [account["address"] for account in accounts if not account.keys() & USUAL_LOGIN.keys()]
     state = {"accounts": accounts,
-             "mailboxes": {account["address"]: mailboxes_of(node, account["address"]) for account in accounts},
-             "pop3": {account["address"]: pop3_ids_of(node, account["address"]) for account in accounts},
+             "mailboxes": {address: mailboxes_of(node, address) for address in can_log_in},
+             "pop3": {address: pop3_ids_of(node, address) for address in can_log_in},
              "queue": [queued(mail) for mail in rows(node, "queue", "list") if not is_report(mail["first_recipients"])],
              "history": [traced(mail) for mail in rows(node, "trace", "--since", EVER, "--limit", "1000") if not still_changes(mail["recipients"])],
              "senders": rows(node, "filter", "senders"),
              "keys": [{name: key[name] for name in ("domain", "selector", "record")} for key in rows(node, "dkim", "list")]}
     if values := {account["address"]: found for account in accounts if (found := values_of(node, account["address"]))}:
         state["values"] = values
+    state |= {part: found for part, found in organisation_of(node).items() if found}
     if os.path.exists(os.path.join(node.folder, "cluster-memory")):
         state["cluster"] = {name: value for name, value in rows(node, "cluster", "map")[0].items() if name != "index"}
         for row in state["cluster"]["partitions"]:
@@ -45,6 +51,17 @@ def rows(node, *arguments):
 
 def values_of(node, account):
     return {row["name"]: rows(node, "user", "values", account, "--get", row["name"])[0] for row in rows(node, "user", "values", account)}
+
+
+def organisation_of(node):
+    """What the site table and the audit log have. A backup lacks the audit entry of its own end."""
+    audit = [entry for entry in rows(node, "audit") if entry["target"] != HALF_ERASED and entry["action"] != "volume.backup_done"]
+    return {"domains": [domain for domain in rows(node, "domain", "list") if domain["source"] == "command"],
+            "aliases": rows(node, "alias", "list"),
+            "lists": rows(node, "list", "list"),
+            "roles": rows(node, "role", "list"),
+            "tokens": rows(node, "token", "list"),
+            "audit": audit}
 
 
 # Mailboxes
@@ -117,6 +134,8 @@ def formats_of(path):
         found = [name for partition in log.partitions() for record in log.entries[partition].values() for name in formats_of_entry(replog.Entry(log, record))]
         for record in records:
             found += formats_of_record(record, volume)
+        starts = (volume.image.read(volume.place(segment), len(WIPED)) for segment in range(volume.segment_count))
+        found += ["wiped segment" for start in starts if start == WIPED]
         values = store.StoreState(0)
         log.replay(0, values)
     assert not volume.problems + log.problems, volume.problems + log.problems

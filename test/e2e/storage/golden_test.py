@@ -8,9 +8,13 @@ harms nothing.
 import contextlib
 import email
 import gzip
+import http.client
+import imaplib
+import json
 import os
 import re
 import shutil
+import ssl
 import subprocess
 import sys
 import unittest
@@ -19,10 +23,11 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import require_raft_engine
 from filtering.filter_learning_test import User, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send
-from storage.golden_state import REPORTS, formats_of, rows, state_of
-from storage.golden_volume import GOLDEN, expected_of, golden_node, is_backup, release_address, start, unpack
+from storage.golden_state import HALF_ERASED, REPORTS, formats_of, rows, state_of
+from storage.golden_volume import (ERASED, FORMER_ADDRESS, GOLDEN, LOCKED, RENAMED, expected_of, golden_node, is_backup, release_address,
+                                   secrets_of, start, unpack)
 from filtering.quarantine_test import BOB, write
-from fixtures.posthorn_node import ROOT, message, wait_until
+from fixtures.posthorn_node import ROOT, free_port, message, wait_until
 from fixtures.run_tests import run_tests
 
 from mffs_read import queue, store  # tools/ is on the path by golden_state
@@ -128,6 +133,51 @@ class GoldenVolumes(unittest.TestCase):
             if b"<source_ip>192.0.2.7</source_ip>" in gzip.decompress(report.get_payload(decode=True)):
                 return True
         return False
+
+
+class GoldenAccounts(unittest.TestCase):
+    """GoldenVolumes compares what the commands show. Here the rows and secrets have to take effect."""
+
+    def test_logins_addresses_and_the_unfinished_erasure_work(self):
+        names = [name for name in VOLUMES if name.endswith("-accounts")]
+        self.assertTrue(names)
+        for name in names:
+            with self.subTest(volume=name), golden_node() as node:
+                https = free_port()
+                node.change_config("dev = true", f'dev = true\napi.enabled = true\npublic.listen_tls = ["127.0.0.1:{https}"]')
+                unpack(name, node)
+                start(node)
+                self.check_logins(node, secrets_of(name)["app_password"])
+                self.assertEqual(self.accounts_by_api(https, secrets_of(name)["token"]), [RENAMED, LOCKED])
+                self.check_addresses(node)
+                wait_until(lambda node=node: not rows(node, "user", "erasures"), "the end of the erasure", seconds=60)
+                ends = [entry["target"] for entry in rows(node, "audit", "user.erase.done")]
+                self.assertEqual(ends, [HALF_ERASED, ERASED])
+
+    def check_logins(self, node, app_password):
+        with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
+            for account in (LOCKED, ERASED):
+                with self.assertRaisesRegex(imaplib.IMAP4.error, "AUTHENTICATIONFAILED"):
+                    client.login(account, "posthorn")
+            client.login(RENAMED, app_password)
+        node.run("user", "unlock", LOCKED)
+        self.assertEqual(list(mails(node, "INBOX", LOCKED)), [f"for {LOCKED}"])
+
+    def check_addresses(self, node):
+        for address in (RENAMED, FORMER_ADDRESS, "sales@managed.test"):
+            send(node, message(address), recipients=(address,))
+        expected = {f"for {FORMER_ADDRESS}", RENAMED, FORMER_ADDRESS, "sales@managed.test"}
+        wait_until(lambda: mails(node, "INBOX", RENAMED).keys() == expected, "mail by all addresses of the renamed account")
+
+    def accounts_by_api(self, port, token):
+        context = ssl.create_default_context()
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # The node has made its certificate itself.
+        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=context)) as api:
+            api.request("GET", "/api/v1/accounts", headers={"Authorization": f"Bearer {token}"})
+            answer = api.getresponse()
+            body = answer.read()
+        self.assertEqual(answer.status, 200, body)
+        return [account["address"] for account in json.loads(body)["accounts"]]
 
 
 def table_of_versions():

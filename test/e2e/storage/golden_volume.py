@@ -22,7 +22,7 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import User, learned, letter, parcel
 from filtering.filter_test import ALICE, GOOD, mails, send, spam
 from outgoing.forwarding_test import ANN, TEXT, say
-from storage.golden_state import REPORTS, rows, state_of
+from storage.golden_state import HALF_ERASED, REPORTS, rows, state_of
 from filtering.quarantine_test import BOB, write
 from fixtures.mailbox_user import MailboxUser
 from fixtures.posthorn_node import ROOT, Node, message, wait_until
@@ -34,6 +34,8 @@ from cluster_nodes import ANY_PORTS, ClusterNode
 
 GOLDEN = os.path.join(ROOT, "test/golden/nodes")
 DORA = "dora.sauer@example.test"  # In partition 0, where the site's values are.
+RENAMED, FORMER_ADDRESS = "carol@managed.test", "carol.old@example.test"
+LOCKED, ERASED = "frank@managed.test", "gina@example.test"
 PORT_OF_NOBODY = 9
 YEARS = 10  # For so long mail waits and its history is kept, however old the volume is.
 DATED = f"Date: Thu, 24 Dec 2026 06:00:00 +0000\r\nTo: {ALICE}\r\n"  # With these, spam scores for Junk and not for the quarantine.
@@ -49,6 +51,7 @@ dmarc.send_reports = true
 dmarc.report_every = {{report_every}}
 history.keep_days = {YEARS * 365}
 undelete.keep_days = {YEARS * 365}
+audit.keep_days = {YEARS * 365}
 cluster.listen = ["127.0.0.1:0"]
 cluster.addresses = ["127.0.0.1:7770"]
 """
@@ -340,6 +343,48 @@ def found(node):
     send(node, message("at the last node"))
 
 
+def organise(node):
+    """The erasure in the middle turns all that came before into snapshots, and what follows stays in entries. Returns the secrets."""
+    node.start()
+    node.run("domain", "add", "managed.test", "--quota", "1GiB", "--accounts-max", "50")
+    for account in (FORMER_ADDRESS, LOCKED, ERASED, HALF_ERASED):
+        node.run("user", "add", account, "--password-stdin", stdin="posthorn\n")
+    for account in (ALICE, FORMER_ADDRESS, LOCKED, ERASED):
+        send(node, message(f"for {account}"), recipients=(account,))
+    send(node, message("for two"), recipients=(BOB, ERASED))
+    wait_until(lambda: not rows(node, "queue", "list"), "an empty queue")
+    node.run("alias", "add", "sales@managed.test", FORMER_ADDRESS, ERASED)
+    node.run("role", "set", FORMER_ADDRESS, "domain-admin", "--domain", "managed.test")
+    node.run("user", "set", FORMER_ADDRESS, "--name", "Carol Müller")
+    (app_password,) = rows(node, "app-password", "add", FORMER_ADDRESS, "phone", "--scope", "imap")
+    node.run("user", "erase", ERASED, "--yes")
+    node.run("user", "rename", FORMER_ADDRESS, RENAMED)
+    node.run("user", "lock", LOCKED)
+    node.run("list", "add", "staff@managed.test", RENAMED, BOB, "--members-only", "--owner", BOB)
+    (token,) = rows(node, "token", "add", "provisioning", "domain-admin", "--domain", "managed.test")
+    node.run("user", "remove", "--yes", HALF_ERASED)
+    return {"app_password": app_password["password"], "token": token["token"]}
+
+
+def begin_erasure(node):
+    """Returns in the second between its entry ForgetAddress and the snapshots that replace that entry."""
+    node.run("user", "erase", HALF_ERASED, "--removed", "--yes", "--no-wait")
+    wait_until(lambda: rows(node, "user", "erasures")[0]["step"] == "overwriting", "the removal")
+
+
+def write_accounts(name):
+    with golden_node() as node:
+        secrets = organise(node)
+        write_volume(name, node, before_kill=begin_erasure)
+    with open(os.path.join(GOLDEN, name, "secrets.json"), "w") as file:
+        print(json.dumps(secrets, indent=1), file=file)
+
+
+def secrets_of(name):
+    with open(os.path.join(GOLDEN, name, "secrets.json")) as file:
+        return json.load(file)
+
+
 def write_backup(name, node):
     """Without the configuration, which names folders of this machine."""
     folder = os.path.join(node.folder, "backup")
@@ -353,9 +398,11 @@ def write_backup(name, node):
     pack(name, node, "backup")
 
 
-def write_volume(name, node):
+def write_volume(name, node, before_kill=None):
     """The data of the node, which is killed, and all that its users and its operator saw until then."""
     state = state_of(node)
+    if before_kill:
+        before_kill(node)
     node.kill()
     pack(name, node, *[one for one in KEPT if os.path.exists(os.path.join(node.folder, one))])
     with open(os.path.join(GOLDEN, name, "expected.json"), "w") as file:
@@ -374,6 +421,10 @@ def main():
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     name = sys.argv[1]
+    if name.endswith("-accounts"):
+        write_accounts(name)
+        return
+    write_accounts(f"{name}-accounts")
     with golden_node() as node:
         live(node)
         write_backup(f"{name}-backup", node)

@@ -241,6 +241,11 @@ def rescued_values(folder):
                 yield {key: value[key] for key in ("account", "name", "revision")} | {"size": len(text), "sha256": digest}
 
 
+def kinds_of_site_values(result):
+    """What the names of the values of account 0 begin with."""
+    return {value["name"].split("/")[0] for value in result["values"] if not value["account"]}
+
+
 class Comparison(Folder):
     """Of this reader and `mffs rescue`."""
 
@@ -341,7 +346,9 @@ class LiveVolumeTest(Comparison):
         in_mailboxes, in_queue, result = self.compare(self.image)
         print(f"{in_mailboxes} mails in mailboxes, {in_queue} in the queue")
         self.assertGreaterEqual(in_mailboxes + in_queue, 10)
-        self.assertEqual([(value["name"], value["size"]) for value in result["values"]], [("secret/b", 6), ("site/a", 6)])
+        self.assertEqual([(value["name"], value["size"]) for value in result["values"] if value["account"]],
+                         [("secret/b", 6), ("site/a", 6)])
+        self.assertEqual(kinds_of_site_values(result), {"audit"})
         self.assertEqual(result["volume"]["superblock_copies_valid"], 4)
         # One mail alone.
         name = result["mails"][0]["name"]
@@ -367,6 +374,37 @@ class LiveVolumeTest(Comparison):
         self.assertEqual(code, 1)
         self.assertIn("superblock", errors)
         self.assertEqual(len(result["mails"]), len(read_rescued(self.folder)))
+
+    def test_a_renamed_account_and_the_site_table_before_and_after_an_erasure(self):
+        node = self.node(volume_size="48MiB", segment_size="1MiB")
+        self.addCleanup(node.stop)
+        volume, renamed = os.path.join(node.folder, "volume.mffs"), "carol@other.test"
+        node.start()
+        node.run("domain", "add", "other.test")
+        for account in ("carol@example.test", "dave@example.test"):
+            node.run("user", "add", account, "--password-stdin", stdin="posthorn\n")
+            with imaplib.IMAP4("127.0.0.1", node.ports["imap"]) as client:
+                client.login(account, "posthorn")
+                client.append("INBOX", None, None, message(account).encode())
+        node.run("user", "rename", "carol@example.test", renamed)
+        node.run("user", "lock", renamed)
+        node.kill()
+        kinds = {"alias", "audit", "domain", "placement", "stamp"}
+        result = self.compare(volume)[2]
+        self.assertEqual(sorted(mail["account"] for mail in result["mails"]), [renamed, "dave@example.test"])
+        self.assertEqual(kinds_of_site_values(result), kinds)
+
+        # The erasure replaces all entries by snapshots, and wipes the free segments.
+        node.start()
+        node.run("user", "erase", "dave@example.test", "--yes")
+        node.run("list", "add", "staff@other.test", renamed)
+        node.kill()
+        with open(volume, "rb") as file:
+            self.assertIn(b"MFFSwipe", file.read())
+        for arguments in ((), ("--ignore", "superblocks")):
+            result = self.compare(volume, *arguments)[2]
+            self.assertEqual([mail["account"] for mail in result["mails"]], [renamed])
+            self.assertEqual(kinds_of_site_values(result), kinds | {"list"})
 
     @long_test
     def test_mail_that_cleaning_has_moved(self):

@@ -1,0 +1,120 @@
+"""A request for each route of the API, in an order in which all succeed, and the lowest role that may send it."""
+
+import dataclasses
+import json
+
+from fixtures.organisation import Json
+
+ROLES = ["user", "helpdesk", "domain-admin", "admin"]
+USER, HELPDESK, DOMAIN_ADMIN, ADMIN = ROLES
+
+
+@dataclasses.dataclass
+class Request:
+    """In the route and in the arguments, {name} stands for a value of the test."""
+
+    method: str
+    route: str
+    role: str  # USER: for the own account, and HELPDESK for others.
+    arguments: Json = dataclasses.field(default_factory=dict)
+    role_for_others: str = HELPDESK
+
+    def filled(self, **values: str) -> tuple[str, str, Json]:
+        text = json.dumps(self.arguments)
+        for name, value in values.items():
+            text = text.replace(f"{{{name}}}", value)
+        return self.method, self.route.format(**values), json.loads(text)
+
+    def names(self, name: str) -> bool:
+        return f"{{{name}}}" in self.route + json.dumps(self.arguments)
+
+
+ACCOUNT = "/accounts/{address}"
+REQUESTS = [
+    Request("POST", "/domains", ADMIN, {"domain": "{domain}", "accounts_max": 10}),
+    Request("GET", "/domains", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", "/domains/{domain}", HELPDESK),
+    Request("PATCH", "/domains/{domain}", ADMIN, {"aliases_max": 10}),
+    Request("POST", "/domains/{domain}/keys", DOMAIN_ADMIN, {"selector": "{selector}", "now": True}),
+    Request("GET", "/domains/{domain}/keys", DOMAIN_ADMIN),
+    Request("GET", "/keys", ADMIN),
+    Request("POST", "/domains/{domain}/keys/check", DOMAIN_ADMIN),
+    Request("POST", "/domains/{domain}/keys/roll", DOMAIN_ADMIN),
+    Request("DELETE", "/domains/{domain}/keys/{selector}", DOMAIN_ADMIN),
+
+    Request("POST", "/aliases", DOMAIN_ADMIN, {"address": "{address}", "targets": ["alice@example.test"]}),
+    Request("POST", "/alias-imports", DOMAIN_ADMIN, {"aliases": [{"address": "{address}", "targets": ["bob@example.test"]}]}),
+    Request("GET", "/aliases", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", "/aliases/{address}", HELPDESK),
+    Request("DELETE", "/aliases/{address}", DOMAIN_ADMIN),
+    Request("POST", "/lists", DOMAIN_ADMIN, {"address": "{address}", "members": ["alice@example.test"]}),
+    Request("GET", "/lists", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", "/lists/{address}", HELPDESK),
+    Request("DELETE", "/lists/{address}", DOMAIN_ADMIN),
+
+    Request("POST", "/migrations", DOMAIN_ADMIN, {"address": "{address}"}),
+    Request("GET", "/migrations", HELPDESK, {"domains": ["{domain}"]}),
+    Request("POST", "/migrations/{address}/finish", DOMAIN_ADMIN),
+    Request("DELETE", ACCOUNT, DOMAIN_ADMIN),
+
+    Request("POST", "/accounts", DOMAIN_ADMIN, {"address": "{address}", "password": "first password"}),
+    Request("POST", "/account-imports", DOMAIN_ADMIN, {"accounts": [{"address": "{user}"}]}),
+    Request("GET", "/accounts", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", ACCOUNT, USER),
+    Request("PATCH", ACCOUNT, DOMAIN_ADMIN, {"name": "New Name"}),
+    Request("PUT", ACCOUNT + "/password", USER, {"password": "posthorn", "current_password": "posthorn"}),
+    Request("PUT", ACCOUNT + "/quota", DOMAIN_ADMIN, {"bytes_max": "1048576"}),
+    Request("POST", ACCOUNT + "/lock", HELPDESK),
+    Request("POST", ACCOUNT + "/unlock", HELPDESK),
+    Request("GET", ACCOUNT + "/sessions", USER),
+    Request("DELETE", ACCOUNT + "/sessions", USER),
+    Request("POST", ACCOUNT + "/app-passwords", USER, {"name": "{name}", "scope": ["imap"]}, role_for_others=DOMAIN_ADMIN),
+    Request("GET", ACCOUNT + "/app-passwords", USER),
+    Request("DELETE", ACCOUNT + "/app-passwords/{name}", USER),
+    Request("PUT", ACCOUNT + "/role", ADMIN, {"role": HELPDESK}),
+    Request("GET", "/roles", ADMIN),
+
+    Request("POST", "/teams", DOMAIN_ADMIN, {"address": "{address}", "convert": True}),
+    Request("PUT", ACCOUNT + "/acl/{user}", DOMAIN_ADMIN, {"rights": "lrs"}),
+    Request("PUT", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN, {"rights": "lrs"}),
+    Request("GET", "/teams", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", ACCOUNT + "/acl", USER),
+    Request("DELETE", ACCOUNT + "/acl/{user}", DOMAIN_ADMIN),
+    Request("DELETE", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN),
+
+    Request("GET", "/quarantine", USER, {"address": "{address}"}),
+    Request("GET", "/queue", ADMIN),
+    Request("GET", "/queue-summary", ADMIN, {"by": "sender"}),
+    Request("GET", "/queue/{id}", ADMIN),
+    Request("GET", "/queue/{id}/content", ADMIN),
+    Request("POST", "/quarantine/{id}/release", USER, {"address": "{address}"}),
+    Request("POST", "/queue/hold", ADMIN, {"sender": "nobody@example.org"}),
+    Request("POST", "/queue/release", ADMIN, {"sender": "nobody@example.org"}),
+    Request("POST", "/queue/requeue", ADMIN, {"sender": "nobody@example.org"}),
+    Request("POST", "/queue/remove", ADMIN, {"sender": "nobody@example.org"}),
+    Request("GET", "/trace", USER, {"address": "{address}"}),
+
+    Request("POST", ACCOUNT + "/handover", DOMAIN_ADMIN, {"to": "{user}"}),
+    Request("POST", ACCOUNT + "/erase", DOMAIN_ADMIN),
+    Request("GET", "/erasures", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
+    Request("POST", ACCOUNT + "/rename", DOMAIN_ADMIN, {"to": "{user}"}),
+    Request("DELETE", "/domains/{domain}", ADMIN),
+
+    Request("POST", "/tokens", ADMIN, {"name": "{name}", "role": ADMIN}),
+    Request("GET", "/tokens", ADMIN),
+    Request("DELETE", "/tokens/{name}", ADMIN),
+    Request("GET", "/audit", ADMIN),
+    Request("GET", "/status", ADMIN),
+    Request("POST", "/reload", ADMIN),
+    Request("GET", "/cluster", ADMIN),
+    Request("GET", "/cluster/map", ADMIN),
+    Request("GET", "/cluster/plan", ADMIN),
+    Request("GET", "/cluster/config", ADMIN),
+    Request("POST", "/cluster/token", ADMIN),
+    Request("POST", "/cluster/share", ADMIN),
+    Request("PUT", "/cluster/nodes/{node}/weight", ADMIN, {"weight": 2}),
+    Request("POST", "/cluster/nodes/{node}/drain", ADMIN),
+    Request("POST", "/cluster/nodes/{node}/undrain", ADMIN),
+    Request("POST", "/cluster/force", ADMIN),
+    Request("DELETE", "/cluster/nodes/{node}", ADMIN),
+]
