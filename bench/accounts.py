@@ -1,0 +1,152 @@
+#!/usr/bin/env python3
+"""Many accounts: the time of an import, and what a login, a delivery and a page of `user list` cost with few and with many accounts.
+The same for aliases in a cluster of three, and what a cached LDAP lookup adds to a delivery. The two sides of a ratio take turns.
+
+Usage: accounts.py [--count 1000000] [accounts] [aliases] [directory]
+"""
+
+import argparse
+import contextlib
+import functools
+import imaplib
+import os
+import random
+import smtplib
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+
+from bench_lib import ACCOUNTS, ROOT, WORK, Results, await_zeroes, cpu_seconds, load, median, memory_bytes
+
+sys.path[:0] = [os.path.join(ROOT, "tools"), os.path.join(ROOT, "test/e2e")]
+# pylint: disable=wrong-import-position
+from fixtures.directory_case import table
+from fixtures.ldap_server import DOMAIN, LdapServer, person
+from node import FILTER_OFF, BenchNode
+
+from cluster_nodes import CHEAP_HASH, PASSWORD, ClusterNode, await_fronts, form
+
+FEW = 1000
+IMPORTED, IMPORT_BAR_SECONDS = 100_000, 60
+MANY_BAR, DIRECTORY_BAR = 2.0, 1.05
+SAMPLES = 300
+PAIRS = 16
+MAIL = "Subject: hello\r\n\r\n" + "A line of a mail, of about the usual length for one.\r\n" * 75
+
+Action = Callable[[ClusterNode, str], object]
+
+
+def address(number: int) -> str:
+    return f"user{number:07}@example.test"
+
+
+@contextlib.contextmanager
+def site(network: str, node_count: int = 1) -> Iterator[ClusterNode]:
+    """A node, or one of a cluster that is not its coordinator."""
+    with tempfile.TemporaryDirectory(dir=WORK) as folder, contextlib.ExitStack() as running:
+        nodes = [ClusterNode(number, os.path.join(folder, str(number)), volume_size="2GiB", network=network, more=FILTER_OFF)
+                 for number in range(1, node_count + 1)]
+        for node in nodes:
+            node.start()
+            running.callback(node.kill)
+        await_zeroes([node.pid for node in nodes])
+        if node_count > 1:
+            nodes.remove(form(nodes))
+            await_fronts(nodes)
+        yield nodes[-1]
+
+
+def seconds_to_import(node: ClusterNode, kind: str, numbers: range) -> float:
+    path = os.path.join(node.folder, "import")
+    with open(path, "w", encoding="ascii") as file:
+        file.writelines(address(number) + (f":{CHEAP_HASH}\n" if kind == "user" else " bob@example.test\n") for number in numbers)
+    began = time.monotonic()
+    subprocess.run([*node.program, "--config", node.config, kind, "import", path], stdout=subprocess.DEVNULL, check=True)
+    return time.monotonic() - began
+
+
+def log_in(node: ClusterNode, account: str) -> None:
+    with imaplib.IMAP4(node.ip, node.ports["imap"]) as client:
+        client.login(account, PASSWORD)
+        client.select()
+
+
+def deliver(node: ClusterNode, recipient: str) -> None:
+    with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test") as client:
+        client.sendmail("from@src.test", [recipient], MAIL)
+
+
+def compare(results: Results, case: str, sizes: dict[ClusterNode, int], actions: dict[str, Action]) -> None:
+    """`sizes` has the node with few addresses first. Each action is for the same sample of addresses."""
+    samples = {node: random.Random(1).sample(range(size - 100), SAMPLES) for node, size in sizes.items()}
+    for name, action in actions.items():
+        times: dict[ClusterNode, list[float]] = {node: [] for node in sizes}
+        for turn in range(SAMPLES):
+            for node, numbers in samples.items():
+                began = time.perf_counter()
+                action(node, address(numbers[turn]))
+                times[node].append(1000 * (time.perf_counter() - began))
+        few, many = map(median, times.values())
+        results.add(case, name, many, "ms", f"with {FEW:,}", few, many / few, MANY_BAR, many / few <= MANY_BAR, SAMPLES)
+
+
+def measure_accounts(results: Results, count: int) -> None:
+    case = f"{count}-accounts"
+    with site("127.0.61") as few, site("127.0.62") as many:
+        seconds_to_import(few, "user", range(FEW))
+        first = seconds_to_import(many, "user", range(IMPORTED))
+        results.add(f"{IMPORTED}-accounts", "import", first, "s", bar=IMPORT_BAR_SECONDS, holds=first <= IMPORT_BAR_SECONDS)
+        results.add(case, "import", first + seconds_to_import(many, "user", range(IMPORTED, count)), "s")
+        compare(results, case, {few: FEW, many: count},
+                {"delivery": deliver, "first login": log_in, "later login": log_in,
+                 "page of 100": lambda node, after: node.call("user.list", after=after, limit=100)})
+        results.add(case, "resident", memory_bytes(many.pid) / 1e6, "MB", f"with {FEW:,}", memory_bytes(few.pid) / 1e6)
+
+
+def measure_aliases(results: Results, count: int) -> None:
+    case = f"{count}-aliases-cluster"
+    with site("127.0.61", 3) as few, site("127.0.62", 3) as many:
+        seconds_to_import(few, "alias", range(FEW))
+        results.add(case, "import", seconds_to_import(many, "alias", range(count)), "s")
+        compare(results, case, {few: FEW, many: count},
+                {"delivery": deliver, "change": lambda node, alias: node.call("alias.add", address=alias, targets=["alice@example.test"])})
+
+
+def cost_of_delivery(node: BenchNode, domain: str) -> tuple[float, float]:
+    """Microseconds for each mail: of the node's CPU time, and of the clock."""
+    before = cpu_seconds(node.pid)
+    mails, seconds = load(node.port, 1, 4096, 20, True, recipient=f"user@{domain}")
+    return 1e6 * (cpu_seconds(node.pid) - before) / mails, 1e6 * seconds / mails
+
+
+def measure_directory(results: Results, _count: int) -> None:
+    with LdapServer(logs_operations=False) as ldap:
+        ldap.add(*(person(f"{number}user") for number in range(ACCOUNTS + 1)))
+        with BenchNode(extra=table("[[directory]]", ldap.settings())) as node:
+            node.run("domain", "add", DOMAIN)
+            cost = functools.partial(cost_of_delivery, node)
+            # The domains take turns at going first. The first pair creates the accounts and fills the cache.
+            pairs = [{domain: cost(domain) for domain in ("bench.test", DOMAIN)[::1 if turn % 2 else -1]} for turn in range(PAIRS + 1)][1:]
+    for at, metric in enumerate(("CPU", "time")):
+        ratio = median([pair[DOMAIN][at] / pair["bench.test"][at] for pair in pairs])
+        ours, local = (median([pair[domain][at] for pair in pairs]) for domain in (DOMAIN, "bench.test"))
+        results.add("delivery-with-ldap", metric, ours, "us a mail", "local account", local, ratio, DIRECTORY_BAR,
+                    ratio <= DIRECTORY_BAR, PAIRS)
+
+
+def main() -> None:
+    cases = {"accounts": measure_accounts, "aliases": measure_aliases, "directory": measure_directory}
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--count", type=int, default=1_000_000)
+    parser.add_argument("cases", nargs="*", default=list(cases))
+    arguments = parser.parse_args()
+    os.makedirs(WORK, exist_ok=True)
+    results = Results("accounts")
+    for case in arguments.cases:
+        cases[case](results, arguments.count)
+
+
+if __name__ == "__main__":
+    main()
