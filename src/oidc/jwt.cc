@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +35,22 @@ Error Denied(std::string why) {
   return {Errc::kDenied, std::move(why)};
 }
 
+// cjose's decoder ends the process by an assertion for some other texts, so it must never see one.
+bool IsBase64Url(std::string_view text) {
+  constexpr std::string_view kAlphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  return !text.empty() && text.size() % 4 != 1 && text.find_first_not_of(kAlphabet) == std::string_view::npos;
+}
+
+// Only the members that are needed and well-formed. Some providers pad them, against RFC 7515 §2.
+json::object PublicPartOf(const json::object& key) {
+  json::object part{{"kty", TextIn(key, "kty")}, {"crv", TextIn(key, "crv")}};
+  for (const std::string_view name : {"n", "e", "x", "y"}) {
+    const std::string_view number = TextIn(key, name).substr(0, TextIn(key, name).find('='));
+    if (IsBase64Url(number)) part[name] = number;
+  }
+  return part;
+}
+
 bool MayHaveSigned(const json::object& key, std::string_view algorithm, std::string_view key_id) {
   const auto allows = [&key](std::string_view name, std::string_view value) {
     return !key.contains(name) || TextIn(key, name) == value;
@@ -43,7 +60,7 @@ bool MayHaveSigned(const json::object& key, std::string_view algorithm, std::str
 }
 
 bool IsSignedBy(cjose_jws_t* token, const json::object& key) {
-  const std::string text = json::serialize(key);
+  const std::string text = json::serialize(PublicPartOf(key));
   const std::unique_ptr<cjose_jwk_t, decltype(&cjose_jwk_release)> imported(
       cjose_jwk_import(text.data(), text.size(), nullptr), cjose_jwk_release);
   const bool is_signed = imported != nullptr && cjose_jws_verify(token, imported.get(), nullptr);
@@ -73,7 +90,9 @@ std::optional<double> SecondsIn(const json::object& claims, std::string_view nam
 }  // namespace
 
 bool IsJwt(std::string_view token) {
-  return token.starts_with("ey") && std::ranges::count(token, '.') == 2;
+  const auto is_base64 = [](auto part) { return IsBase64Url(std::string_view(part)); };
+  return token.starts_with("ey") && std::ranges::count(token, '.') == 2 &&
+         std::ranges::all_of(std::views::split(token, '.'), is_base64);
 }
 
 Result<json::object> VerifySignature(std::string_view token, const json::object& key_set) {

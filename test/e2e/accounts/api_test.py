@@ -208,12 +208,19 @@ class LimitsTest(ApiCase):
             *((400, "POST", "/accounts", body) for body in (b"{", b"[]", b"[" * 100_000, {"address": 7})),
             (400, "GET", "/accounts?limit=many", None), (400, "GET", "/accounts/%ff%00", None),
             (400, "PUT", f"/accounts/{BOB}/password?password=logged", {}),
-            (409, "POST", "/accounts", {"address": BOB, "password": PASSWORD}), (413, "POST", "/accounts", b" " * 600_000),
+            (409, "POST", "/accounts", {"address": BOB, "password": PASSWORD}),
         ):
             response = api.send(method, path, body)
             self.assertEqual((response.status, response.headers.get_content_type()), (status, "application/problem+json"), path)
             self.assertEqual(response.body["status"], status)
             self.assertTrue(response.body["detail"])
+
+    def test_a_large_request_is_refused_before_its_body(self):
+        self.start()
+        connection = ApiClient(self).connection
+        connection.request("POST", "/api/v1/login", headers={"Content-Length": "600000"})
+        response = connection.getresponse()
+        self.assertEqual((response.status, json.load(response)["code"]), (413, "too_large"))
 
     def test_the_private_pages_are_not_public(self):
         self.start()
