@@ -162,7 +162,7 @@ install-systems:
 peers:
 	@scripts/unpack-peers.sh
 	@scripts/unpack-roundcube.sh
-	@scripts/install-npm-peers.sh
+	@scripts/install-npm-packages.sh test/e2e/clients/npm build/peers/npm
 	@scripts/unpack-thunderbird.sh
 test-lanes:
 	@echo '{"version": {"major": 1, "minor": 0}, "local": [{"busy": $(LANE), "waiting": $(LANE), "spare": $(LANE)}]}' > build/test-lanes.json

@@ -22,6 +22,9 @@ build  ninja-build           the build
 build  python3               shows the progress of the build
 build  ccache                a second build takes seconds
 build  pkg-config            finds the libraries
+build  nodejs                runs npm
+build  npm                   fetches the libraries of the web console (web/package.json)
+build  esbuild               bundles the web console
 build  libboost$boost-dev    network and coroutines (Asio), HTTP (Beast)
 build  libboost-json$boost-dev JSON
 build  libfmt-dev            text formatting
@@ -77,9 +80,9 @@ test   e2fsprogs             volumes on ext4
 test   xfsprogs              volumes on XFS
 test   btrfs-progs           volumes on btrfs
 test   mount                 loop devices and private mounts in tests
-test   chromium              the queue's page in a browser
-test   nodejs                clients of the end-to-end tests from npm: imapflow, nodemailer; drives the browser
-test   npm                   fetches those: scripts/install-npm-peers.sh
+test   chromium              the console and the queue's page in a browser
+test   fonts-wqy-microhei    the console in Chinese
+test   oathtool              an authenticator app's codes
 test   git                   the tests of the lint and of the compiler wrapper
 test   patch                 plants the faults of test/mutants
 test   zstd                  unpacks the data of released versions
@@ -112,7 +115,6 @@ bench  fio                   the limit of the disk
 bench  linux-perf            where the processor time goes
 bench  python3               the benchmarks' programs
 bench  procps                processor time a mail
-bench  npm                   fetches the mails of make bench-classifier
 TABLE
 }
 

@@ -54,6 +54,7 @@ posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posth
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
 posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_gateway posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
 posthorn_module(migration COLD DEPS posthorn_accounts posthorn_transfer)
+posthorn_module(console COLD HOT_FILES statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
 posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
@@ -63,12 +64,13 @@ posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_n
 posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn_sieve_account posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_gateway posthorn_history)
-posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy PkgConfig::XML2)
+posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy)
 posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
 posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
-posthorn_module(admin COLD SUBFOLDERS control commands accounts api cluster queue trace pages
+posthorn_module(admin COLD SUBFOLDERS control commands accounts api console cluster queue trace pages
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
-  posthorn_retention posthorn_migration Boost::json)
+  posthorn_retention posthorn_migration posthorn_console Boost::json)
+include(${CMAKE_SOURCE_DIR}/cmake/console.cmake)
 # The pages' scripts and styles are files of their own, and parts of the program.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
   admin/pages/queue_page.js admin/pages/queue_controls.js admin/pages/queue_page.css admin/pages/cluster_page.js admin/pages/cluster_page.css)
@@ -79,7 +81,7 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config accounts addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config accounts console addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server

@@ -74,6 +74,16 @@ async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client*
   co_return token;
 }
 
+async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner) {
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
+  std::vector<store::ValueChange> removals;
+  for (const auto& [id, token] : stored) {
+    if (!token.login_digest.empty()) removals.push_back(RemoveRow<ApiToken>(id));
+  }
+  if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
+  co_return base::Result<>();
+}
+
 std::string DigestOfSecret(std::string_view text) {
   return std::string(auth::View(auth::ScramDigest(text)));
 }

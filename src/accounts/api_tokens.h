@@ -50,6 +50,9 @@ async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store:
 async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client* mail, std::string text,
                                                                 base::WallTime now);
 
+// Ends all logins of the account to the API and the console.
+async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner);
+
 std::string DigestOfSecret(std::string_view text);
 
 }  // namespace accounts

@@ -28,6 +28,16 @@ struct AppPasswords {
   friend auto Fields(base::Of<AppPasswords> auto& v) { return std::tie(v.all); }
 };
 
+// A row of the site table, by KeyOf() the account: its mail clients cannot log in with its own password. It is in that
+// table so that a login needs no further read.
+struct AppPasswordsOnly {
+  static constexpr std::string_view kName = "app-passwords-only/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  friend bool operator==(const AppPasswordsOnly&, const AppPasswordsOnly&) = default;
+  friend auto Fields(base::Of<AppPasswordsOnly> auto& /*v*/) { return std::tie(); }
+};
+
 inline async::Task<base::Result<std::vector<auth::AppPassword>>> ReadAppPasswords(gateway::Client* mail,
                                                                                   store::AccountId account) {
   ASSIGN_OR_CO_RETURN(std::optional<AppPasswords> stored, co_await gateway::ReadRecord<AppPasswords>(mail, account));

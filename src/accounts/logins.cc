@@ -49,7 +49,7 @@ std::string HashOfSqlUser(const std::string& address, const directory::User& use
 void Logins::SetProvider(const std::optional<oidc::Settings>& settings) {
   if (provider_ != nullptr && provider_->settings() == settings) return;
   provider_ = settings ? std::make_shared<oidc::Provider>(mail_->home(), *settings, clock_) : nullptr;
-  takes_tokens_ = settings.has_value();
+  takes_tokens_ = settings && !settings->rules.audiences.empty();
 }
 
 Task<Result<auth::Credentials>> Logins::Find(std::string address) {
@@ -63,6 +63,10 @@ Task<Result<auth::Credentials>> Logins::Find(std::string address) {
   auth::Credentials found{.password_hash = std::move(stored.password_hash),
                           .scram_keys = std::move(stored.scram_keys),
                           .is_locked = state.is_locked};
+  if (mail_->site_table().MayHave(AppPasswordsOnly::kName)) {
+    ASSIGN_OR_CO_RETURN(const store::Recipient account, co_await mail_->FindRecipient(address));
+    found.needs_app_password = mail_->site_table().Find(AppPasswordsOnly::kName, KeyOf(account.id)).has_value();
+  }
   if (!state.is_in_directory()) {
     found.is_remote = state.hash == kNoPassword && world_.is_migrating(address);
     co_return found;

@@ -42,6 +42,8 @@ class Logins final : public auth::Directory, public auth::LoginMethods {
 
   // Nothing: no access tokens are accepted.
   void SetProvider(const std::optional<oidc::Settings>& settings);
+  // Null: there is none.
+  std::shared_ptr<oidc::Provider> provider() const { return provider_; }
   void SetHasOldServer(bool has_it) { has_old_server_ = has_it; }
 
   async::Task<base::Result<auth::Credentials>> Find(std::string address) override;

@@ -12,7 +12,7 @@
 #include <openssl/sha.h>
 #include <openssl/x509v3.h>
 
-#include "base/base64.h"
+#include "base/base64_url.h"
 #include "base/check.h"
 #include "net/pem.h"
 
@@ -41,7 +41,7 @@ std::string CoordinateOf(const EVP_PKEY* key, const char* parameter) {
   CHECK(EVP_PKEY_get_bn_param(key, parameter, &number) == 1);
   const std::string bytes = FixedBytes(number);
   BN_free(number);
-  return EncodeBase64Url(bytes);
+  return base::EncodeBase64Url(bytes);
 }
 
 // OpenSSL gives DER, and JWS wants the two numbers side by side.
@@ -60,11 +60,11 @@ std::string SignEs256(EVP_PKEY* key, std::string_view text) {
 
 boost::json::object MakeJws(const boost::json::object& header, std::string_view payload,
                             const std::function<std::string(std::string_view)>& sign) {
-  const std::string encoded_header = EncodeBase64Url(boost::json::serialize(header));
-  const std::string encoded_payload = EncodeBase64Url(payload);
+  const std::string encoded_header = base::EncodeBase64Url(boost::json::serialize(header));
+  const std::string encoded_payload = base::EncodeBase64Url(payload);
   return {{"protected", encoded_header},
           {"payload", encoded_payload},
-          {"signature", EncodeBase64Url(sign(encoded_header + "." + encoded_payload))}};
+          {"signature", base::EncodeBase64Url(sign(encoded_header + "." + encoded_payload))}};
 }
 
 // Critical, because the subject is empty (RFC 5280 §4.2.1.6).
@@ -92,22 +92,6 @@ std::shared_ptr<EVP_PKEY> NewP256Key() {
 }
 
 }  // namespace
-
-std::string EncodeBase64Url(std::string_view bytes) {
-  std::string text = base::EncodeBase64(bytes);
-  std::erase(text, '=');
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  return text;
-}
-
-base::Result<std::string> DecodeBase64Url(std::string_view text) {
-  std::string standard(text);
-  std::ranges::replace(standard, '-', '+');
-  std::ranges::replace(standard, '_', '/');
-  standard.append((4 - standard.size() % 4) % 4, '=');
-  return base::DecodeBase64(standard);
-}
 
 std::string Sha256Of(std::string_view bytes) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
@@ -142,7 +126,7 @@ boost::json::object PrivateKey::Jwk() const {
 }
 
 std::string PrivateKey::Thumbprint() const {
-  return EncodeBase64Url(Sha256Of(boost::json::serialize(Jwk())));
+  return base::EncodeBase64Url(Sha256Of(boost::json::serialize(Jwk())));
 }
 
 boost::json::object PrivateKey::SignJws(boost::json::object header, std::string_view payload) const {

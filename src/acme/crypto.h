@@ -15,10 +15,6 @@
 
 namespace acme {
 
-// RFC 4648 §5, without padding.
-std::string EncodeBase64Url(std::string_view bytes);
-// Padding is allowed. Errors: kInvalid.
-base::Result<std::string> DecodeBase64Url(std::string_view text);
 std::string Sha256Of(std::string_view bytes);
 
 // An ECDSA key on the curve P-256. A value.

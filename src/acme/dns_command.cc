@@ -15,6 +15,7 @@
 
 #include "acme/crypto.h"
 #include "async/deadline.h"
+#include "base/base64_url.h"
 #include "base/descriptor.h"
 #include "base/printable.h"
 #include "mail/ascii.h"
@@ -104,7 +105,7 @@ async::Task<base::Result<>> RunDnsCommand(async::WorkerPool* worker, DnsCommand 
   if (command.words.empty()) co_return base::Error(base::Errc::kInvalid, "acme.dns_command is not set on this node");
   command.words.push_back(std::move(action));
   command.words.push_back("_acme-challenge." + challenge.name + ".");
-  command.words.push_back(EncodeBase64Url(Sha256Of(challenge.key_authorization)));
+  command.words.push_back(base::EncodeBase64Url(Sha256Of(challenge.key_authorization)));
   ASSIGN_OR_CO_RETURN(auto started, co_await worker->Run([words = command.words] { return StartChild(words); }));
   ASSIGN_OR_CO_RETURN(const std::unique_ptr<Child> child, std::move(started));
   const auto end = std::chrono::steady_clock::now() + command.timeout;

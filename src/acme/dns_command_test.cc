@@ -6,6 +6,7 @@
 
 #include "acme/crypto.h"
 #include "async/testing.h"
+#include "base/base64_url.h"
 #include "base/descriptor.h"
 
 namespace acme {
@@ -23,7 +24,7 @@ std::string OutcomeOf(std::vector<std::string> words, std::chrono::milliseconds 
 TEST(AcmeDnsCommand, GetsItsArgumentsAsTheyAreAndItsOutputIsTold) {
   EXPECT_EQ(OutcomeOf({"/bin/sh", "-c", "printf '%s|' \"$@\" >&2; exit 3", "sh", "a b"}),
             "acme.dns_command exited with 3: a b|present|_acme-challenge.$(id).test.|" +
-                EncodeBase64Url(Sha256Of("t.k")) + "|");
+                base::EncodeBase64Url(Sha256Of("t.k")) + "|");
 }
 
 TEST(AcmeDnsCommand, InheritsNoDescriptor) {

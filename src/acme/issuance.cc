@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/base64_url.h"
 #include "net/pem.h"
 
 namespace acme {
@@ -51,7 +52,7 @@ async::Task<base::Result<std::string>> Issuance::Run(PrivateKey key) {
     ASSIGN_OR_CO_RETURN(order, co_await PollWhile("pending", url, ParseOrder));
   }
   if (order.status == "ready") {
-    const std::string payload = fmt::format(R"({{"csr":"{}"}})", EncodeBase64Url(key.CertificateRequest(names_)));
+    const std::string payload = fmt::format(R"({{"csr":"{}"}})", base::EncodeBase64Url(key.CertificateRequest(names_)));
     ASSIGN_OR_CO_RETURN(const net::http::Response finalized, co_await world_.session->Post(order.finalize, payload));
     ASSIGN_OR_CO_RETURN(order, ParseOrder(finalized.body));
   }

@@ -61,12 +61,5 @@ TEST(AcmeMessages, ATokenWithOtherCharactersIsNone) {
             "a.test true 'a-_1' ''");
 }
 
-TEST(AcmeMessages, Base64UrlHasNoPaddingAndComesBack) {
-  EXPECT_EQ(EncodeBase64Url("\xfb\xff"), "-_8");
-  for (std::string bytes; bytes.size() < 256; bytes.push_back(static_cast<char>(255 - bytes.size()))) {
-    EXPECT_EQ(DecodeBase64Url(EncodeBase64Url(bytes)).value(), bytes);
-  }
-}
-
 }  // namespace
 }  // namespace acme

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "async/testing.h"
+#include "base/base64_url.h"
 #include "net/certificate_testing.h"
 
 namespace acme {
@@ -61,7 +62,7 @@ class ScriptedCa final : public Responder {
     requests += 1;
     std::string payload;
     if (request.method == "POST")
-      payload = DecodeBase64Url(json::parse(request.body).at("payload").as_string()).value();
+      payload = base::DecodeBase64Url(json::parse(request.body).at("payload").as_string()).value();
     Response response =
         request.method == "POST" && bad_nonces-- > 0 ? Refusal(400, "badNonce") : Answer(url.target, payload);
     response.headers.Add("Replay-Nonce", std::to_string(requests));
@@ -101,7 +102,7 @@ class ScriptedCa final : public Responder {
     if (path == "/nonce" || path == "/account") return Json({});
     if (path == "/new") return NewOrder(json::parse(payload));
     if (path.starts_with("/name/")) return AuthorizationOf(path.substr(6), !payload.empty());
-    if (path == "/finalize") Sign(DecodeBase64Url(json::parse(payload).at("csr").as_string()).value());
+    if (path == "/finalize") Sign(base::DecodeBase64Url(json::parse(payload).at("csr").as_string()).value());
     if (path == "/certificate") return {.body = chain_};
     if (chain_.empty()) return OrderIn("ready");
     return OrderIn(processing_polls-- > 0 ? "processing" : "valid");

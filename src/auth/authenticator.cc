@@ -37,7 +37,9 @@ std::string Canonical(const std::string& name, const std::string& domain) {
 
 // Of what a password is compared with; 0: there is no account.
 std::size_t HashOf(const std::optional<Credentials>& credentials) {
-  return credentials.has_value() ? std::hash<std::string>()(credentials->password_hash) : 0;
+  return credentials.has_value()
+             ? std::hash<std::string>()(credentials->password_hash) + (credentials->needs_app_password ? 1 : 0)
+             : 0;
 }
 
 Error Wrong() {
@@ -89,6 +91,9 @@ struct Authenticator::State {
   // On all nodes.
   void Count(const Attempt& attempt, bool is_right);
   void CountHere(const Attempt& attempt, bool is_right);
+  void NoteLogin(const std::string& account, const LoginClient& client) const {
+    if (watcher && client.service != Service::kApi) watcher(account, client);
+  }
   // Empty: no such account.
   Task<Result<std::optional<Credentials>>> Find(std::string account);
   // The same for a login. `session` may be null.
@@ -107,6 +112,7 @@ struct Authenticator::State {
 
   Directory* directory;
   LoginMethods* methods = nullptr;
+  std::function<void(const std::string&, const LoginClient&)> watcher;
   const base::Clock* clock;
   const AuthenticatorOptions options;  // But for `rules`, which are below.
   base::Guarded<LoginRules> rules;
@@ -163,7 +169,8 @@ Task<Result<std::string>> Authenticator::VerifyToken(std::string address, std::s
   const Attempt attempt = state.AttemptOf("oauth:" + claimed, client.ip);
   const std::string guess = state.passwords.KeyedHash({attempt.account, attempt.network, token});
   CO_RETURN_IF_ERROR(co_await state.WaitForTurn(&attempt));
-  Result<std::string> account = co_await state.AccountOfToken(claimed, std::move(token), std::move(client));
+  Result<std::string> account = co_await state.AccountOfToken(claimed, std::move(token), client);
+  if (account) state.NoteLogin(*account, client);
   if (account || (account.error().code() == Errc::kDenied && state.Refuse(guess, 0)))
     state.Count(attempt, account.has_value());
   co_return account;
@@ -181,6 +188,10 @@ Task<Result<>> Authenticator::Throttle(std::string name, std::string client_ip,
 
 void Authenticator::SetMethods(LoginMethods* methods) {
   state_->methods = methods;
+}
+
+void Authenticator::SetLoginWatcher(std::function<void(const std::string&, const LoginClient&)> watcher) {
+  state_->watcher = std::move(watcher);
 }
 
 void Authenticator::SetRules(LoginRules rules) {
@@ -216,14 +227,16 @@ Task<Result<Authenticator::ScramOutcome>> Authenticator::FinishScram(const Scram
   if (credentials && credentials->is_locked) credentials.reset();
   auto message = exchange->Finish(client_final, state.KeysOf(account, credentials));
   if (!message.has_value() && message.error().code() == Errc::kInvalid) co_return std::move(message).error();
+  if (credentials && credentials->needs_app_password) message = Wrong();
   if (!message.has_value() && credentials) {
-    CO_RETURN_IF_ERROR(co_await state.UseAppPassword(account, std::move(client), [&](const AppPassword& password) {
+    CO_RETURN_IF_ERROR(co_await state.UseAppPassword(account, client, [&](const AppPassword& password) {
       if (const auto keys = ScramKeys::Parse(password.scram_keys)) message = exchange->Finish(client_final, *keys);
       return message.has_value();
     }));
   }
   state.Count(attempt, message.has_value());
   if (!message.has_value()) co_return Wrong();
+  state.NoteLogin(account, client);
   co_return ScramOutcome{.account = account, .message = *std::move(message)};
 }
 
@@ -377,8 +390,9 @@ Task<Result<>> Authenticator::State::CheckPassword(std::string account, std::str
                                                    bool takes_app_password) {
   const Attempt attempt = AttemptOf(account, client.ip);
   const std::optional<std::string> digest = DigestOfAppPassword(password);
-  // An app password that is refused here may be right for another service.
-  const std::string_view scope = digest && takes_app_password ? ToString(client.service) : "";
+  const bool is_for_api = client.service == Service::kApi;
+  // A password that is refused here may be right for another service.
+  const std::string_view scope = is_for_api || (digest && takes_app_password) ? ToString(client.service) : "";
   const std::string guess = passwords.KeyedHash({account, attempt.network, password, scope});
   if (co_await IsRefusedAgain(&attempt, guess)) co_return Wrong();
   CO_RETURN_IF_ERROR(co_await WaitForTurn(&attempt));
@@ -388,16 +402,18 @@ Task<Result<>> Authenticator::State::CheckPassword(std::string account, std::str
   bool matches = false;
   if (digest && takes_app_password && credentials) {
     const auto is_it = [&digest](const AppPassword& one) { return one.digest == digest; };
-    ASSIGN_OR_CO_RETURN(matches, co_await UseAppPassword(account, std::move(client), is_it));
+    ASSIGN_OR_CO_RETURN(matches, co_await UseAppPassword(account, client, is_it));
   }
   // A device with a revoked app password would get its user locked out of the directory.
   if (digest && credentials && credentials->is_remote) credentials.reset();
+  if (credentials && credentials->needs_app_password && !is_for_api) credentials.reset();
   if (!matches) {
     ASSIGN_OR_CO_RETURN(matches, co_await MatchesOwnPassword(&attempt, std::move(password), std::move(credentials)));
   }
   // A device tries on several connections at once: its one password is one failure all the same.
   if (matches || Refuse(guess, compared)) Count(attempt, matches);
   if (!matches) co_return Wrong();
+  NoteLogin(account, client);
   co_return Result<>();
 }
 

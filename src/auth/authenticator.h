@@ -21,11 +21,12 @@ class SessionRegistry;
 
 // What an account's password is checked against.
 struct Credentials {
-  std::string password_hash;  // crypt(5), or as ParseForeignPassword() gives it.
-  std::string scram_keys;     // ScramKeys::ToText(); empty: none.
-  bool is_locked = false;     // Nothing lets its user in.
-  bool is_remote = false;     // LoginMethods::CheckRemotely() knows the password.
-  bool is_kept_here = true;   // A password that was found right may replace the hash. Not so in a directory.
+  std::string password_hash;        // crypt(5), or as ParseForeignPassword() gives it.
+  std::string scram_keys;           // ScramKeys::ToText(); empty: none.
+  bool is_locked = false;           // Nothing lets its user in.
+  bool is_remote = false;           // LoginMethods::CheckRemotely() knows the password.
+  bool is_kept_here = true;         // A password that was found right may replace the hash. Not so in a directory.
+  bool needs_app_password = false;  // The account's own password counts only for Service::kApi.
 };
 
 // What the authenticator needs of the accounts; implemented above (src/node) over store::MailStore.
@@ -152,6 +153,8 @@ class Authenticator {
 
   // Before the first login. Borrowed. Without them only an account's own password counts.
   void SetMethods(LoginMethods* methods);
+  // Likewise. It hears of each login of a mail client, on that session's thread.
+  void SetLoginWatcher(std::function<void(const std::string& account, const LoginClient&)> watcher);
   // For logins from now on, and for what is cached already.
   void SetRules(LoginRules rules);
 

@@ -59,9 +59,13 @@ says that the profile is not signed, and asks for your password.</p>
 <tr><th scope="row">User name</th><td>{login}</td></tr>
 <tr><th scope="row">Authentication</th><td>normal password, also for outgoing mail</td></tr>
 {ports}</table>
-</main>
+{console}</main>
 </body>
 </html>
+)";
+
+constexpr std::string_view kConsoleLink = R"(<h2>Your account</h2>
+<p>In the <a href="/console/">console</a> you can find missing mail, change your password, and set an out-of-office reply.</p>
 )";
 
 // One row for each protocol, with its best port first.
@@ -100,7 +104,8 @@ std::string SettingsPage(const Site& site, const PageVisit& visit) {
                      fmt::arg("address", base::EscapeMarkup(visit.address)),
                      fmt::arg("domain", base::EscapeMarkup(visit.domain.empty() ? "example.org" : visit.domain)),
                      fmt::arg("problem", problem), fmt::arg("host", base::EscapeMarkup(site.host)),
-                     fmt::arg("login", LoginAdvice(site, visit.domain)), fmt::arg("ports", PortRows(site)));
+                     fmt::arg("login", LoginAdvice(site, visit.domain)), fmt::arg("ports", PortRows(site)),
+                     fmt::arg("console", site.has_console ? kConsoleLink : ""));
 }
 
 }  // namespace discovery

@@ -45,6 +45,7 @@ struct Site {
   std::map<std::string, std::string, std::less<>> domains{};
   std::optional<deliver::tls_policy::StsPolicy> sts_policy{};  // One for all domains.
   const ManagedDomains* managed = nullptr;                     // Borrowed; may be null.
+  bool has_console = false;
 
   // The best endpoint of a protocol, or the best for reading mail.
   std::optional<Endpoint> Best(Protocol protocol) const;

@@ -201,6 +201,7 @@ class RunningInspection final : public Inspection {
     if (judgement->refusal.empty()) RememberCopy(mail, verdict);
     const auto counter = world_->metrics.mails.find(verdict.cls);
     if (counter != world_->metrics.mails.end()) counter->second->Add();
+    if (world_->on_verdict) world_->on_verdict(mail.accounts, verdict);
     CountForAuthor(mail, *judgement);
   }
   void RememberCopy(const Mail& mail, const mail::Verdict& verdict) const {

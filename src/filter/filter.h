@@ -64,6 +64,8 @@ class Filter final : public Judge {
     sender::DmarcTally* tally = nullptr;  // For reports to the domains of authors. Null: nobody counts.
     KnownSenders* senders = nullptr;      // Learns from each verdict. Null: nobody does.
     RecentCopies* copies = nullptr;       // Gets the mails that a campaign may turn out to have. Null: nobody does.
+    // Hears each verdict, with the accounts here that the mail goes to. May be empty.
+    std::function<void(const std::vector<std::string>& accounts, const mail::Verdict&)> on_verdict{};
   };
   Filter(World world, Rules rules);
 

@@ -23,12 +23,14 @@
 #include "node/config/secret_file.h"
 #include "node/config/settings.h"
 #include "node/config/start_warnings.h"
+#include "node/console/console_service.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/mail_filter.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
 #include "node/sessions/lmtp_service.h"
 #include "node/sessions/services.h"
+#include "node/sessions/welcome.h"
 #include "node/storage/kept_state.h"
 #include "node/storage/retention.h"
 #include "node/tls/acme_service.h"
@@ -96,6 +98,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   StartServices(parts.get());
   parts->retention->Start();
   parts->accounts->Start();
+  parts->console->Start();
   parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
@@ -298,6 +301,7 @@ base::Result<> MakeLogins(Node::Parts* parts) {
   parts->authenticator =
       std::make_unique<auth::Authenticator>(parts->accounts->logins(), parts->world.clock, auth_options);
   parts->authenticator->SetMethods(parts->accounts->logins());
+  parts->console = std::make_unique<ConsoleService>(parts);
   return {};
 }
 
@@ -322,6 +326,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
+  if (parts->console) co_await parts->console->Stop();
   if (parts->acme) co_await parts->acme->Stop();
   if (parts->join_gate) co_await parts->join_gate->Stop();
   if (parts->shared_config) co_await parts->shared_config->Stop();

@@ -82,6 +82,7 @@ namespace node {
 class AccountService;
 class AcmeService;
 class Campaigns;
+class ConsoleService;
 class QueueRunner;
 class Retention;
 
@@ -121,6 +122,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<JoinGate> join_gate;
   std::unique_ptr<AccountService> accounts;
   std::unique_ptr<auth::Authenticator> authenticator;
+  std::unique_ptr<ConsoleService> console;
   std::unique_ptr<net::TlsContext> tls;
   // Whether the certificate is valid for the host name; kLost: an earlier one of this run was.
   enum class CertificateName : std::uint8_t { kAbsent, kPresent, kLost };
@@ -137,6 +139,8 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<deliver::LateJudge> late_judge;
   std::unique_ptr<deliver::Dispatcher> dispatcher;
   std::unique_ptr<Outgoing> outgoing;
+  // Makes a resolver whose cache knows nothing of a record that was just published.
+  std::function<async::Task<base::Result<std::shared_ptr<net::Resolver>>>()> fresh_resolver;
   filter::sender::DmarcTally dmarc_tally;
   std::unique_ptr<deliver::DmarcReports> dmarc_reports;
   std::unique_ptr<LostDomains> lost_domains;

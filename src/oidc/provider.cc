@@ -8,8 +8,10 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <openssl/sha.h>
 
 #include "base/base64.h"
+#include "base/base64_url.h"
 #include "net/blocking_call.h"
 #include "net/client_socket.h"
 #include "net/http/codec.h"
@@ -73,19 +75,91 @@ Result<json::object> Exchange(const std::string& address, const net::http::Reque
   return ReadDocument(&socket);
 }
 
+std::string FormOf(const net::http::Parameters& parameters) {
+  std::string form;
+  for (const auto& [name, value] : parameters)
+    form += fmt::format("{}{}={}", form.empty() ? "" : "&", name, net::http::PercentEncode(value));
+  return form;
+}
+
+// RFC 6749 §2.3.1, and §3.2.1 for a client without a secret.
+net::http::Request PostAsClient(const std::string& id, const std::string& secret, net::http::Parameters form) {
+  net::http::Request request{.method = "POST", .headers = {{"Content-Type", "application/x-www-form-urlencoded"}}};
+  if (secret.empty()) {
+    form.emplace_back("client_id", id);
+  } else {
+    request.headers.Add("Authorization", "Basic " + base::EncodeBase64(net::http::PercentEncode(id) + ':' +
+                                                                       net::http::PercentEncode(secret)));
+  }
+  request.body = FormOf(form);
+  return request;
+}
+
+// RFC 7636 §4.2.
+std::string CodeChallengeOf(std::string_view verifier) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  SHA256(reinterpret_cast<const unsigned char*>(verifier.data()), verifier.size(), digest.data());
+  return base::EncodeBase64Url(std::string(digest.begin(), digest.end()));
+}
+
 }  // namespace
 
 Task<Result<std::string>> Provider::Verify(std::string token) {
-  const auto is_younger = [this](std::chrono::hours age) { return fetched_ && clock_->SteadyNow() - *fetched_ < age; };
-  if (!is_younger(kKeysFreshFor)) {
-    const Result<> refreshed = co_await Refresh();
-    if (!is_younger(kKeysUsableFor)) CO_RETURN_IF_ERROR(refreshed);
-  }
+  CO_RETURN_IF_ERROR(co_await EnsureMetadata());
   const bool introspects = !settings_.client_id.empty();
   ASSIGN_OR_CO_RETURN(const json::object claims,
                       co_await (introspects ? Introspect(std::move(token)) : ClaimsOfJwt(std::move(token))));
   co_return CheckClaims(claims, introspects ? ClaimSource::kIntrospection : ClaimSource::kToken, settings_.rules,
                         clock_->WallNow());
+}
+
+Task<Result<std::string>> Provider::LoginUrl(BrowserLogin login) {
+  CO_RETURN_IF_ERROR(co_await EnsureMetadata());
+  const std::string_view endpoint = TextIn(metadata_, "authorization_endpoint");
+  if (!endpoint.starts_with("https://")) co_return Error(Errc::kBusy, "the provider has no https URL for logins");
+  const std::string query =
+      FormOf({{"response_type", "code"},
+              {"scope", settings_.rules.user_claim == "email" ? "openid email" : "openid email profile"},
+              {"client_id", settings_.login_client_id},
+              {"redirect_uri", login.redirect_uri},
+              {"state", login.state},
+              {"nonce", login.nonce},
+              {"code_challenge", CodeChallengeOf(login.code_verifier)},
+              {"code_challenge_method", "S256"}});
+  co_return fmt::format("{}{}{}", endpoint, endpoint.contains('?') ? '&' : '?', query);
+}
+
+Task<Result<std::string>> Provider::FinishLogin(BrowserLogin login, std::string code) {
+  CO_RETURN_IF_ERROR(co_await EnsureMetadata());
+  const net::http::Request request = PostAsClient(settings_.login_client_id, settings_.login_client_secret,
+                                                  {{"grant_type", "authorization_code"},
+                                                   {"code", code},
+                                                   {"redirect_uri", login.redirect_uri},
+                                                   {"code_verifier", login.code_verifier}});
+  ASSIGN_OR_CO_RETURN(const json::object tokens,
+                      co_await Fetch(std::string(TextIn(metadata_, "token_endpoint")), request));
+  ASSIGN_OR_CO_RETURN(json::object claims, co_await ClaimsOfJwt(std::string(TextIn(tokens, "id_token"))));
+  if (TextIn(claims, "nonce") != login.nonce) co_return Error(Errc::kDenied, "the ID token is of another login");
+  // §5.4: with this flow a provider may give the user's claims only at its UserInfo endpoint.
+  if (!claims.contains(settings_.rules.user_claim)) {
+    const net::http::Request question{
+        .headers = {{"Authorization", fmt::format("Bearer {}", TextIn(tokens, "access_token"))}}};
+    ASSIGN_OR_CO_RETURN(const json::object user,
+                        co_await Fetch(std::string(TextIn(metadata_, "userinfo_endpoint")), question));
+    if (TextIn(user, "sub") != TextIn(claims, "sub")) co_return Error(Errc::kDenied, "the UserInfo is of another user");
+    claims.insert(user.begin(), user.end());
+  }
+  const ClaimRules rules{.issuer = settings_.rules.issuer,
+                         .audiences = {settings_.login_client_id},
+                         .user_claim = settings_.rules.user_claim};
+  co_return CheckClaims(claims, ClaimSource::kToken, rules, clock_->WallNow());
+}
+
+Task<Result<>> Provider::EnsureMetadata() {
+  const auto is_younger = [this](std::chrono::hours age) { return fetched_ && clock_->SteadyNow() - *fetched_ < age; };
+  if (is_younger(kKeysFreshFor)) co_return Result<>();
+  const Result<> refreshed = co_await Refresh();
+  co_return is_younger(kKeysUsableFor) ? Result<>() : refreshed;
 }
 
 Task<Result<>> Provider::Refresh() {
@@ -106,9 +180,10 @@ Task<Result<>> Provider::Discover() {
     co_return Error(Errc::kBusy, fmt::format("the provider calls itself \"{}\"; oidc.issuer must be exactly that",
                                              TextIn(metadata, "issuer")));
   }
-  if (settings_.client_id.empty()) {
+  if (settings_.client_id.empty() || !settings_.login_client_id.empty()) {
     ASSIGN_OR_CO_RETURN(keys_, co_await Fetch(std::string(TextIn(metadata, "jwks_uri")), {}));
-  } else if (TextIn(metadata, "introspection_endpoint").empty()) {
+  }
+  if (!settings_.client_id.empty() && TextIn(metadata, "introspection_endpoint").empty()) {
     co_return Error(Errc::kBusy, "the provider offers no token introspection; remove oidc.client_id");
   }
   metadata_ = std::move(metadata);
@@ -125,14 +200,9 @@ Task<Result<json::object>> Provider::ClaimsOfJwt(std::string token) {
 }
 
 Task<Result<json::object>> Provider::Introspect(std::string token) {
-  using net::http::PercentEncode;
-  // RFC 6749 §2.3.1.
-  const std::string client = PercentEncode(settings_.client_id) + ':' + PercentEncode(settings_.client_secret);
   co_return co_await Fetch(std::string(TextIn(metadata_, "introspection_endpoint")),
-                           {.method = "POST",
-                            .headers = {{"Authorization", "Basic " + base::EncodeBase64(client)},
-                                        {"Content-Type", "application/x-www-form-urlencoded"}},
-                            .body = "token_type_hint=access_token&token=" + PercentEncode(token)});
+                           PostAsClient(settings_.client_id, settings_.client_secret,
+                                        {{"token_type_hint", "access_token"}, {"token", token}}));
 }
 
 Task<Result<json::object>> Provider::Fetch(std::string url, net::http::Request request) {

@@ -22,8 +22,19 @@ struct Settings {
   // JWT, which is checked against the provider's published keys.
   std::string client_id{};
   std::string client_secret{};
+  // The client as which the web console sends users to the provider. Empty: it does not. A public one has no secret.
+  std::string login_client_id{};
+  std::string login_client_secret{};
 
   friend bool operator==(const Settings&, const Settings&) = default;
+};
+
+// One login in a browser: the authorization code flow (OpenID Connect Core 1.0 §3.1) with PKCE (RFC 7636).
+struct BrowserLogin {
+  std::string redirect_uri;
+  std::string state;  // These three are random.
+  std::string nonce;
+  std::string code_verifier;
 };
 
 // The provider's metadata and keys are fetched at the first token, and again after an hour or for a key that is not
@@ -38,9 +49,16 @@ class Provider {
   // The user that the token is for. Errors: kDenied, kBusy (the provider cannot be asked).
   async::Task<base::Result<std::string>> Verify(std::string token);
 
+  // Where the browser has to go. Errors: kBusy.
+  async::Task<base::Result<std::string>> LoginUrl(BrowserLogin login);
+  // The user who has logged in there, by the code that the browser has brought back. Errors: as Verify().
+  async::Task<base::Result<std::string>> FinishLogin(BrowserLogin login, std::string code);
+
   const Settings& settings() const { return settings_; }
 
  private:
+  // Errors: kBusy (the metadata is too old, and cannot be fetched).
+  async::Task<base::Result<>> EnsureMetadata();
   // Fetches what Verify() needs, unless that was tried a moment ago. Errors: kBusy.
   async::Task<base::Result<>> Refresh();
   async::Task<base::Result<>> Discover();

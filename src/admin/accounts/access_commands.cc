@@ -1,6 +1,7 @@
 #include "admin/accounts/access_commands.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +21,6 @@
 #include "accounts/role.h"
 #include "admin/control/json_values.h"
 #include "auth/scram_keys.h"
-#include "base/printable.h"
 #include "gateway/sharing.h"
 #include "mail/ascii.h"
 
@@ -33,16 +33,6 @@ using accounts::Role;
 using base::Errc;
 using base::Error;
 using base::Result;
-
-constexpr std::size_t kSecretNameBytesMax = 64;
-
-Result<std::string> SecretNameIn(const Arguments& arguments) {
-  ASSIGN_OR_RETURN(const std::string text, arguments.Text("name", kSecretNameBytesMax));
-  const std::string_view name = mail::Trim(text);
-  if (name.empty() || base::ReplaceUnprintable(name, "") != name)
-    return Error(Errc::kInvalid, "the name must be printable text");
-  return std::string(name);
-}
 
 async::Task<Result<store::Account>> FindPerson(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
@@ -247,21 +237,29 @@ json::object AuditJson(const std::string& /*key*/, const accounts::AuditEntry& e
   return out;
 }
 
+// The target of these commands begins with an address or a domain of the site. That of others may be anything.
+bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::string>& domains) {
+  constexpr std::array<std::string_view, 5> kOthers{"senders.", "token.", "queue.", "cluster.", "quarantine."};
+  if (std::ranges::any_of(kOthers, [&entry](std::string_view prefix) { return entry.action.starts_with(prefix); }))
+    return false;
+  const std::string first = mail::LowerAscii(entry.target.substr(0, entry.target.find(' ')));
+  return std::ranges::count(domains, accounts::DomainOf(first)) > 0;
+}
+
 // A page has the matches among `limit` entries, so it may be empty although more follow.
 CommandAnswer ListAudit(accounts::AuditLog* audit, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
-  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
   ASSIGN_OR_CO_RETURN(auto rows, co_await audit->List(page.after, page.limit));
-  const std::string next = rows.size() == page.limit ? rows.back().first : std::string();
-  std::erase_if(rows, [text = mail::LowerAscii(mail::Trim(typed))](const auto& row) {
+  const auto is_left_out = [&](const auto& row) {
     const accounts::AuditEntry& entry = row.second;
+    if (!domains.empty() && !IsAboutDomains(entry, domains)) return true;
     return !mail::LowerAscii(
                 fmt::format("{}\n{}\n{}\n{}\n{}", entry.actor, entry.source, entry.action, entry.target, entry.details))
                 .contains(text);
-  });
-  json::object answer = PageOf("entries", rows, page.limit, AuditJson);
-  if (!next.empty()) answer["next"] = next;
-  co_return answer;
+  };
+  co_return PageOfMatches("entries", std::move(rows), page.limit, is_left_out, AuditJson);
 }
 
 // The change has been made, so its answer waits for the entry only briefly. The entry is not lost by that.
@@ -297,7 +295,7 @@ void AddAccessCommands(const AccountParts* parts, accounts::AuditLog* audit, Com
   add("token.list", Effect::kReads, ListTokens, {"address"});
   add("token.revoke", Effect::kChanges, RevokeToken, {"name", "address"});
   table->Add("audit.list", {.effect = Effect::kReads,
-                            .arguments = {"text", "after", "limit"},
+                            .arguments = {"text", "domains", "after", "limit"},
                             .handler = std::bind_front(ListAudit, audit)});
   table->SetAuditor(std::bind_front(AuditCommand, audit));
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "accounts/aliases.h"
 #include "accounts/group_rights.h"
@@ -226,8 +227,10 @@ CommandAnswer ShowAlias(const AccountParts* parts, Arguments arguments) {
   co_return AliasJson(AliasKey(address), row);
 }
 
+// A page has the matches among `limit` rows, so it may be empty although more follow.
 template <class Row>
 CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
   ASSIGN_OR_CO_RETURN(const store::ValueQuery page, PageIn(arguments));
   ASSIGN_OR_CO_RETURN(std::vector<std::string> prefixes, DomainsIn(arguments));
   for (std::string& prefix : prefixes) prefix += '/';
@@ -240,8 +243,12 @@ CommandAnswer ListAliases(const AccountParts* parts, Arguments arguments) {
     ASSIGN_OR_CO_RETURN(auto more, co_await accounts::ListRows<Row>(parts->mail(), query));
     std::ranges::move(more, std::back_inserter(rows));
   }
-  co_return PageOf(AliasKind<Row>::kPlural, rows, page.limit,
-                   [](const std::string& key, const Row& row) { return AliasJson(key, row); });
+  const auto lacks_text = [&text](const std::pair<std::string, Row>& row) {
+    return !fmt::format("{} {}", accounts::AddressOfAliasKey(row.first), fmt::join(row.second.targets, " "))
+                .contains(text);
+  };
+  co_return PageOfMatches(AliasKind<Row>::kPlural, std::move(rows), page.limit, lacks_text,
+                          [](const std::string& key, const Row& row) { return AliasJson(key, row); });
 }
 
 Result<std::pair<std::string, Alias>> ReadImportedAlias(const AccountParts* parts, const Arguments& entry) {
@@ -297,12 +304,12 @@ void AddAliasCommands(const AccountParts* parts, CommandTable* table) {
   add("alias.add", Effect::kChanges, AddAlias<Alias>, {"address", "targets", "replace"});
   add("alias.remove", Effect::kChanges, RemoveAlias<Alias>, {"address", "targets"});
   add("alias.show", Effect::kReads, ShowAlias<Alias>, {"address"});
-  add("alias.list", Effect::kReads, ListAliases<Alias>, {"domains", "after", "limit"});
+  add("alias.list", Effect::kReads, ListAliases<Alias>, {"domains", "text", "after", "limit"});
   add("list.add", Effect::kChanges, AddAlias<MailingList>,
       {"address", "members", "replace", "members_only", "senders", "owner", "name", "external_id"});
   add("list.remove", Effect::kChanges, RemoveAlias<MailingList>, {"address", "members"});
   add("list.show", Effect::kReads, ShowAlias<MailingList>, {"address"});
-  add("list.list", Effect::kReads, ListAliases<MailingList>, {"domains", "after", "limit"});
+  add("list.list", Effect::kReads, ListAliases<MailingList>, {"domains", "text", "after", "limit"});
   table->Add("alias.import", {.effect = Effect::kChanges,
                               .arguments = {"aliases", "dry_run"},
                               .handler = std::bind_front(ImportAliases, parts),

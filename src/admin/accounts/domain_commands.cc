@@ -187,7 +187,9 @@ CommandAnswer ListDomains(const AccountParts* parts, Arguments arguments) {
   }
   std::vector<std::pair<std::string, Domain>> rows(found.begin(), found.end());
   rows.resize(std::min<std::size_t>(rows.size(), page.limit));
-  co_return PageOf("domains", rows, page.limit, std::bind_front(DomainJson, parts));
+  ASSIGN_OR_CO_RETURN(const std::string text, SearchTextIn(arguments));
+  const auto lacks_text = [&text](const auto& row) { return !row.first.contains(text); };
+  co_return PageOfMatches("domains", std::move(rows), page.limit, lacks_text, std::bind_front(DomainJson, parts));
 }
 
 }  // namespace
@@ -207,7 +209,7 @@ void AddDomainCommands(const AccountParts* parts, CommandTable* table) {
   add("domain.add", Effect::kChanges, AddDomain, settings);
   add("domain.remove", Effect::kChanges, RemoveDomain, {"domain"});
   add("domain.show", Effect::kReads, ShowDomain, {"domain"});
-  add("domain.list", Effect::kReads, ListDomains, {"domains", "after", "limit"});
+  add("domain.list", Effect::kReads, ListDomains, {"domains", "text", "after", "limit"});
 }
 
 }  // namespace admin

@@ -22,6 +22,7 @@
 #include "async/side_by_side.h"
 #include "auth/foreign_hash.h"
 #include "auth/password_mistakes.h"
+#include "base/base64.h"
 
 namespace admin {
 namespace {
@@ -148,9 +149,47 @@ CommandAnswer ImportAccounts(const AccountParts* parts, Arguments arguments) {
                          {"errors", std::move(errors)}};
 }
 
+// For a client that cannot parse the file itself. It changes nothing.
+CommandAnswer ReadAccountFile(const AccountParts* parts, Arguments arguments) {
+  constexpr std::size_t kEncodedBytesMax = 512u << 10;
+  ASSIGN_OR_CO_RETURN(const std::string encoded, arguments.Text("base64", kEncodedBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string bytes, base::DecodeBase64(encoded));
+  accounts::AccountFileOptions options;
+  ASSIGN_OR_CO_RETURN(options.domain, arguments.OptionalText("domain", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const Result<accounts::AccountFile> file,
+                      co_await parts->site->worker->Run([&] { return accounts::ParseAccountFile(bytes, options); }));
+  CO_RETURN_IF_ERROR(file);
+  json::array entries;
+  json::array lines;
+  for (const accounts::AccountLine& account : file->accounts) {
+    entries.push_back(EntryOfAccount(account));
+    lines.push_back(account.line);
+  }
+  json::array errors;
+  for (const auto& [line, error] : file->errors)
+    errors.push_back(json::object{{"line", line}, {"error", JsonText(error)}});
+  co_return json::object{{"accounts", std::move(entries)},
+                         {"lines", std::move(lines)},
+                         {"errors", std::move(errors)},
+                         {"ignored_columns", JsonTexts(file->ignored_columns)}};
+}
+
 }  // namespace
 
+json::object EntryOfAccount(const accounts::AccountLine& account) {
+  json::object entry{{"address", account.address}};
+  if (!account.password.empty()) entry["password"] = account.password;
+  if (!account.password_hash.empty()) entry["password_hash"] = account.password_hash;
+  if (!account.name.empty()) entry["name"] = account.name;
+  if (account.quota_bytes) entry["quota_bytes"] = *account.quota_bytes;
+  if (account.is_locked) entry["locked"] = true;
+  return entry;
+}
+
 void AddImportCommand(const AccountParts* parts, CommandTable* table) {
+  table->Add("user.read_file", {.effect = Effect::kReads,
+                                .arguments = {"base64", "domain"},
+                                .handler = std::bind_front(ReadAccountFile, parts)});
   table->Add("user.import", {.effect = Effect::kChanges,
                              .arguments = {"accounts", "dry_run"},
                              .handler = std::bind_front(ImportAccounts, parts),

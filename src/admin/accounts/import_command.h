@@ -1,10 +1,14 @@
 // user.import: creates many accounts, with the password hashes of another system.
 #pragma once
 
+#include "accounts/account_file.h"
 #include "admin/accounts/parts.h"
 
 namespace admin {
 
 void AddImportCommand(const AccountParts* parts, CommandTable* table);
+
+// As user.import takes it.
+boost::json::object EntryOfAccount(const accounts::AccountLine& account);
 
 }  // namespace admin

@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "base/printable.h"
 #include "mail/address.h"
+#include "mail/ascii.h"
 #include "mail/typed_text.h"
 
 namespace admin {
@@ -49,6 +51,19 @@ base::Result<store::ValueQuery> PageIn(const Arguments& arguments) {
   ASSIGN_OR_RETURN(query.after, arguments.OptionalText("after", kArgumentBytesMax));
   ASSIGN_OR_RETURN(query.limit, arguments.Count("limit", 100, 1000));
   return query;
+}
+
+base::Result<std::string> SecretNameIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string text, arguments.Text("name", kSecretNameBytesMax));
+  const std::string_view name = mail::Trim(text);
+  if (name.empty() || base::ReplaceUnprintable(name, "") != name)
+    return base::Error(base::Errc::kInvalid, "the name must be printable text");
+  return std::string(name);
+}
+
+base::Result<std::string> SearchTextIn(const Arguments& arguments) {
+  ASSIGN_OR_RETURN(const std::string typed, arguments.OptionalText("text", kArgumentBytesMax));
+  return mail::LowerAscii(mail::Trim(typed));
 }
 
 }  // namespace admin

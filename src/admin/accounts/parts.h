@@ -32,6 +32,7 @@ struct AccountParts {
 };
 
 inline constexpr std::size_t kArgumentBytesMax = 1024;
+inline constexpr std::size_t kSecretNameBytesMax = 64;
 
 // The canonical form of an address as a person types it. Errors: kInvalid.
 base::Result<std::string> CanonicalAddress(const std::string& typed);
@@ -42,6 +43,11 @@ base::Result<std::string> CanonicalAddressOrDomain(const std::string& typed);
 
 // A command's target, for a list of objects with an "address": "250 accounts, a@example.org to z@example.org".
 std::function<std::string(const Arguments&)> TargetOfBatch(std::string name);
+
+// The argument "name" of an app password, a token or a passkey.
+base::Result<std::string> SecretNameIn(const Arguments& arguments);
+// The argument "text" that a list is searched for, in lower case.
+base::Result<std::string> SearchTextIn(const Arguments& arguments);
 
 // The arguments "after" and "limit" of a list.
 base::Result<store::ValueQuery> PageIn(const Arguments& arguments);
@@ -54,6 +60,17 @@ boost::json::object PageOf(std::string_view name, const std::vector<std::pair<st
   for (const auto& [key, row] : rows) array.push_back(to_json(key, row));
   boost::json::object answer{{name, std::move(array)}};
   if (rows.size() == limit) answer["next"] = rows.back().first;
+  return answer;
+}
+
+// The same without the rows that `is_left_out`. "next" follows the last row that was looked at.
+template <class Row>
+boost::json::object PageOfMatches(std::string_view name, std::vector<std::pair<std::string, Row>> rows,
+                                  std::uint32_t limit, const auto& is_left_out, const auto& to_json) {
+  const std::string next = rows.size() == limit ? rows.back().first : std::string();
+  std::erase_if(rows, is_left_out);
+  boost::json::object answer = PageOf(name, rows, limit, to_json);
+  if (!next.empty()) answer["next"] = next;
   return answer;
 }
 

@@ -1,7 +1,6 @@
 #include "admin/api/access.h"
 
 #include <algorithm>
-#include <chrono>
 #include <functional>
 #include <optional>
 #include <set>
@@ -27,14 +26,6 @@ using async::Task;
 using base::Errc;
 using base::Error;
 using base::Result;
-
-// As for IMAP, so that the same fail2ban filter finds it.
-void LogFailedLogin(std::string_view name, std::string_view client_ip) {
-  base::LogWarning("login_failed", {{"protocol", "api"},
-                                    {"account", name},
-                                    {"client", client_ip},
-                                    {"reason", "the address or the password is wrong"}});
-}
 
 Error NotPermitted(const Actor& actor, std::string_view what) {
   return Error(Errc::kDenied, fmt::format("the role {} of {} does not permit {}", actor.role.name(), actor.name, what));
@@ -69,6 +60,20 @@ Result<> PermitTrace(const Actor& actor, json::object* arguments) {
 }
 
 }  // namespace
+
+json::object ToJson(const Actor& actor) {
+  json::object me{
+      {"name", JsonText(actor.name)}, {"role", actor.role.name()}, {"domains", JsonTexts(actor.role.domains)}};
+  if (!actor.address.empty()) me["address"] = JsonText(actor.address);
+  return me;
+}
+
+void LogFailedLogin(std::string_view name, std::string_view client_ip) {
+  base::LogWarning("login_failed", {{"protocol", "api"},
+                                    {"account", name},
+                                    {"client", client_ip},
+                                    {"reason", "the address or the password is wrong"}});
+}
 
 Task<Result<Actor>> Access::Authenticate(std::string token, std::string client_ip) const {
   const std::optional<accounts::TokenName> name = accounts::TokenName::Of(token);
@@ -111,40 +116,10 @@ Task<Result<std::optional<Actor>>> Access::FindActor(std::string token) const {
   co_return actor;
 }
 
-Task<Result<json::object>> Access::LogIn(Arguments arguments, std::string client_ip) const {
-  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("address", kArgumentBytesMax));
-  ASSIGN_OR_CO_RETURN(const std::string password, arguments.Text("password", kArgumentBytesMax));
-  const auth::LoginClient client{.ip = client_ip, .service = auth::Service::kApi};
-  const Result<std::string> address = co_await world_.authenticator->Verify(typed, password, client);
-  if (!address && address.error().code() == Errc::kDenied) LogFailedLogin(typed, client_ip);
-  CO_RETURN_IF_ERROR(address);
-  ASSIGN_OR_CO_RETURN(const auth::Credentials credentials, co_await world_.logins->Find(*address));
-  // Once more, or the token could be bound to a password that was set a moment ago to lock this client out.
-  CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(*address, password, client));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await mail()->FindAccount(*address));
-  const base::WallTime now = world_.site->clock->WallNow();
-  const accounts::ApiToken token{.name = "login",
-                                 .created = now,
-                                 .expires = now + kLoginLasts,
-                                 .login_digest = accounts::DigestOfSecret(credentials.password_hash)};
-  ASSIGN_OR_CO_RETURN(const std::string text, co_await accounts::AddApiToken(mail(), account.id, token));
-  co_await world_.audit->Add(
-      {.actor = *address, .source = std::move(client_ip), .action = "api.login", .target = *address},
-      std::chrono::seconds(1));
-  co_return json::object{{"token", text}, {"expires", JsonTime(token.expires)}};
-}
-
-Task<Result<json::object>> Access::LogOut(Actor actor) const {
-  if (!actor.login) co_return Error(Errc::kInvalid, "no login has made this token; `posthorn token revoke` ends it");
-  CO_RETURN_IF_ERROR(
-      co_await mail()->ChangeValues(actor.login->owner, {accounts::RemoveRow<accounts::ApiToken>(actor.login->id)}));
-  co_return json::object();
-}
-
 Task<Result<json::object>> Access::Run(const Actor* actor, const Route* route, json::object arguments) const {
   const bool has_all = actor->role.level == Level::kAdministrator;
   if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, route, &arguments));
-  if (route->command == "user.passwd") CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, &arguments));
+  if (route->NeedsCurrentPassword()) CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, &arguments));
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
   ASSIGN_OR_CO_RETURN(json::object answer,
                       co_await world_.table->Run(std::string(route->command), std::move(arguments), caller));
@@ -167,6 +142,8 @@ Task<Result<>> Access::Permit(const Actor* actor, const Route* route, json::obje
       break;
     case Scope::kAddress:
       CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, arguments->if_contains("address")));
+      // Users share their own folders with whom they like, as they can over IMAP.
+      if (route->is_for_own_account && StringIn(*arguments, "address") == actor->address) co_return Result<>();
       for (const std::string_view name : {"to", "user", "group"}) {
         if (arguments->contains(name)) CO_RETURN_IF_ERROR(co_await PermitAddress(actor, route, &arguments->at(name)));
       }
@@ -234,7 +211,7 @@ Task<Result<>> Access::CheckCurrentPassword(const Actor* actor, json::object* ar
   if (actor->address.empty() || CanonicalAddress(StringIn(*arguments, "address")).value_or("") != actor->address)
     co_return Result<>();
   if (current.empty())
-    co_return Error(Errc::kDenied, "to change your own password, give the one you have as \"current_password\"");
+    co_return Error(Errc::kDenied, "for this change of your own account, give your password as \"current_password\"");
   CO_RETURN_IF_ERROR(co_await world_.authenticator->Verify(actor->address, std::move(current),
                                                            {.ip = actor->client_ip, .service = auth::Service::kApi}));
   co_return Result<>();

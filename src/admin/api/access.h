@@ -1,7 +1,6 @@
 // Access: who calls the HTTP API, and what that caller may do. docs/design/accounts.md, "The HTTP API"
 #pragma once
 
-#include <chrono>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,11 +9,13 @@
 
 #include "accounts/api_tokens.h"
 #include "accounts/audit_log.h"
+#include "accounts/logins.h"
 #include "accounts/role.h"
 #include "accounts/site.h"
 #include "admin/api/routes.h"
 #include "admin/control/command_table.h"
 #include "auth/authenticator.h"
+#include "console/activity.h"
 
 namespace admin::api {
 
@@ -26,28 +27,33 @@ struct Actor {
   std::optional<accounts::TokenName> login{};  // Its token, if a login has made that.
 };
 
+// As GET /me has it.
+boost::json::object ToJson(const Actor& actor);
+
+// As for IMAP, so that the same fail2ban filter finds it.
+void LogFailedLogin(std::string_view name, std::string_view client_ip);
+
 // Each request is judged here, at the node that gets it, by what the store says at that moment.
 //
 // Thread: the node's shard. Borrows the parts of its World.
 class Access {
  public:
-  static constexpr std::chrono::hours kLoginLasts{12};
-
   struct World {
     const accounts::Site* site = nullptr;
     const CommandTable* table = nullptr;
     auth::Authenticator* authenticator = nullptr;
-    auth::Directory* logins = nullptr;
+    accounts::Logins* logins = nullptr;
     accounts::AuditLog* audit = nullptr;
+    console::Activity* activity = nullptr;
     const std::string* recipient_delimiter = nullptr;  // As in NodeParts.
   };
 
   explicit Access(const World& world) : world_(world) {}
 
-  // Wrong tokens and passwords are slowed as those of IMAP are. Errors of both: kDenied; others are temporary.
+  // Wrong tokens are slowed as the passwords of IMAP are. Errors: kDenied; others are temporary.
   async::Task<base::Result<Actor>> Authenticate(std::string token, std::string client_ip) const;
-  async::Task<base::Result<boost::json::object>> LogIn(Arguments arguments, std::string client_ip) const;
-  async::Task<base::Result<boost::json::object>> LogOut(Actor actor) const;
+  // The same without slowing. Nothing: the token lets nobody in.
+  async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token) const;
 
   // Runs the route's command, if the actor may. Errors: kDenied, and those of the command.
   async::Task<base::Result<boost::json::object>> Run(const Actor* actor, const Route* route,
@@ -61,8 +67,6 @@ class Access {
   const CommandTable* table() const { return world_.table; }
 
  private:
-  // Nothing: the token lets nobody in.
-  async::Task<base::Result<std::optional<Actor>>> FindActor(std::string token) const;
   async::Task<base::Result<bool>> CheckToken(std::string token, std::optional<Actor>* actor) const;
   // These may change the arguments: to their canonical form, and to narrow a list down.
   async::Task<base::Result<>> Permit(const Actor* actor, const Route* route, boost::json::object* arguments) const;

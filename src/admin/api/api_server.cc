@@ -25,23 +25,11 @@ using base::Result;
 using net::http::Request;
 using net::http::Response;
 
-constexpr std::string_view kJsonType = "application/json";
 constexpr int kPathSegmentsMax = 5;  // Below a prefix.
 
 Response Refuse(const Request& request, const Problem& problem) {
   return net::http::PathOf(request.target).starts_with(kScimPrefix) ? ScimErrorResponse(problem)
                                                                     : ProblemResponse(problem);
-}
-
-Response ResponseOf(const Result<json::object>& answer) {
-  return answer ? JsonResponse(200, kJsonType, *answer) : ProblemResponse(Problem::Of(answer.error()));
-}
-
-// A wrong password or token is 401. What a role does not permit is 403.
-Problem ProblemOfLogin(const base::Error& error) {
-  Problem problem = Problem::Of(error);
-  if (error.code() == base::Errc::kDenied) problem.status = 401;
-  return problem;
 }
 
 Task<std::optional<Problem>> ReadRequestBody(Request* request) {
@@ -59,27 +47,28 @@ Task<std::optional<Problem>> ReadRequestBody(Request* request) {
 }
 
 Task<Response> DescribeActor(const Actor* actor, Request /*request*/) {
-  json::object me{
-      {"name", JsonText(actor->name)}, {"role", actor->role.name()}, {"domains", JsonTexts(actor->role.domains)}};
-  if (!actor->address.empty()) me["address"] = JsonText(actor->address);
-  co_return ResponseOf(me);
+  co_return ResponseOf(ToJson(*actor));
 }
 
 }  // namespace
 
 ApiServer::ApiServer(const Access::World& world, std::string_view version)
-    : access_(world), document_(json::serialize(OpenApiDocument(*world.table, version))) {
+    : access_(world),
+      login_(world),
+      browser_sessions_(world, &access_, std::bind_front(&ApiServer::ConsoleIdleTimeout, this)),
+      document_(json::serialize(OpenApiDocument(*world.table, version))) {
   const std::string prefix(kApiPrefix);
   routes_.Add({.method = "GET",
                .pattern = prefix + "/openapi.json",
                .handler = net::http::Immediate([this](const Request&) {
-                 return Response{.headers = {{"Content-Type", std::string(kJsonType)}}, .body = document_};
+                 return Response{.headers = {{"Content-Type", "application/json"}}, .body = document_};
                })});
   routes_.Add({.method = "POST",
                .pattern = prefix + "/login",
                .handler = net::http::OnShard(access_.mail()->home(), std::bind_front(&ApiServer::LogIn, this))});
   AddWithToken("POST", prefix + "/logout", std::bind_front(&ApiServer::LogOut, this));
   AddWithToken("GET", prefix + "/me", DescribeActor);
+  browser_sessions_.AddTo(&routes_);
   for (const Route& route : Routes()) {
     if (world.table->Find(route.command) == nullptr) continue;
     AddWithToken(route.method, prefix + std::string(route.path), std::bind_front(&ApiServer::RunCommand, this, &route));
@@ -151,17 +140,25 @@ std::optional<Problem> ApiServer::Admit(const Request& request) {
   });
 }
 
+std::optional<std::chrono::seconds> ApiServer::ConsoleIdleTimeout() {
+  const ApiSettings settings = limits_.With([](const Limits& limits) { return limits.settings; });
+  return settings.has_console ? std::optional(settings.console_idle_timeout) : std::nullopt;
+}
+
 Task<Response> ApiServer::ServeWithToken(Handler handler, Request request) const {
-  constexpr std::string_view kBearer = "Bearer ";
-  const std::string_view field = request.headers.Get("Authorization");
-  if (!mail::StartsWithIgnoreCase(field, kBearer)) {
-    co_return Refuse(request,
-                     {401, "denied", "send \"Authorization: Bearer TOKEN\"; `posthorn token add` creates a token"});
-  }
-  const Result<Actor> actor =
-      co_await access_.Authenticate(std::string(mail::Trim(field.substr(kBearer.size()))), request.peer.ip);
-  if (!actor) co_return Refuse(request, ProblemOfLogin(actor.error()));
+  const Result<Actor> actor = co_await ActorOf(&request);
+  if (!actor) co_return Refuse(request, Problem::OfLogin(actor.error()));
   co_return co_await handler(&*actor, std::move(request));
+}
+
+Task<Result<Actor>> ApiServer::ActorOf(const Request* request) const {
+  constexpr std::string_view kBearer = "Bearer ";
+  const std::string_view field = request->headers.Get("Authorization");
+  if (mail::StartsWithIgnoreCase(field, kBearer))
+    co_return co_await access_.Authenticate(std::string(mail::Trim(field.substr(kBearer.size()))), request->peer.ip);
+  if (BrowserSessions::IsFromConsole(*request)) co_return co_await browser_sessions_.ActorOf(request);
+  co_return base::Error(base::Errc::kDenied,
+                        "send \"Authorization: Bearer TOKEN\"; `posthorn token add` creates a token");
 }
 
 Task<Response> ApiServer::RunCommand(const Route* route, const Actor* actor, Request request) const {
@@ -170,13 +167,17 @@ Task<Response> ApiServer::RunCommand(const Route* route, const Actor* actor, Req
 }
 
 Task<Response> ApiServer::LogIn(Request request) const {
-  Result<json::object> answer = ParseBody(request.body);
-  if (answer) answer = co_await access_.LogIn(Arguments(*answer), request.peer.ip);
-  co_return answer ? ResponseOf(answer) : ProblemResponse(ProblemOfLogin(answer.error()));
+  const Result<json::object> body = ParseBody(request.body);
+  if (!body) co_return ResponseOf(body);
+  const Result<LoginResult> login = co_await login_.WithPassword(Arguments(*body), request.peer.ip, kLoginLastsMax);
+  if (!login) co_return ProblemResponse(Problem::OfLogin(login.error()));
+  if (!login->second_factor.empty())
+    co_return ProblemResponse({401, "second_factor", "this account has a second factor; send its \"code\" too"});
+  co_return ResponseOf(json::object{{"token", login->token}, {"expires", JsonTime(login->expires)}});
 }
 
 Task<Response> ApiServer::LogOut(const Actor* actor, Request /*request*/) const {
-  co_return ResponseOf(co_await access_.LogOut(*actor));
+  co_return EmptyResponseOf(co_await login_.LogOut(*actor));
 }
 
 }  // namespace admin::api

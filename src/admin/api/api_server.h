@@ -1,6 +1,7 @@
 // ApiServer: the HTTP API and SCIM on the public HTTPS listener. docs/reference/http-api.md
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -9,6 +10,8 @@
 #include <string_view>
 
 #include "admin/api/access.h"
+#include "admin/api/browser_sessions.h"
+#include "admin/api/login.h"
 #include "admin/api/messages.h"
 #include "admin/api/scim.h"
 #include "base/bounded_table.h"
@@ -21,6 +24,8 @@ namespace admin::api {
 struct ApiSettings {
   bool is_on = true;
   std::uint32_t requests_per_second = 0;  // Of one client address, which may send twice as many at once.
+  bool has_console = false;
+  std::chrono::seconds console_idle_timeout{};
 
   friend bool operator==(const ApiSettings&, const ApiSettings&) = default;
 };
@@ -49,6 +54,9 @@ class ApiServer {
   void AddWithToken(std::string_view method, std::string pattern, Handler handler);
   async::Task<net::http::Response> Serve(net::http::Request request);
   std::optional<Problem> Admit(const net::http::Request& request);
+  // Nothing: the console is off.
+  std::optional<std::chrono::seconds> ConsoleIdleTimeout();
+  async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
   async::Task<net::http::Response> ServeWithToken(Handler handler, net::http::Request request) const;
   async::Task<net::http::Response> RunCommand(const Route* route, const Actor* actor, net::http::Request request) const;
   async::Task<net::http::Response> LogIn(net::http::Request request) const;
@@ -56,6 +64,8 @@ class ApiServer {
 
   const Access access_;
   const Scim scim_{&access_};
+  const Login login_;
+  const BrowserSessions browser_sessions_;
   const std::string document_;
   net::http::Router routes_;
   base::Guarded<Limits> limits_;

@@ -86,6 +86,12 @@ Problem Problem::Of(const Error& error) {
   return {.status = StatusOf(error.code()), .code = std::string(ToString(error.code())), .detail = error.message()};
 }
 
+Problem Problem::OfLogin(const Error& error) {
+  Problem problem = Of(error);
+  if (error.code() == Errc::kDenied) problem.status = 401;
+  return problem;
+}
+
 net::http::Response JsonResponse(unsigned status, std::string_view media_type, const json::object& body) {
   net::http::Response response{
       .status = status, .headers = {{"Content-Type", std::string(media_type)}}, .body = json::serialize(body) + "\n"};
@@ -101,6 +107,14 @@ net::http::Response ProblemResponse(const Problem& problem) {
                        {"status", problem.status},
                        {"detail", JsonText(problem.detail)},
                        {"code", problem.code}});
+}
+
+net::http::Response ResponseOf(const Result<json::object>& answer) {
+  return answer ? JsonResponse(200, "application/json", *answer) : ProblemResponse(Problem::Of(answer.error()));
+}
+
+net::http::Response EmptyResponseOf(const Result<>& done) {
+  return done ? ResponseOf(json::object()) : ProblemResponse(Problem::Of(done.error()));
 }
 
 Result<json::object> ParseBody(std::string_view body) {

@@ -18,11 +18,16 @@ struct Problem {
   std::string detail;
 
   static Problem Of(const base::Error& error);
+  // A wrong password or token is 401, whereas what a role does not permit is 403.
+  static Problem OfLogin(const base::Error& error);
 };
 
 net::http::Response JsonResponse(unsigned status, std::string_view media_type, const boost::json::object& body);
 // As RFC 9457 has it.
 net::http::Response ProblemResponse(const Problem& problem);
+// Status 200, or the error's problem.
+net::http::Response ResponseOf(const base::Result<boost::json::object>& answer);
+net::http::Response EmptyResponseOf(const base::Result<>& done);
 
 // An empty body is an empty object. Takes hostile bytes. Errors: kInvalid.
 base::Result<boost::json::object> ParseBody(std::string_view body);

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstddef>
+#include <map>
 #include <ranges>
 #include <string_view>
 #include <utility>
@@ -22,7 +23,7 @@ namespace json = boost::json;
 constexpr std::pair<std::string_view, std::string_view> kSchemas[] = {
     {"Object", ""},
     {"Problem", "type:s title:s status:i detail:s code:s"},
-    {"Credentials", "address:s password:s"},
+    {"Credentials", "address:s password:s code?:s"},
     {"Login", "token:s expires:s"},
     {"Me", "name:s role:s domains:s[] address?:s"},
     {"Address", "address:s"},
@@ -47,6 +48,40 @@ constexpr std::pair<std::string_view, std::string_view> kSchemas[] = {
     {"Sessions", "sessions:Session[] silent_nodes:i next?:s"},
     {"AppPassword", "name:s scope:s[] created:s last_used?:s last_client?:s password?:s"},
     {"AppPasswords", "app_passwords:AppPassword[]"},
+    {"AccountFile", "accounts:NewAccount[] lines:i[] errors:LineError[] ignored_columns:s[]"},
+    {"LineError", "line:i error:s"},
+    {"RecentLogin", "time:s protocol:s client:s"},
+    {"Logins", "logins:RecentLogin[]"},
+    {"Passkey", "name:s id:s host:s created:s last_used?:s"},
+    {"SecondFactor", "totp:b passkeys:Passkey[] recovery_codes_left:i app_passwords_only:b"},
+    {"NewFactor", "address:s secret?:s recovery_codes?:s[]"},
+    {"FoundMail",
+     "state:s time:s from:s subject:s to?:s folder?:s uid?:i rule?:s reasons?:s[] detail?:s next_attempt?:s deleted?:s deleted_id?:i queue_id?:s may_release?:b"},
+    {"FoundMails", "mails:FoundMail[] more:b"},
+    {"Folder", "name:s exists:b subscribed:b use?:s mails?:i bytes?:i"},
+    {"Folders", "mailboxes:Folder[] next?:s"},
+    {"DeletedItem", "id:i what:s deleted:s folder:s date?:s bytes?:i from?:s subject?:s"},
+    {"Deleted", "items:DeletedItem[] mails:i bytes:i next?:s"},
+    {"Undeleted", "address:s folders:Object[] left:i"},
+    {"Vacation", "enabled?:b subject?:s text?:s first_day?:s last_day?:s zone?:s"},
+    {"Forward", "to?:s[] keep?:b"},
+    {"Condition", "field:s test:s value:s"},
+    {"Rule", "name?:s match:s conditions:Condition[] action:s target?:s"},
+    {"Rules", "vacation?:Vacation forward?:Forward rules:Rule[] suspended:b included:b own_script?:s"},
+    {"Sender", "sender:s opinion?:s user?:s"},
+    {"Senders", "senders:Sender[]"},
+    {"ClientPort", "protocol:s port:i implicit_tls:b"},
+    {"ClientSettings", "host:s login:s ports:ClientPort[]"},
+    {"DnsRecord", "record:s name:s type:s value:s optional?:b state:s found:s advice:s"},
+    {"DnsCheck", "domain:s records:DnsRecord[] has_key:b"},
+    {"ReportedSource", "ip:s dkim_domain:s spf_domain:s dkim:b spf:b mails:i blocked:i"},
+    {"TlsResult", "reporter:s failure:s host:s sessions:i advice:s"},
+    {"Reports", "reports:i sources:ReportedSource[] other_mails:i tls:TlsResult[]"},
+    {"Preview", "from:s to:s subject:s text:s links:s[] attachments:s[]"},
+    {"Quarter", "time:s received:i sent:i judged:i spam:i queue_age_seconds?:i volume_permille?:i"},
+    {"Day", "health:s quarters:Quarter[]"},
+    {"ReasonCount", "name:s mails:i spam:i false_positives:i false_negatives:i"},
+    {"Reasons", "total:ReasonCount reasons:ReasonCount[]"},
     {"Role", "address:s role:s domains:s[]"},
     {"Roles", "roles:Role[] next?:s"},
     {"Team", "address:s mails:i bytes:i members:s[]"},
@@ -66,11 +101,12 @@ constexpr std::pair<std::string_view, std::string_view> kSchemas[] = {
     {"Aliases", "aliases:Alias[] next?:s"},
     {"List", "address:s members:s[] members_only:b senders:s[] owner:s name:s external_id:s warnings?:s[] removed?:b"},
     {"Lists", "lists:List[] next?:s"},
-    {"QuarantinedMail", "id:s address:s sender:s queued_at:s bytes:i why:s may_release:b subject?:s"},
+    {"QuarantinedMail",
+     "id:s address:s sender:s queued_at:s bytes:i why:s reasons:s[] may_release:b from?:s subject?:s"},
     {"Quarantine", "mails:QuarantinedMail[] next?:s"},
     {"TracedRecipient", "address:s attempts:i now?:s answer?:s"},
     {"TracedMail", "time?:s mail_id?:s queue_id?:s sender?:s subject?:s recipients:TracedRecipient[] events:Object[]"},
-    {"Trace", "mails:TracedMail[] more:b"},
+    {"Trace", "mails:TracedMail[] more:b next?:s"},
     {"QueuedMail", "id:s mail_id:s class:s queued_at:s age_seconds:i bytes:i sender:s subject?:s"},
     {"Queue", "mails:QueuedMail[] examined:i next?:s"},
     {"QueueSummary", "by:s total:Object groups:Object[] group_count:i"},
@@ -111,10 +147,14 @@ json::object SchemaOfMembers(std::string_view members) {
 }
 
 json::object SchemaOfArgument(std::string_view name) {
-  constexpr std::array<std::string_view, 4> kTypes = {"s", "i", "b", "s[]"};
+  constexpr std::array<std::string_view, 5> kTypes = {"s", "i", "b", "s[]", "i[]"};
+  const std::map<std::string_view, std::string_view> objects{{"accounts", "NewAccount[]"},
+                                                             {"aliases", "Alias[]"},
+                                                             {"rules", "Rule[]"},
+                                                             {"vacation", "Vacation"},
+                                                             {"forward", "Forward"}};
   const ArgumentType type = TypeOfArgument(name);
-  if (type == ArgumentType::kObjects) return SchemaOfType(name == "accounts" ? "NewAccount[]" : "Alias[]");
-  return SchemaOfType(kTypes.at(static_cast<std::size_t>(type)));
+  return SchemaOfType(type >= ArgumentType::kObject ? objects.at(name) : kTypes.at(static_cast<std::size_t>(type)));
 }
 
 json::object ContentOf(std::string_view media_type, json::object schema) {
@@ -150,7 +190,7 @@ json::object OperationOf(const Route& route, const Command& command) {
                                         {"schema", SchemaOfArgument(name)}});
     }
   }
-  if (route.command == "user.passwd") properties["current_password"] = SchemaOfType("s");
+  if (route.NeedsCurrentPassword()) properties["current_password"] = SchemaOfType("s");
   operation["parameters"] = std::move(parameters);
   if (properties.empty()) return operation;
   json::object schema{{"type", "object"}, {"properties", std::move(properties)}, {"additionalProperties", false}};

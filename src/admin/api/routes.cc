@@ -18,6 +18,8 @@ constexpr Route kRoutes[] = {
     {"GET", "/accounts", "user.list", kHelpDesk, kListing, "List accounts", "Accounts"},
     {"POST", "/accounts", "user.add", kDomainAdmin, kAddress, "Create an account", "Usage"},
     {"POST", "/account-imports", "user.import", kDomainAdmin, kBatch, "Create up to 1000 accounts", "Imported"},
+    {"POST", "/account-files", "user.read_file", kDomainAdmin, kDomain,
+     "Read a CSV file or a passwd-file, for an import", "AccountFile"},
     {"GET", "/accounts/{address}", "user.show", kHelpDesk, kAddress, "Show an account", "Person", kOrOwn},
     {"PATCH", "/accounts/{address}", "user.set", kDomainAdmin, kAddress, "Change a person's name", "Person"},
     {"DELETE", "/accounts/{address}", "user.remove", kDomainAdmin, kAddress, "Remove an account", "Ended"},
@@ -38,14 +40,57 @@ constexpr Route kRoutes[] = {
      "Create an app password", "AppPassword", kOrOwn},
     {"DELETE", "/accounts/{address}/app-passwords/{name}", "app_password.revoke", kHelpDesk, kAddress,
      "Revoke an app password", "Name", kOrOwn},
+    {"GET", "/accounts/{address}/logins", "user.logins", kHelpDesk, kAddress, "List recent logins", "Logins", kOrOwn},
     {"PUT", "/accounts/{address}/role", "role.set", kAdmin, kSite, "Set an account's role", "Role"},
     {"GET", "/roles", "role.list", kAdmin, kSite, "List the accounts that have a role", "Roles"},
+
+    {"GET", "/accounts/{address}/second-factor", "second_factor.show", kHelpDesk, kAddress,
+     "Show the second factors", "SecondFactor", kOrOwn},
+    {"PATCH", "/accounts/{address}/second-factor", "second_factor.set", kAdmin, kAddress,
+     "Let mail clients log in with app passwords only, or not", "Address", kOrOwn},
+    {"POST", "/accounts/{address}/second-factor/totp", "second_factor.begin_totp", kAdmin, kAddress,
+     "Create a secret for an authenticator app", "NewFactor", kOrOwn},
+    {"PUT", "/accounts/{address}/second-factor/totp", "second_factor.confirm_totp", kAdmin, kAddress,
+     "Confirm that secret with a code", "NewFactor", kOrOwn},
+    {"POST", "/accounts/{address}/second-factor/passkeys", "second_factor.add_passkey", kAdmin, kAddress,
+     "Add a passkey", "NewFactor", kOrOwn},
+    {"POST", "/accounts/{address}/second-factor/recovery-codes", "second_factor.renew_codes", kAdmin, kAddress,
+     "Replace the recovery codes", "NewFactor", kOrOwn},
+    {"POST", "/accounts/{address}/second-factor/remove", "second_factor.remove", kAdmin, kAddress,
+     "Remove a passkey by its name, or else the authenticator app", "Address", kOrOwn},
+    {"POST", "/accounts/{address}/second-factor/reset", "second_factor.reset", kHelpDesk, kAddress,
+     "Remove all second factors", "Address", kOrOwn},
+
+    {"GET", "/accounts/{address}/mail", "mail.find", kHelpDesk, kAddress,
+     "Find mail by sender or subject, wherever it is", "FoundMails", kOrOwn},
+    {"POST", "/accounts/{address}/mail/move-to-inbox", "mail.move_to_inbox", kHelpDesk, kAddress,
+     "Move a mail to the INBOX", "Address", kOrOwn},
+    {"GET", "/accounts/{address}/folders", "mailbox.list", kHelpDesk, kAddress, "List folders", "Folders", kOrOwn},
+    {"GET", "/accounts/{address}/deleted", "undelete.list", kHelpDesk, kAddress,
+     "List deleted mail and folders", "Deleted", kOrOwn},
+    {"POST", "/accounts/{address}/undelete", "undelete.mail", kHelpDesk, kAddress,
+     "Undelete mail", "Undeleted", kOrOwn},
+    {"POST", "/accounts/{address}/undelete-folder", "undelete.folder", kHelpDesk, kAddress,
+     "Undelete a folder", "Undeleted", kOrOwn},
+    {"GET", "/accounts/{address}/rules", "rules.show", kHelpDesk, kAddress,
+     "Show out-of-office reply, forwarding and filing rules", "Rules", kOrOwn},
+    {"PATCH", "/accounts/{address}/rules", "rules.set", kDomainAdmin, kAddress, "Change them", "Rules", kOrOwn},
+    {"GET", "/accounts/{address}/senders", "senders.list", kHelpDesk, kAddress,
+     "List allowed and blocked senders", "Senders", kOrOwn},
+    {"PUT", "/accounts/{address}/senders", "senders.put", kHelpDesk, kAddress,
+     "Allow or block a sender", "Sender", kOrOwn},
+    {"DELETE", "/accounts/{address}/senders", "senders.remove", kHelpDesk, kAddress,
+     "Take a sender off that list", "Sender", kOrOwn},
+    {"GET", "/accounts/{address}/client-settings", "client_settings.show", kHelpDesk, kAddress,
+     "Show the settings for mail clients", "ClientSettings", kOrOwn},
 
     {"GET", "/teams", "team.list", kHelpDesk, kListing, "List team mailboxes", "Teams"},
     {"POST", "/teams", "team.add", kDomainAdmin, kAddress, "Create a team mailbox", "Address"},
     {"GET", "/accounts/{address}/acl", "acl.list", kHelpDesk, kAddress, "List the rights on folders", "Acl", kOrOwn},
-    {"PUT", "/accounts/{address}/acl/{user}", "acl.grant", kDomainAdmin, kAddress, "Give a user rights", "Grant"},
-    {"DELETE", "/accounts/{address}/acl/{user}", "acl.revoke", kDomainAdmin, kAddress, "Take them away", "Grant"},
+    {"PUT", "/accounts/{address}/acl/{user}", "acl.grant", kDomainAdmin, kAddress,
+     "Give a user rights", "Grant", kOrOwn},
+    {"DELETE", "/accounts/{address}/acl/{user}", "acl.revoke", kDomainAdmin, kAddress,
+     "Take them away", "Grant", kOrOwn},
     {"PUT", "/accounts/{address}/group-acl/{group}", "acl.grant_group", kDomainAdmin, kAddress,
      "Give a group rights", "GroupGrant"},
     {"DELETE", "/accounts/{address}/group-acl/{group}", "acl.revoke_group", kDomainAdmin, kAddress,
@@ -60,6 +105,9 @@ constexpr Route kRoutes[] = {
     {"GET", "/domains/{domain}", "domain.show", kHelpDesk, kDomain, "Show a domain", "Domain"},
     {"PATCH", "/domains/{domain}", "domain.set", kAdmin, kSite, "Set its defaults, limits and archive", "Domain"},
     {"DELETE", "/domains/{domain}", "domain.remove", kAdmin, kSite, "Remove a domain", "DomainName"},
+    {"GET", "/domains/{domain}/dns", "domain.check", kHelpDesk, kDomain, "Check a domain's DNS records", "DnsCheck"},
+    {"GET", "/domains/{domain}/reports", "reports.show", kHelpDesk, kDomain,
+     "Sum up the DMARC and TLS reports about a domain", "Reports"},
     {"GET", "/keys", "dkim.list", kAdmin, kSite, "List all DKIM keys", "Keys"},
     {"GET", "/domains/{domain}/keys", "dkim.list", kDomainAdmin, kDomain, "List a domain's DKIM keys", "Keys"},
     {"POST", "/domains/{domain}/keys", "dkim.add", kDomainAdmin, kDomain, "Create or import a DKIM key", "Keys"},
@@ -79,9 +127,19 @@ constexpr Route kRoutes[] = {
     {"DELETE", "/lists/{address}", "list.remove", kDomainAdmin, kAddress, "Remove a list, or members", "List"},
 
     {"GET", "/quarantine", "quarantine.list", kHelpDesk, kListing, "List quarantined mail", "Quarantine", kOrOwn},
+    {"GET", "/quarantine/{id}", "quarantine.show", kAdmin, kAddress,
+     "Show a quarantined mail as text", "Preview", kOrOwn},
     {"POST", "/quarantine/{id}/release", "quarantine.release", kHelpDesk, kAddress,
      "Release a mail to one account", "Id", kOrOwn},
     {"GET", "/trace", "trace.find", kHelpDesk, kTrace, "Find out what has become of mail", "Trace", kOrOwn},
+    {"GET", "/trace/queued", "trace.queued", kHelpDesk, kTrace,
+     "Trace the queued mail of an address or a domain", "Trace", kOrOwn},
+    {"GET", "/statistics/day", "statistics.day", kHelpDesk, kListing, "Count the mail of the last 24 hours", "Day"},
+    {"GET", "/statistics/reasons", "statistics.reasons", kHelpDesk, kListing,
+     "Count the filter's reasons, and the users' corrections", "Reasons"},
+    {"GET", "/senders", "senders.list", kAdmin, kSite, "List allowed and blocked senders", "Senders"},
+    {"PUT", "/senders", "senders.put", kAdmin, kSite, "Allow or block a sender for all", "Sender"},
+    {"DELETE", "/senders", "senders.remove", kAdmin, kSite, "Take a sender off that list", "Sender"},
 
     {"GET", "/queue", "queue.list", kAdmin, kSite, "List queued mail", "Queue"},
     {"GET", "/queue-summary", "queue.tally", kAdmin, kSite, "Count queued mail", "QueueSummary"},
@@ -109,7 +167,7 @@ constexpr Route kRoutes[] = {
     {"GET", "/tokens", "token.list", kAdmin, kSite, "List API tokens", "Tokens"},
     {"POST", "/tokens", "token.add", kAdmin, kSite, "Create an API token", "Token"},
     {"DELETE", "/tokens/{name}", "token.revoke", kAdmin, kSite, "Revoke an API token", "Name"},
-    {"GET", "/audit", "audit.list", kAdmin, kSite, "Read the audit log, the newest first", "Audit"},
+    {"GET", "/audit", "audit.list", kDomainAdmin, kListing, "Read the audit log, the newest first", "Audit"},
 };
 // clang-format on
 
@@ -124,15 +182,35 @@ ArgumentType TypeOfArgument(std::string_view name) {
     return std::ranges::count(names, name) > 0;
   };
   if (is_among({"limit", "offset", "since", "until", "older_than_seconds", "newer_than_seconds", "node", "weight",
-                "days", "quota_bytes", "quota_mails", "quota_bytes_max", "accounts_max", "aliases_max"})) {
+                "days", "quota_bytes", "quota_mails", "quota_bytes_max", "accounts_max", "aliases_max", "uid"})) {
     return ArgumentType::kInteger;
   }
-  if (is_among({"no_password", "keep_sessions", "keep_app_passwords", "dry_run", "deprovisioned", "convert", "ed25519",
-                "now", "replace", "members_only", "all", "whole_mail", "begin_empty", "removed"})) {
+  if (is_among({"no_password",
+                "keep_sessions",
+                "keep_app_passwords",
+                "dry_run",
+                "deprovisioned",
+                "convert",
+                "ed25519",
+                "now",
+                "replace",
+                "members_only",
+                "all",
+                "whole_mail",
+                "begin_empty",
+                "removed",
+                "expunged",
+                "only_folders",
+                "site_only",
+                "subjects",
+                "app_passwords_only",
+                "include_own_script"})) {
     return ArgumentType::kBoolean;
   }
   if (is_among({"domains", "targets", "members", "senders", "scope"})) return ArgumentType::kStrings;
-  return is_among({"accounts", "aliases"}) ? ArgumentType::kObjects : ArgumentType::kString;
+  if (name == "ids") return ArgumentType::kIntegers;
+  if (is_among({"vacation", "forward"})) return ArgumentType::kObject;
+  return is_among({"accounts", "aliases", "rules"}) ? ArgumentType::kObjects : ArgumentType::kString;
 }
 
 }  // namespace admin::api

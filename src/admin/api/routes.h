@@ -31,11 +31,17 @@ struct Route {
   std::string_view summary;
   std::string_view answer;          // The name of its schema.
   bool is_for_own_account = false;  // Then it needs no level.
+
+  // Whether it changes how the account logs in. For their own account, callers then have to give their password.
+  bool NeedsCurrentPassword() const {
+    return command == "user.passwd" ||
+           (command.starts_with("second_factor.") && method != "GET" && !command.ends_with("confirm_totp"));
+  }
 };
 
 std::span<const Route> Routes();
 
-enum class ArgumentType : std::uint8_t { kString, kInteger, kBoolean, kStrings, kObjects };
+enum class ArgumentType : std::uint8_t { kString, kInteger, kBoolean, kStrings, kIntegers, kObject, kObjects };
 // An argument has the same type in all commands.
 ArgumentType TypeOfArgument(std::string_view name);
 

@@ -9,19 +9,15 @@
 
 #include "accounts/site.h"
 #include "admin/control/json_values.h"
+#include "deliver/local/script_note.h"
 #include "mail/address.h"
 #include "mail/delivery_status.h"
+#include "queue/delivery_log.h"
 
 namespace admin::api {
 namespace {
 
 namespace json = boost::json;
-
-bool SeesAddress(const TraceViewer& viewer, const std::string& text) {
-  const auto address = mail::Address::Parse(text, mail::kStoredAddress);
-  const std::string account = address ? viewer.addresses->AccountOf(*address) : std::string();
-  return !account.empty() && viewer.is_in_scope(account);
-}
 
 // Keeps the elements of a member, if it is an array, for which `keeps` says so. False: none is left.
 bool KeepOnly(json::object* object, std::string_view name, const std::function<bool(json::value*)>& keeps) {
@@ -53,6 +49,18 @@ std::set<std::string> ArchivesOfMail(const TraceViewer& viewer, const json::obje
   return archives;
 }
 
+// Somebody else's folders and rules are private, and a discard looks like a delivery, as in a DSN.
+void HideFiling(const TraceViewer& viewer, json::value* value) {
+  json::object& row = value->as_object();
+  if (viewer.Sees(AddressOfRow(*value))) return;
+  const std::string answer = StringIn(row, "answer");
+  if (answer == queue::AnswerOfMailbox(mail::Class::kSuspect)) row["answer"] = deliver::kDeliveredByScript;
+  if (answer.contains(deliver::kScriptNoteStart)) row["answer"] = deliver::WithoutScriptNote(answer);
+  for (const std::string_view name : {"now", "state"}) {
+    if (StringIn(row, name) == "discarded") row[name] = "delivered";
+  }
+}
+
 bool CutMailDown(json::object* mail, const TraceViewer& viewer) {
   const std::string account = StringIn(*mail, "account");
   const bool is_sender = !account.empty() && viewer.is_in_scope(account);
@@ -63,15 +71,17 @@ bool CutMailDown(json::object* mail, const TraceViewer& viewer) {
     const std::string original = StringIn(row->as_object(), "original");
     const std::string named = original.empty() ? address : mail::FromXtext(original.substr(original.find(';') + 1));
     const bool is_visible = is_sender && !archives.contains(address);
-    if (SeesAddress(viewer, address) || (is_visible && named == address)) {
+    if (viewer.Sees(address) || (is_visible && named == address)) {
       shown.insert(address);
+      HideFiling(viewer, row);
       return true;
     }
     if (is_visible) *row = json::object{{"address", JsonText(named)}, {"attempts", 0}, {"now", "expanded"}};
     return is_visible && shown.insert(named).second;
   });
   const auto is_shown = [&](json::value* row) {
-    return shown.contains(AddressOfRow(*row)) || SeesAddress(viewer, AddressOfRow(*row));
+    if (row->is_object()) HideFiling(viewer, row);
+    return shown.contains(AddressOfRow(*row)) || viewer.Sees(AddressOfRow(*row));
   };
   if (!is_sender) KeepOnly(mail, "aliases", is_shown);
   KeepOnly(mail, "events", [&](json::value* event) {
@@ -81,6 +91,12 @@ bool CutMailDown(json::object* mail, const TraceViewer& viewer) {
 }
 
 }  // namespace
+
+bool TraceViewer::Sees(const std::string& text) const {
+  const auto address = mail::Address::Parse(text, mail::kStoredAddress);
+  const std::string account = address ? addresses->AccountOf(*address) : std::string();
+  return !account.empty() && is_in_scope(account);
+}
 
 json::object CutTraceDown(json::object answer, const TraceViewer& viewer) {
   KeepOnly(&answer, "mails", [&viewer](json::value* mail) { return CutMailDown(&mail->as_object(), viewer); });

@@ -71,6 +71,7 @@ json::object ToJson(const store::Mailbox& mailbox) {
   out["uid_validity"] = mailbox.uid_validity;
   out["uid_next"] = mailbox.uid_next;
   out["mails"] = mailbox.messages;
+  out["bytes"] = mailbox.bytes;
   return out;
 }
 

@@ -42,21 +42,22 @@ Result<std::string> SenderOf(const Arguments& arguments) {
 }  // namespace
 
 void SenderCommands::AddTo(CommandTable* table) {
-  table->Add(
-      "senders.list",
-      {.effect = Effect::kReads, .arguments = {"user"}, .handler = std::bind_front(&SenderCommands::List, this)});
+  table->Add("senders.list", {.effect = Effect::kReads,
+                              .arguments = {"user", "address", "site_only"},
+                              .handler = std::bind_front(&SenderCommands::List, this)});
   table->Add("senders.put", {.effect = Effect::kChanges,
-                             .arguments = {"sender", "opinion", "user"},
+                             .arguments = {"sender", "opinion", "user", "address"},
                              .handler = std::bind_front(&SenderCommands::Put, this),
                              .target = SenderArgument});
   table->Add("senders.remove", {.effect = Effect::kChanges,
-                                .arguments = {"sender", "user"},
+                                .arguments = {"sender", "user", "address"},
                                 .handler = std::bind_front(&SenderCommands::Remove, this),
                                 .target = SenderArgument});
 }
 
 async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* arguments) {
-  ASSIGN_OR_CO_RETURN(const std::string text, arguments->OptionalText("user", kAddressBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string text,
+                      arguments->OptionalText(arguments->Has("address") ? "address" : "user", kAddressBytesMax));
   if (text.empty()) co_return std::string();
   const auto address = mail::Address::Parse(mail::TypedAddress(text), {.utf8 = true});
   if (!address) co_return Error(address.error()).In("--user " + text);
@@ -72,7 +73,8 @@ async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* argumen
 SenderCommands::Answer SenderCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
   json::array senders;
-  const auto wanted = user.empty() ? std::nullopt : std::optional<std::string_view>(user);
+  ASSIGN_OR_CO_RETURN(const bool is_site_only, arguments.Flag("site_only"));
+  const auto wanted = user.empty() && !is_site_only ? std::nullopt : std::optional<std::string_view>(user);
   for (const SenderLists::Entry& entry : senders_->lists().List(wanted)) senders.push_back(ToJson(entry));
   co_return json::object{{"senders", std::move(senders)}};
 }

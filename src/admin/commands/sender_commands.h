@@ -27,7 +27,7 @@ class SenderCommands {
   Answer List(Arguments arguments);
   Answer Put(Arguments arguments);
   Answer Remove(Arguments arguments);
-  // The account that the argument "user" names; empty: all. Errors: kInvalid, kNotFound.
+  // The account that the argument "address" or "user" names; empty: all. Errors: kInvalid, kNotFound.
   async::Task<base::Result<std::string>> UserOf(const Arguments* arguments);
 
   const filter::KnownSenders* senders_;

@@ -129,9 +129,10 @@ async::Task<Result<json::object>> CarryOut(retention::Undeleter* undeleter, rete
 }  // namespace
 
 void UndeleteCommands::AddTo(CommandTable* table) {
-  table->Add("undelete.list", {.effect = Effect::kReads,
-                               .arguments = {"address", "folder", "since", "from", "subject", "after", "limit"},
-                               .handler = std::bind_front(&UndeleteCommands::List, this)});
+  table->Add("undelete.list",
+             {.effect = Effect::kReads,
+              .arguments = {"address", "folder", "since", "from", "subject", "only_folders", "after", "limit"},
+              .handler = std::bind_front(&UndeleteCommands::List, this)});
   table->Add("undelete.mail", {.effect = Effect::kChanges,
                                .arguments = {"address", "ids", "into", "dry_run"},
                                .handler = std::bind_front(&UndeleteCommands::RestoreMail, this)});
@@ -150,6 +151,9 @@ UndeleteCommands::Answer UndeleteCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string subject, arguments.OptionalText("subject", kUndeleteTextBytesMax));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(arguments));
   ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await mail_->ListDeleted(account.id, std::move(query)));
+  ASSIGN_OR_CO_RETURN(const bool is_only_folders, arguments.Flag("only_folders"));
+  if (is_only_folders)
+    std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind != store::DeletedKind::kMailbox; });
   std::vector<std::uint32_t> numbers;
   for (const store::DeletedItem& item : page.items) numbers.push_back(item.number);
   ASSIGN_OR_CO_RETURN(const std::vector<std::string> fields,

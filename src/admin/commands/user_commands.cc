@@ -291,7 +291,10 @@ UserCommands::Answer UserCommands::Kick(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string address, co_await NameOf(text));
   // First, since that needs no store. A mistyped address must not look like an account without sessions.
   json::object answer = co_await sessions_.End(address, auth::EndReason::kKicked);
-  if (answer.at("sessions_ended") == 0) CO_RETURN_IF_ERROR(co_await FindAccount(address));
+  const Result<store::Account> account = co_await FindAccount(address);
+  if (accounts::IsNotFound(account) && answer.at("sessions_ended") != 0) co_return answer;
+  CO_RETURN_IF_ERROR(account);
+  CO_RETURN_IF_ERROR(co_await accounts::RemoveLoginTokens(parts_.mail, account->id));
   co_return answer;
 }
 

@@ -25,7 +25,7 @@ using base::Result;
 
 namespace {
 
-constexpr std::size_t kNestingMax = 4;
+constexpr std::size_t kNestingMax = 5;
 
 struct Request {
   std::string command;
@@ -70,8 +70,8 @@ std::string TargetOf(const json::object& arguments) {
 }
 
 std::string DetailsOf(json::object arguments) {
-  for (const std::string_view name :
-       {"password", "password_hash", "scram_keys", "key", "token", "accounts", "aliases", "mails"}) {
+  for (const std::string_view name : {"password", "password_hash", "scram_keys", "key", "token", "accounts", "aliases",
+                                      "mails", "code", "public_key", "vacation"}) {
     arguments.erase(name);
   }
   return arguments.empty() ? std::string() : json::serialize(arguments);

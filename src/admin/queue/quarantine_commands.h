@@ -1,4 +1,4 @@
-// QuarantineCommands: quarantine.list, quarantine.release: quarantined mail as each of its recipients has it.
+// QuarantineCommands: quarantine.list, .show and .release: quarantined mail as each of its recipients has it.
 #pragma once
 
 #include <boost/json.hpp>
@@ -21,6 +21,7 @@ class QuarantineCommands {
   using Answer = async::Task<base::Result<boost::json::object>>;
 
   Answer List(Arguments arguments);
+  Answer Show(Arguments arguments);
   Answer Release(Arguments arguments);
 
   gateway::Queues queues_;

@@ -69,7 +69,7 @@ Error NoSuchQueuedMail(QueueId id) {
 
 void QueueCommands::AddTo(CommandTable* table) {
   table->Add("queue.list", {.effect = Effect::kReads,
-                            .arguments = WithSelection({"after", "limit"}),
+                            .arguments = WithSelection({"after", "limit", "subjects"}),
                             .handler = std::bind_front(&QueueCommands::List, this)});
   table->Add("queue.tally", {.effect = Effect::kReads,
                              .arguments = WithSelection({"by", "limit"}),
@@ -97,6 +97,8 @@ QueueCommands::Answer QueueCommands::List(Arguments arguments) {
       if (selection.Matches(mail, now)) rows.push_back(QueuedMailSummary(mail, selection, now));
     }
   }
+  ASSIGN_OR_CO_RETURN(const bool has_subjects, arguments.Flag("subjects"));
+  if (has_subjects) co_await ListedSubjects(queues_).AddTo(&rows);
   json::object answer;
   answer["mails"] = std::move(rows);
   answer["examined"] = walk.examined();

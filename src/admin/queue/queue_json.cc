@@ -86,6 +86,14 @@ void AddVerdict(const std::string& line, json::object* out) {
   if (const auto verdict = mail::ReadVerdict(line)) (*out)["verdict"] = VerdictJson(*verdict);
 }
 
+json::array ReasonsAgainst(const mail::Verdict& verdict) {
+  json::array names;
+  for (const mail::Reason& reason : verdict.reasons) {
+    if (reason.weight > 0 && names.size() < 3) names.push_back(JsonText(reason.name));
+  }
+  return names;
+}
+
 json::object QueuedMailSummary(const QueuedMail& mail, const QueueSelection& selection, base::WallTime now) {
   json::object out;
   out["id"] = JsonText(mail.id.ToString());

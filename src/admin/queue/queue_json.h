@@ -18,6 +18,8 @@ namespace admin {
 boost::json::object VerdictJson(const mail::Verdict& verdict);
 // Adds that as "verdict", of a line as mail::ReadVerdict() takes it. Without one it adds nothing.
 void AddVerdict(const std::string& line, boost::json::object* out);
+// The names of the first three reasons that speak against the mail. A verdict that was read has the weightiest first.
+boost::json::array ReasonsAgainst(const mail::Verdict& verdict);
 
 // In a line of a list. A mail may have a thousand recipients: they are counted by state, and the first few that are in
 // the selection are told in full ("first_recipients").

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include <zlib.h>
+
 #include "base/bytes.h"
 
 namespace filter {
@@ -138,6 +140,23 @@ std::optional<Archive> ReadArchive(std::string_view bytes) {
     return std::nullopt;
   }
   return archive;
+}
+
+std::string Unpack(const ArchivedFile& file, std::size_t bytes_max) {
+  if (!file.is_deflated) return std::string(file.packed.substr(0, bytes_max));
+  std::string out(bytes_max, '\0');
+  z_stream stream{};
+  constexpr int kNoHeader = -MAX_WBITS;
+  if (::inflateInit2(&stream, kNoHeader) != Z_OK) return {};
+  // zlib's interface takes no pointer to const; it only reads.
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(file.packed.data()));  // NOLINT(*-const-cast)
+  stream.avail_in = static_cast<uInt>(file.packed.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  ::inflate(&stream, Z_SYNC_FLUSH);
+  out.resize(stream.total_out);
+  ::inflateEnd(&stream);
+  return out;
 }
 
 }  // namespace filter

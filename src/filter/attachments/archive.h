@@ -1,7 +1,9 @@
 // What lies in an archive, by its first bytes: all that the filter has of a large one.
 #pragma once
 
+#include <cstddef>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,5 +23,8 @@ struct Archive {
 
 // ZIP and RAR. Nothing: it is no such archive. Views into `bytes`. A pure function of hostile bytes, linear.
 std::optional<Archive> ReadArchive(std::string_view bytes);
+
+// The beginning of a file of a ZIP archive: up to a broken or missing end, and at most `bytes_max`.
+std::string Unpack(const ArchivedFile& file, std::size_t bytes_max);
 
 }  // namespace filter

@@ -4,8 +4,6 @@
 #include <cstdint>
 #include <string>
 
-#include <zlib.h>
-
 #include "mail/ascii.h"
 
 namespace filter {
@@ -16,22 +14,6 @@ using namespace std::string_view_literals;
 // A list of types takes some KiB; more is no honest one.
 constexpr std::size_t kTypesBytesMax = 64u << 10;
 
-// The beginning of what deflate made the bytes of, up to a broken or missing end.
-std::string Inflate(std::string_view packed) {
-  std::string out(kTypesBytesMax, '\0');
-  z_stream stream{};
-  constexpr int kNoHeader = -MAX_WBITS;
-  if (::inflateInit2(&stream, kNoHeader) != Z_OK) return {};
-  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));
-  stream.avail_in = static_cast<uInt>(packed.size());
-  stream.next_out = reinterpret_cast<Bytef*>(out.data());
-  stream.avail_out = static_cast<uInt>(out.size());
-  ::inflate(&stream, Z_SYNC_FLUSH);
-  out.resize(stream.total_out);
-  ::inflateEnd(&stream);
-  return out;
-}
-
 }  // namespace
 
 bool HasMacros(const Archive& archive) {
@@ -40,7 +22,7 @@ bool HasMacros(const Archive& archive) {
     if (name.ends_with("vbaproject.bin") || name.contains("xl/macrosheets/")) return true;
     if (name != "[content_types].xml") return false;
     // The macros themselves may lie behind what there is of the file.
-    const std::string types = mail::LowerAscii(file.is_deflated ? Inflate(file.packed) : std::string(file.packed));
+    const std::string types = mail::LowerAscii(Unpack(file, kTypesBytesMax));
     return types.contains("macroenabled") || types.contains("vbaproject");
   });
 }

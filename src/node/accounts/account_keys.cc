@@ -10,8 +10,10 @@
 
 #include "auth/foreign_hash.h"
 #include "directory/connection.h"
+#include "mail/address.h"
 #include "net/url.h"
 #include "node/config/password_file.h"
+#include "node/public/public_site.h"
 
 namespace node {
 namespace {
@@ -26,6 +28,11 @@ base::Result<> TryDirectory(const directory::Settings& settings) {
   if (tried.wait_for(std::chrono::seconds(settings.timeout_seconds)) == std::future_status::ready) return tried.get();
   breaker.Break();
   return base::Error(base::Errc::kTimeout, "it has not answered in time");
+}
+
+base::Result<std::string> ReadClientSecret(const std::string& key, const std::string& file) {
+  base::Result<std::string> secret = file.empty() ? std::string() : ReadPasswordFile(file);
+  return secret ? secret : std::move(secret).error().In(key);
 }
 
 }  // namespace
@@ -45,7 +52,7 @@ std::vector<routing::Problem> CheckAccountKeys(const NodeConfig& config) {
   if (!config.oidc_issuer.empty()) {
     const base::Result<net::Url> url = net::ParseUrl(config.oidc_issuer);
     must(url && url->scheme == "https" && !url->host.empty(), "oidc.issuer", "must be a URL that begins with https://");
-    must(!config.oidc_audiences.empty(), "oidc.issuer",
+    must(!config.oidc_audiences.empty() || !config.console_oidc_client_id.empty(), "oidc.issuer",
          "needs oidc.audiences, or a token for any other application would let its user in");
     must(!config.oidc_user_claim.empty(), "oidc.user_claim", "must name a claim, such as \"email\"");
   }
@@ -59,6 +66,14 @@ std::vector<routing::Problem> CheckAccountKeys(const NodeConfig& config) {
   must(config.migration_follow_days <= 365, "migration.follow_days", "must be at most 365");
   must(config.api_requests_per_second > 0 && config.api_requests_per_second <= 100'000, "api.requests_per_second",
        "must be 1 to 100000");
+  must(config.console_oidc_client_id.empty() || !config.oidc_issuer.empty(), "console.oidc_client_id",
+       "needs oidc.issuer");
+  must(config.console_oidc_client_secret_file.empty() || !config.console_oidc_client_id.empty(),
+       "console.oidc_client_secret_file", "needs console.oidc_client_id");
+  must(config.console_idle_timeout.count() > 0, "console.idle_timeout", "must be more than 0");
+  for (const std::string& address : config.console_report_addresses)
+    must(mail::Address::Parse(address, mail::kStoredAddress).has_value(), "console.report_addresses",
+         address + " is not an address");
   must(config.audit_keep_days > 0 && config.audit_keep_days <= 36'500, "audit.keep_days", "must be 1 to 36500");
   return problems;
 }
@@ -82,12 +97,11 @@ base::Result<AccountServers> ReadAccountServers(const NodeConfig& config) {
                                     .user_claim = config.oidc_user_claim,
                                     .scope = config.oidc_scope},
                           .ca_file = config.oidc_ca_file,
-                          .client_id = config.oidc_client_id};
-  if (!config.oidc_client_secret_file.empty()) {
-    base::Result<std::string> secret = ReadPasswordFile(config.oidc_client_secret_file);
-    if (!secret) return std::move(secret).error().In("oidc.client_secret_file");
-    provider.client_secret = *std::move(secret);
-  }
+                          .client_id = config.oidc_client_id,
+                          .login_client_id = config.console_oidc_client_id};
+  ASSIGN_OR_RETURN(provider.client_secret, ReadClientSecret("oidc.client_secret_file", config.oidc_client_secret_file));
+  ASSIGN_OR_RETURN(provider.login_client_secret,
+                   ReadClientSecret("console.oidc_client_secret_file", config.console_oidc_client_secret_file));
   servers.provider = std::move(provider);
   return servers;
 }
@@ -103,7 +117,9 @@ std::vector<routing::Problem> TryDirectories(const NodeConfig& config) {
 
 admin::api::ApiSettings ApiSettingsOf(const NodeConfig& config) {
   return {.is_on = config.api_enabled,
-          .requests_per_second = static_cast<std::uint32_t>(config.api_requests_per_second)};
+          .requests_per_second = static_cast<std::uint32_t>(config.api_requests_per_second),
+          .has_console = ServesConsole(config),
+          .console_idle_timeout = config.console_idle_timeout};
 }
 
 }  // namespace node

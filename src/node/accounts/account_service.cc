@@ -24,6 +24,7 @@
 #include "mail/date.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
+#include "node/console/console_service.h"
 #include "node/node_parts.h"
 #include "node/version.h"
 
@@ -40,11 +41,6 @@ constexpr std::chrono::seconds kTableAwaitedMax{2};
 Task<Result<>> CheckJoinGate(JoinGate* gate) {
   if (co_await gate->IsClosed()) co_return base::Error(base::Errc::kBusy, std::string(kAwaitsJoin));
   co_return Result<>();
-}
-
-bool HasUsedLog(const Node::Parts* parts) {
-  const replog::LogStatus log = parts->log->Status();
-  return parts->replicas != nullptr || log.tail_entries > 0 || log.snapshots_written > 0;
 }
 
 Task<Result<>> NotifyAccount(Node::Parts* parts, std::string address, std::string subject, std::string text) {
@@ -82,7 +78,7 @@ AccountService::AccountService(Node::Parts* parts)
       audit_({.executor = parts->executor(),
               .mail = site_.mail,
               .clock = site_.clock,
-              .may_write = std::bind_front(HasUsedLog, parts)}),
+              .may_write = std::bind_front(&AccountService::HasUsedLog, this)}),
       migrator_({.site = &site_,
                  .secret = [parts] { return parts->authenticator->scram_secret(); },
                  .is_coordinator = std::bind_front(&AccountService::IsCoordinator, this)}),
@@ -146,6 +142,7 @@ void AccountService::AddCommands() {
                                          .authenticator = parts_->authenticator.get(),
                                          .logins = &logins_,
                                          .audit = &audit_,
+                                         .activity = parts_->console->activity(),
                                          .recipient_delimiter = &parts_->config.recipient_delimiter},
                Build().version);
 }
@@ -194,6 +191,11 @@ Task<Result<>> AccountService::MoveSenderLists(std::string from, std::optional<s
 
 bool AccountService::IsCoordinator() const {
   return parts_->replicas == nullptr || parts_->replicas->serves();
+}
+
+bool AccountService::HasUsedLog() const {
+  const replog::LogStatus log = parts_->log->Status();
+  return parts_->replicas != nullptr || log.tail_entries > 0 || log.snapshots_written > 0;
 }
 
 std::vector<routing::Problem> AccountService::Warnings() const {

@@ -44,10 +44,14 @@ class AccountService {
   // The account's allowed and blocked senders get its new address, or are removed.
   async::Task<base::Result<>> MoveSenderLists(std::string from, std::optional<std::string> to);
   bool IsCoordinator() const;
+  // A node that has not may still join a cluster.
+  bool HasUsedLog() const;
   std::vector<routing::Problem> Warnings() const;
 
   const accounts::Site* site() const { return &site_; }
   accounts::Logins* logins() { return &logins_; }
+  // Its members are set by AddCommands().
+  const admin::AccountParts* command_parts() const { return &command_parts_; }
   std::shared_ptr<const routing::LiveEntries> live() const { return live_; }
   const ManagedDomains& domains() const { return domains_; }
   admin::api::ApiServer* api() { return &*api_; }

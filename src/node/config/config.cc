@@ -130,9 +130,10 @@ base::Result<> ReadAccounts(const toml::node& node, NodeConfig& config) {
     const toml::table* const table = element.as_table();
     const auto address = table != nullptr ? (*table)["address"].value_exact<std::string>() : std::nullopt;
     const auto password = table != nullptr ? (*table)["password"].value_exact<std::string>() : std::nullopt;
-    if (!address || !password || table->size() != 2)
-      return Bad("account", "needs address and password, and nothing else");
-    config.dev_accounts.push_back({*address, *password});
+    const auto is_admin = table != nullptr ? (*table)["admin"].value_exact<bool>() : std::nullopt;
+    if (!address || !password || table->size() != (is_admin ? 3 : 2))
+      return Bad("account", "needs address and password, may have admin = true, and nothing else");
+    config.dev_accounts.push_back({*address, *password, is_admin.value_or(false)});
   }
   return {};
 }

@@ -23,6 +23,7 @@ namespace node {
 struct DevAccount {
   std::string address;
   std::string password;
+  bool is_admin = false;
 };
 
 // How a server is spoken to that mail goes to: [[next_hop]].
@@ -240,6 +241,11 @@ struct NodeConfig {
   std::uint64_t migration_follow_days = 7;
   bool api_enabled = true;
   std::uint64_t api_requests_per_second = 100;
+  bool console_enabled = true;
+  std::chrono::seconds console_idle_timeout{3600};
+  std::string console_oidc_client_id;  // Empty: users log in with their passwords only.
+  std::string console_oidc_client_secret_file;
+  std::vector<std::string> console_report_addresses;  // Beside the postmaster of each domain.
   std::uint64_t audit_keep_days = 365;
 
   std::string first_account_address;  // Empty: none is created.

@@ -41,6 +41,7 @@ std::vector<std::pair<std::string, std::string*>> PathsOf(NodeConfig* config) {
   }
   files.emplace_back("oidc.ca_file", &config->oidc_ca_file);
   files.emplace_back("oidc.client_secret_file", &config->oidc_client_secret_file);
+  files.emplace_back("console.oidc_client_secret_file", &config->console_oidc_client_secret_file);
   files.emplace_back("migration.ca_file", &config->migration_ca_file);
   std::erase_if(files, [](const auto& file) { return file.second->empty(); });
   return files;

@@ -670,6 +670,16 @@ std::vector<ConfigKey> AccountKeys() {
       {"api.enabled", &C::api_enabled, "Serves the HTTP API and SCIM on `public.listen_tls`.", kReload},
       {"api.requests_per_second", &C::api_requests_per_second,
        "Rate limit of the API for one client address, at each node.", kReload},
+      {"console.enabled", &C::console_enabled, "Serves the web console on `public.listen_tls`. It needs `api.enabled`.",
+       kReload},
+      {"console.idle_timeout", &C::console_idle_timeout,
+       "A console session ends after this time without activity, and after 12 hours at the latest.", kReload},
+      {"console.oidc_client_id", &C::console_oidc_client_id,
+       "Client with which users log in to the console at `oidc.issuer`. Empty: only with their passwords.", kReload},
+      {"console.oidc_client_secret_file", &C::console_oidc_client_secret_file,
+       "File whose first line is that client's secret. Empty: it is a public client.", kReload},
+      {"console.report_addresses", &C::console_report_addresses,
+       "Addresses whose mailboxes are read for DMARC and TLS reports, beside the postmaster of each domain.", kReload},
       {"audit.keep_days", &C::audit_keep_days, "How long entries stay in the audit log.", kReload},
   };
 }

@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/forwarding.h"
+#include "node/console/console_service.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/implicit_labels.h"
 #include "node/filter/mail_filter.h"
@@ -118,6 +119,7 @@ constexpr std::tuple kOfParts{
               parts->site_pages.SetSite(std::move(site));
             }},
     Setting{ApiSettingsOf, [](Node::Parts* parts, const auto& settings) { parts->accounts->api()->Set(settings); }},
+    Setting{ServesConsole, [](Node::Parts* parts, bool is_on) { parts->console->SetIsOn(is_on); }},
     Setting{RetentionKeysOf, [](Node::Parts* parts, const auto& keys) { parts->retention->Set(keys); }},
     Setting{KeepingOf, [](Node::Parts* parts, const auto& limits) { parts->history->SetKeeping(limits); }},
     Setting{SearchSettingsOf,

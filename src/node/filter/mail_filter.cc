@@ -18,6 +18,7 @@
 #include "filter/training/learn_sample.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/fronts.h"
+#include "node/console/console_service.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/implicit_labels.h"
 #include "node/filter/known_senders.h"
@@ -61,7 +62,8 @@ ThreadFilters* AddJudges(Node::Parts* parts, async::Executor executor) {
                                     .metrics = parts->filter_metrics,
                                     .tally = &parts->dmarc_tally,
                                     .senders = parts->known_senders.get(),
-                                    .copies = parts->campaigns->copies()};
+                                    .copies = parts->campaigns->copies(),
+                                    .on_verdict = std::bind_front(&ConsoleService::SeeVerdict, parts->console.get())};
   const auto on_stopped = [parts](const std::string& account) {
     // The node that serves comes to the same end by the same facts.
     if (!IsFront(*parts)) NoteStopped(parts, account);
@@ -154,6 +156,7 @@ void MakeJudge(Node::Parts* parts) {
   parts->smtp_services.judge = judges->at_the_door();
   const auto on_lesson = [parts](std::string_view mail, bool is_spam, const std::string& account) {
     TellFrontsOfLesson(parts, mail, is_spam, account);
+    parts->console->SeeLabel(mail, is_spam, account);
     if (is_spam) parts->known_senders->CountReporter(mail, account);
     if (is_spam) parts->campaigns->sweeper()->SeeSpam(mail);
     parts->known_senders->LearnLabel(mail, is_spam, std::bind_front(IsInFront, std::cref(parts->config)));

@@ -3,7 +3,9 @@
 #include <memory>
 #include <utility>
 
+#include "admin/console/console_pages.h"
 #include "node/accounts/account_service.h"
+#include "node/console/console_service.h"
 #include "node/dns/dns_records.h"
 #include "node/node_parts.h"
 #include "node/public/public_site.h"
@@ -15,6 +17,7 @@ base::Result<> OpenPublicListener(Node::Parts* parts) {
   if (ServesSite(parts->config)) {
     parts->site_pages.AddTo(&parts->public_routes);
     parts->accounts->api()->AddTo(&parts->public_routes);
+    admin::AddConsolePages([parts] { return parts->console->is_on(); }, &parts->public_routes);
   }
   parts->public_http =
       std::make_unique<net::http::Server>(&parts->public_routes, parts->world.clock, net::http::ServerOptions{});

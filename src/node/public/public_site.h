@@ -20,6 +20,10 @@ inline bool ServesSite(const NodeConfig& config) {
   return !config.public_listen_tls.empty();
 }
 
+inline bool ServesConsole(const NodeConfig& config) {
+  return ServesSite(config) && config.console_enabled && config.api_enabled;
+}
+
 // For the check of a configuration. Errors: kInvalid, without the name of the key.
 base::Result<> CheckPublicPorts(const std::vector<std::string>& ports);
 // Also sorts the names, so that their order does not change the policy's id.

@@ -29,6 +29,7 @@
 #include "node/config/certificate_warnings.h"
 #include "node/config/settings.h"
 #include "node/config/start_warnings.h"
+#include "node/console/console_service.h"
 #include "node/dns/dns_records.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/dnsbl.h"
@@ -355,6 +356,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                                                                      parts->known_keeper.get(), parts->mail.get());
     parts->sender_commands->AddTo(parts->commands->table());
   }
+  parts->console->AddCommands();
   parts->accounts->AddCommands();
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));
   parts->control = std::make_unique<admin::ControlServer>(parts->executor(), std::move(socket),
@@ -426,12 +428,13 @@ bool LeavesSiteToAnother(const Node::Parts* parts) {
 
 void MakeSigner(Node::Parts* parts) {
   const bool is_scripted = parts->world.resolver != nullptr;
+  parts->fresh_resolver = std::bind_front(FreshResolver, parts, is_scripted);
   parts->signing_keys = std::make_unique<deliver::KeyRing>(
       deliver::KeyRing::World{.executor = parts->executor(),
                               .store = parts->store.get(),
                               .clock = parts->world.clock,
                               .worker = &parts->file_worker,
-                              .fresh_resolver = [parts, is_scripted] { return FreshResolver(parts, is_scripted); },
+                              .fresh_resolver = parts->fresh_resolver,
                               .is_kept_elsewhere = std::bind_front(LeavesSiteToAnother, parts)});
   const auto postmaster = mail::Address::Parse(PostmasterOf(parts->config), mail::kStoredAddress);
   parts->mail_signer = std::make_unique<deliver::MailSigner>(deliver::MailSigner::World{
@@ -532,13 +535,6 @@ void MakeHeldMail(Node::Parts* parts) {
   };
 }
 
-std::string_view AddressOf(const Node::Parts& parts, std::string_view protocol, std::string& text) {
-  for (const auto& [name, address] : parts.listeners->addresses()) {
-    if (name == protocol) return text = net::ToText(address);
-  }
-  return {};
-}
-
 }  // namespace
 
 base::Result<> OpenServices(Node::Parts* parts) {
@@ -601,26 +597,6 @@ void StartServices(Node::Parts* parts) {
   parts->listeners->Start();
   if (parts->session_threads.size() > 0) parts->mail->Start();
   parts->session_threads.Start();
-}
-
-std::string WelcomeText(const Node::Parts& parts) {
-  std::string text = "Posthorn is ready.\n";
-  for (const auto& [protocol, address] : parts.listeners->addresses()) {
-    text += fmt::format("  {:<12} {}\n", protocol, net::ToText(address));
-  }
-  if (parts.config.dev_accounts.empty()) return text;
-  const DevAccount& account = parts.config.dev_accounts.front();
-  std::string smtp;
-  std::string imap;
-  if (!AddressOf(parts, "smtp", smtp).empty() && !AddressOf(parts, "imap", imap).empty()) {
-    text += fmt::format(
-        "Send a mail, then read it back:\n"
-        "  printf 'Subject: hello\\r\\n\\r\\nFirst mail.\\r\\n' | curl -sS smtp://{}/ --mail-from you@example.org "
-        "--mail-rcpt {} -T -\n"
-        "  curl -sS 'imap://{}/INBOX;MAILINDEX=1' -u {}:{}\n",
-        smtp, account.address, imap, account.address, account.password);
-  }
-  return text;
 }
 
 }  // namespace node

@@ -13,7 +13,4 @@ base::Result<> OpenServices(Node::Parts* parts);
 // Starts to accept, and to deliver what is queued.
 void StartServices(Node::Parts* parts);
 
-// Where the node listens, and two commands to try.
-std::string WelcomeText(const Node::Parts& parts);
-
 }  // namespace node

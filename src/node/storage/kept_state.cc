@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "accounts/role.h"
+#include "accounts/site.h"
 #include "base/log.h"
 #include "mail/address.h"
 #include "node/accounts/account_service.h"
@@ -45,9 +47,16 @@ async::Task<base::Result<>> MakeDevAccounts(Node::Parts* parts) {
     const std::string key = address->CanonicalKey();
     auto found = co_await parts->mail->FindAccount(key);
     // In a cluster the node that has it may be missing: the others are served all the same.
-    if (found || found.error().code() == base::Errc::kBusy) continue;
-    if (found.error().code() != base::Errc::kNotFound) co_return std::move(found).error();
-    CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, key, account.password));
+    if (!found && found.error().code() == base::Errc::kBusy) continue;
+    if (accounts::IsNotFound(found)) {
+      CO_RETURN_IF_ERROR(co_await CreateWithPassword(parts, key, account.password));
+      found = co_await parts->mail->FindAccount(key);
+    }
+    CO_RETURN_IF_ERROR(found);
+    const std::string row = accounts::KeyOf(found->id);
+    if (!account.is_admin || accounts::FindRow<accounts::Role>(parts->mail->site_table(), row)) continue;
+    const accounts::Role role{.level = accounts::Level::kAdministrator};
+    CO_RETURN_IF_ERROR(co_await parts->mail->ChangeValues(store::kSiteTableAccount, {accounts::PutRow(row, role)}));
   }
   co_return base::Result<>();
 }

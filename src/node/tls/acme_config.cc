@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "base/base64_url.h"
 #include "mail/address.h"
 #include "net/resolver.h"
 #include "node/config/password_file.h"
@@ -104,7 +105,7 @@ base::Result<AcmeAccess> ReadAcmeAccess(const NodeConfig& config) {
   if (config.acme_eab_key_file.empty()) return access;
   auto line = ReadPasswordFile(config.acme_eab_key_file);
   if (!line) return std::move(line).error().In("acme.eab_key_file");
-  auto key = acme::DecodeBase64Url(*line);
+  auto key = base::DecodeBase64Url(*line);
   if (!key) return base::Error(base::Errc::kInvalid, "acme.eab_key_file: its first line must be the key in base64url");
   access.account.external_mac_key = *std::move(key);
   return access;

@@ -27,8 +27,8 @@ namespace {
 constexpr std::uint64_t kUsualTraceBytes = 512;
 constexpr std::size_t kFilterReplyBytesMax = 300;
 
-IntakeOutcome Refused(std::optional<Refusal> refusal) {
-  return {.disposition = Disposition::kRefused, .refusal = *std::move(refusal)};
+IntakeOutcome Refused(std::optional<Refusal> refusal, std::string head = {}) {
+  return {.disposition = Disposition::kRefused, .refusal = *std::move(refusal), .head = std::move(head)};
 }
 
 MailMark::Digest FinishDigest(const Transaction& transaction, mail::Digest* digest) {
@@ -69,9 +69,9 @@ async::Task<IntakeOutcome> MailIntake::Accept(ReceivedMail received) {
   if (transaction_.recipients().empty()) {
     co_return IntakeOutcome{.disposition = Disposition::kDuplicate, .answer = std::move(answer_)};
   }
-  if (auto refusal = co_await Filter()) co_return Refused(std::move(refusal));
+  if (auto refusal = co_await Filter()) co_return Refused(std::move(refusal), body_->CopyHead());
   route_ = ChooseRoute(context_, BodyFacts{body_->stored_bytes(), is_in_mailbox_stream_});
-  if (auto refusal = CheckQuota()) co_return Refused(std::move(refusal));
+  if (auto refusal = CheckQuota()) co_return Refused(std::move(refusal), body_->CopyHead());
   if (auto refusal = co_await Admit()) co_return Refused(std::move(refusal));
   if (auto refusal = co_await Store()) co_return Refused(std::move(refusal));
   co_return IntakeOutcome{.disposition = disposition_, .answer = std::move(answer_)};

@@ -39,7 +39,8 @@ struct ReceivedMail {
 // ReceivedMail::replies has taken out. What else can fail for one recipient of several is left to the queue.
 struct IntakeOutcome {
   Disposition disposition = Disposition::kRefused;
-  Refusal refusal{};  // Of a refused mail.
+  Refusal refusal{};   // Of a refused mail.
+  std::string head{};  // Its first bytes, if the filter or the quota is the reason.
   // Of any other mail. The protocol calls Arrived() when its client has the reply; if it drops the answer without
   // that, the same mail is a duplicate the next time. Null if ReceivedMail::replies has the only answer.
   std::unique_ptr<Answer> answer{};

@@ -126,6 +126,7 @@ class Session final : private MailSource {
   bool RefusesPoster(const RcptTo& rcpt, const routing::Expansion& expansion);
   void AcceptRcpt(const RcptTo& rcpt, const std::vector<routing::Destination>& destinations);
   void RefuseRecipient(const RcptTo& rcpt, int code, std::string_view text);
+  void ReportRefusal(const RcptTo& rcpt, const std::string& reply) const;
   bool RefusesTable(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesFull(const RcptTo& rcpt, const routing::Expansion& expansion);
   bool RefusesTooMany(const RcptTo& rcpt, const routing::Expansion& expansion, std::string_view original,
@@ -144,7 +145,7 @@ class Session final : private MailSource {
   async::Task<base::Result<std::size_t>> ReadInto(std::span<char> space);
   async::Task<void> Complete();
   void ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began);
-  void ReplyRefused(const Refusal& refusal);
+  void ReplyRefused(const Refusal& refusal, std::string_view head);
   void ReplyOk();
   void ReplyToEachRcpt(const std::optional<Refusal>& of_mail);
   ClientFacts DescribeClient() const;

@@ -161,7 +161,7 @@ async::Task<void> Session::Complete() {
   if (outcome.is_accepted()) {
     ReplyAccepted(std::move(outcome), began);
   } else {
-    ReplyRefused(outcome.refusal);
+    ReplyRefused(outcome.refusal, outcome.head);
   }
   // When the node stops, the session ends at its next wait: a client that is not told by then sends the mail again.
   const auto cancellation = co_await asio::this_coro::cancellation_state;
@@ -174,6 +174,8 @@ void Session::ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began) {
   base::Counter* const mails =
       outcome.disposition == Disposition::kDelivered ? metrics().mails_direct : metrics().mails_queued;
   if (mails != nullptr && outcome.disposition != Disposition::kDuplicate) mails->Add();
+  if (services_->on_accepted && outcome.disposition != Disposition::kDuplicate)
+    services_->on_accepted(account_, transaction_->recipients());
   if (metrics().bytes != nullptr) metrics().bytes->Add(body_->received_bytes());
   if (metrics().commit_seconds != nullptr) {
     metrics().commit_seconds->Observe(std::chrono::duration<double>(services_->clock->SteadyNow() - began).count());
@@ -188,13 +190,20 @@ void Session::ReplyAccepted(IntakeOutcome outcome, base::SteadyTime began) {
   ResetTransaction();
 }
 
-void Session::ReplyRefused(const Refusal& refusal) {
+void Session::ReplyRefused(const Refusal& refusal, std::string_view head) {
+  const std::string reply = fmt::format("{} {}", refusal.code, refusal.text);
   const std::vector<Accepted>& recipients = transaction_->recipients();
   base::LogInfo("mail_refused", {{"id", transaction_->id()},
                                  {"from", transaction_->sender()},
                                  {"client", connection_->peer().ip},
-                                 {"reply", fmt::format("{} {}", refusal.code, refusal.text)},
+                                 {"reply", reply},
                                  {"to", recipients.empty() ? "" : recipients.front().recipient.address}});
+  for (const Accepted& accepted : recipients) {
+    // LMTP refuses each recipient below.
+    if (replies_ || !services_->on_refused || !accepted.is_local() || accepted.is_archive) continue;
+    services_->on_refused(
+        {.account = accepted.account, .sender = transaction_->sender(), .header = head, .reply = reply});
+  }
   if (!replies_) return RefuseMail(refusal);
   ReplyToEachRcpt(refusal);
   ResetTransaction();

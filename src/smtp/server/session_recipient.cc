@@ -221,14 +221,24 @@ void Session::RefuseRecipient(const RcptTo& rcpt, int code, std::string_view tex
     const ClientFacts client = DescribeClient();
     services_->judge->SeeUnknownRecipient(ArrivalOf(*transaction_, client));
   }
-  if (MayLog()) {
-    base::LogInfo("recipient_refused", {{"client", connection_->peer().ip},
-                                        {"helo", helo_},
-                                        {"from", transaction_->sender()},
-                                        {"to", rcpt.recipient.ToString()},
-                                        {"reply", fmt::format("{} {}", code, text)}});
-  }
+  if (MayLog()) ReportRefusal(rcpt, fmt::format("{} {}", code, text));
   Reply(code, text);
+}
+
+void Session::ReportRefusal(const RcptTo& rcpt, const std::string& reply) const {
+  base::LogInfo("recipient_refused", {{"client", connection_->peer().ip},
+                                      {"helo", helo_},
+                                      {"from", transaction_->sender()},
+                                      {"to", rcpt.recipient.ToString()},
+                                      {"reply", reply}});
+  if (!services_->on_refused || reply.contains(kUnknownRecipient)) return;
+  // What a list refuses is not the mail of any one member.
+  const routing::Expansion expansion = services_->addresses->Resolve(rcpt.recipient);
+  if (expansion.has_list || expansion.destinations.size() != 1 || !expansion.destinations.front().is_local()) return;
+  services_->on_refused({.account = expansion.destinations.front().account,
+                         .sender = transaction_->sender(),
+                         .header = {},
+                         .reply = reply});
 }
 
 // Strangers only: one of ours hears of a refusal in a bounce, which is sent to nobody else, and can send at any time.

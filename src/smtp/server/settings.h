@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "async/asio.h"
 #include "auth/authenticator.h"
@@ -19,6 +20,7 @@
 #include "routing/address_book.h"
 #include "smtp/intake/intake_context.h"
 #include "smtp/intake/open_answers.h"
+#include "smtp/intake/transaction.h"
 #include "smtp/server/log_limit.h"
 #include "smtp/server/recipient_check.h"
 #include "smtp/server/submission_limit.h"
@@ -69,6 +71,14 @@ struct SessionMetrics {
   base::Counter* login_failures;  // By a wrong name or password.
 };
 
+// Mail for an account here that was refused or deferred. The views are valid during the call that gets them.
+struct RefusedDelivery {
+  std::string_view account;
+  std::string_view sender;
+  std::string_view header;  // Empty: it was refused before its header came.
+  std::string_view reply;
+};
+
 // All borrowed; they outlive every session. `random` makes mail ids.
 struct Services : IntakeServices {
   // Never null. A reload puts another one here, on the sessions' shard; whoever waits in between keeps the one it began
@@ -90,6 +100,9 @@ struct Services : IntakeServices {
   // test, and may say yes wrongly. Null: it never is.
   std::function<bool()> may_await_join{};
   std::function<async::Task<bool>()> awaits_join{};
+  // These hear of each mail, on the session's thread. `account` has logged in, or is empty. Null: nobody does.
+  std::function<void(std::string_view account, const std::vector<Accepted>& recipients)> on_accepted{};
+  std::function<void(const RefusedDelivery&)> on_refused{};
   auth::Authenticator* authenticator = nullptr;
   SubmissionLimit* submission_limit = nullptr;
   LogLimit* log_limit = nullptr;

@@ -16,6 +16,7 @@
 #include <fmt/ranges.h>
 
 #include "accounts/account_file.h"
+#include "admin/accounts/import_command.h"
 #include "app/cli/pages.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
@@ -146,16 +147,6 @@ Result<> RunImport(const Invocation& invocation, admin::ControlClient* node, Imp
   return {};
 }
 
-json::object EntryOfAccount(const accounts::AccountLine& account) {
-  json::object entry{{"address", account.address}};
-  if (!account.password.empty()) entry["password"] = account.password;
-  if (!account.password_hash.empty()) entry["password_hash"] = account.password_hash;
-  if (!account.name.empty()) entry["name"] = account.name;
-  if (account.quota_bytes) entry["quota_bytes"] = *account.quota_bytes;
-  if (account.is_locked) entry["locked"] = true;
-  return entry;
-}
-
 Result<json::object> EntryOfAlias(std::string_view line) {
   const routing::TwoColumns columns = routing::SplitColumns(line);
   ASSIGN_OR_RETURN(const std::vector<routing::Target> targets,
@@ -195,7 +186,7 @@ Result<> ImportAccounts(const Invocation& invocation, admin::ControlClient* node
   job.errors = std::move(file->errors);
   std::size_t without_password = 0;
   for (const accounts::AccountLine& account : std::exchange(file->accounts, {})) {
-    std::string entry = json::serialize(EntryOfAccount(account));
+    std::string entry = json::serialize(admin::EntryOfAccount(account));
     if (entry.size() > kRequestLineBytesMax) {
       job.errors.emplace_back(account.line, "the line is too long");
       continue;

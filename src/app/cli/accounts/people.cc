@@ -77,6 +77,14 @@ std::vector<NodeCommand> PersonCommands() {
        {"alice@example.test"},
        {kAccount},
        Tell("user.unlock", [](const json::object& answer) { return "unlocked " + TextOf(answer, "address"); })},
+      {"reset-second-factor",
+       "Remove an account's authenticator app, passkeys and recovery codes, for a user who has lost them",
+       {"alice@example.test"},
+       {kAccount},
+       Tell("second_factor.reset",
+            [](const json::object& answer) {
+              return TextOf(answer, "address") + " logs in to the console with the password alone";
+            })},
       {"rename",
        "Give an account another address; the old one becomes an alias",
        {"alice@example.test alice.new@example.test"},

@@ -20,6 +20,7 @@
 #include "net/dns_rdata.h"
 #include "net/interface_addresses.h"
 #include "node/cluster/shared_config/shared_keys.h"
+#include "node/dns/dns_json.h"
 #include "node/outgoing/outgoing_tls.h"
 #include "routing/networks.h"
 
@@ -34,20 +35,6 @@ namespace {
 
 // Any that takes mail for years to come, and does not mind a connection.
 constexpr const char* kMailServer = "gmail-smtp-in.l.google.com";
-
-std::string_view WordOf(State state) {
-  constexpr std::array<std::string_view, 4> kWords = {"ok", "missing", "other", "unknown"};
-  return kWords.at(static_cast<std::size_t>(state));
-}
-
-json::object ToJson(const DnsRecord& record) {
-  json::object object{{"record", node::CommonName(record)},
-                      {"name", record.name},
-                      {"type", net::ToString(record.type)},
-                      {"value", record.value}};
-  if (record.is_optional) object["optional"] = true;
-  return object;
-}
 
 // "MX of example.org".
 std::string Title(const DnsRecord& record) {
@@ -220,14 +207,12 @@ void DnsSubcommand::Tell(const std::string& what, const DnsRecord* record, const
   if (IsBad(finding) && !may_be_missing) exit_code_ = kExitFailed;
   if (invocation_->is_json()) {
     json::object object = record != nullptr ? ToJson(*record) : json::object{{"record", what}};
-    object["state"] = WordOf(finding.state);
-    object["found"] = mail::ToUtf8(Printable(finding.found), {});
-    object["advice"] = mail::ToUtf8(Printable(finding.advice), {});
+    node::AddFinding(finding, &object);
     invocation_->PrintJson(object);
     return;
   }
   constexpr std::size_t kIndent = 9;
-  std::string text = fmt::format("{:<8} {}", WordOf(finding.state), what);
+  std::string text = fmt::format("{:<8} {}", node::ToString(finding.state), what);
   if (may_be_missing) text += " (optional)";
   if (!finding.found.empty()) text += ": " + finding.found;
   invocation_->out() << WrapParagraph(text, kIndent);

@@ -6,6 +6,7 @@
 #include "app/cli/dns/dns_text.h"
 #include "app/cli/pages.h"
 #include "app/cli/text.h"
+#include "node/dns/dns_json.h"
 
 namespace app {
 
@@ -17,13 +18,7 @@ DkimRecords AskForDkimRecords(const Invocation& invocation) {
   if (!answer) return dkim;
   dkim.are_known = true;
   dkim.without_key = TextsOf(*answer, "without_key");
-  for (const boost::json::object& key : RowsOf(*answer, "keys")) {
-    if (TextOf(key, "state") == "old") continue;
-    dkim.records.push_back({.purpose = node::DnsRecord::Purpose::kDkim,
-                            .name = TextOf(key, "record_name"),
-                            .type = net::DnsType::kTxt,
-                            .value = TextOf(key, "record")});
-  }
+  dkim.records = node::DkimRecordsOf(*answer);
   return dkim;
 }
 

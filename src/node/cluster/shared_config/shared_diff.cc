@@ -23,7 +23,7 @@ constexpr std::size_t kDiffEntryBytesMax = 100;
 // The file of a certificate may hold its private key too.
 bool HasSecrets(std::string_view item) {
   return item == "tls.certificate" || item == "next_hop" || item == "filter.dns_list_keys" ||
-         item == "acme.eab_key_file" || item == "directory" || item == "oidc.client_secret_file";
+         item == "acme.eab_key_file" || item == "directory" || item.ends_with("client_secret_file");
 }
 
 // Outside and inside of quotes in turns. The text of an item has its inner quotes escaped as \u0022.

@@ -1,0 +1,187 @@
+#include "admin/api/browser_sessions.h"
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <ranges>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "admin/api/messages.h"
+#include "admin/console/console_pages.h"
+#include "auth/scram_keys.h"
+#include "base/hex.h"
+#include "base/log.h"
+#include "base/random.h"
+#include "mail/ascii.h"
+#include "net/http/target.h"
+
+namespace admin::api {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+using net::http::Request;
+using net::http::Response;
+
+// Browsers take a cookie with this prefix only from the host itself, and only over HTTPS.
+constexpr std::string_view kSessionCookie = "__Host-posthorn";
+constexpr std::string_view kProviderCookie = "__Host-posthorn-oidc";
+constexpr std::string_view kCallbackPath = "/session/oidc/callback";
+
+std::string CookieIn(const Request& request, std::string_view name) {
+  for (const auto piece : std::views::split(request.headers.Get("Cookie"), ';')) {
+    const std::string_view cookie = mail::Trim(std::string_view(piece.begin(), piece.end()));
+    if (cookie.starts_with(name) && cookie.substr(name.size()).starts_with('='))
+      return std::string(cookie.substr(name.size() + 1));
+  }
+  return {};
+}
+
+// An empty value removes it.
+Response WithCookie(Response response, std::string_view name, std::string_view value) {
+  // The provider's cookie has to come along when the provider's site sends the browser back.
+  const std::string_view life = name == kSessionCookie ? "SameSite=Strict" : "SameSite=Lax; Max-Age=600";
+  response.headers.Add("Set-Cookie", fmt::format("{}={}; Path=/; Secure; HttpOnly; {}", name, value,
+                                                 value.empty() ? "Max-Age=0" : life));
+  return response;
+}
+
+Response RedirectTo(const std::string& url) {
+  return {.status = 303, .headers = {{"Location", url}}};
+}
+
+// The console has the sentences for these two words.
+Response FailedAtProvider(const Error& error, const Request& request) {
+  base::LogWarning("console_oidc_failed", {{"client", request.peer.ip}, {"why", error.message()}});
+  return RedirectTo(fmt::format("{}?oidc={}", kConsolePath, error.code() == Errc::kDenied ? "denied" : "failed"));
+}
+
+// All its secrets follow from one, which the browser's cookie has. So any node can finish the login.
+oidc::BrowserLogin BrowserLoginOf(const Request& request, std::string_view secret) {
+  const auto derive = [secret](std::string_view purpose) {
+    return base::ToHex(base::AsBytes(auth::View(auth::ScramHmac(secret, purpose))));
+  };
+  // The provider accepts only the URIs that were registered there, so a forged Host leads nowhere.
+  return {.redirect_uri = fmt::format("https://{}{}{}", request.headers.Get("Host"), kApiPrefix, kCallbackPath),
+          .state = derive("state"),
+          .nonce = derive("nonce"),
+          .code_verifier = derive("verifier")};
+}
+
+}  // namespace
+
+void BrowserSessions::AddTo(net::http::Router* router) const {
+  const auto add = [this, router](const char* verb, std::string_view path, Method method) {
+    router->Add(
+        {.method = verb,
+         .pattern = fmt::format("{}{}", kApiPrefix, path),
+         .handler = net::http::OnShard(access_->mail()->home(),
+                                       std::bind_front(&BrowserSessions::Serve, this, method, path.contains("oidc")))});
+  };
+  add("GET", "/session", &BrowserSessions::Show);
+  add("POST", "/session", &BrowserSessions::LogIn);
+  add("PUT", "/session", &BrowserSessions::Renew);
+  add("DELETE", "/session", &BrowserSessions::LogOut);
+  add("GET", "/session/oidc", &BrowserSessions::GoToProvider);
+  add("GET", kCallbackPath, &BrowserSessions::ReturnFromProvider);
+}
+
+bool BrowserSessions::IsFromConsole(const Request& request) {
+  const std::string_view site = request.headers.Get("Sec-Fetch-Site");
+  return !request.headers.Get("X-Posthorn-Console").empty() && (site.empty() || site == "same-origin");
+}
+
+// A cookie that has expired is no guess, so it is neither slowed nor logged for fail2ban.
+Task<Result<Actor>> BrowserSessions::ActorOf(const Request* request) const {
+  ASSIGN_OR_CO_RETURN(std::optional<Actor> actor, co_await access_->FindActor(CookieIn(*request, kSessionCookie)));
+  if (!actor || !actor->login || !idle_timeout_())
+    co_return Error(Errc::kDenied, "the session has ended; log in again");
+  actor->client_ip = request->peer.ip;
+  co_return *std::move(actor);
+}
+
+BrowserSessions::Answer BrowserSessions::Serve(Method method, bool is_navigation, Request request) const {
+  const std::optional<std::chrono::seconds> lasts = idle_timeout_();
+  if (!lasts) co_return ProblemResponse({404, "no_route", "the console is switched off (console.enabled)"});
+  if (!is_navigation && !IsFromConsole(request))
+    co_return ProblemResponse({403, "denied", "only the console may send this request"});
+  co_return co_await (this->*method)(std::move(request), *lasts);
+}
+
+BrowserSessions::Answer BrowserSessions::Show(Request request, std::chrono::seconds lasts) const {
+  const Result<Actor> actor = co_await ActorOf(&request);
+  if (!actor && actor.error().code() != Errc::kDenied) co_return ResponseOf(Error(actor.error()));
+  json::object session{{"oidc", LoginProvider() != nullptr}, {"idle_seconds", lasts.count()}};
+  if (actor) session["me"] = ToJson(*actor);
+  co_return ResponseOf(session);
+}
+
+BrowserSessions::Answer BrowserSessions::LogIn(Request request, std::chrono::seconds lasts) const {
+  const Result<json::object> body = ParseBody(request.body);
+  if (!body) co_return ResponseOf(body);
+  const Result<LoginResult> login = co_await login_.WithPassword(Arguments(*body), request.peer.ip, lasts);
+  if (!login) co_return ProblemResponse(Problem::OfLogin(login.error()));
+  if (!login->second_factor.empty()) co_return ResponseOf(json::object{{"second_factor", login->second_factor}});
+  co_return WithCookie(ResponseOf(json::object()), kSessionCookie, login->token);
+}
+
+BrowserSessions::Answer BrowserSessions::Renew(Request request, std::chrono::seconds lasts) const {
+  const Result<Actor> actor = co_await ActorOf(&request);
+  if (!actor) co_return ProblemResponse(Problem::OfLogin(actor.error()));
+  co_return EmptyResponseOf(co_await login_.Renew(*actor, lasts));
+}
+
+BrowserSessions::Answer BrowserSessions::LogOut(Request request, std::chrono::seconds /*lasts*/) const {
+  const Result<Actor> actor = co_await ActorOf(&request);
+  if (!actor) co_return ProblemResponse(Problem::OfLogin(actor.error()));
+  const Result<> ended = co_await login_.LogOut(*actor);
+  co_return ended ? WithCookie(EmptyResponseOf(ended), kSessionCookie, "") : EmptyResponseOf(ended);
+}
+
+BrowserSessions::Answer BrowserSessions::GoToProvider(Request request, std::chrono::seconds /*lasts*/) const {
+  const std::shared_ptr<oidc::Provider> provider = LoginProvider();
+  if (provider == nullptr) co_return RedirectTo(std::string(kConsolePath));
+  const std::string secret = base::RandomHex(32);
+  const Result<std::string> url = co_await provider->LoginUrl(BrowserLoginOf(request, secret));
+  co_return url ? WithCookie(RedirectTo(*url), kProviderCookie, secret) : FailedAtProvider(url.error(), request);
+}
+
+BrowserSessions::Answer BrowserSessions::ReturnFromProvider(Request request, std::chrono::seconds lasts) const {
+  const Result<std::string> user = co_await AskProviderForUser(&request);
+  if (!user) co_return FailedAtProvider(user.error(), request);
+  const Result<LoginResult> login = co_await login_.WithProvider(*user, request.peer.ip, lasts);
+  if (!login) co_return FailedAtProvider(login.error(), request);
+  co_return WithCookie(WithCookie(RedirectTo(std::string(kConsolePath)), kProviderCookie, ""), kSessionCookie,
+                       login->token);
+}
+
+Task<Result<std::string>> BrowserSessions::AskProviderForUser(const Request* request) const {
+  constexpr std::size_t kParametersMax = 16;
+  const net::http::Parameters parameters = net::http::ParseQuery(request->target, kParametersMax);
+  std::map<std::string, std::string> query(parameters.begin(), parameters.end());
+  const std::shared_ptr<oidc::Provider> provider = LoginProvider();
+  const std::string secret = CookieIn(*request, kProviderCookie);
+  oidc::BrowserLogin login = BrowserLoginOf(*request, secret);
+  if (provider == nullptr || secret.empty() || query["state"] != login.state)
+    co_return Error(Errc::kInvalid, "this browser has not begun that login in the last ten minutes");
+  if (query["code"].empty())
+    co_return Error(Errc::kDenied, "the provider has answered: " + query["error"].substr(0, 100));
+  co_return co_await provider->FinishLogin(std::move(login), query["code"]);
+}
+
+std::shared_ptr<oidc::Provider> BrowserSessions::LoginProvider() const {
+  std::shared_ptr<oidc::Provider> provider = world_.logins->provider();
+  return provider != nullptr && !provider->settings().login_client_id.empty() ? provider : nullptr;
+}
+
+}  // namespace admin::api

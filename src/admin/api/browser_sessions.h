@@ -1,0 +1,55 @@
+// BrowserSessions: the routes below /api/v1/session, with which the console logs in. A session is a login token in a
+// cookie that scripts cannot read. docs/design/console.md, "Sessions"
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "admin/api/access.h"
+#include "admin/api/login.h"
+#include "net/http/router.h"
+
+namespace admin::api {
+
+// Thread: the node's shard, but for AddTo(). Borrows the access and the parts of the World.
+class BrowserSessions {
+ public:
+  // `idle_timeout` gives nothing while the console is off.
+  BrowserSessions(const Access::World& world, const Access* access,
+                  std::function<std::optional<std::chrono::seconds>()> idle_timeout)
+      : world_(world), access_(access), login_(world), idle_timeout_(std::move(idle_timeout)) {}
+
+  void AddTo(net::http::Router* router) const;
+
+  // Whether a script of the console has sent it. A page of another site can make a browser send our cookie, but it
+  // cannot add a header field to that request.
+  static bool IsFromConsole(const net::http::Request& request);
+  // Errors: kDenied (there is no session, or it has ended); others are temporary.
+  async::Task<base::Result<Actor>> ActorOf(const net::http::Request* request) const;
+
+ private:
+  using Answer = async::Task<net::http::Response>;
+  using Method = Answer (BrowserSessions::*)(net::http::Request, std::chrono::seconds) const;
+
+  Answer Serve(Method method, bool is_navigation, net::http::Request request) const;
+  Answer Show(net::http::Request request, std::chrono::seconds lasts) const;
+  Answer LogIn(net::http::Request request, std::chrono::seconds lasts) const;
+  Answer Renew(net::http::Request request, std::chrono::seconds lasts) const;
+  Answer LogOut(net::http::Request request, std::chrono::seconds lasts) const;
+  Answer GoToProvider(net::http::Request request, std::chrono::seconds lasts) const;
+  Answer ReturnFromProvider(net::http::Request request, std::chrono::seconds lasts) const;
+  async::Task<base::Result<std::string>> AskProviderForUser(const net::http::Request* request) const;
+  // Null: the console has no client there.
+  std::shared_ptr<oidc::Provider> LoginProvider() const;
+
+  const Access::World world_;
+  const Access* access_;
+  const Login login_;
+  const std::function<std::optional<std::chrono::seconds>()> idle_timeout_;
+};
+
+}  // namespace admin::api

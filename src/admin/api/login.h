@@ -1,0 +1,53 @@
+// Login: how a person gets a token, for the HTTP API or for a session of the console. docs/design/console.md, "Logins"
+#pragma once
+
+#include <chrono>
+#include <string>
+
+#include <boost/json.hpp>
+
+#include "admin/api/access.h"
+#include "console/second_factor.h"
+
+namespace admin::api {
+
+inline constexpr std::chrono::hours kLoginLastsMax{12};
+
+struct LoginResult {
+  std::string token{};
+  base::WallTime expires{};
+  // Not empty: there is no token. The password was right, and this says what has to be sent with it.
+  boost::json::object second_factor{};
+};
+
+// Thread: the node's shard. Borrows the parts of its World. Errors of each: kDenied, kInvalid; others are temporary.
+class Login {
+ public:
+  explicit Login(const Access::World& world) : world_(world) {}
+
+  // The arguments are "address" and "password", and for an account with a second factor "code" or "passkey".
+  async::Task<base::Result<LoginResult>> WithPassword(Arguments arguments, std::string client_ip,
+                                                      std::chrono::seconds lasts) const;
+  // For a user whom the OpenID Connect provider has identified. Asking for a second factor is up to the provider.
+  async::Task<base::Result<LoginResult>> WithProvider(std::string user, std::string client_ip,
+                                                      std::chrono::seconds lasts) const;
+  // Lets the actor's token last that long from now, but not beyond kLoginLastsMax from the login.
+  async::Task<base::Result<>> Renew(Actor actor, std::chrono::seconds lasts) const;
+  async::Task<base::Result<>> LogOut(Actor actor) const;
+
+ private:
+  struct Identified {
+    store::Account account;
+    std::string password_hash;
+    std::string client_ip;
+  };
+
+  // The result is LoginResult::second_factor.
+  async::Task<base::Result<boost::json::object>> CheckSecondFactor(store::AccountId account, Arguments arguments) const;
+  async::Task<base::Result<LoginResult>> Issue(Identified user, std::chrono::seconds lasts) const;
+  gateway::Client* mail() const { return world_.site->mail; }
+
+  const Access::World world_;
+};
+
+}  // namespace admin::api

@@ -1,0 +1,16 @@
+// The routes that serve the files of the web console.
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "net/http/router.h"
+
+namespace admin {
+
+inline constexpr std::string_view kConsolePath = "/console/";
+
+// They answer on any thread, from memory. So does `is_on`.
+void AddConsolePages(const std::function<bool()>& is_on, net::http::Router* router);
+
+}  // namespace admin

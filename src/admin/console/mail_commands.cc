@@ -1,0 +1,172 @@
+#include "admin/console/mail_commands.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "admin/api/trace_view.h"
+#include "admin/commands/mailbox_json.h"
+#include "admin/control/json_values.h"
+#include "admin/queue/queue_commands.h"
+#include "admin/queue/queue_selection.h"
+#include "admin/queue/queue_walk.h"
+#include "console/folder_search.h"
+#include "filter/training/folder_role.h"
+#include "mail/ascii.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using async::Task;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::size_t kFoundMailsMax = 50;
+constexpr std::size_t kSearchesOfAccountMax = 3;
+constexpr std::size_t kSearchTextBytesMax = 300;
+constexpr int kPagesReadMax = 10;
+
+}  // namespace
+
+void MailCommands::AddTo(CommandTable* table) {
+  table_ = table;
+  table->Add("mail.find", {.effect = Effect::kReads,
+                           .arguments = {"address", "text"},
+                           .handler = std::bind_front(&MailCommands::Find, this)});
+  table->Add("mail.move_to_inbox", {.effect = Effect::kChanges,
+                                    .arguments = {"address", "folder", "uid"},
+                                    .handler = std::bind_front(&MailCommands::MoveToInbox, this)});
+  table->Add("trace.queued", {.effect = Effect::kReads,
+                              .arguments = {"address", "after", "limit"},
+                              .handler = std::bind_front(&MailCommands::TraceQueued, this)});
+}
+
+CommandAnswer MailCommands::Find(Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kSearchTextBytesMax));
+  const std::string text(mail::Trim(typed));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_->users->FindNamedAccount(std::move(arguments)));
+  if (searching_.count(account.id) >= kSearchesOfAccountMax)
+    co_return Error(Errc::kBusy, "other searches of this account are still running; try again");
+  const auto end_search = [place = searching_.insert(account.id)](std::multiset<store::AccountId>* all) {
+    all->erase(place);
+  };
+  const std::unique_ptr<std::multiset<store::AccountId>, decltype(end_search)> running(&searching_, end_search);
+
+  Whereabouts found(account.address, text);
+  ASSIGN_OR_CO_RETURN(const console::StoredMails stored,
+                      co_await console::SearchFolders(parts_->site, account.id, text, kFoundMailsMax));
+  found.AddStored(stored.mails);
+  const json::object own{{"address", account.address}};
+  ASSIGN_OR_CO_RETURN(const json::array deleted, co_await ReadPages("undelete.list", own, "items"));
+  ASSIGN_OR_CO_RETURN(const json::array held,
+                      co_await ReadPages("quarantine.list", {{"address", account.address}, {"limit", 200}}, "mails"));
+  ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity_->Read(account));
+  CO_RETURN_IF_ERROR(co_await parts_->site->worker->Run([&] {
+    found.AddDeleted(deleted);
+    found.AddQuarantined(held);
+    found.AddRefused(recent.refused);
+  }));
+  CO_RETURN_IF_ERROR(co_await AddTraces(account.address, text, &found));
+  const bool has_more = stored.has_more || found.size() > kFoundMailsMax;
+  json::array mails = std::move(found).Take(kFoundMailsMax);
+  // The history has a mail that was not found in a folder. That says that it is gone only if all were searched.
+  for (json::value& row : mails) {
+    if (stored.has_more && row.at("state") == "gone") row.at("state") = "delivered";
+  }
+  co_return json::object{{"mails", std::move(mails)}, {"more", has_more}};
+}
+
+// The history has no index for a part of a sender's address, so that is looked for in the account's newest mails.
+Task<Result<>> MailCommands::AddTraces(std::string account, std::string text, Whereabouts* found) const {
+  const api::TraceViewer viewer{.is_in_scope = [&account](std::string_view other) { return other == account; },
+                                .addresses = parts_->site->addresses()};
+  std::vector<json::object> questions{{{"address", account}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}}};
+  if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kFoundMailsMax}});
+  for (const json::object& question : questions) {
+    Result<json::object> traced = co_await table_->Run("trace.find", question, {});
+    if (!traced && traced.error().code() == Errc::kUnsupported) break;  // No history is kept.
+    CO_RETURN_IF_ERROR(traced);
+    const bool has_more = traced->at("more").as_bool();
+    CO_RETURN_IF_ERROR(co_await parts_->site->worker->Run([&] {
+      found->AddTraced(api::CutTraceDown(*std::move(traced), viewer).at("mails").as_array(),
+                       std::bind_front(&api::TraceViewer::Sees, &viewer));
+    }));
+    if (!has_more) break;
+  }
+  co_return Result<>();
+}
+
+Task<Result<json::array>> MailCommands::ReadPages(std::string command, json::object arguments, std::string rows) const {
+  json::array all;
+  for (int page = 0; page < kPagesReadMax; ++page) {
+    ASSIGN_OR_CO_RETURN(const json::object answer, co_await table_->Run(command, arguments, {}));
+    const json::array& more = answer.at(rows).as_array();
+    all.insert(all.end(), more.begin(), more.end());
+    if (!answer.contains("next")) break;
+    arguments["after"] = answer.at("next");
+  }
+  co_return all;
+}
+
+// It teaches the filter as the same move in a mail client does.
+CommandAnswer MailCommands::MoveToInbox(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("folder", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox folder, co_await parts_->mail()->FindMailbox(account.id, name));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await parts_->mail()->FindMailbox(account.id, "INBOX"));
+  if (uid == 0 || folder.id == inbox.id)
+    co_return Error(Errc::kInvalid, "give the UID of a mail in another folder than INBOX");
+  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await parts_->mail()->Move(folder.id, {uid}, inbox.id));
+  if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", name));
+  const std::optional<filter::Label> label =
+      filter::LabelOfMove(filter::RoleOf(folder.name, folder.use), filter::FolderRole::kOrdinary);
+  if (label && labels_ != nullptr)
+    labels_->Add(
+        {.account = account.address, .mailbox = inbox.id, .uids = {moved.uids.front().second}, .label = *label});
+  co_return json::object{{"address", JsonText(account.address)}};
+}
+
+// The queue as a trace, which can be cut down to what the administrator of one domain may see.
+CommandAnswer MailCommands::TraceQueued(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(const std::string address, arguments.SoughtAddress("address", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t limit, arguments.Count("limit", 50, 200));
+  ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(arguments));
+  const QueueSelection from{.sender = address};
+  const QueueSelection to{.recipient = address};
+  const base::WallTime now = parts_->site->clock->WallNow();
+  QueueWalk walk(parts_->mail()->queues(), after);
+  std::vector<std::string> ids;
+  bool is_end = false;
+  while (ids.size() < limit && walk.examined() < kExaminedMax && !is_end) {
+    const auto mails = co_await walk.Next(limit - ids.size());
+    is_end = mails.empty();
+    for (const queue::QueuedMail& mail : mails) {
+      if (mail.cls != mail::Class::kHeld && (from.Matches(mail, now) || to.Matches(mail, now)))
+        ids.push_back(mail.id.ToString());
+    }
+  }
+  json::array rows;
+  for (const std::string& id : ids) {
+    ASSIGN_OR_CO_RETURN(const json::object traced, co_await table_->Run("trace.find", {{"id", id}}, {}));
+    std::ranges::copy(traced.at("mails").as_array(), std::back_inserter(rows));
+  }
+  json::object answer{{"mails", std::move(rows)}, {"more", !is_end}};
+  if (!is_end) answer["next"] = walk.reached().ToString();
+  co_return answer;
+}
+
+}  // namespace admin

@@ -1,0 +1,87 @@
+#include "admin/console/rule_commands.h"
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "admin/console/rule_script.h"
+#include "admin/control/json_values.h"
+#include "sieve/account/account_scripts.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using base::Result;
+
+// The console's place among an account's scripts.
+struct ConsoleScript {
+  std::string name;
+  RuleScript script{};  // Empty if there is none yet.
+  bool is_active = false;
+  std::string own_script{};  // The hand-written one that runs now, by itself or included. May be empty.
+};
+
+ConsoleScript FindConsoleScript(const sieve::ScriptListing& listing) {
+  ConsoleScript found{.name = "console"};
+  for (int number = 2; listing.texts.contains(found.name); ++number) found.name = fmt::format("console-{}", number);
+  for (const auto& [name, text] : listing.texts) {
+    std::optional<RuleScript> script = found.is_active ? std::nullopt : ReadRuleScript(text);
+    if (script) found = {.name = name, .script = *std::move(script), .is_active = name == listing.active};
+  }
+  found.own_script = found.is_active ? found.script.included : listing.active;
+  if (!listing.texts.contains(found.own_script)) found.own_script.clear();
+  return found;
+}
+
+CommandAnswer ShowRules(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing,
+                      co_await sieve::AccountScripts(parts->mail(), account.id).List());
+  const ConsoleScript found = FindConsoleScript(listing);
+  json::object answer = found.script.settings;
+  answer.emplace("rules", json::array());
+  answer["suspended"] = found.script.does_anything && !found.is_active;
+  answer["included"] = found.is_active && !found.own_script.empty();
+  if (!found.own_script.empty()) answer["own_script"] = JsonText(found.own_script);
+  co_return answer;
+}
+
+// What the arguments leave out stays as it is.
+CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+  ASSIGN_OR_CO_RETURN(const bool may_include, arguments.Flag("include_own_script"));
+  const sieve::AccountScripts scripts(parts->mail(), account.id);
+  ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
+  const ConsoleScript old = FindConsoleScript(listing);
+  json::object settings = arguments.members();
+  settings.insert(old.script.settings.begin(), old.script.settings.end());
+  ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
+  if (script.does_anything && !old.is_active && !old.own_script.empty() && !may_include) {
+    co_return base::Error(
+        base::Errc::kExists,
+        fmt::format(
+            "the script \"{}\" is active; with include_own_script it stays as it is, and runs after these rules",
+            old.own_script));
+  }
+  CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->site->worker, script.text));
+  CO_RETURN_IF_ERROR(co_await scripts.Put(old.name, script.text, script.does_anything));
+  // Mail for an account without an active script is delivered faster.
+  if (!script.does_anything && old.is_active) CO_RETURN_IF_ERROR(co_await scripts.Activate(old.own_script));
+  co_return co_await ShowRules(parts, std::move(arguments));
+}
+
+}  // namespace
+
+void AddRuleCommands(const AccountParts* parts, CommandTable* table) {
+  table->Add("rules.show",
+             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowRules, parts)});
+  table->Add("rules.set", {.effect = Effect::kChanges,
+                           .arguments = {"address", "vacation", "forward", "rules", "include_own_script"},
+                           .handler = std::bind_front(SetRules, parts)});
+}
+
+}  // namespace admin

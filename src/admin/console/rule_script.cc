@@ -1,0 +1,231 @@
+#include "admin/console/rule_script.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "admin/accounts/parts.h"
+#include "admin/control/json_values.h"
+#include "base/bytes.h"
+#include "base/crc32c.h"
+#include "base/printable.h"
+#include "mail/ascii.h"
+#include "oidc/jwt.h"
+#include "store/names.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using base::Errc;
+using base::Error;
+using base::Result;
+
+constexpr std::string_view kRuleScriptMark = "# posthorn-console 1 ";
+constexpr std::size_t kChecksumDigits = 8;
+constexpr std::size_t kFilingRulesMax = 100;
+constexpr std::size_t kConditionsMax = 10;
+constexpr std::size_t kForwardTargetsMax = 4;  // Sieve's limit of redirects.
+constexpr std::size_t kRuleTextBytesMax = 500;
+constexpr std::size_t kVacationTextBytesMax = 8000;
+
+// RFC 5228 §2.4.2. The script requires neither "variables" nor "encoded-character", so "${" means nothing.
+std::string SieveString(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    if (c == '\n') quoted += '\r';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+// Reads an object of the settings, and copies what it has read, so that nothing unchecked is stored or shown.
+class SettingsReader {
+ public:
+  explicit SettingsReader(const json::object& given) : given_(given) {}
+
+  Result<std::string> Text(std::string_view name, std::size_t bytes_max = kRuleTextBytesMax,
+                           std::string_view controls = {}) {
+    ASSIGN_OR_RETURN(const std::string typed, given_.OptionalText(name, bytes_max));
+    std::string text = base::ReplaceUnprintable(mail::Trim(typed), "", controls);
+    read_[name] = text;
+    return text;
+  }
+  Result<std::string> Word(std::string_view name, std::initializer_list<std::string_view> words) {
+    ASSIGN_OR_RETURN(std::string word, Text(name));
+    if (std::ranges::count(words, word) > 0) return word;
+    return Error(Errc::kInvalid, fmt::format("\"{}\" must be one of: {}", name, fmt::join(words, ", ")));
+  }
+  // Empty, or like `form` with a digit for each 9 and a sign for '+'.
+  Result<std::string> Digits(std::string_view name, std::string_view form) {
+    ASSIGN_OR_RETURN(std::string text, Text(name));
+    const auto fits = [](char c, char wanted) {
+      return wanted == '9' ? mail::IsAsciiDigit(c) : c == wanted || (wanted == '+' && c == '-');
+    };
+    if (text.empty() || std::ranges::equal(text, form, fits)) return text;
+    return Error(Errc::kInvalid, fmt::format("\"{}\" must have the form {}", name, form));
+  }
+  Result<bool> Flag(std::string_view name) {
+    ASSIGN_OR_RETURN(const bool flag, given_.Flag(name));
+    read_[name] = flag;
+    return flag;
+  }
+
+  const Arguments& given() const { return given_; }
+  json::object& read() { return read_; }
+
+ private:
+  Arguments given_;
+  json::object read_;
+};
+
+Result<std::string> VacationCommand(SettingsReader* vacation) {
+  ASSIGN_OR_RETURN(const bool is_on, vacation->Flag("enabled"));
+  ASSIGN_OR_RETURN(const std::string subject, vacation->Text("subject"));
+  ASSIGN_OR_RETURN(const std::string text, vacation->Text("text", kVacationTextBytesMax, "\n\t"));
+  ASSIGN_OR_RETURN(const std::string first, vacation->Digits("first_day", "9999-99-99"));
+  ASSIGN_OR_RETURN(const std::string last, vacation->Digits("last_day", "9999-99-99"));
+  ASSIGN_OR_RETURN(const std::string zone, vacation->Digits("zone", "+9999"));
+  if (!is_on) return "";
+  if (text.empty()) return Error(Errc::kInvalid, "the out-of-office reply needs a text");
+  if (!last.empty() && last < first)
+    return Error(Errc::kInvalid, "the last day of the out-of-office reply is before its first day");
+  std::vector<std::string> tests{"true"};
+  for (const auto& [relation, day] : {std::pair("ge", first), std::pair("le", last)}) {
+    if (day.empty()) continue;
+    tests.push_back(fmt::format(R"(currentdate {}:value "{}" "date" "{}")",
+                                zone.empty() ? "" : ":zone " + SieveString(zone) + ' ', relation, day));
+  }
+  return fmt::format("  # rule:[out of office]\r\n  if allof ({}) {{\r\n    vacation {}{};\r\n  }}\r\n",
+                     fmt::join(tests, ", "), subject.empty() ? "" : ":subject " + SieveString(subject) + ' ',
+                     SieveString(text));
+}
+
+Result<std::string> ForwardCommands(SettingsReader* forward) {
+  ASSIGN_OR_RETURN(const bool keeps, forward->Flag("keep"));
+  ASSIGN_OR_RETURN(std::vector<std::string> targets,
+                   forward->given().Texts("to", kForwardTargetsMax, kRuleTextBytesMax));
+  std::string commands;
+  for (std::string& target : targets) {
+    ASSIGN_OR_RETURN(target, CanonicalAddress(target));
+    commands +=
+        fmt::format("  # rule:[forwarding]\r\n  redirect {}{};\r\n", keeps ? ":copy " : "", SieveString(target));
+  }
+  forward->read()["to"] = JsonTexts(targets);
+  return commands;
+}
+
+Result<std::string> TestOfCondition(SettingsReader* condition) {
+  ASSIGN_OR_RETURN(const std::string field, condition->Word("field", {"from", "to", "subject", "list", "body"}));
+  ASSIGN_OR_RETURN(const std::string test, condition->Word("test", {"contains", "lacks", "is"}));
+  ASSIGN_OR_RETURN(const std::string value, condition->Text("value"));
+  if (value.empty()) return Error(Errc::kInvalid, "a condition needs a text to look for");
+  const std::map<std::string, std::string_view> headers{
+      {"from", R"("from")"}, {"to", R"(["to", "cc"])"}, {"subject", R"("subject")"}, {"list", R"("list-id")"}};
+  const std::string_view negation = test == "lacks" ? "not " : "";
+  const std::string_view match = test == "is" ? ":is" : ":contains";
+  if (field == "body") return fmt::format("{}body :text {} {}", negation, match, SieveString(value));
+  const bool is_of_address = test == "is" && (field == "from" || field == "to");
+  return fmt::format("{}{} {} {} {}", negation, is_of_address ? "address" : "header", match, headers.at(field),
+                     SieveString(value));
+}
+
+Result<std::string> ActionOfRule(SettingsReader* rule) {
+  ASSIGN_OR_RETURN(const std::string action, rule->Word("action", {"move", "flag", "read", "forward", "discard"}));
+  ASSIGN_OR_RETURN(const std::string target, rule->Text("target"));
+  if (action == "flag" || action == "read")
+    return fmt::format("addflag {};", SieveString(action == "flag" ? "\\Flagged" : "\\Seen"));
+  if (action == "discard") return "discard; stop;";
+  if (target.empty()) return Error(Errc::kInvalid, action == "move" ? "it needs a folder" : "it needs an address");
+  ASSIGN_OR_RETURN(const std::string name, action == "move" ? store::CanonicalMailboxName(target, kRuleTextBytesMax)
+                                                            : CanonicalAddress(target));
+  return action == "move" ? fmt::format("fileinto :create {}; stop;", SieveString(name))
+                          : fmt::format("redirect :copy {};", SieveString(name));
+}
+
+Result<std::string> RuleCommand(SettingsReader* rule) {
+  ASSIGN_OR_RETURN(const std::string name, rule->Text("name"));
+  ASSIGN_OR_RETURN(const std::string match, rule->Word("match", {"all", "any"}));
+  ASSIGN_OR_RETURN(const std::vector<Arguments> conditions, rule->given().Objects("conditions", kConditionsMax));
+  if (conditions.empty()) return Error(Errc::kInvalid, "it needs a condition");
+  std::vector<std::string> tests;
+  json::array read;
+  for (const Arguments& given : conditions) {
+    SettingsReader condition(given.members());
+    ASSIGN_OR_RETURN(tests.emplace_back(), TestOfCondition(&condition));
+    read.push_back(std::move(condition.read()));
+  }
+  rule->read()["conditions"] = std::move(read);
+  ASSIGN_OR_RETURN(const std::string action, ActionOfRule(rule));
+  return fmt::format("  # rule:[{}]\r\n  if {}of ({}) {{\r\n    {}\r\n  }}\r\n", name, match, fmt::join(tests, ", "),
+                     action);
+}
+
+Result<std::string> CommandsOfSettings(const json::object& given, json::object* read) {
+  std::string commands;
+  for (const auto& [name, make] : {std::pair("vacation", &VacationCommand), std::pair("forward", &ForwardCommands)}) {
+    if (!given.contains(name)) continue;
+    if (!given.at(name).is_object()) return Error(Errc::kInvalid, fmt::format("\"{}\" must be an object", name));
+    SettingsReader part(given.at(name).get_object());
+    ASSIGN_OR_RETURN(const std::string more, make(&part));
+    commands += more;
+    (*read)[name] = std::move(part.read());
+  }
+  ASSIGN_OR_RETURN(const std::vector<Arguments> rules, given.contains("rules")
+                                                           ? Arguments(given).Objects("rules", kFilingRulesMax)
+                                                           : std::vector<Arguments>());
+  json::array& read_rules = (*read)["rules"].emplace_array();
+  for (const Arguments& one : rules) {
+    SettingsReader rule(one.members());
+    Result<std::string> more = RuleCommand(&rule);
+    if (!more) return std::move(more).error().In(fmt::format("rule {}", read_rules.size() + 1));
+    commands += *more;
+    read_rules.push_back(std::move(rule.read()));
+  }
+  return commands;
+}
+
+std::string MarkOfScript(std::string_view rest) {
+  return fmt::format("{}{:0{}x}", kRuleScriptMark, base::Crc32c(base::AsBytes(rest)), kChecksumDigits);
+}
+
+}  // namespace
+
+Result<RuleScript> MakeRuleScript(const json::object& settings, const std::string& included) {
+  RuleScript script{.included = included};
+  ASSIGN_OR_RETURN(const std::string commands, CommandsOfSettings(settings, &script.settings));
+  script.does_anything = !commands.empty();
+  json::object header = script.settings;
+  header["include"] = included;
+  // Spam stays in Junk: it is not forwarded, and a forged sender does not get it into a folder that the user trusts.
+  const std::string rest = fmt::format(
+      " {}\r\n"
+      "# The web console has written this script. If you change it, the console leaves it alone from then on.\r\n"
+      "require [\"body\", \"comparator-i;ascii-numeric\", \"copy\", \"date\", \"fileinto\", \"imap4flags\", \"include\",\r\n"
+      "  \"mailbox\", \"relational\", \"spamtest\", \"vacation\"];\r\n"
+      "if spamtest :value \"lt\" :comparator \"i;ascii-numeric\" \"6\" {{\r\n{}}}\r\n{}",
+      json::serialize(header), commands,
+      included.empty() ? "" : "include :personal :optional " + SieveString(included) + ";\r\n");
+  script.text = MarkOfScript(rest) + rest;
+  return script;
+}
+
+std::optional<RuleScript> ReadRuleScript(std::string_view text) {
+  const std::string_view rest = text.substr(std::min(text.size(), kRuleScriptMark.size() + kChecksumDigits));
+  if (!text.starts_with(MarkOfScript(rest))) return std::nullopt;
+  const Result<json::object> header = oidc::ParseObject(rest.substr(0, rest.find('\n')));
+  if (!header) return std::nullopt;
+  Result<RuleScript> script = MakeRuleScript(*header, StringIn(*header, "include"));
+  return script ? std::optional(*std::move(script)) : std::nullopt;
+}
+
+}  // namespace admin

@@ -1,0 +1,191 @@
+#include "admin/console/second_factor_commands.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "accounts/app_passwords.h"
+#include "admin/control/json_values.h"
+#include "base/base64_url.h"
+#include "base/bytes.h"
+#include "base/random.h"
+#include "console/second_factor.h"
+#include "console/totp.h"
+#include "mail/ascii.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using accounts::AppPasswordsOnly;
+using base::Errc;
+using base::Error;
+using base::Result;
+using console::SecondFactor;
+
+constexpr std::size_t kPasskeyFieldBytesMax = 2048;
+
+// It changes the record, and may add members to the answer. It may run more than once.
+using FactorEdit = Result<> (*)(const Arguments& arguments, base::WallTime now, SecondFactor* factor,
+                                json::object* answer);
+
+bool HasAppPasswordsOnly(const AccountParts* parts, store::AccountId account) {
+  return parts->mail()->site_table().Find(AppPasswordsOnly::kName, accounts::KeyOf(account)).has_value();
+}
+
+async::Task<Result<>> SetAppPasswordsOnly(const AccountParts* parts, store::AccountId account, bool is_on) {
+  if (HasAppPasswordsOnly(parts, account) == is_on) co_return Result<>();
+  const std::string key = accounts::KeyOf(account);
+  co_return co_await accounts::Commit(
+      parts->site, {is_on ? accounts::PutRow(key, AppPasswordsOnly()) : accounts::RemoveRow<AppPasswordsOnly>(key)});
+}
+
+CommandAnswer ShowSecondFactor(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<SecondFactor>(parts->mail(), account.id));
+  const SecondFactor factor = stored.value_or(SecondFactor());
+  json::array passkeys;
+  for (const console::Passkey& passkey : factor.passkeys) {
+    json::object row{{"name", JsonText(passkey.name)},
+                     {"id", base::EncodeBase64Url(passkey.id)},
+                     {"host", JsonText(passkey.host)},
+                     {"created", JsonTime(passkey.created)}};
+    if (passkey.last_used != base::WallTime()) row["last_used"] = JsonTime(passkey.last_used);
+    passkeys.push_back(std::move(row));
+  }
+  co_return json::object{{"totp", !factor.totp_secret.empty()},
+                         {"passkeys", std::move(passkeys)},
+                         {"recovery_codes_left", factor.recovery_digests.size()},
+                         {"app_passwords_only", HasAppPasswordsOnly(parts, account.id)}};
+}
+
+CommandAnswer SetSecondFactor(const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+  ASSIGN_OR_CO_RETURN(const bool is_on, arguments.Flag("app_passwords_only"));
+  CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, is_on));
+  co_return json::object{{"address", JsonText(account.address)}};
+}
+
+// The first factor brings the recovery codes. They go with the last one, and so does the rule for mail clients.
+CommandAnswer EditSecondFactor(FactorEdit edit, const AccountParts* parts, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
+  json::object answer;
+  bool is_removed = false;
+  CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<SecondFactor>(
+      parts->mail(), account.id, {}, [&](std::optional<SecondFactor>& stored) -> Result<> {
+        answer = {{"address", JsonText(account.address)}};
+        SecondFactor factor = stored.value_or(SecondFactor());
+        const bool was_on = factor.is_on();
+        RETURN_IF_ERROR(edit(arguments, parts->site->clock->WallNow(), &factor, &answer));
+        if (factor.is_on() && !was_on) answer["recovery_codes"] = JsonTexts(factor.NewRecoveryCodes());
+        is_removed = !factor.is_on() && (was_on || factor.pending_totp_secret.empty());
+        stored = is_removed ? std::nullopt : std::optional(std::move(factor));
+        return {};
+      }));
+  if (is_removed) CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, false));
+  co_return answer;
+}
+
+Result<> BeginTotp(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor, json::object* answer) {
+  factor->pending_totp_secret.assign(console::kTotpSecretBytes, '\0');
+  base::SecureRandom(std::as_writable_bytes(std::span(factor->pending_totp_secret)));
+  (*answer)["secret"] = console::EncodeBase32(factor->pending_totp_secret);
+  return {};
+}
+
+Result<> ConfirmTotp(const Arguments& arguments, base::WallTime now, SecondFactor* factor, json::object* /*answer*/) {
+  ASSIGN_OR_RETURN(const std::string code, arguments.Text("code", kArgumentBytesMax));
+  return factor->ConfirmTotp(code, now);
+}
+
+Result<> AddPasskey(const Arguments& arguments, base::WallTime now, SecondFactor* factor, json::object* /*answer*/) {
+  console::Passkey passkey{.created = now};
+  ASSIGN_OR_RETURN(passkey.name, SecretNameIn(arguments));
+  ASSIGN_OR_RETURN(const std::string host, arguments.Text("host", 255));
+  passkey.host = mail::LowerAscii(host);
+  for (const auto& [name, bytes] : {std::pair("id", &passkey.id), std::pair("public_key", &passkey.public_key)}) {
+    ASSIGN_OR_RETURN(const std::string text, arguments.Text(name, kPasskeyFieldBytesMax));
+    ASSIGN_OR_RETURN(*bytes, base::DecodeBase64Url(text));
+  }
+  if (passkey.id.empty() || !console::IsUsablePublicKey(passkey.public_key))
+    return Error(Errc::kInvalid, "a passkey needs an id, and a public key for ES256, RS256 or EdDSA");
+  const auto is_same = [&passkey](const console::Passkey& other) {
+    return other.name == passkey.name || other.id == passkey.id;
+  };
+  if (std::ranges::any_of(factor->passkeys, is_same))
+    return Error(Errc::kExists, "the account has this passkey already, or one of this name");
+  if (factor->passkeys.size() >= SecondFactor::kPasskeysMax)
+    return Error(Errc::kLimit, fmt::format("an account may have {} passkeys; remove one", SecondFactor::kPasskeysMax));
+  factor->passkeys.push_back(std::move(passkey));
+  return {};
+}
+
+// The passkey of that name, or without a name the authenticator app.
+Result<> RemoveFactor(const Arguments& arguments, base::WallTime /*now*/, SecondFactor* factor,
+                      json::object* /*answer*/) {
+  ASSIGN_OR_RETURN(const std::string name, arguments.OptionalText("name", kArgumentBytesMax));
+  const bool had_it =
+      name.empty()
+          ? !std::exchange(factor->totp_secret, {}).empty()
+          : std::erase_if(factor->passkeys, [&name](const console::Passkey& one) { return one.name == name; }) > 0;
+  if (!had_it) return Error(Errc::kNotFound, "the account has no such second factor");
+  return {};
+}
+
+Result<> RenewRecoveryCodes(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor,
+                            json::object* answer) {
+  if (!factor->is_on()) return Error(Errc::kInvalid, "the account has no second factor");
+  (*answer)["recovery_codes"] = JsonTexts(factor->NewRecoveryCodes());
+  return {};
+}
+
+Result<> ResetFactors(const Arguments& /*arguments*/, base::WallTime /*now*/, SecondFactor* factor,
+                      json::object* /*answer*/) {
+  *factor = SecondFactor();
+  return {};
+}
+
+CommandAnswer ListLogins(const AccountParts* parts, console::Activity* activity, Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity->Read(std::move(account)));
+  json::array rows;
+  for (const console::RecentLogin& login : recent.logins) {
+    rows.push_back(json::object{
+        {"time", JsonTime(login.time)}, {"protocol", JsonText(login.protocol)}, {"client", JsonText(login.client_ip)}});
+  }
+  co_return json::object{{"logins", std::move(rows)}};
+}
+
+}  // namespace
+
+void AddSecondFactorCommands(const AccountParts* parts, console::Activity* activity, CommandTable* table) {
+  const auto add = [&](std::string_view name, FactorEdit edit, std::vector<std::string_view> arguments) {
+    table->Add(name, {.effect = Effect::kChanges,
+                      .arguments = std::move(arguments),
+                      .handler = std::bind_front(EditSecondFactor, edit, parts)});
+  };
+  add("second_factor.begin_totp", BeginTotp, {"address"});
+  add("second_factor.confirm_totp", ConfirmTotp, {"address", "code"});
+  add("second_factor.add_passkey", AddPasskey, {"address", "name", "id", "public_key", "host"});
+  add("second_factor.remove", RemoveFactor, {"address", "name"});
+  add("second_factor.renew_codes", RenewRecoveryCodes, {"address"});
+  add("second_factor.reset", ResetFactors, {"address"});
+  table->Add("second_factor.set", {.effect = Effect::kChanges,
+                                   .arguments = {"address", "app_passwords_only"},
+                                   .handler = std::bind_front(SetSecondFactor, parts)});
+  table->Add("second_factor.show",
+             {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowSecondFactor, parts)});
+  table->Add(
+      "user.logins",
+      {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ListLogins, parts, activity)});
+}
+
+}  // namespace admin

@@ -1,0 +1,150 @@
+#include "admin/console/statistics_commands.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "admin/control/json_values.h"
+#include "console/day_rows.h"
+#include "console/reports.h"
+#include "deliver/tls_policy/received_reports.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using base::Result;
+using console::QuarterHour;
+
+constexpr std::uint32_t kQuartersPerDay = 96;
+
+QuarterHour FindQuarter(const console::DayStatistics& statistics, std::uint32_t number) {
+  const auto found = std::ranges::find(statistics.quarters, number, &QuarterHour::number);
+  return found == statistics.quarters.end() ? QuarterHour() : *found;
+}
+
+json::object ToJson(const console::ReasonCount& count) {
+  return {{"name", JsonText(count.name)},
+          {"mails", count.mails},
+          {"spam", count.spam},
+          {"false_positives", count.false_positives},
+          {"false_negatives", count.false_negatives}};
+}
+
+json::object ToJson(const filter::sender::ReportedSource& source) {
+  return {{"ip", JsonText(source.ip)},
+          {"dkim_domain", JsonText(source.dkim_domain)},
+          {"spf_domain", JsonText(source.spf_domain)},
+          {"dkim", source.is_dkim_aligned},
+          {"spf", source.is_spf_aligned},
+          {"mails", source.mails},
+          {"blocked", source.blocked}};
+}
+
+json::object ToJson(const console::TlsResult& result) {
+  return {{"reporter", JsonText(result.reporter)},
+          {"failure", JsonText(result.failure)},
+          {"host", JsonText(result.host)},
+          {"sessions", result.sessions},
+          {"advice", deliver::tls_policy::AdviceFor(result.failure)}};
+}
+
+}  // namespace
+
+void StatisticsCommands::AddTo(CommandTable* table) {
+  table_ = table;
+  const auto add = [this, table](std::string_view name, CommandAnswer (StatisticsCommands::*handler)(Arguments) const,
+                                 std::vector<std::string_view> arguments) {
+    table->Add(
+        name, {.effect = Effect::kReads, .arguments = std::move(arguments), .handler = std::bind_front(handler, this)});
+  };
+  add("statistics.day", &StatisticsCommands::ShowDay, {"domains"});
+  add("statistics.reasons", &StatisticsCommands::ShowReasons, {"domains", "days"});
+  add("reports.show", &StatisticsCommands::ShowReports, {"domain", "days"});
+  add("node.flush_statistics", &StatisticsCommands::FlushHere, {"domains"});
+}
+
+CommandAnswer StatisticsCommands::ShowDay(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(const std::vector<std::string> domains, DomainsIn(arguments));
+  ASSIGN_OR_CO_RETURN(const console::DayStatistics site, co_await Read({}, 2));
+  Result<console::DayStatistics> own = site;
+  if (!domains.empty()) own = co_await Read(domains, 2);
+  CO_RETURN_IF_ERROR(own);
+  ASSIGN_OR_CO_RETURN(const json::object status, co_await table_->Run("status", {}, {}));
+  const std::uint32_t last = console::QuarterOf(world_.parts->site->clock->WallNow());
+  json::array quarters;
+  for (std::uint32_t number = last + 1 - kQuartersPerDay; number <= last; ++number) {
+    const QuarterHour counts = FindQuarter(*own, number);
+    const QuarterHour levels = FindQuarter(site, number);
+    json::object row{{"time", JsonTime(base::WallTime(std::chrono::minutes(15) * number))},
+                     {"received", counts.received},
+                     {"sent", counts.sent},
+                     {"judged", counts.judged},
+                     {"spam", counts.spam}};
+    if (levels.number == number)
+      row.insert({{"queue_age_seconds", levels.queue_age_seconds}, {"volume_permille", levels.volume_permille}});
+    quarters.push_back(std::move(row));
+  }
+  co_return json::object{{"health", status.at("health")}, {"quarters", std::move(quarters)}};
+}
+
+CommandAnswer StatisticsCommands::ShowReasons(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> domains, DomainsIn(arguments));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", 7, console::kDaysKept));
+  ASSIGN_OR_CO_RETURN(console::DayStatistics sum, co_await Read(std::move(domains), days));
+  std::ranges::sort(sum.reasons,
+                    [](const auto& a, const auto& b) { return std::tie(b.mails, a.name) < std::tie(a.mails, b.name); });
+  json::object answer{{"total", ToJson(console::ReasonCount())}, {"reasons", json::array()}};
+  for (const console::ReasonCount& count : sum.reasons) {
+    if (count.name.empty()) {
+      answer["total"] = ToJson(count);
+    } else {
+      answer["reasons"].get_array().push_back(ToJson(count));
+    }
+  }
+  co_return answer;
+}
+
+CommandAnswer StatisticsCommands::ShowReports(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("domain", kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string domain, CanonicalDomainName(typed));
+  ASSIGN_OR_CO_RETURN(const std::uint32_t days, arguments.Count("days", console::kDaysKept, console::kDaysKept));
+  CO_RETURN_IF_ERROR(co_await world_.read_reports(domain));
+  // A report of today may end at midnight, which is tomorrow.
+  ASSIGN_OR_CO_RETURN(const auto sum, co_await console::SumOfDays<console::DayReports>(
+                                          world_.parts->mail(), {domain}, Today() + 1 - days, Today() + 1));
+  json::array sources;
+  for (const filter::sender::ReportedSource& source : sum.sources) sources.push_back(ToJson(source));
+  json::array tls;
+  for (const console::TlsResult& result : sum.tls) tls.push_back(ToJson(result));
+  co_return json::object{{"reports", sum.ids.size()},
+                         {"sources", std::move(sources)},
+                         {"other_mails", sum.other_mails},
+                         {"tls", std::move(tls)}};
+}
+
+CommandAnswer StatisticsCommands::FlushHere(Arguments arguments) const {
+  ASSIGN_OR_CO_RETURN(std::vector<std::string> domains, arguments.Texts("domains", SIZE_MAX, kArgumentBytesMax));
+  CO_RETURN_IF_ERROR(co_await world_.flush(std::move(domains)));
+  co_return json::object();
+}
+
+async::Task<Result<console::DayStatistics>> StatisticsCommands::Read(std::vector<std::string> domains,
+                                                                     std::uint32_t days) const {
+  if (domains.empty()) domains.emplace_back(console::kWholeSite);
+  co_await world_.parts->every_node->Run("node.flush_statistics", {{"domains", JsonTexts(domains)}});
+  co_return co_await console::SumOfDays<console::DayStatistics>(world_.parts->mail(), std::move(domains),
+                                                                Today() + 1 - days, Today());
+}
+
+std::uint32_t StatisticsCommands::Today() const {
+  return console::DayOf(world_.parts->site->clock->WallNow());
+}
+
+}  // namespace admin

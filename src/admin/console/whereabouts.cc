@@ -1,0 +1,227 @@
+#include "admin/console/whereabouts.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <ranges>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "admin/control/json_values.h"
+#include "admin/queue/queue_json.h"
+#include "base/printable.h"
+#include "deliver/local/script_note.h"
+
+namespace admin {
+namespace {
+
+namespace json = boost::json;
+using filter::FolderRole;
+
+std::string ShownText(const json::object& row, std::string_view name) {
+  return base::ReplaceUnprintable(StringIn(row, name), "");
+}
+
+json::object RowOfTrace(const json::object& mail, std::string_view state) {
+  return {{"state", state},
+          {"time", StringIn(mail, "time")},
+          {"subject", ShownText(mail, "subject")},
+          {"from", ShownText(mail, mail.contains("header_from") ? "header_from" : "sender")}};
+}
+
+// What stands between `before` and the next `after`; empty if that is not there.
+std::string TextBetween(std::string_view text, std::string_view before, std::string_view after) {
+  const std::size_t found = text.find(before);
+  if (found == std::string_view::npos) return {};
+  text.remove_prefix(found + before.size());
+  return std::string(text.substr(0, text.find_first_of(after)));
+}
+
+// The rule that has filed the mail into this folder, by the note of its script: `fileinto "Lists" (rule "News", ...`.
+void AddRule(std::string_view answer, json::object* row) {
+  const std::string action = fmt::format("fileinto \"{}\"", StringIn(*row, "folder"));
+  const std::size_t found = answer.find(action);
+  if (found == std::string_view::npos) return;
+  if (row->at("state") == "delivered") (*row)["state"] = "filed";
+  const std::string_view note = answer.substr(found + action.size());
+  (*row)["rule"] = TextBetween(note.substr(0, note.find(';')), "(rule \"", "\"");
+}
+
+std::string_view StateOfRecipient(std::string_view now) {
+  if (now == "waiting" || now == "claimed") return "sending";
+  if (now == "held" || now == "bounced" || now == "removed") return now;
+  return "sent";
+}
+
+// Of all recipients, the one that the sender has to know about.
+int UrgencyOf(std::string_view state) {
+  constexpr std::array<std::string_view, 5> kRising{"sent", "removed", "bounced", "held", "sending"};
+  return static_cast<int>(std::ranges::find(kRising, state) - kRising.begin());
+}
+
+}  // namespace
+
+void Whereabouts::AddStored(const std::vector<console::StoredMail>& mails) {
+  for (const console::StoredMail& mail : mails) {
+    const std::map<FolderRole, std::string_view> states{
+        {FolderRole::kJunk, "junk"}, {FolderRole::kTrash, "trash"}, {FolderRole::kOutgoing, "own"}};
+    json::object row{{"state", states.contains(mail.role) ? states.at(mail.role) : "delivered"},
+                     {"time", JsonTime(mail.state.internal_date)},
+                     {"from", mail.from},
+                     {"subject", mail.subject},
+                     {"folder", JsonText(mail.folder)},
+                     {"uid", mail.state.uid}};
+    if (!mail.to.empty()) row["to"] = mail.to;
+    if (mail.role == FolderRole::kJunk && mail.verdict && mail.verdict->cls == mail::Class::kSuspect)
+      row["reasons"] = ReasonsAgainst(*mail.verdict);
+    Add({.json = std::move(row), .mail_id = mail.mail_id, .size_bytes = mail.state.size_bytes});
+  }
+}
+
+void Whereabouts::AddDeleted(const json::array& items) {
+  for (const json::value& value : items) {
+    const json::object& item = value.as_object();
+    const std::string what = StringIn(item, "what");
+    // A mail client may move a mail by copying and expunging it, and a mail that was undeleted may still be listed.
+    const auto is_copy = [&item](const Row& row) {
+      return row.size_bytes == CountIn(item, "bytes") && row.json.at("time") == item.at("date");
+    };
+    if (!item.contains("date") || what == "staged" || std::ranges::any_of(rows_, is_copy)) continue;
+    json::object row{{"state", what == "discarded" || what == "expired" ? what : "deleted"},
+                     {"time", item.at("date")},
+                     {"from", ShownText(item, "from")},
+                     {"subject", ShownText(item, "subject")},
+                     {"folder", item.at("folder")},
+                     {"deleted", item.at("deleted")},
+                     {"deleted_id", item.at("id")}};
+    Add({.json = std::move(row), .size_bytes = CountIn(item, "bytes")});
+  }
+}
+
+void Whereabouts::AddQuarantined(const json::array& mails) {
+  for (const json::value& value : mails) {
+    const json::object& mail = value.as_object();
+    Add({.json = {{"state", "quarantined"},
+                  {"time", mail.at("queued_at")},
+                  {"from", ShownText(mail, mail.contains("from") ? "from" : "sender")},
+                  {"subject", ShownText(mail, "subject")},
+                  {"reasons", mail.at("reasons")},
+                  {"queue_id", mail.at("id")},
+                  {"may_release", mail.at("may_release")}}});
+  }
+}
+
+void Whereabouts::AddRefused(const std::vector<console::RefusedMail>& mails) {
+  for (const console::RefusedMail& mail : mails) {
+    Add({.json = {{"state", mail.reply.starts_with('4') ? "deferred" : "refused"},
+                  {"time", JsonTime(mail.time)},
+                  {"from", mail.sender},
+                  {"subject", mail.subject},
+                  {"detail", mail.reply}}});
+  }
+}
+
+void Whereabouts::AddTraced(const json::array& mails, const std::function<bool(const std::string&)>& is_own) {
+  for (const json::value& value : mails) {
+    const json::object& mail = value.as_object();
+    // What a retention rule has removed is among the deleted mail.
+    if (!mail.contains("time") || StringIn(mail, "path") == "retention") continue;
+    if (!traced_.insert(StringIn(mail, "mail_id") + StringIn(mail, "queue_id")).second) continue;
+    const json::array& recipients = mail.at("recipients").as_array();
+    const auto is_to_us = [&is_own](const json::value& row) { return is_own(StringIn(row.as_object(), "address")); };
+    const auto* const own = std::ranges::find_if(recipients, is_to_us);
+    if (own != recipients.end()) AddIncoming(mail, own->as_object());
+    if (StringIn(mail, "account") == account_ && !std::ranges::all_of(recipients, is_to_us)) AddOutgoing(mail);
+  }
+}
+
+void Whereabouts::AddIncoming(const json::object& mail, const json::object& recipient) {
+  const std::string answer = StringIn(recipient, "answer");
+  const std::string id = StringIn(mail, "mail_id");
+  const bool was_swept = std::ranges::any_of(
+      mail.at("events").as_array(), [](const json::value& event) { return event.at("event") == "moved_to_junk"; });
+  bool is_listed = false;
+  for (Row& row : rows_) {
+    if (id.empty() || row.mail_id != id) continue;
+    is_listed = true;
+    AddRule(answer, &row.json);
+    if (was_swept && row.json.at("state") == "junk") row.json.emplace("reasons", json::array{"reported"});
+  }
+  const auto has_no_id = [](const Row& row) {
+    return row.json.contains("deleted_id") || row.json.contains("queue_id");
+  };
+  if (is_listed || FindAlike(mail, has_no_id) != nullptr) return;
+
+  const std::string now = StringIn(recipient, "now");
+  const std::string target = answer.contains(deliver::kScriptNoteStart) ? TextBetween(answer, "redirect ", " ;}") : "";
+  const std::map<std::string, std::string_view> states{{"waiting", "arriving"},    {"claimed", "arriving"},
+                                                       {"held", "held"},           {"bounced", "refused"},
+                                                       {"discarded", "discarded"}, {"removed", "removed"}};
+  json::object row = RowOfTrace(mail, target.empty() ? "gone" : "forwarded");
+  if (states.contains(now)) row["state"] = states.at(now);
+  if (!target.empty()) row["detail"] = target;
+  if (now == "waiting" || now == "bounced") row["detail"] = ShownText(recipient, "answer");
+  Add({.json = std::move(row)});
+}
+
+void Whereabouts::AddOutgoing(const json::object& mail) {
+  json::object row = RowOfTrace(mail, "sent");
+  std::vector<std::string> addresses;
+  for (const json::value& value : mail.at("recipients").as_array()) {
+    const json::object& recipient = value.as_object();
+    addresses.push_back(ShownText(recipient, "address"));
+    const std::string now = StringIn(recipient, "now");
+    if (UrgencyOf(StateOfRecipient(now)) <= UrgencyOf(StringIn(row, "state"))) continue;
+    row["state"] = StateOfRecipient(now);
+    row["detail"] = fmt::format("{}: {}", addresses.back(), ShownText(recipient, "answer"));
+    row.erase("next_attempt");
+    if (recipient.contains("next_attempt")) row["next_attempt"] = recipient.at("next_attempt");
+  }
+  row["to"] = fmt::format("{}", fmt::join(addresses, ", "));
+  // The copy in the Sent folder may have matched by a recipient's name, which the history lacks.
+  if (Row* const copy = FindAlike(mail, [](const Row& other) { return other.json.at("state") == "own"; })) {
+    copy->json = std::move(row);
+  } else {
+    Add({.json = std::move(row)});
+  }
+}
+
+Whereabouts::Row* Whereabouts::FindAlike(const json::object& mail,
+                                         const std::function<bool(const Row&)>& is_candidate) {
+  constexpr std::chrono::minutes kApartMax{10};
+  const base::WallTime time = base::WallTimeOf(mail.at("time_us").to_number<std::int64_t>());
+  // Times in RFC 3339 and UTC sort as texts.
+  const json::string earliest = JsonTime(time - kApartMax);
+  const json::string latest = JsonTime(time + kApartMax);
+  const std::string subject = ShownText(mail, "subject");
+  const auto found = std::ranges::find_if(rows_, [&](const Row& row) {
+    const json::string& its_time = row.json.at("time").as_string();
+    return its_time >= earliest && its_time <= latest && StringIn(row.json, "subject") == subject && is_candidate(row);
+  });
+  return found == rows_.end() ? nullptr : &*found;
+}
+
+void Whereabouts::Add(Row row) {
+  const auto matches = [&](std::string_view name) { return sought_.Matches(StringIn(row.json, name)); };
+  if (matches("from") || matches("subject") || matches("to")) rows_.push_back(std::move(row));
+}
+
+json::array Whereabouts::Take(std::size_t limit) && {
+  std::ranges::sort(rows_, std::ranges::greater(), [](const Row& row) {
+    return std::pair(StringIn(row.json, "time"), StringIn(row.json, "subject"));
+  });
+  json::array rows;
+  for (Row& row : rows_ | std::views::take(limit)) rows.push_back(std::move(row.json));
+  return rows;
+}
+
+}  // namespace admin

@@ -1,0 +1,60 @@
+// Whereabouts: one list of an account's mails with what has become of each, made from all places that know of them.
+// docs/design/console.md, "Where is my mail?". Pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "console/activity.h"
+#include "console/folder_search.h"
+#include "mail/text.h"
+
+namespace admin {
+
+// Add the sources in the order of these functions: a later one leaves out what an earlier one has.
+class Whereabouts {
+ public:
+  // Only mails are listed that have `text` in their sender, their subject or, if they were sent, a recipient.
+  Whereabouts(std::string account, std::string_view text) : account_(std::move(account)), sought_(text) {}
+
+  void AddStored(const std::vector<console::StoredMail>& mails);
+  // The rows of undelete.list.
+  void AddDeleted(const boost::json::array& items);
+  // The rows of quarantine.list.
+  void AddQuarantined(const boost::json::array& mails);
+  void AddRefused(const std::vector<console::RefusedMail>& mails);
+  // The rows of trace.find, cut down to what the account may see. `is_own` tells its addresses.
+  void AddTraced(const boost::json::array& mails, const std::function<bool(const std::string&)>& is_own);
+
+  std::size_t size() const { return rows_.size(); }
+  // The newest first.
+  boost::json::array Take(std::size_t limit) &&;
+
+ private:
+  struct Row {
+    boost::json::object json;  // As in the answer.
+    std::string mail_id{};
+    std::uint64_t size_bytes = 0;
+  };
+
+  void Add(Row row);
+  void AddIncoming(const boost::json::object& mail, const boost::json::object& recipient);
+  void AddOutgoing(const boost::json::object& mail);
+  // One with the subject of this mail, and nearly its time. Null: there is none.
+  Row* FindAlike(const boost::json::object& mail, const std::function<bool(const Row&)>& is_candidate);
+
+  std::string account_;
+  mail::TextSearch sought_;
+  std::vector<Row> rows_;
+  std::set<std::string> traced_;  // The ids of the mails that AddTraced() has had.
+};
+
+}  // namespace admin

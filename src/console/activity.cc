@@ -1,0 +1,118 @@
+#include "console/activity.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "async/deadline.h"
+#include "base/printable.h"
+#include "gateway/account_records.h"
+#include "history/headline.h"
+#include "mail/text.h"
+
+namespace console {
+namespace {
+
+constexpr std::size_t kActivityTextBytesMax = 200;
+constexpr std::chrono::hours kLoginNotedEvery{1};
+constexpr std::size_t kWritesPerSecondMax = 50;
+
+template <class Entry>
+void MergeEntries(const std::vector<Entry>& more, base::WallTime now, std::vector<Entry>* entries) {
+  entries->insert(entries->begin(), more.begin(), more.end());
+  std::ranges::sort(*entries, std::ranges::greater(), &Entry::time);
+  std::vector<Entry> kept;
+  for (Entry& entry : *entries) {
+    if (kept.size() == RecentActivity::kEntriesMax || entry.time < now - RecentActivity::kKeptFor) break;
+    if (std::ranges::none_of(kept, [&entry](const Entry& newer) { return newer.key() == entry.key(); }))
+      kept.push_back(std::move(entry));
+  }
+  *entries = std::move(kept);
+}
+
+std::string ActivityText(std::string_view text) {
+  return base::ReplaceUnprintable(text.substr(0, kActivityTextBytesMax), "");
+}
+
+}  // namespace
+
+void RecentActivity::Add(const RecentActivity& more, base::WallTime now) {
+  MergeEntries(more.logins, now, &logins);
+  MergeEntries(more.refused, now, &refused);
+}
+
+void Activity::NoteLogin(const std::string& account, std::string_view protocol, std::string_view client_ip) {
+  const base::WallTime now = clock_->WallNow();
+  const std::string key = fmt::format("{} {} {}", account, protocol, client_ip);
+  const bool is_news = waiting_.With([&](Waiting& waiting) {
+    std::optional<base::WallTime>& noted = waiting.noted_logins.Touch(key);
+    if (noted && now - *noted < kLoginNotedEvery) return false;
+    noted = now;
+    return true;
+  });
+  if (is_news) Note(account, {.logins = {{now, std::string(protocol), std::string(client_ip)}}});
+}
+
+void Activity::NoteRefusal(std::string_view account, std::string_view sender, std::string_view header,
+                           std::string_view reply) {
+  const history::Headline headline = history::HeadlineOf(header);
+  Note(account, {.refused = {{.time = clock_->WallNow(),
+                              .sender = ActivityText(headline.from.empty() ? sender : headline.from),
+                              .subject = ActivityText(mail::DecodeHeaderText(headline.subject)),
+                              .reply = ActivityText(reply)}}});
+}
+
+void Activity::Note(std::string_view account, const RecentActivity& more) {
+  const base::WallTime now = clock_->WallNow();
+  waiting_.With([&](Waiting& waiting) {
+    if (waiting.order.size() >= kWaitingMax) return;
+    const auto [entry, is_new] = waiting.entries.try_emplace(std::string(account));
+    if (is_new) waiting.order.emplace_back(account);
+    entry->second.Add(more, now);
+  });
+}
+
+async::Task<void> Activity::KeepWriting() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    // An account that gets more meanwhile waits for the next round, so it is written once a second at most.
+    const std::size_t count = waiting_.With([](const Waiting& waiting) { return waiting.order.size(); });
+    for (std::size_t i = 0; i < std::min(count, kWritesPerSecondMax); ++i) {
+      auto next = waiting_.With([](Waiting& waiting) {
+        auto entry = waiting.entries.extract(waiting.order.front());
+        waiting.order.pop_front();
+        return entry;
+      });
+      base::Ignore(co_await Write(std::move(next.key()), std::move(next.mapped())));
+    }
+  }
+}
+
+async::Task<base::Result<>> Activity::Write(std::string account, RecentActivity more) {
+  ASSIGN_OR_CO_RETURN(const store::Recipient owner, co_await mail_->FindRecipient(std::move(account)));
+  co_return co_await gateway::UpdateRecord<RecentActivity>(mail_, owner.id, {},
+                                                           [&](std::optional<RecentActivity>& stored) {
+                                                             if (!stored) stored.emplace();
+                                                             stored->Add(more, clock_->WallNow());
+                                                             return base::Result<>();
+                                                           });
+}
+
+async::Task<base::Result<RecentActivity>> Activity::Read(store::Account account) {
+  RecentActivity all = waiting_.With([&account](const Waiting& waiting) {
+    const auto found = waiting.entries.find(account.address);
+    return found == waiting.entries.end() ? RecentActivity() : found->second;
+  });
+  ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ReadRecord<RecentActivity>(mail_, account.id));
+  all.Add(stored.value_or(RecentActivity()), clock_->WallNow());
+  co_return all;
+}
+
+}  // namespace console

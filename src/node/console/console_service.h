@@ -1,0 +1,59 @@
+// ConsoleService: what a node records for the web console, and the console's commands. docs/design/console.md
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/console/mail_commands.h"
+#include "admin/console/statistics_commands.h"
+#include "async/task_group.h"
+#include "console/activity.h"
+#include "console/report_reader.h"
+#include "console/statistics.h"
+#include "node/node.h"
+#include "smtp/server/settings.h"
+
+namespace node {
+
+// A node that does not serve the console records nothing for it.
+//
+// Thread: the engine's, but the See functions any. Made after the authenticator; Stop() before the store's.
+class ConsoleService {
+ public:
+  explicit ConsoleService(Node::Parts* parts);
+
+  // Before the API is made from the table.
+  void AddCommands();
+  void SetIsOn(bool is_on) { is_on_ = is_on; }
+  void Start();
+  async::Task<void> Stop();
+
+  bool is_on() const { return is_on_; }
+  console::Activity* activity() { return &activity_; }
+
+  void SeeAccepted(std::string_view account, const std::vector<smtp::Accepted>& recipients);
+  void SeeRefused(const smtp::RefusedDelivery& refused);
+  void SeeVerdict(const std::vector<std::string>& accounts, const mail::Verdict& verdict);
+  // Somebody has labelled a mail that begins with these bytes.
+  void SeeLabel(std::string_view bytes, bool is_spam, const std::string& account);
+
+ private:
+  void NoteLevels();
+  async::Task<base::Result<>> FlushStatistics(std::vector<std::string> domains);
+  async::Task<base::Result<>> ReadReports(std::vector<std::string> domains);
+  async::Task<void> WorkEachMinute();
+
+  Node::Parts* parts_;
+  std::atomic<bool> is_on_;
+  console::Activity activity_;
+  console::Statistics statistics_;
+  console::ReportReader reports_;
+  std::optional<admin::MailCommands> mail_commands_;  // These two are made by AddCommands().
+  std::optional<admin::StatisticsCommands> statistics_commands_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace node

@@ -1,0 +1,112 @@
+#include "node/console/site_commands.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "admin/accounts/parts.h"
+#include "admin/control/json_values.h"
+#include "async/side_by_side.h"
+#include "net/interface_addresses.h"
+#include "node/accounts/account_service.h"
+#include "node/dns/dns_check.h"
+#include "node/dns/dns_json.h"
+#include "node/node_parts.h"
+#include "node/outgoing/outgoing_resolver.h"
+#include "node/public/public_site.h"
+
+namespace node {
+namespace {
+
+namespace json = boost::json;
+using admin::CommandAnswer;
+using async::Task;
+using base::Result;
+
+// The configuration as if this were its only domain.
+NodeConfig ConfigForDomain(NodeConfig config, const std::string& domain, bool is_relayed) {
+  config.domains.clear();
+  config.domain_aliases.clear();
+  config.relay_domains.clear();
+  (is_relayed ? config.relay_domains : config.domains).push_back(domain);
+  return config;
+}
+
+std::vector<std::string> HostsOfCluster(const json::object& status) {
+  std::vector<std::string> hosts;
+  if (!status.contains("nodes")) return hosts;
+  for (const json::value& member : status.at("nodes").as_array())
+    hosts.push_back(admin::StringIn(member.as_object(), "hostname"));
+  return hosts;
+}
+
+Task<void> CheckOneRecord(net::Resolver* resolver, const CheckedServer* server, DnsRecord record, json::object* row) {
+  Result<net::DnsAnswer> answer = co_await resolver->LookUp(record.name, record.type);
+  *row = ToJson(record);
+  AddFinding(co_await CheckDnsRecord(resolver, server, std::move(record), std::move(answer)), row);
+}
+
+// What `posthorn dns --check` finds for one domain, but for PTR, TLSA, MTA-STS and port 25, which are about the server.
+CommandAnswer CheckDomain(Node::Parts* parts, admin::Arguments arguments) {
+  ASSIGN_OR_CO_RETURN(const std::string typed, arguments.Text("domain", admin::kArgumentBytesMax));
+  ASSIGN_OR_CO_RETURN(const std::string domain, admin::CanonicalDomainName(typed));
+  const std::shared_ptr<const routing::AddressBook> book = parts->smtp_services.addresses;
+  if (!book->IsOwnDomain(domain) && !book->IsRelayDomain(domain))
+    co_return base::Error(base::Errc::kNotFound, "there is no domain " + domain);
+  const NodeConfig config = ConfigForDomain(parts->config, domain, !book->IsOwnDomain(domain));
+  const admin::CommandTable* const table = parts->commands->table();
+  ASSIGN_OR_CO_RETURN(const json::object keys, co_await table->Run("dkim.list", {{"domain", domain}}, {}));
+  const CheckedServer server{
+      .config = &config,
+      .addresses = PublicAddresses(config, net::InterfaceAddresses().value_or(std::vector<std::string>())),
+      .cluster_hosts = HostsOfCluster((co_await table->Run("cluster.status", {}, {})).value_or(json::object()))};
+  std::vector<DnsRecord> records = NeededDnsRecords(config, server.addresses);
+  std::ranges::move(DkimRecordsOf(keys), std::back_inserter(records));
+  std::ranges::copy_if(PublicDnsRecords(config), std::back_inserter(records),
+                       [](const DnsRecord& record) { return record.purpose != DnsRecord::Purpose::kSts; });
+
+  ASSIGN_OR_CO_RETURN(const std::shared_ptr<net::Resolver> resolver, co_await parts->fresh_resolver());
+  std::vector<json::object> rows(records.size());
+  std::vector<Task<void>> checks;
+  for (std::size_t i = 0; i < records.size(); ++i)
+    checks.push_back(CheckOneRecord(resolver.get(), &server, records[i], &rows[i]));
+  co_await async::SideBySide(std::move(checks));
+  co_return json::object{{"domain", domain},
+                         {"records", json::array(rows.begin(), rows.end())},
+                         {"has_key", !keys.at("keys").as_array().empty()}};
+}
+
+CommandAnswer ShowClientSettings(Node::Parts* parts, admin::Arguments arguments) {
+  constexpr std::array<std::string_view, 3> kProtocols{"imap", "pop3", "smtp"};
+  ASSIGN_OR_CO_RETURN(const store::Account account,
+                      co_await parts->commands->users()->FindNamedAccount(std::move(arguments)));
+  const discovery::Site site = SiteOf(parts->config);
+  json::array ports;
+  for (const discovery::Endpoint& endpoint : site.endpoints) {
+    ports.push_back(json::object{{"protocol", kProtocols.at(static_cast<std::size_t>(endpoint.protocol))},
+                                 {"port", endpoint.port},
+                                 {"implicit_tls", endpoint.has_implicit_tls}});
+  }
+  co_return json::object{{"host", site.host}, {"login", admin::JsonText(account.address)}, {"ports", std::move(ports)}};
+}
+
+}  // namespace
+
+void AddSiteCommands(Node::Parts* parts) {
+  admin::CommandTable* const table = parts->commands->table();
+  table->Add(
+      "domain.check",
+      {.effect = admin::Effect::kReads, .arguments = {"domain"}, .handler = std::bind_front(CheckDomain, parts)});
+  table->Add("client_settings.show", {.effect = admin::Effect::kReads,
+                                      .arguments = {"address"},
+                                      .handler = std::bind_front(ShowClientSettings, parts)});
+}
+
+}  // namespace node

@@ -1,0 +1,199 @@
+// One account as an administrator sees it: what can be done to it, and the user's own pages.
+import { api, path } from "../core/api";
+import { formatNumber } from "../core/format";
+import { useGet } from "../core/loading";
+import { goTo, route } from "../core/route";
+import { hasRole, type Role, ROLES } from "../core/session";
+import { Store, useStore } from "../core/store";
+import { t, word } from "../core/texts";
+import { ActionButton } from "../ui/action";
+import { ask } from "../ui/dialog";
+import { AddressInput, Checkbox, Input, Select } from "../ui/form";
+import { Card, Facts, Lines, Page } from "../ui/layout";
+import { Loaded } from "../ui/states";
+import { usageText } from "../user/folders";
+import { USER_PAGES } from "../user/pages";
+import { type Account, AccountState } from "./accounts";
+import { type Progress, ProgressBar } from "./progress";
+import { bytesIn, SizeInput } from "./size_input";
+
+interface Person extends Account {
+  name: string;
+  role: Role;
+  domains: string[];
+  former_addresses: string[];
+  own_bytes_max: boolean;
+}
+
+const routeOf = (person: Person) => path`/accounts/${person.address}`;
+
+const edit = (person: Person) =>
+  ask({
+    title: person.address,
+    fields: (
+      <>
+        <Input name="name" label={t("accounts.full_name")} initial={person.name} />
+        <SizeInput
+          name="quota"
+          label={t("account.quota")}
+          hint={t("account.quota_hint")}
+          bytes={person.own_bytes_max ? person.bytes_max : undefined}
+        />
+      </>
+    ),
+    run: async (values) => {
+      const bytes = bytesIn(values, "quota");
+      await api.put(`${routeOf(person)}/quota`, { bytes_max: bytes === 0 ? "none" : String(bytes ?? "default") });
+      await api.patch(routeOf(person), { name: values.text("name") });
+    },
+  });
+
+const setRole = (person: Person) =>
+  ask({
+    title: t("account.set_role"),
+    fields: (
+      <>
+        <Select
+          name="role"
+          label={t("account.role")}
+          options={ROLES.map((role) => [role, word("role", role)])}
+          initial={person.role}
+        />
+        <Input
+          name="domains"
+          label={t("page.domains")}
+          hint={t("account.domains_hint")}
+          initial={person.domains.join(", ")}
+        />
+      </>
+    ),
+    run: (values) => {
+      const role = values.text("role");
+      return api.put(`${routeOf(person)}/role`, {
+        role,
+        domains: role === "user" || role === "admin" ? [] : values.list("domains"),
+      });
+    },
+  });
+
+const rename = (person: Person) =>
+  ask({
+    title: t("account.rename"),
+    text: t("account.rename_text"),
+    submit: t("account.rename"),
+    fields: <AddressInput name="to" label={t("account.new_address")} />,
+    run: async (values) => {
+      const { address } = await api.post<Account>(`${routeOf(person)}/rename`, { to: values.text("to") });
+      goTo(path`/accounts/${address}`);
+    },
+  });
+
+function handOver(person: Person): void {
+  const progress: Progress = new Store({ done: 0, total: 0 });
+  ask({
+    title: t("account.hand_over"),
+    text: t("account.hand_over_text"),
+    submit: t("account.hand_over"),
+    fields: (
+      <>
+        <AddressInput name="to" label={t("folders.with")} />
+        <ProgressBar progress={progress} />
+      </>
+    ),
+    run: async (values) => {
+      let step = { next: "" as string | undefined, mails: 0, total: 0, folder: "", to: "" };
+      for (let done = 0; step.next !== undefined;) {
+        step = await api.post(`${routeOf(person)}/handover`, { to: values.text("to"), after: step.next });
+        progress.set({ done: (done += step.mails), total: step.total });
+      }
+      return t("account.handed_over", { folder: step.folder, to: step.to });
+    },
+  });
+}
+
+const remove = (person: Person) =>
+  ask({
+    title: t("common.remove_title", { name: person.address }),
+    text: t("account.remove_text"),
+    submit: t("common.remove"),
+    isDangerous: true,
+    fields: (
+      <>
+        <AddressInput name="confirmation" label={t("account.confirm")} />
+        <Checkbox name="erase" label={t("account.erase")} />
+      </>
+    ),
+    run: async (values) => {
+      if (values.text("confirmation") !== person.address) throw new Error(t("account.wrong_confirmation"));
+      await (values.flag("erase") ? api.post(`${routeOf(person)}/erase`) : api.delete(routeOf(person)));
+      goTo("/accounts");
+      return t(values.flag("erase") ? "account.erasing" : "account.removed");
+    },
+  });
+
+function Manage({ person }: { person: Person }) {
+  const lock = person.locked ? "unlock" : "lock";
+  const actions = (
+    <>
+      {hasRole("domain-admin") && <button onClick={() => edit(person)}>{t("common.edit")}</button>}
+      {hasRole("admin") && <button onClick={() => setRole(person)}>{t("account.set_role")}</button>}
+    </>
+  );
+  return (
+    <>
+      <Card title={t("page.manage")} actions={actions}>
+        <Facts
+          facts={[
+            [t("common.state"), <AccountState key="state" account={person} />],
+            [t("accounts.full_name"), person.name],
+            [
+              t("account.role"),
+              <Lines key="role" first={word("role", person.role)} second={person.domains.join(", ")} />,
+            ],
+            [t("common.mails"), formatNumber(person.mails)],
+            [t("folders.space"), usageText(person)],
+            [t("account.former"), person.former_addresses.join(", ")],
+          ]}
+        />
+      </Card>
+      <Card title={t("account.changes")}>
+        <div class="choices">
+          <ActionButton run={() => api.post(`${routeOf(person)}/${lock}`)}>{word("account", lock)}</ActionButton>
+          <p>{t("account.lock_text")}</p>
+          {hasRole("domain-admin") && (
+            <>
+              <button onClick={() => rename(person)}>{t("account.rename")}</button>
+              <p>{t("account.rename_text")}</p>
+              <button onClick={() => handOver(person)}>{t("account.hand_over")}</button>
+              <p>{t("account.hand_over_text")}</p>
+              <button class="danger" onClick={() => remove(person)}>
+                {t("common.remove")}
+              </button>
+              <p>{t("account.remove_text")}</p>
+            </>
+          )}
+        </div>
+      </Card>
+    </>
+  );
+}
+
+export function AccountPage({ address }: { address: string }) {
+  const [, , tab = "manage"] = useStore(route);
+  const person = useGet<Person>(path`/accounts/${address}`);
+  const UserPage = USER_PAGES.get(tab);
+  return (
+    <Page title={address}>
+      <nav class="tabs" aria-label={address}>
+        {["manage", ...USER_PAGES.keys()].map((name) => (
+          <a key={name} href={path`#/accounts/${address}/${name}`} aria-current={name === tab ? "page" : undefined}>
+            {name === "mail" ? t("account.find_mail") : word("page", name)}
+          </a>
+        ))}
+      </nav>
+      <Loaded from={person}>
+        {(its) => (UserPage ? <UserPage address={its.address} /> : <Manage person={its} />)}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,75 @@
+// Importing accounts from a spreadsheet or from Dovecot's passwd-file. The server reads the file.
+import { api } from "../core/api";
+import { toBase64 } from "../core/format";
+import { myAddress, session } from "../core/session";
+import { Store } from "../core/store";
+import { t } from "../core/texts";
+import { ask } from "../ui/dialog";
+import { Input } from "../ui/form";
+import { type Progress, ProgressBar } from "./progress";
+
+interface LineError {
+  line: number;
+  error: string;
+}
+
+interface AccountFile {
+  accounts: object[];
+  lines: number[];
+  errors: LineError[];
+  ignored_columns: string[];
+}
+
+const FILE_BYTES_MAX = 350 * 1024; // In base64 it has to fit into one request.
+const BATCH_ACCOUNTS = 50;
+const ERRORS_SHOWN_MAX = 10;
+
+async function sendBatches(file: AccountFile, isDryRun: boolean, progress?: Progress) {
+  const sum = { created: 0, existing: 0 };
+  const errors = [...file.errors];
+  for (let done = 0; done < file.accounts.length; done += BATCH_ACCOUNTS) {
+    progress?.set({ done, total: file.accounts.length });
+    const batch = { accounts: file.accounts.slice(done, done + BATCH_ACCOUNTS), dry_run: isDryRun };
+    const answer = await api.post<typeof sum & { errors: { index: number; error: string }[] }>(
+      "/account-imports",
+      batch,
+    );
+    sum.created += answer.created;
+    sum.existing += answer.existing;
+    errors.push(...answer.errors.map(({ index, error }) => ({ line: file.lines[done + index] ?? 0, error })));
+  }
+  if (errors.length === 0) return sum;
+  const lines = errors.sort((a, b) => a.line - b.line).map(({ line, error }) => t("import.line", { line, error }));
+  throw new Error([t("import.errors", { count: errors.length }), ...lines.slice(0, ERRORS_SHOWN_MAX)].join("\n"));
+}
+
+export function importAccounts(): void {
+  const progress: Progress = new Store({ done: 0, total: 0 });
+  ask({
+    title: t("import.title"),
+    text: t("import.text"),
+    submit: t("import.submit"),
+    fields: (
+      <>
+        <Input name="file" type="file" label={t("import.file")} required />
+        <Input
+          name="domain"
+          label={t("import.domain")}
+          initial={session.value.me?.domains[0] ?? myAddress().split("@").pop()}
+          required
+        />
+        <ProgressBar progress={progress} />
+      </>
+    ),
+    run: async (values) => {
+      if (values.file("file").size > FILE_BYTES_MAX) throw new Error(t("import.too_large"));
+      const base64 = toBase64(await values.file("file").arrayBuffer());
+      const file = await api.post<AccountFile>("/account-files", { base64, domain: values.text("domain") });
+      await sendBatches(file, true);
+      const done = t("import.done", await sendBatches(file, false, progress));
+      return file.ignored_columns.length === 0
+        ? done
+        : `${done} ${t("import.ignored", { names: file.ignored_columns.join(", ") })}`;
+    },
+  });
+}

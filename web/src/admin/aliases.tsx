@@ -1,0 +1,160 @@
+// Aliases and mailing lists.
+import { useState } from "preact/hooks";
+import { api, type Arguments, path } from "../core/api";
+import { usePaging } from "../core/loading";
+import { hasRole } from "../core/session";
+import { t, word } from "../core/texts";
+import { ask, askToRemove } from "../ui/dialog";
+import { AddressInput, Checkbox, Input, SearchBox, TextArea } from "../ui/form";
+import { Card, Page } from "../ui/layout";
+import { type Column, PagedTable } from "../ui/table";
+
+interface Alias {
+  address: string;
+  targets: string[];
+}
+
+interface List {
+  address: string;
+  members: string[];
+  members_only: boolean;
+  senders: string[];
+  owner: string;
+}
+
+type Kind = "aliases" | "lists";
+
+const ADDRESSES_SHOWN_MAX = 5;
+
+function someOf(addresses: string[]): string {
+  const some = addresses.slice(0, ADDRESSES_SHOWN_MAX).join(", ");
+  const count = addresses.length - ADDRESSES_SHOWN_MAX;
+  return count > 0 ? t("common.and_more", { some, count }) : some;
+}
+
+/** A new one with an address that exists gets further targets, and loses none. */
+async function save(kind: Kind, isNew: boolean, settings: Arguments): Promise<string> {
+  const { warnings } = await api.post<{ warnings: string[] }>(`/${kind}`, { ...settings, replace: !isNew });
+  return warnings.length > 0 ? t("aliases.warnings", { warnings: warnings.join("; ") }) : t("common.saved");
+}
+
+const editAlias = (alias?: Alias) =>
+  ask({
+    title: alias?.address ?? t("aliases.add"),
+    fields: (
+      <>
+        {!alias && <AddressInput name="address" label={t("common.address")} hint={t("aliases.address_hint")} />}
+        <TextArea
+          name="targets"
+          label={t("aliases.targets")}
+          hint={t("common.addresses_hint")}
+          initial={alias?.targets.join("\n")}
+          required
+        />
+      </>
+    ),
+    run: (values) =>
+      save("aliases", !alias, { address: alias?.address ?? values.text("address"), targets: values.list("targets") }),
+  });
+
+const editList = (list?: List) =>
+  ask({
+    title: list?.address ?? t("lists.add"),
+    fields: (
+      <>
+        {!list && <AddressInput name="address" label={t("common.address")} />}
+        <TextArea
+          name="members"
+          label={t("lists.members")}
+          hint={t("common.addresses_hint")}
+          initial={list?.members.join("\n")}
+        />
+        <Checkbox name="members_only" label={t("lists.members_only")} initial={list?.members_only ?? true} />
+        <Input name="senders" label={t("lists.senders")} hint={t("senders.hint")} initial={list?.senders.join(", ")} />
+        <AddressInput name="owner" label={t("lists.owner")} initial={list?.owner} required={false} />
+      </>
+    ),
+    run: (values) =>
+      save("lists", !list, {
+        address: list?.address ?? values.text("address"),
+        members: values.list("members"),
+        members_only: values.flag("members_only"),
+        senders: values.list("senders"),
+        owner: values.text("owner"),
+      }),
+  });
+
+function Listing<Row extends { address: string }>({
+  kind,
+  columns,
+  edit,
+}: {
+  kind: Kind;
+  columns: Column<Row>[];
+  edit: (row?: Row) => void;
+}) {
+  const [text, setText] = useState("");
+  const paging = usePaging<Row>(`/${kind}`, kind, { text }, text ? 1000 : undefined);
+  const mayEdit = hasRole("domain-admin");
+  const actions = (row: Row) => (
+    <>
+      <button onClick={() => edit(row)}>{t("common.edit")}</button>
+      <button
+        class="danger"
+        onClick={() =>
+          askToRemove(row.address, t("aliases.remove_text"), () => api.delete(path`/${kind}/${row.address}`))
+        }
+      >
+        {t("common.remove")}
+      </button>
+    </>
+  );
+  return (
+    <Page
+      title={word("page", kind)}
+      text={word(kind, "text")}
+      actions={
+        mayEdit && (
+          <button class="primary" onClick={() => edit()}>
+            {word(kind, "add")}
+          </button>
+        )
+      }
+    >
+      <Card>
+        <div class="filters">
+          <SearchBox label={t("common.search_address")} onSearch={setText} />
+        </div>
+        <PagedTable
+          paging={paging}
+          isSearched={text !== ""}
+          empty={word(kind, "empty")}
+          columns={[[t("common.address"), (row) => row.address], ...columns]}
+          actions={mayEdit ? actions : undefined}
+        />
+      </Card>
+    </Page>
+  );
+}
+
+export const AliasesPage = () => (
+  <Listing<Alias>
+    kind="aliases"
+    edit={editAlias}
+    columns={[[t("aliases.targets"), (alias) => someOf(alias.targets)]]}
+  />
+);
+
+export const ListsPage = () => (
+  <Listing<List>
+    kind="lists"
+    edit={editList}
+    columns={[
+      [t("lists.members"), (list) => someOf(list.members)],
+      [
+        t("lists.who"),
+        (list) => (list.members_only ? [t("lists.members"), ...list.senders].join(", ") : t("lists.everybody")),
+      ],
+    ]}
+  />
+);

@@ -1,0 +1,189 @@
+import { useState } from "preact/hooks";
+import { api } from "../core/api";
+import { formatDuration, formatNumber, formatTime } from "../core/format";
+import { useGet, usePaging, useRefreshEvery } from "../core/loading";
+import { hasRole } from "../core/session";
+import { t, word } from "../core/texts";
+import { ActionButton } from "../ui/action";
+import { askToRemove } from "../ui/dialog";
+import { SearchBox, Select } from "../ui/form";
+import { Badge, Card, Lines, Page } from "../ui/layout";
+import { Empty, Loaded } from "../ui/states";
+import { PagedTable, Pager, Table } from "../ui/table";
+import { DomainChoice, useDomainNames } from "./domain_choice";
+import { type TracedMail, Timelines } from "./timeline";
+
+interface QueuedMail {
+  id: string;
+  sender: string;
+  subject?: string;
+  age_seconds: number;
+  recipients: number;
+  waiting: number;
+  held: number;
+  next_attempt?: string;
+  last_answer?: string;
+  first_recipients: { address: string }[];
+}
+
+interface Destination {
+  key: string;
+  mails: number;
+  oldest_seconds?: number;
+  last_answer: string;
+  pause_reason?: string;
+}
+
+async function retryAll(destination: string): Promise<string> {
+  for (let after: string | undefined = ""; after !== undefined;) {
+    ({ next: after } = await api.post<{ next?: string }>("/queue/requeue", { destination, after }));
+  }
+  return t("queue.retrying");
+}
+
+function Destinations() {
+  const summary = useGet<{ groups: Destination[] }>("/queue-summary", { state: "waiting", limit: 10 });
+  return (
+    <Card title={t("queue.why")}>
+      <Loaded from={summary}>
+        {({ groups }) => (
+          <Table
+            rows={groups}
+            empty={t("queue.empty")}
+            columns={[
+              [
+                t("queue.destination"),
+                (row) => <Lines first={row.key.replace(/^\w+:/, "")} second={row.pause_reason ?? row.last_answer} />,
+              ],
+              [t("common.mails"), (row) => formatNumber(row.mails), "number"],
+              [t("queue.oldest"), (row) => formatDuration(row.oldest_seconds ?? 0), "number"],
+            ]}
+            actions={(row) => <ActionButton run={() => retryAll(row.key)}>{t("queue.retry")}</ActionButton>}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function MailActions({ mail }: { mail: QueuedMail }) {
+  const change = (verb: string) => () => api.post(`/queue/${verb}`, { id: mail.id });
+  const remove = () => askToRemove(mail.subject ?? mail.id, t("queue.remove_text"), change("remove"));
+  return (
+    <>
+      {mail.waiting > 0 && <ActionButton run={change("requeue")}>{t("queue.retry")}</ActionButton>}
+      {mail.held > 0 ? (
+        <ActionButton run={change("release")}>{t("quarantine.release")}</ActionButton>
+      ) : (
+        <ActionButton run={change("hold")}>{t("queue.hold")}</ActionButton>
+      )}
+      <button class="danger" onClick={remove}>
+        {t("common.remove")}
+      </button>
+    </>
+  );
+}
+
+const patternOf = (text: string) => text && `*${text}*`;
+
+function recipientsText({ first_recipients, recipients }: QueuedMail): string {
+  const some = first_recipients.map((one) => one.address).join(", ");
+  return recipients > first_recipients.length
+    ? t("common.and_more", { some, count: recipients - first_recipients.length })
+    : some;
+}
+
+function Mails() {
+  const [sender, setSender] = useState("");
+  const [recipient, setRecipient] = useState("");
+  const [state, setState] = useState("");
+  const paging = usePaging<QueuedMail>("/queue", "mails", {
+    sender: patternOf(sender),
+    recipient: patternOf(recipient),
+    state,
+    subjects: true,
+  });
+  const states = ["waiting", "claimed", "held"].map((name) => [name, word("state", name)] as const);
+  return (
+    <Card title={t("queue.mails")}>
+      <div class="filters">
+        <SearchBox label={t("senders.sender")} onSearch={setSender} />
+        <SearchBox label={t("common.recipient")} onSearch={setRecipient} />
+        <Select
+          name="state"
+          label={t("common.state")}
+          options={[["", t("common.all")], ...states]}
+          onChoice={setState}
+        />
+      </div>
+      <PagedTable
+        paging={paging}
+        isSearched={sender + recipient + state !== ""}
+        empty={t("queue.no_mails")}
+        columns={[
+          [
+            t("common.mail"),
+            (mail) => (
+              <Lines
+                first={<a href={`#/trace/${mail.id}`}>{mail.subject ?? t("common.no_subject")}</a>}
+                second={`${mail.sender || "<>"} → ${recipientsText(mail)}`}
+              />
+            ),
+          ],
+          [
+            t("common.state"),
+            (mail) => (
+              <Lines
+                first={
+                  <Badge
+                    tone={mail.held > 0 ? "bad" : "warning"}
+                    text={word("state", mail.held > 0 ? "held" : mail.waiting > 0 ? "waiting" : "claimed")}
+                  />
+                }
+                second={mail.next_attempt && t("queue.next", { time: formatTime(mail.next_attempt) })}
+              />
+            ),
+            "short",
+          ],
+          [t("queue.age"), (mail) => formatDuration(mail.age_seconds), "number"],
+        ]}
+        actions={(mail) => <MailActions mail={mail} />}
+      />
+    </Card>
+  );
+}
+
+// The queue itself has other domains' addresses. A trace shows only what the role may see.
+function DomainQueue({ names }: { names: string[] }) {
+  const [domain, setDomain] = useState(names[0] ?? "");
+  const paging = usePaging<TracedMail>("/trace/queued", "mails", { address: `@${domain}` });
+  return (
+    <Card>
+      <div class="filters">
+        <DomainChoice names={names} chosen={domain} onChoice={setDomain} />
+      </div>
+      <Loaded from={paging}>
+        {(mails) => (mails.length > 0 ? <Timelines mails={mails} /> : <Empty text={t("queue.empty")} />)}
+      </Loaded>
+      <Pager paging={paging} />
+    </Card>
+  );
+}
+
+const DomainsQueue = () => <Loaded from={useDomainNames()}>{(names) => <DomainQueue names={names} />}</Loaded>;
+
+export function QueuePage() {
+  useRefreshEvery(30);
+  return (
+    <Page title={t("page.queue")} text={t("queue.text")}>
+      {hasRole("admin") ? (
+        <>
+          <Destinations />
+          <Mails />
+        </>
+      ) : (
+        <DomainsQueue />
+      )}
+    </Page>
+  );
+}

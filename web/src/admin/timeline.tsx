@@ -1,0 +1,182 @@
+// Traced mails, each with its life as a time line.
+import type { ComponentChildren } from "preact";
+import { formatBytes, formatClock, formatNumber, formatTime } from "../core/format";
+import { t, word } from "../core/texts";
+import { Badge, Lines, type Tone } from "../ui/layout";
+import { reasonText } from "../user/quarantined";
+
+interface Verdict {
+  score: number;
+  class: string;
+  reasons: { name: string; weight: number; detail?: string }[];
+}
+
+interface Recipient {
+  address: string;
+  /** In an attempt; and `now` in the mail itself. */
+  state?: string;
+  now?: string;
+  relay?: string;
+  answer?: string;
+  next_attempt?: string;
+}
+
+interface TracedEvent {
+  time: string;
+  event: string;
+  verdict?: Verdict;
+  reason?: string;
+  recipients?: Recipient[];
+}
+
+export interface TracedMail {
+  time?: string;
+  mail_id?: string;
+  queue_id?: string;
+  sender?: string;
+  header_from?: string;
+  subject?: string;
+  client_ip?: string;
+  account?: string;
+  bytes?: number;
+  verdict?: Verdict;
+  recipients: Recipient[];
+  events: TracedEvent[];
+}
+
+const TONES: Record<string, Tone> = {
+  delivered: "good",
+  waiting: "warning",
+  claimed: "warning",
+  held: "warning",
+  junk: "warning",
+  bounced: "bad",
+  removed: "bad",
+};
+const RECIPIENTS_SHOWN_MAX = 50;
+
+const stateOf = (one: Recipient) => (one.answer?.endsWith("for junk") ? "junk" : (one.state ?? one.now ?? "unknown"));
+const StateBadge = ({ state }: { state: string }) => (
+  <Badge tone={TONES[state] ?? "plain"} text={word("state", state)} />
+);
+
+function Step({ time, title, children }: { time?: string; title: string; children?: ComponentChildren }) {
+  return (
+    <li>
+      <strong>{title}</strong>{" "}
+      {time && (
+        <time class="muted small" dateTime={time} title={formatClock(time, "medium")}>
+          {formatTime(time)}
+        </time>
+      )}
+      {children}
+    </li>
+  );
+}
+
+function VerdictLines({ verdict }: { verdict: Verdict }) {
+  return (
+    <>
+      <div>{t("trace.score", { score: verdict.score, class: word("class", verdict.class) })}</div>
+      {verdict.reasons.map(({ name, weight, detail }, index) => (
+        <div key={index} class="small">
+          <code>{`${weight > 0 ? "+" : ""}${formatNumber(weight)} ${name}`}</code> {reasonText(name, "")}{" "}
+          <span class="muted" lang="en">
+            {detail}
+          </span>
+        </div>
+      ))}
+    </>
+  );
+}
+
+function RecipientLines({ recipients }: { recipients: Recipient[] }) {
+  const detailsOf = (one: Recipient) => [
+    one.relay,
+    one.answer,
+    one.next_attempt && t("queue.next", { time: formatTime(one.next_attempt) }),
+  ];
+  const count = recipients.length - RECIPIENTS_SHOWN_MAX;
+  return (
+    <>
+      {recipients.slice(0, RECIPIENTS_SHOWN_MAX).map((one, index) => (
+        <Lines
+          key={index}
+          first={
+            <>
+              <StateBadge state={stateOf(one)} /> {one.address}
+            </>
+          }
+          second={detailsOf(one).filter(Boolean).join(" · ")}
+        />
+      ))}
+      {count > 0 && <div class="muted">{t("common.and_more", { some: "…", count })}</div>}
+    </>
+  );
+}
+
+function Timeline({ mail }: { mail: TracedMail }) {
+  const origin = [
+    mail.sender === "" ? "<>" : mail.sender,
+    mail.client_ip,
+    mail.account && t("trace.logged_in", { account: mail.account }),
+  ];
+  return (
+    <ol class="timeline">
+      {mail.time && (
+        <Step time={mail.time} title={t("trace.accepted")}>
+          <Lines
+            first={origin.filter(Boolean).join(" · ")}
+            second={[formatBytes(mail.bytes ?? 0), mail.mail_id, mail.queue_id].filter(Boolean).join(" · ")}
+          />
+        </Step>
+      )}
+      {mail.verdict && (
+        <Step title={t("event.judged")}>
+          <VerdictLines verdict={mail.verdict} />
+        </Step>
+      )}
+      {mail.events.map((event, index) => (
+        <Step key={index} time={event.time} title={word("event", event.event)}>
+          {event.reason && <div lang="en">{event.reason}</div>}
+          {event.verdict && <VerdictLines verdict={event.verdict} />}
+          {event.recipients && <RecipientLines recipients={event.recipients} />}
+        </Step>
+      ))}
+      <Step title={t("trace.now")}>
+        <RecipientLines recipients={mail.recipients} />
+      </Step>
+    </ol>
+  );
+}
+
+export function Timelines({ mails }: { mails: TracedMail[] }) {
+  return (
+    <div class="timelines">
+      {mails.map((mail) => {
+        const to =
+          mail.recipients
+            .slice(0, 3)
+            .map((one) => one.address)
+            .join(", ") + (mail.recipients.length > 3 ? ", …" : "");
+        return (
+          <details key={`${mail.mail_id} ${mail.queue_id} ${mail.time}`} open={mails.length === 1}>
+            <summary>
+              <Lines
+                first={<strong>{mail.subject ?? t("common.no_subject")}</strong>}
+                second={`${mail.header_from ?? (mail.sender || "<>")} → ${to}`}
+              />
+              <span class="actions">
+                {[...new Set(mail.recipients.map(stateOf))].map((state) => (
+                  <StateBadge key={state} state={state} />
+                ))}
+                <span class="muted small">{mail.time && formatTime(mail.time)}</span>
+              </span>
+            </summary>
+            <Timeline mail={mail} />
+          </details>
+        );
+      })}
+    </div>
+  );
+}

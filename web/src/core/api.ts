@@ -1,0 +1,69 @@
+// Requests to the HTTP API (docs/reference/http-api.md), with the session's cookie.
+
+export type Arguments = Record<string, unknown>;
+
+export class ApiError extends Error {
+  /** `code` is that of the API, or "network" if no response has come. */
+  constructor(
+    readonly code: string,
+    detail: string,
+  ) {
+    super(detail);
+  }
+}
+
+/** Gets the event "ended" when the server no longer knows the session. */
+export const sessionEvents = new EventTarget();
+
+// With these characters a stranger could make an address read as another one.
+const BIDI_CONTROLS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+
+function queryOf(parameters: Arguments): string {
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(parameters)) {
+    for (const one of [value].flat() as (string | undefined)[])
+      if (one !== undefined && one !== "") query.append(name, one);
+  }
+  return `?${query.toString()}`;
+}
+
+async function request<T>(method: string, path: string, parameters: Arguments): Promise<T> {
+  const hasBody = method !== "GET" && method !== "DELETE";
+  let response: Response;
+  let answer: unknown;
+  try {
+    response = await fetch(`/api/v1${path}${hasBody ? "" : queryOf(parameters)}`, {
+      method,
+      headers: { "X-Posthorn-Console": "1", "Content-Type": "application/json" },
+      body: hasBody ? JSON.stringify(parameters) : null,
+    });
+    answer = JSON.parse(await response.text(), (_, value: unknown) =>
+      typeof value === "string" ? value.replace(BIDI_CONTROLS, "\ufffd") : value,
+    );
+  } catch {
+    throw new ApiError("network", "");
+  }
+  if (response.ok) return answer as T;
+  if (response.status === 401 && !(method === "POST" && path === "/session"))
+    sessionEvents.dispatchEvent(new Event("ended"));
+  const problem = answer as { code: string; detail: string };
+  throw new ApiError(problem.code, problem.detail);
+}
+
+const verb =
+  (method: string) =>
+  <T = unknown>(path: string, parameters: Arguments = {}) =>
+    request<T>(method, path, parameters);
+
+export const api = {
+  get: verb("GET"),
+  post: verb("POST"),
+  put: verb("PUT"),
+  patch: verb("PATCH"),
+  delete: verb("DELETE"),
+};
+
+/** A path whose values are escaped: path`/accounts/${address}`. */
+export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
+  return String.raw(parts, ...values.map((value) => encodeURIComponent(value).replace("%40", "@")));
+}

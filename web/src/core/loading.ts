@@ -1,0 +1,83 @@
+// Hooks that fetch what a page shows.
+import { useEffect, useState } from "preact/hooks";
+import { api, type Arguments } from "./api";
+import { Store, useStore } from "./store";
+
+export interface Loading<T> {
+  data?: T;
+  error?: unknown;
+}
+
+const changes = new Store(0);
+
+/** Fetches all that is shown again. It stays visible meanwhile. */
+export const refresh = () => changes.set(changes.value + 1);
+
+/** Runs `load` whenever `key` changes, and at each refresh. Without a key it loads nothing. */
+export function useLoading<T>(key: string | undefined, load: (isWanted: () => boolean) => Promise<T>): Loading<T> {
+  const [state, setState] = useState<Loading<T> & { key?: string }>({});
+  const round = useStore(changes);
+  useEffect(() => {
+    let isWanted = true;
+    if (key !== undefined) {
+      load(() => isWanted).then(
+        (data) => isWanted && setState({ key, data }),
+        (error: unknown) => isWanted && setState({ key, error }),
+      );
+    }
+    return () => (isWanted = false);
+    // eslint-disable-next-line react-hooks/exhaustive-deps -- The key stands for all that `load` depends on.
+  }, [key, round]);
+  return state.key === key ? state : {};
+}
+
+export function useGet<T>(path: string | undefined, parameters: Arguments = {}): Loading<T> {
+  return useLoading(path && path + JSON.stringify(parameters), () => api.get<T>(path ?? "", parameters));
+}
+
+export function useRefreshEvery(seconds: number): void {
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || refresh(), seconds * 1000);
+    return () => clearInterval(timer);
+  }, [seconds]);
+}
+
+export interface Paging<Row> extends Loading<Row[]> {
+  number: number;
+  previous?: () => void;
+  next?: () => void;
+}
+
+const PAGE_ROWS = 50;
+
+/**
+ * The pages of a listing whose rows are its member `name`. The server may give short pages while it searches, so they are
+ * gathered until one is full. With `scans` each request lets it look at that many rows.
+ */
+export function usePaging<Row>(path: string, name: string, parameters: Arguments = {}, scans = PAGE_ROWS): Paging<Row> {
+  const query = path + JSON.stringify(parameters);
+  const [visited, setVisited] = useState({ query, starts: [""] });
+  const starts = visited.query === query ? visited.starts : [""];
+  const page = useLoading(query + starts.join("\n"), async (isWanted) => {
+    const rows: Row[] = [];
+    let after = starts[starts.length - 1];
+    do {
+      const answer = await api.get<{ next?: string } & Record<string, Row[]>>(path, {
+        ...parameters,
+        after,
+        limit: scans,
+      });
+      rows.push(...(answer[name] ?? []));
+      after = answer.next;
+    } while (after !== undefined && rows.length < PAGE_ROWS && isWanted());
+    return { rows, after };
+  });
+  const after = page.data?.after;
+  return {
+    data: page.data?.rows,
+    error: page.error,
+    number: starts.length,
+    previous: starts.length > 1 ? () => setVisited({ query, starts: starts.slice(0, -1) }) : undefined,
+    next: after === undefined ? undefined : () => setVisited({ query, starts: [...starts, after] }),
+  };
+}

@@ -1,0 +1,61 @@
+// Who is logged in, and keeping the session alive while that person works.
+import { api, sessionEvents } from "./api";
+import { Store } from "./store";
+import type { TextKey } from "./texts";
+
+export const ROLES = ["user", "helpdesk", "domain-admin", "admin"] as const;
+export type Role = (typeof ROLES)[number];
+
+interface Session {
+  oidc: boolean;
+  idle_seconds: number;
+  me?: { address: string; role: Role; domains: string[] };
+  /** Why the login form is shown. */
+  notice?: TextKey;
+}
+
+export const session = new Store<Session>({ oidc: false, idle_seconds: 0 });
+
+export const myAddress = () => session.value.me?.address ?? "";
+/** Only for what is shown: the server checks each request. */
+export const hasRole = (role: Role) => ROLES.indexOf(session.value.me?.role ?? "user") >= ROLES.indexOf(role);
+
+let renewedAt = 0;
+let idleTimer = 0;
+
+export function endSession(notice?: TextKey): void {
+  clearTimeout(idleTimer);
+  if (session.value.me) session.set({ ...session.value, me: undefined, notice });
+}
+
+// An unattended screen must not go on showing mail. Another tab may have kept the session alive, so the server is asked.
+function checkLater(seconds: number): void {
+  clearTimeout(idleTimer);
+  const check = async () => {
+    const now = await api.get<Session>("/session").catch(() => undefined);
+    if (now?.me) checkLater(Math.min(seconds, 60));
+    else endSession("login.ended");
+  };
+  idleTimer = setTimeout(() => void check(), Math.min(seconds + 1, 86400) * 1000);
+}
+
+export async function loadSession(): Promise<void> {
+  session.set(await api.get<Session>("/session"));
+  if (session.value.me) checkLater(session.value.idle_seconds);
+}
+
+// Only what a person does counts as activity. A page that refreshes itself does not.
+function renew(): void {
+  const { me, idle_seconds } = session.value;
+  if (!me || Date.now() - renewedAt < idle_seconds * 100) return;
+  renewedAt = Date.now();
+  api.put("/session").then(
+    () => checkLater(idle_seconds),
+    () => (renewedAt = 0),
+  );
+}
+
+export function watchSession(): void {
+  sessionEvents.addEventListener("ended", () => endSession("login.ended"));
+  for (const event of ["pointerdown", "keydown"]) addEventListener(event, renew);
+}

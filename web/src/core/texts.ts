@@ -1,0 +1,37 @@
+// The texts of the console, in the chosen language. Each file in texts/ is one language.
+import english from "../../texts/en.json";
+import { Store } from "./store";
+
+/** The name of each language by its code. The build defines it. */
+declare const LANGUAGES: Record<string, string>;
+
+export type TextKey = keyof typeof english;
+
+export const languages = LANGUAGES;
+export const language = new Store("en");
+let texts: Record<string, string> = english;
+
+/** The text with each {name} replaced by its value. */
+export function t(key: TextKey, values: Record<string, string | number> = {}): string {
+  return (texts[key] ?? english[key]).replace(/\{(\w+)\}/g, (_, name: string) => {
+    const value = values[name] ?? "";
+    return typeof value === "number" ? value.toLocaleString(language.value) : value;
+  });
+}
+
+/** The text for a word of the server, such as the state of a mail. A newer server may have words that have none. */
+export function word(kind: string, name: string, fallback = name): string {
+  const key = `${kind}.${name}`;
+  return key in english ? t(key as TextKey) : fallback;
+}
+
+export function preferredLanguage(): string {
+  const wishes = [localStorage.getItem("language") ?? "", ...navigator.languages];
+  return wishes.flatMap((wish) => [wish, wish.split("-")[0] ?? ""]).find((code) => code in languages) ?? "en";
+}
+
+export async function setLanguage(code: string): Promise<void> {
+  texts = code === "en" ? english : ((await (await fetch(`${code}.json`)).json()) as Record<string, string>);
+  document.documentElement.lang = code;
+  language.set(code);
+}

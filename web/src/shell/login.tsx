@@ -1,0 +1,114 @@
+import { useEffect, useState } from "preact/hooks";
+import { api, ApiError, type Arguments } from "../core/api";
+import { canUsePasskeys, signWithPasskey } from "../core/passkeys";
+import { loadSession, session } from "../core/session";
+import { t, word } from "../core/texts";
+import { closeDialog } from "../ui/dialog";
+import { AddressInput, Form, Input } from "../ui/form";
+import { Card, Notice } from "../ui/layout";
+import { Preferences } from "./preferences";
+
+interface Choices {
+  totp: boolean;
+  passkeys: string[];
+  challenge: string;
+}
+
+/** What else the account needs, or else the session has begun. `wrong` replaces the general text for a refusal. */
+async function logIn(credentials: Arguments, wrong: string): Promise<Choices | undefined> {
+  const answer = await api.post<{ second_factor?: Choices }>("/session", credentials).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.code !== "denied") throw error;
+    throw new Error(error.message.endsWith("is wrong") ? wrong : `${wrong} (${error.message})`);
+  });
+  if (!answer.second_factor) await loadSession();
+  return answer.second_factor;
+}
+
+function SecondStep({
+  credentials,
+  choices,
+  goBack,
+}: {
+  credentials: Arguments;
+  choices: Choices;
+  goBack: () => void;
+}) {
+  const wrong = t("login.wrong_code");
+  const withPasskey = async () =>
+    logIn({ ...credentials, passkey: await signWithPasskey(choices.challenge, choices.passkeys) }, wrong);
+  return (
+    <>
+      {choices.passkeys.length > 0 && canUsePasskeys() && <Form submit={t("login.passkey")} run={withPasskey} />}
+      <Form
+        submit={t("login.verify")}
+        run={(values) => logIn({ ...credentials, code: values.text("code") }, wrong)}
+        extra={
+          <button type="button" onClick={goBack}>
+            {t("login.back")}
+          </button>
+        }
+      >
+        <Input
+          name="code"
+          label={choices.totp ? t("login.code") : t("login.recovery_code")}
+          hint={t("login.code_hint")}
+          autocomplete="one-time-code"
+          required
+        />
+      </Form>
+    </>
+  );
+}
+
+export function LoginPage() {
+  const [step, setStep] = useState<{ credentials: Arguments; choices: Choices }>();
+  const [failure] = useState(new URLSearchParams(location.search).get("oidc"));
+  useEffect(() => {
+    document.title = "Posthorn";
+    closeDialog();
+    history.replaceState(null, "", location.pathname + location.hash);
+  }, []);
+  useEffect(() => document.querySelector("input")?.focus(), [step]);
+  const { notice, oidc } = session.value;
+  return (
+    <main class="login">
+      <h1 class="brand">
+        <img src="icon.svg" alt="" />
+        {"Posthorn"}
+      </h1>
+      <Card>
+        {notice && <Notice tone="plain">{t(notice)}</Notice>}
+        {failure && <Notice tone="bad">{word("login.oidc", failure, "")}</Notice>}
+        {step ? (
+          <SecondStep {...step} goBack={() => setStep(undefined)} />
+        ) : (
+          <Form
+            submit={t("login.submit")}
+            extra={
+              oidc && (
+                <a class="button" href="/api/v1/session/oidc">
+                  {t("login.sso")}
+                </a>
+              )
+            }
+            run={async (values) => {
+              const credentials = { address: values.text("address"), password: values.exact("password") };
+              const choices = await logIn(credentials, t("login.wrong"));
+              if (choices) setStep({ credentials, choices });
+            }}
+          >
+            <AddressInput name="address" label={t("common.email")} autocomplete="username" />
+            <Input
+              name="password"
+              label={t("common.password")}
+              type="password"
+              autocomplete="current-password"
+              required
+            />
+          </Form>
+        )}
+      </Card>
+      <Preferences />
+    </main>
+  );
+}

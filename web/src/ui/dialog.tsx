@@ -1,0 +1,89 @@
+// The one modal dialog. The browser keeps the focus in it, closes it at Escape, and gives the focus back.
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { Store, useStore } from "../core/store";
+import { t } from "../core/texts";
+import { Form, type FormProps } from "./form";
+
+interface Shown {
+  key: number;
+  title: string;
+  content: ComponentChildren;
+}
+
+const shown = new Store<Shown | undefined>(undefined);
+let dialogCount = 0;
+
+export const closeDialog = () => shown.set(undefined);
+addEventListener("hashchange", closeDialog);
+
+export function openDialog(title: string, content: ComponentChildren): void {
+  shown.set({ key: ++dialogCount, title, content });
+}
+
+/** A dialog with something to read. `actions` stand before its button Close. */
+export function showDialog(title: string, content: ComponentChildren, actions?: ComponentChildren): void {
+  openDialog(
+    title,
+    <div class="form">
+      {content}
+      <div class="actions">
+        {actions}
+        <button onClick={closeDialog}>{t("common.close")}</button>
+      </div>
+    </div>,
+  );
+}
+
+/** It closes its dialog when it has succeeded, unless `run` has opened another one. */
+export function DialogForm(props: FormProps) {
+  const own = useRef(dialogCount);
+  const cancel = (
+    <button type="button" onClick={closeDialog}>
+      {t("common.cancel")}
+    </button>
+  );
+  return <Form {...props} extra={cancel} onDone={() => own.current === dialogCount && closeDialog()} />;
+}
+
+interface Question extends Omit<FormProps, "submit" | "children"> {
+  title: string;
+  text?: string;
+  submit?: string;
+  fields?: ComponentChildren;
+}
+
+export function ask({ title, text, fields, submit, ...form }: Question): void {
+  openDialog(
+    title,
+    <DialogForm submit={submit ?? t("common.save")} {...form}>
+      {text && <p>{text}</p>}
+      {fields}
+    </DialogForm>,
+  );
+}
+
+/** Asks before something is removed. */
+export function askToRemove(name: string, text: string, run: FormProps["run"], fields?: ComponentChildren): void {
+  ask({ title: t("common.remove_title", { name }), text, submit: t("common.remove"), isDangerous: true, run, fields });
+}
+
+export function Dialog() {
+  const now = useStore(shown);
+  const element = useRef<HTMLDialogElement>(null);
+  // Opened anew for each content, so that the focus goes to its first field.
+  useLayoutEffect(() => {
+    element.current?.close();
+    if (now) element.current?.showModal();
+  }, [now]);
+  return (
+    <dialog ref={element} aria-labelledby="dialog-title" onClose={(event) => event.currentTarget.open || closeDialog()}>
+      {now && (
+        <div key={now.key}>
+          <h2 id="dialog-title">{now.title}</h2>
+          {now.content}
+        </div>
+      )}
+    </dialog>
+  );
+}

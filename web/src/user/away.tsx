@@ -1,0 +1,80 @@
+import { t } from "../core/texts";
+import { Checkbox, Form, Input, TextArea, type Values } from "../ui/form";
+import { Badge, Card } from "../ui/layout";
+import { Loaded } from "../ui/states";
+import { type RuleSettings, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+
+/** The browser's time zone as Sieve takes it: "+0800". The days of an absence are meant in that zone. */
+function ownZone(): string {
+  const minutes = -new Date().getTimezoneOffset();
+  const digits = Math.floor(Math.abs(minutes) / 60) * 100 + (Math.abs(minutes) % 60);
+  return (minutes < 0 ? "-" : "+") + String(digits).padStart(4, "0");
+}
+
+function VacationState({ vacation }: Pick<RuleSettings, "vacation">) {
+  const today = new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
+  if (!vacation?.enabled) return <Badge tone="plain" text={t("common.off")} />;
+  if (vacation.last_day && vacation.last_day < today) return <Badge tone="plain" text={t("away.over")} />;
+  if (vacation.first_day > today) return <Badge tone="warning" text={t("away.planned")} />;
+  return <Badge tone="good" text={t("common.on")} />;
+}
+
+const vacationOf = (values: Values) => ({
+  enabled: values.flag("enabled"),
+  subject: values.text("subject"),
+  text: values.text("text"),
+  first_day: values.text("first_day"),
+  last_day: values.text("last_day"),
+  zone: ownZone(),
+});
+
+export function AwayPage({ address }: { address: string }) {
+  return (
+    <Loaded from={useRuleSettings(address)}>
+      {(settings) => {
+        const { vacation, forward } = settings;
+        const save = (changes: Partial<RuleSettings>) => saveRuleSettings(address, settings, changes);
+        return (
+          <>
+            <ScriptNotice address={address} settings={settings} />
+            <Card title={t("away.reply")} text={t("away.reply_text")} actions={<VacationState vacation={vacation} />}>
+              <Form submit={t("away.save_reply")} run={(values) => save({ vacation: vacationOf(values) })}>
+                <Checkbox name="enabled" label={t("away.enabled")} initial={vacation?.enabled} />
+                <div class="side-by-side">
+                  <Input name="first_day" type="date" label={t("away.first_day")} initial={vacation?.first_day} />
+                  <Input name="last_day" type="date" label={t("away.last_day")} initial={vacation?.last_day} />
+                </div>
+                <Input name="subject" label={t("away.subject")} initial={vacation?.subject} />
+                <TextArea name="text" label={t("away.text")} initial={vacation?.text} />
+              </Form>
+            </Card>
+            <Card
+              title={t("away.forwarding")}
+              text={t("away.forwarding_text")}
+              actions={
+                <Badge
+                  tone={forward?.to.length ? "good" : "plain"}
+                  text={t(forward?.to.length ? "common.on" : "common.off")}
+                />
+              }
+            >
+              <Form
+                submit={t("away.save_forwarding")}
+                run={(values) => save({ forward: { to: values.list("to"), keep: values.flag("keep") } })}
+              >
+                <Input
+                  name="to"
+                  inputMode="email"
+                  label={t("away.to")}
+                  hint={t("away.to_hint")}
+                  initial={forward?.to.join(", ")}
+                />
+                <Checkbox name="keep" label={t("away.keep")} initial={forward?.keep ?? true} />
+              </Form>
+            </Card>
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

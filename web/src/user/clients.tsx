@@ -1,0 +1,57 @@
+import { path } from "../core/api";
+import { useGet } from "../core/loading";
+import { t, word } from "../core/texts";
+import { Card, Facts, Lines } from "../ui/layout";
+import { Loaded } from "../ui/states";
+import { Table } from "../ui/table";
+
+interface ClientSettings {
+  host: string;
+  login: string;
+  ports: { protocol: string; port: number; implicit_tls: boolean }[];
+}
+
+export function ClientsPage({ address }: { address: string }) {
+  const profile = (
+    <a class="button primary" href={path`/mail.mobileconfig?emailaddress=${address}`}>
+      {t("clients.profile")}
+    </a>
+  );
+  return (
+    <Loaded from={useGet<ClientSettings>(path`/accounts/${address}/client-settings`)}>
+      {({ host, login, ports }) => (
+        <>
+          <div class="columns">
+            {["apple", "thunderbird", "outlook", "android"].map((client) => (
+              <Card key={client} title={word("client", client)}>
+                <p>{word("client.steps", client)}</p>
+                {client === "apple" && ports.length > 0 && <div class="actions">{profile}</div>}
+              </Card>
+            ))}
+          </div>
+          <Card title={t("clients.manual")}>
+            <Facts
+              facts={[
+                [t("clients.server"), <code key="host">{host}</code>],
+                [t("clients.login"), <code key="login">{login}</code>],
+                [t("common.password"), t("clients.password")],
+              ]}
+            />
+            <Table
+              rows={ports}
+              empty={t("clients.no_ports")}
+              columns={[
+                [
+                  t("common.protocol"),
+                  (row) => <Lines first={word("protocol", row.protocol)} second={word("clients.use", row.protocol)} />,
+                ],
+                [t("clients.port"), (row) => row.port, "short"],
+                [t("clients.encryption"), (row) => (row.implicit_tls ? "SSL/TLS" : "STARTTLS"), "short"],
+              ]}
+            />
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}

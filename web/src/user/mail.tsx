@@ -1,0 +1,112 @@
+// "Where is my mail?"
+import { useState } from "preact/hooks";
+import { api, path } from "../core/api";
+import { formatTime } from "../core/format";
+import { useGet } from "../core/loading";
+import { t, word } from "../core/texts";
+import { ActionButton } from "../ui/action";
+import { SearchBox } from "../ui/form";
+import { Badge, Card, Lines, type Tone } from "../ui/layout";
+import { Empty, Loaded } from "../ui/states";
+import { folderName } from "./folders";
+import { QuarantineActions, reasonsText } from "./quarantined";
+
+interface FoundMail {
+  state: string;
+  time: string;
+  from: string;
+  subject: string;
+  to?: string;
+  folder?: string;
+  uid?: number;
+  rule?: string;
+  reasons?: string[];
+  detail?: string;
+  next_attempt?: string;
+  deleted?: string;
+  deleted_id?: number;
+  queue_id?: string;
+  may_release?: boolean;
+}
+
+function toneOf(state: string): Tone {
+  if (["delivered", "filed", "sent", "forwarded"].includes(state)) return "good";
+  if (["junk", "quarantined", "held", "deferred", "sending", "arriving"].includes(state)) return "warning";
+  return ["refused", "bounced", "removed"].includes(state) ? "bad" : "plain";
+}
+
+function explain(mail: FoundMail): string {
+  const folder = folderName(mail.folder ?? "");
+  if (mail.reasons) return reasonsText(mail.reasons);
+  if (mail.rule) return t("where.by_rule", { rule: mail.rule, folder });
+  if (mail.state === "junk") return t("where.moved_to_junk");
+  if (mail.state === "deleted" && mail.deleted)
+    return t("where.deleted_at", { folder, time: formatTime(mail.deleted) });
+  if (mail.next_attempt) return t("where.next_attempt", { time: formatTime(mail.next_attempt) });
+  return word("why", mail.state, folder && t("where.in_folder", { folder }));
+}
+
+function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
+  if (mail.queue_id)
+    return <QuarantineActions id={mail.queue_id} address={address} mayRelease={mail.may_release ?? false} />;
+  const restore = (route: string, which: object) => async () => {
+    await api.post(path`/accounts/${address}` + route, { ...which });
+    return t("where.restored");
+  };
+  if (mail.deleted_id) {
+    return (
+      <ActionButton kind="primary" run={restore("/undelete", { ids: [mail.deleted_id], into: "INBOX" })}>
+        {t("where.undelete")}
+      </ActionButton>
+    );
+  }
+  if (mail.state !== "junk" && mail.state !== "trash") return null;
+  return (
+    <ActionButton kind="primary" run={restore("/mail/move-to-inbox", { folder: mail.folder, uid: mail.uid })}>
+      {mail.state === "junk" ? t("where.not_spam") : t("where.undelete")}
+    </ActionButton>
+  );
+}
+
+export function MailPage({ address }: { address: string }) {
+  const [text, setText] = useState("");
+  const found = useGet<{ mails: FoundMail[]; more: boolean }>(path`/accounts/${address}/mail`, { text });
+  const nothing = text ? t("where.no_match") : t("where.empty");
+  return (
+    <Card>
+      <div class="filters">
+        <SearchBox label={t("where.search")} onSearch={setText} />
+      </div>
+      <Loaded from={found}>
+        {({ mails, more }) => (
+          <>
+            {mails.length === 0 && <Empty text={nothing} />}
+            <ul class="mails">
+              {mails.map((mail, index) => (
+                <li key={index}>
+                  <Lines
+                    first={<strong>{mail.subject || t("common.no_subject")}</strong>}
+                    second={`${mail.to ? t("where.to", { to: mail.to }) : mail.from} · ${formatTime(mail.time)}`}
+                  />
+                  <div>
+                    <Badge tone={toneOf(mail.state)} text={word("state", mail.state)} />
+                    <div class="small">{explain(mail)}</div>
+                    {mail.detail && (
+                      <div class="muted small" lang="en">
+                        {mail.detail}
+                      </div>
+                    )}
+                  </div>
+                  <div class="actions">
+                    <MailActions mail={mail} address={address} />
+                  </div>
+                </li>
+              ))}
+            </ul>
+            {more && <Empty text={t("where.more")} />}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

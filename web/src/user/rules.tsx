@@ -1,0 +1,173 @@
+// The editor for filing rules. The server writes the Sieve script.
+import { useState } from "preact/hooks";
+import { t, word } from "../core/texts";
+import { ActionButton } from "../ui/action";
+import { askToRemove, DialogForm, openDialog } from "../ui/dialog";
+import { AddressInput, Input, Select, type Values } from "../ui/form";
+import { Card, Lines } from "../ui/layout";
+import { Loaded } from "../ui/states";
+import { Table } from "../ui/table";
+import { folderName, useFolders } from "./folders";
+import { type Condition, type Rule, saveRuleSettings, ScriptNotice, useRuleSettings } from "./rule_settings";
+
+const CONDITIONS_MAX = 10;
+const NEW_CONDITION: Condition = { field: "from", test: "contains", value: "" };
+const NEW_RULE: Rule = { name: "", match: "all", conditions: [NEW_CONDITION], action: "move", target: "" };
+
+const optionsOf = (kind: string, names: string[]) => names.map((name) => [name, word(kind, name)] as const);
+
+function ruleOf(values: Values): Rule {
+  const [tests, texts] = [values.all("test"), values.all("value")];
+  return {
+    name: values.text("name"),
+    match: values.text("match") || "all",
+    conditions: values.all("field").map((field, i) => ({ field, test: tests[i] ?? "", value: texts[i] ?? "" })),
+    action: values.text("action"),
+    target: values.text("target"),
+  };
+}
+
+function RuleEditor({ address, rule, save }: { address: string; rule: Rule; save: (rule: Rule) => Promise<unknown> }) {
+  // A row keeps its key, and so what was typed into it, when another one is removed.
+  const [rows, setRows] = useState(rule.conditions.map((condition, key) => ({ condition, key })));
+  const [action, setAction] = useState(rule.action);
+  const folders = useFolders(address).data ?? [];
+  const target = action === rule.action ? rule.target : "";
+  const addRow = () =>
+    setRows([...rows, { condition: NEW_CONDITION, key: Math.max(...rows.map((row) => row.key)) + 1 }]);
+  return (
+    <DialogForm submit={t("common.save")} run={(values) => save(ruleOf(values))}>
+      <Input name="name" label={t("rules.name")} initial={rule.name} maxLength={100} required />
+      {rows.map(({ condition, key }) => (
+        <div key={key} class="side-by-side">
+          <Select
+            name="field"
+            label={t("rules.if")}
+            options={optionsOf("field", ["from", "to", "subject", "list", "body"])}
+            initial={condition.field}
+          />
+          <Select
+            name="test"
+            label={t("rules.test")}
+            options={optionsOf("test", ["contains", "lacks", "is"])}
+            initial={condition.test}
+          />
+          <Input name="value" label={t("rules.value")} initial={condition.value} required />
+          {rows.length > 1 && (
+            <button type="button" onClick={() => setRows(rows.filter((row) => row.key !== key))}>
+              {t("common.remove")}
+            </button>
+          )}
+        </div>
+      ))}
+      {rows.length < CONDITIONS_MAX && (
+        <div class="actions">
+          <button type="button" onClick={addRow}>
+            {t("rules.add_condition")}
+          </button>
+        </div>
+      )}
+      {rows.length > 1 && (
+        <Select
+          name="match"
+          label={t("rules.match")}
+          options={optionsOf("match", ["all", "any"])}
+          initial={rule.match}
+        />
+      )}
+      <Select
+        name="action"
+        label={t("rules.then")}
+        options={optionsOf("action", ["move", "flag", "read", "forward", "discard"])}
+        initial={action}
+        onChoice={setAction}
+      />
+      {action === "forward" && <AddressInput name="target" label={t("away.to")} initial={target} />}
+      {action === "move" && (
+        <Input
+          name="target"
+          list="folders"
+          label={t("common.folder")}
+          hint={t("rules.folder_hint")}
+          initial={target}
+          required
+        />
+      )}
+      <datalist id="folders">
+        {folders.map((folder) => (
+          <option key={folder.name} value={folder.name} />
+        ))}
+      </datalist>
+    </DialogForm>
+  );
+}
+
+const conditionsText = (rule: Rule) =>
+  rule.conditions
+    .map((one) => `${word("field", one.field)} ${word("test", one.test)} “${one.value}”`)
+    .join(word("joiner", rule.match));
+
+export function RulesPage({ address }: { address: string }) {
+  return (
+    <Loaded from={useRuleSettings(address)}>
+      {(settings) => {
+        const { rules } = settings;
+        /** Puts `others` in the place of `count` rules. */
+        const replace = (index: number, count: number, ...others: Rule[]) =>
+          saveRuleSettings(address, settings, {
+            rules: [...rules.slice(0, index), ...others, ...rules.slice(index + count)],
+          });
+        const edit = (title: string, rule: Rule, index: number) =>
+          openDialog(
+            title,
+            <RuleEditor address={address} rule={rule} save={(changed) => replace(index, 1, changed)} />,
+          );
+        return (
+          <>
+            <ScriptNotice address={address} settings={settings} />
+            <Card
+              title={t("rules.title")}
+              text={t("rules.text")}
+              actions={
+                <button class="primary" onClick={() => edit(t("rules.add"), NEW_RULE, rules.length)}>
+                  {t("rules.add")}
+                </button>
+              }
+            >
+              <Table
+                rows={rules}
+                empty={t("rules.empty")}
+                columns={[
+                  [
+                    t("rules.rule"),
+                    (rule) => <Lines first={<strong>{rule.name}</strong>} second={conditionsText(rule)} />,
+                  ],
+                  [
+                    t("rules.then"),
+                    (rule) => <Lines first={word("action", rule.action)} second={folderName(rule.target)} />,
+                  ],
+                ]}
+                actions={(rule, index) => (
+                  <>
+                    {index > 0 && (
+                      <ActionButton run={() => replace(index - 1, 2, rule, ...rules.slice(index - 1, index))}>
+                        {t("rules.up")}
+                      </ActionButton>
+                    )}
+                    <button onClick={() => edit(rule.name, rule, index)}>{t("common.edit")}</button>
+                    <button
+                      class="danger"
+                      onClick={() => askToRemove(rule.name, t("rules.remove_text"), () => replace(index, 1))}
+                    >
+                      {t("common.remove")}
+                    </button>
+                  </>
+                )}
+              />
+            </Card>
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

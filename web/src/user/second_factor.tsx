@@ -1,0 +1,206 @@
+// An account's authenticator app, passkeys and recovery codes.
+import { api, type Arguments, path } from "../core/api";
+import { formatTime } from "../core/format";
+import { useGet } from "../core/loading";
+import { canUsePasskeys, createPasskey } from "../core/passkeys";
+import { myAddress } from "../core/session";
+import { t } from "../core/texts";
+import { Copyable } from "../ui/action";
+import { ask, askToRemove, showDialog } from "../ui/dialog";
+import { Checkbox, CurrentPassword, Input, type Values } from "../ui/form";
+import { Badge, Card, Lines } from "../ui/layout";
+import { QrCode } from "../ui/qr_code";
+import { Loaded } from "../ui/states";
+import { Table } from "../ui/table";
+
+export interface SecondFactor {
+  totp: boolean;
+  passkeys: { name: string; id: string; host: string; last_used?: string }[];
+  recovery_codes_left: number;
+  app_passwords_only: boolean;
+}
+
+interface NewFactor {
+  secret: string;
+  recovery_codes?: string[];
+}
+
+export const isOn = (factor: SecondFactor) => factor.totp || factor.passkeys.length > 0;
+export const factorRoute = (address: string) => path`/accounts/${address}/second-factor`;
+
+const change = (part: string, values: Values, more: Arguments = {}) =>
+  api.post<NewFactor>(factorRoute(myAddress()) + part, { current_password: values.exact("current_password"), ...more });
+
+function showRecoveryCodes({ recovery_codes }: NewFactor): void {
+  if (!recovery_codes) return;
+  showDialog(
+    t("factor.codes"),
+    <>
+      <p>{t("factor.codes_text")}</p>
+      <Copyable text={recovery_codes.join("\n")} />
+    </>,
+  );
+}
+
+function confirmApp(secret: string): void {
+  const issuer = encodeURIComponent(location.hostname);
+  const uri = `otpauth://totp/${issuer}:${encodeURIComponent(myAddress())}?secret=${secret}&issuer=${issuer}`;
+  ask({
+    title: t("factor.app"),
+    text: t("factor.scan"),
+    submit: t("login.verify"),
+    fields: (
+      <>
+        <QrCode text={uri} label={t("factor.qr")} />
+        <Copyable text={secret} />
+        <Input
+          name="code"
+          label={t("login.code")}
+          inputMode="numeric"
+          autocomplete="one-time-code"
+          autofocus
+          required
+        />
+      </>
+    ),
+    run: async (values) =>
+      showRecoveryCodes(await api.put<NewFactor>(`${factorRoute(myAddress())}/totp`, { code: values.text("code") })),
+  });
+}
+
+const addApp = () =>
+  ask({
+    title: t("factor.add_app"),
+    submit: t("common.continue"),
+    fields: <CurrentPassword />,
+    run: async (values) => confirmApp((await change("/totp", values)).secret),
+  });
+
+function addPasskey(factor: SecondFactor): void {
+  // It is made once, so a mistyped password leaves no useless passkey on the device.
+  let made: Arguments | undefined;
+  ask({
+    title: t("factor.add_passkey"),
+    submit: t("common.continue"),
+    fields: (
+      <>
+        <Input name="name" label={t("common.device")} maxLength={20} required />
+        <CurrentPassword />
+      </>
+    ),
+    run: async (values) => {
+      made ??= await createPasskey(
+        myAddress(),
+        factor.passkeys.map((passkey) => passkey.id),
+      );
+      showRecoveryCodes(await change("/passkeys", values, { name: values.text("name"), ...made }));
+    },
+  });
+}
+
+const renewCodes = () =>
+  ask({
+    title: t("factor.renew"),
+    text: t("factor.renew_text"),
+    submit: t("common.continue"),
+    fields: <CurrentPassword />,
+    run: async (values) => showRecoveryCodes(await change("/recovery-codes", values)),
+  });
+
+const chooseForClients = (factor: SecondFactor) =>
+  ask({
+    title: t("page.clients"),
+    text: t("factor.clients_text"),
+    fields: (
+      <>
+        <Checkbox name="only" label={t("factor.only")} initial={factor.app_passwords_only} />
+        <CurrentPassword />
+      </>
+    ),
+    run: (values) =>
+      api.patch(factorRoute(myAddress()), {
+        app_passwords_only: values.flag("only"),
+        current_password: values.exact("current_password"),
+      }),
+  });
+
+const reset = (address: string) =>
+  ask({
+    title: t("factor.reset"),
+    text: t("factor.reset_text", { address }),
+    submit: t("factor.reset"),
+    isDangerous: true,
+    run: () => api.post(`${factorRoute(address)}/reset`),
+  });
+
+function Factors({ factor, isOwn }: { factor: SecondFactor; isOwn: boolean }) {
+  const remove = (title: string, name?: string) => (
+    <button
+      class="danger"
+      onClick={() =>
+        askToRemove(
+          title,
+          t("factor.remove_text"),
+          (values) => change("/remove", values, { name }),
+          <CurrentPassword />,
+        )
+      }
+    >
+      {t("common.remove")}
+    </button>
+  );
+  const rows = factor.passkeys.map((passkey) => ({
+    title: passkey.name,
+    text: t("factor.passkey_text", {
+      host: passkey.host,
+      time: passkey.last_used ? formatTime(passkey.last_used) : t("common.never"),
+    }),
+    action: remove(passkey.name, passkey.name),
+  }));
+  if (factor.totp) rows.unshift({ title: t("factor.app"), text: "", action: remove(t("factor.app")) });
+  if (isOn(factor)) {
+    rows.push(
+      {
+        title: t("factor.codes"),
+        text: t("factor.codes_left", { count: factor.recovery_codes_left }),
+        action: <button onClick={renewCodes}>{t("factor.renew")}</button>,
+      },
+      {
+        title: t("page.clients"),
+        text: t(factor.app_passwords_only ? "factor.only" : "factor.not_only"),
+        action: <button onClick={() => chooseForClients(factor)}>{t("common.change")}</button>,
+      },
+    );
+  }
+  return (
+    <Table
+      rows={rows}
+      empty={t("factor.empty")}
+      columns={[[t("common.name"), (row) => <Lines first={row.title} second={row.text} />]]}
+      actions={isOwn ? (row) => row.action : undefined}
+    />
+  );
+}
+
+export function SecondFactorCard({ address }: { address: string }) {
+  const loading = useGet<SecondFactor>(factorRoute(address));
+  const factor = loading.data;
+  const isOwn = address === myAddress();
+  const actions = factor && (
+    <>
+      <Badge tone={isOn(factor) ? "good" : "plain"} text={t(isOn(factor) ? "common.on" : "common.off")} />
+      {isOwn && !factor.totp && <button onClick={addApp}>{t("factor.add_app")}</button>}
+      {isOwn && canUsePasskeys() && <button onClick={() => addPasskey(factor)}>{t("factor.add_passkey")}</button>}
+      {!isOwn && isOn(factor) && (
+        <button class="danger" onClick={() => reset(address)}>
+          {t("factor.reset")}
+        </button>
+      )}
+    </>
+  );
+  return (
+    <Card title={t("factor.title")} actions={actions}>
+      <Loaded from={loading}>{(its) => <Factors factor={its} isOwn={isOwn} />}</Loaded>
+    </Card>
+  );
+}
