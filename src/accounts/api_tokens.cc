@@ -74,11 +74,11 @@ async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client*
   co_return token;
 }
 
-async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner) {
+async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept) {
   ASSIGN_OR_CO_RETURN(const auto stored, co_await gateway::ListRecords<ApiToken>(mail, owner));
   std::vector<store::ValueChange> removals;
   for (const auto& [id, token] : stored) {
-    if (!token.login_digest.empty()) removals.push_back(RemoveRow<ApiToken>(id));
+    if (!token.login_digest.empty() && id != kept) removals.push_back(RemoveRow<ApiToken>(id));
   }
   if (!removals.empty()) CO_RETURN_IF_ERROR(co_await mail->ChangeValues(owner, std::move(removals)));
   co_return base::Result<>();

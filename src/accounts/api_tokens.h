@@ -50,8 +50,8 @@ async::Task<base::Result<std::string>> AddApiToken(gateway::Client* mail, store:
 async::Task<base::Result<std::optional<ApiToken>>> FindApiToken(gateway::Client* mail, std::string text,
                                                                 base::WallTime now);
 
-// Ends all logins of the account to the API and the console.
-async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner);
+// Ends all logins of the account to the API and the console, but for the one whose token has the id `kept`.
+async::Task<base::Result<>> RemoveLoginTokens(gateway::Client* mail, store::AccountId owner, std::string kept = {});
 
 std::string DigestOfSecret(std::string_view text);
 

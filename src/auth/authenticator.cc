@@ -141,6 +141,10 @@ Task<Result<std::string>> Authenticator::Verify(std::string address, std::string
   co_return account;
 }
 
+std::string Authenticator::AccountOf(const std::string& name) const {
+  return state_->AccountOf(name);
+}
+
 Task<Result<std::string>> Authenticator::VerifyAs(std::string user, std::string administrator, std::string password,
                                                   LoginClient client) {
   State& state = *state_;

@@ -140,7 +140,9 @@ class Authenticator {
   // An app password counts for its services. "user@domain*administrator@domain" as the name means VerifyAs().
   // Errors: kDenied (wrong), kBusy (one of the limits above), kIo: both mean try again later.
   async::Task<base::Result<std::string>> Verify(std::string address, std::string password, LoginClient client);
-  // The same for an administrator who logs in as `user`, with the administrator's own password.
+  // That canonical form of any name, whether or not an account has it.
+  std::string AccountOf(const std::string& name) const;
+  // As Verify(), for an administrator who logs in as `user`, with the administrator's own password.
   async::Task<base::Result<std::string>> VerifyAs(std::string user, std::string administrator, std::string password,
                                                   LoginClient client);
   // The same for an OAuth 2.0 access token. `address` may be empty, else the token must be that account's.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -13,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "base/printable.h"
+#include "base/record.h"
 #include "console/day_rows.h"
 #include "deliver/tls_policy/received_reports.h"
 #include "filter/attachments/archive.h"
@@ -70,20 +72,29 @@ std::string ReportText(std::string_view text) {
   return base::ReplaceUnprintable(text.substr(0, filter::sender::ReceivedReport::kTextBytesMax), "");
 }
 
+// One for each domain, however many policies it has.
 std::vector<DomainReport> TlsReportsOf(const ReceivedReports& received) {
-  std::vector<DomainReport> reports;
+  constexpr std::size_t kDomainsMax = 10;
+  std::map<std::string, DomainReport> by_domain;
   for (const auto& [source, sum] : received.sums()) {
+    if (by_domain.size() == kDomainsMax && !by_domain.contains(source.domain)) break;
+    DomainReport& one = by_domain[source.domain];
+    one.day = DayOfDate(sum.first_day);
     const std::string reporter = ReportText(source.reporter);
-    DayReports report{
-        .ids = {IdOfReport(fmt::format("tls {} {} {} {}", reporter, source.policy, sum.succeeded, sum.failed))}};
-    if (sum.succeeded > 0) report.tls.push_back({.reporter = reporter, .sessions = sum.succeeded});
+    std::vector<TlsResult>& results = one.report.tls;
+    if (sum.succeeded > 0) results.push_back({.reporter = reporter, .sessions = sum.succeeded});
     for (const auto& [failure, sessions] : sum.failures) {
-      report.tls.push_back({reporter, failure.kind.empty() ? "unspecified" : ReportText(failure.kind),
-                            ReportText(failure.host), sessions});
+      results.push_back({reporter, failure.kind.empty() ? "unspecified" : ReportText(failure.kind),
+                         ReportText(failure.host), sessions});
     }
     if (sum.failures.empty() && sum.failed > 0)
-      report.tls.push_back({.reporter = reporter, .failure = "unspecified", .sessions = sum.failed});
-    reports.push_back({.domain = source.domain, .day = DayOfDate(sum.first_day), .report = std::move(report)});
+      results.push_back({.reporter = reporter, .failure = "unspecified", .sessions = sum.failed});
+  }
+  std::vector<DomainReport> reports;
+  for (const auto& [domain, one] : by_domain) {
+    DomainReport& sum = reports.emplace_back(DomainReport{.domain = domain, .day = one.day, .report = {}});
+    sum.report.Add(one.report);
+    sum.report.ids = {IdOfReport(base::EncodeRecord(sum.report))};
   }
   return reports;
 }

@@ -278,6 +278,13 @@ std::string_view DomainOf(std::string_view address) {
   return at == std::string_view::npos ? std::string_view() : address.substr(at + 1);
 }
 
+std::string WithoutPlusDetail(std::string_view address) {
+  const std::size_t plus = address.find('+');
+  const std::size_t at = address.rfind('@');
+  if (at == std::string_view::npos || plus > at) return {};
+  return std::string(address.substr(0, plus)).append(address.substr(at));
+}
+
 std::string_view WithoutType(std::string_view original) {
   const std::size_t semicolon = original.find(';');
   return semicolon == std::string_view::npos ? original : original.substr(semicolon + 1);
@@ -299,6 +306,7 @@ void AddHashes(const Event& event, std::vector<std::uint32_t>* hashes) {
     hashes->push_back(HashOf(KeyKind::kSender, from));
     hashes->push_back(HashOf(KeyKind::kSenderDomain, DomainOf(from)));
   }
+  if (!arrival->auth_account.empty()) hashes->push_back(HashOf(KeyKind::kSender, arrival->auth_account));
   const auto add_recipient = [hashes](std::string_view address) {
     if (address.empty()) return;
     hashes->push_back(HashOf(KeyKind::kRecipient, address));
@@ -306,6 +314,7 @@ void AddHashes(const Event& event, std::vector<std::uint32_t>* hashes) {
   };
   for (const Arrival::Recipient& recipient : arrival->recipients) {
     add_recipient(recipient.address);
+    add_recipient(WithoutPlusDetail(recipient.address));
     add_recipient(WithoutType(recipient.original));
   }
   for (const std::string& alias : arrival->aliases) add_recipient(alias);

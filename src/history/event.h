@@ -123,4 +123,7 @@ std::string_view WithoutType(std::string_view original);
 // Adds all that find it.
 void AddHashes(const Event& event, std::vector<std::uint32_t>* hashes);
 
+// "ann@a.test" for "ann+shop@a.test". Empty if the address has no such detail.
+std::string WithoutPlusDetail(std::string_view address);
+
 }  // namespace history

@@ -39,6 +39,15 @@ bool IsTo(const Arrival& arrival, std::string_view sought) {
          std::ranges::any_of(arrival.aliases, [sought](std::string_view alias) { return Matches(alias, sought); });
 }
 
+// An account's mail also includes what it has sent from an alias, and what came to one of its sub-addresses.
+bool IsOfAddress(const Arrival& arrival, std::string_view sought) {
+  const auto is_sub_address = [sought](const Arrival::Recipient& one) {
+    return mail::EqualsIgnoreCase(WithoutPlusDetail(one.address), sought);
+  };
+  return IsFrom(arrival, sought) || IsTo(arrival, sought) || mail::EqualsIgnoreCase(arrival.auth_account, sought) ||
+         std::ranges::any_of(arrival.recipients, is_sub_address);
+}
+
 std::uint32_t HashOfSender(std::string_view sought) {
   if (sought.starts_with('@')) return HashOf(KeyKind::kSenderDomain, sought.substr(1));
   return HashOf(KeyKind::kSender, sought == "<>" ? std::string_view() : sought);
@@ -126,7 +135,7 @@ bool Finder::IsSought(const Sought& sought, const Event& event) {
   const Query& query = sought.query;
   if (sought.queue_id.has_value() && event.QueueIdOf() != sought.queue_id) return false;
   if (!query.id.empty() && !sought.queue_id && !mail::EqualsIgnoreCase(arrival->mail_id, query.id)) return false;
-  if (!query.address.empty() && !IsFrom(*arrival, query.address) && !IsTo(*arrival, query.address)) return false;
+  if (!query.address.empty() && !IsOfAddress(*arrival, query.address)) return false;
   if (!query.from.empty() && !IsFrom(*arrival, query.from)) return false;
   if (!query.to.empty() && !IsTo(*arrival, query.to)) return false;
   if ((query.since && event.time < *query.since) || (query.until && event.time >= *query.until)) return false;

@@ -24,7 +24,7 @@ namespace history {
 
 struct Query {
   std::string id{};       // A mail's own id, or that of a queued mail.
-  std::string address{};  // Its sender or a recipient.
+  std::string address{};  // Its sender, the account that has sent it, or a recipient, also with a "+detail".
   std::string from{};     // Its sender or its From address: an address, or "@domain"; "<>" is the empty one.
   std::string to{};       // A recipient: an address, or "@domain".
   std::string subject{};  // A part of it, in any case. No index has it.

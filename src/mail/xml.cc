@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <climits>
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,20 @@
 
 namespace mail {
 namespace {
+
+constexpr std::ptrdiff_t kXmlTagsMax = 200'000;
+constexpr std::size_t kXmlAttributesMax = 1000;
+
+// Each element takes fifty times its bytes in memory, and libxml2 needs quadratic time for the attributes of one.
+bool IsTooComplex(std::string_view xml) {
+  std::size_t attributes = 0;
+  char last = '\0';
+  for (const char c : xml) {
+    if (last == '=' && (c == '"' || c == '\'')) attributes += 1;
+    if (!IsSpace(c)) last = c;
+  }
+  return attributes > kXmlAttributesMax || std::ranges::count(xml, '<') > kXmlTagsMax;
+}
 
 // libxml2 refuses documents that are more than 256 elements deep, which bounds the recursion.
 XmlElement ElementOf(const xmlNode* node) {
@@ -37,7 +52,7 @@ const XmlElement& XmlElement::operator[](std::string_view child) const {
 }
 
 std::optional<XmlElement> ParseXml(std::string_view xml) {
-  if (xml.empty() || xml.size() > INT_MAX) return std::nullopt;
+  if (xml.empty() || xml.size() > INT_MAX || IsTooComplex(xml)) return std::nullopt;
   // The first call must not run on two threads at once.
   [[maybe_unused]] static const bool is_initialized = [] {
     xmlInitParser();

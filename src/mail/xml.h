@@ -18,8 +18,8 @@ struct XmlElement {
   const XmlElement& operator[](std::string_view child) const;
 };
 
-// The root element. Nothing: the text is not well-formed UTF-8 XML, or has a DOCTYPE, whose entities could expand
-// without limit. It fetches nothing. Thread: any.
+// The root element. Nothing: the text is not well-formed UTF-8 XML, has more than 200,000 tags or 1,000 attributes, or
+// has a DOCTYPE, whose entities could expand without limit. It fetches nothing. Thread: any.
 std::optional<XmlElement> ParseXml(std::string_view xml);
 
 }  // namespace mail

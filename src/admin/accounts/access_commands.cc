@@ -237,9 +237,9 @@ json::object AuditJson(const std::string& /*key*/, const accounts::AuditEntry& e
   return out;
 }
 
-// The target of these commands begins with an address or a domain of the site. That of others may be anything.
+// The target of most commands begins with an address or a domain of the site. The others are for administrators only.
 bool IsAboutDomains(const accounts::AuditEntry& entry, const std::vector<std::string>& domains) {
-  constexpr std::array<std::string_view, 5> kOthers{"senders.", "token.", "queue.", "cluster.", "quarantine."};
+  constexpr std::array<std::string_view, 6> kOthers{"role.", "senders.", "token.", "queue.", "cluster.", "quarantine."};
   if (std::ranges::any_of(kOthers, [&entry](std::string_view prefix) { return entry.action.starts_with(prefix); }))
     return false;
   const std::string first = mail::LowerAscii(entry.target.substr(0, entry.target.find(' ')));

@@ -58,6 +58,8 @@ base::Result<std::string> SecretNameIn(const Arguments& arguments) {
   const std::string_view name = mail::Trim(text);
   if (name.empty() || base::ReplaceUnprintable(name, "") != name)
     return base::Error(base::Errc::kInvalid, "the name must be printable text");
+  // Browsers remove such a segment from a URL.
+  if (name == "." || name == "..") return base::Error(base::Errc::kInvalid, "the name must be more than dots");
   return std::string(name);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -44,6 +45,14 @@ Result<std::string> PinDown(json::value* argument, Result<std::string> (*canonic
 
 bool IsInScope(const Actor& actor, std::string_view address) {
   return (!actor.address.empty() && address == actor.address) || actor.role.HasDomain(accounts::DomainOf(address));
+}
+
+// True also if no account has the address.
+Task<Result<bool>> MayManageAddress(const accounts::Site* site, const Actor* actor, std::string address) {
+  const Result<store::Account> account = co_await site->mail->FindAccount(std::move(address));
+  if (accounts::IsNotFound(account)) co_return true;
+  CO_RETURN_IF_ERROR(account);
+  co_return co_await accounts::MayManage(site, actor->role, *account);
 }
 
 Result<> PermitTrace(const Actor& actor, json::object* arguments) {
@@ -120,10 +129,19 @@ Task<Result<json::object>> Access::Run(const Actor* actor, const Route* route, j
   const bool has_all = actor->role.level == Level::kAdministrator;
   if (!has_all) CO_RETURN_IF_ERROR(co_await Permit(actor, route, &arguments));
   if (route->NeedsCurrentPassword()) CO_RETURN_IF_ERROR(co_await CheckCurrentPassword(actor, &arguments));
+  const bool is_own = StringIn(arguments, "address") == actor->address;
   const Caller caller{.actor = actor->name, .client_ip = actor->client_ip};
   ASSIGN_OR_CO_RETURN(json::object answer,
                       co_await world_.table->Run(std::string(route->command), std::move(arguments), caller));
-  if (has_all || route->scope != Scope::kTrace) co_return answer;
+  // Whoever has logged in with a stolen password must not stay in.
+  if (is_own && actor->login && route->command.starts_with("second_factor.") && route->method != "GET")
+    CO_RETURN_IF_ERROR(co_await accounts::RemoveLoginTokens(mail(), actor->login->owner, actor->login->id));
+  if (has_all) co_return answer;
+  if (route->command == "audit.list")
+    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, "target", &answer.at("entries").as_array()));
+  if (route->command == "quarantine.list")
+    CO_RETURN_IF_ERROR(co_await HideUnmanaged(actor, "address", &answer.at("mails").as_array()));
+  if (route->scope != Scope::kTrace) co_return answer;
   const TraceViewer viewer{.is_in_scope = std::bind_front(IsInScope, *actor), .addresses = world_.site->addresses()};
   co_return CutTraceDown(std::move(answer), viewer);
 }
@@ -172,10 +190,7 @@ Task<Result<>> Access::PermitAddress(const Actor* actor, const Route* route, jso
   if (!parsed) co_return Result<>();
   for (const std::string& name :
        std::set{address, parsed->WithoutDetail(world_.recipient_delimiter->front()).CanonicalKey()}) {
-    const Result<store::Account> account = co_await mail()->FindAccount(name);
-    if (accounts::IsNotFound(account)) continue;
-    CO_RETURN_IF_ERROR(account);
-    ASSIGN_OR_CO_RETURN(const bool may, co_await accounts::MayManage(site(), actor->role, *account));
+    ASSIGN_OR_CO_RETURN(const bool may, co_await MayManageAddress(site(), actor, name));
     if (!may) co_return NotPermitted(*actor, fmt::format("this for {}, which has more rights or is an archive", name));
   }
   co_return Result<>();
@@ -201,6 +216,21 @@ Task<Result<>> Access::PermitBatch(const Actor* actor, const Route* route, json:
           actor, route, entry.is_object() ? entry.get_object().if_contains("address") : nullptr));
     }
   }
+  co_return Result<>();
+}
+
+Task<Result<>> Access::HideUnmanaged(const Actor* actor, std::string_view member, json::array* rows) const {
+  std::map<std::string, bool> is_shown{{actor->address, true}};
+  json::array shown;
+  for (json::value& row : *rows) {
+    const std::string text = StringIn(row.as_object(), member);
+    const std::string address = CanonicalAddress(text.substr(0, text.find(' '))).value_or(actor->address);
+    if (!is_shown.contains(address)) {
+      ASSIGN_OR_CO_RETURN(is_shown[address], co_await MayManageAddress(site(), actor, address));
+    }
+    if (is_shown[address]) shown.push_back(std::move(row));
+  }
+  *rows = std::move(shown);
   co_return Result<>();
 }
 

@@ -74,6 +74,9 @@ class Access {
   async::Task<base::Result<>> PermitListing(const Actor* actor, const Route* route,
                                             boost::json::object* arguments) const;
   async::Task<base::Result<>> PermitBatch(const Actor* actor, const Route* route, boost::json::object* arguments) const;
+  // Removes the rows whose `member` begins with the address of an account that the actor may not manage.
+  async::Task<base::Result<>> HideUnmanaged(const Actor* actor, std::string_view member,
+                                            boost::json::array* rows) const;
   async::Task<base::Result<>> CheckCurrentPassword(const Actor* actor, boost::json::object* arguments) const;
 
   const World world_;

@@ -100,7 +100,7 @@ Task<Result<json::object>> Login::CheckSecondFactor(store::AccountId account, Ar
 
 Task<Result<LoginResult>> Login::WithProvider(std::string user, std::string client_ip,
                                               std::chrono::seconds lasts) const {
-  const std::string address = CanonicalAddress(user).value_or(user);
+  const std::string address = world_.authenticator->AccountOf(user);
   const Result<auth::Credentials> credentials = co_await world_.logins->Find(address);
   if (accounts::IsNotFound(credentials) || (credentials && credentials->is_locked)) {
     LogFailedLogin(address, client_ip);

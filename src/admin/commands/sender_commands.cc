@@ -1,5 +1,6 @@
 #include "admin/commands/sender_commands.h"
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <utility>
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "async/deadline.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
 
@@ -55,6 +57,12 @@ void SenderCommands::AddTo(CommandTable* table) {
                                 .target = SenderArgument});
 }
 
+async::Task<void> SenderCommands::AwaitTurn(const Arguments* arguments) {
+  if (arguments->caller().actor.empty()) co_return;
+  const async::TaskLock::Held held = co_await changing_.Take();
+  co_await async::Sleep(std::chrono::milliseconds(100));
+}
+
 async::Task<Result<std::string>> SenderCommands::UserOf(const Arguments* arguments) {
   ASSIGN_OR_CO_RETURN(const std::string text,
                       arguments->OptionalText(arguments->Has("address") ? "address" : "user", kAddressBytesMax));
@@ -90,6 +98,7 @@ SenderCommands::Answer SenderCommands::Put(Arguments arguments) {
   const SenderLists::Entry entry{.user = std::move(user),
                                  .sender = std::move(sender),
                                  .opinion = opinion == "good" ? Opinion::kGood : Opinion::kBad};
+  co_await AwaitTurn(&arguments);
   CO_RETURN_IF_ERROR(co_await keeper_->PutListed(entry));
   co_return ToJson(entry);
 }
@@ -97,6 +106,7 @@ SenderCommands::Answer SenderCommands::Put(Arguments arguments) {
 SenderCommands::Answer SenderCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string sender, SenderOf(arguments));
   ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
+  co_await AwaitTurn(&arguments);
   CO_RETURN_IF_ERROR(co_await keeper_->RemoveListed(user, sender));
   co_return json::object{{"sender", JsonText(sender)}};
 }

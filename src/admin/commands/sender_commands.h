@@ -6,6 +6,7 @@
 #include <boost/json/object.hpp>
 
 #include "admin/control/command_table.h"
+#include "async/task_lock.h"
 #include "base/result.h"
 #include "filter/reputation/known_keeper.h"
 #include "filter/reputation/known_senders.h"
@@ -18,7 +19,7 @@ class SenderCommands {
  public:
   // All borrowed.
   SenderCommands(const filter::KnownSenders* senders, filter::KnownKeeper* keeper, gateway::Client* mail)
-      : senders_(senders), keeper_(keeper), mail_(mail) {}
+      : senders_(senders), keeper_(keeper), mail_(mail), changing_(mail->home()) {}
 
   void AddTo(CommandTable* table);
 
@@ -27,12 +28,15 @@ class SenderCommands {
   Answer List(Arguments arguments);
   Answer Put(Arguments arguments);
   Answer Remove(Arguments arguments);
+  // A change rewrites the lists of the whole site, and any user can ask for one through the API. So those take turns.
+  async::Task<void> AwaitTurn(const Arguments* arguments);
   // The account that the argument "address" or "user" names; empty: all. Errors: kInvalid, kNotFound.
   async::Task<base::Result<std::string>> UserOf(const Arguments* arguments);
 
   const filter::KnownSenders* senders_;
   filter::KnownKeeper* keeper_;
   gateway::Client* mail_;
+  async::TaskLock changing_;
 };
 
 }  // namespace admin

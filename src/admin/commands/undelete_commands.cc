@@ -131,7 +131,7 @@ async::Task<Result<json::object>> CarryOut(retention::Undeleter* undeleter, rete
 void UndeleteCommands::AddTo(CommandTable* table) {
   table->Add("undelete.list",
              {.effect = Effect::kReads,
-              .arguments = {"address", "folder", "since", "from", "subject", "only_folders", "after", "limit"},
+              .arguments = {"address", "folder", "since", "from", "subject", "text", "only_folders", "after", "limit"},
               .handler = std::bind_front(&UndeleteCommands::List, this)});
   table->Add("undelete.mail", {.effect = Effect::kChanges,
                                .arguments = {"address", "ids", "into", "dry_run"},
@@ -151,6 +151,7 @@ UndeleteCommands::Answer UndeleteCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string subject, arguments.OptionalText("subject", kUndeleteTextBytesMax));
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(arguments));
   ASSIGN_OR_CO_RETURN(store::DeletedPage page, co_await mail_->ListDeleted(account.id, std::move(query)));
+  ASSIGN_OR_CO_RETURN(const std::string text, arguments.OptionalText("text", kUndeleteTextBytesMax));
   ASSIGN_OR_CO_RETURN(const bool is_only_folders, arguments.Flag("only_folders"));
   if (is_only_folders)
     std::erase_if(page.items, [](const store::DeletedItem& item) { return item.kind != store::DeletedKind::kMailbox; });
@@ -160,10 +161,14 @@ UndeleteCommands::Answer UndeleteCommands::List(Arguments arguments) {
                       co_await mail_->ReadDeletedFields(account.id, std::move(numbers)));
   const mail::TextSearch sought_from(from);
   const mail::TextSearch sought_subject(subject);
+  const mail::TextSearch sought_text(text);
   json::array rows;
   for (std::size_t i = 0; i < page.items.size(); ++i) {
-    const bool matches = (from.empty() || sought_from.Matches(DecodedField(fields.at(i), "From"))) &&
-                         (subject.empty() || sought_subject.Matches(DecodedField(fields.at(i), "Subject")));
+    const auto has = [&](const mail::TextSearch& sought, std::string_view name) {
+      return sought.size_bytes() == 0 || sought.Matches(DecodedField(fields.at(i), name));
+    };
+    const bool matches = has(sought_from, "From") && has(sought_subject, "Subject") &&
+                         (has(sought_text, "From") || has(sought_text, "Subject"));
     if (matches) rows.push_back(DescribeDeleted(std::move(page.items[i]), fields.at(i)));
   }
   json::object answer{{"items", std::move(rows)}, {"mails", page.total.mails}, {"bytes", page.total.bytes}};

@@ -38,6 +38,7 @@ constexpr std::size_t kFoundMailsMax = 50;
 constexpr std::size_t kSearchesOfAccountMax = 3;
 constexpr std::size_t kSearchTextBytesMax = 300;
 constexpr int kPagesReadMax = 10;
+constexpr std::size_t kQuarantinedReadMax = 500;
 
 }  // namespace
 
@@ -57,7 +58,7 @@ void MailCommands::AddTo(CommandTable* table) {
 CommandAnswer MailCommands::Find(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kSearchTextBytesMax));
   const std::string text(mail::Trim(typed));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_->users->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
   if (searching_.count(account.id) >= kSearchesOfAccountMax)
     co_return Error(Errc::kBusy, "other searches of this account are still running; try again");
   const auto end_search = [place = searching_.insert(account.id)](std::multiset<store::AccountId>* all) {
@@ -67,70 +68,77 @@ CommandAnswer MailCommands::Find(Arguments arguments) {
 
   Whereabouts found(account.address, text);
   ASSIGN_OR_CO_RETURN(const console::StoredMails stored,
-                      co_await console::SearchFolders(parts_->site, account.id, text, kFoundMailsMax));
+                      co_await console::SearchFolders(site_, account.id, text, kFoundMailsMax));
   found.AddStored(stored.mails);
-  const json::object own{{"address", account.address}};
-  ASSIGN_OR_CO_RETURN(const json::array deleted, co_await ReadPages("undelete.list", own, "items"));
-  ASSIGN_OR_CO_RETURN(const json::array held,
-                      co_await ReadPages("quarantine.list", {{"address", account.address}, {"limit", 200}}, "mails"));
+  const json::object of_deleted{
+      {"address", account.address}, {"text", text}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}};
+  ASSIGN_OR_CO_RETURN(const Listing deleted,
+                      co_await ReadPages("undelete.list", of_deleted, "items", 2 * kFoundMailsMax));
+  const json::object of_held{{"address", account.address}, {"limit", 200}};
+  ASSIGN_OR_CO_RETURN(const Listing held, co_await ReadPages("quarantine.list", of_held, "mails", kQuarantinedReadMax));
   ASSIGN_OR_CO_RETURN(const console::RecentActivity recent, co_await activity_->Read(account));
-  CO_RETURN_IF_ERROR(co_await parts_->site->worker->Run([&] {
-    found.AddDeleted(deleted);
-    found.AddQuarantined(held);
+  CO_RETURN_IF_ERROR(co_await site_->worker->Run([&] {
+    found.AddDeleted(deleted.rows);
+    found.AddQuarantined(held.rows);
     found.AddRefused(recent.refused);
   }));
-  CO_RETURN_IF_ERROR(co_await AddTraces(account.address, text, &found));
-  const bool has_more = stored.has_more || found.size() > kFoundMailsMax;
+  ASSIGN_OR_CO_RETURN(const bool has_all_nodes, co_await AddTraces(account.address, text, &found));
+  // The history has mails that were found nowhere else. That says that they are gone only if all was searched.
+  const bool was_all_searched = !stored.has_more && deleted.is_whole;
+  const bool has_more = !was_all_searched || found.size() > kFoundMailsMax;
   json::array mails = std::move(found).Take(kFoundMailsMax);
-  // The history has a mail that was not found in a folder. That says that it is gone only if all were searched.
   for (json::value& row : mails) {
-    if (stored.has_more && row.at("state") == "gone") row.at("state") = "delivered";
+    if (!was_all_searched && row.at("state") == "gone") row.at("state") = "not_found";
   }
-  co_return json::object{{"mails", std::move(mails)}, {"more", has_more}};
+  co_return json::object{
+      {"mails", std::move(mails)}, {"more", has_more}, {"incomplete", !has_all_nodes || !held.is_whole}};
 }
 
 // The history has no index for a part of a sender's address, so that is looked for in the account's newest mails.
-Task<Result<>> MailCommands::AddTraces(std::string account, std::string text, Whereabouts* found) const {
+Task<Result<bool>> MailCommands::AddTraces(std::string account, std::string text, Whereabouts* found) const {
   const api::TraceViewer viewer{.is_in_scope = [&account](std::string_view other) { return other == account; },
-                                .addresses = parts_->site->addresses()};
+                                .addresses = site_->addresses()};
   std::vector<json::object> questions{{{"address", account}, {"limit", text.empty() ? 2 * kFoundMailsMax : 1000}}};
   if (!text.empty()) questions.push_back({{"address", account}, {"subject", text}, {"limit", kFoundMailsMax}});
+  bool has_all_nodes = true;
   for (const json::object& question : questions) {
     Result<json::object> traced = co_await table_->Run("trace.find", question, {});
     if (!traced && traced.error().code() == Errc::kUnsupported) break;  // No history is kept.
     CO_RETURN_IF_ERROR(traced);
     const bool has_more = traced->at("more").as_bool();
-    CO_RETURN_IF_ERROR(co_await parts_->site->worker->Run([&] {
+    const json::value* const silent = traced->if_contains("silent_nodes");
+    has_all_nodes = has_all_nodes && (silent == nullptr || silent->as_array().empty());
+    CO_RETURN_IF_ERROR(co_await site_->worker->Run([&] {
       found->AddTraced(api::CutTraceDown(*std::move(traced), viewer).at("mails").as_array(),
                        std::bind_front(&api::TraceViewer::Sees, &viewer));
     }));
     if (!has_more) break;
   }
-  co_return Result<>();
+  co_return has_all_nodes;
 }
 
-Task<Result<json::array>> MailCommands::ReadPages(std::string command, json::object arguments, std::string rows) const {
-  json::array all;
-  for (int page = 0; page < kPagesReadMax; ++page) {
+Task<Result<MailCommands::Listing>> MailCommands::ReadPages(std::string command, json::object arguments,
+                                                            std::string rows, std::size_t wanted) const {
+  Listing listing;
+  for (int page = 0; page < kPagesReadMax && listing.rows.size() < wanted && !listing.is_whole; ++page) {
     ASSIGN_OR_CO_RETURN(const json::object answer, co_await table_->Run(command, arguments, {}));
-    const json::array& more = answer.at(rows).as_array();
-    all.insert(all.end(), more.begin(), more.end());
-    if (!answer.contains("next")) break;
-    arguments["after"] = answer.at("next");
+    std::ranges::copy(answer.at(rows).as_array(), std::back_inserter(listing.rows));
+    listing.is_whole = !answer.contains("next");
+    arguments["after"] = StringIn(answer, "next");
   }
-  co_return all;
+  co_return listing;
 }
 
 // It teaches the filter as the same move in a mail client does.
 CommandAnswer MailCommands::MoveToInbox(Arguments arguments) const {
   ASSIGN_OR_CO_RETURN(const std::string name, arguments.Text("folder", kArgumentBytesMax));
   ASSIGN_OR_CO_RETURN(const std::uint32_t uid, arguments.Count("uid", 0, UINT32_MAX));
-  ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts_->users->FindNamedAccount(std::move(arguments)));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox folder, co_await parts_->mail()->FindMailbox(account.id, name));
-  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await parts_->mail()->FindMailbox(account.id, "INBOX"));
+  ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox folder, co_await site_->mail->FindMailbox(account.id, name));
+  ASSIGN_OR_CO_RETURN(const store::Mailbox inbox, co_await site_->mail->FindMailbox(account.id, "INBOX"));
   if (uid == 0 || folder.id == inbox.id)
     co_return Error(Errc::kInvalid, "give the UID of a mail in another folder than INBOX");
-  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await parts_->mail()->Move(folder.id, {uid}, inbox.id));
+  ASSIGN_OR_CO_RETURN(const store::Copied moved, co_await site_->mail->Move(folder.id, {uid}, inbox.id));
   if (moved.uids.empty()) co_return Error(Errc::kNotFound, fmt::format("that mail is no longer in {}", name));
   const std::optional<filter::Label> label =
       filter::LabelOfMove(filter::RoleOf(folder.name, folder.use), filter::FolderRole::kOrdinary);
@@ -147,8 +155,8 @@ CommandAnswer MailCommands::TraceQueued(Arguments arguments) const {
   ASSIGN_OR_CO_RETURN(const queue::QueueId after, PlaceIn(arguments));
   const QueueSelection from{.sender = address};
   const QueueSelection to{.recipient = address};
-  const base::WallTime now = parts_->site->clock->WallNow();
-  QueueWalk walk(parts_->mail()->queues(), after);
+  const base::WallTime now = site_->clock->WallNow();
+  QueueWalk walk(site_->mail->queues(), after);
   std::vector<std::string> ids;
   bool is_end = false;
   while (ids.size() < limit && walk.examined() < kExaminedMax && !is_end) {

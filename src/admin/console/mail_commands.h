@@ -13,8 +13,9 @@ namespace admin {
 // Thread: the node's shard. Borrows all; `labels` may be null.
 class MailCommands {
  public:
-  MailCommands(const AccountParts* parts, console::Activity* activity, filter::Labels* labels)
-      : parts_(parts), activity_(activity), labels_(labels) {}
+  MailCommands(const accounts::Site* site, const UserCommands* users, console::Activity* activity,
+               filter::Labels* labels)
+      : site_(site), users_(users), activity_(activity), labels_(labels) {}
 
   // These commands run others of the same table.
   void AddTo(CommandTable* table);
@@ -24,12 +25,19 @@ class MailCommands {
   CommandAnswer MoveToInbox(Arguments arguments) const;
   CommandAnswer TraceQueued(Arguments arguments) const;
 
-  async::Task<base::Result<>> AddTraces(std::string account, std::string text, Whereabouts* found) const;
-  // The member `rows` of the first few pages.
-  async::Task<base::Result<boost::json::array>> ReadPages(std::string command, boost::json::object arguments,
-                                                          std::string rows) const;
+  struct Listing {
+    boost::json::array rows;
+    bool is_whole = false;
+  };
 
-  const AccountParts* parts_;
+  // False: a node has not answered.
+  async::Task<base::Result<bool>> AddTraces(std::string account, std::string text, Whereabouts* found) const;
+  // The member `rows` of the first few pages, until there are `wanted`.
+  async::Task<base::Result<Listing>> ReadPages(std::string command, boost::json::object arguments, std::string rows,
+                                               std::size_t wanted) const;
+
+  const accounts::Site* site_;
+  const UserCommands* users_;
   console::Activity* activity_;
   filter::Labels* labels_;
   const CommandTable* table_ = nullptr;

@@ -9,6 +9,8 @@
 
 #include "admin/console/rule_script.h"
 #include "admin/control/json_values.h"
+#include "base/bytes.h"
+#include "base/crc32c.h"
 #include "sieve/account/account_scripts.h"
 
 namespace admin {
@@ -37,6 +39,12 @@ ConsoleScript FindConsoleScript(const sieve::ScriptListing& listing) {
   return found;
 }
 
+// A client replaces all filing rules at once. By this it can see that somebody else has changed them meanwhile.
+std::string VersionOfRules(const RuleScript& script) {
+  const json::value* const rules = script.settings.if_contains("rules");
+  return fmt::format("{:08x}", base::Crc32c(base::AsBytes(rules == nullptr ? "[]" : json::serialize(*rules))));
+}
+
 CommandAnswer ShowRules(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(std::move(arguments)));
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing,
@@ -44,6 +52,7 @@ CommandAnswer ShowRules(const AccountParts* parts, Arguments arguments) {
   const ConsoleScript found = FindConsoleScript(listing);
   json::object answer = found.script.settings;
   answer.emplace("rules", json::array());
+  answer["rules_version"] = VersionOfRules(found.script);
   answer["suspended"] = found.script.does_anything && !found.is_active;
   answer["included"] = found.is_active && !found.own_script.empty();
   if (!found.own_script.empty()) answer["own_script"] = JsonText(found.own_script);
@@ -57,6 +66,8 @@ CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
   const sieve::AccountScripts scripts(parts->mail(), account.id);
   ASSIGN_OR_CO_RETURN(const sieve::ScriptListing listing, co_await scripts.List());
   const ConsoleScript old = FindConsoleScript(listing);
+  if (arguments.Has("rules_version") && StringIn(arguments.members(), "rules_version") != VersionOfRules(old.script))
+    co_return base::Error(base::Errc::kExists, "somebody has changed the rules meanwhile; load them again");
   json::object settings = arguments.members();
   settings.insert(old.script.settings.begin(), old.script.settings.end());
   ASSIGN_OR_CO_RETURN(const RuleScript script, MakeRuleScript(settings, old.own_script));
@@ -66,6 +77,14 @@ CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
         fmt::format(
             "the script \"{}\" is active; with include_own_script it stays as it is, and runs after these rules",
             old.own_script));
+  }
+  // A second reply would make both scripts fail (RFC 5230 §4.7).
+  if (!old.own_script.empty() && SendsVacationReply(script.text) &&
+      SendsVacationReply(listing.texts.at(old.own_script))) {
+    co_return base::Error(
+        base::Errc::kInvalid,
+        fmt::format("the script \"{}\" has an out-of-office reply of its own; use that one, or remove it there",
+                    old.own_script));
   }
   CO_RETURN_IF_ERROR(co_await sieve::CheckScript(parts->site->worker, script.text));
   CO_RETURN_IF_ERROR(co_await scripts.Put(old.name, script.text, script.does_anything));
@@ -79,9 +98,10 @@ CommandAnswer SetRules(const AccountParts* parts, Arguments arguments) {
 void AddRuleCommands(const AccountParts* parts, CommandTable* table) {
   table->Add("rules.show",
              {.effect = Effect::kReads, .arguments = {"address"}, .handler = std::bind_front(ShowRules, parts)});
-  table->Add("rules.set", {.effect = Effect::kChanges,
-                           .arguments = {"address", "vacation", "forward", "rules", "include_own_script"},
-                           .handler = std::bind_front(SetRules, parts)});
+  table->Add("rules.set",
+             {.effect = Effect::kChanges,
+              .arguments = {"address", "vacation", "forward", "rules", "rules_version", "include_own_script"},
+              .handler = std::bind_front(SetRules, parts)});
 }
 
 }  // namespace admin

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "base/printable.h"
 #include "mail/ascii.h"
 #include "oidc/jwt.h"
+#include "sieve/lexer.h"
 #include "store/names.h"
 
 namespace admin {
@@ -194,7 +196,20 @@ Result<std::string> CommandsOfSettings(const json::object& given, json::object* 
   return commands;
 }
 
-std::string MarkOfScript(std::string_view rest) {
+// If one mail met more than Sieve allows, the whole script would fail.
+std::size_t RedirectsIn(std::string_view commands) {
+  std::set<std::string> targets;
+  bool is_in_redirect = false;
+  for (const sieve::Token& token : sieve::Tokenize(commands).value_or(std::vector<sieve::Token>())) {
+    if (is_in_redirect && token.kind == sieve::Token::Kind::kString) targets.insert(token.text);
+    if (token.kind == sieve::Token::Kind::kIdentifier) is_in_redirect = token.text == "redirect";
+  }
+  return targets.size();
+}
+
+// Programs that copy scripts may change their line ends.
+std::string MarkOfScript(std::string rest) {
+  std::erase(rest, '\r');
   return fmt::format("{}{:0{}x}", kRuleScriptMark, base::Crc32c(base::AsBytes(rest)), kChecksumDigits);
 }
 
@@ -203,16 +218,21 @@ std::string MarkOfScript(std::string_view rest) {
 Result<RuleScript> MakeRuleScript(const json::object& settings, const std::string& included) {
   RuleScript script{.included = included};
   ASSIGN_OR_RETURN(const std::string commands, CommandsOfSettings(settings, &script.settings));
+  if (RedirectsIn(commands) > kForwardTargetsMax)
+    return Error(Errc::kLimit,
+                 fmt::format("forwarding and rules together may forward to {} addresses", kForwardTargetsMax));
   script.does_anything = !commands.empty();
   json::object header = script.settings;
   header["include"] = included;
   // Spam stays in Junk: it is not forwarded, and a forged sender does not get it into a folder that the user trusts.
+  // Mail with the verdict "held" gets here only if somebody has released it.
   const std::string rest = fmt::format(
       " {}\r\n"
       "# The web console has written this script. If you change it, the console leaves it alone from then on.\r\n"
       "require [\"body\", \"comparator-i;ascii-numeric\", \"copy\", \"date\", \"fileinto\", \"imap4flags\", \"include\",\r\n"
       "  \"mailbox\", \"relational\", \"spamtest\", \"vacation\"];\r\n"
-      "if spamtest :value \"lt\" :comparator \"i;ascii-numeric\" \"6\" {{\r\n{}}}\r\n{}",
+      "if anyof (spamtest :value \"lt\" :comparator \"i;ascii-numeric\" \"6\",\r\n"
+      "    header :matches \"x-posthorn-verdict\" \"held;*\") {{\r\n{}}}\r\n{}",
       json::serialize(header), commands,
       included.empty() ? "" : "include :personal :optional " + SieveString(included) + ";\r\n");
   script.text = MarkOfScript(rest) + rest;
@@ -221,11 +241,18 @@ Result<RuleScript> MakeRuleScript(const json::object& settings, const std::strin
 
 std::optional<RuleScript> ReadRuleScript(std::string_view text) {
   const std::string_view rest = text.substr(std::min(text.size(), kRuleScriptMark.size() + kChecksumDigits));
-  if (!text.starts_with(MarkOfScript(rest))) return std::nullopt;
+  if (!text.starts_with(MarkOfScript(std::string(rest)))) return std::nullopt;
   const Result<json::object> header = oidc::ParseObject(rest.substr(0, rest.find('\n')));
   if (!header) return std::nullopt;
   Result<RuleScript> script = MakeRuleScript(*header, StringIn(*header, "include"));
   return script ? std::optional(*std::move(script)) : std::nullopt;
+}
+
+bool SendsVacationReply(std::string_view text) {
+  return std::ranges::any_of(sieve::Tokenize(text).value_or(std::vector<sieve::Token>()),
+                             [](const sieve::Token& token) {
+                               return token.kind == sieve::Token::Kind::kIdentifier && token.text == "vacation";
+                             });
 }
 
 }  // namespace admin

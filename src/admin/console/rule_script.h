@@ -24,4 +24,7 @@ base::Result<RuleScript> MakeRuleScript(const boost::json::object& settings, con
 // Nothing: a person or another program has written or changed this script. Takes hostile bytes.
 std::optional<RuleScript> ReadRuleScript(std::string_view text);
 
+// Whether any script has the command "vacation".
+bool SendsVacationReply(std::string_view text);
+
 }  // namespace admin

@@ -71,6 +71,7 @@ CommandAnswer SetSecondFactor(const AccountParts* parts, Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await parts->users->FindNamedAccount(arguments));
   ASSIGN_OR_CO_RETURN(const bool is_on, arguments.Flag("app_passwords_only"));
   CO_RETURN_IF_ERROR(co_await SetAppPasswordsOnly(parts, account.id, is_on));
+  if (is_on) CO_RETURN_IF_ERROR(co_await parts->users->EndSessions(account.address, {}, auth::EndReason::kKicked));
   co_return json::object{{"address", JsonText(account.address)}};
 }
 

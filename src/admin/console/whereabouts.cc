@@ -59,12 +59,12 @@ void AddRule(std::string_view answer, json::object* row) {
 std::string_view StateOfRecipient(std::string_view now) {
   if (now == "waiting" || now == "claimed") return "sending";
   if (now == "held" || now == "bounced" || now == "removed") return now;
-  return "sent";
+  return now == "delivered" || now == "discarded" ? "sent" : "accepted";
 }
 
 // Of all recipients, the one that the sender has to know about.
 int UrgencyOf(std::string_view state) {
-  constexpr std::array<std::string_view, 5> kRising{"sent", "removed", "bounced", "held", "sending"};
+  constexpr std::array<std::string_view, 6> kRising{"sent", "accepted", "removed", "bounced", "held", "sending"};
   return static_cast<int>(std::ranges::find(kRising, state) - kRising.begin());
 }
 
@@ -156,12 +156,14 @@ void Whereabouts::AddIncoming(const json::object& mail, const json::object& reci
     AddRule(answer, &row.json);
     if (was_swept && row.json.at("state") == "junk") row.json.emplace("reasons", json::array{"reported"});
   }
-  const auto has_no_id = [](const Row& row) {
-    return row.json.contains("deleted_id") || row.json.contains("queue_id");
-  };
-  if (is_listed || FindAlike(mail, has_no_id) != nullptr) return;
-
+  // The lists of deleted and of quarantined mail have no mail ids.
   const std::string now = StringIn(recipient, "now");
+  const bool is_over = now == "delivered" || now == "discarded";
+  const auto may_be_it = [&](const Row& row) {
+    return is_over ? row.json.contains("deleted_id") : now == "held" && row.json.contains("queue_id");
+  };
+  if (is_listed || FindAlike(mail, may_be_it) != nullptr) return;
+
   const std::string target = answer.contains(deliver::kScriptNoteStart) ? TextBetween(answer, "redirect ", " ;}") : "";
   const std::map<std::string, std::string_view> states{{"waiting", "arriving"},    {"claimed", "arriving"},
                                                        {"held", "held"},           {"bounced", "refused"},
@@ -182,7 +184,8 @@ void Whereabouts::AddOutgoing(const json::object& mail) {
     const std::string now = StringIn(recipient, "now");
     if (UrgencyOf(StateOfRecipient(now)) <= UrgencyOf(StringIn(row, "state"))) continue;
     row["state"] = StateOfRecipient(now);
-    row["detail"] = fmt::format("{}: {}", addresses.back(), ShownText(recipient, "answer"));
+    const std::string answer = ShownText(recipient, "answer");
+    row["detail"] = answer.empty() ? addresses.back() : fmt::format("{}: {}", addresses.back(), answer);
     row.erase("next_attempt");
     if (recipient.contains("next_attempt")) row["next_attempt"] = recipient.at("next_attempt");
   }
@@ -205,20 +208,22 @@ Whereabouts::Row* Whereabouts::FindAlike(const json::object& mail,
   const std::string subject = ShownText(mail, "subject");
   const auto found = std::ranges::find_if(rows_, [&](const Row& row) {
     const json::string& its_time = row.json.at("time").as_string();
-    return its_time >= earliest && its_time <= latest && StringIn(row.json, "subject") == subject && is_candidate(row);
+    return !row.is_traced && its_time >= earliest && its_time <= latest && StringIn(row.json, "subject") == subject &&
+           is_candidate(row);
   });
-  return found == rows_.end() ? nullptr : &*found;
+  if (found == rows_.end()) return nullptr;
+  found->is_traced = true;
+  return &*found;
 }
 
 void Whereabouts::Add(Row row) {
+  row.order = StringIn(row.json, "time") + StringIn(row.json, "subject");
   const auto matches = [&](std::string_view name) { return sought_.Matches(StringIn(row.json, name)); };
   if (matches("from") || matches("subject") || matches("to")) rows_.push_back(std::move(row));
 }
 
 json::array Whereabouts::Take(std::size_t limit) && {
-  std::ranges::sort(rows_, std::ranges::greater(), [](const Row& row) {
-    return std::pair(StringIn(row.json, "time"), StringIn(row.json, "subject"));
-  });
+  std::ranges::sort(rows_, std::ranges::greater(), &Row::order);
   json::array rows;
   for (Row& row : rows_ | std::views::take(limit)) rows.push_back(std::move(row.json));
   return rows;

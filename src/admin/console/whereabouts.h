@@ -43,12 +43,14 @@ class Whereabouts {
     boost::json::object json;  // As in the answer.
     std::string mail_id{};
     std::uint64_t size_bytes = 0;
+    bool is_traced = false;  // FindAlike() has taken it for a mail of the history.
+    std::string order{};
   };
 
   void Add(Row row);
   void AddIncoming(const boost::json::object& mail, const boost::json::object& recipient);
   void AddOutgoing(const boost::json::object& mail);
-  // One with the subject of this mail, and nearly its time. Null: there is none.
+  // One with the subject of this mail and nearly its time, which it has not given before. Null: there is none.
   Row* FindAlike(const boost::json::object& mail, const std::function<bool(const Row&)>& is_candidate);
 
   std::string account_;

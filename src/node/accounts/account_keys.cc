@@ -70,7 +70,6 @@ std::vector<routing::Problem> CheckAccountKeys(const NodeConfig& config) {
        "needs oidc.issuer");
   must(config.console_oidc_client_secret_file.empty() || !config.console_oidc_client_id.empty(),
        "console.oidc_client_secret_file", "needs console.oidc_client_id");
-  must(config.console_idle_timeout.count() > 0, "console.idle_timeout", "must be more than 0");
   for (const std::string& address : config.console_report_addresses)
     must(mail::Address::Parse(address, mail::kStoredAddress).has_value(), "console.report_addresses",
          address + " is not an address");

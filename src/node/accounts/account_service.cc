@@ -178,6 +178,11 @@ Task<Result<>> AccountService::CheckRemoval(std::string address) {
   co_return Result<>();
 }
 
+Task<Result<>> AccountService::PrepareRemoval(std::string address) {
+  CO_RETURN_IF_ERROR(co_await CheckRemoval(address));
+  co_return co_await MoveSenderLists(std::move(address), std::nullopt);
+}
+
 Task<Result<>> AccountService::MoveSenderLists(std::string from, std::optional<std::string> to) {
   if (parts_->known_senders == nullptr) co_return Result<>();
   for (const filter::known::SenderLists::Entry& entry : parts_->known_senders->lists().List(from)) {

@@ -41,6 +41,8 @@ class AccountService {
   async::Task<void> CatchUp();
   // Errors: kInvalid (its directory would create it again).
   async::Task<base::Result<>> CheckRemoval(std::string address);
+  // The same, and then it removes the account's sender lists, which the next owner of the address must not inherit.
+  async::Task<base::Result<>> PrepareRemoval(std::string address);
   // The account's allowed and blocked senders get its new address, or are removed.
   async::Task<base::Result<>> MoveSenderLists(std::string from, std::optional<std::string> to);
   bool IsCoordinator() const;

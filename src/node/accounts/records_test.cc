@@ -10,6 +10,10 @@
 #include "accounts/migration_row.h"
 #include "accounts/profile.h"
 #include "accounts/role.h"
+#include "console/activity.h"
+#include "console/reports.h"
+#include "console/second_factor.h"
+#include "console/statistics.h"
 #include "gateway/account_records_testing.h"
 #include "migration/fetch.h"
 #include "migration/migrator.h"
@@ -59,6 +63,32 @@ TEST_F(GoldenRecords, OfAnAccount) {
   EXPECT_TRUE(IsAccountRecord(accounts::ArchiveMark()));
   EXPECT_TRUE(IsAccountRecord(migration::OldPassword{"sealed"}));
   EXPECT_TRUE(IsAccountRecord(migration::FolderProgress{store::MailboxId(0x300000007), 1000, 42, 30, 4}));
+}
+
+TEST_F(GoldenRecords, OfTheConsole) {
+  const auto matches = [](const auto& sample, const char* folder) {
+    return gateway::MatchesGoldenSample(sample, {folder, "docs/format/console.md"});
+  };
+  EXPECT_TRUE(matches(console::SecondFactor{"secret",
+                                            "pending",
+                                            7,
+                                            {"digest"},
+                                            {{"laptop", "id", "key", "a.test", 3, first_, second_}},
+                                            first_,
+                                            2,
+                                            second_},
+                      "test/golden/records"));
+  EXPECT_TRUE(
+      matches(console::RecentActivity{{{first_, "imap", "192.0.2.1"}}, {{second_, "pat@b.test", "Hello", "550 no"}}},
+              "test/golden/records"));
+  EXPECT_TRUE(matches(accounts::AppPasswordsOnly(), "test/golden/records/site"));
+  EXPECT_TRUE(matches(console::DayStatistics{{{1, 2, 3, 4, 5, 6, 7}}, {{"spf_fail", 8, 9, 10, 11}}},
+                      "test/golden/records/site"));
+  EXPECT_TRUE(matches(console::DayReports{{{1, 2}},
+                                          {{"192.0.2.1", "a.test", "b.test", true, true, 3, 4}},
+                                          5,
+                                          {{"c.test", "tlsa-invalid", "mx.a.test", 6}}},
+                      "test/golden/records/site"));
 }
 
 }  // namespace

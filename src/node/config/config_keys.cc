@@ -673,7 +673,7 @@ std::vector<ConfigKey> AccountKeys() {
       {"console.enabled", &C::console_enabled, "Serves the web console on `public.listen_tls`. It needs `api.enabled`.",
        kReload},
       {"console.idle_timeout", &C::console_idle_timeout,
-       "A console session ends after this time without activity, and after 12 hours at the latest.", kReload},
+       "A console session ends after so many seconds without activity, and after 12 hours at the latest.", kReload},
       {"console.oidc_client_id", &C::console_oidc_client_id,
        "Client with which users log in to the console at `oidc.issuer`. Empty: only with their passwords.", kReload},
       {"console.oidc_client_secret_file", &C::console_oidc_client_secret_file,

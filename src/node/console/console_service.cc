@@ -23,10 +23,12 @@ namespace node {
 ConsoleService::ConsoleService(Node::Parts* parts)
     : parts_(parts),
       is_on_(ServesConsole(parts->config)),
+      site_(*parts->accounts->site()),
       activity_(parts->mail.get(), parts->world.clock),
       statistics_(parts->mail.get(), parts->world.clock),
-      reports_(parts->accounts->site()),
+      reports_(&site_),
       tasks_(parts->executor(), "console") {
+  site_.worker = &workers_;
   parts->authenticator->SetLoginWatcher([this](const std::string& account, const auth::LoginClient& client) {
     if (is_on_) activity_.NoteLogin(account, auth::ToString(client.service), client.ip);
   });
@@ -39,7 +41,7 @@ void ConsoleService::AddCommands() {
   const admin::AccountParts* const accounts = parts_->accounts->command_parts();
   admin::AddSecondFactorCommands(accounts, &activity_, table);
   admin::AddRuleCommands(accounts, table);
-  mail_commands_.emplace(accounts, &activity_, parts_->teacher.get()).AddTo(table);
+  mail_commands_.emplace(&site_, parts_->commands->users(), &activity_, parts_->teacher.get()).AddTo(table);
   const admin::StatisticsCommands::World world{
       .parts = accounts,
       .flush = std::bind_front(&ConsoleService::FlushStatistics, this),

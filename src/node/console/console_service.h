@@ -7,9 +7,11 @@
 #include <string_view>
 #include <vector>
 
+#include "accounts/site.h"
 #include "admin/console/mail_commands.h"
 #include "admin/console/statistics_commands.h"
 #include "async/task_group.h"
+#include "async/worker_pool.h"
 #include "console/activity.h"
 #include "console/report_reader.h"
 #include "console/statistics.h"
@@ -48,6 +50,9 @@ class ConsoleService {
 
   Node::Parts* parts_;
   std::atomic<bool> is_on_;
+  // Searches and strangers' reports must not hold up the node's other jobs.
+  async::WorkerPool workers_{{.name = "console", .threads = 2}};
+  accounts::Site site_;  // The node's, with those workers.
   console::Activity activity_;
   console::Statistics statistics_;
   console::ReportReader reports_;

@@ -340,7 +340,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .before_release = std::move(before_release),
                        .is_configured_domain = std::bind_front(NeedsKey, parts),
                        .served_domains = &parts->accounts->domains().served(),
-                       .check_removal = std::bind_front(&AccountService::CheckRemoval, parts->accounts.get())});
+                       .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get())});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
   MakeSearchIndex(parts);

@@ -1,5 +1,6 @@
 """A request for each route of the API, in an order in which all succeed, and the lowest role that may send it."""
 
+import base64
 import dataclasses
 import json
 
@@ -30,11 +31,16 @@ class Request:
 
 
 ACCOUNT = "/accounts/{address}"
+FACTOR = ACCOUNT + "/second-factor"
+OWN_PASSWORD = {"current_password": "posthorn"}
+PUBLIC_KEY = "MCowBQYDK2VwAyEA" + "A" * 43  # Ed25519.
 REQUESTS = [
     Request("POST", "/domains", ADMIN, {"domain": "{domain}", "accounts_max": 10}),
     Request("GET", "/domains", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", "/domains/{domain}", HELPDESK),
     Request("PATCH", "/domains/{domain}", ADMIN, {"aliases_max": 10}),
+    Request("GET", "/domains/{domain}/dns", HELPDESK),
+    Request("GET", "/domains/{domain}/reports", HELPDESK),
     Request("POST", "/domains/{domain}/keys", DOMAIN_ADMIN, {"selector": "{selector}", "now": True}),
     Request("GET", "/domains/{domain}/keys", DOMAIN_ADMIN),
     Request("GET", "/keys", ADMIN),
@@ -59,6 +65,7 @@ REQUESTS = [
 
     Request("POST", "/accounts", DOMAIN_ADMIN, {"address": "{address}", "password": "first password"}),
     Request("POST", "/account-imports", DOMAIN_ADMIN, {"accounts": [{"address": "{user}"}]}),
+    Request("POST", "/account-files", DOMAIN_ADMIN, {"domain": "{domain}", "base64": base64.b64encode(b"ann:{PLAIN}secret\n").decode()}),
     Request("GET", "/accounts", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", ACCOUNT, USER),
     Request("PATCH", ACCOUNT, DOMAIN_ADMIN, {"name": "New Name"}),
@@ -71,18 +78,41 @@ REQUESTS = [
     Request("POST", ACCOUNT + "/app-passwords", USER, {"name": "{name}", "scope": ["imap"]}, role_for_others=DOMAIN_ADMIN),
     Request("GET", ACCOUNT + "/app-passwords", USER),
     Request("DELETE", ACCOUNT + "/app-passwords/{name}", USER),
+    Request("GET", ACCOUNT + "/logins", USER),
+    Request("POST", FACTOR + "/totp", USER, OWN_PASSWORD, role_for_others=ADMIN),
+    Request("PUT", FACTOR + "/totp", USER, {"code": "{code}"}, role_for_others=ADMIN),
+    Request("POST", FACTOR + "/passkeys", USER, OWN_PASSWORD | {"name": "{name}", "id": "AQ", "public_key": PUBLIC_KEY, "host": "a.test"},
+            role_for_others=ADMIN),
+    Request("POST", FACTOR + "/recovery-codes", USER, OWN_PASSWORD, role_for_others=ADMIN),
+    Request("PATCH", FACTOR, USER, OWN_PASSWORD | {"app_passwords_only": True}, role_for_others=ADMIN),
+    Request("GET", FACTOR, USER),
+    Request("POST", FACTOR + "/remove", USER, OWN_PASSWORD, role_for_others=ADMIN),
+    Request("POST", FACTOR + "/reset", USER, OWN_PASSWORD),
+    Request("PATCH", ACCOUNT + "/rules", USER, {"vacation": {"text": "away"}, "forward": {"to": []}}, role_for_others=DOMAIN_ADMIN),
+    Request("GET", ACCOUNT + "/rules", USER),
+    Request("PUT", ACCOUNT + "/senders", USER, {"sender": "far.test", "opinion": "bad"}),
+    Request("GET", ACCOUNT + "/senders", USER),
+    Request("DELETE", ACCOUNT + "/senders", USER, {"sender": "far.test"}),
+    Request("GET", ACCOUNT + "/client-settings", USER),
+    Request("GET", ACCOUNT + "/deleted", USER),
+    Request("POST", ACCOUNT + "/undelete", USER, {"ids": [1]}),
+    Request("POST", ACCOUNT + "/undelete-folder", USER, {"folder": "Old"}),
+    Request("POST", ACCOUNT + "/mail/move-to-inbox", USER, {"folder": "Drafts", "uid": 1}),
+    Request("GET", ACCOUNT + "/folders", USER),
     Request("PUT", ACCOUNT + "/role", ADMIN, {"role": HELPDESK}),
     Request("GET", "/roles", ADMIN),
 
     Request("POST", "/teams", DOMAIN_ADMIN, {"address": "{address}", "convert": True}),
-    Request("PUT", ACCOUNT + "/acl/{user}", DOMAIN_ADMIN, {"rights": "lrs"}),
+    Request("PUT", ACCOUNT + "/acl/{user}", USER, {"rights": "lrs"}, role_for_others=DOMAIN_ADMIN),
     Request("PUT", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN, {"rights": "lrs"}),
     Request("GET", "/teams", HELPDESK, {"domains": ["{domain}"]}),
     Request("GET", ACCOUNT + "/acl", USER),
-    Request("DELETE", ACCOUNT + "/acl/{user}", DOMAIN_ADMIN),
+    Request("DELETE", ACCOUNT + "/acl/{user}", USER, role_for_others=DOMAIN_ADMIN),
     Request("DELETE", ACCOUNT + "/group-acl/{group}", DOMAIN_ADMIN),
 
     Request("GET", "/quarantine", USER, {"address": "{address}"}),
+    Request("GET", "/quarantine/{id}", USER, {"address": "{address}"}, role_for_others=ADMIN),
+    Request("GET", ACCOUNT + "/mail", USER),
     Request("GET", "/queue", ADMIN),
     Request("GET", "/queue-summary", ADMIN, {"by": "sender"}),
     Request("GET", "/queue/{id}", ADMIN),
@@ -93,6 +123,12 @@ REQUESTS = [
     Request("POST", "/queue/requeue", ADMIN, {"sender": "nobody@example.org"}),
     Request("POST", "/queue/remove", ADMIN, {"sender": "nobody@example.org"}),
     Request("GET", "/trace", USER, {"address": "{address}"}),
+    Request("GET", "/trace/queued", USER, {"address": "{address}"}),
+    Request("GET", "/statistics/day", HELPDESK, {"domains": ["{domain}"]}),
+    Request("GET", "/statistics/reasons", HELPDESK, {"domains": ["{domain}"]}),
+    Request("PUT", "/senders", ADMIN, {"sender": "far.test", "opinion": "bad"}),
+    Request("GET", "/senders", ADMIN),
+    Request("DELETE", "/senders", ADMIN, {"sender": "far.test"}),
 
     Request("POST", ACCOUNT + "/handover", DOMAIN_ADMIN, {"to": "{user}"}),
     Request("POST", ACCOUNT + "/erase", DOMAIN_ADMIN),
@@ -103,7 +139,7 @@ REQUESTS = [
     Request("POST", "/tokens", ADMIN, {"name": "{name}", "role": ADMIN}),
     Request("GET", "/tokens", ADMIN),
     Request("DELETE", "/tokens/{name}", ADMIN),
-    Request("GET", "/audit", ADMIN),
+    Request("GET", "/audit", DOMAIN_ADMIN, {"domains": ["{domain}"]}),
     Request("GET", "/status", ADMIN),
     Request("POST", "/reload", ADMIN),
     Request("GET", "/cluster", ADMIN),

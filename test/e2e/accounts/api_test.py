@@ -8,9 +8,10 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from accounts.api_routes import ADMIN, DOMAIN_ADMIN, HELPDESK, REQUESTS, ROLES, USER
+from accounts.api_routes import ADMIN, DOMAIN_ADMIN, FACTOR, HELPDESK, REQUESTS, ROLES, USER
 from filtering.filter_test import spam
 from fixtures.api_client import ApiClient, client_with_role
+from fixtures.authenticator_app import totp
 from fixtures.cluster_case import run_cluster_tests
 from fixtures.dns_server import DnsServer
 from fixtures.oidc_provider import MODULES
@@ -50,6 +51,17 @@ class ApiCase(OrganisationCase):
 class DocumentTest(ApiCase):
     node_count = 3
 
+    def delete_mail_and_folder(self, account):
+        """One draft is left."""
+        with self.imap(account) as client:
+            client.create("Old")
+            for folder in ("Drafts", "INBOX", "Old"):
+                client.append(folder, None, None, b"Subject: old\r\n\r\n")
+            client.select()
+            client.store("1", "+FLAGS", "\\Deleted")
+            client.expunge()
+            client.delete("Old")
+
     def test_every_route_works_and_answers_as_the_document_says(self):
         dns = self.enterContext(DnsServer())
         self.start(more=f'{SETTINGS}[dns]\nservers = ["{dns.server}"]')
@@ -66,6 +78,10 @@ class DocumentTest(ApiCase):
         for request in REQUESTS:
             if request.route == "/quarantine":
                 values["id"] = self.quarantine("offer", ANN)
+            if (request.method, request.route) == ("PUT", FACTOR + "/totp"):
+                values["code"] = totp(answers[-1]["body"]["secret"])
+            if request.route.endswith("/deleted"):
+                self.delete_mail_and_folder(ANN)
             if request.route.endswith("/rename"):
                 values |= {"address": ART, "user": "art@example.test"}
             if (request.method, request.route) == ("DELETE", "/domains/{domain}"):
@@ -118,7 +134,7 @@ class RolesTest(ApiCase):
                 self.check(role, request, role == ADMIN, address=OTTO, user=OTTO, domain="b.test")
                 for name in filter(request.names, ("user", "group")):
                     self.check(role, request, role == ADMIN, **{"address": ART, name: OTTO})
-                if request.names("address") and request.route != "/trace":
+                if request.names("address") and not request.route.startswith("/trace"):
                     self.check(role, request, reaches and role != HELPDESK, address="deputy@a.test")
                     for address in (*mighty, "archive@a.test", "BOSS@A.TEST", "boss+x@a.test"):
                         self.check(role, request, role == ADMIN, address=address)
@@ -131,9 +147,18 @@ class RolesTest(ApiCase):
             self.posthorn("team", "add", f"team@{domain}")
             self.posthorn("migrate", "add", f"moves@{domain}")
         self.quarantine("offer", ANN, ART, OTTO)
-        for route in ("/accounts", "/aliases", "/lists", "/teams", "/migrations", "/domains", "/quarantine"):
-            everything, own = (json.dumps(self.clients[role].call("GET", route)) for role in (ADMIN, HELPDESK))
+        for route in ("/accounts", "/aliases", "/lists", "/teams", "/migrations", "/domains", "/quarantine", "/audit"):
+            everything, own = (json.dumps(self.clients[role].call("GET", route)) for role in (ADMIN, DOMAIN_ADMIN))
             self.assertEqual(("b.test" in everything, "a.test" in own, "b.test" in own), (True, True, False), route)
+
+    def test_listings_have_nothing_of_accounts_with_more_rights(self):
+        self.posthorn("role", "set", ART, ADMIN)
+        self.posthorn("app-password", "add", ART, "phone")
+        self.posthorn("app-password", "add", ANN, "phone")
+        self.quarantine("offer", ANN, ART)
+        for route, rows, member in (("/audit", "entries", "target"), ("/quarantine", "mails", "address")):
+            seen = {row[member] for row in self.clients[DOMAIN_ADMIN].call("GET", route)[rows]}
+            self.assertEqual((ANN in seen, ART in seen), (True, False), route)
 
     def test_users_release_their_own_quarantined_mail_and_nobody_elses(self):
         mail, others = self.quarantine("offer", ANN, OTTO), self.quarantine("not for ann", OTTO)
@@ -155,6 +180,17 @@ class RolesTest(ApiCase):
             self.assertEqual((ANN in seen, "otto" in seen, "secret" in seen), (True, False, False))
             self.assertEqual(self.clients[role].call("GET", "/trace", {"address": ANN, "subject": "secret"})["mails"], [])
         self.clients[HELPDESK].call("GET", "/trace", {"subject": "secret"}, 403)
+
+    def test_a_trace_does_not_show_a_sender_how_the_recipient_has_filed_the_mail(self):
+        self.posthorn("sieve", "put", OTTO, "main", "-", "--activate", stdin='require ["fileinto", "mailbox"];\n'
+                      'if header :is "subject" "hello" { fileinto :create "Annoying"; } else { discard; }')
+        self.submit("hello", ANN, OTTO)
+        self.submit("again", ANN, OTTO)
+
+        def seen_by(role):
+            return json.dumps(self.clients[role].call("GET", "/trace", {"from": ANN}))
+        wait_until(lambda: "Annoying" in seen_by(ADMIN) and "discarded" in seen_by(ADMIN), "the deliveries")
+        self.assertEqual([word for word in (OTTO, "Annoying", "discard", "sieve") if word in seen_by(USER)], [OTTO])
 
     def test_a_login_has_the_role_of_its_account_and_ends_with_the_password(self):
         def log_in(password):

@@ -4,8 +4,6 @@ import contextlib
 import email.message
 import email.utils
 import smtplib
-import subprocess
-import time
 
 from fixtures.browser import Browser
 from fixtures.dns_server import DnsServer
@@ -35,12 +33,6 @@ def letter(subject, sender, recipient, text="Please have a look at this when you
     if html:
         mail.add_alternative(html, subtype="html")
     return mail
-
-
-def totp(secret, steps_ahead=0):
-    """By oathtool, as an authenticator app would show it."""
-    now = f"@{int(time.time()) + 30 * steps_ahead}"
-    return subprocess.run(["oathtool", "--totp", "--base32", "--now", now, secret], capture_output=True, text=True, check=True).stdout.strip()
 
 
 class SiteCase(OrganisationCase):
@@ -83,11 +75,11 @@ class ConsoleCase(SiteCase):
         hosts = f"MAP {HOST} {self.node.ip}, MAP localhost 127.0.0.1, MAP other.test 127.0.0.1, MAP * ~NOTFOUND"
         self.browser = self.enterContext(Browser("--ignore-certificate-errors", f"--host-resolver-rules={hosts}"))
         self.browser.window()
+        self.addCleanup(self.check_complaints)
 
-    def tearDown(self):
+    def check_complaints(self):
         # The browser logs each response that is an error. The console shows those to its user.
         self.assertEqual([text for text in self.browser.do("complaints") if "Failed to load resource" not in text], [])
-        self.browser.do("leave")
 
     def press(self, name, within="", role="button"):
         self.browser.do("press", name=name, role=role, within=within)

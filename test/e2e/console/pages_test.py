@@ -111,7 +111,7 @@ class UseTest(ConsoleCase):
         tab_to("Block a sender")
         self.see("Cancel")
         self.browser.do("type", text="@pushy.test\n")
-        self.see("@pushy.test", "table")
+        self.see("pushy.test", "table")
         self.assertEqual(self.browser.evaluate("document.activeElement.innerText"), "Block a sender")
 
     def test_a_phone_has_a_menu(self):

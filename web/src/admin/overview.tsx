@@ -88,7 +88,9 @@ function Health({ health, now }: { health: string; now: Partial<Quarter> }) {
   return (
     <section class={`card health ${HEALTH_TONES[overall] ?? ""}`}>
       <h2>{word("health", overall)}</h2>
-      {status && overall === health && <p lang="en">{status.summary}</p>}
+      {status && overall === health && !status.summary.endsWith("see the warnings.") && (
+        <p lang="en">{status.summary}</p>
+      )}
       {tasks.length > 0 && (
         <ul>
           {tasks.map(({ text, link, isEnglish }) => (

@@ -22,7 +22,7 @@ interface QueuedMail {
   waiting: number;
   held: number;
   next_attempt?: string;
-  last_answer?: string;
+  class: string;
   first_recipients: { address: string }[];
 }
 
@@ -84,6 +84,11 @@ function MailActions({ mail }: { mail: QueuedMail }) {
   );
 }
 
+function stateOf(mail: QueuedMail): string {
+  if (mail.held > 0) return mail.class === "held" ? "quarantined" : "held";
+  return mail.waiting > 0 ? "waiting" : "claimed";
+}
+
 const patternOf = (text: string) => text && `*${text}*`;
 
 function recipientsText({ first_recipients, recipients }: QueuedMail): string {
@@ -134,12 +139,7 @@ function Mails() {
             t("common.state"),
             (mail) => (
               <Lines
-                first={
-                  <Badge
-                    tone={mail.held > 0 ? "bad" : "warning"}
-                    text={word("state", mail.held > 0 ? "held" : mail.waiting > 0 ? "waiting" : "claimed")}
-                  />
-                }
+                first={<Badge tone={mail.held > 0 ? "bad" : "warning"} text={word("state", stateOf(mail))} />}
                 second={mail.next_attempt && t("queue.next", { time: formatTime(mail.next_attempt) })}
               />
             ),

@@ -16,7 +16,7 @@ export class ApiError extends Error {
 export const sessionEvents = new EventTarget();
 
 // With these characters a stranger could make an address read as another one.
-const BIDI_CONTROLS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+const BIDI_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
 
 function queryOf(parameters: Arguments): string {
   const query = new URLSearchParams();

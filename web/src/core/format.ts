@@ -27,7 +27,9 @@ export function formatDuration(seconds: number): string {
 export function formatTime(time: string): string {
   const date = new Date(time);
   const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
-  return date.toLocaleString(locale(), { year, month: "short", day: "numeric", hour: "2-digit", minute: "2-digit" });
+  return date
+    .toLocaleString(locale(), { year, month: "short", day: "numeric", hour: "2-digit", minute: "2-digit" })
+    .replace(/ /g, "\u00a0");
 }
 
 export const formatClock = (time: string, style: "short" | "medium" = "short") =>

@@ -91,7 +91,9 @@ function rightsText(letters: string): string {
 
 function Sharing({ address }: { address: string }) {
   const acl = useGet<{ grants: Grant[] }>(path`/accounts/${address}/acl`);
-  const names = (useFolders(address).data ?? []).map((folder) => folder.name).sort();
+  const names = (useFolders(address).data ?? [])
+    .map((folder) => folder.name)
+    .sort((a, b) => Number(b === "INBOX") - Number(a === "INBOX") || a.localeCompare(b));
   const allFolders = t("folders.all");
   const share = () =>
     ask({
@@ -126,9 +128,11 @@ function Sharing({ address }: { address: string }) {
     <Card
       title={t("folders.sharing")}
       actions={
-        <button class="primary" onClick={share}>
-          {t("folders.share")}
-        </button>
+        names.length > 0 && (
+          <button class="primary" onClick={share}>
+            {t("folders.share")}
+          </button>
+        )
       }
     >
       <Loaded from={acl}>

@@ -6,7 +6,7 @@ import { useGet } from "../core/loading";
 import { t, word } from "../core/texts";
 import { ActionButton } from "../ui/action";
 import { SearchBox } from "../ui/form";
-import { Badge, Card, Lines, type Tone } from "../ui/layout";
+import { Badge, Card, Lines, Notice, type Tone } from "../ui/layout";
 import { Empty, Loaded } from "../ui/states";
 import { folderName } from "./folders";
 import { QuarantineActions, reasonsText } from "./quarantined";
@@ -70,7 +70,9 @@ function MailActions({ mail, address }: { mail: FoundMail; address: string }) {
 
 export function MailPage({ address }: { address: string }) {
   const [text, setText] = useState("");
-  const found = useGet<{ mails: FoundMail[]; more: boolean }>(path`/accounts/${address}/mail`, { text });
+  const found = useGet<{ mails: FoundMail[]; more: boolean; incomplete: boolean }>(path`/accounts/${address}/mail`, {
+    text,
+  });
   const nothing = text ? t("where.no_match") : t("where.empty");
   return (
     <Card>
@@ -78,8 +80,9 @@ export function MailPage({ address }: { address: string }) {
         <SearchBox label={t("where.search")} onSearch={setText} />
       </div>
       <Loaded from={found}>
-        {({ mails, more }) => (
+        {({ mails, more, incomplete }) => (
           <>
+            {incomplete && <Notice tone="warning">{t("where.incomplete")}</Notice>}
             {mails.length === 0 && <Empty text={nothing} />}
             <ul class="mails">
               {mails.map((mail, index) => (

@@ -23,6 +23,7 @@ export interface RuleSettings {
   vacation?: { enabled: boolean; subject: string; text: string; first_day: string; last_day: string; zone: string };
   forward?: { to: string[]; keep: boolean };
   rules: Rule[];
+  rules_version: string;
   suspended: boolean;
   included: boolean;
   own_script?: string;

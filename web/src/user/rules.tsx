@@ -115,6 +115,7 @@ export function RulesPage({ address }: { address: string }) {
         /** Puts `others` in the place of `count` rules. */
         const replace = (index: number, count: number, ...others: Rule[]) =>
           saveRuleSettings(address, settings, {
+            rules_version: settings.rules_version,
             rules: [...rules.slice(0, index), ...others, ...rules.slice(index + count)],
           });
         const edit = (title: string, rule: Rule, index: number) =>
