@@ -72,8 +72,9 @@ docs: build ## write the keys of the configuration into docs/reference/configura
 
 format: install-lint ## format all sources in place
 	@clang-format-19 -i $(SOURCES)
+	@scripts/lint-web.sh --format
 
-lint: install-build install-lint configure-release ## check format, layers, docs and scripts, and run clang-tidy on new code
+lint: install-build install-lint configure-release ## check format, layers, docs, scripts and the web console, and run clang-tidy on new code
 	@tools/lint.py --jobs $(JOBS)
 
 lint-record: install-build install-lint configure-release ## the same; if it passes, record HEAD in .ci/last-linted-commit so that later runs are short
@@ -145,7 +146,7 @@ test-arm64: install-cluster configure-arm64 ## cross-compile for arm64; under qe
 	@scripts/test-arm64.sh
 
 clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
-	rm -rf build
+	rm -rf build web/node_modules
 
 install-build:
 	@scripts/install-dependencies.sh build

@@ -109,6 +109,8 @@ lint   clang-format-19       one format
 lint   flake8                Python: names, imports, layout
 lint   mypy                  Python: types
 lint   shellcheck            shell scripts
+lint   nodejs                runs the checks of the web console
+lint   npm                   fetches those: TypeScript, ESLint, Prettier
 lint   python3               the checks in tools/
 bench  curl                  metrics while a benchmark runs
 bench  fio                   the limit of the disk

@@ -31,11 +31,18 @@ def bundle(entry: str, modules: pathlib.Path, *options: str) -> bytes:
     return subprocess.run(command, cwd=WEB, env=os.environ | {"NODE_PATH": str(modules)}, stdout=subprocess.PIPE, check=True).stdout
 
 
+def licences(modules: pathlib.Path) -> bytes:
+    """A comment with those of the bundled packages, which ask to be in each copy."""
+    names = json.loads((WEB / "package.json").read_bytes())["dependencies"]
+    return b"".join(b"/*! %s\n%s*/\n" % (name.encode(), (modules / name / "LICENSE").read_bytes()) for name in names)
+
+
 def make_files(modules: pathlib.Path) -> dict[str, bytes]:
     texts = read_texts()
     languages = json.dumps({language: its.get("language.name", language) for language, its in texts.items()})
     files = {path.name: path.read_bytes() for path in sorted((WEB / "static").iterdir())}
-    files["app.js"] = bundle("src/main.tsx", modules, "--format=esm", "--target=es2020", f"--define:LANGUAGES={languages}")
+    script = bundle("src/main.tsx", modules, "--format=esm", "--target=es2020", f"--define:LANGUAGES={languages}")
+    files["app.js"] = licences(modules) + script
     files["app.css"] = bundle("src/styles/app.css", modules)
     for language in sorted(texts.keys() - {BUILT_IN_LANGUAGE}):
         files[f"{language}.json"] = json.dumps(texts[language], ensure_ascii=False, separators=(",", ":")).encode()

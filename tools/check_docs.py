@@ -26,7 +26,7 @@ import pathlib
 import re
 import sys
 
-SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__"}
+SKIPPED = {"build", "var", ".git", "bench-results", "__pycache__", "node_modules"}
 SOURCE = {".cc", ".h", ".py", ".sh", ".txt", ".cmake"}
 CLAIMS = "docs/testing.md"
 # These pages send their reader to files.

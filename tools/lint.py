@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The lint: format, layers, documents, scripts, and all checks of .clang-tidy on new code and its tests.
+"""The lint: format, layers, documents, scripts, the web console, and all checks of .clang-tidy on new code and its tests.
 
 Code is new if it was added or changed after the commit in .ci/lint-baseline (tools/new_code.py has the details).
 Findings on older lines are not reported, except those of the coroutine checks, which all code passes.
@@ -139,6 +139,7 @@ def main() -> int:
     results = {"format": check_format(repository.sources())}
     for name, tool in TOOLS.items():
         results[name] = subprocess.run([sys.executable, ROOT / "tools" / tool]).returncode == 0
+    results["web"] = subprocess.run([ROOT / "scripts/lint-web.sh"]).returncode == 0
     results["clang-tidy"] = check_tidy(Tidy(build, ROOT / "build" / "tidy-cache"), pieces, scope, arguments.jobs)
     took = time.monotonic() - started
     if failed := [name for name, has_passed in results.items() if not has_passed]:

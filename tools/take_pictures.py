@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes the pictures of the README: the queue page of a node of its own that holds made mail. Needs `make peers` and Debian's Chromium.
+"""Takes a picture for docs/reference/cli.md: the queue page of a node of its own that holds made mail. Needs `make peers` and Debian's Chromium.
 
 Usage: take_pictures.py      (writes docs/pictures/queue-page.png)
 """

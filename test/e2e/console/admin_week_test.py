@@ -207,7 +207,7 @@ class AdminWeekTest(ConsoleCase):
         self.see("The last 24 hours of shop.test")
         self.assertRegex(self.browser.text("main"), r"\b6 in, 2 out")
         self.assertNotIn("Cluster", self.browser.text("#menu"))
-        for page, own in (("Overview", "shop.test"), ("Accounts", EVE_MARRIED), ("Domains", "shop.test"), ("Aliases", "sales@"),
+        for page, own in (("Overview", "shop.test"), ("Accounts", EVE_MARRIED), ("Domains", "shop.test"), ("Aliases", EVE),
                           ("Mailing lists", STAFF), ("Queue", "Offer of the shop"), ("Quarantine", "is empty"), ("Trace", "To all"),
                           ("Spam filter", "held_mail"), ("DMARC and TLS reports", "192.0.2.10"), ("Audit log", "user.rename")):
             with self.subTest(page=page):

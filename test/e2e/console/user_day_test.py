@@ -35,6 +35,9 @@ class UserDayTest(ConsoleCase):
             self.see(text, "main")
         self.assertIn(BOB, self.browser.evaluate("fetch(document.querySelector('a.primary').href).then((response) => response.text())"))
         self.go("Security")
+        self.create_app_password()
+
+    def create_app_password(self):
         self.fill_dialog("Create an app password", {"Name of the device": "Phone"}, "Create")
         self.see("shown only now")
         self.app_password = self.browser.text("dialog code")
@@ -165,6 +168,8 @@ class UserDayTest(ConsoleCase):
         self.press("Save")
         self.see("Your password has been changed")
         self.log_in(BOB, NEW_PASSWORD)
+        self.assertFalse(self.logs_in(BOB, self.app_password))
+        self.create_app_password()
 
     def add_an_authenticator_app(self):
         self.fill_dialog("Add an authenticator app", {"Your current password": NEW_PASSWORD}, "Continue")
