@@ -43,7 +43,8 @@ class AdminWeekTest(ConsoleCase):
         self.browser.do("click", selector="main a:has-text('shop.test')")
         self.see("_domainkey.shop.test")
         # What the page says is missing is entered, as at a DNS provider.
-        for row in self.browser.evaluate("[...document.querySelectorAll('.card > .records > li')].map((row) => row.innerText.split('\\n'))"):
+        rows = "[...document.querySelectorAll('.card > .records > li')].map((row) => row.innerText.split('\\n'))"
+        for row in self.browser.evaluate(rows):
             name, kind = row[2].rstrip(")").split(" (")
             if kind in ("TXT", "MX"):
                 self.dns.add(name, kind, (10, row[3].split()[1]) if kind == "MX" else row[3])
@@ -69,7 +70,8 @@ class AdminWeekTest(ConsoleCase):
         self.do_dialog("Import accounts", {"File": passwd, "Domain for names without one": "example.test"}, "Import")
         self.see("Accounts created: 200.")
         self.assertTrue(self.logs_in(ANN) and self.logs_in("user199@example.test"))
-        self.do_dialog("Add an account", {"Email address": "new@shop.test", "New password": "first day", "The same again": "first day"}, "Create")
+        self.do_dialog("Add an account", {"Email address": "new@shop.test", "New password": "first day", "The same again": "first day"},
+                       "Create")
         self.see("new@shop.test", "h1")
         self.do_dialog("Edit", {"Full name": "New Colleague", "Quota in GiB": "1.5"})
         self.see("of 1.5\u00a0GiB")
@@ -122,7 +124,8 @@ class AdminWeekTest(ConsoleCase):
             return "Forwarded" in self.browser.text(".mails li:has-text('For the leaver')")
         wait_until(forwarded, "the trace")
         self.open_account(ART)
-        self.do_dialog("Remove", {"Type the address to confirm": ART, "Also overwrite its mail and its traces on all disks (erase)": True}, "Remove")
+        self.do_dialog("Remove", {"Type the address to confirm": ART, "Also overwrite its mail and its traces on all disks (erase)": True},
+                       "Remove")
         wait_until(lambda: not self.rows("user", "erasures"), "the erasure", 120)
         self.assertEqual(self.receive("Too late", ART), 550)
 
@@ -171,13 +174,15 @@ class AdminWeekTest(ConsoleCase):
         self.go("DMARC and TLS reports")
         self.see("No report has come in this period")
         sources = [("192.0.2.10", 90, "shop.test"), ("203.0.113.99", 10, "")]
-        for mail in (dmarc_mail("shop.test", "1", sources), dmarc_mail("shop.test", "1", sources), dmarc_mail("shop.test", "2", sources, "gzip"),
-                     dmarc_mail("shop.test", "3", sources, "xml", days_ago=10), tls_mail("shop.test", 50, 3)):
+        for mail in (dmarc_mail("shop.test", "1", sources), dmarc_mail("shop.test", "1", sources),
+                     dmarc_mail("shop.test", "2", sources, "gzip"), dmarc_mail("shop.test", "3", sources, "xml", days_ago=10),
+                     tls_mail("shop.test", 50, 3)):
             self.send(mail)
         wait_until(lambda: len(self.subjects_of(ALICE)) == 5, "the reports")
         self.enter({"Domain": "shop.test"})
         self.see("Who sends as shop.test")
-        self.assertRegex(self.browser.text("main"), r"(?s)192.0.2.10.*Passes.*\b270\s+0.*203.0.113.99.*Fails.*\b30\s+30.*certificate-expired")
+        self.assertRegex(self.browser.text("main"),
+                         r"(?s)192.0.2.10.*Passes.*\b270\s+0.*203.0.113.99.*Fails.*\b30\s+30.*certificate-expired")
         self.enter({"Period": "Last 7 days"})
         self.see("180", "tr:has-text('192.0.2.10')")
 

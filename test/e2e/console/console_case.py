@@ -119,7 +119,7 @@ class ConsoleCase(SiteCase):
     def do_dialog(self, *arguments, **options):
         """The same, and waits until that has succeeded."""
         self.fill_dialog(*arguments, **options)
-        wait_until(lambda: self.browser.count("dialog[open] [role=alert]") or not self.browser.count("dialog[open]"), "the dialog's end", 60)
+        wait_until(lambda: self.browser.count("dialog[open] [role=alert]") or not self.browser.count("dialog[open]"), "its end", 60)
         self.assertEqual(self.browser.text("dialog [role=alert]"), "")
 
     def give_password(self, account, password=PASSWORD):

@@ -32,7 +32,8 @@ class PagesTest(ConsoleCase):
                 self.assertEqual(self.browser.do("audit"), [])
                 self.assertLessEqual(self.browser.evaluate("document.documentElement.scrollWidth"), size["width"])
                 self.assertEqual(self.browser.text("[role=alert]"), "")
-            self.browser.picture(f"console-{name.replace('/', '-')}-{self.node_count}-{suffix}", whole=not self.browser.count("dialog[open]"))
+            self.browser.picture(f"console-{name.replace('/', '-')}-{self.node_count}-{suffix}",
+                                 whole=not self.browser.count("dialog[open]"))
 
     def visit(self, place):
         self.browser.open(f"{self.url}#/{place}")

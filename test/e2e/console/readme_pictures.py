@@ -6,6 +6,7 @@ import os
 import random
 import shutil
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from console.console_case import ConsoleCase, letter
@@ -32,7 +33,8 @@ class ReadmePictures(ConsoleCase):
         chance = random.Random(1)
         for quarter in range(QUARTERS):
             self.set_clock(QUARTERS - quarter)
-            busy = max(0, math.sin(math.pi * (quarter - 24) / 52)) if quarter >= 24 else 0
+            hour = (time.time() / 3600 + quarter / 4) % 24
+            busy = max(0, math.sin(math.pi * (hour - 6) / 13))
             for number in range(round(4 + 14 * busy + chance.uniform(0, 4))):
                 self.receive(f"{'A lottery' if number < 3 and chance.random() < 0.4 else 'Order'} {quarter}-{number}", BOB)
             for number in range(round(5 * busy * chance.uniform(0.5, 1))):
@@ -43,7 +45,7 @@ class ReadmePictures(ConsoleCase):
         self.node.start()
 
     def test_take(self):
-        self.start_site()
+        self.start_site('[mta_sts]\nmode = "off"\n')
         self.pass_a_day()
         fill_site(self)
         self.browser.window(width=1200, height=860)

@@ -82,7 +82,7 @@ class InBrowserTest(ConsoleCase):
 
         # At the console's own origin the cookie is sent, and it is the header field that decides.
         self.browser.open(self.url)
-        statuses = [self.browser.evaluate(f"fetch({lock}, {{method: 'POST', headers: {json.dumps(headers)}}}).then((answer) => answer.status)")
+        statuses = [self.browser.evaluate(f"fetch({lock}, {{method: 'POST', headers: {json.dumps(headers)}}}).then((got) => got.status)")
                     for headers in ({}, CONSOLE)]
         self.assertEqual(statuses, [401, 200])
 

@@ -47,6 +47,6 @@ def fill_site(case):
     case.receive("A miracle cure", ALICE, "pills@thief.test")
     case.send(letter("Offer 2026-118", ALICE, "purchasing@far.test"), login=ALICE)
     case.await_mail(ALICE, "This week's offers", "News")
-    wait_until(lambda: any(mail.get("next_attempt") and "refused" in mail["detail"] for mail in api.call("GET", f"/accounts/{ALICE}/mail")["mails"]),
-               "the first attempt")
+    wait_until(lambda: any(mail.get("next_attempt") and "refused" in mail["detail"]
+                           for mail in api.call("GET", f"/accounts/{ALICE}/mail")["mails"]), "the first attempt")
     return api

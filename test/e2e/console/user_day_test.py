@@ -25,8 +25,9 @@ class UserDayTest(ConsoleCase):
         self.posthorn("user", "quota", BOB, "--bytes", "200KiB")
         self.log_in(BOB)
         self.assertNotIn("Administration", self.browser.text("#menu"))
-        for step in (self.set_up_a_client, self.file_by_rules, self.look_for_mail, self.get_mail_back, self.block_a_sender, self.share_a_folder,
-                     self.go_away, self.change_the_password, self.add_an_authenticator_app, self.add_a_passkey, self.look_at_logins):
+        for step in (self.set_up_a_client, self.file_by_rules, self.look_for_mail, self.get_mail_back, self.block_a_sender,
+                     self.share_a_folder, self.go_away, self.change_the_password, self.add_an_authenticator_app, self.add_a_passkey,
+                     self.look_at_logins):
             step()
 
     def set_up_a_client(self):
@@ -92,9 +93,11 @@ class UserDayTest(ConsoleCase):
             client.select()
             client.store(client.search(None, "SUBJECT", "price")[1][0].decode(), "+FLAGS", "\\Deleted")
             client.expunge()
-        wait_until(lambda: "refused" in self.found("orders@far") and "Refused" in self.found("miracle"), "the first attempt, and the refusal")
-        for text, expected in {"MINUTES": "Delivered\nIn the folder Inbox.", "news@": "Filed by a rule\nThe rule “News” has put it into 新闻/Shop.",
-                               "invoice": "Filed by a rule\nIn the folder Bills.", "say": "Deleted by a rule", "price": "Deleted from Inbox",
+        wait_until(lambda: "refused" in self.found("orders@far") and "Refused" in self.found("miracle"), "the attempt and the refusal")
+        for text, expected in {"MINUTES": "Delivered\nIn the folder Inbox.",
+                               "news@": "Filed by a rule\nThe rule “News” has put it into 新闻/Shop.",
+                               "invoice": "Filed by a rule\nIn the folder Bills.", "say": "Deleted by a rule",
+                               "price": "Deleted from Inbox",
                                "lottery": "In Junk\nIt matches the spam filter's rule “junk_mail”.", "urgent": "Quarantined",
                                "miracle": "by its rule not_wanted", "big@": "quota", "order": "On its way", "lunch": "Sent",
                                "catalogue": "On its way"}.items():
@@ -105,8 +108,8 @@ class UserDayTest(ConsoleCase):
         self.see("No such mail has reached this server for you")
 
     def get_mail_back(self):
-        for subject, button in (("Old price list", "Undelete"), ("Lottery of the club", "Not spam"), ("Urgent: sign the contract", "Release"),
-                                ('Just to say "hi"', "Undelete")):
+        for subject, button in (("Old price list", "Undelete"), ("Lottery of the club", "Not spam"),
+                                ("Urgent: sign the contract", "Release"), ('Just to say "hi"', "Undelete")):
             self.found(subject)
             self.press(button)
             self.await_mail(BOB, subject)
@@ -140,7 +143,8 @@ class UserDayTest(ConsoleCase):
         today = datetime.datetime.now(datetime.timezone.utc).date()
         self.go("Out of office")
         self.enter({"Send an out-of-office reply": True, "Last day (optional)": str(today + datetime.timedelta(9)),
-                    "First day (optional)": str(today + datetime.timedelta(2)), "Subject (optional)": "Away", "Message": "Zurück am Montag.\n.\nBob"})
+                    "First day (optional)": str(today + datetime.timedelta(2)), "Subject (optional)": "Away",
+                    "Message": "Zurück am Montag.\n.\nBob"})
         self.press("Save reply")
         self.see("Planned")
         self.send(letter("Too early", ALICE, BOB), login=ALICE)
