@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +31,12 @@ std::string MailIdOf(std::string_view header) {
   if (keyword == std::string::npos) return {};
   const std::size_t begin = keyword + kKeyword.size();
   return received.substr(begin, received.find_first_of(" ;", begin) - begin);
+}
+
+std::string LongestWordOf(std::string_view text) {
+  auto words = std::views::split(text, ' ');
+  const auto longest = *std::ranges::max_element(words, {}, std::ranges::size);
+  return {longest.begin(), longest.end()};
 }
 
 // One search. Borrows the site.
@@ -75,8 +82,10 @@ class FolderSearch {
   Task<Result<std::vector<std::uint32_t>>> CandidatesOf(store::MailboxId mailbox) const {
     ASSIGN_OR_CO_RETURN(std::vector<std::uint32_t> uids, co_await site_->mail->ListUids(mailbox));
     if (text_.empty()) co_return uids;
+    // The index has a header's white space as it was sent.
+    const std::string word = LongestWordOf(text_);
     const store::Candidates indexed =
-        (co_await site_->mail->FindCandidates(mailbox, {{.text = text_, .in_header = true}}))
+        (co_await site_->mail->FindCandidates(mailbox, {{.text = word, .in_header = true}}))
             .value_or(store::Candidates());
     const std::optional<std::vector<std::uint32_t>> possible =
         indexed.uids.empty() ? std::nullopt : indexed.uids.front();

@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t kPreviewFieldBytesMax = 500;
 
 std::string ReadableLine(std::string_view text) {
-  return base::ReplaceUnprintable(mail::Trim(text).substr(0, kPreviewFieldBytesMax), "");
+  return SingleSpaced(mail::Trim(text).substr(0, kPreviewFieldBytesMax));
 }
 
 void AddListed(std::string_view text, std::vector<std::string>* list) {
@@ -100,6 +100,14 @@ MailPreview PreviewOf(std::string_view message) {
   if (preview.text.empty() && texts.contains("plain")) preview.text = mail::DecodePartText(message, *texts.at("plain"));
   preview.text = base::ReplaceUnprintable(mail::Trim(preview.text).substr(0, MailPreview::kTextBytesMax), "", "\n\t");
   return preview;
+}
+
+std::string SingleSpaced(std::string_view text) {
+  std::string line;
+  for (const char c : mail::Trim(text)) {
+    if (!mail::IsSpace(c) || !line.ends_with(' ')) line += mail::IsSpace(c) ? ' ' : c;
+  }
+  return base::ReplaceUnprintable(line, "");
 }
 
 std::string ReadableField(std::string_view header, std::string_view name) {

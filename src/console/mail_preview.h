@@ -25,6 +25,8 @@ struct MailPreview {
 // `message` may lack its end.
 MailPreview PreviewOf(std::string_view message);
 
+// Printable, and with one space for each run of white space, as a browser shows it and as a user will search for it.
+std::string SingleSpaced(std::string_view text);
 // The first field of that name, decoded, printable and at most a few hundred bytes long.
 std::string ReadableField(std::string_view header, std::string_view name);
 

@@ -22,8 +22,8 @@
 #include "admin/queue/queue_selection.h"
 #include "admin/queue/queue_walk.h"
 #include "console/folder_search.h"
+#include "console/mail_preview.h"
 #include "filter/training/folder_role.h"
-#include "mail/ascii.h"
 
 namespace admin {
 namespace {
@@ -57,7 +57,7 @@ void MailCommands::AddTo(CommandTable* table) {
 
 CommandAnswer MailCommands::Find(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string typed, arguments.OptionalText("text", kSearchTextBytesMax));
-  const std::string text(mail::Trim(typed));
+  const std::string text = console::SingleSpaced(typed);
   ASSIGN_OR_CO_RETURN(const store::Account account, co_await users_->FindNamedAccount(std::move(arguments)));
   if (searching_.count(account.id) >= kSearchesOfAccountMax)
     co_return Error(Errc::kBusy, "other searches of this account are still running; try again");

@@ -18,7 +18,7 @@
 
 #include "admin/control/json_values.h"
 #include "admin/queue/queue_json.h"
-#include "base/printable.h"
+#include "console/mail_preview.h"
 #include "deliver/local/script_note.h"
 
 namespace admin {
@@ -28,7 +28,7 @@ namespace json = boost::json;
 using filter::FolderRole;
 
 std::string ShownText(const json::object& row, std::string_view name) {
-  return base::ReplaceUnprintable(StringIn(row, name), "");
+  return console::SingleSpaced(StringIn(row, name));
 }
 
 json::object RowOfTrace(const json::object& mail, std::string_view state) {
@@ -83,7 +83,10 @@ void Whereabouts::AddStored(const std::vector<console::StoredMail>& mails) {
     if (!mail.to.empty()) row["to"] = mail.to;
     if (mail.role == FolderRole::kJunk && mail.verdict && mail.verdict->cls == mail::Class::kSuspect)
       row["reasons"] = ReasonsAgainst(*mail.verdict);
-    Add({.json = std::move(row), .mail_id = mail.mail_id, .size_bytes = mail.state.size_bytes});
+    Add({.json = std::move(row),
+         .mail_id = mail.mail_id,
+         .size_bytes = mail.state.size_bytes,
+         .micros = base::MicrosOf(mail.state.internal_date)});
   }
 }
 
@@ -125,7 +128,7 @@ void Whereabouts::AddRefused(const std::vector<console::RefusedMail>& mails) {
     Add({.json = {{"state", mail.reply.starts_with('4') ? "deferred" : "refused"},
                   {"time", JsonTime(mail.time)},
                   {"from", mail.sender},
-                  {"subject", mail.subject},
+                  {"subject", console::SingleSpaced(mail.subject)},
                   {"detail", mail.reply}}});
   }
 }
@@ -172,7 +175,7 @@ void Whereabouts::AddIncoming(const json::object& mail, const json::object& reci
   if (states.contains(now)) row["state"] = states.at(now);
   if (!target.empty()) row["detail"] = target;
   if (now == "waiting" || now == "bounced") row["detail"] = ShownText(recipient, "answer");
-  Add({.json = std::move(row)});
+  Add({.json = std::move(row), .micros = mail.at("time_us").to_number<std::int64_t>()});
 }
 
 void Whereabouts::AddOutgoing(const json::object& mail) {
@@ -217,7 +220,7 @@ Whereabouts::Row* Whereabouts::FindAlike(const json::object& mail,
 }
 
 void Whereabouts::Add(Row row) {
-  row.order = StringIn(row.json, "time") + StringIn(row.json, "subject");
+  row.order = fmt::format("{} {:020} {}", StringIn(row.json, "time"), row.micros, StringIn(row.json, "subject"));
   const auto matches = [&](std::string_view name) { return sought_.Matches(StringIn(row.json, name)); };
   if (matches("from") || matches("subject") || matches("to")) rows_.push_back(std::move(row));
 }

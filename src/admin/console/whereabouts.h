@@ -43,7 +43,8 @@ class Whereabouts {
     boost::json::object json;  // As in the answer.
     std::string mail_id{};
     std::uint64_t size_bytes = 0;
-    bool is_traced = false;  // FindAlike() has taken it for a mail of the history.
+    std::int64_t micros = 0;  // Since 1970, if that is known. It orders the mails of one second.
+    bool is_traced = false;   // FindAlike() has taken it for a mail of the history.
     std::string order{};
   };
 

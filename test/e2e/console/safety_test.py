@@ -5,6 +5,7 @@ import email.header
 import http.server
 import json
 import os
+import smtplib
 import sys
 import threading
 import time
@@ -224,6 +225,20 @@ class WithoutBrowserTest(SiteCase):
         api.call("PUT", f"/accounts/{BOB}/senders", {"sender": "partner.test", "opinion": "bad"})
         self.posthorn("user", "remove", BOB, "--yes")
         self.assertEqual(api.call("GET", "/senders"), {"senders": []})
+
+    def test_a_subject_is_found_as_a_browser_shows_it(self):
+        self.start_site()
+        self.receive("Action  required:\t pay now", BOB)
+        for text in ("action required: pay", "Action  required"):
+            self.assertEqual([mail["state"] for mail in self.node.call("mail.find", address=BOB, text=text)["mails"]], ["delivered"])
+
+    def test_the_newest_of_many_mails_of_one_second_are_all_in_their_folder(self):
+        self.start_site()
+        with smtplib.SMTP(self.node.ip, self.node.ports["smtp"], "mx.partner.test", 60) as client:
+            for number in range(199, 99, -1):
+                client.send_message(letter(f"Order {number}", "pat@partner.test", BOB))
+        self.assertEqual([(mail["subject"], mail["state"]) for mail in self.node.call("mail.find", address=BOB)["mails"]],
+                         [(f"Order {number}", "delivered") for number in range(100, 150)])
 
     def test_what_the_console_has_recorded_survives_a_restart(self):
         self.start_site()
