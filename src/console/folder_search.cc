@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "console/mail_headers.h"
 #include "console/mail_preview.h"
 #include "mail/header.h"
 #include "mail/text.h"
@@ -68,8 +69,8 @@ class FolderSearch {
   Task<Result<StoredMails>> Finish() {
     for (StoredMail& one : found_.mails) {
       ASSIGN_OR_CO_RETURN(const auto headers,
-                          co_await site_->mail->ReadMany(one.mailbox, {one.state.uid}, store::MailPart::kHeader));
-      const std::string header = headers.front().value_or("");
+                          co_await ReadHeaders(site_->mail, one.mailbox, {one.state.uid}, store::MailPart::kHeader));
+      const std::string& header = headers.front();
       one.mail_id = MailIdOf(header);
       one.verdict = mail::ReadVerdict(mail::FindVerdict(header));
     }
@@ -98,7 +99,7 @@ class FolderSearch {
 
   Task<Result<>> SearchAmong(const StoredMail* folder, std::vector<std::uint32_t> uids) {
     ASSIGN_OR_CO_RETURN(const auto headers,
-                        co_await site_->mail->ReadMany(folder->mailbox, uids, store::MailPart::kListFields));
+                        co_await ReadHeaders(site_->mail, folder->mailbox, uids, store::MailPart::kListFields));
     ASSIGN_OR_CO_RETURN(std::vector<StoredMail> matches,
                         co_await site_->worker->Run([&] { return MatchesAmong(*folder, uids, headers); }));
     for (StoredMail& match : matches) {
@@ -113,17 +114,17 @@ class FolderSearch {
 
   // The highest UIDs first, and one more than the limit, which shows that there are more.
   std::vector<StoredMail> MatchesAmong(const StoredMail& folder, const std::vector<std::uint32_t>& uids,
-                                       const std::vector<std::optional<std::string>>& headers) const {
+                                       const std::vector<std::string>& headers) const {
     const mail::TextSearch sought(text_);
     std::vector<StoredMail> matches;
     for (std::size_t i = uids.size(); i > 0 && matches.size() <= limit_; --i) {
-      const std::optional<std::string>& header = headers.at(i - 1);
-      if (!header) continue;
+      const std::string& header = headers.at(i - 1);
+      if (header.empty()) continue;
       StoredMail one = folder;
       one.state.uid = uids[i - 1];
-      one.from = ReadableField(*header, "From");
-      one.subject = ReadableField(*header, "Subject");
-      if (folder.role == filter::FolderRole::kOutgoing) one.to = ReadableField(*header, "To");
+      one.from = ReadableField(header, "From");
+      one.subject = ReadableField(header, "Subject");
+      if (folder.role == filter::FolderRole::kOutgoing) one.to = ReadableField(header, "To");
       if (sought.Matches(one.from) || sought.Matches(one.subject) || sought.Matches(one.to))
         matches.push_back(std::move(one));
     }

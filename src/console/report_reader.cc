@@ -12,6 +12,7 @@
 
 #include "base/log.h"
 #include "console/day_rows.h"
+#include "console/mail_headers.h"
 #include "filter/training/folder_role.h"
 #include "mail/address.h"
 #include "routing/lookup.h"
@@ -72,9 +73,9 @@ Task<Result<>> ReportReader::ReadFolder(store::Mailbox folder) {
     std::vector<std::uint32_t> uids;
     for (const store::MessageState& state : states) uids.push_back(state.uid);
     ASSIGN_OR_CO_RETURN(const auto headers,
-                        co_await site_->mail->ReadMany(folder.id, std::move(uids), store::MailPart::kListFields));
+                        co_await ReadHeaders(site_->mail, folder.id, std::move(uids), store::MailPart::kListFields));
     for (std::size_t i = 0; i < states.size(); ++i) {
-      if (!MayHaveReport(headers.at(i).value_or(""))) continue;
+      if (!MayHaveReport(headers.at(i))) continue;
       CO_RETURN_IF_ERROR(co_await ReadMail(folder.id, states[i]));
     }
     next_uids_[folder.id] = next;

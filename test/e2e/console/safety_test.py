@@ -181,6 +181,9 @@ class WithoutBrowserTest(SiteCase):
         ApiClient(self).call("GET", "/session", status=404)
         self.assertTrue(self.logs_in(BOB))
         self.assertEqual(client_with_role(self, "admin").call("GET", f"/accounts/{BOB}/logins"), {"logins": []})
+        self.edit(self.node, "enabled = false", "enabled = true")
+        self.posthorn("reload")
+        self.assertIn("only the console", ApiClient(self).call("GET", "/session", status=403)["detail"])
 
     def test_a_script_that_somebody_has_edited_is_left_alone(self):
         self.start_site()
