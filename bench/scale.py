@@ -13,6 +13,9 @@ Cases: grow (1, 3, 4, 6 and 8 nodes), processor (the time a mail of 3 and of 8 n
 (a fourth node joins three under that load), slow (two of eight disks have a tenth of the speed), relay (3, 4 and 8 nodes
 send all mail on to smtp-sink; a mail counts when it has left the queue).
 
+Three more cases have unthrottled disks (scale_limits.py): balance (CPU time and packets of 3, 4, 8 and 16 nodes under a light load of
+real mail), distance (one of three nodes is 80 ms away) and million (failovers with 1,000,000 accounts on five nodes).
+
 Usage: scale.py [--seconds 10] [--mebibytes N] [CASE ...]
 """
 
@@ -35,6 +38,7 @@ import urllib.request
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
+import scale_limits
 from bench_lib import ACCOUNTS, ROOT, WORK, Results, await_zeroes, cpu_seconds, load, median
 from peers import Sink
 
@@ -338,10 +342,15 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=10)
     parser.add_argument("--mebibytes", type=float, help=f"a second, of each disk; else {CASES}")
-    parser.add_argument("cases", nargs="*", choices=[[], *CASES])
+    unthrottled: dict[str, Callable[[Results], None]] = {"balance": lambda results: scale_limits.balance(results, 2 * arguments.seconds),
+                                                         "distance": scale_limits.distance, "million": scale_limits.million}
+    parser.add_argument("cases", nargs="*", choices=[[], *unthrottled, *CASES])
     arguments = parser.parse_args()
     results = Results("scale")
-    for case in arguments.cases or CASES:
+    for case in arguments.cases or [*unthrottled, *CASES]:
+        if case in unthrottled:
+            unthrottled[case](results)
+            continue
         speed = int((arguments.mebibytes or CASES[case]) * (1 << 20))
         print(f"{case}: each disk reads and writes {speed / 1e6:.1f} MB/s; mails count when they are accepted", flush=True)
         if case == "join":

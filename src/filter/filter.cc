@@ -111,6 +111,8 @@ class RunningInspection final : public Inspection {
   async::Task<Judgement> End() override {
     if (inquiry_->mail().header_bytes == 0) EndInHeader();
     Observe(kDigestStep, digesting_);
+    if (!is_put_off_ && world_->senders != nullptr && world_->senders->MayLackCorrespondents())
+      co_await world_->senders->RecallCorrespondents(inquiry_->mail().accounts, {AuthorOf(inquiry_->mail()).address});
     guests::Report report;
     std::vector<async::Task<void>> tasks;
     if (!is_put_off_) tasks.push_back(inquiry_->RunToEnd());

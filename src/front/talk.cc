@@ -30,7 +30,9 @@ void Talk::Say(const Word& word, std::uint64_t question) {
   // Several times all that a front gets at first. One that is further behind begins anew.
   constexpr std::size_t kUnwrittenBytesMax = 128u << 20;
   if (stream_.unwritten_bytes() > kUnwrittenBytesMax) Close();
-  if (!is_over_) stream_.Put(question, Encode(word));
+  if (is_over_) return;
+  if (MayWaitForBatch(word)) return stream_.PutInBatch(question, Encode(word));
+  stream_.Put(question, Encode(word));
 }
 
 void Talk::Close() {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/alternative.h"
+#include "filter/reputation/known_facts.h"
 #include "gateway/wire.h"
 
 namespace filter {
@@ -152,6 +153,12 @@ bool IsReply(const Word& word) {
          std::holds_alternative<word::AddressSaid>(word) || std::holds_alternative<word::Turn>(word) ||
          std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word) ||
          std::holds_alternative<word::Sessions>(word) || std::holds_alternative<word::SessionsEnded>(word);
+}
+
+bool MayWaitForBatch(const Word& word) {
+  if (const auto* const login = std::get_if<word::Login>(&word)) return login->is_right;
+  const auto* const fact = std::get_if<word::Fact>(&word);
+  return fact != nullptr && filter::IsOfOneMail(fact->bytes);
 }
 
 std::string Encode(const Word& word) {

@@ -191,6 +191,8 @@ using Word =
 
 // Whether it answers a question.
 bool IsReply(const Word& word);
+// Whether it comes with each mail or login, and may arrive a moment late.
+bool MayWaitForBatch(const Word& word);
 
 std::string Encode(const Word& word);
 // Of hostile bytes. Errors: kUnsupported.

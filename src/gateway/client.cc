@@ -141,6 +141,10 @@ bool Client::IsHeldUp(replog::PartitionId partition) const {
   return engine_.router != nullptr && engine_.router->IsHeldUp(partition);
 }
 
+bool Client::HasReplica(replog::PartitionId partition) const {
+  return engine_.router == nullptr || engine_.router->leaders().HasCopy(partition);
+}
+
 // ---- What is known of accounts ----
 
 std::optional<AccountId> Client::FindKnownAccount(std::string_view address) const {

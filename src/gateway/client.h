@@ -88,6 +88,8 @@ class Client {
   }
   // Nobody leads it, or mail for it waits far longer than for the queue. Never on a node that leads all.
   bool IsHeldUp(replog::PartitionId partition) const;
+  // False: each read of its mail is an RPC.
+  bool HasReplica(replog::PartitionId partition) const;
   std::optional<store::AccountId> FindKnownAccount(std::string_view address) const;
   std::optional<store::Recipient> FindKnownRecipient(std::string_view address) const;
   // While any mail of this node is late, older news will do (docs/design/cluster.md, "Stalled partitions").

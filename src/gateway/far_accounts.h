@@ -26,7 +26,8 @@ class FarAccounts {
  public:
   static constexpr std::chrono::seconds kBelievedFor{5};
   static constexpr std::chrono::hours kRecalledFor{1};
-  static constexpr std::size_t kAccountsMax = 100'000;
+  // Only accounts that exist are kept, so the memory follows the size of the site.
+  static constexpr std::size_t kAccountsMax = 2'000'000;
 
   struct Moment {
     std::uint64_t changes = 0;  // Of a partition.

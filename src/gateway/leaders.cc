@@ -4,6 +4,8 @@
 #include <ctime>
 #include <utility>
 
+#include "replog/slot_map.h"
+
 namespace gateway {
 
 using replog::PartitionId;
@@ -23,10 +25,14 @@ std::chrono::nanoseconds SinceBoot() {
 }  // namespace
 
 Leaders::Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(PartitionId)> lost)
-    : rows_(partitions), lost_(std::move(lost)), changed_(executor), call_ended_(executor) {}
+    : rows_(replog::kMailboxPartitionsMax),
+      count_(partitions),
+      lost_(std::move(lost)),
+      changed_(executor),
+      call_ended_(executor) {}
 
 Leaders::Row* Leaders::Find(PartitionId partition) {
-  if (partition.value() < rows_.size()) return &rows_[partition.value()];
+  if (partition.value() < count()) return &rows_[partition.value()];
   if (!replog::IsOfNodeQueue(partition)) return nullptr;
   const auto found = queue_rows_.find(partition);
   return found == queue_rows_.end() || found->second.has_ended ? nullptr : &found->second;

@@ -47,6 +47,8 @@ class Leaders {
   Leaders(async::Executor executor, std::uint32_t partitions, std::function<void(replog::PartitionId)> lost);
 
   // ---- What the cluster tells ----
+  // Of mailbox partitions, while this node still leads all.
+  void SetCount(std::uint32_t partitions) { count_ = partitions; }
   // kNobody also while this node hands the partition over: then no call begins here.
   void Set(replog::PartitionId partition, NodeNumber leader, bool has_copy);
   // All that there are.
@@ -86,7 +88,7 @@ class Leaders {
   async::Task<std::vector<replog::PartitionId>> AwaitCalls(Calls calls, std::vector<replog::PartitionId> partitions);
 
   // ---- What calls ask ----
-  std::uint32_t count() const { return static_cast<std::uint32_t>(rows_.size()); }
+  std::uint32_t count() const { return count_.load(std::memory_order_relaxed); }
   bool Knows(replog::PartitionId partition) const { return Find(partition) != nullptr; }
   // Ascending.
   std::vector<replog::PartitionId> node_queues() const;
@@ -158,7 +160,8 @@ class Leaders {
   bool SetLeader(Row* row, NodeNumber leader);
   bool HasClients() const { return serves_ || is_front_ || readers_ > 0; }
 
-  std::vector<Row> rows_;  // Of mailbox partitions.
+  std::vector<Row> rows_;  // As many as there can be mailbox partitions: other threads read them.
+  std::atomic<std::uint32_t> count_;
   std::map<replog::PartitionId, Row> queue_rows_;
   const std::function<void(replog::PartitionId)> lost_;
   Confirming confirming_;

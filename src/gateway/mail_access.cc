@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "async/given.h"
+#include "async/hop.h"
 #include "gateway/client_ask.h"
 #include "gateway/copy_between_accounts.h"
 #include "gateway/sifting.h"
@@ -63,8 +65,35 @@ Task<Result<>> MailboxAccess::RefreshRights() {
   co_return Result<>();
 }
 
+bool MailboxAccess::IsReadRemotely() const {
+  const replog::PartitionId partition = store::PartitionOf(id_);
+  return is_owner() ? !client()->HasReplica(partition) : !client()->IsHere(partition);
+}
+
+Task<void> MailboxAccess::PollLeader(std::uint64_t modseq) {
+  poll_.reset();
+  if (!is_owner() || client()->IsHere(store::PartitionOf(id_)) || IsReadRemotely()) co_return;
+  const std::optional<std::uint64_t> own = co_await async::RunOn(
+      client()->home(), [router = client()->engine_.router, id = id_] { return router->ReplicaModseqOf(id); });
+  if (!own || *own < modseq) co_return;
+  Result<store::Changes> changes = co_await client()->ChangesSince(id_, modseq);
+  if (changes && !changes->mailbox_gone && changes->highest_modseq == *own) poll_ = Poll{modseq, *std::move(changes)};
+}
+
+template <class Call, class... Args>
+Task<typename Call::Answer> MailboxAccess::ReadAfterPoll(Args... args) const {
+  const typename Call::Arguments arguments(id_, args...);
+  auto own = co_await async::RunOn(client()->home(), [this, &arguments] {
+    return client()->engine_.router->template AskReplica<Call>(poll_->changes.highest_modseq, arguments);
+  });
+  if (own) co_return *std::move(own);
+  poll_.reset();
+  co_return co_await client()->template Ask<Call>(id_, args...);
+}
+
 Task<Result<std::vector<store::MessageState>>> MailboxAccess::ListStates(std::uint32_t first, std::uint32_t last,
                                                                          std::uint32_t limit) const {
+  if (poll_) return ReadAfterPoll<call::ListStates>(first, last, limit);
   if (is_owner()) return client()->ListStates(id_, first, last, limit);
   return client()->Ask<call::shared::ListStates>(id_, user(), first, last, limit);
 }
@@ -84,6 +113,7 @@ Task<Result<std::vector<store::MessageState>>> MailboxAccess::FindStates(Uids ui
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::ListUids() const {
+  if (poll_) return ReadAfterPoll<call::ListUids>();
   return is_owner() ? client()->ListUids(id_) : client()->Ask<call::shared::ListUids>(id_, user());
 }
 
@@ -92,11 +122,14 @@ Task<Result<store::Usage>> MailboxAccess::DeletedUsage() const {
 }
 
 Task<Result<store::Changes>> MailboxAccess::ChangesSince(std::uint64_t modseq) const {
+  std::optional<Poll> poll = std::exchange(poll_, std::nullopt);
+  if (poll && poll->since == modseq) return async::Given<Result<store::Changes>>(std::move(poll->changes));
   if (is_owner()) return client()->ChangesSince(id_, modseq);
   return client()->Ask<call::shared::ChangesSince>(id_, user(), modseq);
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::ChangedUids(std::uint64_t modseq) const {
+  if (poll_) return ReadAfterPoll<call::ChangedUids>(modseq);
   return is_owner() ? client()->ChangedUids(id_, modseq) : ChangedUidsOfShared(modseq);
 }
 
@@ -131,6 +164,7 @@ Task<Result<std::vector<store::SiftedMail>>> MailboxAccess::SiftShared(
 }
 
 Task<Result<store::FlagsStored>> MailboxAccess::StoreFlags(Uids uids, store::FlagsUpdate update) const {
+  poll_.reset();
   if (is_owner()) return StoreOwnFlags(std::move(uids), std::move(update));
   return client()->Ask<call::shared::StoreFlags>(id_, user(), std::move(uids), std::move(update));
 }

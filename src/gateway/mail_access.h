@@ -60,6 +60,13 @@ class MailboxAccess {
   // As they were when last read. They serve to tell clients what is possible; the store checks each call itself.
   store::Rights rights() const { return rights_; }
   async::Task<base::Result<>> RefreshRights();
+  // Whether each read of a message's bytes is an RPC.
+  bool IsReadRemotely() const;
+
+  // Before a command that reads, and that ends with ChangesSince(modseq). At a follower, the leader is asked for those
+  // changes now. If this node's replica has them all, it answers the reads until that call, and the leader is not asked
+  // again. docs/design/cluster.md, "Consistent reads"
+  async::Task<void> PollLeader(std::uint64_t modseq);
 
   async::Task<base::Result<std::vector<store::MessageState>>> ListStates(std::uint32_t first, std::uint32_t last,
                                                                          std::uint32_t limit) const;
@@ -82,6 +89,13 @@ class MailboxAccess {
 
  private:
   Client* client() const { return account_.client(); }
+  struct Poll {
+    std::uint64_t since = 0;
+    store::Changes changes;
+  };
+
+  template <class Call, class... Args>
+  async::Task<typename Call::Answer> ReadAfterPoll(Args... args) const;
   const std::string& user() const { return account_.user(); }
   async::Task<base::Result<Uids>> ChangedUidsOfShared(std::uint64_t modseq) const;
   async::Task<base::Result<std::vector<store::SiftedMail>>> SiftShared(
@@ -91,6 +105,7 @@ class MailboxAccess {
   AccountAccess account_;
   store::MailboxId id_;
   store::Rights rights_;
+  mutable std::optional<Poll> poll_;  // Dropped as soon as anything newer is read or written.
 };
 
 }  // namespace gateway

@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "base/log.h"
+#include "replog/slot_map.h"
 
 namespace gateway {
 
@@ -63,8 +64,8 @@ Router::Router(World world)
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
       host_(world_.store, world_.queue, &leaders_),
       server_(world_.executor, &host_, &leaders_),
-      far_accounts_(world_.clock, leaders_.count()),
-      hold_ups_(world_.clock, leaders_.count()),
+      far_accounts_(world_.clock, replog::kMailboxPartitionsMax),
+      hold_ups_(world_.clock, replog::kMailboxPartitionsMax),
       uploads_(world_.executor, world_.log, world_.send, std::bind_front(&Router::WhoTakesPartsOf, this)),
       waits_(world_.executor, "waits at other nodes") {}
 
@@ -178,6 +179,13 @@ Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question quest
   if (!Uploads::IsTaken(answer)) co_return answer;
   if (IsOrphaned(*pending)) co_return Unled();
   co_return co_await world_.send(leader, Encode(question));
+}
+
+Task<std::optional<std::uint64_t>> Router::ReplicaModseqOf(store::MailboxId mailbox) {
+  const PartitionId partition = store::PartitionOf(mailbox);
+  if (leaders_.IsHere(partition) || !leaders_.IsInStep(partition)) co_return std::nullopt;
+  const Result<store::Mailbox> state = co_await world_.store->MailboxState(mailbox);
+  co_return state ? std::optional(state->highest_modseq) : std::nullopt;
 }
 
 void Router::SendEarly(replog::BodyWriter* writer, PartitionId partition) {

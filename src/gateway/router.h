@@ -79,6 +79,12 @@ class Router {
   // The same for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
   template <class Call>
   async::Task<typename Call::Answer> Bring(typename Call::Arguments arguments);
+  // The mailbox's highest MODSEQ in this node's replica. Nothing: it has no follower's replica that keeps up.
+  async::Task<std::optional<std::uint64_t>> ReplicaModseqOf(store::MailboxId mailbox);
+  // As Ask(), for a read of a mailbox whose MODSEQ was `modseq` in that replica. Nothing: it has another one by now.
+  template <class Call>
+  async::Task<std::optional<typename Call::Answer>> AskReplica(std::uint64_t modseq,
+                                                               typename Call::Arguments arguments);
   // As Bring(), to the site's queue, which this node leads.
   async::Task<base::Result<queue::QueueId>> EnqueueHere(call::Enqueue::Arguments arguments);
 
@@ -200,6 +206,16 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   }
   if (kChangesAccounts<Call> && answer) NoteChange(pending.partition);
   if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
+  co_return answer;
+}
+
+template <class Call>
+async::Task<std::optional<typename Call::Answer>> Router::AskReplica(std::uint64_t modseq,
+                                                                     typename Call::Arguments arguments) {
+  static_assert(Call::kNature == Nature::kReads);
+  const store::MailboxId mailbox = std::get<0>(arguments);
+  typename Call::Answer answer = co_await Call::Make(&host_, false, &arguments);
+  if (!answer || co_await ReplicaModseqOf(mailbox) != modseq) co_return std::nullopt;
   co_return answer;
 }
 

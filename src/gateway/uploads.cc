@@ -83,29 +83,30 @@ bool Uploads::IsUnderWay(std::uint64_t upload) const {
 
 Task<void> Uploads::TakePart(std::uint64_t upload, std::uint64_t offset, replog::BodyPieces::Views part) {
   // Once a part was left out, none of those behind it waits or goes.
-  const auto is_next = [this, upload, offset] {
-    const auto found = early_.find(upload);
-    if (found == early_.end()) return false;
-    return found->second.bytes + (found->second.is_under_way ? replog::BodyWriter::kPartBytes : 0) == offset;
-  };
+  const auto is_next = [this, upload, offset] { return early_.contains(upload) && early_.at(upload).end == offset; };
+  const auto is_full = [this, upload] { return early_.at(upload).next_piece.size() >= kPieceBytesMax; };
   const auto end = steady_clock::now() + kPieceAwaitedMax;
-  while (is_next() && IsUnderWay(upload) && steady_clock::now() < end) {
-    co_await answered_.WaitFor(end - steady_clock::now());
+  while (is_next() && is_full() && steady_clock::now() < end) co_await answered_.WaitFor(end - steady_clock::now());
+  if (!is_next() || is_full() || tasks_.stopping()) co_return;
+  Early& early = early_.at(upload);
+  for (const std::string_view bytes : part) {
+    early.next_piece += bytes;
+    early.end += bytes.size();
   }
-  if (!is_next() || IsUnderWay(upload) || tasks_.stopping()) co_return;
-  early_.at(upload).is_under_way = true;
-  std::size_t bytes = 0;
-  for (const std::string_view piece : part) bytes += piece.size();
-  tasks_.Spawn(
-      SendPart(upload, bytes, Encode({.upload = upload, .offset = offset, .mail = {}, .arguments = {}}, part)));
+  if (!std::exchange(early.is_under_way, true)) tasks_.Spawn(SendPieces(upload));
 }
 
-Task<void> Uploads::SendPart(std::uint64_t upload, std::size_t bytes, std::string question) {
+Task<void> Uploads::SendPieces(std::uint64_t upload) {
   Early& early = early_.at(upload);  // It stays while this is under way.
-  const bool is_taken = IsTaken(co_await send_(early.leader, std::move(question)));
+  while (early.is_wanted && !early.next_piece.empty()) {
+    std::string question = Encode({.upload = upload, .offset = early.bytes, .mail = early.next_piece, .arguments = {}});
+    const std::size_t bytes = std::exchange(early.next_piece, {}).size();
+    answered_.NotifyAll();
+    if (!IsTaken(co_await send_(early.leader, std::move(question)))) early.is_wanted = false;
+    early.bytes += bytes;
+  }
   early.is_under_way = false;
-  early.bytes += bytes;
-  if (!is_taken || !early.is_wanted) Withdraw(upload);
+  if (!early.is_wanted) Withdraw(upload);
   answered_.NotifyAll();
 }
 
@@ -148,7 +149,7 @@ Task<Result<std::string>> Uploads::SendRest(NodeNumber leader, const replog::Bod
   for (;;) {
     Result<std::string> bytes = std::string();
     if (question->offset < body->size_bytes()) {
-      bytes = co_await ReadParts(log_, body, question->offset, replog::BodyWriter::kPartBytes);
+      bytes = co_await ReadParts(log_, body, question->offset, kPieceBytesMax);
       if (bytes && bytes->empty()) bytes = Error(Errc::kCorrupt, "a mail in parts ends early");
       if (!bytes) co_return Refusal(std::move(bytes).error());
     }

@@ -27,12 +27,15 @@ using Send = std::function<async::Task<base::Result<std::string>>(NodeNumber nod
 // Each piece is a question of its own, so the calls of others pass in between. Pieces go early, while the rest of their
 // mail still arrives, or else from this node's volume when the call is made. Nothing rests on those that went early.
 //
-// Thread: the engine's, but where said. Borrows the log. Stop() before destruction. Memory: a piece for each mail.
+// Thread: the engine's, but where said. Borrows the log. Stop() before destruction. Memory: two pieces for each mail.
 class Uploads {
  public:
   // Each keeps a buffer at its leader, for as long as its client takes.
   static constexpr std::size_t kEarlyMax = 32;
-  // So long a client waits for the leader to take a piece. Then the rest of its mail goes later.
+  // A mail has one piece under way at a time. Parts that arrive meanwhile form the next one, so that a distant leader
+  // gets more than one part in each round trip.
+  static constexpr std::size_t kPieceBytesMax = 2u << 20;
+  // So long a client waits while that next piece is full. Then the rest of its mail goes later.
   static constexpr std::chrono::milliseconds kPieceAwaitedMax{500};
 
   // kNobody: nothing goes early.
@@ -53,7 +56,9 @@ class Uploads {
   // Of a mail of which pieces have gone early.
   struct Early {
     NodeNumber leader;
-    std::uint64_t bytes = 0;    // That it has taken.
+    std::uint64_t bytes = 0;  // That it has taken.
+    std::uint64_t end = 0;    // Of the last part that was accepted for it.
+    std::string next_piece{};
     bool is_under_way = false;  // A piece.
     bool is_wanted = true;
   };
@@ -62,7 +67,7 @@ class Uploads {
   std::uint64_t Begin(replog::PartitionId partition);
   async::Task<void> TakePart(std::uint64_t upload, std::uint64_t offset, replog::BodyPieces::Views part);
   bool IsUnderWay(std::uint64_t upload) const;
-  async::Task<void> SendPart(std::uint64_t upload, std::size_t bytes, std::string question);
+  async::Task<void> SendPieces(std::uint64_t upload);
   // Its leader lets go of what it has.
   void Withdraw(std::uint64_t upload);
   async::Task<void> TellOfWithdrawal(NodeNumber leader, std::uint64_t upload);

@@ -10,7 +10,7 @@ using async::Task;
 using base::Result;
 
 TEST_F(RouterTest, ALargeMailOfWhichAPieceWasLostBeginsAnewAndLeavesNothingBehind) {
-  const std::string text(3 * replog::BodyWriter::kPartBytes, 'x');
+  const std::string text(2 * Uploads::kPieceBytesMax + 1, 'x');
   fates_ = {Fate::kAnswered, Fate::kAnswered, Fate::kAnswerLost};
   ASSERT_TRUE(near_.Run(client_.Append(inbox_, {}, {}, near_.MakeBody(text))).has_value());
   EXPECT_TRUE(Inbox() == std::vector{text});
@@ -118,6 +118,7 @@ TEST_F(EarlyParts, GoOfAFewMailsAtATime) {
 }
 
 TEST_F(EarlyParts, HoldTheClientUpOnlyOnceWhileTheLeaderHangs) {
+  text_.resize(Uploads::kPieceBytesMax + 8 * kPart, 'x');
   async::Notifier woken(near_.executor());
   bool hangs = true;
   Router router(

@@ -19,12 +19,14 @@
 #include "node/cluster/front_users.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/mail_router.h"
+#include "node/cluster/partition_count.h"
 #include "node/config/certificate_warnings.h"
 #include "node/config/secret_file.h"
 #include "node/config/settings.h"
 #include "node/config/start_warnings.h"
 #include "node/console/console_service.h"
 #include "node/filter/campaigns.h"
+#include "node/filter/correspondent_records.h"
 #include "node/filter/mail_filter.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
@@ -99,6 +101,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   parts->retention->Start();
   parts->accounts->Start();
   parts->console->Start();
+  if (parts->correspondents) parts->correspondents->Start();
   parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
@@ -243,6 +246,7 @@ async::Task<base::Result<>> RecoverState(Node::Parts* parts, StartTimes* times) 
                                          &parts->file_worker, history::HistoryOptions{.keeping = KeepingOf(config)});
   const base::Result<> hosts = co_await MakeReplicas(parts);
   replog::LogOptions log_options;
+  ASSIGN_OR_CO_RETURN(log_options.mailbox_partitions, FindPartitionCount(*parts));
   log_options.replicator = parts->replicas.get();
   log_options.guest = parts->history.get();
   log_options.progress = [parts](const mffs::Progress& progress) { parts->progress.Tell(progress); };
@@ -327,6 +331,7 @@ base::Result<> LoadTls(Node::Parts* parts) {
 // From the outside in: no new work, then the log, then the volume.
 async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->console) co_await parts->console->Stop();
+  if (parts->correspondents) co_await parts->correspondents->Stop();
   if (parts->acme) co_await parts->acme->Stop();
   if (parts->join_gate) co_await parts->join_gate->Stop();
   if (parts->shared_config) co_await parts->shared_config->Stop();

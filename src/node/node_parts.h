@@ -83,6 +83,7 @@ class AccountService;
 class AcmeService;
 class Campaigns;
 class ConsoleService;
+class CorrespondentRecords;
 class QueueRunner;
 class Retention;
 
@@ -159,6 +160,7 @@ struct Node::Parts : SessionWorld {
   // What is known of senders. Null: a test has its own judge.
   std::unique_ptr<filter::KnownSenders> known_senders;
   std::unique_ptr<filter::KnownKeeper> known_keeper;
+  std::unique_ptr<CorrespondentRecords> correspondents;
   base::Counter* stopped_accounts = nullptr;
   std::unique_ptr<Campaigns> campaigns;  // Null: a test has its own judge.
   std::unique_ptr<smtp::Admission> admission;

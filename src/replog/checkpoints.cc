@@ -36,7 +36,7 @@ mffs::Lsn NeededAfterInstall(Partition* partition, mffs::Lsn otherwise) {
 mffs::RecordOwner::CheckpointState Checkpoints::Take() {
   context_->RefreshLsnFloor();
   OwnerState state;
-  state.mailbox_partitions = context_->options.mailbox_partitions;
+  state.mailbox_partitions = context_->partitions.mailbox_count();
   state.queue_partitions = context_->options.queue_partitions;
   state.settled_lsn = context_->settled_lsn;
   state.scan_after = context_->open_bodies->NeededAfter(context_->lsn_floor);

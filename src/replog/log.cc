@@ -80,11 +80,11 @@ const std::vector<PartitionId>& Log::PutBack() const {
 }
 
 PartitionId Log::MailboxPartitionOf(std::string_view canonical_address) const {
-  return MailboxPartitionOfSlot(SlotOf(canonical_address), engine_->context()->options.mailbox_partitions);
+  return MailboxPartitionOfSlot(SlotOf(canonical_address), engine_->context()->partitions.mailbox_count());
 }
 
 std::uint32_t Log::mailbox_partition_count() const {
-  return engine_->context()->options.mailbox_partitions;
+  return engine_->context()->partitions.mailbox_count();
 }
 
 std::uint32_t Log::queue_partition_count() const {

@@ -1,5 +1,7 @@
 #include "replog/partition.h"
 
+#include <algorithm>
+#include <ranges>
 #include <unordered_set>
 
 #include "replog/moved_places.h"
@@ -53,7 +55,20 @@ mffs::Lsn Partition::NeededAfter(mffs::Lsn otherwise) const {
 
 PartitionTable::PartitionTable(std::uint32_t mailbox_count, std::uint32_t queue_count, TailTotals* totals,
                                bool has_notes)
-    : mailboxes_(mailbox_count), queues_(queue_count), notes_(has_notes ? 1 : 0), totals_(totals) {}
+    : mailboxes_(mailbox_count),
+      mailbox_count_(mailbox_count),
+      queues_(queue_count),
+      notes_(has_notes ? 1 : 0),
+      totals_(totals) {}
+
+bool PartitionTable::SetMailboxCount(std::uint32_t count) {
+  // Others may hold a pointer to one that exists, even if nothing was written to it.
+  const auto exists = [](const std::unique_ptr<Partition>& slot) { return slot != nullptr; };
+  if (std::ranges::any_of(mailboxes_ | std::views::drop(count), exists)) return false;
+  mailboxes_.resize(count);
+  mailbox_count_ = count;
+  return true;
+}
 
 Partition* PartitionTable::Find(PartitionId id) {
   const bool is_queue = IsQueue(id);

@@ -1,6 +1,7 @@
 // Partition: the state of one partition's log, and the table of all of them.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -97,6 +98,10 @@ class PartitionTable {
   PartitionTable(std::uint32_t mailbox_count, std::uint32_t queue_count, TailTotals* totals, bool has_notes);
 
   void AddNotes() { notes_.resize(1); }
+  // On any thread.
+  std::uint32_t mailbox_count() const { return mailbox_count_.load(std::memory_order_relaxed); }
+  // False: a partition that would go is in use.
+  bool SetMailboxCount(std::uint32_t count);
   // nullptr: there is no such partition.
   Partition* Find(PartitionId id);
   // Those in use.
@@ -106,6 +111,7 @@ class PartitionTable {
  private:
   using Slots = std::vector<std::unique_ptr<Partition>>;
   Slots mailboxes_;
+  std::atomic<std::uint32_t> mailbox_count_;
   Slots queues_;
   Slots notes_;
   TailTotals* totals_;

@@ -28,6 +28,11 @@ mffs::Stream StreamOf(PartitionId partition, const EntryHead& head) {
 
 }  // namespace
 
+bool ReplicaLog::SetMailboxPartitions(std::uint32_t count) {
+  CHECK(context_->options.replicator == nullptr);
+  return context_->partitions.SetMailboxCount(count);
+}
+
 async::Task<void> ReplicaLog::Begin(Replicator* replicator) {
   CHECK(context_->options.replicator == nullptr);
   context_->options.replicator = replicator;

@@ -51,6 +51,9 @@ class ReplicaLog {
   ReplicaLog(Context* context, Proposals* proposals)
       : context_(context), proposals_(proposals), ended_(context->executor) {}
 
+  // Before Begin(). Addresses hash to that many partitions at once, and the next checkpoint records it. False: a
+  // partition that would go is in use.
+  bool SetMailboxPartitions(std::uint32_t count);
   // For a log that has run without a replicator: from now on proposals go to this one. Returns when those that were
   // under way have ended.
   async::Task<void> Begin(Replicator* replicator);

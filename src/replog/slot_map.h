@@ -11,6 +11,7 @@
 namespace replog {
 
 inline constexpr std::uint32_t kSlotCount = 65'536;
+inline constexpr std::uint32_t kMailboxPartitionsMax = 4096;
 
 // Hash version 1.
 inline std::uint32_t SlotOf(std::string_view canonical_address) {

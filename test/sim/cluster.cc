@@ -23,15 +23,17 @@ VolumeImage EmptyVolume(NodeId node, std::uint64_t id) {
 
 }  // namespace
 
-Cluster::Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& object, Guide guide)
+Cluster::Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& object, Guide guide, std::uint32_t nodes)
     : world_(seed, plant),
       network_(world_),
-      planner_(world_, nodes_, static_cast<std::uint32_t>(1 + world_.random.Below(world_.random.OneIn(8) ? 24 : 4))),
+      planner_(
+          world_, nodes_,
+          nodes > 0 ? nodes : static_cast<std::uint32_t>(1 + world_.random.Below(world_.random.OneIn(8) ? 24 : 4))),
       requests_in_100_(5 + world_.random.Below(60)) {
   const auto core = raft::Core::Load(object, {});
   CHECK(core.has_value());
   (*core)->SeedElections(seed);
-  const auto count = static_cast<std::uint32_t>(3 + world_.random.Below(3));
+  const auto count = nodes > 0 ? nodes : static_cast<std::uint32_t>(3 + world_.random.Below(3));
   for (std::uint32_t i = 1; i <= count; ++i) {
     const NodeId id(i);
     const auto send = [this, id](NodeId to, Parcel parcel) { network_.Send(id, to, std::move(parcel)); };

@@ -42,7 +42,9 @@ enum class Guide {
 
 class Cluster {
  public:
-  Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& object, Guide guide = Guide::kChance);
+  // `nodes`: so many, with a group for each; 0: from three to five, with a few groups.
+  Cluster(std::uint64_t seed, Plant plant, const std::filesystem::path& object, Guide guide = Guide::kChance,
+          std::uint32_t nodes = 0);
   Outcome Run(const RunLength& length);
   // No other fault: so many links break, one way or both, under load or while the groups sleep. One costs no leader
   // its majority, so each must stay and commit. With more, all groups must commit again when the links have healed.

@@ -92,6 +92,18 @@ TEST_F(SimulatedCluster, GroupsComeToLieWhereTheUserMapSaysWhateverHappens) {
   if (runs >= kMapSeeds) EXPECT_GT(moved, runs);
 }
 
+TEST_F(SimulatedCluster, TheLargestClusterKeepsEveryRule) {
+  constexpr std::uint32_t kNodes = 64;
+  base::Seeds seeds(base::SampleOrWhole(1, 10));
+  for (std::uint64_t seed = 0; seeds.Next(seed);) {
+    last_words = "the last run had POSTHORN_SEED=" + std::to_string(seed) + "\n";
+    const Outcome outcome =
+        Cluster(seed, Plant::kNone, POSTHORN_RAFT_ENGINE, Guide::kUserMap, kNodes).Run({.peace_max = Ms(120'000)});
+    EXPECT_EQ(outcome.failure, "") << "POSTHORN_SEED=" << seed;
+    EXPECT_GT(outcome.committed, kNodes) << "POSTHORN_SEED=" << seed;
+  }
+}
+
 TEST_F(SimulatedCluster, OneBrokenLinkStopsNoGroupAndMoreStopThemOnlyUntilTheyHeal) {
   base::Seeds seeds(base::SampleOrWhole(kLinkSeeds / 5, kLinkSeeds));
   std::uint64_t runs = 0;

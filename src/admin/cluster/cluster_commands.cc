@@ -43,7 +43,7 @@ void ClusterCommands::AddTo(CommandTable* table) {
                        std::vector<std::string_view> arguments = {}) {
     table->Add(name, {.effect = effect, .arguments = std::move(arguments), .handler = std::bind_front(method, this)});
   };
-  add("cluster.init", Effect::kChanges, &ClusterCommands::Init);
+  add("cluster.init", Effect::kChanges, &ClusterCommands::Init, {"partitions"});
   add("cluster.token", Effect::kChanges, &ClusterCommands::Token);
   add("cluster.join", Effect::kChanges, &ClusterCommands::Join, {"address", "token"});
   add("cluster.status", Effect::kReads, &ClusterCommands::Status);
@@ -76,8 +76,14 @@ Result<cluster::member::Member*> ClusterCommands::Member() const {
                "this node is not in a cluster; `posthorn cluster init` creates one, `posthorn cluster join` joins one");
 }
 
-ClusterCommands::Answer ClusterCommands::Init(Arguments) {
-  CO_RETURN_IF_ERROR(co_await cluster_->Found());
+ClusterCommands::Answer ClusterCommands::Init(Arguments arguments) {
+  using cluster::map::Limits;
+  ASSIGN_OR_CO_RETURN(const std::uint32_t partitions, arguments.Count("partitions", 0, Limits::kMailboxPartitionsMax));
+  if (arguments.Has("partitions") && partitions < Limits::kMailboxPartitionsMin) {
+    co_return base::Error(base::Errc::kInvalid,
+                          "a cluster needs at least " + std::to_string(Limits::kMailboxPartitionsMin) + " partitions");
+  }
+  CO_RETURN_IF_ERROR(co_await cluster_->Found(partitions));
   co_return co_await Status(Arguments({}));
 }
 

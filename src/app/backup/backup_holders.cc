@@ -48,9 +48,7 @@ Result<UserMap> ReplayUserMap(const cluster::member::MapCopy& copy) {
 }
 
 std::vector<raft::NodeId> ReplicasOfAddress(const UserMap& map, const std::string& address) {
-  const auto count = std::ranges::count_if(
-      map.partitions, [](const auto& row) { return row.first.value() < cluster::map::kFirstQueuePartition; });
-  const auto id = replog::MailboxPartitionOfSlot(replog::SlotOf(address), static_cast<std::uint32_t>(count));
+  const auto id = replog::MailboxPartitionOfSlot(replog::SlotOf(address), map.MailboxPartitions());
   const auto partition = map.partitions.find(cluster::map::PartitionId(id.value()));
   return partition == map.partitions.end() ? std::vector<raft::NodeId>() : partition->second.copies;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <optional>
 
 namespace cluster::map {
@@ -44,6 +45,17 @@ bool UserMap::Spreads() const {
   const auto stays = [](const auto& row) { return row.second.state != Node::State::kRemoved; };
   return static_cast<std::size_t>(std::ranges::count_if(nodes, stays)) > Limits::kCopiesMax &&
          Version() >= kVersionThatSpreads;
+}
+
+std::uint32_t UserMap::MailboxPartitions() const {
+  const auto end = partitions.lower_bound(PartitionId(kFirstQueuePartition));
+  return end == partitions.begin() ? 0 : std::prev(end)->first.value() + 1;
+}
+
+bool UserMap::SpreadsLeaders() const {
+  const auto first = partitions.find(PartitionId(0));
+  const bool has_three_voters = first != partitions.end() && first->second.copies.size() == Limits::kCopiesMax;
+  return Spreads() || (has_three_voters && Version() >= kVersionWithEvenLeaders);
 }
 
 bool UserMap::HasOwnQueue(NodeId node) const {

@@ -37,6 +37,8 @@ inline constexpr std::uint32_t kNewestVersion = 4;
 inline constexpr std::uint32_t kVersionThatSpreads = 2;
 // From this one on they run queues of their own, and know the entry GiveQueue.
 inline constexpr std::uint32_t kVersionWithNodeQueues = 3;
+// From this one on they spread the leaders of mailbox partitions as PlanLeaders() says.
+inline constexpr std::uint32_t kVersionWithEvenLeaders = 4;
 
 // The setting that names the node which is to make copies go on without their lost members. It is there until that is
 // done.
@@ -45,6 +47,7 @@ inline constexpr const char* kForcedSetting = "forced";
 struct Limits {
   static constexpr std::size_t kNodesMax = 64;  // Those that were removed included, until they are forgotten.
   static constexpr std::uint32_t kMailboxPartitionsMax = 4096;
+  static constexpr std::uint32_t kMailboxPartitionsMin = 16;  // That `cluster init` accepts.
   static constexpr std::size_t kCopiesMax = 3;
   static constexpr std::size_t kAddressesMax = 8;  // Of a node.
   static constexpr std::size_t kAddressBytesMax = 255;
@@ -90,8 +93,11 @@ struct UserMap {
 
   // What all nodes understand.
   std::uint32_t Version() const;
+  std::uint32_t MailboxPartitions() const;
   // Whether there are more nodes than a partition has copies, so that each has a part of the mail.
   bool Spreads() const;
+  // Whether other nodes than the coordinator lead mailbox partitions while all is well.
+  bool SpreadsLeaders() const;
   // Whether, beside that, each runs a queue of its own.
   bool SpreadsQueues() const { return Spreads() && Version() >= kVersionWithNodeQueues; }
   // With all its partitions.

@@ -49,7 +49,8 @@ MemberWorld Cluster::WorldOfMember() {
           .command = command_host_,
           .clients_go_to = [this](std::optional<raft::NodeId> node) { SendClientsTo(node); },
           .lost_after = world_.lost_after,
-          .hosting = world_.hosting};
+          .hosting = world_.hosting,
+          .set_partitions = world_.set_partitions};
 }
 
 void Cluster::SendClientsTo(std::optional<raft::NodeId> node) {
@@ -132,13 +133,15 @@ Result<> Cluster::CheckThatItIsAlone() const {
   return CheckThatItIsInNoCluster(world_.file);
 }
 
-Task<Result<>> Cluster::Found() {
+Task<Result<>> Cluster::Found(std::uint32_t partitions) {
   CO_RETURN_IF_ERROR(CheckThatItIsAlone());
   is_changing_ = true;
   const MemberWorld world = WorldOfMember();
   Result<> done;
   if (world_.prepare_founding) done = co_await world_.prepare_founding();
-  if (done) done = co_await FoundCluster(&world, world_.partitions);
+  PartitionCounts counts = world_.partitions;
+  if (partitions > 0) counts.mailboxes = partitions;
+  if (done) done = co_await FoundCluster(&world, counts);
   if (done) done = co_await Begin();
   is_changing_ = false;
   co_return done;

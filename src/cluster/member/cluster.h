@@ -45,6 +45,8 @@ struct ClusterWorld {
   std::function<async::Task<base::Result<>>()> begin_hosting{};
   // Before a node that is alone becomes the first of a cluster. May be empty.
   std::function<async::Task<base::Result<>>()> prepare_founding{};
+  // As in MemberWorld.
+  std::function<async::Task<base::Result<>>(std::uint32_t count)> set_partitions{};
 };
 
 // Thread: the node's shard. Stop() before destruction.
@@ -67,7 +69,8 @@ class Cluster {
   const std::string& trouble() const { return trouble_; }
 
   // While the node serves. Errors: as of FoundCluster() and JoinCluster(); kExists (it is not empty).
-  async::Task<base::Result<>> Found();
+  // `partitions`: of mailboxes; 0 keeps their number.
+  async::Task<base::Result<>> Found(std::uint32_t partitions = 0);
   async::Task<base::Result<>> Join(std::string address, peer::JoinToken token);
 
   // Whether clients that come here are to be served by another node. From any thread.

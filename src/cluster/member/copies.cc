@@ -193,7 +193,7 @@ bool Copies::IsReadyToServe() const {
   return std::ranges::all_of(partitions_, [this](PartitionId partition) {
     if (replicas_->LeadOf(partition).is_ours || (replog::IsOfNodeQueue(partition) && !IsOpen(partition))) return true;
     if (IsSitePartition(partition)) return false;
-    return leading_ticks_ >= kTicksForMailboxes || (IsSpread(partition) && reports_.Of(partition).led != nullptr);
+    return leading_ticks_ >= kTicksForMailboxes || (HasOwnLeader(partition) && reports_.Of(partition).led != nullptr);
   });
 }
 
@@ -244,7 +244,7 @@ NodeId Copies::ChooseHeir(const std::vector<Host>& hosts, bool must_be_fit) cons
   }
   std::ranges::rotate(heirs, std::ranges::upper_bound(heirs, self_));
   for (const PartitionId partition : partitions_) {
-    if (!replicas_->LeadOf(partition).is_ours || IsSpread(partition)) continue;
+    if (!replicas_->LeadOf(partition).is_ours || HasOwnLeader(partition)) continue;
     const raft::Members members = replicas_->MembersOf(partition);
     std::erase_if(heirs, [&](NodeId node) {
       const auto voter = std::ranges::find(members.voters, node, &MemberId::node);
@@ -277,7 +277,7 @@ Task<void> Copies::HandOver(NodeId heir) {
   EndService();
   replicas_->HandOver(kFirstPartition, heir);
   const auto is_led_here = [this](PartitionId partition) {
-    return !IsSpread(partition) && LeaderOf(partition) == self_;
+    return !HasOwnLeader(partition) && LeaderOf(partition) == self_;
   };
   const auto end = std::chrono::steady_clock::now() + kHandOverMax;
   while (std::ranges::any_of(partitions_, is_led_here) && std::chrono::steady_clock::now() < end) {

@@ -91,8 +91,8 @@ struct Hosting {
   std::function<std::uint64_t()> count_attempts;
   std::function<bool(replog::PartitionId partition, replog::Index mail)> attempts;
   std::function<Load()> load;
-  // Its disk hangs. Or its index has failed or lacks room, or it serves though it alone can store no mail; or one of
-  // these was so a moment ago.
+  // Its disk hangs. Or its index has failed or lacks room, or it would lead though it alone can store no mail; or one
+  // of these was so a moment ago.
   std::function<bool()> is_ill = [] { return false; };
   // Why this node, as the coordinator, refuses mail or cannot serve mailboxes. Empty: it is ready.
   std::function<std::string()> why_not_ready = [] { return std::string(); };
@@ -105,6 +105,8 @@ class CopyPeers {
  public:
   virtual ~CopyPeers() = default;
   virtual const map::UserMap& UserMapNow() const = 0;
+  // As map::PlanLeaders() of that map.
+  virtual const std::vector<raft::NodeId>& PlannedLeaders() const = 0;
   // Returns when that shows all that was decided before the call.
   virtual async::Task<base::Result<>> ConfirmMap() = 0;
   // All nodes of the map, ascending.
@@ -122,8 +124,8 @@ class CopyPeers {
 };
 
 // The node that leads the first partition leads the site's queue too, and serves the clients of the whole cluster. Each
-// node has a copy of those. Up to three nodes each have all mailboxes too; of more, three have each partition, and one
-// of them leads it; and each node has a queue of its own.
+// node has a copy of those. Three nodes have each mailbox partition, and one of them leads it. From four nodes on,
+// each node has a queue of its own.
 //
 // Thread: the node's shard. Stop() before destruction, and before that of `hosting` and `peers`.
 class Copies {
@@ -198,6 +200,9 @@ class Copies {
   // Brings each to who should, as far as this node can.
   void GuideLeads();
   bool MustShunLeads() const;
+  bool HasPlannedLeader(replog::PartitionId partition) const;
+  // False: the coordinator is to lead it.
+  bool HasOwnLeader(replog::PartitionId partition) const { return IsSpread(partition) || HasPlannedLeader(partition); }
   raft::NodeId ChooseGoBetween(replog::PartitionId partition, const std::vector<Host>& hosts) const;
   raft::NodeId WhoIsToLead(replog::PartitionId partition, const std::vector<Host>& hosts) const;
   async::Task<void> Pass(replog::PartitionId partition, raft::NodeId heir);

@@ -52,7 +52,7 @@ void Copies::GuideLeads() {
     if (partition == kFirstPartition || (leader != self_ && leader != NodeId())) continue;
     if (passing_.contains(partition)) continue;
     const NodeId wanted =
-        has_home || IsSpread(partition) ? WhoIsToLead(partition, hosts) : ChooseGoBetween(partition, hosts);
+        has_home || HasOwnLeader(partition) ? WhoIsToLead(partition, hosts) : ChooseGoBetween(partition, hosts);
     if (leader == NodeId()) {
       if (wanted == self_) replicas_->Stand(partition);
       are_leads_right_ = are_leads_right_ && replicas_->SelfOf(partition) == MemberId();
@@ -65,12 +65,20 @@ void Copies::GuideLeads() {
 }
 
 // The coordinator keeps its leads, and the other end of its broken link gives way. Of two other nodes both do, so that
-// both reach all leaders; but up to three nodes they lead nothing anyway, and must remain possible successors.
+// both reach all leaders; but where they lead nothing anyway, they must remain possible successors.
 bool Copies::MustShunLeads() const {
   const NodeId home = LeaderOf(kFirstPartition);
-  const bool gives_way = has_broken_link_ && home != self_ && (home == NodeId() || peers_->UserMapNow().Spreads());
+  const bool gives_way =
+      has_broken_link_ && home != self_ && (home == NodeId() || peers_->UserMapNow().SpreadsLeaders());
   return gives_way || (is_stopping_ && begun_in_ == raft::Term()) || leaderless_ticks_ >= kTicksWithoutHome ||
          hosting_->is_ill();
+}
+
+bool Copies::HasPlannedLeader(PartitionId partition) const {
+  if (partition == kFirstPartition || partition >= replog::kFirstQueuePartition) return false;
+  const map::Partition* const row = RowOf(partition);
+  return row != nullptr && row->copies.size() == kVotersMax &&
+         peers_->UserMapNow().Version() >= map::kVersionWithEvenLeaders;
 }
 
 // The partition belongs with the coordinator, which this node does not reach and which cannot win an election against a
@@ -89,23 +97,24 @@ NodeId Copies::WhoIsToLead(PartitionId partition, const std::vector<Host>& hosts
   const NodeId home = LeaderOf(kFirstPartition);
   const MemberId own = replicas_->SelfOf(partition);
   const bool leads = replicas_->LeadOf(partition).leader == own;
-  if (own == MemberId() || IsSitePartition(partition) || (leads && home == self_ && !IsSpread(partition))) return home;
+  const bool has_own_leader = HasOwnLeader(partition);
+  if (own == MemberId() || IsSitePartition(partition) || (leads && home == self_ && !has_own_leader)) return home;
   LeadChoice choice{.partition = partition,
                     .able = {},
                     .placed = PlacedOf(partition),
-                    .home = home,
-                    .is_spread = IsSpread(partition)};
+                    .home = HasPlannedLeader(partition) ? peers_->PlannedLeaders().at(partition.value()) : home,
+                    .has_own_leader = has_own_leader};
   for (const MemberId voter : replicas_->MembersOf(partition).voters) {
     // Only a leader knows how far the others are. The engine brings up one that is a little behind.
-    const bool must_be_in_step = leads && (choice.is_spread || voter.node != home);
+    const bool must_be_in_step = leads && (has_own_leader || voter.node != home);
     const bool is_able = voter.node == self_ ? voter == own
                          : must_be_in_step   ? replicas_->HealthOf(partition, voter) == Health::kInStep
                                              : replicas_->Reaches(voter.node);
     if (is_able) choice.able.push_back(voter.node);
   }
   // It stays here until the node that serves has a vote.
-  if (leads && !choice.is_spread && !Contains(choice.able, home)) return home;
-  if (choice.is_spread && replog::IsOfNodeQueue(partition)) LeadAtHome(&choice, hosts);
+  if (leads && !has_own_leader && !Contains(choice.able, home)) return home;
+  if (has_own_leader && replog::IsOfNodeQueue(partition)) LeadAtHome(&choice, hosts);
   return WhoShouldLead(choice, hosts);
 }
 
@@ -118,13 +127,13 @@ Task<void> Copies::Pass(PartitionId partition, NodeId heir) {
   // A node whose disk hangs loses the first partition last, and takes no other back.
   const auto is_wanted = [&] {
     const NodeId home = LeaderOf(kFirstPartition);
-    return replicas_->Reaches(heir) && (IsSpread(partition) || home == heir || home == NodeId());
+    return replicas_->Reaches(heir) && (HasOwnLeader(partition) || home == heir || home == NodeId());
   };
   while (LeaderOf(partition) == self_ && is_wanted() && steady_clock::now() < end) {
     co_await replicas_->AwaitNews(kBetweenLooks);
   }
   replicas_->HandOver(partition, self_);
-  if (LeaderOf(partition) == self_ && IsSpread(partition)) {
+  if (LeaderOf(partition) == self_ && HasOwnLeader(partition)) {
     passing_[partition].has_failed = true;
     co_await async::Sleep(kBeforeAnotherPassing);
   }

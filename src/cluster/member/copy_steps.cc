@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/random.h"
+#include "cluster/map/leader_plan.h"
 
 namespace cluster::member {
 
@@ -28,11 +28,6 @@ bool CanKeep(const Host& host) {
 
 bool NeedsCopy(const CopyView& view, const Host& host) {
   return CanKeep(host) && (!view.is_spread || Contains(view.placed, host.id));
-}
-
-// Each node has another rank for each partition, and keeps it whoever comes or goes (rendezvous hashing).
-std::uint64_t RankOf(replog::PartitionId partition, NodeId node) {
-  return base::Random(std::uint64_t{partition.value()} << 32 | node.value()).Next();
 }
 
 // Zero: none. A node whose volume was lost has two for a while: then the one that speaks.
@@ -142,11 +137,11 @@ std::vector<NodeId> ChooseKeepers(const std::vector<NodeId>& placed, std::span<c
 }
 
 NodeId WhoShouldLead(const LeadChoice& choice, std::span<const Host> hosts) {
-  if (!choice.is_spread && Contains(choice.able, choice.home)) return choice.home;
+  if (!choice.has_own_leader && Contains(choice.able, choice.home)) return choice.home;
   const auto best = std::ranges::min_element(choice.able, {}, [&](NodeId node) {
     const Host host = HostOf(hosts, node);
     return std::tuple(host.shuns_leads, host.is_slow, !Contains(choice.placed, node), !IsFitToServe(host, hosts),
-                      node != choice.home, RankOf(choice.partition, node));
+                      node != choice.home, map::RankOf(map::PartitionId(choice.partition.value()), node));
   });
   return best == choice.able.end() ? NodeId() : *best;
 }

@@ -58,11 +58,13 @@ struct LeadChoice {
   replog::PartitionId partition;
   std::vector<raft::NodeId> able;    // Voters that could take the lead now, or have it.
   std::vector<raft::NodeId> placed;  // Whom the user map names for it.
-  raft::NodeId home;                 // Who serves; of a node's queue, that node. Zero: nobody, or not known.
-  bool is_spread = false;            // As in CopyView.
+  // Who leads it while all is well: the planned leader, the coordinator, or the node whose queue it is. Zero: not
+  // known.
+  raft::NodeId home;
+  bool has_own_leader = false;  // Its leader need not be the coordinator.
 };
-// Its home, where that can: no call has to travel then. Else one by the partition's number, so that each gets
-// as many as the others, and all nodes name the same. Zero: nobody is able.
+// Its home, where that can. Else one by the partition's number, so that each gets as many as the others, and all nodes
+// name the same. Zero: nobody is able.
 raft::NodeId WhoShouldLead(const LeadChoice& choice, std::span<const Host> hosts);
 
 // A partition as this node sees it.

@@ -241,7 +241,7 @@ TEST(WhoShouldLead, TheNodeThatServesUnlessItIsToGiveTheCopyAwayOrStops) {
   TestPartition cluster(4);
   const std::vector three{NodeId(1), NodeId(2), NodeId(3)};
   LeadChoice choice{
-      .partition = replog::PartitionId(7), .able = three, .placed = three, .home = NodeId(3), .is_spread = true};
+      .partition = replog::PartitionId(7), .able = three, .placed = three, .home = NodeId(3), .has_own_leader = true};
   EXPECT_EQ(WhoShouldLead(choice, cluster.hosts), NodeId(3));
   cluster.at(3).shuns_leads = true;
   cluster.at(2).state = NodeState::kDraining;
@@ -258,8 +258,11 @@ TEST(WhoShouldLead, OthersGetAlikeAndKeepTheirsWhenOneIsAway) {
   const std::vector three{NodeId(2), NodeId(3), NodeId(4)};
   std::map<NodeId, int> leads;
   for (std::uint32_t number = 0; number < 256; ++number) {
-    LeadChoice choice{
-        .partition = replog::PartitionId(number), .able = three, .placed = three, .home = NodeId(1), .is_spread = true};
+    LeadChoice choice{.partition = replog::PartitionId(number),
+                      .able = three,
+                      .placed = three,
+                      .home = NodeId(1),
+                      .has_own_leader = true};
     const NodeId leader = WhoShouldLead(choice, cluster.hosts);
     leads[leader] += 1;
     std::erase(choice.able, leader == NodeId(4) ? NodeId(2) : NodeId(4));

@@ -79,6 +79,7 @@ Result<> RestoreMemory(const std::string& copy, const std::string& file) {
 
 Task<Result<>> FoundCluster(const MemberWorld* world, PartitionCounts partitions) {
   CO_RETURN_IF_ERROR(CheckThatItCan(*world));
+  if (world->set_partitions) CO_RETURN_IF_ERROR(co_await world->set_partitions(partitions.mailboxes));
   const std::uint64_t cluster = base::SecureRandom64() | 1;  // 0 is none.
   const peer::Authority authority = peer::Authority::Make(cluster);
   map::UserMap map;
@@ -109,6 +110,9 @@ Task<Result<>> JoinCluster(const MemberWorld* world, std::string address, peer::
                                                                     .addresses = world->self.addresses,
                                                                     .zone = world->self.zone,
                                                                     .map_version = world->self.version}));
+  if (answer.mailbox_partitions == 0 || answer.mailbox_partitions > map::Limits::kMailboxPartitionsMax)
+    co_return Error(Errc::kUnsupported, "the cluster has more partitions than this version of Posthorn supports");
+  if (world->set_partitions) CO_RETURN_IF_ERROR(co_await world->set_partitions(answer.mailbox_partitions));
   // Its copy of the map comes by invitation, as soon as the map's leader has a link to it.
   Memory memory;
   memory.identity = {.cluster = answer.cluster,

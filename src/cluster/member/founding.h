@@ -41,6 +41,8 @@ struct MemberWorld {
   std::function<void(std::optional<raft::NodeId>)> clients_go_to;
   std::chrono::seconds lost_after{600};  // Then a silent node loses its votes to others.
   Hosting hosting{};
+  // Gives the node's log that many mailbox partitions, before it comes into a cluster. May be empty.
+  std::function<async::Task<base::Result<>>(std::uint32_t count)> set_partitions{};
 };
 
 // The setting of the user map that holds the authority's key, so that any node can let another one in. Never shown.

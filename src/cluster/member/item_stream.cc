@@ -5,6 +5,11 @@
 namespace cluster::member {
 
 void ItemStream::Put(std::uint64_t number, std::string_view bytes) {
+  PutInBatch(number, bytes);
+  if (!std::exchange(is_urgent_, true)) to_write_.NotifyAll();
+}
+
+void ItemStream::PutInBatch(std::uint64_t number, std::string_view bytes) {
   if (unwritten_.empty()) to_write_.NotifyAll();
   base::Encoder out(unwritten_);
   out.U32(static_cast<std::uint32_t>(bytes.size()));
@@ -17,6 +22,8 @@ async::Task<void> ItemStream::KeepWriting() {
   for (std::string bytes;; bytes.clear()) {
     while (unwritten_.empty() && !is_finished_) co_await to_write_.Wait();
     if (unwritten_.empty()) co_return session_->End();
+    if (!is_urgent_ && !is_finished_) co_await to_write_.WaitFor(kBatchDelay);
+    is_urgent_ = false;
     if (bytes.capacity() > kKeptBytesMax) bytes.shrink_to_fit();
     bytes.swap(unwritten_);
     if (!co_await session_->Write(bytes)) co_return Close();

@@ -1,6 +1,7 @@
 // ItemStream: one end of a conversation between two nodes, cut into numbered items. docs/format/rpc.md
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -21,6 +22,7 @@ namespace cluster::member {
 class ItemStream {
  public:
   static constexpr std::size_t kBytesMax = 64u << 20;  // Of an item.
+  static constexpr std::chrono::seconds kBatchDelay{1};
 
   struct Item {
     std::uint64_t number = 0;
@@ -32,6 +34,8 @@ class ItemStream {
       : session_(std::move(session)), came_(std::move(read)), to_write_(executor) {}
 
   void Put(std::uint64_t number, std::string_view bytes);
+  // It leaves with the next item that is Put(), or after kBatchDelay.
+  void PutInBatch(std::uint64_t number, std::string_view bytes);
   std::size_t unwritten_bytes() const { return unwritten_.size(); }
   // Nothing leaves unless this runs.
   async::Task<void> KeepWriting();
@@ -47,7 +51,8 @@ class ItemStream {
   const std::shared_ptr<PeerSession> session_;
   std::string unwritten_;
   std::string came_;
-  std::size_t taken_ = 0;  // Of that.
+  std::size_t taken_ = 0;   // Of that.
+  bool is_urgent_ = false;  // `unwritten_` has an item that is in no batch.
   bool is_finished_ = false;
   async::Notifier to_write_;
 };

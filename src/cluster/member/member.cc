@@ -87,6 +87,7 @@ Task<Result<>> Member::Open() {
   FollowMap();
   tasks_.Spawn(Beat());
   tasks_.Spawn(Tend());
+  tasks_.Spawn(KeepMeasuringZones());
   base::LogInfo("cluster_member", {{"node", identity.node.value()}});
   co_return Result<>();
 }
@@ -216,8 +217,11 @@ Task<peer::JoinAnswer> Member::Admit(peer::JoinRequest request) {
   auto certified = authority->Certify(request.certificate_request, outcome->last_node);
   if (!certified) co_return peer::JoinAnswer{.refusal = certified.error().message()};
   base::LogInfo("cluster_node_joined", {{"node", outcome->last_node.value()}});
-  co_return peer::JoinAnswer{
-      .cluster = cluster(), .node = outcome->last_node, .certificate = *std::move(certified), .authority = certificate};
+  co_return peer::JoinAnswer{.cluster = cluster(),
+                             .node = outcome->last_node,
+                             .certificate = *std::move(certified),
+                             .authority = certificate,
+                             .mailbox_partitions = map_->map().MailboxPartitions()};
 }
 
 void Member::LinkOpened(NodeId node) {
@@ -297,7 +301,8 @@ Pulse Member::OwnPulse() const {
           .shuns_queues = copies_ && world_.hosting.queues.shuns(),
           .unlinked = UnlinkedNodes(),
           .witnessed = link_monitor_.Witnessed(),
-          .why_not_ready = is_coordinator ? world_.hosting.why_not_ready() : std::string()};
+          .why_not_ready = is_coordinator ? world_.hosting.why_not_ready() : std::string(),
+          .round_trips = distances_.round_trips()};
 }
 
 Result<> Member::TakeMessage(NodeId from, std::string_view message) {
@@ -330,6 +335,8 @@ Task<Result<std::string>> Member::FetchMap(NodeId from, raft::Index index) {
 Task<Result<std::string>> Member::Answer(NodeId /*from*/, std::string question) {
   base::Decoder decoder(question);
   switch (static_cast<Word>(decoder.U8())) {
+    case Word::kPing:
+      co_return std::string();
     case Word::kFetchMap:
       co_return map_->MapAt(raft::Index(decoder.Varint()));
     case Word::kChange: {

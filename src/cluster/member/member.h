@@ -15,8 +15,10 @@
 #include "async/task_group.h"
 #include "base/clock.h"
 #include "base/result.h"
+#include "cluster/map/distant_zones.h"
 #include "cluster/member/copies.h"
 #include "cluster/member/disk_judge.h"
+#include "cluster/member/distances.h"
 #include "cluster/member/founding.h"
 #include "cluster/member/journal.h"
 #include "cluster/member/link_monitor.h"
@@ -150,6 +152,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
 
   // --- CopyPeers ---
   const map::UserMap& UserMapNow() const override { return map_->map(); }
+  const std::vector<raft::NodeId>& PlannedLeaders() const override;
   async::Task<base::Result<>> ConfirmMap() override;
   std::vector<member::Host> Hosts() const override;
   async::Task<base::Result<>> Enter(map::Entry entry) override;
@@ -187,6 +190,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // Silent for `lost_after`, or silent while a successor is ready to take its place.
   bool IsSilentForGood(raft::NodeId node) const;
   async::Task<void> Spread();
+  async::Task<void> KeepMeasuringZones();
+  async::Task<void> JudgeZones();
   async::Task<void> PlaceOne(map::Place place);
   async::Task<void> GiveAndEndQueues();
   async::Task<void> ForgetRemoved();
@@ -207,6 +212,10 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // As in the last pulse that FollowLinks() has sent.
   std::pair<std::vector<raft::NodeId>, std::vector<BrokenLink>> told_links_;
   DiskJudge disk_judge_{world_.lost_after};
+  Distances distances_;
+  map::ZoneJudge zone_judge_;
+  mutable std::vector<raft::NodeId> planned_leaders_;
+  mutable raft::Index planned_at_;  // The map's index for which they were planned.
   std::uint32_t busy_percent_ = 0;  // As in member::Host.
   std::map<raft::NodeId, Heard> heard_;
   // In which term of a partition a node has said that it sends no mail of it.

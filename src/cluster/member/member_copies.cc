@@ -5,9 +5,14 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "async/deadline.h"
 #include "async/side_by_side.h"
 #include "base/bytes.h"
 #include "base/log.h"
+#include "cluster/map/leader_plan.h"
 #include "cluster/member/member.h"
 
 namespace cluster::member {
@@ -142,9 +147,41 @@ Task<CopyCounts> Member::CountCopies() {
   co_return counts ? *std::move(counts) : CountCopiesHere();
 }
 
+// --- Who should lead ---
+
+const std::vector<NodeId>& Member::PlannedLeaders() const {
+  const map::UserMap& map = map_->map();
+  if (planned_at_ != map_->applied() || planned_leaders_.size() != map.MailboxPartitions()) {
+    planned_leaders_ = map::PlanLeaders(map);
+    planned_at_ = map_->applied();
+  }
+  return planned_leaders_;
+}
+
+Task<void> Member::KeepMeasuringZones() {
+  for (;;) {
+    co_await async::Sleep(std::chrono::seconds(1));
+    co_await distances_.Measure(links_.get(), &map_->map(), self(), world_.clock);
+    if (copies_ != nullptr && copies_->serves() != raft::Term()) co_await JudgeZones();
+  }
+}
+
+Task<void> Member::JudgeZones() {
+  std::vector<map::ZoneReport> nodes;
+  for (const member::Host& host : Hosts()) {
+    if (!host.is_there || !host.IsActive()) continue;
+    const Pulse pulse = FactsOf(host.id).pulse.value_or(Pulse());
+    nodes.push_back({.zone = host.zone, .connections = pulse.load.connections, .round_trips = pulse.round_trips});
+  }
+  const std::optional<map::Set> setting = zone_judge_.Look(map_->map(), nodes);
+  if (!setting || !co_await Set(*setting)) co_return;
+  base::LogInfo("cluster_distant_zones",
+                {{"zones", fmt::format("{}", fmt::join(map::DistantZonesOf(map_->map()), ", "))}});
+}
+
 // --- Where copies should be ---
 
-// Who leads them follows from where they are (WhoShouldLead).
+// Who leads them follows from where they are (PlanLeaders).
 std::vector<map::Move> Member::PlanMoves() const {
   const map::UserMap& map = map_->map();
   if (copies_ == nullptr || !map.Spreads()) return {};

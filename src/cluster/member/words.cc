@@ -85,6 +85,11 @@ std::string Encode(const Pulse& pulse) {
   out.Text(load.overload);
   out.U8(pulse.shuns_queues ? 1 : 0);
   PutConnectivity(pulse, out);
+  out.Varint(pulse.round_trips.size());
+  for (const auto& [zone, ms] : pulse.round_trips) {
+    out.Text(zone);
+    out.U32(ms);
+  }
   return bytes;
 }
 
@@ -114,6 +119,10 @@ Result<Pulse> DecodePulse(std::string_view in) {
   if (decoder.ok() && decoder.remaining() > 0) load.overload = decoder.Text();
   if (decoder.ok() && decoder.remaining() > 0) pulse.shuns_queues = decoder.U8() != 0;
   if (decoder.ok() && decoder.remaining() > 0) GetConnectivity(decoder, &pulse);
+  for (std::uint64_t left = decoder.remaining() > 0 ? decoder.Varint() : 0; left > 0 && decoder.ok(); --left) {
+    const std::string zone(decoder.Text());
+    pulse.round_trips[zone] = decoder.U32();
+  }
   if (!decoder.ok()) return Unreadable();
   return pulse;
 }

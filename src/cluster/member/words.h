@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "cluster/map/distant_zones.h"
 #include "cluster/member/map_group.h"
 #include "cluster/member/map_members.h"
 #include "cluster/replica/replicas.h"
@@ -33,6 +34,7 @@ enum class Word : std::uint8_t {
   kLeaveCopy = 25,    // From that node: another copy does.
   kTrace = 26,        // What does the history there know?
   kCommand = 27,      // A command of the control protocol, for that node itself.
+  kPing = 28,         // Is answered at once, with nothing.
 };
 
 inline std::string Begin(Word word) {
@@ -85,6 +87,7 @@ struct Pulse {
   std::vector<raft::NodeId> unlinked{};  // Nodes of the map to which it has no link.
   std::vector<BrokenLink> witnessed{};   // As LinkMonitor::Witnessed().
   std::string why_not_ready{};           // Of the coordinator only, as Hosting::why_not_ready.
+  map::RoundTrips round_trips{};
   friend bool operator==(const Pulse&, const Pulse&) = default;
 };
 std::string Encode(const Pulse& pulse);

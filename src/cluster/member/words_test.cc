@@ -13,6 +13,8 @@ TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt)
   pulse.shuns_queues = true;
   std::string bytes = Encode(pulse);
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
+  bytes.pop_back();  // No round trips.
+  EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   bytes.resize(bytes.size() - 3);  // Two empty lists of links, and an empty text.
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   bytes.pop_back();
@@ -26,14 +28,15 @@ TEST(Pulse, TellsOfOverloadAndOfCopiesThatAreGivenUpUnlessAnOlderVersionSendsIt)
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
 }
 
-TEST(Pulse, CarriesLinksAndReadiness) {
+TEST(Pulse, CarriesLinksReadinessAndRoundTrips) {
   using raft::NodeId;
   const Pulse pulse{.map_applied = {},
                     .version = {},
                     .serves = {},
                     .unlinked = {NodeId(2), NodeId(700)},
                     .witnessed = {{NodeId(3), NodeId(4)}},
-                    .why_not_ready = "the volume is full"};
+                    .why_not_ready = "the volume is full",
+                    .round_trips = {{"", 1}, {"east", 80}}};
   const std::string bytes = Encode(pulse);
   EXPECT_EQ(DecodePulse(bytes).value(), pulse);
   EXPECT_FALSE(DecodePulse(bytes.substr(0, bytes.size() - 1)).has_value());

@@ -56,6 +56,7 @@ struct PutFields {
     out.Varint(answer.node.value());
     out.Text(answer.certificate);
     out.Text(answer.authority);
+    if (answer.mailbox_partitions != JoinAnswer::kUsualPartitions) out.Varint(answer.mailbox_partitions);
   }
   void operator()(const Verdict& verdict) {
     out.Text(verdict.refusal);
@@ -134,6 +135,10 @@ class Reader {
     answer.node = raft::NodeId(Number());
     answer.certificate = Text();
     answer.authority = Text();
+    if (in_.remaining() > 0) {
+      answer.mailbox_partitions = Number();
+      is_sound_ = is_sound_ && answer.mailbox_partitions != JoinAnswer::kUsualPartitions;
+    }
     return answer;
   }
 

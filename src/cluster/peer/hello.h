@@ -14,7 +14,7 @@
 namespace cluster::peer {
 
 // The newest of the stream that this program speaks. Two nodes speak the lower one of theirs.
-inline constexpr std::uint32_t kStreamVersion = 1;
+inline constexpr std::uint32_t kStreamVersion = 2;
 
 struct Hello {
   std::uint32_t version = kStreamVersion;
@@ -39,11 +39,15 @@ struct JoinRequest {
 
 // Either the node is in, or it learns why not.
 struct JoinAnswer {
+  // The answer names only another number, which no cluster with a node of an older version has.
+  static constexpr std::uint32_t kUsualPartitions = 256;
+
   std::string refusal;  // A sentence; empty: it is in.
   std::uint64_t cluster = 0;
   raft::NodeId node;
   std::string certificate;
   std::string authority;
+  std::uint32_t mailbox_partitions = kUsualPartitions;
   friend bool operator==(const JoinAnswer&, const JoinAnswer&) = default;
 };
 

@@ -57,6 +57,7 @@ Task<Result<>> Link::Introduce() {
   ASSIGN_OR_CO_RETURN(Introduction first, co_await stream_.Hear());
   auto* const theirs = std::get_if<Hello>(&first);
   if (theirs == nullptr) co_return Error(Errc::kCorrupt, "the other node did not say hello");
+  if (std::min(ours.version, theirs->version) >= 2) stream_.multiplexer().Widen();
   Verdict verdict{.refusal = "this is another cluster"};
   if (theirs->cluster == ours.cluster) verdict = co_await user_.Meet(peer(), std::move(*theirs));
   base::Ignore(co_await stream_.Say(verdict));  // Who has gone already may have said why.

@@ -127,7 +127,7 @@ TEST_F(LinkTest, ABodyThatNobodyReadsHoldsUpNoMessage) {
   at_server_.is_slow = true;
   const ChannelId body = *client_->Open(ChannelClass::kBody);
   std::optional<Result<>> end;
-  tasks_.Spawn(Send(&*client_, body, std::string(1'000'000, 'm'), &end));
+  tasks_.Spawn(Send(&*client_, body, std::string(5'000'000, 'm'), &end));
   Settle();
   EXPECT_FALSE(end);
   ASSERT_TRUE(client_->Post("heartbeat").has_value());

@@ -17,12 +17,12 @@ namespace {
 
 constexpr std::size_t kTellArrivedAt = StreamLimits::kFlightBytesMax / 4;
 
-std::size_t UnsentMax(ChannelClass kind) {
-  return std::min(StreamLimits::kUnsentBytesMax, kClassRules[static_cast<std::size_t>(kind)].window_bytes);
-}
-
 std::size_t PlaceOf(ChannelClass kind) {
   return static_cast<std::size_t>(kind);
+}
+
+std::size_t UnsentMax(ChannelClass kind) {
+  return std::min(StreamLimits::kUnsentBytesMax, kClassRules[PlaceOf(kind)].window_bytes);
 }
 
 Error BrokenRule(const char* what) {
@@ -30,6 +30,15 @@ Error BrokenRule(const char* what) {
 }
 
 }  // namespace
+
+std::size_t Multiplexer::WindowOf(ChannelClass kind) const {
+  const ClassRule& rule = kClassRules[PlaceOf(kind)];
+  return is_wide_ ? rule.wide_window_bytes : rule.window_bytes;
+}
+
+bool Multiplexer::IsFlightFull() const {
+  return in_flight_ >= (is_wide_ ? StreamLimits::kWideFlightBytesMax : StreamLimits::kFlightBytesMax);
+}
 
 // --- Channels ---
 
@@ -45,7 +54,7 @@ Result<ChannelId> Multiplexer::Open(ChannelClass kind) {
 
 Multiplexer::Channels::iterator Multiplexer::Add(ChannelId id, ChannelClass kind, bool is_own) {
   ++open_[is_own ? 1 : 0][PlaceOf(kind)];
-  const std::size_t window = kClassRules[PlaceOf(kind)].window_bytes;
+  const std::size_t window = WindowOf(kind);
   return channels_.emplace(id, Channel{.kind = kind, .is_own = is_own, .credit = window, .room = window}).first;
 }
 
@@ -115,7 +124,7 @@ void Multiplexer::Consumed(ChannelId id, std::size_t bytes) {
   Channel& state = channel->second;
   state.consumed += bytes;
   // Seldom, since each costs a frame, and before the other side has to wait.
-  if (state.consumed >= kClassRules[PlaceOf(state.kind)].window_bytes / 2) owed_.insert(id);
+  if (state.consumed >= WindowOf(state.kind) / 2) owed_.insert(id);
 }
 
 // --- Sending ---
@@ -134,7 +143,7 @@ Result<> Multiplexer::Post(std::string message) {
 
 bool Multiplexer::HasFrame() const {
   if (!messages_.empty() || !resets_.empty() || arrived_ >= kTellArrivedAt || !owed_.empty()) return true;
-  if (in_flight_ >= StreamLimits::kFlightBytesMax) return false;
+  if (IsFlightFull()) return false;
   return !new_.empty() || std::ranges::any_of(ready_, [](const auto& ready) { return !ready.empty(); });
 }
 
@@ -182,7 +191,7 @@ void Multiplexer::SendCredit(std::string& out) {
 }
 
 bool Multiplexer::SendData(std::string& out) {
-  if (in_flight_ >= StreamLimits::kFlightBytesMax) return false;
+  if (IsFlightFull()) return false;
   // The channels that begin have a turn of their own, as if they were a class.
   const std::size_t places = ready_.size() + 1;
   for (std::size_t tried = 0; tried < places; ++tried) {
@@ -305,7 +314,7 @@ Result<> Multiplexer::TakeNumber(const Frame& frame) {
   }
   const auto channel = channels_.find(frame.channel);
   if (channel == channels_.end()) return WasOpen(frame.channel) ? Result<>() : BrokenRule("credit for nothing");
-  const std::size_t window = kClassRules[PlaceOf(channel->second.kind)].window_bytes;
+  const std::size_t window = WindowOf(channel->second.kind);
   if (bytes > window - channel->second.credit) return BrokenRule("more credit than was used");
   channel->second.credit += bytes;
   Refresh(channel);

@@ -28,14 +28,16 @@ enum class ChannelClass : std::uint8_t {
 };
 
 struct ClassRule {
-  std::size_t window_bytes;  // What the receiver has room for, in each direction of a channel.
-  std::size_t channels_max;  // That one side may have open.
+  std::size_t window_bytes;       // What the receiver has room for, in each direction of a channel.
+  std::size_t wide_window_bytes;  // The same from version 2 of the stream on.
+  std::size_t channels_max;       // That one side may have open.
 };
+// A channel carries at least half of its window in each round trip: 1 MiB gives 6.5 MB/s over 80 ms.
 inline constexpr std::array<ClassRule, 4> kClassRules = {{
-    {.window_bytes = 64 * 1024, .channels_max = 256},
-    {.window_bytes = 16 * 1024, .channels_max = 4096},
-    {.window_bytes = 256 * 1024, .channels_max = 64},
-    {.window_bytes = 256 * 1024, .channels_max = 4},
+    {.window_bytes = 64u << 10, .wide_window_bytes = 1u << 20, .channels_max = 256},
+    {.window_bytes = 16u << 10, .wide_window_bytes = 1u << 20, .channels_max = 4096},
+    {.window_bytes = 256u << 10, .wide_window_bytes = 2u << 20, .channels_max = 64},
+    {.window_bytes = 256u << 10, .wide_window_bytes = 4u << 20, .channels_max = 4},
 }};
 
 struct StreamLimits {
@@ -45,6 +47,7 @@ struct StreamLimits {
   static constexpr std::size_t kResetsMax = 8192;                    // Waiting here: a peer that never reads is closed.
   // Bytes of channels that are on the way. What is more urgent waits behind no more than these.
   static constexpr std::size_t kFlightBytesMax = 512 * 1024;
+  static constexpr std::size_t kWideFlightBytesMax = 4u << 20;
 };
 
 enum class Side : std::uint8_t { kConnected, kAccepted };
@@ -77,6 +80,9 @@ using Event = std::variant<MessageCame, ChannelOpened, DataCame, ChannelEnded, C
 class Multiplexer {
  public:
   explicit Multiplexer(Side side) : next_own_(side == Side::kConnected ? 1 : 2), is_odd_(side == Side::kConnected) {}
+
+  // The wide windows count. Both sides must do this, or neither, before the first channel.
+  void Widen() { is_wide_ = true; }
 
   // Errors: kBusy (the other node does not keep up: Raft sends again), kLimit (too long).
   base::Result<> Post(std::string message);
@@ -117,6 +123,9 @@ class Multiplexer {
   };
   using Channels = std::map<ChannelId, Channel>;
 
+  std::size_t WindowOf(ChannelClass kind) const;
+  bool IsFlightFull() const;
+
   Channels::iterator Add(ChannelId id, ChannelClass kind, bool is_own);
   void Remove(Channels::iterator channel);
   void RemoveIfDone(Channels::iterator channel);
@@ -138,6 +147,7 @@ class Multiplexer {
   std::uint64_t next_own_;
   std::uint64_t last_theirs_ = 0;
   const bool is_odd_;
+  bool is_wide_ = false;
   Channels channels_;
   std::array<std::array<std::size_t, kClassRules.size()>, 2> open_{};  // By whose they are, and class.
 

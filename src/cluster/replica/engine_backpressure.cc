@@ -88,7 +88,7 @@ void Replicas::Engine::TellCapacity() {
 
 bool Replicas::Engine::LacksRoomAlone(replog::PartitionId partition) const {
   const Copy* const copy = Find(partition);
-  return roomless_ticks_ >= kRoomlessTicksMax && copy != nullptr && copy->lead.is_ours &&
+  return roomless_ticks_ >= kRoomlessTicksMax && copy != nullptr &&
          backpressure_.OthersHaveRoom(copy->members.voters, node_);
 }
 

@@ -161,7 +161,7 @@ class Replicas final : public replog::Replicator {
   bool Reaches(raft::NodeId node) const;
   // As raft::DriverOptions::disk_ticks_max has it.
   bool DiskHangs() const;
-  // This node leads it, and for seconds its volume has been full or read-only, while the other voters have room.
+  // For seconds this node's volume has been full or read-only, while the other voters of the partition have room.
   bool LacksRoomAlone(replog::PartitionId partition) const;
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   // Zero: this node has no copy.

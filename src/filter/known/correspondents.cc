@@ -29,9 +29,14 @@ void Correspondents::AddWrittenTo(std::string_view account, std::string_view add
   bond.until = std::clamp(longer, now + kFirst, now + kLongest);
 }
 
-bool Correspondents::Knows(std::string_view account, std::string_view address, Minute now) const {
+Minute Correspondents::Until(std::string_view account, std::string_view address) const {
   const Bond* const bond = bonds_.Find(HashPair(key_, account, address));
-  return bond != nullptr && bond->until > now;
+  return bond == nullptr ? 0 : bond->until;
+}
+
+void Correspondents::Restore(std::string_view account, std::string_view address, Minute until, Minute now) {
+  Bond& bond = bonds_.Touch(HashPair(key_, account, address), now);
+  bond.until = std::max(bond.until, until);
 }
 
 }  // namespace filter::known

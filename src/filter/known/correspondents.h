@@ -28,7 +28,15 @@ class Correspondents {
 
   // `account` and `address` in the form of mail::Address::CanonicalKey().
   void AddWrittenTo(std::string_view account, std::string_view address, Minute now);
-  bool Knows(std::string_view account, std::string_view address, Minute now) const;
+  bool Knows(std::string_view account, std::string_view address, Minute now) const {
+    return Until(account, address) > now;
+  }
+  // When it is forgotten; 0: it is not known.
+  Minute Until(std::string_view account, std::string_view address) const;
+  // One that was known before.
+  void Restore(std::string_view account, std::string_view address, Minute until, Minute now);
+  // False: it has all that were ever added and have not expired.
+  bool may_lack_some() const { return bonds_.is_at_limit(); }
 
  private:
   struct Bond {

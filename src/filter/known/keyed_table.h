@@ -54,6 +54,9 @@ class KeyedTable {
     }
   }
 
+  // False: nobody has had to give way yet.
+  bool is_at_limit() const { return places_.size() >= places_max_; }
+
   // Those that are worth something, in no order.
   template <class Visit>
   void ForEach(Minute now, Visit visit) const {

@@ -86,4 +86,10 @@ std::optional<Fact> DecodeFact(std::string_view bytes) {
   return reader.is_sound && reader.in.AtEnd() ? fact : std::nullopt;
 }
 
+bool IsOfOneMail(std::string_view bytes) {
+  const std::optional<Fact> fact = DecodeFact(bytes);
+  return fact && !std::holds_alternative<fact::Trusted>(*fact) && !std::holds_alternative<fact::Lists>(*fact) &&
+         !std::holds_alternative<fact::Table>(*fact);
+}
+
 }  // namespace filter

@@ -57,4 +57,7 @@ std::string Encode(const Fact& fact);
 // Of hostile bytes, into which it points. Nothing: they are no fact.
 std::optional<Fact> DecodeFact(std::string_view bytes);
 
+// False for what an operator has changed, and for whole tables.
+bool IsOfOneMail(std::string_view bytes);
+
 }  // namespace filter

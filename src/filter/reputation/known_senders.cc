@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -240,7 +241,21 @@ void KnownSenders::Take(const fact::Uncaught& uncaught) {
 // ---- Mail of our users ----
 
 bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand) {
-  return TakeAndEcho(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
+  // A stored expiry may be this much too early, which saves most writes for those who are written to often.
+  constexpr known::Minute kSavedPrecision = 30 * known::kDay;
+  std::map<std::string, known::Minute> before;
+  if (correspondent_store_ != nullptr && arrival.recipients.size() <= kRecipientsOfAFriend) {
+    for (const std::string_view recipient : arrival.recipients) {
+      const std::string address = CanonicalAddress(recipient);
+      before[address] = CorrespondentUntil(arrival.account, address);
+    }
+  }
+  const bool is_stopped = TakeAndEcho(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
+  for (const auto& [address, old] : before) {
+    const known::Minute until = CorrespondentUntil(arrival.account, address);
+    if (until / kSavedPrecision > old / kSavedPrecision) correspondent_store_->Save(arrival.account, address, until);
+  }
+  return is_stopped;
 }
 
 bool KnownSenders::Take(const fact::Sent& sent) {
@@ -286,6 +301,33 @@ bool KnownSenders::Take(const fact::Trusted& trusted) {
   const auto hold = lock_.ToChange();
   Changed(Part::kAccounts);
   return habits_.Trust(trusted.account, trusted.recipients, Now());
+}
+
+// ---- Correspondents ----
+
+known::Minute KnownSenders::CorrespondentUntil(std::string_view account, std::string_view address) const {
+  const auto hold = lock_.ToRead();
+  return correspondents_.Until(account, address);
+}
+
+bool KnownSenders::MayLackCorrespondents() const {
+  const auto hold = lock_.ToRead();
+  return correspondent_store_ != nullptr && correspondents_.may_lack_some();
+}
+
+async::Task<void> KnownSenders::RecallCorrespondents(std::vector<std::string> accounts,
+                                                     std::vector<std::string> addresses) {
+  if (!MayLackCorrespondents()) co_return;
+  std::erase(addresses, std::string());
+  std::erase_if(accounts, [&](const std::string& account) {
+    return std::ranges::all_of(addresses, [&](const std::string& one) { return CorrespondentUntil(account, one) > 0; });
+  });
+  if (!accounts.empty()) co_await correspondent_store_->Load(std::move(accounts), std::move(addresses));
+}
+
+void KnownSenders::RestoreCorrespondent(std::string_view account, std::string_view address, known::Minute until) {
+  const auto hold = lock_.ToChange();
+  correspondents_.Restore(account, address, until, Now());
 }
 
 // ---- Lists ----

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "async/asio.h"
 #include "base/clock.h"
 #include "base/read_write_lock.h"
 #include "filter/arrival.h"
@@ -31,6 +32,16 @@ namespace filter {
 struct SenderFiles {
   std::set<std::string, std::less<>> good{};
   std::set<std::string, std::less<>> bad{};
+};
+
+// Has the correspondents of all accounts, of which KnownSenders keeps only so many in memory. Thread: any.
+class CorrespondentStore {
+ public:
+  virtual ~CorrespondentStore() = default;
+  // Calls KnownSenders::RestoreCorrespondent() for each of the addresses that one of the accounts has. It gives up
+  // after a moment.
+  virtual async::Task<void> Load(std::vector<std::string> accounts, std::vector<std::string> addresses) = 0;
+  virtual void Save(std::string_view account, std::string_view address, known::Minute until) = 0;
 };
 
 // Whether KnownSenders gives the points of this reason.
@@ -81,6 +92,16 @@ class KnownSenders {
   // An operator has released a stopped mail to so many recipients. False: the account was not stopped any more.
   bool Trust(std::string_view account, std::size_t recipients);
 
+  // ---- Correspondents: accounts and addresses are canonical ----
+
+  // Borrowed; null: there is none. Before there are other threads.
+  void SetCorrespondentStore(CorrespondentStore* store) { correspondent_store_ = store; }
+  // False: RecallCorrespondents() would do nothing, as on all small sites.
+  bool MayLackCorrespondents() const;
+  // Before a mail between these is looked at or learned from.
+  async::Task<void> RecallCorrespondents(std::vector<std::string> accounts, std::vector<std::string> addresses);
+  void RestoreCorrespondent(std::string_view account, std::string_view address, known::Minute until);
+
   // ---- Lists ----
 
   void SetFiles(std::shared_ptr<const SenderFiles> files);
@@ -121,6 +142,7 @@ class KnownSenders {
   void LearnDelivered(std::string_view message, bool is_spam, float weight,
                       const std::function<bool(const std::string& ip)>& is_in_front);
   bool HasGoodRecord(std::string_view domain) const;
+  known::Minute CorrespondentUntil(std::string_view account, std::string_view address) const;
   // Each gives what the public call does.
   void Take(const fact::Outcome& outcome);
   void Take(const fact::Uncaught& uncaught);
@@ -137,6 +159,7 @@ class KnownSenders {
   const base::Clock* clock_;
   std::function<void(std::string fact)> echo_;
   std::function<void(const Mail&, const mail::Verdict&)> on_correspondent_;
+  CorrespondentStore* correspondent_store_ = nullptr;
   base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   known::Correspondents correspondents_;
   known::Reputation reputation_;

@@ -51,6 +51,11 @@ class UserInspection final : public Inspection {
     const double score = judgement.verdict.score;
     const double spam = std::clamp((score - kPointsLeast) / (world_->spam_at - kPointsLeast), 0.0, 1.0);
     const Arrival arrival{.account = account_, .recipients = {recipients_.begin(), recipients_.end()}};
+    if (world_->senders->MayLackCorrespondents()) {
+      std::vector<std::string> addresses;
+      for (const std::string& recipient : recipients_) addresses.push_back(CanonicalAddress(recipient));
+      co_await world_->senders->RecallCorrespondents({account_}, std::move(addresses));
+    }
     if (world_->senders->LearnSent(arrival, static_cast<float>(spam), IsWrittenByHand(header_))) {
       world_->on_stopped(account_);
     }

@@ -127,8 +127,11 @@ async::Task<Result<std::string>> MessageReader::ReadPart(std::uint64_t offset, s
   if (offset >= ahead_offset_ && offset + size <= ahead_end) co_return ahead_.substr(offset - ahead_offset_, size);
   const bool follows = offset >= last_end_ && offset - last_end_ < kWholeBytesMax;
   last_end_ = offset + size;
-  if (!follows || size >= kPieceBytes) co_return co_await Read(offset, size);
-  auto piece = co_await Read(offset, std::min(kWholeBytesMax, size_bytes_ - offset));
+  // Each read from another node costs a round trip, so there the reads of a large part grow too.
+  const bool is_remote = c_->selected->mail.IsReadRemotely();
+  if (!follows || (size >= kPieceBytes && !is_remote)) co_return co_await Read(offset, size);
+  const std::uint64_t wanted = is_remote && !ahead_.empty() ? kRemoteBytesMax : kWholeBytesMax;
+  auto piece = co_await Read(offset, std::min(wanted, size_bytes_ - offset));
   if (!piece.has_value()) co_return co_await Read(offset, size);  // What follows may be damaged, and this not.
   ahead_ = *std::move(piece);
   ahead_offset_ = offset;

@@ -44,6 +44,7 @@ class MessageReader {
  private:
   static constexpr std::uint64_t kWholeBytesMax = search::kWholeMessageBytesMax;  // Up to here it is read once.
   static constexpr std::uint64_t kPieceBytes = search::kTextPieceBytes;
+  static constexpr std::uint64_t kRemoteBytesMax = 1u << 20;
   static constexpr std::size_t kStepBytes = 16u << 10;    // Scanned before the clock is looked at.
   static constexpr std::uint64_t kHeadBytes = 16u << 10;  // The first bite at a header.
 

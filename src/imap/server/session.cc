@@ -164,6 +164,8 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
     const base::Result<> confirmed = co_await ConfirmRightToRead(&conversation_);
     reply = confirmed.has_value() ? co_await Execute(std::move(command.command)) : ReplyTo(confirmed.error());
   } else {
+    if (polls && rule.state == Rule::kMailbox)
+      co_await conversation_.selected->mail.PollLeader(conversation_.selected->view.modseq());
     reply = co_await Execute(std::move(command.command));
   }
   if (polls && reply.condition == Condition::kOk) {

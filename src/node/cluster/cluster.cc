@@ -157,7 +157,6 @@ void MakeJoinGate(Node::Parts* parts) {
 
 void MakeCluster(Node::Parts* parts) {
   const NodeConfig& config = parts->config;
-  const replog::LogOptions partitions;
   cluster::member::ClusterWorld world{
       .executor = parts->executor(),
       .clock = parts->world.clock,
@@ -166,7 +165,8 @@ void MakeCluster(Node::Parts* parts) {
       .self = {.addresses = AddressesOf(config), .zone = config.cluster_zone},
       .version = std::string(Build().version),
       .hostname = config.HostName(),
-      .partitions = {.mailboxes = partitions.mailbox_partitions, .queues = partitions.queue_partitions},
+      .partitions = {.mailboxes = parts->log->mailbox_partition_count(),
+                     .queues = replog::LogOptions().queue_partitions},
       .serve_client = [parts](const cluster::member::PassedClient& client) { return ServeClient(parts, client); },
       .check_that_it_is_empty = [parts] { return CheckThatItIsEmpty(parts); },
       .take_client =

@@ -20,6 +20,7 @@
 #include "node/cluster/entry_versions.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/mail_router.h"
+#include "node/cluster/partition_count.h"
 #include "node/cluster/readiness.h"
 #include "node/cluster/sent_once.h"
 #include "node/node_parts.h"
@@ -106,6 +107,17 @@ void EndService(Node::Parts* parts) {
   if (!parts->is_stopping) parts->outgoing->Resume();
 }
 
+// A leader that is full refuses mail which the other voters could store. In a larger cluster the planner moves its
+// replicas away instead, but the coordinator's own partitions never move.
+bool MustYieldForSpace(const Node::Parts& parts) {
+  using cluster::member::kFirstPartition;
+  if (!parts.replicas->LacksRoomAlone(kFirstPartition)) return false;
+  const cluster::member::Member* const member = parts.cluster->member();
+  const bool is_one_of_three =
+      member != nullptr && member->map().map().SpreadsLeaders() && !member->map().map().Spreads();
+  return is_one_of_three || parts.replicas->LeadOf(kFirstPartition).is_ours;
+}
+
 cluster::member::Hosting HostingOf(Node::Parts* parts) {
   cluster::member::Hosting hosting{
       .replicas = parts->replicas.get(),
@@ -122,16 +134,15 @@ cluster::member::Hosting HostingOf(Node::Parts* parts) {
   hosting.load = [meter = std::make_shared<LoadMeter>(parts)] { return meter->Read(); };
   hosting.is_ill = [parts, until = base::SteadyTime()]() mutable {
     const base::SteadyTime now = parts->world.clock->SteadyNow();
-    if (parts->store->index_failure() || parts->replicas->LacksRoomAlone(cluster::member::kFirstPartition)) {
+    if (parts->store->index_failure() || MustYieldForSpace(*parts)) {
       until = now + kIllnessHeld;
     }
     return now < until || parts->replicas->DiskHangs();
   };
   hosting.why_not_ready = [parts] { return WhyStorageIsNotReady(*parts).value_or(""); };
   hosting.count_mail_bytes = std::bind_front(CountMailBytes, parts->store.get());
-  const replog::LogOptions options;
-  for (std::uint32_t n = 0; n < options.mailbox_partitions; ++n) hosting.partitions.emplace_back(n);
-  for (std::uint32_t n = 0; n < options.queue_partitions; ++n) {
+  hosting.partitions = gateway::MailboxPartitions(*parts->log);
+  for (std::uint32_t n = 0; n < replog::LogOptions().queue_partitions; ++n) {
     hosting.partitions.emplace_back(replog::kFirstQueuePartition.value() + n);
   }
   return hosting;
@@ -200,6 +211,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
 void AddHosting(Node::Parts* parts, cluster::member::ClusterWorld* world) {
   if (parts->replicas != nullptr) world->hosting = HostingOf(parts);
   world->prepare_founding = [parts] { return PutGapsBehindSnapshots(parts->log.get()); };
+  world->set_partitions = std::bind_front(SetPartitionCount, parts);
   world->make_hosting = [parts] { return MakeHosting(parts); };
   world->begin_hosting = [parts] { return BeginHosting(parts); };
 }

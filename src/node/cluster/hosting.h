@@ -1,5 +1,5 @@
-// Hosting: a node of a cluster keeps its partitions together with other nodes, and serves clients while it leads all of
-// them. docs/design/cluster.md, "The coordinator"
+// Hosting: a node of a cluster keeps its partitions together with other nodes, and is the coordinator while it leads
+// the first one. docs/design/cluster.md, "The coordinator"
 #pragma once
 
 #include "async/asio.h"

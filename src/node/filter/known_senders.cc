@@ -11,6 +11,7 @@
 #include "deliver/reports/bounce_recipients.h"
 #include "filter/known/stopped_notice.h"
 #include "node/config/settings.h"
+#include "node/filter/correspondent_records.h"
 #include "routing/table_file.h"
 
 namespace node {
@@ -100,6 +101,9 @@ void MakeKnownSenders(Node::Parts* parts) {
                      std::string value) { return parts->store->PutSiteValue(std::move(name), std::move(value)); },
       .tell = [parts](std::string account) { return TellStopped(parts, std::move(account)); },
       .is_kept_elsewhere = [parts] { return parts->replicas != nullptr && !parts->replicas->serves(); }});
+  parts->correspondents =
+      std::make_unique<CorrespondentRecords>(parts->mail.get(), parts->known_senders.get(), parts->world.clock);
+  parts->known_senders->SetCorrespondentStore(parts->correspondents.get());
   parts->stopped_accounts =
       &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
                                  "Accounts whose outgoing mail was quarantined because they suddenly sent spam.");

@@ -10,6 +10,8 @@ using async::Task;
 using base::Errc;
 
 constexpr std::uint64_t kPieceBytes = 64u << 10;
+// Each read from another node costs a round trip. The first stays small, because TOP may need no more.
+constexpr std::uint64_t kRemotePieceBytes = 1u << 20;
 
 void Count(base::Counter* counter, std::uint64_t n) {
   if (counter != nullptr) counter->Add(n);
@@ -129,7 +131,9 @@ Task<Session::Next> Session::SendMessage(Maildrop::Entry message, std::optional<
 }
 
 Task<base::Result<std::string>> Session::ReadPiece(Maildrop::Entry message, std::uint64_t offset) {
-  auto piece = co_await services_->mail->ReadMessage(drop_->mailbox(), message.uid, offset, kPieceBytes);
+  const bool is_remote = offset > 0 && !services_->mail->HasReplica(store::PartitionOf(drop_->mailbox()));
+  auto piece = co_await services_->mail->ReadMessage(drop_->mailbox(), message.uid, offset,
+                                                     is_remote ? kRemotePieceBytes : kPieceBytes);
   if (piece.has_value() && piece->empty() && offset < message.size_bytes) {
     co_return base::Error(Errc::kCorrupt, "message " + UniqueIdOf(message) + " is shorter than its size says");
   }

@@ -19,7 +19,7 @@ namespace smtp {
 // Thread: any. Memory: about 150 bytes an account, of the accounts that sent last.
 class SubmissionLimit {
  public:
-  static constexpr std::size_t kAccountsMax = 100'000;
+  static constexpr std::size_t kAccountsMax = 2'000'000;
 
   // 0: no limit.
   struct Rates {

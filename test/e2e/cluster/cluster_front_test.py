@@ -170,6 +170,7 @@ class FrontTest(ClusterCase):
         nodes = self.make_nodes(3, more="[limits]\nconnections = 40")
         home = form(nodes)
         one, other = self.without(nodes, home)
+        self.give_all_leaders_to(home, nodes)
         text = message("large", body="".join(f"Line {number} of a mail.\r\n" for number in range(200_000)))
         before = self.live_bytes(home)
         self.begin_large_mail(one, home, [ALICE], text).close()

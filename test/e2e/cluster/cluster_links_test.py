@@ -99,12 +99,20 @@ class LinksTest(ClusterCase):
     def have_converged(self, nodes):
         """All in one look: the first coordinator after a lost quorum may be deposed a moment later."""
         ready = self.ready(nodes)
-        return (len(ready) >= 2 and max(self.leads(ready[0]).values()) == 260
+        return (len(ready) >= 2 and sum(self.leads(ready[0])[node.number] for node in ready) == 260
                 and all(self.serves(node, user) for node in ready for user in USERS[:4]))
 
     def test_three_nodes(self):
         nodes = home, far, third = self.make_cluster(3)
         self.assertEqual(self.ready(nodes), nodes)
+        with self.broken(home, far):
+            self.assert_served_despite((home, far), [home, third], USERS)
+            wait_until(lambda: self.leads(home)[home.number] + self.leads(home)[third.number] == 260, "that the far end leads nothing")
+        wait_until(lambda: self.ready(nodes) == nodes and min(self.leads(home).values()) == 85, "that all lead again", PATIENCE)
+
+        # The readers at the far end are to lose their leader.
+        self.give_all_leaders_to(home, nodes)
+        await_fronts([far])
         readers = [open_inbox(far, ALICE)[0] for _ in POLLS]
         for reader in readers:
             self.addCleanup(close, reader)
@@ -131,7 +139,6 @@ class LinksTest(ClusterCase):
     @long_test
     def test_five_nodes(self):
         nodes = home, *others = self.make_cluster(5)
-        # The coordinator leads all others.
         remote = [user for user in USERS if home.number not in home.copies_of(user)]
         self.assertTrue(remote)
         one, other = others[-2:]

@@ -140,6 +140,7 @@ class ClusterTest(ClusterCase):
     def test_a_node_that_was_away_for_long_or_set_back_catches_up_by_itself(self):
         nodes = self.make_nodes(3, volume_size="128MiB")
         home = form(nodes)
+        self.give_all_leaders_to(home, nodes)  # A former leader's newer index would not fit the older volume.
         away, other = self.without(nodes, home)
         self.send(home, ALICE, "before")
         settle(nodes)
@@ -172,6 +173,7 @@ class ClusterTest(ClusterCase):
     def test_mail_that_rots_on_one_node_comes_anew_from_another(self):
         nodes = self.make_nodes(3, volume_size="128MiB")
         home = form(nodes)
+        self.give_all_leaders_to(home, nodes)  # Another node would also have the large mail as it received it.
         follower = self.without(nodes, home)[0]
         texts = {word: message(word, f"{word}\r\n" * lines) for word, lines in (("SMALL", 9_000), ("LARGE", 150_000))}
         with smtplib.SMTP(home.ip, home.ports["smtp"], "client.test") as client:
@@ -209,7 +211,7 @@ class ClusterTest(ClusterCase):
 
     @long_test
     def test_a_node_whose_snapshot_has_rotted_starts_and_gets_that_copy_anew(self):
-        nodes = self.make_nodes(3, volume_size="128MiB")
+        nodes = self.make_nodes(3, volume_size="128MiB", more="[undelete]\nkeep_days = 0")
         self.send(nodes[0], ALICE, "before")
         client, _ = open_inbox(nodes[0], ALICE)
         # Damage takes all that shares its sector. The names on both sides keep other records out of it.

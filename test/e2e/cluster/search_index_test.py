@@ -82,6 +82,7 @@ class SearchIndexTest(ClusterCase):
         nodes = self.make_nodes(3, more=KEYS)
         self.deliver(nodes[0], "marzipan", "nougat")
         home = form(nodes)
+        self.give_all_leaders_to(home, nodes)
         others = self.without(nodes, home)
         await_fronts(others)
         self.deliver(others[0], "more marzipan")

@@ -212,7 +212,14 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
   group->require_subcommand(1);
   group->footer("Example:\n  posthorn cluster status");
   CLI::App* const init = group->add_subcommand("init", "Create a cluster with this running node as its first member");
-  init->footer("Example:\n  posthorn cluster init\nThe node needs `cluster.listen` in its configuration.");
+  init->add_option("--partitions", partitions_, "Number of mailbox partitions, from 16 to 4096; the default is 256")
+      ->check(CLI::Range(cluster::map::Limits::kMailboxPartitionsMin, cluster::map::Limits::kMailboxPartitionsMax)
+                  .description(""))
+      ->type_name("COUNT");
+  init->footer(
+      "The node needs `cluster.listen` in its configuration. The number of partitions cannot be changed later. The "
+      "default suits up to 16 nodes and 250,000 accounts; choose 1024 for up to 64 nodes and a million accounts.\n"
+      "Examples:\n  posthorn cluster init\n  posthorn cluster init --partitions 1024");
   CLI::App* const token = group->add_subcommand("token", "Create a token that lets one new node join within a day");
   token->footer("Example:\n  posthorn cluster token");
   CLI::App* const join = group->add_subcommand("join", "Join this empty node to a cluster");
@@ -252,7 +259,8 @@ ClusterSubcommands::ClusterSubcommands(CLI::App* root, Invocation* invocation) :
 
 void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
   CLI::App* const weight = group->add_subcommand("weight", "Set a node's weight, which scales its share of the mail");
-  weight->footer("Example:\n  posthorn cluster weight 2 50\nWeights only matter in a cluster of four or more nodes.");
+  weight->footer(
+      "Example:\n  posthorn cluster weight 2 50\nThree nodes all store all mail, so there it scales only the share of leaders.");
   CLI::App* const drain = group->add_subcommand("drain", "Move a node's replicas and leader roles to other nodes");
   drain->footer("Example:\n  posthorn cluster drain 2");
   CLI::App* const undrain = group->add_subcommand("undrain", "Return a drained node to service");
@@ -280,8 +288,8 @@ void ClusterSubcommands::AddNodeCommands(CLI::App* group) {
 
 int ClusterSubcommands::Weight() {
   return RunAndFollow(*invocation_, "cluster.weight", {{"node", node_}, {"weight", weight_}}, IsSettled,
-                      fmt::format("Node {} has the weight {}. With four or more nodes, each node's share of the mail "
-                                  "is proportional to its weight times its volume size.",
+                      fmt::format("Node {} has the weight {}. Its share of the leaders is proportional to that. With "
+                                  "four or more nodes, so is its share of the mail, times its volume size.",
                                   node_, weight_));
 }
 
@@ -323,7 +331,9 @@ int ClusterSubcommands::Force() {
 }
 
 int ClusterSubcommands::Init() {
-  return RunAndFollow(*invocation_, "cluster.init", {}, IsSettled,
+  json::object arguments;
+  if (partitions_ > 0) arguments["partitions"] = partitions_;
+  return RunAndFollow(*invocation_, "cluster.init", arguments, IsSettled,
                       "This node has created a cluster, with all its mail. To add nodes: posthorn cluster token");
 }
 

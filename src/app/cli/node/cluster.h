@@ -43,6 +43,7 @@ class ClusterSubcommands {
   std::string key_;
   std::uint32_t node_ = 0;
   std::uint32_t weight_ = 0;
+  std::uint32_t partitions_ = 0;
   bool yes_ = false;
   bool begins_empty_ = false;
 };

@@ -1,0 +1,143 @@
+#include "node/filter/correspondent_records.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "async/deadline.h"
+#include "async/hop.h"
+#include "async/side_by_side.h"
+#include "base/bytes.h"
+#include "gateway/account_records.h"
+#include "mail/digest.h"
+
+namespace node {
+namespace {
+
+using async::Task;
+using base::Result;
+using filter::known::Minute;
+
+constexpr std::size_t kUnsavedAccountsMax = 100'000;
+constexpr std::size_t kRecordWritesAtOnce = 64;
+constexpr std::size_t kRecordReadsAtOnceMax = 2000;
+
+std::uint64_t DigestOfCorrespondent(std::string_view address) {
+  mail::Digest digest;
+  digest.Update(address);
+  return base::LoadLe<std::uint64_t>(digest.Finish().data());
+}
+
+}  // namespace
+
+void CorrespondentList::Add(const std::vector<Correspondent>& more, Minute now) {
+  for (const Correspondent& one : more) {
+    auto place = std::ranges::lower_bound(entries, one.digest, {}, &Correspondent::digest);
+    if (place == entries.end() || place->digest != one.digest) place = entries.insert(place, one);
+    place->until = std::max(place->until, one.until);
+  }
+  std::erase_if(entries, [now](const Correspondent& one) { return one.until <= now; });
+  while (entries.size() > kEntriesMax) entries.erase(std::ranges::min_element(entries, {}, &Correspondent::until));
+}
+
+CorrespondentRecords::CorrespondentRecords(gateway::Client* mail, filter::KnownSenders* senders,
+                                           const base::Clock* clock)
+    : mail_(mail), senders_(senders), clock_(clock), tasks_(mail->home(), "correspondents") {}
+
+Task<void> CorrespondentRecords::Stop() {
+  co_await tasks_.Stop();
+  base::Ignore(co_await async::WithDeadline(WriteAll(), std::chrono::seconds(1)));
+}
+
+Task<Result<store::AccountId>> CorrespondentRecords::FindId(std::string account) {
+  if (const auto known = mail_->FindKnownAccount(account)) co_return *known;
+  ASSIGN_OR_CO_RETURN(const store::Recipient found, co_await mail_->FindRecipient(std::move(account)));
+  co_return found.id;
+}
+
+// ---- Reading ----
+
+Task<void> CorrespondentRecords::Load(std::vector<std::string> accounts, std::vector<std::string> addresses) {
+  return async::WaitOn(mail_->home(), [this, accounts = std::move(accounts), addresses = std::move(addresses)] {
+    return LoadHere(accounts, addresses);
+  });
+}
+
+Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses) {
+  const auto loading = std::make_shared<Loading>(std::move(addresses), 0, async::Notifier(mail_->home()));
+  for (std::string& account : accounts) {
+    if (tasks_.stopping() || tasks_.size() > kRecordReadsAtOnceMax) break;
+    if (mail_->IsHeldUp(mail_->PartitionOf(account))) continue;
+    loading->reads_left += 1;
+    tasks_.Spawn(Read(std::move(account), loading));
+  }
+  if (loading->reads_left > 0) co_await loading->done.WaitFor(kLoadWaitMax);
+}
+
+Task<void> CorrespondentRecords::Read(std::string account, std::shared_ptr<Loading> loading) {
+  Result<std::optional<CorrespondentList>> list;
+  if (const auto id = co_await FindId(account)) list = co_await gateway::ReadRecord<CorrespondentList>(mail_, *id);
+  const std::vector<Correspondent> entries = list.value_or(std::nullopt).value_or(CorrespondentList()).entries;
+  for (const std::string& address : loading->addresses) {
+    const auto found = std::ranges::equal_range(entries, DigestOfCorrespondent(address), {}, &Correspondent::digest);
+    if (!found.empty()) senders_->RestoreCorrespondent(account, address, found.front().until);
+  }
+  if (--loading->reads_left == 0) loading->done.NotifyAll();
+}
+
+// ---- Writing ----
+
+void CorrespondentRecords::Save(std::string_view account, std::string_view address, Minute until) {
+  Keep(std::string(account), {{.digest = DigestOfCorrespondent(address), .until = until}});
+}
+
+void CorrespondentRecords::Keep(const std::string& account, const std::vector<Correspondent>& more) {
+  unsaved_.With([&](Unsaved& unsaved) {
+    if (unsaved.size() >= kUnsavedAccountsMax && !unsaved.contains(account)) return;
+    std::vector<Correspondent>& waiting = unsaved[account];
+    if (waiting.size() < CorrespondentList::kEntriesMax) waiting.insert(waiting.end(), more.begin(), more.end());
+  });
+}
+
+// Writes fail for as long as a partition has no leader, or a node of the cluster is too old for account values.
+Task<void> CorrespondentRecords::KeepWriting() {
+  for (bool has_all = true;; has_all = co_await WriteAll())
+    co_await async::Sleep(std::chrono::seconds(has_all ? 1 : 30));
+}
+
+Task<bool> CorrespondentRecords::WriteAll() {
+  Unsaved taken = unsaved_.With([](Unsaved& unsaved) { return std::exchange(unsaved, {}); });
+  bool has_all = true;
+  while (!taken.empty()) {
+    std::vector<Task<void>> writes;
+    while (!taken.empty() && writes.size() < kRecordWritesAtOnce) {
+      auto next = taken.extract(taken.begin());
+      writes.push_back(Write(std::move(next.key()), std::move(next.mapped()), &has_all));
+    }
+    co_await async::SideBySide(std::move(writes));
+  }
+  co_return has_all;
+}
+
+Task<void> CorrespondentRecords::Write(std::string account, std::vector<Correspondent> more, bool* has_all) {
+  const auto add = [&more, now = Now()](std::optional<CorrespondentList>& list) {
+    (list ? *list : list.emplace()).Add(more, now);
+    return Result<>();
+  };
+  const Result<store::AccountId> id = co_await FindId(account);
+  Result<> written = id ? Result<>() : base::Error(id.error());
+  if (id) written = co_await gateway::UpdateRecord<CorrespondentList>(mail_, *id, {}, add);
+  if (written || written.error().code() == base::Errc::kNotFound || written.error().code() == base::Errc::kLimit)
+    co_return;
+  Keep(account, more);
+  *has_all = false;
+}
+
+}  // namespace node

@@ -1,0 +1,92 @@
+// CorrespondentRecords: keeps each account's correspondents in its own partition.
+// docs/design/filter.md, "Correspondents"
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "async/asio.h"
+#include "async/notifier.h"
+#include "async/task_group.h"
+#include "base/clock.h"
+#include "base/fields.h"
+#include "base/guarded.h"
+#include "base/result.h"
+#include "filter/reputation/known_senders.h"
+#include "gateway/client.h"
+
+namespace node {
+
+struct Correspondent {
+  std::uint64_t digest = 0;  // Of the address.
+  filter::known::Minute until = 0;
+
+  friend bool operator==(const Correspondent&, const Correspondent&) = default;
+  friend auto Fields(base::Of<Correspondent> auto& v) { return std::tie(v.digest, v.until); }
+};
+
+// An account record. docs/format/known.md
+struct CorrespondentList {
+  static constexpr std::string_view kName = "correspondents";
+  static constexpr std::uint8_t kRecordVersion = 1;
+  static constexpr std::size_t kEntriesMax = 5000;
+
+  std::vector<Correspondent> entries{};  // By digest.
+
+  // Drops those that have expired, and past the limit those that would expire first.
+  void Add(const std::vector<Correspondent>& more, filter::known::Minute now);
+
+  friend bool operator==(const CorrespondentList&, const CorrespondentList&) = default;
+  friend auto Fields(base::Of<CorrespondentList> auto& v) { return std::tie(v.entries); }
+};
+
+// No mail waits for a write, and none for longer than kLoadWaitMax for a read. A crash loses the last second.
+//
+// Thread: Load() and Save() any, the others the engine's. Borrows all. Stop() before destruction.
+class CorrespondentRecords final : public filter::CorrespondentStore {
+ public:
+  static constexpr std::chrono::milliseconds kLoadWaitMax{500};
+
+  CorrespondentRecords(gateway::Client* mail, filter::KnownSenders* senders, const base::Clock* clock);
+
+  void Start() { tasks_.Spawn(KeepWriting()); }
+  // Writes what waits, for a second at most.
+  async::Task<void> Stop();
+
+  async::Task<void> Load(std::vector<std::string> accounts, std::vector<std::string> addresses) override;
+  void Save(std::string_view account, std::string_view address, filter::known::Minute until) override;
+
+ private:
+  // Shared by the caller of Load() and its reads, which may outlast it.
+  struct Loading {
+    std::vector<std::string> addresses;
+    std::size_t reads_left = 0;
+    async::Notifier done;
+  };
+  using Unsaved = std::map<std::string, std::vector<Correspondent>>;  // By account.
+
+  async::Task<void> LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses);
+  async::Task<void> Read(std::string account, std::shared_ptr<Loading> loading);
+  async::Task<void> KeepWriting();
+  // False: some could not be written, and wait again.
+  async::Task<bool> WriteAll();
+  async::Task<void> Write(std::string account, std::vector<Correspondent> more, bool* has_all);
+  async::Task<base::Result<store::AccountId>> FindId(std::string account);
+  void Keep(const std::string& account, const std::vector<Correspondent>& more);
+  filter::known::Minute Now() const { return filter::known::MinuteOf(clock_->WallNow()); }
+
+  gateway::Client* const mail_;
+  filter::KnownSenders* const senders_;
+  const base::Clock* const clock_;
+  base::Guarded<Unsaved> unsaved_;
+  async::TaskGroup tasks_;
+};
+
+}  // namespace node
