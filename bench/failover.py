@@ -8,7 +8,7 @@ clients wait then is due to the load alone.
 
 Cases, of three nodes: kill (kill -9 of the node that serves), cut (its network; needs root, for network namespaces), stop
 (SIGTERM: it hands over), follower (kill -9 of another node). Of five: others (kill -9 of one that leads a part of the
-mailboxes; only users of the other parts count).
+mailboxes; only users of whom it has no replica count).
 
 A reader whose command fails logs in anew. So that this does not measure the hashing of their passwords, those have
 hashes that cost next to nothing; --real-passwords gives them those of `posthorn user add`.
@@ -74,12 +74,6 @@ def one_of_each_partition() -> Iterator[str]:
         yield from {partition_of(name): name for name in names}.values()
 
 
-def may_lead(node: ClusterNode, account: str, home: ClusterNode) -> bool:
-    """The node that serves leads all that it has a copy of."""
-    copies = home.copies_of(account)
-    return node.number in copies and home.number not in copies
-
-
 def longest_gaps(clients: dict[str, list[float]], since: float) -> list[float]:
     """Of each client, in milliseconds."""
     return [1000 * max(end - begin for begin, end in zip(times, times[1:]) if end > since)
@@ -121,7 +115,7 @@ def measure(case: str, arguments: argparse.Namespace, results: Results) -> None:
     with contextlib.ExitStack() as stack:
         nodes = make_nodes(stack, 5 if case == "others" else 3, is_wired=case == "cut")
         home = form(nodes)
-        names = (name for name in one_of_each_partition() if not may_lead(nodes[-1], name, home))
+        names = (name for name in one_of_each_partition() if case != "others" or nodes[-1].number not in home.copies_of(name))
         ledgers = [Ledger(nodes, list(itertools.islice(names, arguments.accounts)), PAUSE) for _ in range(rounds)]
         add_accounts(home, [account for ledger in ledgers for account in ledger.accounts], arguments.real_passwords)
         gaps = []

@@ -33,13 +33,21 @@ void LostDomains::Search(std::vector<std::string> served) {
   search_.Spawn(LookThroughAccounts(std::move(served), ++searches_));
 }
 
+void LostDomains::SearchCluster(std::vector<std::string> served) {
+  if (!std::exchange(has_searched_cluster_, true)) Search(std::move(served));
+}
+
 async::Task<void> LostDomains::LookThroughAccounts(std::vector<std::string> served, std::uint64_t number) {
   constexpr std::uint32_t kPage = 1'000;
   LostAccounts lost(std::move(served));
   std::string after;
   for (std::size_t rows = kPage; rows == kPage;) {
     const auto accounts = co_await mail_->ListAccounts(after, kPage);
-    if (!accounts || number != searches_) co_return;
+    if (number != searches_) co_return;
+    if (!accounts) {
+      has_searched_cluster_ = false;
+      co_return;
+    }
     rows = accounts->size();
     for (const store::Account& account : *accounts) {
       if (!accounts::IsManagedDomain(mail_->site_table(), accounts::DomainOf(account.address)))

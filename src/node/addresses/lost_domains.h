@@ -47,6 +47,9 @@ class LostDomains {
   LostDomains(async::Executor executor, gateway::Client* mail) : mail_(mail), search_(executor, "lost domains") {}
 
   void Search(std::vector<std::string> served);
+  // When the node begins to serve a cluster's clients. Only the first call searches, unless that search fails: else all
+  // nodes would read all accounts at each failover.
+  void SearchCluster(std::vector<std::string> served);
   async::Task<void> Stop() { return search_.Stop(); }
 
   // Whether accounts have this domain, and it is not served; false until that is found.
@@ -61,6 +64,7 @@ class LostDomains {
 
   gateway::Client* mail_;
   std::uint64_t searches_ = 0;  // Only the last one counts.
+  bool has_searched_cluster_ = false;
   mutable base::Guarded<LostAccounts> lost_;
   async::TaskGroup search_;
 };

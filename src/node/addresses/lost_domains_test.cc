@@ -32,5 +32,19 @@ TEST(LostDomains, AreThoseOfAccountsThatAreNotServed) {
   node.Run(domains.Stop());
 }
 
+TEST(LostDomains, AreNotSearchedAgainAtAFailover) {
+  store::TestNode node;
+  node.AddAccount("ann@lost.test");
+  gateway::Client mail({.executor = node.executor(), .log = &node.log(), .store = &node.store()});
+  LostDomains domains(node.executor(), &mail);
+  domains.SearchCluster({});
+  // Another search would replace the first one, and find nothing.
+  domains.SearchCluster({"lost.test"});
+  for (int i = 0; i < 10'000 && !domains.Contains("lost.test"); ++i)
+    node.Run(async::Sleep(std::chrono::milliseconds(1)));
+  EXPECT_TRUE(domains.Contains("lost.test"));
+  node.Run(domains.Stop());
+}
+
 }  // namespace
 }  // namespace node

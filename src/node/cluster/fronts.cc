@@ -58,7 +58,7 @@ Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
 Task<void> PrepareForSessions(Node::Parts* parts) {
   co_await parts->shared_config->AwaitInForce();
   co_await parts->accounts->CatchUp();
-  parts->lost_domains->Search(parts->config.domains);
+  parts->lost_domains->SearchCluster(parts->config.domains);
 }
 
 // By other domains or aliases than the cluster's it would refuse mail for good. And the parts of a large mail are

@@ -82,7 +82,7 @@ async::Task<base::Result<>> TakeOver(Node::Parts* parts) {
   CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
   parts->front->answers()->TellArrivalsTo(parts->open_answers.get());
   CO_RETURN_IF_ERROR(co_await LoadKeptState(parts));
-  parts->lost_domains->Search(parts->config.domains);
+  parts->lost_domains->SearchCluster(parts->config.domains);
   parts->replicas->SetServes(true);
   CO_RETURN_IF_ERROR(co_await parts->store->TakeUpWork());
   CO_RETURN_IF_ERROR(co_await parts->queue->Recovered());

@@ -236,6 +236,7 @@ class MailStore::Engine {
   bool recovered_ = false;
   // Counted by one reading of the rows at the start, and kept by what is applied after.
   std::atomic<std::uint64_t> without_scram_keys_ = 0;
+  bool must_recount_ = false;  // A replica was replaced or erased since.
   SnapshotMarks snapshot_marks_;
   std::unordered_map<replog::PartitionId, Held> held_;  // Until Recovered().
   std::uint32_t forgotten_ = 0;     // Partitions that are rebuilt because the log does not know their state.

@@ -136,6 +136,7 @@ async::Task<base::Result<>> MailStore::Engine::Erase(replog::PartitionId partiti
 
 // While the node runs a copy has got another state, or none: no apply has told memory what is otherwise now.
 void MailStore::Engine::ClearMemoryOf(replog::PartitionId partition) {
+  must_recount_ = true;
   held_.clear();
   accounts_.Clear();
   ledger_.Forget(partition);
@@ -184,7 +185,12 @@ async::Task<base::Result<>> MailStore::Engine::Recovered() {
 }
 
 async::Task<base::Result<>> MailStore::Engine::TakeUpWork() {
-  CO_RETURN_IF_ERROR(co_await CountWithoutScramKeys());
+  // It reads all accounts, for which a failover has no time.
+  if (std::exchange(must_recount_, false)) {
+    const base::Result<> counted = co_await CountWithoutScramKeys();
+    must_recount_ = must_recount_ || !counted;
+    CO_RETURN_IF_ERROR(counted);
+  }
   co_return co_await StartDueWork();
 }
 
