@@ -190,8 +190,8 @@ def million(results: Results, accounts: int = 1_000_000) -> None:
     """A failover is over when each of 32 accounts has got a mail, and has opened its INBOX."""
     with site() as start_node:
         nodes = [start_node(volume_size="2GiB") for _ in range(5)]
-        import_accounts(nodes[0], accounts)
-        results.add("1,000,000 accounts", "four nodes join", seconds_of(lambda: settle_with_fronts(nodes)), "s")
+        home = settle_with_fronts(nodes)
+        results.add("1,000,000 accounts", "import", seconds_of(lambda: import_accounts(home, accounts)), "s")
         chance = random.Random(1)
         for role in ("another node", "the coordinator"):
             home = settle_with_fronts(nodes)
