@@ -16,7 +16,7 @@ from fixtures.cluster_case import run_cluster_tests
 from fixtures.dns_server import DnsServer
 from fixtures.oidc_provider import MODULES
 from fixtures.organisation import ALICE, BOB, OrganisationCase
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import await_log, wait_until
 from fixtures.run_tests import long_test
 
 from cluster_nodes import PASSWORD, settled_server
@@ -278,6 +278,7 @@ class LimitsTest(ApiCase):
             began = time.monotonic()
             self.assertEqual(guess(number).status, 401)
         self.assertGreater(time.monotonic() - began, 0.25)
+        await_log(self.node, "protocol=api", 4)
         self.assertEqual(self.node.log().count("protocol=api"), 4)
 
     def test_guessing_a_password_is_slowed(self):

@@ -20,7 +20,7 @@ from fixtures.cluster_case import run_cluster_tests
 from fixtures.directory_case import table
 from fixtures.oidc_provider import OidcProvider
 from fixtures.organisation import ALICE, BOB
-from fixtures.posthorn_node import wait_until
+from fixtures.posthorn_node import await_log, wait_until
 
 from cluster_nodes import PASSWORD
 
@@ -170,6 +170,7 @@ class WithoutBrowserTest(SiteCase):
         stranger.call("POST", "/login", credentials | {"password": "wrong", "code": code}, 401)
         stranger.call("POST", "/login", credentials | {"code": code})
         self.assertIn("has been used", stranger.call("POST", "/login", credentials | {"code": code}, 401)["detail"])
+        await_log(self.node, f"login_failed protocol=api account={BOB}", 2)
         self.assertEqual(self.node.log().count(f"login_failed protocol=api account={BOB}"), 2)
         self.assertEqual(self.files_with([secret]), [])  # The audit log has no secret, and the record has it as bytes.
         self.posthorn("user", "reset-second-factor", BOB)
