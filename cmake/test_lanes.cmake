@@ -6,7 +6,7 @@
 set(POSTHORN_WAITING_TESTS cluster_member_test history_test mffs_device_test replog_test e2e_cluster e2e_cluster_queue
   e2e_cluster_failover e2e_disk_full e2e_disk_stall e2e_gateway e2e_external_filters e2e_quarantine e2e_failing_servers e2e_imap_clients e2e_outgoing
   e2e_certbot e2e_lmtp e2e_cluster_links e2e_queue_commands e2e_queue_page e2e_scrub e2e_search_index e2e_spool e2e_transfer
-  e2e_erase e2e_migration)
+  e2e_erase e2e_migration e2e_cluster_equals)
 set(POSTHORN_SPARE_TESTS cluster_map_test mffs_cuts mffs_matrix salvage_test sim_test whole_node_cuts)
 
 function(posthorn_test name)

@@ -42,7 +42,7 @@ posthorn_module(directory COLD DEPS posthorn_net posthorn_mail PkgConfig::LDAP P
 posthorn_module(oidc COLD DEPS posthorn_net_http Boost::json PkgConfig::CJOSE OpenSSL::Crypto)
 posthorn_module(cluster/member DEPS posthorn_cluster_map posthorn_cluster_peer posthorn_cluster_replica)
 posthorn_module(history DEPS posthorn_queue posthorn_store)
-posthorn_module(gateway DEPS posthorn_queue posthorn_store)
+posthorn_module(gateway SUBFOLDERS mixed_versions DEPS posthorn_queue posthorn_store posthorn_cluster_map)
 posthorn_module(search DEPS posthorn_store PkgConfig::SQLITE)
 posthorn_module(deliver/tls_policy COLD DEPS posthorn_net_http posthorn_mail Boost::json)
 posthorn_module(deliver/quarantine COLD DEPS posthorn_queue posthorn_store posthorn_mail OpenSSL::Crypto)
@@ -65,8 +65,8 @@ posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_gateway posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy)
-posthorn_module(salvage COLD DEPS posthorn_cluster_replica posthorn_history Boost::json)
-posthorn_module(front DEPS posthorn_smtp_server posthorn_cluster_member)
+posthorn_module(salvage COLD DEPS posthorn_search posthorn_cluster_replica posthorn_history Boost::json)
+posthorn_module(front SUBFOLDERS owners DEPS posthorn_smtp_server posthorn_cluster_member)
 posthorn_module(admin COLD SUBFOLDERS control commands accounts api console cluster queue trace pages
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter
   posthorn_retention posthorn_migration posthorn_console Boost::json)

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <filesystem>
 #include <optional>
 
 #include <boost/asio/signal_set.hpp>
@@ -194,6 +195,7 @@ async::Task<void> RunNode(ServeRun* run, node::NodeConfig config, std::optional<
   SpoolPickup spool(run->shard->executor(), run->clock, spooled);
   world.reload = [run] { return ReloadNode(run); };
   world.read_config = [run] { return node::LoadConfig(run->config_path); };
+  world.config_path = std::filesystem::absolute(run->config_path).string();
   world.on_progress = [run](const std::string& sentence) { run->notifier.Status(sentence); };
   run->notifier.Status("Starting");
   auto node = co_await node::Node::Start(std::move(config), std::move(world));

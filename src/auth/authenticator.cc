@@ -90,7 +90,8 @@ struct Authenticator::State {
   Result<std::chrono::milliseconds> Reserve(const Attempt& attempt);
   // On all nodes.
   void Count(const Attempt& attempt, bool is_right);
-  void CountHere(const Attempt& attempt, bool is_right);
+  // True: it is a failure, or the first success of the day from that network.
+  bool CountHere(const Attempt& attempt, bool is_right);
   void NoteLogin(const std::string& account, const LoginClient& client) const {
     if (watcher && client.service != Service::kApi) watcher(account, client);
   }
@@ -362,17 +363,18 @@ Result<std::chrono::milliseconds> Authenticator::State::Reserve(const Attempt& a
 }
 
 void Authenticator::State::Count(const Attempt& attempt, bool is_right) {
-  CountHere(attempt, is_right);
-  if (others) others->tell(attempt, is_right);
+  const bool is_news = CountHere(attempt, is_right);
+  if (others) others->tell(attempt, is_right, is_news);
 }
 
-void Authenticator::State::CountHere(const Attempt& attempt, bool is_right) {
+bool Authenticator::State::CountHere(const Attempt& attempt, bool is_right) {
   const bool is_news = memory.With([&](Memory& m) {
     if (is_right) return m.guessing.Succeeded(attempt, clock->SteadyNow());
     m.guessing.Failed(attempt, clock->SteadyNow());
     return false;
   });
   if (is_news) KeepKnownClient(attempt);
+  return is_news || !is_right;
 }
 
 Task<Result<std::optional<Credentials>>> Authenticator::State::Find(std::string account) {

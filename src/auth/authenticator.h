@@ -57,8 +57,8 @@ struct Attempt {
 struct OtherNodes {
   // What Authenticator::Reserve() says at the node that decides. Nothing: that is this one.
   std::function<async::Task<std::optional<base::Result<std::chrono::milliseconds>>>(Attempt attempt)> reserve;
-  // For their Authenticator::Repeat().
-  std::function<void(const Attempt& attempt, bool is_right)> tell;
+  // For their Authenticator::Repeat(). Unless it `is_news`, only the node that decides needs it.
+  std::function<void(const Attempt& attempt, bool is_right, bool is_news)> tell;
   // For their Authenticator::ForgetHere().
   std::function<void(const std::string& address)> forget;
 };

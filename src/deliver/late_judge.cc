@@ -43,7 +43,8 @@ async::Task<void> LateJudge::Work() {
 async::Task<void> LateJudge::JudgeUntilDone(queue::QueueId id) {
   for (int attempt = 1;; ++attempt) {
     // As when another node serves by now. Each look counts for the sender's reputation.
-    while (judging_.queue->IsReadOnly() && IsUnjudged(judging_.queue->Show(id))) co_await async::Sleep(kBetweenLooks);
+    while (judging_.queue->IsReadOnly(id.partition) && IsUnjudged(judging_.queue->Show(id)))
+      co_await async::Sleep(kBetweenLooks);
     const base::Result<> judged = co_await Judge(id, attempt >= kAttempts);
     // One that was removed meanwhile is no error. One whose bytes the disk has lost says kNotFound too, and must go on.
     if (judged || !judging_.queue->Contains(id)) co_return;

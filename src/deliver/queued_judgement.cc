@@ -52,8 +52,10 @@ async::Task<base::Result<std::optional<filter::Judgement>>> JudgeQueued(const Qu
   const bool is_unjudged = mail->cls == mail::Class::kUnjudged;
   const auto prefetch = is_unjudged ? replog::Prefetch::kNeighbours : replog::Prefetch::kNone;
   for (std::uint64_t offset = 0; offset < mail->size_bytes; offset += kPieceBytes) {
-    ASSIGN_OR_CO_RETURN(const std::string piece,
-                        co_await judging->queue->ReadBody(mail->id, offset, kPieceBytes, prefetch));
+    ASSIGN_OR_CO_RETURN(
+        const std::string piece,
+        co_await (judging->all_queues ? judging->all_queues->ReadBody(mail->id, offset, kPieceBytes)
+                                      : judging->queue->ReadBody(mail->id, offset, kPieceBytes, prefetch)));
     const std::size_t ours = offset == 0 ? OwnTraceBytes(piece, envelope.id) : 0;
     inspection->Add(std::string_view(piece).substr(ours));
   }

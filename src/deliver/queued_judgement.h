@@ -10,6 +10,7 @@
 #include "async/asio.h"
 #include "base/result.h"
 #include "filter/judge.h"
+#include "gateway/queues.h"
 #include "queue/mail_queue.h"
 
 namespace deliver {
@@ -20,6 +21,8 @@ struct QueuedJudging {
   filter::Judge* judge = nullptr;
   // Whose mailbox a recipient's is; empty: it lies elsewhere.
   std::function<std::string(const std::string& recipient)> account_of;
+  // Reads the mail instead of `queue`, which has only this node's replicas. Nothing: the mail is here.
+  std::optional<gateway::Queues> all_queues{};
 };
 
 // Nothing: the filter looks at no such mail. Errors: those of reading it. Both outlive the task.

@@ -25,7 +25,7 @@ constexpr milliseconds kPauseMax{60'000};
 constexpr milliseconds kBetweenLooks{100};
 constexpr std::uint32_t kLooksBetweenCounts = 10;
 constexpr std::size_t kCountsBytesMax = 16u << 20;
-// For the sessions to notice that they have ended, and for the other side to take the last words.
+// For the other side to take the last words.
 constexpr milliseconds kLastWordsMax{100};
 // A change that an earlier coordinator has begun may wait for its partition's leader for almost so long.
 constexpr milliseconds kLateChangesWithin{15'000};
@@ -33,11 +33,7 @@ constexpr milliseconds kLateChangesWithin{15'000};
 }  // namespace
 
 Front::Front(World world)
-    : world_(std::move(world)),
-      answers_(world_.parts.executor),
-      users_(world_.parts.executor),
-      left_(world_.parts.executor),
-      running_(world_.parts.executor, "front") {}
+    : world_(std::move(world)), left_(world_.parts.executor), running_(world_.parts.executor, "front") {}
 
 void Front::Start() {
   running_.Spawn(Run());
@@ -79,9 +75,6 @@ Task<void> Front::Run() {
 // Never cancelled: Stop() waits for its end first.
 Task<void> Front::Follow(cluster::member::Reached home) {
   talk_ = std::make_shared<Talk>(world_.parts.executor, std::move(home.session), std::move(home.said));
-  answers_.SetTalk(talk_);
-  answers_.TellArrivalsAgain();
-  is_leaving_ = false;
   async::TaskGroup beside(world_.parts.executor, "beside a front");
   beside.Spawn(talk_->KeepWriting());
   while (std::optional<Talk::Heard> heard = co_await talk_->Next()) {
@@ -90,26 +83,42 @@ Task<void> Front::Follow(cluster::member::Reached home) {
     base::LogWarning("cluster_front_trouble", {{"why", taken.error().message()}});
     talk_->Close();
   }
-  is_leaving_ = true;
-  takes_clients_ = false;
-  answers_.SetTalk(nullptr);
-  users_.SetTalk(nullptr);
   if (follows_.exchange(false)) {
-    co_await world_.end_sessions({});
-    world_.parts.mail->SetFront(std::nullopt);
     base::LogInfo("cluster_front_ended", {});
-    running_.Spawn(KeepReaders(follows_begun_));
+    NoteLostLink();
+    running_.Spawn(Stay(follows_begun_));
   }
   co_await beside.Stop();
   talk_ = nullptr;
   left_.NotifyAll();
 }
 
-Task<void> Front::KeepReaders(std::uint64_t after_follows) {
-  co_await async::Sleep(world_.readers_stay);
+// ---- While it follows nobody ----
+
+Task<void> Front::Stay(std::uint64_t after_follows) {
+  const auto end = steady_clock::now() + world_.sessions_stay;
+  const auto is_waiting = [&] { return follows_begun_ == after_follows && !world_.serves(); };
+  while (is_waiting() && steady_clock::now() < end) {
+    NoteLostLink();
+    Reconsider();
+    co_await async::Sleep(std::min(kBetweenLooks, world_.pause));
+  }
   if (follows_begun_ != after_follows) co_return;
+  CeaseSessions();
   if (!world_.serves()) co_await world_.end_readers();
   if (follows_begun_ == after_follows) readers_.reset();
+}
+
+void Front::NoteLostLink() {
+  if (!follows() && runs_sessions() && world_.is_cut_off()) CeaseSessions();
+}
+
+// The sessions of a node that has become the coordinator go on as the coordinator's.
+void Front::CeaseSessions() {
+  takes_clients_ = false;
+  if (!runs_sessions_.exchange(false)) return;
+  world_.parts.mail->SetFront(std::nullopt);
+  if (!world_.serves()) running_.Spawn(world_.end_sessions());
 }
 
 // ---- What the node that serves says ----
@@ -118,12 +127,6 @@ Task<Result<>> Front::Take(Talk::Heard heard, async::TaskGroup* beside) {
   if (TakeSessionWord(world_.parts.authenticator->sessions(), heard, talk_.get())) co_return Result<>();
   if (auto* const load = std::get_if<word::Load>(&heard.word)) {
     co_await TakeLoad(std::move(*load), beside);
-  } else if (const auto* const asked = std::get_if<word::AskReceipt>(&heard.word)) {
-    beside->Spawn(TellReceipt(asked->mail, heard.question));
-  } else if (const auto* const leave = std::get_if<word::Leave>(&heard.word)) {
-    is_leaving_ = true;
-    takes_clients_ = false;
-    beside->Spawn(Leave(milliseconds(leave->grace_ms)));
   } else if (const auto* const site = std::get_if<word::Site>(&heard.word)) {
     Adopt(*site);
   } else if (!TakeNews(world_.parts, heard.word) && world_.parts.teacher != nullptr) {
@@ -159,24 +162,18 @@ Task<Result<>> Front::Learn(Word word) {
 
 Task<void> Front::TakeLoad(word::Load load, async::TaskGroup* beside) {
   if (!follows()) co_await world_.prepare();
-  if (!follows() && is_leaving_) co_return;
+  if (!follows() && is_withdrawn_) co_return;
   queue_load_ = {.backlog = milliseconds(load.backlog_ms), .parked_wait = load.parked_wait_permille / 1000.0};
   world_.parts.mail->SetFront(std::move(load.admissions));
   if (!follows_.exchange(true)) {
     follows_begun_ += 1;
     readers_.emplace(&world_.parts.router->leaders());
-    users_.SetTalk(talk_);
     // What it has read from the volume the node that serves may have too. Better too few in a report than some twice.
-    world_.parts.tally->Take();
+    if (!runs_sessions_.exchange(true)) world_.parts.tally->Take();
     beside->Spawn(Watch());
     base::LogInfo("cluster_front_begun", {});
   }
   Reconsider();
-}
-
-Task<void> Front::TellReceipt(std::uint64_t mail, std::uint64_t question) {
-  const word::Receipt receipt = co_await answers_.ReceiptOf(mail);
-  talk_->Say(receipt, question);
 }
 
 // ---- While it follows ----
@@ -190,7 +187,8 @@ Task<void> Front::Watch() {
 }
 
 void Front::Reconsider() {
-  takes_clients_ = !is_leaving_ && world_.is_fit() && world_.parts.mail->Admit(mffs::Stream::kTransit, 0).has_value();
+  takes_clients_ = runs_sessions() && !is_stopping_ && world_.is_fit() &&
+                   world_.parts.mail->Admit(mffs::Stream::kTransit, 0).has_value();
 }
 
 void Front::Tell(const Word& word) {
@@ -226,24 +224,9 @@ Task<Result<std::optional<std::string>>> Front::AskOfAddress(word::AskOfAddress 
 
 // ---- The end ----
 
-// An answer whose end the node that serves does not hear of is in doubt.
-Task<void> Front::Leave(milliseconds grace) {
-  if (follows()) co_await world_.end_sessions(grace);
-  // Their clients are on the way to other nodes: no mail of theirs is brought to another leader from now on.
-  world_.parts.router->leaders().EndEra();
-  const auto end = steady_clock::now() + kLastWordsMax;
-  do {
-    co_await async::Sleep(milliseconds(1));
-  } while (answers_.HasOpen() && steady_clock::now() < end);
-  TellCounts();
-  talk_->Finish();
-}
-
 Task<void> Front::Withdraw() {
   is_withdrawn_ = true;
   if (talk_ == nullptr) co_return;
-  is_leaving_ = true;
-  takes_clients_ = false;
   TellCounts();
   talk_->Finish();
   co_await left_.WaitFor(kLastWordsMax);
@@ -255,6 +238,7 @@ Task<void> Front::Stop() {
   is_stopping_ = true;
   co_await Withdraw();
   co_await running_.Stop();
+  CeaseSessions();
 }
 
 }  // namespace front

@@ -141,35 +141,38 @@ TEST(Front, TakesNoClientsWhileItIsUnfitOrTheNodeThatServesTakesNoMail) {
   EXPECT_EQ(cluster.node(2).mail.Admit(mffs::Stream::kTransit, 0).error().code(), base::Errc::kNoSpace);
 }
 
-TEST(Front, EndsItsSessionsBeforeAHandOverAndFollowsAgain) {
-  TestCluster cluster;
-  cluster.Follow(1);
-  cluster.serves = false;
-  cluster.Run(cluster.home().Dismiss(60s));
-  EXPECT_EQ(cluster.home().fronts(), 0U);
-  EXPECT_TRUE(cluster.Until([&] { return !cluster.front(1).follows(); }));
-  EXPECT_THAT(cluster.node(1).graces, ElementsAre(60s, 0s));
-  // It is let in again, too late.
-  const auto* const last = cluster.node(1).pipe;
-  EXPECT_TRUE(cluster.Until([&] { return cluster.node(1).pipe != last && cluster.node(1).pipe->is_closed; }));
-  EXPECT_FALSE(cluster.front(1).follows());
-  cluster.serves = true;
-  cluster.Follow(1);
-}
-
-// Else it would bring their mail to a new leader, while they bring it to another node.
-TEST(Front, GivesUpTheMailOfClientsThatItHasSentAwayBeforeItsLastWords) {
+TEST(Front, KeepsItsSessionsAndTakesClientsWhileTheCoordinatorChanges) {
   TestCluster cluster;
   cluster.Follow(1);
   TestNode& node = cluster.node(1);
+  node.router.leaders().SetServes(false);
   const std::uint32_t era = node.mail.era();
-  std::vector<bool> is_given_up;
-  node.on_sessions_ended = [&] { is_given_up.push_back(node.mail.era() != era); };
   cluster.serves = false;
-  cluster.Run(cluster.home().Dismiss(60s));
-  EXPECT_TRUE(cluster.Until([&] { return is_given_up.size() == 2; }));
-  node.on_sessions_ended = nullptr;
-  EXPECT_THAT(is_given_up, ElementsAre(false, true));  // During the grace, and when the conversation has ended.
+  cluster.home().Dismiss();
+  EXPECT_TRUE(cluster.Until([&] { return !cluster.front(1).follows(); }));
+  // It is let in again, too late.
+  const auto* const last = node.pipe;
+  EXPECT_TRUE(cluster.Until([&] { return node.pipe != last && node.pipe->is_closed; }));
+  EXPECT_FALSE(cluster.front(1).follows());
+  EXPECT_TRUE(cluster.front(1).takes_clients());
+  cluster.serves = true;
+  cluster.Follow(1);
+  EXPECT_EQ(node.sessions_ended, 0);
+  EXPECT_EQ(node.mail.era(), era);
+}
+
+// Else it would bring their mail to a new leader, while they bring it to another node.
+TEST(Front, GivesUpTheMailOfItsClientsAtOnceWhenItIsCutOff) {
+  TestCluster cluster;
+  cluster.Follow(1);
+  TestNode& node = cluster.node(1);
+  node.router.leaders().SetServes(false);
+  const std::uint32_t era = node.mail.era();
+  cluster.Isolate(1);
+  EXPECT_TRUE(cluster.Until([&] { return node.sessions_ended == 1; }));
+  EXPECT_EQ(node.readers_ended, 0);
+  EXPECT_NE(node.mail.era(), era);
+  EXPECT_FALSE(cluster.front(1).takes_clients());
 }
 
 TEST(Front, AsksTheNodeThatServesWhatAnAddressMeans) {

@@ -1,6 +1,7 @@
 #include "front/home.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <variant>
 
@@ -15,12 +16,10 @@ namespace front {
 using async::Task;
 using base::Result;
 using std::chrono::milliseconds;
-using std::chrono::steady_clock;
 
 namespace {
 
 constexpr milliseconds kLoadToldEvery{100};
-constexpr milliseconds kBeyondGrace{150};  // For a front's last words.
 
 std::uint32_t Bounded(double number) {
   return static_cast<std::uint32_t>(std::clamp<double>(number, 0, UINT32_MAX));
@@ -38,7 +37,7 @@ Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
   if (is_stopping_ || !world_.serves()) co_return session->Close();
   // It ends with its talk, and has to wait for its tasks then.
   co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
-  const auto front = fronts_.emplace(fronts_.end(), std::make_shared<Talk>(world_.parts.executor, session), world_);
+  const auto front = fronts_.insert(fronts_.end(), {.talk = std::make_shared<Talk>(world_.parts.executor, session)});
   async::TaskGroup beside(world_.parts.executor, "a front");
   beside.Spawn(front->talk->KeepWriting());
   Result<> taken = co_await TellAll(&*front);
@@ -46,13 +45,11 @@ Task<void> Home::Serve(std::shared_ptr<cluster::member::PeerSession> session) {
   while (taken) {
     const std::optional<Talk::Heard> heard = co_await front->talk->Next();
     if (!heard) break;
-    taken = Take(&*front, *heard);
+    taken = Take(&*front, *heard, &beside);
   }
   if (!taken) base::LogWarning("cluster_front_trouble", {{"why", taken.error().message()}});
   front->talk->Close();
   co_await beside.Stop();
-  // Who serves next reads all open answers anyway.
-  co_await front->mails.End(!front->is_dismissed);
   fronts_.erase(front);
   left_.NotifyAll();
 }
@@ -72,7 +69,8 @@ Task<Result<>> Home::TellAll(Served* front) {
 }
 
 Task<void> Home::KeepTellingLoad(Talk* talk) {
-  for (std::string told;;) {
+  // A node that has ceased to serve refuses all mail, which the fronts must not take over.
+  for (std::string told; world_.serves();) {
     const QueueLoad queue = world_.queue_load();
     const Word load =
         word::Load{.admissions = world_.parts.mail->OwnAdmissions(),
@@ -90,39 +88,44 @@ FrontSessions::Talks Home::Talks() const {
 }
 
 void Home::TellBut(const Served* source, const Word& word) {
+  if (fronts_.empty()) return;
+  const std::string bytes = Encode(word);
+  const bool may_wait = MayWaitForBatch(word);
   for (const Served& front : fronts_) {
-    if (&front != source && front.knows_all) front.talk->Say(word);
+    if (&front != source && front.knows_all) front.talk->Put(bytes, may_wait);
   }
 }
 
 // ---- What fronts say ----
 
-Result<> Home::Take(Served* front, const Talk::Heard& heard) {
+Result<> Home::Take(Served* front, const Talk::Heard& heard, async::TaskGroup* beside) {
   const Word& word = heard.word;
-  if (const auto* const begin = std::get_if<word::Begin>(&word)) {
-    if (!front->mails.Take(*begin, heard.question)) return gateway::wire::Unreadable();
-  } else if (const auto* const stored = std::get_if<word::Stored>(&word)) {
-    front->mails.Take(*stored);
-  } else if (const auto* const doubt = std::get_if<word::MayBeStored>(&word)) {
-    front->mails.Take(*doubt);
-  } else if (const auto* const arrived = std::get_if<word::Arrived>(&word)) {
-    front->mails.Take(*arrived);
-  } else if (const auto* const end = std::get_if<word::End>(&word)) {
-    front->mails.Take(*end);
-  } else if (const auto* const earlier = std::get_if<word::HadArrived>(&word)) {
-    world_.answers->HadArrived(earlier->digest, earlier->partition, earlier->entry);
-  } else if (const auto* const asked = std::get_if<word::AskOfAddress>(&word)) {
-    front->talk->Say(Explain(*asked), heard.question);
+  if (const auto* const asked = std::get_if<word::AskOfAddress>(&word)) {
+    beside->Spawn(TellOfAddress(front->talk.get(), *asked, heard.question));
   } else if (const auto* const counts = std::get_if<word::DmarcCounts>(&word)) {
     return TakeCounts(*counts);
   } else if (std::holds_alternative<word::Fact>(word)) {
     return TakeFact(front, word);
   } else if (TakeNews(world_.parts, word)) {
     TellBut(front, word);
-  } else if (!front->users.Take(heard)) {
+  } else if (!TakeLabel(word)) {
     return gateway::wire::Unreadable();
   }
   return {};
+}
+
+bool Home::TakeLabel(const Word& word) const {
+  filter::ImplicitLabels* const labels = world_.parts.labels;
+  if (const auto* const labelled = std::get_if<word::Labelled>(&word)) {
+    if (labels != nullptr) labels->Add(labelled->mails);
+    return true;
+  }
+  const auto* const offer = std::get_if<word::Implicit>(&word);
+  // Each front has a budget of its own; this one is that of the site.
+  if (offer != nullptr && labels != nullptr && labels->AdmitFromCorrespondent(offer->lesson.account)) {
+    labels->AddFromCorrespondent(offer->lesson);
+  }
+  return offer != nullptr;
 }
 
 Result<> Home::TakeFact(const Served* front, const Word& word) {
@@ -141,40 +144,32 @@ Result<> Home::TakeCounts(const word::DmarcCounts& counts) const {
   return {};
 }
 
-word::AddressSaid Home::Explain(const word::AskOfAddress& asked) const {
-  const auto explain = [&]() -> Result<std::optional<std::string>> {
-    ASSIGN_OR_RETURN(const mail::Address address, mail::Address::Parse(asked.address, mail::kStoredAddress));
-    if (asked.is_release) {
-      RETURN_IF_ERROR(world_.check_release(address));
-      return std::nullopt;
-    }
-    const std::optional<Result<mail::Address>> original = world_.original_sender(address);
-    if (!original) return std::nullopt;
-    RETURN_IF_ERROR(*original);
-    return (*original)->ToString();
-  };
-  return {explain()};
+Task<void> Home::TellOfAddress(Talk* talk, word::AskOfAddress asked, std::uint64_t question) const {
+  const Word said = word::AddressSaid{co_await Explain(std::move(asked))};
+  talk->Say(said, question);
+}
+
+Task<Result<std::optional<std::string>>> Home::Explain(word::AskOfAddress asked) const {
+  ASSIGN_OR_CO_RETURN(const mail::Address address, mail::Address::Parse(asked.address, mail::kStoredAddress));
+  if (asked.is_release) {
+    CO_RETURN_IF_ERROR(co_await world_.check_release(address));
+    co_return std::nullopt;
+  }
+  const std::optional<Result<mail::Address>> original = world_.original_sender(address);
+  if (!original) co_return std::nullopt;
+  CO_RETURN_IF_ERROR(*original);
+  co_return (*original)->ToString();
 }
 
 // ---- The end ----
 
-Task<void> Home::Dismiss(milliseconds grace) {
-  for (Served& front : fronts_) {
-    front.is_dismissed = true;
-    front.talk->Say(word::Leave{static_cast<std::uint32_t>(grace.count())});
-  }
-  const auto end = steady_clock::now() + grace + kBeyondGrace;
-  while (std::ranges::any_of(fronts_, &Served::is_dismissed) && steady_clock::now() < end) {
-    co_await left_.WaitFor(end - steady_clock::now());
-  }
-  for (const Served& front : fronts_) {
-    if (front.is_dismissed) front.talk->Close();
-  }
+void Home::Dismiss() {
+  for (const Served& front : fronts_) front.talk->Close();
 }
 
 Task<void> Home::Stop() {
   is_stopping_ = true;
-  co_await Dismiss({});
+  Dismiss();
   while (!fronts_.empty()) co_await left_.Wait();
 }
 

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <functional>
 #include <string>
 
 #include "async/asio.h"
@@ -13,6 +15,8 @@
 #include "filter/training/learn_trainer.h"
 #include "front/words.h"
 #include "gateway/client.h"
+#include "imap/server/recent_tracker.h"
+#include "pop3/server/maildrop_locks.h"
 #include "smtp/server/submission_limit.h"
 
 namespace front {
@@ -29,8 +33,11 @@ struct Parts {
   filter::sender::DmarcTally* tally = nullptr;
   auth::Authenticator* authenticator = nullptr;
   smtp::SubmissionLimit* submissions = nullptr;
+  imap::RecentTracker* recent = nullptr;
+  pop3::MaildropLocks* maildrops = nullptr;
   const base::Clock* clock = nullptr;
   std::string uidl_format{};
+  std::function<std::uint32_t()> self{};  // This node's number in the cluster.
 };
 
 // Some words tell what has happened at one node, and all others take them alike. False: it is none of those.

@@ -27,12 +27,16 @@ async::Task<std::optional<Talk::Heard>> Talk::Next() {
 }
 
 void Talk::Say(const Word& word, std::uint64_t question) {
+  Put(Encode(word), MayWaitForBatch(word), question);
+}
+
+void Talk::Put(std::string_view word, bool may_wait_for_batch, std::uint64_t question) {
   // Several times all that a front gets at first. One that is further behind begins anew.
   constexpr std::size_t kUnwrittenBytesMax = 128u << 20;
   if (stream_.unwritten_bytes() > kUnwrittenBytesMax) Close();
   if (is_over_) return;
-  if (MayWaitForBatch(word)) return stream_.PutInBatch(question, Encode(word));
-  stream_.Put(question, Encode(word));
+  if (may_wait_for_batch) return stream_.PutInBatch(question, word);
+  stream_.Put(question, word);
 }
 
 void Talk::Close() {

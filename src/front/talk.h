@@ -1,4 +1,4 @@
-// Talk: one end of the conversation between a front and the node that serves. docs/format/fronts.md
+// Talk: one end of the conversation between a front and another node. docs/format/fronts.md
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 
@@ -35,6 +36,8 @@ class Talk {
   async::Task<std::optional<Heard>> Next();
 
   void Say(const Word& word, std::uint64_t question = 0);
+  // The same for a word that is encoded already.
+  void Put(std::string_view word, bool may_wait_for_batch, std::uint64_t question = 0);
   // Nothing: it is over. Cancellable.
   template <class Reply>
   async::Task<std::optional<Reply>> Ask(Word question);

@@ -1,8 +1,11 @@
-// For tests: a node that serves and two fronts, which share one store and queue. Each has its own filter.
+// For tests: a coordinator and two fronts, which share one store and queue. Each has its own filter and its own share
+// of the deduplication table. Node n has the number n + 1 in the cluster.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <list>
 #include <memory>
@@ -17,6 +20,7 @@
 #include "cluster/member/testing.h"
 #include "front/front.h"
 #include "front/home.h"
+#include "front/owners/peers.h"
 #include "gateway/router.h"
 #include "smtp/server/testing.h"
 
@@ -24,13 +28,15 @@ namespace front {
 
 // What each of the three has.
 struct TestNode {
-  TestNode(smtp::TestBed* bed, async::WorkerPool* worker, std::uint64_t seed)
-      : router({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->node().clock(), nullptr,
+  TestNode(smtp::TestBed* bed, async::WorkerPool* worker, std::uint32_t its_number, gateway::Send send)
+      : number(its_number),
+        router({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->node().clock(), std::move(send),
                 &bed->queue()}),
         mail({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->queue(), &router}),
         authenticator(&directory, &bed->node().clock(), {.wait = std::bind_front(Wait, this)}),
         clock(&bed->node().clock()),
-        classifier(filter::learn::Classifier(seed)),
+        answers(&mail, clock, {.written_after = std::chrono::milliseconds(2)}),
+        classifier(filter::learn::Classifier(number)),
         senders(&bed->node().clock()),
         teacher({.executor = mail.home(),
                  .store = &bed->node().store(),
@@ -50,26 +56,27 @@ struct TestNode {
     senders.SetEcho([this](std::string fact) { tell(word::Fact{std::move(fact)}); });
     tally.SetOn(true);
     authenticator.SetOtherNodes(
-        {.reserve = std::bind_front(Reserve, this),
-         .tell = [this](const auth::Attempt& attempt, bool is_right) { tell(word::Login{attempt, is_right}); },
+        {.reserve = [this](auth::Attempt attempt) { return peers->users().Reserve(std::move(attempt)); },
+         .tell =
+             [this](const auth::Attempt& attempt, bool is_right, bool is_news) {
+               const word::Login login = peers->users().TellLeader(attempt, is_right);
+               if (is_news) tell(login);
+             },
          .forget = [this](const std::string& address) { tell(word::NewCredentials{address}); }});
-    submissions.SetEcho([this](std::string_view account, std::uint64_t recipients, const auto& rates) {
-      tell(word::Submitted{std::string(account), recipients, rates});
+    submissions.SetAskLeader([this](std::string account, std::uint64_t recipients, smtp::SubmissionLimit::Rates rates) {
+      return peers->users().TakeAllowance({std::move(account), recipients, rates});
     });
   }
   Parts parts() {
-    return {mail.home(), &mail, &router, &teacher, &labels, &senders, &tally, &authenticator, &submissions, clock};
+    return {mail.home(),    &mail,        &router, &teacher,   &labels, &senders, &tally,
+            &authenticator, &submissions, &recent, &maildrops, clock,   {},       [this] { return number; }};
   }
   static async::Task<void> Wait(TestNode* node, std::chrono::milliseconds time) {
     node->waits.push_back(time);
     co_return;
   }
-  static async::Task<std::optional<base::Result<std::chrono::milliseconds>>> Reserve(TestNode* node,
-                                                                                     auth::Attempt attempt) {
-    if (!node->front) co_return std::nullopt;
-    co_return co_await node->front->users().Reserve(std::move(attempt));
-  }
 
+  const std::uint32_t number;
   gateway::Router router;
   gateway::Client mail;
   auth::MapDirectory directory;
@@ -77,6 +84,9 @@ struct TestNode {
   std::vector<std::chrono::milliseconds> waits;  // Of logins.
   smtp::SubmissionLimit submissions;
   const base::Clock* clock;
+  smtp::OpenAnswers answers;
+  imap::RecentTracker recent;
+  pop3::MaildropLocks maildrops;
   filter::SharedClassifier classifier;
   filter::KnownSenders senders;
   filter::Trainer teacher;
@@ -84,11 +94,15 @@ struct TestNode {
   filter::ImplicitLabels labels;
   filter::sender::DmarcTally tally;
   std::function<void(const Word&)> tell;
+  std::optional<Peers> peers;
+  std::array<cluster::member::Pipe*, 3> links{};  // The last one that it has opened to each node, which has side 1.
+  bool may_own = true;
+  bool is_isolated = false;
   // Of fronts.
   std::optional<Front> front;
   cluster::member::Pipe* pipe = nullptr;  // The last one. The node that serves has side 1.
   bool is_fit = true;
-  std::vector<std::chrono::milliseconds> graces;  // With which its sessions were ended.
+  int sessions_ended = 0;
   std::function<void()> on_sessions_ended;
   int readers_ended = 0;
   std::string kept_secret;
@@ -97,18 +111,15 @@ struct TestNode {
 class TestCluster {
  public:
   static constexpr std::size_t kHome = 0;
-  static constexpr std::chrono::milliseconds kReadersStay{1000};
+  static constexpr std::chrono::milliseconds kSessionsStay{1000};
 
   explicit TestCluster(smtp::TestBedOptions options = {}) : bed_(std::move(options)) {
-    for (std::uint64_t seed = 1; seed <= 3; ++seed) nodes_.push_back(std::make_unique<TestNode>(&bed_, &worker_, seed));
-    answers_.emplace(&node(kHome).mail, node(kHome).clock,
-                     smtp::OpenAnswersOptions{.written_after = std::chrono::milliseconds(2)});
-    bed_.services().answers = &answers();
+    const auto send = [this](gateway::NodeNumber to, std::string question) { return Call(to, std::move(question)); };
+    for (std::uint32_t number = 1; number <= 3; ++number)
+      MakePeers(nodes_.emplace_back(std::make_unique<TestNode>(&bed_, &worker_, number, send)).get());
+    node(kHome).peers->BeginCoordinating();
     home_.emplace(Home::World{.parts = node(kHome).parts(),
                               .serves = [this] { return serves; },
-                              .answers = &answers(),
-                              .recent = &recent,
-                              .maildrops = &maildrops,
                               .queue_load = [this] { return queue_load; },
                               .on_stopped = [this](const std::string& account) { stopped.push_back(account); },
                               .check_release = CheckRelease,
@@ -122,20 +133,24 @@ class TestCluster {
                        .prepare = Nothing,
                        .is_fit = [one] { return one->is_fit; },
                        .serves = [] { return false; },
+                       .is_cut_off = [one] { return one->is_isolated; },
                        .end_sessions = std::bind_front(EndSessions, one),
                        .end_readers = std::bind_front(EndReaders, one),
                        .keep_scram_secret = [one](std::string secret) { one->kept_secret = std::move(secret); },
                        .pause = std::chrono::milliseconds(1),
-                       .readers_stay = kReadersStay});
+                       .sessions_stay = kSessionsStay});
       one->tell = [one](const Word& word) { one->front->Tell(word); };
     }
+    AwaitOwners();
   }
   ~TestCluster() {
     bed_.Stop();
+    for (const auto& one : nodes_) Isolate(one->number - 1);
+    for (const auto& one : nodes_) Run(one->peers->Stop());
     for (const std::size_t n : {1U, 2U}) Run(node(n).front->Stop());
     Run(home_->Stop());
     Run(serving_.Stop());
-    Run(answers_->Stop());
+    for (const auto& one : nodes_) Run(one->answers.Stop());
     for (const auto& one : nodes_) {
       Run(one->labels.Stop());
       Run(one->teacher.Stop());
@@ -144,7 +159,6 @@ class TestCluster {
   }
 
   smtp::TestBed& bed() { return bed_; }
-  smtp::OpenAnswers& answers() { return *answers_; }
   Home& home() { return *home_; }
   TestNode& node(std::size_t n) { return *nodes_.at(n); }
   Front& front(std::size_t n) { return *node(n).front; }
@@ -160,27 +174,89 @@ class TestCluster {
     return is_so();
   }
   void Follow(std::size_t n) {
-    if (n == kHome || front(n).follows()) return;
+    if (n == kHome) return;
     if (node(n).pipe == nullptr) front(n).Start();
-    CHECK(Until([&] { return front(n).takes_clients(); }));
+    CHECK(Until([&] { return front(n).follows() && front(n).takes_clients(); }));
+  }
+  // Whether all nodes but the isolated ones have one list of owners that names them, and have loaded their shares.
+  bool HaveOwners() {
+    std::vector<TestNode*> living;
+    for (const auto& one : nodes_) {
+      if (!one->is_isolated) living.push_back(one.get());
+    }
+    return std::ranges::all_of(living, [&](const TestNode* one) {
+      const OwnerList& list = one->peers->list();
+      return list.id() == living.front()->peers->list().id() && list.nodes().size() == living.size() &&
+             !list.NeedsLoad();
+    });
+  }
+  // It lets the coordinator see a change of TestNode::may_own first.
+  void AwaitOwners() {
+    Run(async::Sleep(3 * kLookEvery));
+    CHECK(Until([this] { return HaveOwners(); }));
+  }
+  // All its links end, and none opens while TestNode::is_isolated is set.
+  void Isolate(std::size_t n) {
+    node(n).is_isolated = true;
+    for (std::size_t other = 0; other < nodes_.size(); ++other) {
+      for (cluster::member::Pipe* const pipe : {node(n).links.at(other), node(other).links.at(n), node(n).pipe}) {
+        if (pipe != nullptr) pipe->Break();
+      }
+    }
+  }
+  // As far as the list of owners goes.
+  void MakeCoordinator(std::size_t n) {
+    for (const auto& one : nodes_) one->peers->EndCoordinating();
+    node(n).peers->BeginCoordinating();
   }
   // A client at that node.
   smtp::TestClient& Connect(std::size_t n) {
-    Follow(n);
-    bed_.services().far_answers = [this, n] { return n == kHome ? nullptr : front(n).answers(); };
+    bed_.services().far_answers = [this, n] { return node(n).peers->answers(); };
     return bed_.Connect();
   }
 
   QueueLoad queue_load;
   std::vector<std::string> stopped;
   bool serves = true;
-  imap::RecentTracker recent;
-  pop3::MaildropLocks maildrops;
 
  private:
-  static base::Result<> CheckRelease(const mail::Address& address) {
-    if (address.local == "right") return {};
-    return base::Error(base::Errc::kDenied, "it releases nothing");
+  static constexpr std::chrono::milliseconds kLookEvery{1};
+
+  void MakePeers(TestNode* one) {
+    const auto other_nodes = [this, one] {
+      std::vector<gateway::NodeNumber> others;
+      for (const auto& other : nodes_) {
+        if (other.get() != one) others.emplace_back(other->number);
+      }
+      return others;
+    };
+    one->peers.emplace(Peers::World{.parts = one->parts(),
+                                    .answers = &one->answers,
+                                    .other_nodes = other_nodes,
+                                    .reach = std::bind_front(&TestCluster::ReachPeer, this, one),
+                                    .may_own = [this](std::uint32_t number) { return node(number - 1).may_own; },
+                                    .on_lost_link =
+                                        [one] {
+                                          if (one->front) one->front->NoteLostLink();
+                                        },
+                                    .look_every = kLookEvery});
+    one->peers->Start();
+  }
+  async::Task<base::Result<cluster::member::Reached>> ReachPeer(TestNode* one, gateway::NodeNumber to) {
+    using cluster::member::PipeEnd;
+    TestNode& other = node(to.value() - 1);
+    if (one->is_isolated || other.is_isolated) co_return base::Error(base::Errc::kClosed, "no link");
+    cluster::member::Pipe* const pipe = one->links.at(to.value() - 1) =
+        &pipes_.emplace_back(bed_.node().executor(), 1u << 20);
+    serving_.Spawn(other.peers->Serve(std::make_shared<PipeEnd>(pipe, 1)));
+    co_return cluster::member::Reached{.session = std::make_shared<PipeEnd>(pipe, 0), .said = {}};
+  }
+  async::Task<base::Result<std::string>> Call(gateway::NodeNumber to, std::string question) {
+    co_return co_await node(to.value() - 1).router.server().Answer(std::move(question));
+  }
+  static async::Task<base::Result<>> CheckRelease(mail::Address address) {
+    if (address.local == "right") co_return base::Result<>();
+    co_return base::Error(base::Errc::kDenied, "it releases nothing");
   }
   static std::optional<base::Result<mail::Address>> OriginalSender(const mail::Address& address) {
     if (address.local == "SRS-right") return mail::Address::Parse("first@remote.test", mail::kStoredAddress);
@@ -188,8 +264,8 @@ class TestCluster {
     return base::Result<mail::Address>(base::Error(base::Errc::kDenied, "not made here"));
   }
   static async::Task<void> Nothing() { co_return; }
-  static async::Task<void> EndSessions(TestNode* one, std::chrono::milliseconds grace) {
-    one->graces.push_back(grace);
+  static async::Task<void> EndSessions(TestNode* one) {
+    one->sessions_ended += 1;
     if (one->on_sessions_ended) one->on_sessions_ended();
     co_return;
   }
@@ -199,6 +275,7 @@ class TestCluster {
   }
   async::Task<base::Result<cluster::member::Reached>> Reach(TestNode* one) {
     using cluster::member::PipeEnd;
+    if (one->is_isolated) co_return base::Error(base::Errc::kBusy, "no link");
     one->pipe = &pipes_.emplace_back(bed_.node().executor(), 1u << 20);
     serving_.Spawn(home_->Serve(std::make_shared<PipeEnd>(one->pipe, 1)));
     co_return cluster::member::Reached{.session = std::make_shared<PipeEnd>(one->pipe, 0), .said = {}};
@@ -208,7 +285,6 @@ class TestCluster {
   async::WorkerPool worker_{{.name = "test-fronts"}};
   std::list<cluster::member::Pipe> pipes_;
   std::vector<std::unique_ptr<TestNode>> nodes_;
-  std::optional<smtp::OpenAnswers> answers_;
   std::optional<Home> home_;
   async::TaskGroup serving_{bed_.node().executor(), "test"};
 };

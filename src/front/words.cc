@@ -31,6 +31,24 @@ auto Fields(base::Of<SessionFacts> auto& v) {
 
 }  // namespace auth
 
+namespace smtp {
+
+// For base/fields.h.
+constexpr SubmissionLimit::Verdict LastOf(SubmissionLimit::Verdict /*any*/) {
+  return SubmissionLimit::Verdict::kNever;
+}
+
+}  // namespace smtp
+
+namespace front::word {
+
+// For base/fields.h.
+constexpr MailState::Stage LastOf(MailState::Stage /*any*/) {
+  return MailState::Stage::kInDoubt;
+}
+
+}  // namespace front::word
+
 namespace front {
 namespace {
 
@@ -41,16 +59,17 @@ auto FieldsOf(Of<word::Begin> auto& v) {
   return std::tie(v.mail, v.connection, v.mark);
 }
 auto FieldsOf(Of<word::Begun> auto& v) {
-  return std::tie(v.date, v.repeated);
+  return std::tie(v.date, v.repeated, v.repeated_dates);
 }
-auto FieldsOf(Of<word::Stored> auto& v) {
-  return std::tie(v.mail, v.partition, v.entry);
+auto FieldsOf(Of<word::MailState> auto& v) {
+  return std::tie(v.mail, v.connection, v.digest, v.recipients, v.repetition.recipients, v.repetition.dates, v.date,
+                  v.stage, v.partition, v.entry, v.has_arrived, v.has_ended);
 }
-auto FieldsOf(Of<word::Arrived> auto& v) {
+auto FieldsOf(Of<word::Withdrawn> auto& v) {
   return std::tie(v.mail);
 }
-auto FieldsOf(Of<word::End> auto& v) {
-  return std::tie(v.mail);
+auto FieldsOf(Of<word::Owners> auto& v) {
+  return std::tie(v.id, v.previous, v.nodes, v.owners);
 }
 auto FieldsOf(Of<word::AskReceipt> auto& v) {
   return std::tie(v.mail);
@@ -82,14 +101,17 @@ auto FieldsOf(Of<word::DmarcCounts> auto& v) {
 auto FieldsOf(Of<word::Load> auto& v) {
   return std::tie(v.admissions, v.backlog_ms, v.parked_wait_permille);
 }
-auto FieldsOf(Of<word::Leave> auto& v) {
-  return std::tie(v.grace_ms);
+auto FieldsOf(Of<word::Synced> auto& v) {
+  return std::tie(v.node, v.list);
 }
 auto FieldsOf(Of<word::Changed> auto& v) {
-  return std::tie(v.partition);
+  return std::tie(v.partition, v.is_urgent);
 }
-auto FieldsOf(Of<word::HadArrived> auto& v) {
-  return std::tie(v.digest, v.partition, v.entry);
+auto FieldsOf(Of<word::Ping> auto& /*none*/) {
+  return std::tie();
+}
+auto FieldsOf(Of<word::Pong> auto& /*none*/) {
+  return std::tie();
 }
 auto FieldsOf(Of<word::AskTurn> auto& v) {
   return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared);
@@ -98,12 +120,12 @@ auto FieldsOf(Of<word::Turn> auto& v) {
   return std::tie(v.wait_ms);
 }
 auto FieldsOf(Of<word::Login> auto& v) {
-  return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared, v.is_right);
+  return std::tie(v.attempt.account, v.attempt.network, v.attempt.is_shared, v.is_right, v.told_node);
 }
 auto FieldsOf(Of<word::Site> auto& v) {
   return std::tie(v.scram_secret, v.uidl_format);
 }
-auto FieldsOf(Of<word::Submitted> auto& v) {
+auto FieldsOf(Of<word::AskAllowance> auto& v) {
   return std::tie(v.account, v.recipients, v.rates.mails_per_hour, v.rates.recipients_per_hour);
 }
 auto FieldsOf(Of<word::AskRecent> auto& v) {
@@ -124,8 +146,8 @@ auto FieldsOf(Of<word::MaildropLeft> auto& v) {
 auto FieldsOf(Of<word::Labelled> auto& v) {
   return std::tie(v.mails.account, v.mails.mailbox, v.mails.uids, v.mails.label);
 }
-auto FieldsOf(Of<word::MayBeStored> auto& v) {
-  return std::tie(v.mail, v.partition);
+auto FieldsOf(Of<word::Allowance> auto& v) {
+  return std::tie(v.verdict);
 }
 auto FieldsOf(Of<word::NewCredentials> auto& v) {
   return std::tie(v.account);
@@ -152,11 +174,13 @@ bool IsReply(const Word& word) {
   return std::holds_alternative<word::Begun>(word) || std::holds_alternative<word::Receipt>(word) ||
          std::holds_alternative<word::AddressSaid>(word) || std::holds_alternative<word::Turn>(word) ||
          std::holds_alternative<word::Recent>(word) || std::holds_alternative<word::Maildrop>(word) ||
-         std::holds_alternative<word::Sessions>(word) || std::holds_alternative<word::SessionsEnded>(word);
+         std::holds_alternative<word::Sessions>(word) || std::holds_alternative<word::SessionsEnded>(word) ||
+         std::holds_alternative<word::Allowance>(word) || std::holds_alternative<word::Pong>(word);
 }
 
 bool MayWaitForBatch(const Word& word) {
-  if (const auto* const login = std::get_if<word::Login>(&word)) return login->is_right;
+  if (std::holds_alternative<word::Login>(word)) return true;
+  if (const auto* const changed = std::get_if<word::Changed>(&word)) return !changed->is_urgent;
   const auto* const fact = std::get_if<word::Fact>(&word);
   return fact != nullptr && filter::IsOfOneMail(fact->bytes);
 }

@@ -1,4 +1,4 @@
-// What a front and the node that serves say to each other. docs/format/fronts.md
+// What a front says to the coordinator and to the other nodes, and what they answer. docs/format/fronts.md
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,7 @@
 #include "base/result.h"
 #include "filter/training/learn_labels.h"
 #include "replog/types.h"
+#include "smtp/intake/answer.h"
 #include "smtp/intake/mail_mark.h"
 #include "smtp/server/submission_limit.h"
 #include "store/types.h"
@@ -32,29 +33,29 @@ struct Begin {
 struct Begun {
   base::WallTime date;
   base::Result<std::vector<std::uint32_t>> repeated;
+  std::vector<base::WallTime> repeated_dates{};
 };
-struct Stored {
+// All that has become of a mail since Begun, so that any owner can go on from there.
+struct MailState {
+  enum class Stage : std::uint8_t { kComing, kStored, kInDoubt };
+
   std::uint64_t mail = 0;
-  replog::PartitionId partition;
-  replog::Index entry;
-};
-struct MayBeStored {
-  std::uint64_t mail = 0;
-  replog::PartitionId partition;
-};
-struct Arrived {
-  std::uint64_t mail = 0;
-};
-struct End {
-  std::uint64_t mail = 0;
-};
-// The same as Arrived, of a mail of an earlier conversation.
-struct HadArrived {
+  std::uint64_t connection = 0;
   smtp::MailMark::Digest digest{};
-  replog::PartitionId partition;
-  replog::Index entry;
+  std::vector<std::uint32_t> recipients{};  // For whom it is stored.
+  smtp::Repetition repetition{};
+  base::WallTime date{};
+  Stage stage = Stage::kComing;
+  replog::PartitionId partition{};
+  replog::Index entry{};
+  bool has_arrived = false;  // Its client has the 250.
+  bool has_ended = false;    // Its session has done with it.
 };
-// Of the node that serves, when an equal mail comes. The answer is a net::Receipt.
+// The mail has another owner now, or its session has ended before Begun.
+struct Withdrawn {
+  std::uint64_t mail = 0;
+};
+// Of the owner, when an equal mail comes. The answer is a net::Receipt.
 struct AskReceipt {
   std::uint64_t mail = 0;
 };
@@ -63,6 +64,23 @@ struct Receipt {
   bool is_leaving = false;
   bool is_gone = false;
 };
+
+// ---- Who owns which mails ----
+
+// The coordinator sends it to all nodes when one comes or goes.
+struct Owners {
+  std::uint64_t id = 0;                 // Random.
+  std::uint64_t previous = 0;           // 0: it is a new coordinator's first.
+  std::vector<std::uint32_t> nodes{};   // Those that may run sessions, ascending.
+  std::vector<std::uint32_t> owners{};  // Those of them that own mails, ascending.
+};
+// This node has told the owners of that list of all its mails. It is the first word after them in a conversation.
+struct Synced {
+  std::uint32_t node = 0;
+  std::uint64_t list = 0;
+};
+struct Ping {};
+struct Pong {};
 
 // ---- Recipients that only the secrets of the node that serves explain ----
 
@@ -106,6 +124,7 @@ struct Turn {
 struct Login {
   auth::Attempt attempt;
   bool is_right = false;
+  std::uint32_t told_node = 0;  // It has been told directly, and must not count it again.
 };
 // Its password is another one, or it is new or gone.
 struct NewCredentials {
@@ -116,10 +135,13 @@ struct Site {
   std::string scram_secret;
   std::string uidl_format;
 };
-struct Submitted {
+struct AskAllowance {
   std::string account;
   std::uint64_t recipients = 0;
   smtp::SubmissionLimit::Rates rates;
+};
+struct Allowance {
+  smtp::SubmissionLimit::Verdict verdict = smtp::SubmissionLimit::Verdict::kMaySend;
 };
 struct AskRecent {
   store::MailboxId mailbox;
@@ -172,22 +194,19 @@ struct Load {
 // What was heard of its accounts is believed no longer.
 struct Changed {
   replog::PartitionId partition;
-};
-// It is about to hand over.
-struct Leave {
-  std::uint32_t grace_ms = 0;
+  bool is_urgent = true;
 };
 
 }  // namespace word
 
 // A word's number is its place here: never put one between others.
-using Word =
-    std::variant<word::Begin, word::Begun, word::Stored, word::Arrived, word::End, word::AskReceipt, word::Receipt,
-                 word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact, word::DmarcCounts,
-                 word::Load, word::Leave, word::Changed, word::HadArrived, word::AskTurn, word::Turn, word::Login,
-                 word::Site, word::Submitted, word::AskRecent, word::Recent, word::AskMaildrop, word::Maildrop,
-                 word::MaildropLeft, word::Labelled, word::MayBeStored, word::NewCredentials, word::Implicit,
-                 word::AskSessions, word::Sessions, word::EndSessions, word::SessionsEnded, word::KeepSessions>;
+using Word = std::variant<word::Begin, word::Begun, word::MailState, word::Withdrawn, word::Owners, word::AskReceipt,
+                          word::Receipt, word::AskOfAddress, word::AddressSaid, word::Model, word::Lesson, word::Fact,
+                          word::DmarcCounts, word::Load, word::Synced, word::Changed, word::Ping, word::AskTurn,
+                          word::Turn, word::Login, word::Site, word::AskAllowance, word::AskRecent, word::Recent,
+                          word::AskMaildrop, word::Maildrop, word::MaildropLeft, word::Labelled, word::Allowance,
+                          word::NewCredentials, word::Implicit, word::AskSessions, word::Sessions, word::EndSessions,
+                          word::SessionsEnded, word::KeepSessions, word::Pong>;
 
 // Whether it answers a question.
 bool IsReply(const Word& word);

@@ -67,7 +67,11 @@ struct Call<method, nature, cache, version, repeat> {
   static constexpr bool kHasMailOfClient = false;
   // It can fail with kMayBeFull, which travels as kLimit, and never with kLimit itself.
   static constexpr bool kMayBeFull = false;
-  // What is done instead if the leader runs a program that does not know the call (fallbacks.cc).
+  // It is for the site queue, and waits until the leader of the first partition has begun to run that.
+  static constexpr bool kNeedsSiteQueue = false;
+  // Whether other nodes hear at once that their cached accounts are stale. Otherwise they do with the next batch.
+  static bool IsUrgent(const Arguments& /*arguments*/) { return true; }
+  // What is done instead if the leader runs a program that does not know the call (mixed_versions/fallbacks.cc).
   static async::Task<Answer> Fallback(Router* /*router*/, Arguments /*arguments*/) {
     co_return LeaderIsTooOld(version);
   }
@@ -131,9 +135,19 @@ struct GetValue : Call<&MailStore::GetValue, kReads, kKeeps, 4> {
 struct ListValues : Call<&MailStore::ListValues, kReads, kKeeps, 4> {
   static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
-struct ChangeValues : Call<&MailStore::ChangeValues, kChanges, kInvalidates, 4, &MailStore::RetryChangeValues> {};
+struct ChangeValues : Call<&MailStore::ChangeValues, kChanges, kInvalidates, 4, &MailStore::RetryChangeValues> {
+  // Of all values, only Sieve scripts decide how a mail is delivered.
+  static bool IsUrgent(const Arguments& arguments) {
+    const auto is_script = [](const store::ValueChange& change) {
+      return change.name.starts_with(store::kScriptPrefix);
+    };
+    return std::ranges::any_of(std::get<store::ValueBatch>(arguments).changes, is_script);
+  }
+};
 
-struct Deliver : Call<&MailStore::Deliver, kChanges, kDropsRefused, 2> {};
+struct Deliver : Call<&MailStore::Deliver, kChanges, kDropsRefused, 2> {
+  static bool IsUrgent(const Arguments& /*arguments*/) { return false; }
+};
 struct DeliverDirectly : Call<&Host::DeliverDirectly, kChanges, kAddsUsage, 2, &Host::DeliverUnlessDone> {
   static constexpr bool kMayBeFull = true;
   static constexpr bool kHasMailOfClient = true;
@@ -184,7 +198,9 @@ struct ImportFlags : Call<&MailStore::ImportFlags, kChanges, kInvalidates, 2> {}
 struct SetUids : Call<&MailStore::SetUids, kChangesAgain, kInvalidates, 2> {};
 struct FindOrigins : Call<&MailStore::FindOrigins, kReads, kKeeps, 2> {};
 
-struct File : Call<&MailStore::File, kChanges, kInvalidates, 4> {};
+struct File : Call<&MailStore::File, kChanges, kInvalidates, 4> {
+  static bool IsUrgent(const Arguments& /*arguments*/) { return false; }
+};
 struct FindCandidates : Call<&MailStore::FindCandidates, kReads, kKeeps, 4> {
   static async::Task<Answer> Fallback(Router* router, Arguments arguments);
 };
@@ -233,6 +249,7 @@ struct Commit : Call<&SharedMail::Commit, kChangesAgain, kInvalidates, 4> {};
 }  // namespace shared
 
 struct Enqueue : Call<&QueueHost::Enqueue, kChangesAgain, kKeeps, 3> {
+  static constexpr bool kNeedsSiteQueue = true;
   static constexpr bool kHasMailOfClient = true;
 };
 struct EnqueueInto : Call<&QueueHost::EnqueueInto, kChanges, kKeeps, 3, &QueueHost::EnqueueUnlessDone> {
@@ -247,22 +264,26 @@ struct ReadQueued : Call<&QueueHost::ReadBody, kWaits, kKeeps, 3> {};
 struct QueueStatus : Call<&QueueHost::Status, kWaits, kKeeps, 3> {};
 struct ChangeQueued : Call<&QueueHost::Change, kChanges, kKeeps, 3> {};
 struct EndPause : Call<&QueueHost::EndPause, kChanges, kKeeps, 3> {};
+struct OpenSiteAnswers : Call<&QueueHost::OpenSiteAnswers, kWaits, kKeeps, 4> {
+  static constexpr bool kNeedsSiteQueue = true;
+};
+struct CloseSiteAnswers : Call<&QueueHost::CloseSiteAnswers, kChanges, kKeeps, 4> {};
+struct ChangeQuarantined : Call<&QueueHost::ChangeQuarantined, kChanges, kKeeps, 4> {};
 
 // A call's number is its place here, from 1: never put one between others.
-using All =
-    std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys,
-               SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox,
-               FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
-               MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
-               Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
-               ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
-               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
-               ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates, ListDeleted, ReadDeletedFields,
-               RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
-               shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
-               shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
-               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts,
-               ListValuePage, SwapCredentials, RenameAccount, ForgetAddress>;
+using All = std::tuple<
+    FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys, SetQuota,
+    RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox, FindMailboxWithUids,
+    MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox, MakeSpecialMailboxes, Subscribe,
+    ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage, Append, StoreFlags, StoreFlagsIf, Expunge,
+    Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import, ImportFlags, SetUids, FindOrigins, Enqueue, Sift,
+    EnqueueInto, OpenQueueAnswers, CloseQueueAnswers, ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued,
+    EndPause, FindRecipient, GetValue, ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates,
+    ListDeleted, ReadDeletedFields, RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create,
+    shared::Delete, shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
+    shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
+    shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
+    SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

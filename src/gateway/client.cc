@@ -214,9 +214,10 @@ replog::BodyWriter Client::NewQueuedBody(mail::Class cls) const {
 }
 
 // The parts of a large mail are written here already, or on their way to the site's queue.
-replog::PartitionId Client::ChooseQueue(mail::Class cls, const replog::Body& body) const {
+replog::PartitionId Client::ChooseQueue(mail::Class cls, const replog::Body& body,
+                                        std::string_view first_recipient) const {
   if (engine_.router == nullptr) return replog::kFirstQueuePartition;
-  return engine_.router->queue_choice().Choose(cls, body.has_parts());
+  return engine_.router->queue_choice().Choose(cls, body.has_parts(), first_recipient);
 }
 
 Task<Result<std::string>> Client::ReadParts(const replog::Body* body, std::uint64_t offset, std::uint64_t size) {
@@ -270,8 +271,14 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::FindOpenAnswers(Gaps gaps)
       std::vector<replog::OpenAnswer> answers,
       co_await (engine_.router != nullptr ? engine_.router->OpenAnswers(gaps)
                                           : engine_.store->OpenAnswers(MailboxPartitions(*engine_.log))));
-  std::ranges::move(engine_.queue->OpenAnswers(), std::back_inserter(answers));
+  ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> of_site, co_await OpenSiteAnswers());
+  std::ranges::move(of_site, std::back_inserter(answers));
   co_return answers;
+}
+
+Task<Result<std::vector<replog::OpenAnswer>>> Client::OpenSiteAnswers() {
+  if (engine_.router == nullptr) co_return engine_.queue->OpenAnswers();
+  co_return co_await engine_.router->Ask<call::OpenSiteAnswers>({call::kPartitionWithQueue});
 }
 
 Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswers() {
@@ -293,7 +300,7 @@ Task<Result<std::vector<replog::OpenAnswer>>> Client::SettledOpenAnswersOf(replo
     for (const replog::PartitionId one : engine_.queue->SitePartitions()) {
       CO_RETURN_IF_ERROR(co_await CloseAnswers(one, {}));
     }
-    co_return engine_.queue->OpenAnswers();
+    co_return co_await OpenSiteAnswers();
   }
   CO_RETURN_IF_ERROR(co_await CloseAnswers(partition, {}));
   if (replog::IsOfNodeQueue(partition)) co_return co_await engine_.router->Ask<call::OpenQueueAnswers>({partition});
@@ -313,6 +320,10 @@ Task<Result<>> Client::CloseAnswers(replog::PartitionId partition, replog::Close
   if (partition < replog::kFirstQueuePartition) return Ask<call::CloseAnswers>(partition, std::move(closed));
   if (replog::IsOfNodeQueue(partition)) {
     return AskPart(engine_.router, &Router::Ask<call::CloseQueueAnswers>, std::tuple(partition, std::move(closed)));
+  }
+  if (engine_.router != nullptr) {
+    return AskPart(engine_.router, &Router::Ask<call::CloseSiteAnswers>,
+                   std::tuple(call::kPartitionWithQueue, partition, std::move(closed)));
   }
   return AskPart(engine_.queue, &queue::MailQueue::CloseAnswers, partition, std::move(closed));
 }

@@ -99,7 +99,7 @@ class Client {
   bool TakesDirectly(std::string_view address, std::uint64_t bytes) const;
   bool AllHaveScramKeys() const;
   // Which queue is to take a mail: a partition of a node's, or replog::kFirstQueuePartition for the site's.
-  replog::PartitionId ChooseQueue(mail::Class cls, const replog::Body& body) const;
+  replog::PartitionId ChooseQueue(mail::Class cls, const replog::Body& body, std::string_view first_recipient) const;
   // Whether it is read without a word with another node.
   bool MayRead(replog::PartitionId partition) const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
@@ -270,6 +270,7 @@ class Client {
   template <class Call>
   async::Task<typename Call::Answer> AskOfRenamed(std::string address, store::AccountId account);
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> FindOpenAnswers(Gaps gaps);
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenSiteAnswers();
   async::Task<void> Settle(replog::PartitionId partition, base::Result<>* all);
   async::Task<void> KeepTelling();
 

@@ -81,12 +81,17 @@ bool Leaders::TakesMail(PartitionId node_queue) const {
 }
 
 void Leaders::SetServes(bool serves) {
-  if (std::exchange(serves_, serves) && !serves) era_ += 1;
+  if (std::exchange(serves_, serves) && !serves && !is_front_) era_ += 1;
   changed_.NotifyAll();
 }
 
 void Leaders::SetIsFront(bool is_front) {
-  if (std::exchange(is_front_, is_front) && !is_front) era_ += 1;
+  if (std::exchange(is_front_, is_front) && !is_front && !serves_) era_ += 1;
+  changed_.NotifyAll();
+}
+
+void Leaders::SetRunsSiteQueue(bool runs) {
+  runs_site_queue_ = runs;
   changed_.NotifyAll();
 }
 

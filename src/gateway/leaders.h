@@ -61,6 +61,9 @@ class Leaders {
   // has them.
   void SetServes(bool serves);
   void SetIsFront(bool is_front);
+  // Whether the site's queue takes mail here. That begins later and ends sooner than the lead of the first partition.
+  void SetRunsSiteQueue(bool runs);
+  bool runs_site_queue() const { return runs_site_queue_; }
   // Sessions that read mailboxes are clients too, and may outlast both: for as long as one of these lives.
   class Readers {
    public:
@@ -79,10 +82,8 @@ class Leaders {
     std::chrono::milliseconds holds_for{1000};
   };
   void SetConfirming(Confirming confirming) { confirming_ = std::move(confirming); }
-  // Changes when the node's clients are sent away, since it ceases to be the one or the other.
+  // Changes when the node's clients are sent away, since it is neither the one nor the other any more.
   std::uint32_t era() const { return era_; }
-  // They are sent away a moment before it ceases.
-  void EndEra() { era_ += 1; }
   enum class Calls : std::uint8_t { kAll, kWithMailOfClients };
   // Until those that are under way here now have ended, a second at most. Returns the partitions of which they have.
   async::Task<std::vector<replog::PartitionId>> AwaitCalls(Calls calls, std::vector<replog::PartitionId> partitions);
@@ -167,6 +168,7 @@ class Leaders {
   Confirming confirming_;
   bool serves_ = true;
   bool is_front_ = false;
+  bool runs_site_queue_ = true;
   std::uint32_t readers_ = 0;
   std::atomic<std::uint32_t> era_{0};
   std::atomic<std::uint32_t> not_here_{0};  // Of the mailbox partitions.

@@ -1,5 +1,8 @@
 #include "gateway/queue_choice.h"
 
+#include "base/bytes.h"
+#include "base/crc32c.h"
+
 namespace gateway {
 
 void QueueChoice::Set(std::span<const NodeQueue> queues) {
@@ -15,11 +18,12 @@ void QueueChoice::Set(std::span<const NodeQueue> queues) {
   });
 }
 
-replog::PartitionId QueueChoice::Choose(mail::Class cls, bool stays) {
-  // Digests and releases know only the site's queue, and mail without a verdict may come to be held.
-  if (cls == mail::Class::kHeld || cls == mail::Class::kUnjudged) return replog::kFirstQueuePartition;
+replog::PartitionId QueueChoice::Choose(mail::Class cls, bool stays, std::string_view first_recipient) {
+  const bool is_for_quarantine = cls == mail::Class::kHeld || cls == mail::Class::kUnjudged;
+  if (is_for_quarantine && !spreads_quarantine_) return replog::kFirstQueuePartition;
   return offers_.With([&](Offers& offers) {
     const Kind& kind = mail::IsParked(cls) ? offers.parked : offers.usual;
+    if (is_for_quarantine) return QueueOfRecipient(kind, first_recipient);
     const Offer* const own = AnyOf(kind.own, &offers.random);
     if (stays) return own == nullptr ? replog::kFirstQueuePartition : own->partition;
     if (own != nullptr && own->busy_percent < kBusyPercent) return own->partition;
@@ -40,6 +44,22 @@ const QueueChoice::Offer* QueueChoice::AnyOf(const std::vector<Offer>& some, bas
     if (!hold_ups_->IsHeldUp(offer.partition)) return &offer;
   }
   return nullptr;
+}
+
+// By rendezvous hashing, so that a queue that comes or goes changes nothing for the recipients of the others.
+replog::PartitionId QueueChoice::QueueOfRecipient(const Kind& kind, std::string_view recipient) const {
+  const std::uint64_t key = base::Crc32c(base::AsBytes(recipient));
+  replog::PartitionId best = replog::kFirstQueuePartition;
+  std::uint64_t best_rank = 0;
+  for (const std::vector<Offer>* const offers : {&kind.own, &kind.others}) {
+    for (const Offer& offer : *offers) {
+      const std::uint64_t rank = base::Random(key << 32 | offer.partition.value()).Next();
+      if (rank < best_rank || hold_ups_->IsHeldUp(offer.partition)) continue;
+      best = offer.partition;
+      best_rank = rank;
+    }
+  }
+  return best;
 }
 
 }  // namespace gateway

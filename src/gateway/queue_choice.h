@@ -1,8 +1,10 @@
 // QueueChoice: which partition takes a mail that is to be queued. docs/design/cluster.md, "Node queues"
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "base/guarded.h"
@@ -14,7 +16,8 @@
 namespace gateway {
 
 // This node's own queue; or, if this node is busy, that of another one which is taken at random and is less so. Where
-// none is offered that is not held up, the site's.
+// none is offered that is not held up, the site's. Mail that is quarantined, or may come to be, goes by its first
+// recipient instead, because a user gets one digest from each partition.
 //
 // Thread: any.
 class QueueChoice {
@@ -27,8 +30,10 @@ class QueueChoice {
       : hold_ups_(hold_ups), offers_(Offers{.random = base::Random(seed)}) {}
 
   void Set(std::span<const NodeQueue> queues);
+  // False at first: older programs send digests only for the site's queue.
+  void SetSpreadsQuarantine(bool spreads) { spreads_quarantine_ = spreads; }
   // replog::kFirstQueuePartition stands for the site's. A mail that `stays` goes to no other node's queue.
-  replog::PartitionId Choose(mail::Class cls, bool stays);
+  replog::PartitionId Choose(mail::Class cls, bool stays, std::string_view first_recipient = {});
 
  private:
   struct Offer {
@@ -47,9 +52,11 @@ class QueueChoice {
 
   // Null: all are held up.
   const Offer* AnyOf(const std::vector<Offer>& some, base::Random* random) const;
+  replog::PartitionId QueueOfRecipient(const Kind& kind, std::string_view recipient) const;
 
   const HoldUps* const hold_ups_;
   base::Guarded<Offers> offers_;
+  std::atomic<bool> spreads_quarantine_{false};
 };
 
 }  // namespace gateway

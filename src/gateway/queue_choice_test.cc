@@ -1,6 +1,8 @@
 #include "gateway/queue_choice.h"
 
+#include <algorithm>
 #include <map>
+#include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -58,6 +60,26 @@ TEST_F(QueueChoiceTest, ANodeWithTimeKeepsItsMailAndPartsItByClass) {
   EXPECT_THAT(Spread(Class::kSuspect, false, 1), ElementsAre(Key(7)));
   EXPECT_THAT(Spread(Class::kHeld), ElementsAre(Key(0)));
   EXPECT_THAT(Spread(Class::kUnjudged), ElementsAre(Key(0)));
+}
+
+TEST_F(QueueChoiceTest, ARecipientsQuarantineStaysInOnePartitionUnlessANewQueueTakesIt) {
+  choice_.SetSpreadsQuarantine(true);
+  const auto places = [this] {
+    std::vector<std::uint32_t> all(300);
+    for (std::size_t n = 0; n < all.size(); ++n) {
+      const replog::PartitionId chosen = choice_.Choose(Class::kHeld, n % 2 == 0, std::to_string(n) + "@example.test");
+      all[n] = chosen.value() - replog::kFirstQueuePartition.value();
+    }
+    return all;
+  };
+  Offer(1, 0);
+  Offer(2, 90);
+  const std::vector<std::uint32_t> before = places();
+  EXPECT_EQ(places(), before);
+  Offer(3, 0);
+  const std::vector<std::uint32_t> after = places();
+  for (std::size_t n = 0; n < after.size(); ++n) EXPECT_THAT(after[n], testing::AnyOf(before[n], 15U));
+  for (const std::uint32_t partition : {7U, 11U, 15U}) EXPECT_GT(std::ranges::count(after, partition), 60);
 }
 
 TEST_F(QueueChoiceTest, APartitionThatKeepsAMailWaitingGetsNoMore) {

@@ -59,6 +59,18 @@ Task<Result<>> QueueHost::CloseAnswers(PartitionId partition, replog::ClosedAnsw
   co_return co_await queue_->CloseAnswers(partition, std::move(closed));
 }
 
+Task<Result<std::vector<replog::OpenAnswer>>> QueueHost::OpenSiteAnswers(PartitionId first) {
+  const std::vector only{first};
+  if (co_await leaders_->AwaitCalls(Leaders::Calls::kWithMailOfClients, only) != only) co_return StillStoring();
+  if (!leaders_->runs_site_queue()) co_return Error(Errc::kBusy, "the coordinator has changed");
+  co_return queue_->OpenAnswers();
+}
+
+Task<Result<>> QueueHost::CloseSiteAnswers(PartitionId /*first*/, PartitionId partition, replog::ClosedAnswers closed) {
+  if (std::ranges::count(queue_->SitePartitions(), partition) == 0) co_return Error(Errc::kInvalid, "no such queue");
+  co_return co_await queue_->CloseAnswers(partition, std::move(closed));
+}
+
 Task<Result<std::vector<QueuedMail>>> QueueHost::List(QueueId after, std::uint32_t limit) {
   std::vector<QueuedMail> mails;
   for (std::size_t recipients = 0; mails.size() < limit && recipients < kRecipientsListedMax;) {
@@ -95,6 +107,14 @@ Task<Result<>> QueueHost::Change(QueueId id, QueueChange change, std::string by)
       break;
   }
   return queue_->Remove(id, std::move(by));
+}
+
+Task<Result<>> QueueHost::ChangeQuarantined(QueueId id, QuarantineChange change, std::vector<std::uint32_t> recipients,
+                                            mail::Class cls) {
+  if (change == QuarantineChange::kReclass) co_return co_await queue_->Reclass(id, cls);
+  if (recipients.empty()) co_return Error(Errc::kInvalid, "no recipient is named");
+  if (change == QuarantineChange::kDrop) co_return co_await queue_->Drop(id, std::move(recipients));
+  co_return co_await queue_->Release(id, std::move(recipients), cls);
 }
 
 // The partition tells at which node: each pauses for itself.

@@ -15,6 +15,8 @@ namespace gateway {
 
 // What an operator does to a queued mail, as the calls of these names in queue::MailQueue.
 enum class QueueChange : std::uint8_t { kHold, kRelease, kRequeue, kRemove };
+// The same for what happens to a mail in quarantine.
+enum class QuarantineChange : std::uint8_t { kRelease, kDrop, kReclass };
 
 // Its calls are those of queue::MailQueue. Thread: the engine's. Borrows queue and leaders; without leaders it has only
 // the site's queue.
@@ -35,6 +37,10 @@ class QueueHost {
   async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenAnswers(replog::PartitionId partition);
   // Of a partition that has ended, all are closed.
   async::Task<base::Result<>> CloseAnswers(replog::PartitionId partition, replog::ClosedAnswers closed);
+  // The same two for the site's queue. `first` is the first partition, by which the call finds this node.
+  async::Task<base::Result<std::vector<replog::OpenAnswer>>> OpenSiteAnswers(replog::PartitionId first);
+  async::Task<base::Result<>> CloseSiteAnswers(replog::PartitionId first, replog::PartitionId partition,
+                                               replog::ClosedAnswers closed);
 
   // Of the partition of `after`. Fewer than `limit` if they have many recipients; none only at the end.
   async::Task<base::Result<std::vector<queue::QueuedMail>>> List(queue::QueueId after, std::uint32_t limit);
@@ -42,6 +48,8 @@ class QueueHost {
   async::Task<base::Result<std::string>> ReadBody(queue::QueueId id, std::uint64_t offset, std::uint64_t size);
   async::Task<base::Result<queue::QueueStatus>> Status(replog::PartitionId partition);
   async::Task<base::Result<>> Change(queue::QueueId id, QueueChange change, std::string by);
+  async::Task<base::Result<>> ChangeQuarantined(queue::QueueId id, QuarantineChange change,
+                                                std::vector<std::uint32_t> recipients, mail::Class cls);
   async::Task<base::Result<>> EndPause(replog::PartitionId partition, std::string destination);
 
  private:

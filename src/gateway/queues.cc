@@ -98,6 +98,18 @@ Task<Result<>> Queues::Change(QueueId id, QueueChange change, std::string by) co
   return Ask<call::ChangeQueued>({id, change, std::move(by)});
 }
 
+Task<Result<>> Queues::Release(QueueId id, std::vector<std::uint32_t> recipients, mail::Class cls) const {
+  return Ask<call::ChangeQuarantined>({id, QuarantineChange::kRelease, std::move(recipients), cls});
+}
+
+Task<Result<>> Queues::Drop(QueueId id, std::vector<std::uint32_t> recipients) const {
+  return Ask<call::ChangeQuarantined>({id, QuarantineChange::kDrop, std::move(recipients), mail::Class::kHeld});
+}
+
+Task<Result<>> Queues::Reclass(QueueId id, mail::Class cls) const {
+  return Ask<call::ChangeQuarantined>({id, QuarantineChange::kReclass, std::vector<std::uint32_t>(), cls});
+}
+
 Task<Result<>> Queues::EndPause(PartitionId partition, std::string destination) const {
   return Ask<call::EndPause>({partition, std::move(destination)});
 }

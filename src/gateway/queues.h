@@ -37,6 +37,9 @@ class Queues {
   // Its destinations are those of the node that has most.
   async::Task<queue::QueueStatus> Status(Missing* missing) const;
   async::Task<base::Result<>> Change(queue::QueueId id, QueueChange change, std::string by) const;
+  async::Task<base::Result<>> Release(queue::QueueId id, std::vector<std::uint32_t> recipients, mail::Class cls) const;
+  async::Task<base::Result<>> Drop(queue::QueueId id, std::vector<std::uint32_t> recipients) const;
+  async::Task<base::Result<>> Reclass(queue::QueueId id, mail::Class cls) const;
   async::Task<base::Result<>> EndPause(replog::PartitionId partition, std::string destination) const;
 
  private:

@@ -84,9 +84,9 @@ void Router::ForgetAccounts(PartitionId partition) {
   if (partition.value() < leaders_.count()) far_accounts_.Forget(partition);
 }
 
-void Router::NoteChange(PartitionId partition) {
-  ForgetAccounts(partition);
-  if (world_.on_change) world_.on_change(partition);
+void Router::NoteChange(const PendingCall& pending) {
+  ForgetAccounts(pending.partition);
+  if (world_.on_change) world_.on_change(pending.partition, pending.is_urgent);
 }
 
 void Router::DropTargets(const store::Delivery& delivery) {
@@ -126,6 +126,7 @@ bool Router::RefusesAll(const Error& error) {
 bool Router::IsForHere(const PendingCall& pending) const {
   // Store or queue say what is wrong with a call that names no partition.
   if (!leaders_.Knows(pending.partition)) return true;
+  if (pending.needs_site_queue && !leaders_.runs_site_queue()) return false;
   if (pending.lacks_confirmation ? leaders_.MayRead(pending.partition) : leaders_.IsHere(pending.partition))
     return true;
   return pending.nature < Nature::kChanges && leaders_.ShowsOwnCopy(pending.partition);
@@ -143,10 +144,10 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending)
     if ((leader == kNobody && !leaders_.IsAwaited(pending->partition)) || steady_clock::now() > pending->end) {
       co_return pending->is_repeat ? InDoubt() : Unled();
     }
-    if (leader == kThisNode) {
+    if (leader == kThisNode && pending->lacks_confirmation) {
       pending->lacks_confirmation = !co_await leaders_.Confirm(pending->partition);
       if (!pending->lacks_confirmation) continue;
-    } else if (leader != kNobody) {
+    } else if (leader != kNobody && leader != kThisNode) {
       Result<std::string> answer = co_await Attempt(leader, pending);
       if (Says(answer, Verdict::kAnswered)) co_return *std::move(answer);
       const bool did_nothing = Says(answer, Verdict::kNotLed) || (!answer && answer.error().code() == Errc::kBusy);

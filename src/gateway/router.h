@@ -52,7 +52,7 @@ class Router {
     Send send;
     queue::MailQueue* queue = nullptr;
     // A call from here may have changed an account of that partition, or what room it has. May be empty.
-    std::function<void(replog::PartitionId partition)> on_change{};
+    std::function<void(replog::PartitionId partition, bool is_urgent)> on_change{};
   };
 
   explicit Router(World world);
@@ -104,6 +104,8 @@ class Router {
     Nature nature = Nature::kReads;
     call::Mail mail;
     bool has_mail_of_client = false;
+    bool needs_site_queue = false;
+    bool is_urgent = false;
     std::uint32_t era = 0;  // In which it began.
     std::string arguments{};
     bool is_repeat = false;
@@ -127,7 +129,7 @@ class Router {
   static bool LeavesDoubt(const PendingCall& pending, const base::Error& error) {
     return pending.is_repeat && (pending.has_mail_of_client || RefusesAll(error));
   }
-  void NoteChange(replog::PartitionId partition);
+  void NoteChange(const PendingCall& pending);
   // All, or those at these positions.
   void DropTargets(const store::Delivery& delivery);
   void DropTargets(const store::Delivery& delivery, const std::vector<std::size_t>& refused);
@@ -167,6 +169,8 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                       .nature = Call::kNature,
                       .mail = call::MailIn(&arguments),
                       .has_mail_of_client = Call::kHasMailOfClient,
+                      .needs_site_queue = Call::kNeedsSiteQueue,
+                      .is_urgent = Call::IsUrgent(arguments),
                       .era = leaders_.era(),
                       .lacks_confirmation = Call::kNeedsConfirmation};
   if constexpr (Call::kReadsAnyReplica) {
@@ -204,7 +208,7 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
   if (visit && call::IsFinalNo<Call>(answer)) {
     if (!co_await leaders_.Confirm(pending.partition)) co_return Unled();
   }
-  if (kChangesAccounts<Call> && answer) NoteChange(pending.partition);
+  if (kChangesAccounts<Call> && answer) NoteChange(pending);
   if (!answer && LeavesDoubt(pending, answer.error())) co_return InDoubt();
   co_return answer;
 }
@@ -264,7 +268,7 @@ void Router::Learn(const typename Call::Arguments& arguments, const typename Cal
       if (answer) DropTargets(delivery, *answer);
       if (!answer && RefusesAccount(answer.error())) DropTargets(delivery);
     }
-    NoteChange(pending.partition);
+    NoteChange(pending);
   }
 }
 

@@ -53,7 +53,8 @@ Task<std::string> RpcServer::AnswerCall(const Question* question) {
   if (Call::kNeedsConfirmation && leaders_->IsHere(partition) && !leaders_->MayRead(partition)) {
     if (!co_await leaders_->Confirm(partition)) co_return Say(Verdict::kNotLed);
   }
-  if (!leaders_->IsHere(partition)) co_return Say(Verdict::kNotLed);
+  if (!leaders_->IsHere(partition) || (Call::kNeedsSiteQueue && !leaders_->runs_site_queue()))
+    co_return Say(Verdict::kNotLed);
   std::optional<Leaders::Visit> visit;
   if (Call::kNature != Nature::kWaits) visit.emplace(leaders_, partition, Call::kHasMailOfClient);
   const typename Call::Answer answer = co_await Call::Make(host_, question->is_repeat, &arguments);

@@ -31,8 +31,11 @@ class FarPartition {
 
   Client* client() { return &client_; }
   void SetLeader(NodeNumber leader, bool has_copy = false) { near_.leaders().Set(partition_, leader, has_copy); }
-  // As when the coordinator changes.
-  void EndEra() { near_.leaders().EndEra(); }
+  // As when the node is cut off for a moment.
+  void EndEra() {
+    near_.leaders().SetServes(false);
+    near_.leaders().SetServes(true);
+  }
   // Meanwhile questions wait.
   void SetStalls(bool stalls) {
     stalls_ = stalls;

@@ -204,6 +204,9 @@ struct Share {
 constexpr auto LastOf(QueueChange /*any*/) {
   return QueueChange::kRemove;
 }
+constexpr auto LastOf(QuarantineChange /*any*/) {
+  return QuarantineChange::kReclass;
+}
 
 namespace wire {
 

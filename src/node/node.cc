@@ -10,13 +10,14 @@
 #include "filter/dnsbl/list_monitor.h"
 #include "front/front.h"
 #include "front/home.h"
+#include "front/owners/peers.h"
 #include "gateway/router.h"
 #include "mail/address.h"
 #include "node/accounts/account_service.h"
 #include "node/addresses/routes.h"
 #include "node/allocator.h"
 #include "node/cluster/cluster.h"
-#include "node/cluster/front_users.h"
+#include "node/cluster/fronts.h"
 #include "node/cluster/hosting.h"
 #include "node/cluster/mail_router.h"
 #include "node/cluster/partition_count.h"
@@ -106,6 +107,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   if (parts->shared_config) parts->shared_config->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
   if (parts->front) parts->front->Start();
+  if (parts->peers) parts->peers->Start();
   parts->acme->Start();
   LogStart(*parts, times);
   co_return std::unique_ptr<Node>(new Node(std::move(parts)));
@@ -341,6 +343,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->log_runs) parts->store->BeginStop();
   if (parts->retention) co_await parts->retention->Stop();
   if (parts->listeners) co_await parts->listeners->Stop();
+  if (parts->peers) co_await parts->peers->Stop();
   if (parts->front) co_await parts->front->Stop();
   if (parts->home) co_await parts->home->Stop();
   co_await StopJudgesOfSessionThreads(parts);

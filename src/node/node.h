@@ -37,6 +37,7 @@ struct NodeWorld {
   std::function<async::Task<base::Result<ConfigChanges>>()> reload = nullptr;
   // Reads the configuration file anew. Null: `reload` is null too.
   std::function<base::Result<NodeConfig>()> read_config = nullptr;
+  std::string config_path{};  // Of that file, for backups.
   // Called with a sentence every few seconds of a start that takes long. May be null.
   std::function<void(const std::string&)> on_progress = nullptr;
 };

@@ -69,6 +69,7 @@ class ListMonitor;
 namespace front {
 class Front;
 class Home;
+class Peers;
 }  // namespace front
 namespace gateway {
 class Router;
@@ -177,6 +178,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<QueueRunner> queue_runner;    // Null likewise.
   std::unique_ptr<front::Home> home;            // Null likewise.
   std::unique_ptr<front::Front> front;          // Null likewise.
+  std::unique_ptr<front::Peers> peers;          // Null likewise.
   std::unique_ptr<filter::Labels> far_labels;   // Null likewise.
 
   std::unique_ptr<admin::Commands> commands;

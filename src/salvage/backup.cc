@@ -48,7 +48,7 @@ class BackupJob {
   BackupJob(mffs::BlockDevice* device, BackupFolder* folder, BackupOptions options)
       : device_(device), folder_(folder), options_(std::move(options)) {}
 
-  Task<Result<BackupReport>> Run() {
+  Task<Result<BackupReport>> CopySegments() {
     for (int round = 1;; ++round) {
       const auto copied = co_await CopyOnce();
       if (copied) break;
@@ -59,25 +59,42 @@ class BackupJob {
                         "copied stays: run it again when the load is lower");
       }
     }
+    report_.segments = plan_.segments.size();
+    co_return report_;
+  }
+
+  Task<Result<BackupReport>> Run() {
+    CO_RETURN_IF_ERROR(co_await CopySegments());
     BackupRun run{.name = options_.name, .taken = options_.now, .program = options_.program, .volume = plan_};
     for (const std::string& file : options_.files) {
-      if (const auto copied = folder_->CopyFile(file); !copied) {
+      if (const auto copied = CopyFile(file); !copied) {
         report_.files_missing.push_back(copied.error().message());
       } else {
         run.files.push_back(file);
       }
     }
+    CO_RETURN_IF_ERROR(CheckSource());
     CO_RETURN_IF_ERROR(folder_->AddRun(run, options_.keep));
-    report_.segments = plan_.segments.size();
     co_return std::move(report_);
   }
 
  private:
   const mffs::Geometry& geometry() const { return plan_.superblock.geometry; }
 
+  Result<> CheckSource() const { return options_.check_source ? options_.check_source() : Result<>(); }
+
+  Result<> CopyFile(const std::string& path) const {
+    ASSIGN_OR_RETURN(const BackupFile file, options_.read_file ? options_.read_file(path) : ReadBackupFile(path));
+    return folder_->AddFile(path, file);
+  }
+
   // Errors: kBusy: a segment was reused before it was copied.
   Task<Result<>> CopyOnce() {
-    ASSIGN_OR_CO_RETURN(plan_, co_await mffs::PlanCopy(device_, kDeadline));
+    if (options_.plan) {
+      ASSIGN_OR_CO_RETURN(plan_, options_.plan());
+    } else {
+      ASSIGN_OR_CO_RETURN(plan_, co_await mffs::PlanCopy(device_, kDeadline));
+    }
     std::uint64_t total = 0;
     for (const mffs::CopiedSegment& segment : plan_.segments) total += SectorsOf(MissingOf(segment));
     total *= mffs::kSectorBytes;
@@ -90,8 +107,10 @@ class BackupJob {
       CO_RETURN_IF_ERROR(folder_->BeginSegment(geometry().uuid, segment));
       for (const Range& range : missing) CO_RETURN_IF_ERROR(co_await CopyRange(segment, range));
       const bool is_unchanged = co_await mffs::IsUnchanged(device_, geometry(), segment, kDeadline);
+      CO_RETURN_IF_ERROR(CheckSource());
       if (!is_unchanged) co_return Error(Errc::kBusy, "a segment was reused");
-      CO_RETURN_IF_ERROR(folder_->EndSegment(geometry().uuid, segment));
+      ASSIGN_OR_CO_RETURN(const std::uint64_t added_bytes, folder_->EndSegment(geometry().uuid, segment));
+      report_.bytes_copied += added_bytes;
       done += SectorsOf(missing) * mffs::kSectorBytes;
       if (options_.progress) options_.progress(done, total);
     }
@@ -108,9 +127,9 @@ class BackupJob {
       const std::uint32_t count = std::min(kPieceSectors, range.second - at);
       const mffs::SectorsRead read =
           co_await mffs::ReadSectorsSingly(device_, geometry().SectorOffset(segment.segment, at), count, kDeadline);
+      CO_RETURN_IF_ERROR(CheckSource());
       report_.sectors_unreadable += static_cast<std::uint64_t>(std::ranges::count(read.is_read, false));
       CO_RETURN_IF_ERROR(folder_->Write(at * mffs::kSectorBytes, base::AsText(read.memory.span())));
-      report_.bytes_copied += read.memory.size();
     }
     co_return Result<>();
   }
@@ -127,6 +146,11 @@ class BackupJob {
 Task<Result<BackupReport>> TakeBackup(mffs::BlockDevice* device, BackupFolder* folder, BackupOptions options) {
   BackupJob job(device, folder, std::move(options));
   co_return co_await job.Run();
+}
+
+Task<Result<BackupReport>> CopyAhead(mffs::BlockDevice* device, BackupFolder* folder, BackupOptions options) {
+  BackupJob job(device, folder, std::move(options));
+  co_return co_await job.CopySegments();
 }
 
 Task<Result<>> WriteBackup(BackupDevice* backup, mffs::BlockDevice* device,

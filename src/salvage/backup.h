@@ -21,12 +21,18 @@ struct BackupOptions {
   std::vector<std::string> files;                                           // Configuration that goes along.
   std::size_t keep = 1;                                                     // Runs, this one included.
   std::function<void(std::uint64_t done, std::uint64_t total)> progress{};  // In bytes; may be empty.
+
+  // ---- For the volume of another node. All three are empty otherwise. ----
+  std::function<base::Result<mffs::CopyPlan>()> plan{};  // As mffs::PlanCopy().
+  std::function<base::Result<BackupFile>(const std::string& path)> read_file{};
+  // Fails once that node cannot be asked: then a read that has failed says nothing about its sectors.
+  std::function<base::Result<>()> check_source{};
 };
 
 struct BackupReport {
   std::uint64_t segments = 0;
   std::uint64_t bytes = 0;               // Of the run.
-  std::uint64_t bytes_copied = 0;        // That no earlier run had.
+  std::uint64_t bytes_copied = 0;        // By which the backup has grown.
   std::uint64_t sectors_unreadable = 0;  // They are zero in the copy; `mffs check` names the mail that they harm.
   std::vector<std::string> files_missing;
 };
@@ -35,6 +41,10 @@ struct BackupReport {
 // (the volume's segments are reused faster than they can be copied), those of PlanCopy and of BackupFolder.
 async::Task<base::Result<BackupReport>> TakeBackup(mffs::BlockDevice* device, BackupFolder* folder,
                                                    BackupOptions options);
+
+// The same without configuration and without a run, so that a TakeBackup() right after it has little left to copy.
+async::Task<base::Result<BackupReport>> CopyAhead(mffs::BlockDevice* device, BackupFolder* folder,
+                                                  BackupOptions options);
 
 // Writes what the backup holds onto a device as large as the volume was, superblocks last: one that was cut short is no
 // volume. Errors: kNoSpace (the device is smaller), kIo.

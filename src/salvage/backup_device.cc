@@ -1,11 +1,9 @@
 #include "salvage/backup_device.h"
 
 #include <algorithm>
-#include <cerrno>
 #include <utility>
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 namespace salvage {
 
@@ -67,25 +65,16 @@ Result<> BackupDevice::ReadRange(std::uint64_t offset, base::MutableByteSpan int
 
 Result<> BackupDevice::ReadSegment(const mffs::CopiedSegment& segment, std::uint64_t offset,
                                    base::MutableByteSpan into) {
-  if (file_segment_ != segment.segment) {
-    ASSIGN_OR_RETURN(file_, folder_.OpenSegment(geometry().uuid, segment.segment, segment.generation));
-    file_segment_ = segment.segment;
-  }
   // Later runs may have added blocks behind the end that this one knows.
   const std::uint64_t blocks_end = segment.end_sector * mffs::kSectorBytes;
   const std::uint64_t summary = segment.summary_sector * mffs::kSectorBytes;
   const std::pair<std::uint64_t, std::uint64_t> ranges[] = {
       {0, blocks_end}, {summary == 0 ? geometry().segment_bytes : summary, geometry().segment_bytes}};
   for (const auto& [begin, end] : ranges) {
-    std::uint64_t at = std::max(begin, offset);
+    const std::uint64_t from = std::max(begin, offset);
     const std::uint64_t to = std::min(end, offset + into.size());
-    while (at < to) {
-      const ssize_t got = ::pread(file_.fd(), into.data() + (at - offset), to - at, static_cast<off_t>(at));
-      if (got < 0 && errno == EINTR) continue;
-      if (got < 0) return base::ErrnoError("read " + name_, errno);
-      if (got == 0) return Error(Errc::kIo, fmt::format("segment {} of {} was cut short", segment.segment, name_));
-      at += static_cast<std::uint64_t>(got);
-    }
+    if (from < to)
+      RETURN_IF_ERROR(folder_.ReadSegment(geometry().uuid, segment, from, into.subspan(from - offset, to - from)));
   }
   return {};
 }

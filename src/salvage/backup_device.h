@@ -38,13 +38,10 @@ class BackupDevice final : public mffs::BlockDevice {
   base::Result<> ReadSegment(const mffs::CopiedSegment& segment, std::uint64_t offset, base::MutableByteSpan into);
 
   async::Executor executor_;
-  BackupFolder folder_;
+  BackupFolder folder_;  // The worker reads from it.
   BackupRun run_;
   std::string name_;
   std::map<std::uint32_t, mffs::CopiedSegment> segments_;
-  // The worker's: the file that was read last.
-  OpenFile file_;
-  std::uint32_t file_segment_ = ~std::uint32_t{0};
   async::WorkerPool worker_{{.name = "backup"}};  // Last: it is gone before what its thread uses.
 };
 

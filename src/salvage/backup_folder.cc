@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
 #include <set>
-#include <sstream>
 #include <system_error>
 
 #include <boost/json/array.hpp>
@@ -14,14 +12,11 @@
 #include <boost/json/serialize.hpp>
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/empty_folder.h"
 #include "base/hex.h"
-#include "base/write_all.h"
+#include "salvage/backup_io.h"
+#include "salvage/cluster_backup.h"
 
 namespace salvage {
 
@@ -36,17 +31,7 @@ namespace {
 constexpr std::string_view kRunEnding = ".backup.json";
 constexpr std::string_view kUnfinishedRun = ".unfinished";
 constexpr std::uint64_t kBackupVersion = 1;
-
-Error Failed(const std::string& doing, int errno_value) {
-  if (errno_value == ENOSPC || errno_value == EDQUOT) {
-    return Error(Errc::kNoSpace, doing + ": the disk of the backup is full; free up space there, then run it again");
-  }
-  return base::ErrnoError(doing, errno_value);
-}
-
-std::string NameOf(std::uint32_t segment, std::uint32_t generation) {
-  return fmt::format("{:06}-{:010}.segment", segment, generation);
-}
+constexpr std::uint64_t kVersionWithSharedSegments = 2;
 
 std::string SuperblockText(const mffs::Superblock& superblock) {
   std::vector<std::byte> sector(mffs::kSectorBytes);
@@ -62,14 +47,9 @@ Result<mffs::Superblock> ParseSuperblock(std::string_view text) {
   return mffs::DecodeSuperblock(sector, 0);
 }
 
-json::object ToJson(const BackupRun& run) {
-  json::object out{{"version", kBackupVersion}, {"program", run.program}, {"taken", base::MicrosOf(run.taken)}};
-  out["superblock"] = SuperblockText(run.volume.superblock);
-  json::array segments;
-  for (const mffs::CopiedSegment& segment : run.volume.segments) {
-    segments.push_back(json::array{segment.segment, segment.generation, segment.end_sector, segment.summary_sector});
-  }
-  out["segments"] = std::move(segments);
+json::object ToJson(const BackupRun& run, std::uint64_t version) {
+  json::object out{{"version", version}, {"program", run.program}, {"taken", base::MicrosOf(run.taken)}};
+  for (auto& member : PlanToJson(run.volume)) out[member.key()] = std::move(member.value());
   json::array files;
   for (const std::string& file : run.files) files.emplace_back(file);
   out["files"] = std::move(files);
@@ -78,68 +58,67 @@ json::object ToJson(const BackupRun& run) {
 
 Result<BackupRun> RunFromJson(const json::object& in) {
   const std::uint64_t version = in.at("version").to_number<std::uint64_t>();
-  if (version != kBackupVersion) {
+  if (version != kBackupVersion && version != kVersionWithSharedSegments) {
     return Error(Errc::kUnsupported, fmt::format("it has version {}; a newer Posthorn wrote it", version));
   }
   BackupRun run;
   run.taken = base::WallTimeOf(in.at("taken").to_number<std::int64_t>());
   run.program = in.at("program").as_string();
-  ASSIGN_OR_RETURN(run.volume.superblock, ParseSuperblock(in.at("superblock").as_string()));
-  const mffs::Geometry& geometry = run.volume.superblock.geometry;
-  for (const json::value& row : in.at("segments").as_array()) {
-    const json::array& numbers = row.as_array();
-    const mffs::CopiedSegment segment{.segment = numbers.at(0).to_number<std::uint32_t>(),
-                                      .generation = numbers.at(1).to_number<std::uint32_t>(),
-                                      .end_sector = numbers.at(2).to_number<std::uint32_t>(),
-                                      .summary_sector = numbers.at(3).to_number<std::uint32_t>()};
-    const bool fits = segment.segment < geometry.segment_count && segment.end_sector <= geometry.footer_sector() &&
-                      segment.summary_sector <= geometry.footer_sector();
-    if (!fits) return Error(Errc::kCorrupt, "it names a segment that the volume does not have");
-    run.volume.segments.push_back(segment);
-  }
+  ASSIGN_OR_RETURN(run.volume, PlanFromJson(in));
   for (const json::value& file : in.at("files").as_array()) run.files.emplace_back(file.as_string());
   return run;
 }
 
-Result<> WriteFile(const std::string& path, std::string_view text) {
-  const OpenFile file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!file.is_open()) return Failed("write " + path, errno);
-  if (const int error = base::WriteAll(file.fd(), text); error != 0) return Failed("write " + path, error);
-  if (::fdatasync(file.fd()) != 0) return Failed("write " + path, errno);
-  return {};
-}
-
-Result<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file.is_open()) return base::ErrnoError("read " + path, errno);
-  std::ostringstream text;
-  text << file.rdbuf();
-  return std::move(text).str();
-}
-
-// What makes a name durable.
-Result<> SyncFolder(const std::string& path) {
-  const OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open() || ::fsync(folder.fd()) != 0) return Failed("write " + path, errno);
-  return {};
-}
-
 }  // namespace
 
-Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
-  std::error_code failed;
-  const bool is_new = !fs::exists(path, failed);
-  fs::create_directories(path, failed);
-  if (failed) return Failed("make " + path, failed.value());
-  if (is_new) fs::permissions(path, fs::perms::owner_all, failed);
-  OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open()) return Failed("open " + path, errno);
-  if (::flock(folder.fd(), LOCK_EX | LOCK_NB) != 0) {
-    return Error(Errc::kBusy, "another backup into " + path + " is running; wait for its end");
+json::object PlanToJson(const mffs::CopyPlan& plan) {
+  json::array segments;
+  for (const mffs::CopiedSegment& segment : plan.segments) {
+    segments.push_back(json::array{segment.segment, segment.generation, segment.end_sector, segment.summary_sector});
   }
+  return {{"superblock", SuperblockText(plan.superblock)}, {"segments", std::move(segments)}};
+}
+
+Result<mffs::CopyPlan> PlanFromJson(const json::object& in) {
+  try {
+    mffs::CopyPlan plan;
+    ASSIGN_OR_RETURN(plan.superblock, ParseSuperblock(in.at("superblock").as_string()));
+    const mffs::Geometry& geometry = plan.superblock.geometry;
+    for (const json::value& row : in.at("segments").as_array()) {
+      const json::array& numbers = row.as_array();
+      const mffs::CopiedSegment segment{.segment = numbers.at(0).to_number<std::uint32_t>(),
+                                        .generation = numbers.at(1).to_number<std::uint32_t>(),
+                                        .end_sector = numbers.at(2).to_number<std::uint32_t>(),
+                                        .summary_sector = numbers.at(3).to_number<std::uint32_t>()};
+      const bool fits = segment.segment < geometry.segment_count && segment.end_sector <= geometry.footer_sector() &&
+                        segment.summary_sector <= geometry.footer_sector();
+      if (!fits) return Error(Errc::kCorrupt, "it names a segment that the volume does not have");
+      plan.segments.push_back(segment);
+    }
+    return plan;
+  } catch (const std::exception& error) {  // Of Boost.JSON: a member is missing or of another kind.
+    return Error(Errc::kCorrupt, fmt::format("its list of segments cannot be read: {}", error.what()));
+  }
+}
+
+Result<BackupFile> ReadBackupFile(const std::string& path) {
+  ASSIGN_OR_RETURN(std::string bytes, ReadWholeFile(path));
+  std::error_code failed;
+  const fs::perms mode = fs::status(path, failed).permissions() & fs::perms::all;
+  if (failed) return base::ErrnoError("read " + path, failed.value());
+  return BackupFile{.bytes = std::move(bytes), .mode = mode};
+}
+
+Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
+  if (ClusterBackup::IsAt(path))
+    return Error(Errc::kInvalid, path + " holds backups of a whole cluster: add --cluster, or name another folder");
+  ASSIGN_OR_RETURN(OpenFile folder, LockBackupFolder(path));
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
-  if (opened.runs_.empty() && !fs::exists(path + "/volumes", failed) && !base::IsEmptyFolder(path)) {
+  RETURN_IF_ERROR(opened.OpenSegments());
+  std::error_code failed;
+  if (opened.runs_.empty() && !opened.shares_segments_ && !fs::exists(path + "/volumes", failed) &&
+      !base::IsEmptyFolder(path)) {
     return Error(Errc::kInvalid, path + " holds something that is not a backup: name an empty folder, or a new one");
   }
   RETURN_IF_ERROR(opened.NoteSegments());
@@ -148,29 +127,32 @@ Result<BackupFolder> BackupFolder::OpenToWrite(const std::string& path) {
 
 Result<BackupFolder> BackupFolder::OpenToRead(const std::string& path) {
   OpenFile folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!folder.is_open()) return Failed("open " + path, errno);
+  if (!folder.is_open()) return BackupError("open " + path, errno);
   BackupFolder opened(path, std::move(folder));
   RETURN_IF_ERROR(opened.FindRuns());
+  if (ClusterBackup::IsAt(path))
+    return Error(Errc::kInvalid,
+                 fmt::format("{0} holds backups of a whole cluster; name one node's folder in {0}/nodes", path));
   if (opened.runs_.empty()) return Error(Errc::kNotFound, path + " holds no backup; `posthorn backup` makes one");
+  RETURN_IF_ERROR(opened.OpenSegments());
   return opened;
 }
 
+Result<> BackupFolder::OpenSegments() {
+  ASSIGN_OR_RETURN(segments_, ClusterBackup::OpenSegmentsOfNode(path_));
+  shares_segments_ = segments_ != nullptr;
+  if (!shares_segments_) segments_ = MakeSegmentFiles(path_ + "/volumes");
+  return {};
+}
+
 Result<> BackupFolder::FindRuns() {
-  std::error_code failed;
-  for (const auto& entry : fs::directory_iterator(path_, failed)) {
-    std::string name = entry.path().filename().string();
-    if (!name.ends_with(kRunEnding)) continue;
-    name.resize(name.size() - kRunEnding.size());
-    runs_.push_back(std::move(name));
-  }
-  if (failed) return Failed("look into " + path_, failed.value());
-  std::ranges::sort(runs_);
+  ASSIGN_OR_RETURN(runs_, ListNamesEndingWith(path_, kRunEnding));
   return {};
 }
 
 Result<BackupRun> BackupFolder::ReadRun(const std::string& name) const {
   const std::string path = fmt::format("{}/{}{}", path_, name, kRunEnding);
-  ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
+  ASSIGN_OR_RETURN(const std::string text, ReadWholeFile(path));
   try {
     auto run = RunFromJson(json::parse(text).as_object());
     if (!run) return std::move(run).error().In(path);
@@ -182,9 +164,8 @@ Result<BackupRun> BackupFolder::ReadRun(const std::string& name) const {
 }
 
 Result<BackupRun> BackupFolder::FindRun(const std::string& name) const {
-  if (name.empty()) return ReadRun(runs_.back());
-  if (std::ranges::find(runs_, name) != runs_.end()) return ReadRun(name);
-  return Error(Errc::kNotFound, fmt::format("{} has no backup \"{}\"; it has {}", path_, name, fmt::join(runs_, ", ")));
+  ASSIGN_OR_RETURN(const std::string chosen, ChooseRun(path_, runs_, name));
+  return ReadRun(chosen);
 }
 
 Result<> BackupFolder::NoteSegments() {
@@ -203,79 +184,62 @@ Result<> BackupFolder::NoteSegments() {
 mffs::CopiedSegment BackupFolder::Have(const mffs::Uuid& volume, std::uint32_t segment,
                                        std::uint32_t generation) const {
   const auto known = have_.find({mffs::ToString(volume), {segment, generation}});
-  std::error_code failed;
-  if (known != have_.end() && fs::exists(SegmentPath(volume, segment, generation), failed)) return known->second;
+  if (known != have_.end() && segments_->Has({volume, segment, generation})) return known->second;
   return {.segment = segment, .generation = generation};
 }
 
-std::string BackupFolder::SegmentPath(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const {
-  return fmt::format("{}/volumes/{}/{}", path_, mffs::ToString(volume), NameOf(segment, generation));
-}
-
 Result<> BackupFolder::BeginSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) {
-  const std::string path = SegmentPath(volume, segment.segment, segment.generation);
-  std::error_code failed;
-  fs::create_directories(fs::path(path).parent_path(), failed);
-  if (failed) return Failed("make the folder of " + path, failed.value());
-  segment_file_ = OpenFile(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (!segment_file_.is_open()) return Failed("write " + path, errno);
-  return {};
+  return segments_->Begin({volume, segment.segment, segment.generation});
 }
 
-Result<> BackupFolder::Write(std::uint64_t offset, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::pwrite(segment_file_.fd(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return Failed("write into " + path_, errno);
-    bytes.remove_prefix(static_cast<std::size_t>(written));
-    offset += static_cast<std::uint64_t>(written);
-  }
-  return {};
-}
-
-Result<> BackupFolder::EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) {
-  if (::fdatasync(segment_file_.fd()) != 0) return Failed("write into " + path_, errno);
-  // What is written once and read perhaps never takes no memory from the node's own files.
-  ::posix_fadvise(segment_file_.fd(), 0, 0, POSIX_FADV_DONTNEED);
-  segment_file_ = OpenFile();
+Result<std::uint64_t> BackupFolder::EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment) {
+  ASSIGN_OR_RETURN(const std::uint64_t added_bytes, segments_->End());
   have_[{mffs::ToString(volume), {segment.segment, segment.generation}}] = segment;
-  return {};
+  return added_bytes;
 }
 
-Result<> BackupFolder::CopyFile(const std::string& path) {
-  ASSIGN_OR_RETURN(const std::string text, ReadFile(path));
-  const std::string target = fmt::format("{}/configuration{}", path_, fs::path(path).lexically_normal().string());
+Result<> BackupFolder::ReadSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment, std::uint64_t offset,
+                                   base::MutableByteSpan into) {
+  return segments_->Read({volume, segment.segment, segment.generation}, offset, into);
+}
+
+Result<> BackupFolder::AddFile(const std::string& path, const BackupFile& file) {
+  const std::string target =
+      fmt::format("{}/configuration{}", path_, (fs::path("/") / path).lexically_normal().string());
   std::error_code failed;
   fs::create_directories(fs::path(target).parent_path(), failed);
   // The backup's folder may be open to all, as a mount point is, and the copies keep their modes.
   if (!failed) fs::permissions(path_ + "/configuration", fs::perms::owner_all, failed);
-  if (failed) return Failed("make the folder of " + target, failed.value());
+  if (failed) return BackupError("make the folder of " + target, failed.value());
   const std::string unfinished = target + std::string(kUnfinishedRun);
-  RETURN_IF_ERROR(WriteFile(unfinished, text));
+  RETURN_IF_ERROR(WriteDurableFile(unfinished, file.bytes));
   // Whoever may read it here may read it where it is restored: the node's user, for one.
-  const fs::perms may = fs::status(path, failed).permissions() & fs::perms::all;
-  if (!failed) fs::permissions(unfinished, may, failed);
-  if (failed) return Failed("write " + target, failed.value());
+  fs::permissions(unfinished, file.mode, failed);
+  if (failed) return BackupError("write " + target, failed.value());
   fs::rename(unfinished, target, failed);
-  if (failed) return Failed("write " + target, failed.value());
+  if (failed) return BackupError("write " + target, failed.value());
   return {};
 }
 
 Result<> BackupFolder::AddRun(const BackupRun& run, std::size_t keep) {
   const std::string path = fmt::format("{}/{}{}", path_, run.name, kRunEnding);
   const std::string unfinished = fmt::format("{}/.{}{}", path_, run.name, kUnfinishedRun);
-  RETURN_IF_ERROR(WriteFile(unfinished, json::serialize(ToJson(run))));
-  const std::string volumes = path_ + "/volumes";
-  RETURN_IF_ERROR(SyncFolder(volumes + "/" + mffs::ToString(run.volume.superblock.geometry.uuid)));
-  RETURN_IF_ERROR(SyncFolder(volumes));
+  const std::uint64_t version = shares_segments_ ? kVersionWithSharedSegments : kBackupVersion;
+  RETURN_IF_ERROR(WriteDurableFile(unfinished, json::serialize(ToJson(run, version))));
+  RETURN_IF_ERROR(segments_->Sync(run.volume.superblock.geometry.uuid));
   std::error_code failed;
   fs::rename(unfinished, path, failed);
-  if (failed) return Failed("write " + path, failed.value());
-  RETURN_IF_ERROR(SyncFolder(path_));
+  if (failed) return BackupError("write " + path, failed.value());
+  RETURN_IF_ERROR(SyncBackupFolder(path_));
   runs_.push_back(run.name);
-  while (runs_.size() > keep) {
+  return RemoveRunsBefore(std::string(runs_[runs_.size() - std::min(keep, runs_.size())]));
+}
+
+Result<> BackupFolder::RemoveRunsBefore(const std::string& name) {
+  std::error_code failed;
+  while (!runs_.empty() && runs_.front() < name) {
     fs::remove(fmt::format("{}/{}{}", path_, runs_.front(), kRunEnding), failed);
-    if (failed) return Failed("remove the oldest backup in " + path_, failed.value());
+    if (failed) return BackupError("remove the oldest backup in " + path_, failed.value());
     runs_.erase(runs_.begin());
   }
   return RemoveUnneeded();
@@ -287,24 +251,10 @@ Result<> BackupFolder::RemoveUnneeded() const {
     const auto run = ReadRun(name);
     if (!run) return {};  // Nobody knows what it needs.
     for (const mffs::CopiedSegment& segment : run->volume.segments) {
-      needed.insert(SegmentPath(run->volume.superblock.geometry.uuid, segment.segment, segment.generation));
+      needed.insert(SegmentName{run->volume.superblock.geometry.uuid, segment.segment, segment.generation}.ToString());
     }
   }
-  std::error_code failed;
-  std::vector<fs::path> unneeded;
-  for (const auto& entry : fs::recursive_directory_iterator(path_ + "/volumes", failed)) {
-    if (entry.is_regular_file(failed) && !needed.contains(entry.path().string())) unneeded.push_back(entry.path());
-  }
-  for (const fs::path& path : unneeded) fs::remove(path, failed);
-  return {};
-}
-
-Result<OpenFile> BackupFolder::OpenSegment(const mffs::Uuid& volume, std::uint32_t segment,
-                                           std::uint32_t generation) const {
-  const std::string path = SegmentPath(volume, segment, generation);
-  OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-  if (!file.is_open()) return Failed("read " + path, errno);
-  return file;
+  return segments_->RemoveAllBut(needed);
 }
 
 }  // namespace salvage

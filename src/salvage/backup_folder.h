@@ -4,16 +4,21 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include <boost/json/object.hpp>
+
 #include "base/clock.h"
 #include "base/result.h"
 #include "mffs/check/volume_copy.h"
 #include "salvage/rescue_folder.h"
+#include "salvage/segment_store.h"
 
 namespace salvage {
 
@@ -26,6 +31,20 @@ struct BackupRun {
   std::vector<std::string> files;  // Configuration that was copied too, as absolute paths.
 };
 
+// As the members `superblock` and `segments` of a run.
+boost::json::object PlanToJson(const mffs::CopyPlan& plan);
+// Errors: kCorrupt, kUnsupported.
+base::Result<mffs::CopyPlan> PlanFromJson(const boost::json::object& in);
+
+// A file that goes along.
+struct BackupFile {
+  std::string bytes;
+  std::filesystem::perms mode = std::filesystem::perms::none;
+};
+base::Result<BackupFile> ReadBackupFile(const std::string& path);
+
+// The folder of one node in a ClusterBackup is one too, but keeps its segments together with those of the other nodes.
+//
 // Thread: one; calls block on the disk. Everything in it is readable by its owner only: it is other people's mail.
 // Durability: a run counts when its file is there, which is written last.
 class BackupFolder {
@@ -47,19 +66,23 @@ class BackupFolder {
   // What is there of a segment in this generation: nothing has end_sector 0.
   mffs::CopiedSegment Have(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const;
 
-  // --- Of one segment: writes at an offset within it, then makes it durable. ---
+  // --- Of one segment, as in SegmentStore ---
   base::Result<> BeginSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment);
-  base::Result<> Write(std::uint64_t offset, std::string_view bytes);
-  base::Result<> EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment);
+  base::Result<> Write(std::uint64_t offset, std::string_view bytes) { return segments_->Write(offset, bytes); }
+  // Returns by how many bytes the backup has grown.
+  base::Result<std::uint64_t> EndSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment);
 
-  // A copy of a file below configuration/, replaced whole. Errors: those of reading it, too.
-  base::Result<> CopyFile(const std::string& path);
+  // Keeps it below configuration/, replaced whole. `path` is absolute.
+  base::Result<> AddFile(const std::string& path, const BackupFile& file);
 
   // Adds the run, then removes the oldest ones beyond `keep` and what no run needs. Errors: kIo, kNoSpace.
   base::Result<> AddRun(const BackupRun& run, std::size_t keep);
 
-  // A segment's file, to be read at the segment's own offsets.
-  base::Result<OpenFile> OpenSegment(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const;
+  // Removes the runs that are older than this one, and what only they have needed.
+  base::Result<> RemoveRunsBefore(const std::string& name);
+
+  base::Result<> ReadSegment(const mffs::Uuid& volume, const mffs::CopiedSegment& segment, std::uint64_t offset,
+                             base::MutableByteSpan into);
 
  private:
   using SegmentKey = std::pair<std::string, std::pair<std::uint32_t, std::uint32_t>>;  // Volume; number, generation.
@@ -67,14 +90,15 @@ class BackupFolder {
   BackupFolder(std::string path, OpenFile folder) : path_(std::move(path)), folder_(std::move(folder)) {}
   base::Result<> FindRuns();
   base::Result<> NoteSegments();
+  base::Result<> OpenSegments();
   base::Result<> RemoveUnneeded() const;
-  std::string SegmentPath(const mffs::Uuid& volume, std::uint32_t segment, std::uint32_t generation) const;
 
   std::string path_;
   OpenFile folder_;  // Locked while it is written to.
   std::vector<std::string> runs_;
   std::map<SegmentKey, mffs::CopiedSegment> have_;
-  OpenFile segment_file_;
+  std::unique_ptr<SegmentStore> segments_;
+  bool shares_segments_ = false;
 };
 
 }  // namespace salvage

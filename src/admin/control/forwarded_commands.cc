@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
+
+#include "admin/control/control_client.h"
 #include "base/bytes.h"
 
 namespace admin {
@@ -140,8 +144,23 @@ Task<std::optional<std::string>> PassToHome(cluster::member::Cluster* cluster, P
 void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster) {
   table->SetPassOn([cluster] { return cluster->PassesOn(); },
                    [cluster](PassedCommand command) { return PassToHome(cluster, std::move(command)); });
-  cluster->SetTalker(cluster::member::kCommandProtocol,
-                     [table](std::shared_ptr<PeerSession> session) { return AnswerPassed(table, session); });
+  for (const char* const protocol : {cluster::member::kCommandProtocol, cluster::member::kNodeCommandProtocol})
+    cluster->SetTalker(protocol, std::bind_front(AnswerPassed, table));
+}
+
+Task<Result<boost::json::object>> RunAtNode(cluster::member::Cluster* cluster, raft::NodeId node, std::string name,
+                                            Arguments arguments) {
+  boost::json::object request = arguments.members();
+  request["command"] = name;
+  const PassedCommand command{
+      .name = std::move(name), .line = boost::json::serialize(request), .caller = arguments.caller()};
+  const auto reached =
+      co_await cluster->Offer(node, {.protocol = cluster::member::kNodeCommandProtocol, .address = {}});
+  if (!reached) co_return Error(Errc::kClosed, "it cannot be reached, or runs an older Posthorn");
+  const Result<std::string> answer = co_await AskOver(reached->session.get(), &command);
+  reached->session->Close();
+  if (!answer) co_return Error(Errc::kClosed, "the connection to it was lost");
+  co_return ParseAnswer(*answer);
 }
 
 }  // namespace admin

@@ -2,6 +2,10 @@
 // docs/format/cluster-words.md, "Commands that are passed on".
 #pragma once
 
+#include <string>
+
+#include <boost/json/object.hpp>
+
 #include "admin/control/command_table.h"
 #include "cluster/member/cluster.h"
 
@@ -9,5 +13,9 @@ namespace admin {
 
 // Sets up both sides. Each of the two calls the other from then on. Thread: the node's shard.
 void PassCommandsOn(CommandTable* table, cluster::member::Cluster* cluster);
+
+// Has that other node answer a command itself, however long it takes. Errors: the command's, and kClosed.
+async::Task<base::Result<boost::json::object>> RunAtNode(cluster::member::Cluster* cluster, raft::NodeId node,
+                                                         std::string name, Arguments arguments);
 
 }  // namespace admin

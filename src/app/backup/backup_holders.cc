@@ -13,6 +13,7 @@
 #include "cluster/member/memory_file.h"
 #include "node/cluster/cluster.h"
 #include "replog/slot_map.h"
+#include "salvage/cluster_backup.h"
 
 namespace app {
 
@@ -74,6 +75,22 @@ std::string NameOtherHolders(const salvage::BackupFolder& folder, const std::str
   }
   return fmt::format("this is a backup of node {}, which had no replica of {}; use a backup of {}",
                      memory->identity.node.value(), address, fmt::join(names, " or "));
+}
+
+// A renamed account, or one that is older than the cluster, may lie elsewhere than its address says.
+Result<std::vector<std::string>> FoldersToSearch(const std::string& path, const std::string& run,
+                                                 const std::string& address) {
+  if (!salvage::ClusterBackup::IsAt(path)) return std::vector{path};
+  ASSIGN_OR_RETURN(const salvage::ClusterBackup backup, salvage::ClusterBackup::OpenToRead(path));
+  ASSIGN_OR_RETURN(const salvage::ClusterRun found, backup.FindRun(run));
+  std::vector<std::string> folders;
+  for (const salvage::ClusterRun::Node& node : found.nodes) {
+    const std::string folder = backup.FolderOf(node.number);
+    const auto opened = salvage::BackupFolder::OpenToRead(folder);
+    const bool has_replica = opened && NameOtherHolders(*opened, address).empty();
+    folders.insert(has_replica ? folders.begin() : folders.end(), folder);
+  }
+  return folders;
 }
 
 }  // namespace app

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "base/result.h"
 #include "salvage/backup_folder.h"
 
 namespace app {
@@ -13,5 +15,10 @@ bool IsClusterMemory(const std::string& path);
 // A sentence that names the nodes whose backups have the account with this canonical address. Empty: the backup is of a
 // single node, its node is one of them, or its map cannot be read. Blocks.
 std::string NameOtherHolders(const salvage::BackupFolder& folder, const std::string& address);
+
+// The folders in which the account is to be looked for: `path` itself, or those of the nodes in that run of a cluster's
+// backup, the likeliest first.
+base::Result<std::vector<std::string>> FoldersToSearch(const std::string& path, const std::string& run,
+                                                       const std::string& address);
 
 }  // namespace app

@@ -1,6 +1,7 @@
 #include "app/backup/backup_source.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <boost/asio/use_future.hpp>
@@ -8,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/commands/mailbox_json.h"
+#include "app/backup/backup_holders.h"
 #include "mail/ascii.h"
 #include "mail/digest.h"
 #include "mail/header.h"
@@ -59,12 +61,27 @@ Result<T> BackupSource::Wait(async::Task<Result<T>> task) {
   return asio::co_spawn(shard_.context(), std::move(task), asio::use_future).get();
 }
 
-Result<> BackupSource::Load() {
-  ASSIGN_OR_RETURN(backup_, salvage::OpenBackup(shard_.executor(), options_.folder, options_.run));
+Result<> BackupSource::LoadFrom(const std::string& folder) {
+  mail_ = nullptr;
+  ASSIGN_OR_RETURN(backup_, salvage::OpenBackup(shard_.executor(), folder, options_.run));
   const node::ScratchFolder scratch("");
   ASSIGN_OR_RETURN(mail_, Wait(salvage::BackupMail::Load(backup_.get(), {.address = options_.address,
                                                                          .scratch_folder = scratch.path(),
                                                                          .progress = options_.progress})));
+  return {};
+}
+
+Result<> BackupSource::Load() {
+  ASSIGN_OR_RETURN(const std::vector<std::string> folders,
+                   FoldersToSearch(options_.folder, options_.run, options_.address));
+  std::optional<Error> failure;
+  for (const std::string& folder : folders) {
+    Result<> loaded = LoadFrom(folder);
+    if (loaded) break;
+    // Damage to one replica says more than the absence of another.
+    if (!failure || failure->code() == Errc::kNotFound) failure = std::move(loaded).error();
+  }
+  if (mail_ == nullptr) return failure.value_or(Error(Errc::kCorrupt, "the backup has no node"));
   if (!mail_->is_complete()) {
     AddFault(
         fmt::format("the log of this account is damaged in backup {}, so mail may be missing; restore from another "

@@ -20,7 +20,7 @@ namespace app {
 class BackupSource final : public transfer::MailSource {
  public:
   struct Options {
-    std::string folder;
+    std::string folder;                  // Of one node or of a cluster.
     std::string run;                     // Empty: the newest.
     std::string address;                 // Canonical.
     std::vector<std::string> mailboxes;  // Only these and their subfolders; empty: all.
@@ -60,6 +60,7 @@ class BackupSource final : public transfer::MailSource {
   template <class T>
   base::Result<T> Wait(async::Task<base::Result<T>> task);
   base::Result<> Load();
+  base::Result<> LoadFrom(const std::string& folder);
   base::Result<> Select();
   // The names of the options as the store spells them.
   base::Result<std::vector<std::string>> FindNamedMailboxes() const;

@@ -1,7 +1,6 @@
 #include "app/backup/commands.h"
 
 #include <cerrno>
-#include <ctime>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -13,21 +12,21 @@
 
 #include "admin/control/json_values.h"
 #include "app/backup/backup_holders.h"
+#include "app/backup/run_names.h"
 #include "app/cli/progress_bar.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
 #include "app/privileges.h"
 #include "async/run_to_end.h"
 #include "async/shard.h"
-#include "base/utc_time.h"
 #include "mffs/device/open_device.h"
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
-#include "node/config/config_environment.h"
-#include "node/config/config_files.h"
+#include "node/storage/backup_commands.h"
 #include "node/version.h"
 #include "salvage/backup.h"
+#include "salvage/cluster_backup.h"
 
 namespace app {
 
@@ -38,23 +37,6 @@ using base::Error;
 using base::Result;
 
 namespace {
-
-constexpr const char* kRunNameFormat = "%Y-%m-%dT%H%M%SZ";
-
-std::string NameOfRun(base::WallTime now) {
-  return base::FormatUtc(std::chrono::floor<std::chrono::seconds>(now), kRunNameFormat);
-}
-
-// A restore takes the run whose name sorts last, and --keep removes those that sort first. An older run can have a
-// later name: the clock was set back, or release 15f171fa named it in local time.
-std::string NameOfNextRun(base::WallTime now, const std::vector<std::string>& runs) {
-  for (const std::string& name : runs) {
-    std::tm parts{};
-    if (name < NameOfRun(now) || ::strptime(name.c_str(), kRunNameFormat, &parts) == nullptr) continue;
-    now = base::WallTime(std::chrono::seconds(::timegm(&parts) + 1));
-  }
-  return NameOfRun(now);
-}
 
 // What root has brought back belongs to the node's user: systemd starts the node as that one, not as root.
 Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::string>& files) {
@@ -73,18 +55,6 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
       return base::ErrnoError("change the owner of " + path, errno);
   }
   return {};
-}
-
-// The configuration, and the files that it names: with them an empty machine is what this one was.
-std::vector<std::string> FilesToCopy(const std::string& config_path, const node::NodeConfig& config) {
-  std::vector<std::string> files{config_path};
-  for (const node::NamedFile& named : node::FilesOf(config)) files.push_back(named.path);
-  std::error_code failed;
-  for (const std::string& path : {node::ClusterMemoryPath(config), node::EnvironmentRecordPath(config)}) {
-    if (fs::exists(path, failed)) files.push_back(path);
-  }
-  for (std::string& file : files) file = fs::absolute(file).lexically_normal().string();
-  return files;
 }
 
 // A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
@@ -154,15 +124,18 @@ void BackupSubcommands::AddBackup(CLI::App* root) {
       ->check(CLI::Range(std::size_t{1}, std::size_t{10'000}))
       ->type_name("COUNT")
       ->capture_default_str();
+  backup->add_flag("--cluster", is_of_cluster_,
+                   "Back up all nodes of the cluster through this one; each message is stored once");
   backup->add_flag("--quiet", is_quiet_, "Print errors only (for cron)");
   backup->footer(
       "Run it as root or as the node's user.\n"
       "Exit codes: 0 complete, 1 failed or incomplete (details on standard error).\n"
-      "Example:\n"
+      "Examples:\n"
       "  posthorn backup /mnt/backup/posthorn\n"
-      "The same in /etc/cron.d/posthorn:\n"
+      "  posthorn backup /mnt/backup/cluster --cluster\n"
+      "The first one in /etc/cron.d/posthorn:\n"
       "  30 3 * * * root posthorn backup /mnt/backup/posthorn --quiet");
-  invocation_->SetAction(backup, [this] { return Backup(); });
+  invocation_->SetAction(backup, [this] { return is_of_cluster_ ? BackupCluster() : Backup(); });
 }
 
 Result<bool> BackupSubcommands::AskNodeForCheckpoint() const {
@@ -186,7 +159,7 @@ int BackupSubcommands::Backup() {
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   salvage::BackupOptions options{.name = NameOfNextRun(clock_.WallNow(), folder->runs()), .now = clock_.WallNow()};
   options.program = node::Build().version;
-  options.files = FilesToCopy(invocation_->ConfigPath(), *config);
+  options.files = node::FilesToBackUp(invocation_->ConfigPath(), *config);
   options.keep = keep_;
   options.progress = [&bar](std::uint64_t done, std::uint64_t total) {
     bar.Update("copying", ProgressUnit::kBytes, done, total);
@@ -213,9 +186,9 @@ int BackupSubcommands::Backup() {
   } else if (!is_quiet_) {
     invocation_->Print(fmt::format("backup {} in {}: {}, of which {} were new\n", name, folder_,
                                    ReadableBytes(report->bytes), ReadableBytes(report->bytes_copied)));
-    if (std::ranges::any_of(FilesToCopy(invocation_->ConfigPath(), *config), IsClusterMemory)) {
+    if (std::ranges::any_of(node::FilesToBackUp(invocation_->ConfigPath(), *config), IsClusterMemory)) {
       invocation_->Print(
-          "in a cluster of more than three nodes each node has only part of the mail: back up all of them\n");
+          "in a cluster of more than three nodes each node has only part of the mail: --cluster backs up all of them\n");
     }
   }
   if (!report->files_missing.empty() || report->sectors_unreadable > 0) return kExitFailed;
@@ -236,6 +209,9 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       ->type_name("NAME");
   restore->add_option("--mail", mail_, "Restore only the message with this Message-ID, or with this id from `trace`")
       ->type_name("ID");
+  restore->add_option("--node", node_, "Of a backup made with --cluster: restore the node with this number here")
+      ->check(CLI::PositiveNumber)
+      ->type_name("NUMBER");
   restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
   restore->add_flag("--quiet", is_quiet_, "Show no progress");
   restore->footer(
@@ -244,6 +220,7 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       "Exit codes: 0 complete, 1 failed or not found in the backup.\n"
       "Examples:\n"
       "  posthorn restore /mnt/backup/posthorn\n"
+      "  posthorn restore /mnt/backup/cluster --node 2\n"
       "  posthorn restore /mnt/backup/posthorn --list\n"
       "  posthorn restore /mnt/backup/posthorn --list --account alice@example.test\n"
       "  posthorn restore /mnt/backup/posthorn --account alice@example.test --mailbox Archive");
@@ -251,21 +228,37 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
 }
 
 int BackupSubcommands::Restore() {
+  is_of_cluster_ = salvage::ClusterBackup::IsAt(folder_);
+  if (node_ != 0) {
+    if (const Result<> chosen = ChooseNode(); !chosen) return invocation_->Fail(chosen.error());
+  }
   if (!address_.empty()) return RunForAccount();
-  if (mail_.empty() && mailboxes_.empty()) return lists_ ? ListRuns() : RestoreVolume();
+  if (mail_.empty() && mailboxes_.empty()) {
+    if (lists_) return ListRuns();
+    return is_of_cluster_ ? AskForNode() : RestoreVolume();
+  }
   invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox require --account"));
   return kExitUsage;
 }
 
+Result<std::vector<std::string>> BackupSubcommands::FindRuns() const {
+  if (is_of_cluster_) {
+    ASSIGN_OR_RETURN(const salvage::ClusterBackup backup, salvage::ClusterBackup::OpenToRead(folder_));
+    return backup.runs();
+  }
+  ASSIGN_OR_RETURN(const salvage::BackupFolder folder, salvage::BackupFolder::OpenToRead(folder_));
+  return folder.runs();
+}
+
 int BackupSubcommands::ListRuns() const {
-  const auto folder = salvage::BackupFolder::OpenToRead(folder_);
-  if (!folder) return invocation_->Fail(folder.error());
+  const auto names = FindRuns();
+  if (!names) return invocation_->Fail(names.error());
   if (invocation_->is_json()) {
     json::array runs;
-    for (const std::string& name : folder->runs()) runs.emplace_back(name);
+    for (const std::string& name : *names) runs.emplace_back(name);
     return invocation_->PrintJson({{"runs", std::move(runs)}});
   }
-  for (const std::string& name : folder->runs()) invocation_->out() << Printable(name) << '\n';
+  for (const std::string& name : *names) invocation_->out() << Printable(name) << '\n';
   return kExitOk;
 }
 

@@ -29,6 +29,7 @@ class BackupSubcommands {
   int Backup();
   int Restore();
   int ListRuns() const;
+  base::Result<std::vector<std::string>> FindRuns() const;
   int RestoreVolume();
   base::Result<bool> AskNodeForCheckpoint() const;
   // Brings back the configuration's files that are missing here, and returns them.
@@ -39,22 +40,30 @@ class BackupSubcommands {
   base::Result<std::string> SetVolumeAside(const std::string& path) const;
   base::Result<> WriteVolume(async::Shard* shard, salvage::BackupDevice* backup, const std::string& path) const;
 
-  // --- With --account: commands_restore_account.cc ---
+  // --- Of a whole cluster: cluster_commands.cc ---
+  int BackupCluster();
+  // From here on the folder is that of --node.
+  base::Result<> ChooseNode();
+  int AskForNode() const;
+
+  // --- With --account: restore_account_command.cc ---
   int RunForAccount();
   BackupSource::Options SelectionOf(const std::string& run, ProgressBar* bar) const;
   std::vector<RunContents> ReadRuns(const std::vector<std::string>& runs) const;
-  int ListContents(const salvage::BackupFolder& folder) const;
+  int ListContents(const std::vector<std::string>& all_runs) const;
   // Into the running node.
-  int RestoreAccount(const salvage::BackupFolder& folder, const std::string& run);
+  int RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run);
   // Says why nothing came of this run, and which other backups have what was asked for.
-  int FailWithOtherRuns(const salvage::BackupFolder& folder, const std::string& run, const base::Error& error) const;
-  void TellOtherHolders(const salvage::BackupFolder& folder) const;
+  int FailWithOtherRuns(std::vector<std::string> others, const std::string& run, const base::Error& error) const;
+  void TellOtherHolders() const;
 
   Invocation* invocation_;
   base::SystemClock clock_;
   std::string folder_;
   std::size_t keep_ = 7;
   bool is_quiet_ = false;
+  bool is_of_cluster_ = false;
+  std::uint32_t node_ = 0;
   std::string run_;
   bool lists_ = false;
   bool force_ = false;

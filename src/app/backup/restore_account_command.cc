@@ -15,6 +15,7 @@
 #include "app/mffs/image.h"
 #include "mail/address.h"
 #include "mail/typed_text.h"
+#include "salvage/backup_io.h"
 
 namespace app {
 
@@ -57,12 +58,12 @@ int BackupSubcommands::RunForAccount() {
     return kExitUsage;
   }
   address_ = address->CanonicalKey();
-  const auto folder = salvage::BackupFolder::OpenToRead(folder_);
-  if (!folder) return invocation_->Fail(folder.error());
-  const auto run = folder->FindRun(run_);
+  const auto runs = FindRuns();
+  if (!runs) return invocation_->Fail(runs.error());
+  const auto run = salvage::ChooseRun(folder_, *runs, run_);
   if (!run) return invocation_->Fail(run.error());
   const QuietLog quiet;
-  return lists_ ? ListContents(*folder) : RestoreAccount(*folder, run->name);
+  return lists_ ? ListContents(*runs) : RestoreAccount(*runs, *run);
 }
 
 BackupSource::Options BackupSubcommands::SelectionOf(const std::string& run, ProgressBar* bar) const {
@@ -79,8 +80,8 @@ std::vector<RunContents> BackupSubcommands::ReadRuns(const std::vector<std::stri
   return ReadRunContents(SelectionOf({}, &bar), runs);
 }
 
-int BackupSubcommands::ListContents(const salvage::BackupFolder& folder) const {
-  const std::vector<RunContents> runs = ReadRuns(run_.empty() ? folder.runs() : std::vector{run_});
+int BackupSubcommands::ListContents(const std::vector<std::string>& all_runs) const {
+  const std::vector<RunContents> runs = ReadRuns(run_.empty() ? all_runs : std::vector{run_});
   if (invocation_->is_json()) {
     boost::json::array names;
     boost::json::array contents;
@@ -95,17 +96,17 @@ int BackupSubcommands::ListContents(const salvage::BackupFolder& folder) const {
       invocation_->out() << '\n' << TableOfMailboxes(*runs.front().mailboxes);
   }
   if (std::ranges::any_of(runs, [](const RunContents& run) { return run.mailboxes.has_value(); })) return kExitOk;
-  TellOtherHolders(folder);
+  TellOtherHolders();
   return kExitFailed;
 }
 
-int BackupSubcommands::RestoreAccount(const salvage::BackupFolder& folder, const std::string& run) {
+int BackupSubcommands::RestoreAccount(const std::vector<std::string>& all_runs, const std::string& run) {
   TransferNode node([this] { return invocation_->ConnectToNode(); });
   if (auto opened = node.Open(); !opened) return invocation_->Fail(opened.error());
   ProgressBar bar(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   auto source = BackupSource::Open(SelectionOf(run, &bar));
   bar.Finish();
-  if (!source) return FailWithOtherRuns(folder, run, source.error());
+  if (!source) return FailWithOtherRuns(all_runs, run, source.error());
 
   TransferProgress progress(invocation_->terminal().err, StyleFor(invocation_->terminal().err, is_quiet_), &clock_);
   const auto tell = [this](const std::string& sentence) { invocation_->Warn("posthorn: " + sentence + "\n"); };
@@ -114,7 +115,7 @@ int BackupSubcommands::RestoreAccount(const salvage::BackupFolder& folder, const
   const bool did_nothing = !report->HasChanges() && report->mail.failed == 0;
   if (did_nothing && report->mail.were_there == 0) {
     const std::string where = mailboxes_.empty() ? "" : fmt::format(" in {}", fmt::join(mailboxes_, ", "));
-    return FailWithOtherRuns(folder, run, Error(Errc::kNotFound, fmt::format("{} has no mail{}", address_, where)));
+    return FailWithOtherRuns(all_runs, run, Error(Errc::kNotFound, fmt::format("{} has no mail{}", address_, where)));
   }
   if (invocation_->is_json()) {
     boost::json::object answer = ToJson(*report);
@@ -123,20 +124,19 @@ int BackupSubcommands::RestoreAccount(const salvage::BackupFolder& folder, const
   } else {
     invocation_->out() << Summary(*report, run);
   }
-  if (did_nothing && run != folder.runs().front() && !invocation_->is_json()) {
+  if (did_nothing && run != all_runs.front() && !invocation_->is_json()) {
     invocation_->Print(
         "mail that was deleted before it may be in an older backup: --list shows them, --run selects one\n");
   }
   return report->mail.failed == 0 ? kExitOk : kExitFailed;
 }
 
-int BackupSubcommands::FailWithOtherRuns(const salvage::BackupFolder& folder, const std::string& run,
+int BackupSubcommands::FailWithOtherRuns(std::vector<std::string> others, const std::string& run,
                                          const Error& error) const {
   invocation_->Warn(Printable(fmt::format("posthorn: nothing was restored from backup {}: {}", run, error.message())) +
                     "\n");
   if (error.code() != Errc::kNotFound && error.code() != Errc::kCorrupt) return kExitFailed;
-  TellOtherHolders(folder);
-  std::vector<std::string> others = folder.runs();
+  TellOtherHolders();
   std::erase(others, run);
   if (others.empty()) return kExitFailed;
   const std::size_t skipped = others.size() - std::min(others.size(), kRunsSearchedMax);
@@ -156,8 +156,9 @@ int BackupSubcommands::FailWithOtherRuns(const salvage::BackupFolder& folder, co
   return kExitFailed;
 }
 
-void BackupSubcommands::TellOtherHolders(const salvage::BackupFolder& folder) const {
-  const std::string holders = NameOtherHolders(folder, address_);
+void BackupSubcommands::TellOtherHolders() const {
+  const auto folder = salvage::BackupFolder::OpenToRead(folder_);  // That of a whole cluster does not open.
+  const std::string holders = folder ? NameOtherHolders(*folder, address_) : std::string();
   if (!holders.empty()) invocation_->Warn("posthorn: " + Printable(holders) + "\n");
 }
 

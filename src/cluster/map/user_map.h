@@ -30,7 +30,7 @@ inline std::string SettingThatOpens(PartitionId id) {
 }
 
 // Raised with each new RPC (gateway/calls.h), kind of entry and field, of the map or of a partition
-// (node/cluster/entry_versions.cc). A node writes none that is newer than UserMap::Version().
+// (gateway/mixed_versions/entry_versions.cc). A node writes none that is newer than UserMap::Version().
 inline constexpr std::uint32_t kNewestVersion = 4;
 
 // From this one on nodes answer for the partitions that they lead, and know the entry Force.
@@ -39,6 +39,8 @@ inline constexpr std::uint32_t kVersionThatSpreads = 2;
 inline constexpr std::uint32_t kVersionWithNodeQueues = 3;
 // From this one on they spread the leaders of mailbox partitions as PlanLeaders() says.
 inline constexpr std::uint32_t kVersionWithEvenLeaders = 4;
+// From this one on all nodes run sessions and own a share of the deduplication, and all queues hold quarantined mail.
+inline constexpr std::uint32_t kVersionWithOwners = 4;
 
 // The setting that names the node which is to make copies go on without their lost members. It is there until that is
 // done.

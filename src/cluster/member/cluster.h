@@ -80,6 +80,8 @@ class Cluster {
   void PassOn(PassedClient client, int descriptor, net::ConnectionLimit::Slot slot);
   // Waits for so long for a node that serves. Errors: kClosed, kBusy.
   async::Task<base::Result<Reached>> Reach(PassedClient client, std::chrono::milliseconds most);
+  // The same with a given other node, and without waiting.
+  async::Task<base::Result<Reached>> Offer(raft::NodeId to, PassedClient client);
   // Who answers the nodes that Reach() this one with that protocol. Before Start().
   void SetTalker(const std::string& protocol, Talkers::mapped_type talker) { talkers_[protocol] = std::move(talker); }
   // As MemberWorld::trace. Before Start().
@@ -105,7 +107,6 @@ class Cluster {
   async::Task<void> StartMember(std::shared_ptr<std::optional<base::Result<>>> end);
   async::Task<base::Result<>> BeginHosting();
   async::Task<void> RunPassed(PassedClient client, base::Descriptor descriptor, net::ConnectionLimit::Slot slot);
-  async::Task<base::Result<Reached>> Offer(raft::NodeId to, PassedClient client);
   void SendClientsTo(std::optional<raft::NodeId> node);
   MemberWorld WorldOfMember();
 

@@ -142,6 +142,8 @@ class Copies {
   // The term of the first partition in which this node serves clients; zero: it does not.
   raft::Term serves() const { return serves_; }
   bool shuns_leads() const { return shuns_leads_; }
+  // Whether the nodes that this one reaches can elect a coordinator, or have one.
+  bool CanHaveCoordinator() const { return ReachesMajority() && !IsForced(); }
   // Of all nodes that are linked, and of this one.
   const LeadReports& reports() const { return reports_; }
   // With those of nodes' queues that have begun, or may now. Ascending.

@@ -28,11 +28,10 @@ bool Votes(NodeId node, const raft::Members& members) {
   return std::ranges::find(members.voters, node, &MemberId::node) != members.voters.end();
 }
 
-// Not before its fronts have left. They would bring those mails to the next leader, perhaps after the next node to
-// serve has read the open answers.
+// Not before its own sessions have ended, and other nodes have heard who leads now.
 Task<void> DropCallsSoon(CopyPeers* peers) {
-  constexpr std::chrono::seconds kFrontsLeaveMax{2};
-  co_await async::Sleep(kFrontsLeaveMax);
+  constexpr std::chrono::seconds kSessionsEndMax{2};
+  co_await async::Sleep(kSessionsEndMax);
   peers->DropCalls();
 }
 

@@ -402,8 +402,10 @@ Task<void> Member::Host(NodeId from, peer::ChannelClass kind, std::shared_ptr<Pe
 
 Task<void> Member::HostClient(NodeId from, std::shared_ptr<PeerSession> session) {
   const Result<PassedClient> client = co_await HearOfClient(session.get());
+  if (!client) co_return session->Close();
+  const bool is_for_any_node = client->protocol == kOwnerProtocol || client->protocol == kNodeCommandProtocol;
   // The other node waits for who serves next.
-  if (!client || Home().has_value()) co_return session->Close();
+  if (!is_for_any_node && Home().has_value()) co_return session->Close();
   if (const auto talker = world_.talkers.find(client->protocol); talker != world_.talkers.end()) {
     if (co_await SayThatItIsTaken(session.get())) co_await talker->second(session);
     co_return session->Close();

@@ -69,6 +69,7 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   // As far as this node has heard of it.
   const MapGroup& map() const { return *map_; }
   NodeFacts FactsOf(raft::NodeId node) const;
+  bool IsLinkedTo(raft::NodeId other) const { return links_->IsOpen(other); }
   // As LinkMonitor::Broken().
   const std::set<BrokenLink>& broken_links() const { return broken_links_; }
   bool HasBrokenLink(raft::NodeId node) const;

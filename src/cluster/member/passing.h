@@ -22,8 +22,12 @@ struct PassedClient {
 // As a protocol: one command of the control socket.
 inline constexpr const char* kCommandProtocol = "command";
 // And all that a node needs to run sessions itself (docs/format/fronts.md).
-inline constexpr const char* kFrontProtocol = "front4";
-// Who talks one of these two with another node, by protocol.
+inline constexpr const char* kFrontProtocol = "front5";
+// The coordinator answers those two. Every node answers these: a command for that node, and what it keeps for the
+// sessions of all nodes.
+inline constexpr const char* kNodeCommandProtocol = "node-command";
+inline constexpr const char* kOwnerProtocol = "owner1";
+// Who talks one of these with another node, by protocol.
 using Talkers = std::map<std::string, std::function<async::Task<void>(std::shared_ptr<PeerSession> session)>>;
 
 // The node that serves has taken a client or a command.

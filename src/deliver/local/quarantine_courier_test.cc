@@ -1,10 +1,13 @@
 #include "deliver/local/quarantine_courier.h"
 
+#include <functional>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "deliver/local/local_courier.h"
 #include "deliver/testing.h"
+#include "gateway/queues.h"
 
 namespace deliver {
 namespace {
@@ -44,9 +47,12 @@ class HeldCourierTest : public ::testing::Test {
   TestBed bed_;
   held::ReleaseKey key_{&bed_.node().store()};
   LocalCourier mailboxes_{bed_.queue(), bed_.mailboxes(), &bed_.node().clock(), {}};
-  held::Releases releases_{{.queue = bed_.queue(), .key = &key_, .account_of = [this](const std::string& recipient) {
-                              return mailboxes_.AccountOf(recipient);
-                            }}};
+  const gateway::Queues queues_{bed_.queue(), nullptr};
+  held::Releases releases_{
+      {.show = std::bind_front(&gateway::Queues::Show, queues_),
+       .release = std::bind_front(&gateway::Queues::Release, queues_),
+       .key = &key_,
+       .account_of = [this](const std::string& recipient) { return mailboxes_.AccountOf(recipient); }}};
   QuarantineCourier courier_{bed_.queue(), &releases_, &bed_.node().clock(), &mailboxes_};
 };
 

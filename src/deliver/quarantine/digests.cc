@@ -1,6 +1,7 @@
 #include "deliver/quarantine/digests.h"
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 
 #include "async/deadline.h"
@@ -30,7 +31,7 @@ Digests::Digests(World world, DigestRules rules)
     : world_(std::move(world)), rules_(rules), background_(world_.executor, "held mail") {}
 
 void Digests::SetRules(const DigestRules& rules) {
-  if (rules != rules_) served_ = {};
+  if (rules != rules_) served_.clear();
   rules_ = rules;
 }
 
@@ -54,17 +55,26 @@ async::Task<void> Digests::Watch() {
 async::Task<base::Result<>> Digests::Run() {
   const base::WallTime now = world_.clock->WallNow();
   if (!rules_.at || now < base::kEarliestNow) co_return base::Result<>();
-  if (world_.queue->IsReadOnly()) co_return base::Result<>();  // Another node of the cluster may send them.
   const base::WallTime due = LatestTimeOfDay(now, *rules_.at);
-  if (due == served_) co_return base::Result<>();
-  queue::QueueId after;
+  std::vector<replog::PartitionId> partitions = world_.queue->SitePartitions();
+  if (world_.node_queues) std::ranges::copy(world_.node_queues(), std::back_inserter(partitions));
+  for (const replog::PartitionId partition : partitions) {
+    // Another node of the cluster may send them.
+    if (served_[partition] != due && !world_.queue->IsReadOnly(partition))
+      CO_RETURN_IF_ERROR(co_await RunIn(partition, due));
+  }
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> Digests::RunIn(replog::PartitionId partition, base::WallTime due) {
+  queue::QueueId after{partition, {}};
   for (bool is_end = false; !is_end;) {
     Found found;
     is_end = co_await Gather(due, &after, &found);
     for (auto& [user, places] : found.untold) CO_RETURN_IF_ERROR(co_await Tell(user, std::move(places)));
     for (Place& place : found.expired) CO_RETURN_IF_ERROR(co_await End(std::move(place)));
   }
-  served_ = due;
+  served_[partition] = due;
   co_return base::Result<>();
 }
 
@@ -74,7 +84,7 @@ async::Task<bool> Digests::Gather(base::WallTime due, queue::QueueId* after, Fou
   async::Turn turn;
   while (found->size < kFoundMax) {
     if (turn.IsOver()) co_await turn.Pass();
-    const std::vector<queue::QueuedMail> mails = world_.queue->List(*after, kListedAtOnce);
+    const std::vector<queue::QueuedMail> mails = world_.queue->ListPartition(*after, kListedAtOnce);
     if (mails.empty()) co_return true;
     *after = mails.back().id;
     for (const queue::QueuedMail& mail : mails) Add(mail, due, found);

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -52,6 +53,8 @@ class Digests {
     ReleaseKey* key = nullptr;
     AccountOf account_of;
     DigestMetrics metrics{};
+    // The partitions of nodes' queues that this node runs now. Null: it has none.
+    std::function<std::vector<replog::PartitionId>()> node_queues{};
   };
 
   static constexpr std::size_t kItemsMax = 50;  // Of one digest; of more a user gets several.
@@ -83,7 +86,8 @@ class Digests {
   };
 
   async::Task<void> Watch();
-  // Looks through the queue from `after` on. True: to its end.
+  async::Task<base::Result<>> RunIn(replog::PartitionId partition, base::WallTime due);
+  // Looks through one partition from `after` on. True: to its end.
   async::Task<bool> Gather(base::WallTime due, queue::QueueId* after, Found* found) const;
   void Add(const queue::QueuedMail& mail, base::WallTime due, Found* found) const;
   bool MustBeNamed(const queue::QueuedMail& mail, const queue::RecipientStatus& recipient) const;
@@ -96,7 +100,7 @@ class Digests {
 
   World world_;
   DigestRules rules_;
-  base::WallTime served_{};  // The time of day that nothing is left to do for.
+  std::map<replog::PartitionId, base::WallTime> served_;  // The time of day that nothing is left to do for.
   async::TaskGroup background_;
 };
 

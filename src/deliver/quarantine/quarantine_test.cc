@@ -10,6 +10,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "async/given.h"
 #include "deliver/quarantine/digests.h"
 #include "deliver/quarantine/releases.h"
 #include "mail/header.h"
@@ -55,11 +56,16 @@ class HeldMailTest : public ::testing::Test {
     digests_.reset();
     key_ = std::make_unique<ReleaseKey>(&node_.store());
     node_.Do(key_->Load());
-    releases_ =
-        std::make_unique<Releases>(Releases::World{.queue = queue_,
-                                                   .key = key_.get(),
-                                                   .account_of = AccountOf,
-                                                   .before_release = std::bind_front(&HeldMailTest::Hear, this)});
+    releases_ = std::make_unique<Releases>(
+        Releases::World{.show =
+                            [this](queue::QueueId id) {
+                              return async::Given(base::Result<std::optional<queue::QueuedMail>>(queue_->Show(id)));
+                            },
+                        .release = [this](queue::QueueId id, std::vector<std::uint32_t> recipients,
+                                          mail::Class cls) { return queue_->Release(id, std::move(recipients), cls); },
+                        .key = key_.get(),
+                        .account_of = AccountOf,
+                        .before_release = std::bind_front(&HeldMailTest::Hear, this)});
     digests_ = std::make_unique<Digests>(
         Digests::World{
             .executor = node_.executor(),
@@ -158,7 +164,7 @@ TEST_F(HeldMailTest, ANodeThatWasDownSendsItLaterAndACrashSendsNoneTwice) {
   for (const queue::QueuedMail& mail : queue_->List({}, 10)) {
     if (mail.cls != mail::Class::kHeld) address = ReleaseAddressIn(node_.Do(queue_->ReadBody(mail.id, 0, 1u << 20)));
   }
-  EXPECT_TRUE(releases_->Check(*address).has_value());
+  EXPECT_TRUE(node_.Run(releases_->Check(*address)).has_value());
 }
 
 TEST_F(HeldMailTest, AMailToTheAddressReleasesItForThatUserAlone) {
@@ -173,17 +179,17 @@ TEST_F(HeldMailTest, AMailToTheAddressReleasesItForThatUserAlone) {
   // A repeated one says so, and one for which a digit is wrong.
   EXPECT_EQ(node_.Run(releases_->Release(address)).error().code(), base::Errc::kNotFound);
   mail::Address forged = ReleaseAddressIn(digests[1].second);
-  EXPECT_TRUE(releases_->Check(forged).has_value());
+  EXPECT_TRUE(node_.Run(releases_->Check(forged)).has_value());
   forged.local.back() = forged.local.back() == 'a' ? 'b' : 'a';
-  EXPECT_EQ(releases_->Check(forged).error().code(), base::Errc::kDenied);
+  EXPECT_EQ(node_.Run(releases_->Check(forged)).error().code(), base::Errc::kDenied);
   EXPECT_EQ(node_.Run(releases_->Release(forged)).error().code(), base::Errc::kDenied);
   EXPECT_THAT(StatesOf(id), ElementsAre(kHeld, kWaiting, kWaiting));
   EXPECT_THAT(wanted_, ElementsAre(::testing::Pair(id, kAlice)));
   // What an operator stops after that, its user does not release.
   node_.Do(queue_->Hold(id));
-  EXPECT_EQ(releases_->Check(address).error().code(), base::Errc::kNotFound);
+  EXPECT_EQ(node_.Run(releases_->Check(address)).error().code(), base::Errc::kNotFound);
   node_.Do(queue_->Remove(id));
-  EXPECT_EQ(releases_->Check(address).error().code(), base::Errc::kNotFound);
+  EXPECT_EQ(node_.Run(releases_->Check(address)).error().code(), base::Errc::kNotFound);
 }
 
 TEST_F(HeldMailTest, WhatHasAVirusOrIsOfOurOwnAccountsIsAnOperatorsAffair) {
@@ -199,7 +205,7 @@ TEST_F(HeldMailTest, WhatHasAVirusOrIsOfOurOwnAccountsIsAnOperatorsAffair) {
   node_.Do(key_->Ensure());
   ReleaseName name{.mail = sick, .recipient = 0, .proof = {}};
   name.proof = ProofOf(key_->bytes(), name, envelope.id, kAlice);
-  EXPECT_EQ(releases_->Check({name.ToString(), "example.test"}).error().code(), base::Errc::kDenied);
+  EXPECT_EQ(node_.Run(releases_->Check({name.ToString(), "example.test"})).error().code(), base::Errc::kDenied);
 }
 
 TEST_F(HeldMailTest, IsKeptForEverUnlessADigestHasNamedItsEnd) {

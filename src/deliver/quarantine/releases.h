@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,11 +18,14 @@
 
 namespace deliver::held {
 
-// Thread: the queue's shard. Borrows queue and key.
+// Thread: the queue's shard. Borrows the key.
 class Releases {
  public:
   struct World {
-    queue::MailQueue* queue = nullptr;
+    // As MailQueue::Show() and Release(), in whichever node's queue the mail is.
+    std::function<async::Task<base::Result<std::optional<queue::QueuedMail>>>(queue::QueueId)> show;
+    std::function<async::Task<base::Result<>>(queue::QueueId, std::vector<std::uint32_t> recipients, mail::Class)>
+        release;
     const ReleaseKey* key = nullptr;
     AccountOf account_of;
     base::Counter* released = nullptr;  // Mails, each for one user.
@@ -33,9 +37,9 @@ class Releases {
   // Whether it has the form of one. Quick.
   static bool IsReleaseAddress(const mail::Address& address) { return ReleaseName::Parse(address.local).has_value(); }
 
-  // Whether a mail to this address would release something now; without I/O. Errors, each with a sentence for who
-  // writes to it: kDenied (we never made it), kNotFound (the mail is not held any more).
-  base::Result<> Check(const mail::Address& address) const;
+  // Whether a mail to this address would release something now. Errors, each with a sentence for who writes to it:
+  // kDenied (we never made it), kNotFound (the mail is not held any more), kBusy (its queue cannot be asked).
+  async::Task<base::Result<>> Check(mail::Address address) const;
   // Lets the held mail through to its user. Durable when it returns. Errors: as Check(), and those of the queue.
   async::Task<base::Result<>> Release(mail::Address address);
   // The same for a user who has been identified in another way. Errors: kNotFound, kDenied (it has a virus).
@@ -49,7 +53,7 @@ class Releases {
     std::string account;
     std::vector<std::uint32_t> recipients;  // All that are this user's.
   };
-  base::Result<Held> Find(const mail::Address& address) const;
+  async::Task<base::Result<Held>> Find(mail::Address address) const;
   async::Task<base::Result<>> Let(Held held);
 
   World world_;

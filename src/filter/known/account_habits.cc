@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <limits>
 
 #include "filter/known/saved_table.h"
@@ -108,6 +109,33 @@ bool AccountHabits::Trust(std::string_view account, std::size_t recipients, Minu
   habit->stopped = 0;
   habit->doubt = 0;
   return true;
+}
+
+std::optional<AccountHabits::LongTerm> AccountHabits::LongTermOf(std::string_view account) const {
+  const Habit* const habit = habits_.Find(NameOf(account));
+  if (habit == nullptr) return std::nullopt;
+  return LongTerm{.first = habit->first,
+                  .at = habit->at,
+                  .today = static_cast<std::uint32_t>(std::ceil(habit->today)),
+                  .usual = static_cast<std::uint32_t>(std::ceil(habit->usual))};
+}
+
+bool AccountHabits::MayHaveForgotten(std::string_view account) const {
+  const Habit* const habit = habits_.Find(NameOf(account));
+  return habits_.is_at_limit() && (habit == nullptr || habit->at - habit->first < kKnownAfter);
+}
+
+void AccountHabits::Restore(std::string_view account, const LongTerm& saved, Minute now) {
+  Habit& habit = habits_.Touch(NameOf(account), now);
+  if (habit.first == 0) habit.first = habit.at = now;
+  habit.MoveTo(now);
+  Habit earlier{.at = saved.at,
+                .today = std::min(kMost, static_cast<float>(saved.today)),
+                .usual = std::min(kMost, static_cast<float>(saved.usual))};
+  earlier.MoveTo(now);
+  if (saved.first != 0) habit.first = std::min(habit.first, saved.first);
+  habit.today = std::max(habit.today, earlier.today);
+  habit.usual = std::max(habit.usual, earlier.usual);
 }
 
 }  // namespace filter::known

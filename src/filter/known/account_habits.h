@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,6 +25,14 @@ class AccountHabits {
   static constexpr std::size_t kMax = 64u << 10;
   static constexpr std::string_view kKind = "accounts";
 
+  // The part that matters for longer than some hours.
+  struct LongTerm {
+    Minute first = 0;         // When the account was first seen.
+    Minute at = 0;            // What the other two hold for.
+    std::uint32_t today = 0;  // The most doubt of that day and of earlier ones, rounded up.
+    std::uint32_t usual = 0;
+  };
+
   explicit AccountHabits(const HashKey& key) : key_(key) {}
   // Errors: kCorrupt, kUnsupported.
   static base::Result<AccountHabits> Read(std::string_view text);
@@ -41,6 +50,13 @@ class AccountHabits {
   // A mail that was stopped, to so many recipients, is as it should be: the account goes on, and such mail becomes its
   // habit. False: it was not stopped any more.
   bool Trust(std::string_view account, std::size_t recipients, Minute now);
+
+  // Nothing: the table does not have the account.
+  std::optional<LongTerm> LongTermOf(std::string_view account) const;
+  // Whether the table may have dropped the account for others, and has at best learned of it anew since.
+  bool MayHaveForgotten(std::string_view account) const;
+  // Adds what LongTermOf() has given before the table dropped the account.
+  void Restore(std::string_view account, const LongTerm& saved, Minute now);
 
  private:
   struct Habit {

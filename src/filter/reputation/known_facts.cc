@@ -33,6 +33,9 @@ auto FieldsOf(fact::Table& v) {
 auto FieldsOf(fact::Uncaught& v) {
   return std::tie(v.origin.client_ip, v.origin.helo, v.origin.domain);
 }
+auto FieldsOf(fact::Habit& v) {
+  return std::tie(v.account, v.saved.first, v.saved.at, v.saved.today, v.saved.usual);
+}
 
 struct FactWriter {
   void operator()(std::unsigned_integral auto number) { out.Varint(number); }

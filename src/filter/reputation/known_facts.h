@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "filter/known/account_habits.h"
 #include "filter/known/reputation.h"
 
 namespace filter {
@@ -38,6 +39,11 @@ struct Trusted {
 struct Uncaught {
   known::Origin origin;
 };
+// From the account's own record.
+struct Habit {
+  std::string_view account;
+  known::AccountHabits::LongTerm saved;
+};
 // The last two take the place of all that was known of their kind.
 struct Lists {
   std::string_view text;
@@ -51,7 +57,7 @@ struct Table {
 
 // A fact's number is its place here: never put one between others. All of them borrow their texts.
 using Fact = std::variant<fact::Outcome, fact::Sent, fact::UnknownRecipient, fact::Trusted, fact::Lists, fact::Table,
-                          fact::Uncaught>;
+                          fact::Uncaught, fact::Habit>;
 
 std::string Encode(const Fact& fact);
 // Of hostile bytes, into which it points. Nothing: they are no fact.

@@ -240,6 +240,41 @@ void KnownSenders::Take(const fact::Uncaught& uncaught) {
 
 // ---- Mail of our users ----
 
+bool KnownSenders::TakeAndSave(const auto& fact) {
+  const auto before = HabitOf(fact.account);
+  const bool result = TakeAndEcho(fact);
+  const auto habit = HabitOf(fact.account);
+  if (correspondent_store_ == nullptr || !habit) return result;
+  if (!before || before->today != habit->today || before->usual != habit->usual)
+    correspondent_store_->SaveHabit(fact.account, *habit);
+  return result;
+}
+
+std::optional<known::AccountHabits::LongTerm> KnownSenders::HabitOf(std::string_view account) const {
+  const auto hold = lock_.ToRead();
+  return habits_.LongTermOf(account);
+}
+
+async::Task<void> KnownSenders::RecallHabit(std::string account) {
+  const auto may_lack_it = [&] {
+    const auto hold = lock_.ToRead();
+    return habits_.MayHaveForgotten(account);
+  };
+  if (correspondent_store_ != nullptr && may_lack_it()) co_await correspondent_store_->LoadHabit(std::move(account));
+}
+
+// With an echo, because every node judges the account by its own table.
+void KnownSenders::RestoreHabit(std::string_view account, const known::AccountHabits::LongTerm& saved) {
+  const fact::Habit habit{account, saved};
+  if (echo_) echo_(Encode(habit));
+  Take(habit);
+}
+
+void KnownSenders::Take(const fact::Habit& habit) {
+  const auto hold = lock_.ToChange();
+  habits_.Restore(habit.account, habit.saved, Now());
+}
+
 bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand) {
   // A stored expiry may be this much too early, which saves most writes for those who are written to often.
   constexpr known::Minute kSavedPrecision = 30 * known::kDay;
@@ -250,7 +285,7 @@ bool KnownSenders::LearnSent(const Arrival& arrival, float spam, bool is_by_hand
       before[address] = CorrespondentUntil(arrival.account, address);
     }
   }
-  const bool is_stopped = TakeAndEcho(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
+  const bool is_stopped = TakeAndSave(fact::Sent{arrival.account, arrival.recipients, spam, is_by_hand});
   for (const auto& [address, old] : before) {
     const known::Minute until = CorrespondentUntil(arrival.account, address);
     if (until / kSavedPrecision > old / kSavedPrecision) correspondent_store_->Save(arrival.account, address, until);
@@ -279,7 +314,7 @@ bool KnownSenders::Take(const fact::Sent& sent) {
 }
 
 bool KnownSenders::LearnUnknownRecipientOf(std::string_view account, bool is_here) {
-  return TakeAndEcho(fact::UnknownRecipient{account, is_here});
+  return TakeAndSave(fact::UnknownRecipient{account, is_here});
 }
 
 bool KnownSenders::Take(const fact::UnknownRecipient& unknown) {
@@ -294,7 +329,7 @@ bool KnownSenders::IsStopped(std::string_view account) const {
 }
 
 bool KnownSenders::Trust(std::string_view account, std::size_t recipients) {
-  return TakeAndEcho(fact::Trusted{account, recipients});
+  return TakeAndSave(fact::Trusted{account, recipients});
 }
 
 bool KnownSenders::Take(const fact::Trusted& trusted) {
@@ -322,7 +357,8 @@ async::Task<void> KnownSenders::RecallCorrespondents(std::vector<std::string> ac
   std::erase_if(accounts, [&](const std::string& account) {
     return std::ranges::all_of(addresses, [&](const std::string& one) { return CorrespondentUntil(account, one) > 0; });
   });
-  if (!accounts.empty()) co_await correspondent_store_->Load(std::move(accounts), std::move(addresses));
+  if (!accounts.empty() && !addresses.empty())
+    co_await correspondent_store_->Load(std::move(accounts), std::move(addresses));
 }
 
 void KnownSenders::RestoreCorrespondent(std::string_view account, std::string_view address, known::Minute until) {
@@ -444,6 +480,8 @@ base::Result<std::optional<std::string>> KnownSenders::Repeat(std::string_view b
     if (Take(*unknown)) stopped = unknown->account;
   } else if (const auto* const trusted = std::get_if<fact::Trusted>(&*fact)) {
     Take(*trusted);
+  } else if (const auto* const habit = std::get_if<fact::Habit>(&*fact)) {
+    Take(*habit);
   } else {
     ASSIGN_OR_RETURN(known::SenderLists lists, known::SenderLists::Read(std::get<fact::Lists>(*fact).text));
     Take(std::move(lists));

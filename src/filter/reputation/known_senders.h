@@ -34,7 +34,8 @@ struct SenderFiles {
   std::set<std::string, std::less<>> bad{};
 };
 
-// Has the correspondents of all accounts, of which KnownSenders keeps only so many in memory. Thread: any.
+// Has the correspondents and the sending habits of all accounts, of which KnownSenders keeps only so many in memory.
+// Thread: any.
 class CorrespondentStore {
  public:
   virtual ~CorrespondentStore() = default;
@@ -42,6 +43,9 @@ class CorrespondentStore {
   // after a moment.
   virtual async::Task<void> Load(std::vector<std::string> accounts, std::vector<std::string> addresses) = 0;
   virtual void Save(std::string_view account, std::string_view address, known::Minute until) = 0;
+  // The same two with KnownSenders::RestoreHabit().
+  virtual async::Task<void> LoadHabit(std::string account) = 0;
+  virtual void SaveHabit(std::string_view account, const known::AccountHabits::LongTerm& habit) = 0;
 };
 
 // Whether KnownSenders gives the points of this reason.
@@ -91,6 +95,9 @@ class KnownSenders {
   bool IsStopped(std::string_view account) const;
   // An operator has released a stopped mail to so many recipients. False: the account was not stopped any more.
   bool Trust(std::string_view account, std::size_t recipients);
+  // Before LearnSent(). It does nothing on a site whose senders all fit into memory.
+  async::Task<void> RecallHabit(std::string account);
+  void RestoreHabit(std::string_view account, const known::AccountHabits::LongTerm& saved);
 
   // ---- Correspondents: accounts and addresses are canonical ----
 
@@ -149,11 +156,15 @@ class KnownSenders {
   bool Take(const fact::Sent& sent);
   bool Take(const fact::UnknownRecipient& unknown);
   bool Take(const fact::Trusted& trusted);
+  void Take(const fact::Habit& habit);
   void Take(known::SenderLists lists);
   auto TakeAndEcho(const auto& fact) {
     if (echo_) echo_(Encode(fact));
     return Take(fact);
   }
+  // As TakeAndEcho(), of a fact about an account's habit.
+  bool TakeAndSave(const auto& fact);
+  std::optional<known::AccountHabits::LongTerm> HabitOf(std::string_view account) const;
   void Changed(Part part) { changes_[static_cast<std::size_t>(part)] += 1; }
 
   const base::Clock* clock_;

@@ -56,6 +56,7 @@ class UserInspection final : public Inspection {
       for (const std::string& recipient : recipients_) addresses.push_back(CanonicalAddress(recipient));
       co_await world_->senders->RecallCorrespondents({account_}, std::move(addresses));
     }
+    co_await world_->senders->RecallHabit(account_);
     if (world_->senders->LearnSent(arrival, static_cast<float>(spam), IsWrittenByHand(header_))) {
       world_->on_stopped(account_);
     }

@@ -56,7 +56,7 @@ async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::Mai
   // Only its owner sees a mailbox's \Recent, and takes it away.
   if (c->rev2 || !access->is_owner()) co_return UINT32_MAX;
   const store::MailboxId mailbox = access->id();
-  // This node may remember more than one that has just begun to serve.
+  // This node may remember more than a new leader of the partition.
   const std::uint32_t here = c->services->recent->First(mailbox, claimed_below);
   if (!c->services->far_recent) co_return here;
   co_return std::max(here, co_await c->services->far_recent(mailbox, claimed_below));

@@ -35,16 +35,18 @@ using base::Result;
 Task<Result<>> DropFor(Node::Parts* node, const queue::QueuedMail* mail, const std::vector<std::string>* accounts) {
   for (auto& [account, recipients] : node->held_mail->releases()->RecipientsOf(*mail)) {
     if (std::ranges::count(*accounts, account) == 0) continue;
-    const Result<> dropped = co_await node->queue->Drop(mail->id, std::move(recipients));
+    const Result<> dropped = co_await node->mail->queues().Drop(mail->id, std::move(recipients));
     if (!accounts::IsNotFound(dropped)) CO_RETURN_IF_ERROR(dropped);
   }
   co_return Result<>();
 }
 
 Task<Result<>> DropQuarantinedMail(Node::Parts* node, std::vector<std::string> accounts) {
-  admin::QueueWalk walk(gateway::Queues(node->queue.get(), nullptr), {});
+  admin::QueueWalk walk(node->mail->queues(), {});
   for (;;) {
     const auto mails = co_await walk.Next(1000);
+    if (walk.missing() > 0)
+      co_return Error(Errc::kBusy, "a queue of the cluster has no leader; see `posthorn cluster status`");
     if (mails.empty()) co_return Result<>();
     for (const queue::QueuedMail& mail : mails) CO_RETURN_IF_ERROR(co_await DropFor(node, &mail, &accounts));
   }

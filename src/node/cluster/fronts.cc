@@ -9,13 +9,15 @@
 
 #include "async/deadline.h"
 #include "async/hop.h"
-#include "async/side_by_side.h"
+#include "cluster/map/user_map.h"
 #include "front/front.h"
 #include "front/home.h"
+#include "front/owners/peers.h"
 #include "gateway/router.h"
 #include "node/accounts/account_service.h"
 #include "node/cluster/cluster.h"
-#include "node/cluster/front_users.h"
+#include "node/cluster/peers.h"
+#include "node/config/secret_file.h"
 #include "node/filter/campaigns.h"
 #include "node/filter/known_senders.h"
 #include "node/node_parts.h"
@@ -28,27 +30,37 @@ using async::Task;
 using base::Result;
 using cluster::member::PeerSession;
 
-// Both put a hand-over off.
-constexpr std::chrono::milliseconds kSessionsNoticeMax{20};  // That their connections have ended.
-constexpr std::chrono::milliseconds kAnswersAwaitedMax{2000};
+// That their connections have ended. It puts a hand-over off.
+constexpr std::chrono::milliseconds kSessionsNoticeMax{20};
+
+// Until then older nodes would not understand this one, so the coordinator runs all sessions.
+bool MayBeFront(const Node::Parts* parts) {
+  const cluster::member::Member* const member = parts->cluster->member();
+  return parts->cluster->IsHosting() && member != nullptr &&
+         member->map().map().Version() >= cluster::map::kVersionWithOwners;
+}
 
 front::Parts PartsOf(Node::Parts* parts) {
-  return {.executor = parts->executor(),
-          .mail = parts->mail.get(),
-          .router = parts->router.get(),
-          .teacher = parts->teacher.get(),
-          .labels = parts->implicit_labels.get(),
-          .senders = parts->known_senders.get(),
-          .tally = &parts->dmarc_tally,
-          .authenticator = parts->authenticator.get(),
-          .submissions = &parts->submission_limit,
-          .clock = parts->world.clock,
-          .uidl_format = parts->config.pop3_uidl_format};
+  return {
+      .executor = parts->executor(),
+      .mail = parts->mail.get(),
+      .router = parts->router.get(),
+      .teacher = parts->teacher.get(),
+      .labels = parts->implicit_labels.get(),
+      .senders = parts->known_senders.get(),
+      .tally = &parts->dmarc_tally,
+      .authenticator = parts->authenticator.get(),
+      .submissions = &parts->submission_limit,
+      .recent = &parts->recent,
+      .maildrops = &parts->maildrop_locks,
+      .clock = parts->world.clock,
+      .uidl_format = parts->config.pop3_uidl_format,
+      .self = [parts] { return parts->cluster->member() == nullptr ? 0 : parts->cluster->member()->self().value(); }};
 }
 
 Task<Result<cluster::member::Reached>> ReachHome(Node::Parts* parts) {
   const base::Error none(base::Errc::kBusy, "no other node is the coordinator");
-  if (!parts->cluster->IsHosting()) co_return base::Error(none);
+  if (!MayBeFront(parts)) co_return base::Error(none);
   ASSIGN_OR_CO_RETURN(cluster::member::Reached reached,
                       co_await parts->cluster->Reach({.protocol = cluster::member::kFrontProtocol, .address = {}}, {}));
   if (reached.session == nullptr) co_return base::Error(none);
@@ -65,8 +77,13 @@ Task<void> PrepareForSessions(Node::Parts* parts) {
 // written here too.
 bool IsFit(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
-  return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() &&
+  return member != nullptr && member->IsFit() && parts->shared_config->IsInForce() && parts->peers->IsListed() &&
          parts->volume->Admit(mffs::Stream::kTransit, 0).has_value();
+}
+
+bool IsCutOff(const Node::Parts* parts) {
+  const cluster::member::Member* const member = parts->cluster->member();
+  return !member->copies()->CanHaveCoordinator() || member->HasBrokenLink(member->self());
 }
 
 std::size_t CountOtherNodes(const Node::Parts* parts) {
@@ -78,12 +95,10 @@ void MakeHome(Node::Parts* parts) {
   parts->home = std::make_unique<front::Home>(front::Home::World{
       .parts = PartsOf(parts),
       .serves = [parts] { return !parts->cluster->PassesOn(); },
-      .answers = parts->open_answers.get(),
-      .recent = &parts->recent,
-      .maildrops = &parts->maildrop_locks,
       .queue_load = [parts] { return QueueLoadOf(parts); },
       .on_stopped = std::bind_front(NoteStopped, parts),
-      .check_release = [parts](const mail::Address& address) { return parts->held_mail->releases()->Check(address); },
+      .check_release =
+          [parts](mail::Address address) { return parts->held_mail->releases()->Check(std::move(address)); },
       .original_sender = [parts](const mail::Address& address) { return parts->forwarding->OriginalSender(address); },
       .other_nodes = std::bind_front(CountOtherNodes, parts)});
   parts->cluster->SetTalker(cluster::member::kFrontProtocol, [parts](std::shared_ptr<PeerSession> session) {
@@ -103,11 +118,27 @@ void AskHomeInstead(Node::Parts* parts, std::function<Task<Answer>(mail::Address
   };
 }
 
+// Only the coordinator learns, and tells the others what it has learned.
+class FarLabels final : public filter::Labels {
+ public:
+  explicit FarLabels(Node::Parts* parts) : parts_(parts) {}
+
+  void Add(filter::LabelledMails mails) override {
+    if (!parts_->cluster->PassesOn()) return parts_->implicit_labels->Add(std::move(mails));
+    parts_->front->Tell(front::word::Labelled{std::move(mails)});
+  }
+
+ private:
+  Node::Parts* const parts_;
+};
+
 void LetSessionsUseFront(Node::Parts* parts) {
   smtp::Services& services = parts->smtp_services;
-  services.far_answers = [parts] { return IsFront(*parts) ? parts->front->answers() : nullptr; };
   AskHomeInstead(parts, &services.check_release, &front::Front::CheckRelease);
   AskHomeInstead(parts, &services.original_sender, &front::Front::OriginalSender);
+  if (parts->teacher == nullptr) return;
+  parts->far_labels = std::make_unique<FarLabels>(parts);
+  parts->imap_services.labels = parts->far_labels.get();
 }
 
 bool IsOfReaders(std::string_view protocol) {
@@ -125,23 +156,26 @@ Task<void> AwaitSenders(Node::Parts* parts, std::chrono::milliseconds most) {
   }
 }
 
-Task<void> EndOwnSessions(Node::Parts* parts, Listeners::IsOf is_of, std::chrono::milliseconds grace) {
-  co_await AwaitSenders(parts, grace);
-  co_await parts->listeners->CloseSessions(is_of);
+// Does not wait for the disk. If it fails, the coordinator tells the secret again after the next start.
+void KeepScramSecret(Node::Parts* parts, std::string secret) {
+  parts->file_worker.Post([path = ScramSecretPath(parts->config), secret = std::move(secret)] {
+    base::Ignore(WriteSecretFile(path, secret));
+  });
 }
 
 void MakeFront(Node::Parts* parts) {
   const auto is_of_others = [](std::string_view protocol) { return !IsOfReaders(protocol); };
-  parts->front = std::make_unique<front::Front>(
-      front::Front::World{.parts = PartsOf(parts),
-                          .reach = std::bind_front(ReachHome, parts),
-                          .prepare = std::bind_front(PrepareForSessions, parts),
-                          .is_fit = std::bind_front(IsFit, parts),
-                          .serves = [parts] { return !parts->cluster->PassesOn(); },
-                          .end_sessions = std::bind_front(EndOwnSessions, parts, is_of_others),
-                          .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); },
-                          .keep_scram_secret = std::bind_front(KeepScramSecret, parts),
-                          .on_spam = [parts](std::string_view mail) { parts->campaigns->sweeper()->SeeSpam(mail); }});
+  parts->front = std::make_unique<front::Front>(front::Front::World{
+      .parts = PartsOf(parts),
+      .reach = std::bind_front(ReachHome, parts),
+      .prepare = std::bind_front(PrepareForSessions, parts),
+      .is_fit = std::bind_front(IsFit, parts),
+      .serves = [parts] { return !parts->cluster->PassesOn(); },
+      .is_cut_off = std::bind_front(IsCutOff, parts),
+      .end_sessions = [parts, is_of_others] { return parts->listeners->CloseSessions(is_of_others); },
+      .end_readers = [parts] { return parts->listeners->CloseSessions(IsOfReaders); },
+      .keep_scram_secret = std::bind_front(KeepScramSecret, parts),
+      .on_spam = [parts](std::string_view mail) { parts->campaigns->sweeper()->SeeSpam(mail); }});
 }
 
 }  // namespace
@@ -149,19 +183,23 @@ void MakeFront(Node::Parts* parts) {
 void MakeFronts(Node::Parts* parts) {
   parts->metrics.AddCallback("posthorn_cluster_front",
                              "1 while this node runs client sessions and is not the coordinator.",
-                             [parts] { return TakesAsFront(*parts) ? 1.0 : 0.0; });
+                             [parts] { return TakesAsFront(*parts) && parts->front->follows() ? 1.0 : 0.0; });
   if (!MayHavePartInCluster(parts->config)) return;
   MakeHome(parts);
   MakeFront(parts);
   LetSessionsUseFront(parts);
-  LetUsersUseFront(parts);
+  MakePeers(parts, PartsOf(parts));
   if (!parts->known_senders) return;
   parts->known_senders->SetEcho(
       [parts](std::string fact) { TellOtherNodes(parts, front::word::Fact{std::move(fact)}); });
 }
 
+std::string ScramSecretPath(const NodeConfig& config) {
+  return config.data_folder + "/scram.secret";
+}
+
 bool IsFront(const Node::Parts& parts) {
-  return parts.front != nullptr && parts.front->follows();
+  return parts.front != nullptr && parts.front->runs_sessions();
 }
 
 bool TakesAsFront(const Node::Parts& parts) {
@@ -187,20 +225,23 @@ void TellFrontsOfLesson(Node::Parts* parts, const filter::ImplicitLesson& lesson
   if (parts->home != nullptr) parts->home->Tell(front::word::Implicit{lesson});
 }
 
-void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition) {
-  if (parts->home != nullptr) TellOtherNodes(parts, front::word::Changed{partition});
+void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition, bool is_urgent) {
+  if (parts->home != nullptr) TellOtherNodes(parts, front::word::Changed{partition, is_urgent});
 }
 
 Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace) {
   // Until they have all ended they must not be shown this node's own copies, though it serves no more.
   const gateway::Leaders::Readers readers(&parts->router->leaders());
-  std::vector<Task<void>> ends;
-  ends.push_back(EndOwnSessions(parts, [](std::string_view) { return true; }, grace));
-  if (parts->home != nullptr) ends.push_back(parts->home->Dismiss(grace));
-  co_await async::SideBySide(std::move(ends));
-  // The successor takes each answer that is open in the log for lost, and the next equal mail for its repetition.
+  // Mail that other nodes have for the site queue waits for the next coordinator.
+  gateway::Leaders& leaders = parts->router->leaders();
+  leaders.SetRunsSiteQueue(false);
+  parts->home->Dismiss();
+  co_await AwaitSenders(parts, grace);
+  co_await parts->listeners->CloseSessions([](std::string_view) { return true; });
   co_await AwaitSenders(parts, kSessionsNoticeMax);
-  co_await parts->open_answers->Flush(kAnswersAwaitedMax);
+  std::vector first{gateway::call::kPartitionWithQueue};
+  co_await leaders.AwaitCalls(gateway::Leaders::Calls::kWithMailOfClients, std::move(first));
+  co_await parts->peers->Flush();
 }
 
 }  // namespace node

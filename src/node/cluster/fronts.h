@@ -15,7 +15,9 @@ namespace node {
 // Of a node that can come into a cluster. After the judge, held mail and forwarding were made.
 void MakeFronts(Node::Parts* parts);
 
-// On any thread.
+std::string ScramSecretPath(const NodeConfig& config);
+
+// On any thread. Whether sessions run here, though this node is not the coordinator.
 bool IsFront(const Node::Parts& parts);
 // Whether a new client is served here, though another node serves.
 bool TakesAsFront(const Node::Parts& parts);
@@ -26,9 +28,9 @@ void TellOtherNodes(Node::Parts* parts, front::Word word);
 void TellFrontsOfLesson(Node::Parts* parts, std::string_view mail, bool is_spam, const std::string& account);
 void TellFrontsOfLesson(Node::Parts* parts, const filter::ImplicitLesson& lesson);
 // As gateway::Router::World::on_change.
-void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition);
+void TellFrontsOfChange(Node::Parts* parts, replog::PartitionId partition, bool is_urgent);
 
-// Here, and on all fronts but for their readers. Those that bring mail may go on for so long.
+// Those of this node, which ceases to be the coordinator. Those that bring mail may go on for so long.
 async::Task<void> EndAllSessions(Node::Parts* parts, std::chrono::milliseconds grace);
 
 }  // namespace node

@@ -15,9 +15,10 @@
 #include "base/descriptor.h"
 #include "cluster/member/memory_file.h"
 #include "front/front.h"
+#include "front/owners/peers.h"
+#include "gateway/mixed_versions/entry_versions.h"
 #include "gateway/router.h"
 #include "node/cluster/cluster.h"
-#include "node/cluster/entry_versions.h"
 #include "node/cluster/fronts.h"
 #include "node/cluster/mail_router.h"
 #include "node/cluster/partition_count.h"
@@ -79,14 +80,14 @@ async::Task<base::Result<>> TakeOver(Node::Parts* parts) {
   parts->router->leaders().SetServes(true);
   co_await parts->shared_config->AwaitInForce();
   CO_RETURN_IF_ERROR(co_await MakeDevAccounts(parts));
-  CO_RETURN_IF_ERROR(co_await parts->open_answers->Load());
-  parts->front->answers()->TellArrivalsTo(parts->open_answers.get());
   CO_RETURN_IF_ERROR(co_await LoadKeptState(parts));
   parts->lost_domains->SearchCluster(parts->config.domains);
   parts->replicas->SetServes(true);
   CO_RETURN_IF_ERROR(co_await parts->store->TakeUpWork());
   CO_RETURN_IF_ERROR(co_await parts->queue->Recovered());
   parts->mail->Tell();
+  parts->router->leaders().SetRunsSiteQueue(true);
+  parts->peers->BeginCoordinating();
   co_return base::Result<>();
 }
 
@@ -102,6 +103,8 @@ async::Task<base::Result<>> BeginService(Node::Parts* parts) {
 void EndService(Node::Parts* parts) {
   parts->replicas->SetServes(false);
   parts->router->leaders().SetServes(false);
+  parts->router->leaders().SetRunsSiteQueue(false);
+  parts->peers->EndCoordinating();
   if (!parts->begins_service) parts->front->Resume();
   // It may run a queue of its own, or serve again.
   if (!parts->is_stopping) parts->outgoing->Resume();
@@ -202,7 +205,7 @@ async::Task<base::Result<>> MakeReplicas(Node::Parts* parts) {
                                         .change_bodies = ChangeBodies,
                                         .outlives_lead = IsOutcome,
                                         .pass_on = std::bind_front(PassOutcomeOn, parts),
-                                        .version_of = VersionOfEntry});
+                                        .version_of = gateway::VersionOfEntry});
   parts->is_in_cluster = true;
   parts->replicas->SetCopiesMin(static_cast<std::uint32_t>(parts->config.cluster_copies_min));
   co_return base::Result<>();

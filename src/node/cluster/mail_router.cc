@@ -62,6 +62,7 @@ void MakeRouter(Node::Parts* parts) {
 void AwaitLeaders(Node::Parts* parts) {
   gateway::Leaders& leaders = parts->router->leaders();
   leaders.SetServes(false);
+  leaders.SetRunsSiteQueue(false);
   for (const PartitionId partition : gateway::MailboxPartitions(*parts->log)) {
     leaders.Set(partition, gateway::kNobody, parts->replicas->EndOf(partition).has_value());
   }

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -70,6 +71,10 @@ Task<void> CorrespondentRecords::Load(std::vector<std::string> accounts, std::ve
   });
 }
 
+Task<void> CorrespondentRecords::LoadHabit(std::string account) {
+  return Load({std::move(account)}, {});
+}
+
 Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses) {
   const auto loading = std::make_shared<Loading>(std::move(addresses), 0, async::Notifier(mail_->home()));
   for (std::string& account : accounts) {
@@ -82,27 +87,45 @@ Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts, std
 }
 
 Task<void> CorrespondentRecords::Read(std::string account, std::shared_ptr<Loading> loading) {
-  Result<std::optional<CorrespondentList>> list;
-  if (const auto id = co_await FindId(account)) list = co_await gateway::ReadRecord<CorrespondentList>(mail_, *id);
+  if (const auto id = co_await FindId(account)) {
+    co_await (loading->addresses.empty() ? ReadHabit(*id, account)
+                                         : ReadCorrespondents(*id, account, loading->addresses));
+  }
+  if (--loading->reads_left == 0) loading->done.NotifyAll();
+}
+
+Task<void> CorrespondentRecords::ReadCorrespondents(store::AccountId id, std::string account,
+                                                    std::vector<std::string> addresses) {
+  const auto list = co_await gateway::ReadRecord<CorrespondentList>(mail_, id);
   const std::vector<Correspondent> entries = list.value_or(std::nullopt).value_or(CorrespondentList()).entries;
-  for (const std::string& address : loading->addresses) {
+  for (const std::string& address : addresses) {
     const auto found = std::ranges::equal_range(entries, DigestOfCorrespondent(address), {}, &Correspondent::digest);
     if (!found.empty()) senders_->RestoreCorrespondent(account, address, found.front().until);
   }
-  if (--loading->reads_left == 0) loading->done.NotifyAll();
+}
+
+Task<void> CorrespondentRecords::ReadHabit(store::AccountId id, std::string account) {
+  const auto saved = (co_await gateway::ReadRecord<SendingHabit>(mail_, id)).value_or(std::nullopt);
+  if (saved) senders_->RestoreHabit(account, saved->habit);
 }
 
 // ---- Writing ----
 
 void CorrespondentRecords::Save(std::string_view account, std::string_view address, Minute until) {
-  Keep(std::string(account), {{.digest = DigestOfCorrespondent(address), .until = until}});
+  Keep(std::string(account), {.correspondents = {{.digest = DigestOfCorrespondent(address), .until = until}}});
 }
 
-void CorrespondentRecords::Keep(const std::string& account, const std::vector<Correspondent>& more) {
+void CorrespondentRecords::SaveHabit(std::string_view account, const filter::known::AccountHabits::LongTerm& habit) {
+  Keep(std::string(account), {.habit = habit});
+}
+
+void CorrespondentRecords::Keep(const std::string& account, const News& news) {
   unsaved_.With([&](Unsaved& unsaved) {
     if (unsaved.size() >= kUnsavedAccountsMax && !unsaved.contains(account)) return;
-    std::vector<Correspondent>& waiting = unsaved[account];
-    if (waiting.size() < CorrespondentList::kEntriesMax) waiting.insert(waiting.end(), more.begin(), more.end());
+    News& waiting = unsaved[account];
+    if (waiting.correspondents.size() < CorrespondentList::kEntriesMax)
+      std::ranges::copy(news.correspondents, std::back_inserter(waiting.correspondents));
+    if (news.habit && (!waiting.habit || waiting.habit->at <= news.habit->at)) waiting.habit = news.habit;
   });
 }
 
@@ -126,18 +149,29 @@ Task<bool> CorrespondentRecords::WriteAll() {
   co_return has_all;
 }
 
-Task<void> CorrespondentRecords::Write(std::string account, std::vector<Correspondent> more, bool* has_all) {
-  const auto add = [&more, now = Now()](std::optional<CorrespondentList>& list) {
-    (list ? *list : list.emplace()).Add(more, now);
-    return Result<>();
-  };
-  const Result<store::AccountId> id = co_await FindId(account);
-  Result<> written = id ? Result<>() : base::Error(id.error());
-  if (id) written = co_await gateway::UpdateRecord<CorrespondentList>(mail_, *id, {}, add);
+Task<void> CorrespondentRecords::Write(std::string account, News news, bool* has_all) {
+  const Result<> written = co_await WriteRecords(account, &news);
   if (written || written.error().code() == base::Errc::kNotFound || written.error().code() == base::Errc::kLimit)
     co_return;
-  Keep(account, more);
+  Keep(account, news);
   *has_all = false;
+}
+
+Task<Result<>> CorrespondentRecords::WriteRecords(std::string account, const News* news) {
+  const auto add = [news, now = Now()](std::optional<CorrespondentList>& list) {
+    (list ? *list : list.emplace()).Add(news->correspondents, now);
+    return Result<>();
+  };
+  // One that begins later is of a table that had dropped the account, and could not read this record in time.
+  const auto replace = [news](std::optional<SendingHabit>& saved) {
+    if (!saved || news->habit->first <= saved->habit.first) saved = SendingHabit{*news->habit};
+    return Result<>();
+  };
+  ASSIGN_OR_CO_RETURN(const store::AccountId id, co_await FindId(std::move(account)));
+  if (news->habit) CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<SendingHabit>(mail_, id, {}, replace));
+  if (!news->correspondents.empty())
+    CO_RETURN_IF_ERROR(co_await gateway::UpdateRecord<CorrespondentList>(mail_, id, {}, add));
+  co_return Result<>();
 }
 
 }  // namespace node

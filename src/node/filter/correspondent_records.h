@@ -1,4 +1,4 @@
-// CorrespondentRecords: keeps each account's correspondents in its own partition.
+// CorrespondentRecords: keeps each account's correspondents and sending habits in its own partition.
 // docs/design/filter.md, "Correspondents"
 #pragma once
 
@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -47,9 +48,21 @@ struct CorrespondentList {
   friend auto Fields(base::Of<CorrespondentList> auto& v) { return std::tie(v.entries); }
 };
 
+// Another one.
+struct SendingHabit {
+  static constexpr std::string_view kName = "habits";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  filter::known::AccountHabits::LongTerm habit{};
+
+  friend auto Fields(base::Of<SendingHabit> auto& v) {
+    return std::tie(v.habit.first, v.habit.at, v.habit.today, v.habit.usual);
+  }
+};
+
 // No mail waits for a write, and none for longer than kLoadWaitMax for a read. A crash loses the last second.
 //
-// Thread: Load() and Save() any, the others the engine's. Borrows all. Stop() before destruction.
+// Thread: any for those of the interface, the others the engine's. Borrows all. Stop() before destruction.
 class CorrespondentRecords final : public filter::CorrespondentStore {
  public:
   static constexpr std::chrono::milliseconds kLoadWaitMax{500};
@@ -62,24 +75,33 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
 
   async::Task<void> Load(std::vector<std::string> accounts, std::vector<std::string> addresses) override;
   void Save(std::string_view account, std::string_view address, filter::known::Minute until) override;
+  async::Task<void> LoadHabit(std::string account) override;
+  void SaveHabit(std::string_view account, const filter::known::AccountHabits::LongTerm& habit) override;
 
  private:
   // Shared by the caller of Load() and its reads, which may outlast it.
   struct Loading {
-    std::vector<std::string> addresses;
+    std::vector<std::string> addresses;  // None: the habit is wanted.
     std::size_t reads_left = 0;
     async::Notifier done;
   };
-  using Unsaved = std::map<std::string, std::vector<Correspondent>>;  // By account.
+  struct News {
+    std::vector<Correspondent> correspondents{};
+    std::optional<filter::known::AccountHabits::LongTerm> habit{};
+  };
+  using Unsaved = std::map<std::string, News>;  // By account.
 
   async::Task<void> LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses);
   async::Task<void> Read(std::string account, std::shared_ptr<Loading> loading);
+  async::Task<void> ReadCorrespondents(store::AccountId id, std::string account, std::vector<std::string> addresses);
+  async::Task<void> ReadHabit(store::AccountId id, std::string account);
   async::Task<void> KeepWriting();
   // False: some could not be written, and wait again.
   async::Task<bool> WriteAll();
-  async::Task<void> Write(std::string account, std::vector<Correspondent> more, bool* has_all);
+  async::Task<void> Write(std::string account, News news, bool* has_all);
+  async::Task<base::Result<>> WriteRecords(std::string account, const News* news);
   async::Task<base::Result<store::AccountId>> FindId(std::string account);
-  void Keep(const std::string& account, const std::vector<Correspondent>& more);
+  void Keep(const std::string& account, const News& news);
   filter::known::Minute Now() const { return filter::known::MinuteOf(clock_->WallNow()); }
 
   gateway::Client* const mail_;

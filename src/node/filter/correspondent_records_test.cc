@@ -58,6 +58,37 @@ TEST_F(StoredCorrespondents, AreFoundWhenTheTableInMemoryHasDroppedThem) {
   node_.Run(records.Stop());
 }
 
+// Each node has a table of its own, and all hear of the same mails.
+TEST_F(StoredCorrespondents, ANewslettersHabitOutlivesItsPlaceInTheTable) {
+  const auto send = [](filter::KnownSenders* senders, int mails) {
+    for (int i = 0; i < mails; ++i) {
+      const std::string stranger = std::to_string(i) + "@far.test";
+      senders->LearnSent({.account = kWriter, .recipients = {stranger}}, 1, false);
+    }
+  };
+  filter::KnownSenders senders(&node_.clock());
+  filter::KnownSenders other_node(&node_.clock());
+  senders.SetEcho([&other_node](const std::string& fact) { ASSERT_TRUE(other_node.Repeat(fact).has_value()); });
+  CorrespondentRecords records(&client_, &senders, &node_.clock());
+  senders.SetCorrespondentStore(&records);
+  records.Start();
+  send(&senders, 200);
+  while (!node_.Do(gateway::ReadRecord<SendingHabit>(&client_, account_)))
+    node_.Run(async::Sleep(std::chrono::milliseconds(10)));
+
+  node_.clock().Advance(std::chrono::days(10));
+  senders.SetCorrespondentStore(nullptr);
+  for (std::size_t i = 0; i < 4 * filter::known::AccountHabits::kMax; ++i)
+    senders.LearnUnknownRecipientOf(std::to_string(i) + "@example.test");
+  senders.SetCorrespondentStore(&records);
+  node_.Run(senders.RecallHabit(kWriter));
+  send(&senders, 500);  // A new account would be stopped at 300.
+  EXPECT_FALSE(senders.IsStopped(kWriter) || other_node.IsStopped(kWriter));
+  send(&senders, 500);
+  EXPECT_TRUE(senders.IsStopped(kWriter) && other_node.IsStopped(kWriter));
+  node_.Run(records.Stop());
+}
+
 TEST_F(StoredCorrespondents, AreWrittenAtAStop) {
   filter::KnownSenders senders(&node_.clock());
   CorrespondentRecords records(&client_, &senders, &node_.clock());
@@ -83,4 +114,9 @@ TEST(CorrespondentList, HasItsGoldenSample) {
 }
 
 }  // namespace
+TEST(SendingHabit, HasItsGoldenSample) {
+  EXPECT_TRUE(gateway::MatchesGoldenSample(SendingHabit{{.first = 1, .at = 2, .today = 3, .usual = 4}},
+                                           {"test/golden/records", "docs/format/known.md"}));
+}
+
 }  // namespace node

@@ -124,7 +124,7 @@ void SeeUnknownRecipientOf(Node::Parts* parts, const std::string& account) {
 }
 
 async::Task<void> TrustSenderOf(Node::Parts* parts, queue::QueueId id) {
-  const auto mail = parts->queue->Show(id);
+  const auto mail = (co_await parts->mail->queues().Show(id)).value_or(std::nullopt);
   if (!mail || mail->cls != mail::Class::kHeld || mail->envelope.auth_account.empty()) co_return;
   const std::string& account = mail->envelope.auth_account;
   if (!parts->known_senders->Trust(account, mail->recipients.size())) co_return;

@@ -135,10 +135,11 @@ bool IsInFront(const NodeConfig& config, const std::string& ip) {
 }
 
 async::Task<void> LearnFromReleased(Node::Parts* parts, queue::QueueId id, std::string account) {
-  const auto mail = parts->queue->Show(id);
+  const gateway::Queues queues = parts->mail->queues();
+  const auto mail = (co_await queues.Show(id)).value_or(std::nullopt);
   // Others were held by an operator, or could not be delivered.
   if (!mail || mail->cls != mail::Class::kHeld) co_return;
-  const auto bytes = co_await parts->queue->ReadBody(id, 0, filter::kKeptBytesRead);
+  const auto bytes = co_await queues.ReadBody(id, 0, filter::kKeptBytesRead);
   if (bytes) co_await parts->teacher->Learn(mail->envelope.fields + *bytes, filter::Label::kGood, std::move(account));
 }
 

@@ -24,7 +24,8 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
     : queue_(world.queue),
       clock_(world.clock),
       key_(world.store),
-      releases_({.queue = world.queue,
+      releases_({.show = std::bind_front(&gateway::Queues::Show, world.mailboxes->queues()),
+                 .release = std::bind_front(&gateway::Queues::Release, world.mailboxes->queues()),
                  .key = &key_,
                  .account_of = world.account_of,
                  .released = &world.metrics->AddCounter("posthorn_held_released",
@@ -37,9 +38,13 @@ Quarantine::Quarantine(World world, const NodeConfig& config)
                 .clock = world.clock,
                 .key = &key_,
                 .account_of = world.account_of,
-                .metrics = AddDigestMetrics(world.metrics)},
+                .metrics = AddDigestMetrics(world.metrics),
+                .node_queues = world.node_queues},
                DigestRulesOf(config)),
-      replay_(world.executor, {.queue = world.queue, .judge = world.judge, .account_of = world.account_of}) {}
+      replay_(world.executor, {.queue = world.queue,
+                               .judge = world.judge,
+                               .account_of = world.account_of,
+                               .all_queues = world.mailboxes->queues()}) {}
 
 async::Task<base::Result<>> Quarantine::Load() {
   base::Result<> loaded = co_await key_.Load();

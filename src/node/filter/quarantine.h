@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "deliver/local/quarantine_courier.h"
 #include "deliver/quarantine/digests.h"
@@ -30,11 +31,14 @@ class Quarantine {
     deliver::held::AccountOf account_of;
     // As in Releases::World.
     std::function<async::Task<void>(queue::QueueId, std::string account)> before_release{};
+    std::function<std::vector<replog::PartitionId>()> node_queues{};  // As in Digests::World.
   };
   Quarantine(World world, const NodeConfig& config);
 
   // The secret of release addresses. Errors: those of the store.
   async::Task<base::Result<>> Load();
+  // Makes it if there is none. Only the coordinator can, and the nodes that run queues need it for their digests.
+  async::Task<base::Result<>> EnsureKey() { return key_.Ensure(); }
   // The courier of mail for this node. `mailboxes` is borrowed.
   deliver::Courier* Wrap(deliver::Courier* mailboxes);
   void Start() { digests_.Start(); }

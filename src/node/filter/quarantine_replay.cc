@@ -91,7 +91,7 @@ async::Task<Result<json::object>> QuarantineReplay::Replay(admin::Arguments argu
   ASSIGN_OR_CO_RETURN(const bool dry_run, arguments.Flag("dry_run"));
   const async::Executor executor = co_await asio::this_coro::executor;
   const auto step = std::make_shared<Step>(executor);
-  admin::QueueWalk walk(gateway::Queues(queue_, nullptr), after);
+  admin::QueueWalk walk(queues_, after);
   std::size_t begun = 0;
   bool is_end = false;
   while (begun < kJudgedMax && walk.examined() < admin::kExaminedMax && !is_end) {
@@ -108,6 +108,7 @@ async::Task<Result<json::object>> QuarantineReplay::Replay(admin::Arguments argu
   if (step->error) co_return *std::move(step->error);
   json::object answer{{"examined", walk.examined()}, {"judged", step->judged}, {"to_inbox", step->to_inbox},
                       {"to_junk", step->to_junk},    {"held", step->held},     {"reclassed", step->reclassed}};
+  admin::AddMissing(walk.missing(), &answer);
   if (!is_end) answer["next"] = admin::JsonText(walk.reached().ToString());
   co_return answer;
 }
@@ -137,7 +138,7 @@ async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const Queu
                                                                       bool dry_run) {
   if (cls == mail->cls) co_return mail->cls == mail::Class::kHeld ? Change::kHeld : Change::kNone;
   // As it is now: judging takes a while.
-  const std::optional<QueuedMail> now = queue_->Show(mail->id);
+  ASSIGN_OR_CO_RETURN(const std::optional<QueuedMail> now, co_await queues_.Show(mail->id));
   if (!now || !IsToBeJudged(*now))
     co_return Error(Errc::kNotFound, "the mail has left the queue or changed in the meantime");
   const bool is_junk = cls == mail::Class::kSuspect;
@@ -150,9 +151,9 @@ async::Task<Result<QuarantineReplay::Change>> QuarantineReplay::Apply(const Queu
       return recipient.was_released && !queue::IsOver(recipient.state);
     });
     if (is_released) change = Change::kToInbox;
-    if (!dry_run) changed = co_await queue_->Release(now->id, HeldRecipients(*now), is_released ? now->cls : cls);
+    if (!dry_run) changed = co_await queues_.Release(now->id, HeldRecipients(*now), is_released ? now->cls : cls);
   } else if (!dry_run) {
-    changed = co_await queue_->Reclass(now->id, cls);
+    changed = co_await queues_.Reclass(now->id, cls);
   }
   CO_RETURN_IF_ERROR(changed);
   if (!dry_run) {

@@ -26,7 +26,9 @@ namespace node {
 class QuarantineReplay {
  public:
   QuarantineReplay(async::Executor executor, deliver::QueuedJudging by)
-      : queue_(by.queue), by_(std::move(by)), judging_(std::move(executor), "filter replay") {}
+      : queues_(by.all_queues.value_or(gateway::Queues(by.queue, nullptr))),
+        by_(std::move(by)),
+        judging_(std::move(executor), "filter replay") {}
 
   void AddTo(admin::CommandTable* table);
   async::Task<void> Stop() { return judging_.Stop(); }
@@ -39,7 +41,7 @@ class QuarantineReplay {
   async::Task<void> JudgeInStep(queue::QueuedMail mail, bool dry_run, std::shared_ptr<Step> step);
   async::Task<base::Result<Change>> Apply(const queue::QueuedMail* mail, mail::Class cls, bool dry_run);
 
-  queue::MailQueue* queue_;
+  const gateway::Queues queues_;
   deliver::QueuedJudging by_;
   async::TaskGroup judging_;
 };

@@ -46,6 +46,9 @@ void QueueRunner::Follow(const std::vector<NodeQueues::Lead>& leads, bool is_in_
     if (lead.is_run_here) to_run.insert(lead.partition);
   }
   parts_->router->SetNodeQueues(queues);
+  const cluster::member::Member* const member = parts_->cluster->member();
+  parts_->router->queue_choice().SetSpreadsQuarantine(member != nullptr && member->map().map().Version() >=
+                                                                               cluster::map::kVersionWithOwners);
   for (const PartitionId partition : to_run_) {
     if (!to_run.contains(partition)) parts_->queue->Rest(partition);
   }
@@ -54,6 +57,10 @@ void QueueRunner::Follow(const std::vector<NodeQueues::Lead>& leads, bool is_in_
   has_queues_ = !leads.empty();
   is_in_step_ = is_in_step;
   if (has_news) news_.NotifyAll();
+}
+
+std::vector<PartitionId> QueueRunner::Running() const {
+  return is_ready_ ? std::vector(to_run_.begin(), to_run_.end()) : std::vector<PartitionId>();
 }
 
 bool QueueRunner::IsOver(PartitionId partition) const {
@@ -91,6 +98,7 @@ async::Task<void> QueueRunner::Run() {
 async::Task<bool> QueueRunner::ReadSiteValues() {
   if (parts_->replicas->serves()) {
     co_await parts_->forwarding->EnsureSecret();
+    base::Ignore(co_await parts_->held_mail->EnsureKey());  // It is tried again in a second.
     co_return true;
   }
   if (parts_->begins_service) co_return false;

@@ -30,6 +30,7 @@ class QueueRunner {
   // For the cluster.
   cluster::member::NodeQueues Seam();
   bool RunsAny() const { return !to_run_.empty(); }
+  std::vector<replog::PartitionId> Running() const;
 
  private:
   void Follow(const std::vector<cluster::member::NodeQueues::Lead>& leads, bool is_in_step);

@@ -40,12 +40,14 @@
 #include "node/filter/mail_filter.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_resolver.h"
+#include "node/outgoing/queue_runner.h"
 #include "node/public/public_listener.h"
 #include "node/sessions/admission.h"
 #include "node/sessions/lmtp_service.h"
 #include "node/sessions/session_metrics.h"
 #include "node/sessions/session_starts.h"
 #include "node/sieve/sieve_service.h"
+#include "node/storage/backup_commands.h"
 #include "node/storage/last_backup.h"
 #include "node/storage/search_index.h"
 #include "node/storage/volume_growth.h"
@@ -343,6 +345,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .check_removal = std::bind_front(&AccountService::PrepareRemoval, parts->accounts.get())});
   AddVolumeGrowth(parts);
   AddLastBackup(parts);
+  AddBackupCommands(parts);
   MakeSearchIndex(parts);
   AddAcmeCommands(parts);
   AddFilterCheck(parts);
@@ -500,10 +503,6 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
   return {};
 }
 
-async::Task<base::Result<>> CheckRelease(const deliver::held::Releases* releases, mail::Address address) {
-  co_return releases->Check(address);
-}
-
 // After the judge was made.
 void MakeHeldMail(Node::Parts* parts) {
   const auto account_of = [parts](const std::string& recipient) {
@@ -514,23 +513,29 @@ void MakeHeldMail(Node::Parts* parts) {
   // A user who wants a mail says that it is good, but vouches for no account of ours that was stopped.
   std::function<async::Task<void>(queue::QueueId, std::string account)> before_release;
   if (parts->teacher) before_release = std::bind_front(LearnFromReleased, parts);
-  parts->held_mail = std::make_unique<Quarantine>(Quarantine::World{.executor = parts->executor(),
-                                                                    .queue = parts->queue.get(),
-                                                                    .store = parts->store.get(),
-                                                                    .mailboxes = parts->mail.get(),
-                                                                    .clock = parts->world.clock,
-                                                                    .metrics = &parts->metrics,
-                                                                    .judge = parts->judge,
-                                                                    .account_of = account_of,
-                                                                    .before_release = std::move(before_release)},
-                                                  parts->config);
+  parts->held_mail = std::make_unique<Quarantine>(
+      Quarantine::World{.executor = parts->executor(),
+                        .queue = parts->queue.get(),
+                        .store = parts->store.get(),
+                        .mailboxes = parts->mail.get(),
+                        .clock = parts->world.clock,
+                        .metrics = &parts->metrics,
+                        .judge = parts->judge,
+                        .account_of = account_of,
+                        .before_release = std::move(before_release),
+                        .node_queues =
+                            [parts] {
+                              return parts->queue_runner ? parts->queue_runner->Running()
+                                                         : std::vector<replog::PartitionId>();
+                            }},
+      parts->config);
   parts->late_judge = std::make_unique<deliver::LateJudge>(
       parts->executor(),
       deliver::QueuedJudging{.queue = parts->queue.get(), .judge = parts->judge, .account_of = account_of});
   parts->outgoing->SetLateJudge(parts->late_judge.get());
   parts->smtp_services.check_release = [parts](mail::Address address) {
     return async::RunOn(parts->executor(), [parts, address = std::move(address)]() mutable {
-      return CheckRelease(parts->held_mail->releases(), std::move(address));
+      return parts->held_mail->releases()->Check(std::move(address));
     });
   };
 }

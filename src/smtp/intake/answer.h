@@ -25,6 +25,12 @@ struct StoreAttempt {
   base::WallTime date;
 };
 
+// What a mail that comes again has taken from the earlier attempts.
+struct Repetition {
+  std::vector<std::uint32_t> recipients{};
+  std::vector<base::WallTime> dates{};  // Of those attempts.
+};
+
 // Without Arrived() the answer counts as lost when this ends; if nothing was stored, nothing is open.
 //
 // Thread: that of its connection, before which it ends.
@@ -38,6 +44,8 @@ class Answer {
   // The recipients who have the mail already, since it comes again (MailMark::ChecksumOf, ascending). Its mark loses
   // them. Waits while that is being found out. Errors: kBusy (who knows cannot be asked).
   virtual async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() = 0;
+  // After that, as in Repetition. Only the table itself knows.
+  virtual std::vector<base::WallTime> RepeatedDates() const { return {}; }
 
   // MailMark::Encode, of the recipients that are left to store the mail for.
   virtual std::string EncodedMark() const = 0;

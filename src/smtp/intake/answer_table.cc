@@ -63,7 +63,8 @@ struct AnswerTable::Mail {
   net::Receipt receipt;               // As its client was asked last.
   replog::PartitionId partition;
   replog::Index entry;
-  std::vector<std::pair<replog::PartitionId, replog::Index>> have_arrived;  // Entries, of which one may be its own.
+  std::optional<base::WallTime> date;
+  bool is_superseded = false;
   base::WallTime accepted;
   base::SteadyTime stored_at;
   base::SteadyTime kept_until;  // Once it is lost.
@@ -89,9 +90,10 @@ AnswerTable::~AnswerTable() {
 
 // ---- A session's mail ----
 
-AnswerTable::Mail* AnswerTable::Begin(MailMark mark, Client client) {
+AnswerTable::Mail* AnswerTable::Begin(MailMark mark, Client client, std::optional<base::WallTime> date) {
   Mail* const mail = Add(std::move(mark));
-  mail->client = client;
+  mail->client = std::move(client);
+  mail->date = date;
   return mail;
 }
 
@@ -126,7 +128,6 @@ void AnswerTable::Stored(Mail* mail, replog::PartitionId partition, replog::Inde
   mail->entry = entry;
   mail->accepted = clock_->WallNow();
   mail->stored_at = clock_->SteadyNow();
-  if (std::ranges::count(mail->have_arrived, std::pair(partition, entry)) > 0) CloseStored(mail);
 }
 
 void AnswerTable::MayBeStored(Mail* mail, StoreAttempt attempt) {
@@ -154,13 +155,49 @@ void AnswerTable::End(Mail* mail, const std::vector<Repeat>& repeats) {
     ForgetIfDone(repeat.of);
   }
   mail->client.reset();
-  if (mail->state == Mail::State::kStored || mail->doubt.has_value()) {
+  if (!mail->is_superseded && (mail->state == Mail::State::kStored || mail->doubt.has_value())) {
     Lose(mail);
   } else {
     mail->state = Mail::State::kOver;
   }
   ForgetIfDone(mail);
   ForgetOld();
+}
+
+// ---- A mail that began elsewhere ----
+
+void AnswerTable::Supersede(const MailMark::Digest& digest, base::WallTime date) {
+  std::vector<Mail*> lost;
+  const auto [begin, end] = by_digest_.equal_range(digest);
+  for (auto it = begin; it != end; ++it) {
+    Mail* const mail = it->second;
+    if (mail->date != date) continue;
+    mail->is_superseded = true;
+    if (mail->state == Mail::State::kLost && mail->repeats == 0) lost.push_back(mail);
+  }
+  for (Mail* const mail : lost) Erase(mail);
+}
+
+void AnswerTable::ResumeRepeat(Mail* mail, Repetition repetition, std::vector<Repeat>* repeats) {
+  const auto [begin, end] = by_digest_.equal_range(mail->mark.digest);
+  for (auto it = begin; it != end; ++it) {
+    Mail* const older = it->second;
+    const bool is_open = older->state == Mail::State::kStored || (older->state == Mail::State::kLost && !older->doubt);
+    if (!is_open || !older->date || std::ranges::count(repetition.dates, *older->date) == 0) continue;
+    Recipients common = Common(older->mark.recipients, repetition.recipients);
+    Remove(common, &older->mark.recipients);
+    older->repeats += 1;
+    repeats->push_back({.of = older, .recipients = std::move(common)});
+  }
+  mail->repeated = std::move(repetition.recipients);
+}
+
+std::vector<base::WallTime> AnswerTable::DatesOf(const std::vector<Repeat>& repeats) {
+  std::vector<base::WallTime> dates;
+  for (const Repeat& repeat : repeats) {
+    if (repeat.of->date) dates.push_back(*repeat.of->date);
+  }
+  return dates;
 }
 
 // ---- What comes again ----
@@ -237,9 +274,6 @@ void AnswerTable::Resolve(const Doubt& doubt, const std::optional<replog::OpenAn
   mail->partition = found->partition;
   mail->entry = found->index;
   mail->accepted = found->accepted;
-  if (std::ranges::count(mail->have_arrived, std::pair(found->partition, found->index)) == 0) return;
-  mail->mark.recipients.clear();
-  ForgetIfDone(mail);
 }
 
 // Two equal mails are two, unless the client of the older one may not know that it was accepted.
@@ -269,21 +303,6 @@ void AnswerTable::Lose(Mail* mail) {
   mail->list = &lost_;
 }
 
-void AnswerTable::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
-  const auto [begin, end] = by_digest_.equal_range(digest);
-  for (auto it = begin; it != end; ++it) {
-    Mail* const mail = it->second;
-    // Its node may have gone before it told of the entry, which is being looked for.
-    const bool is_untold = mail->state == Mail::State::kComing && mail->client->connection == nullptr;
-    if (is_untold || mail->doubt.has_value()) mail->have_arrived.emplace_back(partition, entry);
-    if (mail->partition != partition || mail->entry != entry) continue;
-    if (mail->state == Mail::State::kStored) return CloseStored(mail);
-    if (mail->state != Mail::State::kLost) continue;
-    mail->mark.recipients.clear();
-    return ForgetIfDone(mail);
-  }
-}
-
 void AnswerTable::ForgetOld() {
   const base::SteadyTime now = clock_->SteadyNow();
   while (!lost_.empty() && (lost_.size() > limits_.lost_max || lost_.front().kept_until <= now)) {
@@ -301,6 +320,10 @@ void AnswerTable::ForgetIfDone(Mail* mail) {
     if (!mail->mark.recipients.empty()) return;
     if (!mail->doubt.has_value()) Close(*mail);
   }
+  Erase(mail);
+}
+
+void AnswerTable::Erase(Mail* mail) {
   const auto [begin, end] = by_digest_.equal_range(mail->mark.digest);
   by_digest_.erase(std::find_if(begin, end, [mail](const auto& named) { return named.second == mail; }));
   mail->list->erase(mail->self);
@@ -308,30 +331,47 @@ void AnswerTable::ForgetIfDone(Mail* mail) {
 
 // ---- Over restarts ----
 
-void AnswerTable::Forget() {
+void AnswerTable::Restore(std::span<const replog::OpenAnswer> answers, const Digests& is_wanted) {
   for (auto mail = lost_.begin(); mail != lost_.end();) {
     Mail& lost = *mail++;
-    if (lost.repeats > 0) continue;  // Its client is here again.
-    const auto [begin, end] = by_digest_.equal_range(lost.mark.digest);
-    by_digest_.erase(std::find_if(begin, end, [&lost](const auto& named) { return named.second == &lost; }));
-    lost_.erase(lost.self);
+    if (lost.repeats == 0 && is_wanted(lost.mark.digest)) Erase(&lost);  // Else its client is here again.
   }
-  news_.clear();
+  for (const replog::OpenAnswer& answer : answers) {
+    std::optional<MailMark> mark = MailMark::Decode(answer.mark);
+    if (!mark.has_value()) {
+      news_[answer.partition].closed.push_back(answer.index);
+    } else if (is_wanted(mark->digest) && !Knows(mark->digest, answer)) {
+      RestoreOne(answer, *std::move(mark));
+    }
+  }
 }
 
-void AnswerTable::Restore(const replog::OpenAnswer& answer) {
+// Its session is still there, or its answer is about to be closed.
+bool AnswerTable::Knows(const MailMark::Digest& digest, const replog::OpenAnswer& answer) const {
+  const auto [begin, end] = by_digest_.equal_range(digest);
+  const auto is_it = [&answer](const auto& named) {
+    const Mail& mail = *named.second;
+    if (mail.state == Mail::State::kLost) return mail.partition == answer.partition && mail.entry == answer.index;
+    return mail.date == answer.accepted;
+  };
+  if (std::any_of(begin, end, is_it)) return true;
+  const auto news = news_.find(answer.partition);
+  return news != news_.end() && std::ranges::count(news->second.closed, answer.index) > 0;
+}
+
+void AnswerTable::RestoreOne(const replog::OpenAnswer& answer, MailMark mark) {
   const base::WallTime now = clock_->WallNow();
   // A clock that was ahead, or is behind now, must not keep them for years.
   const auto age = answer.accepted < now ? now - answer.accepted : answer.accepted - now;
-  std::optional<MailMark> mark = MailMark::Decode(answer.mark);
-  if (age >= limits_.kept || !mark.has_value()) {
+  if (age >= limits_.kept) {
     news_[answer.partition].closed.push_back(answer.index);
     return;
   }
-  Mail* const mail = Add(*std::move(mark));
+  Mail* const mail = Add(std::move(mark));
   mail->partition = answer.partition;
   mail->entry = answer.index;
   mail->accepted = answer.accepted;
+  mail->date = answer.accepted;
   Lose(mail);
   mail->kept_until -= answer.accepted < now ? age : base::WallTime::duration(0);
 }
@@ -344,9 +384,11 @@ void AnswerTable::Close(const Mail& mail) {
 
 // Some of its recipients' answers have arrived, with a repeat.
 void AnswerTable::Change(const Mail& mail) {
-  news_[mail.partition].changed.insert_or_assign(
-      mail.entry,
-      replog::OpenAnswer{.partition = {}, .index = mail.entry, .accepted = mail.accepted, .mark = mail.mark.Encode()});
+  news_[mail.partition].changed.insert_or_assign(mail.entry,
+                                                 replog::OpenAnswer{.partition = {},
+                                                                    .index = mail.entry,
+                                                                    .accepted = mail.date.value_or(mail.accepted),
+                                                                    .mark = mail.mark.Encode()});
 }
 
 std::optional<AnswerTable::News> AnswerTable::TakeNews(const std::multiset<replog::PartitionId>& passed_over) {
@@ -360,6 +402,8 @@ std::optional<AnswerTable::News> AnswerTable::TakeNews(const std::multiset<replo
   const std::size_t count = std::min<std::size_t>(changes.closed.size(), replog::ClosedAnswers::kCountMax);
   news.closed.indexes.assign(changes.closed.end() - static_cast<std::ptrdiff_t>(count), changes.closed.end());
   std::ranges::sort(news.closed.indexes);
+  // A front may report an arrival twice.
+  news.closed.indexes.erase(std::ranges::unique(news.closed.indexes).begin(), news.closed.indexes.end());
   changes.closed.resize(changes.closed.size() - count);
   for (std::size_t bytes = 0; !changes.changed.empty() && bytes < kChangedBytesMax;) {
     replog::OpenAnswer& answer = news.closed.changed.emplace_back(std::move(changes.changed.begin()->second));

@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -74,7 +75,8 @@ class AnswerTable {
   AnswerTable& operator=(const AnswerTable&) = delete;
 
   // ---- A session's mail, from its last byte until its client has the 250 ----
-  Mail* Begin(MailMark mark, Client client);
+  // In a cluster it has a `date`, which tells it from equal mails.
+  Mail* Begin(MailMark mark, Client client, std::optional<base::WallTime> date = {});
   bool IsFirst(const Mail& mail) const;
   static std::string EncodedMark(const Mail& mail);
   void Stored(Mail* mail, replog::PartitionId partition, replog::Index entry);
@@ -82,8 +84,13 @@ class AnswerTable {
   void Arrived(Mail* mail, std::vector<Repeat>* repeats);
   // Its session has done with it.
   void End(Mail* mail, const std::vector<Repeat>& repeats);
-  // The answer to that entry has arrived, though it counts as lost or is about to.
-  void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
+
+  // ---- A mail that began with another table, or in an earlier conversation ----
+  // What the table has of that mail counts no longer, and nothing is written about it.
+  void Supersede(const MailMark::Digest& digest, base::WallTime date);
+  // It was found to be this repetition, and takes the recipients from those of the attempts that are still open.
+  void ResumeRepeat(Mail* mail, Repetition repetition, std::vector<Repeat>* repeats);
+  static std::vector<base::WallTime> DatesOf(const std::vector<Repeat>& repeats);
 
   // ---- What comes again ----
   // The older mails that look the same and whose clients are there: what those have received decides.
@@ -99,10 +106,9 @@ class AnswerTable {
   void Resolve(const Doubt& doubt, const std::optional<replog::OpenAnswer>& found);
 
   // ---- Over restarts ----
-  // Knows no lost answers any more, and has nothing to write.
-  void Forget();
-  // An answer that the last run left open.
-  void Restore(const replog::OpenAnswer& answer);
+  // Replaces the lost answers of these digests with those of the log. Mails that the table knows better are left out.
+  using Digests = std::function<bool(const MailMark::Digest&)>;
+  void Restore(std::span<const replog::OpenAnswer> answers, const Digests& is_wanted);
   bool HasNews() const { return !news_.empty(); }
   // The partitions have their turns; one entry at a time. Nothing: there is none but of those `passed_over`.
   std::optional<News> TakeNews(const std::multiset<replog::PartitionId>& passed_over);
@@ -126,6 +132,10 @@ class AnswerTable {
   Mail* Find(const MailMark::Digest& digest, std::uint64_t number) const;
   Standing StandingOf(const Mail& mail, const Mail& newer) const;
   void CloseStored(Mail* mail);
+  void RestoreOne(const replog::OpenAnswer& answer, MailMark mark);
+  bool Knows(const MailMark::Digest& digest, const replog::OpenAnswer& answer) const;
+  // Without a word to the log.
+  void Erase(Mail* mail);
   void Lose(Mail* mail);
   void ForgetIfDone(Mail* mail);
   void ForgetOld();

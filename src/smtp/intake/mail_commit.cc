@@ -30,9 +30,11 @@ async::Task<base::Result<Disposition>> MailCommit::Run(Route route, replog::Body
     }
   }
   CO_RETURN_IF_ERROR(CheckEra());
-  // A release request must go to the site's queue, because the quarantined mail is there.
+  // A release request goes to the site's queue, because the coordinator checks release addresses.
   const replog::PartitionId queue =
-      transaction_.is_release() ? replog::kFirstQueuePartition : mail_->ChooseQueue(transaction_.cls(), body);
+      transaction_.is_release()
+          ? replog::kFirstQueuePartition
+          : mail_->ChooseQueue(transaction_.cls(), body, transaction_.recipients().front().account);
   base::Result<queue::QueueId> queued =
       co_await mail_->EnqueueInto(queue, MakeEnvelope(), std::move(body), answer_->EncodedMark(), date_);
   if (!queued) co_return NoteFailure(std::move(queued).error(), queue);
@@ -40,11 +42,11 @@ async::Task<base::Result<Disposition>> MailCommit::Run(Route route, replog::Body
   co_return Disposition::kQueued;
 }
 
-// When the era ends, the coordinator has changed and the client will retry on another node. That node may already have
-// looked for the mail and found nothing, so storing it now would deliver it twice.
+// When the era ends, this node has sent its clients away, and they will retry on another node. That node may already
+// have looked for the mail and found nothing, so storing it now would deliver it twice.
 base::Result<> MailCommit::CheckEra() const {
   if (mail_->era() == client_.era) return {};
-  return base::Error(base::Errc::kBusy, "the coordinator has changed");
+  return base::Error(base::Errc::kBusy, "this node has lost its place in the cluster");
 }
 
 // gateway::Router gives these codes only if none of its attempts can have taken effect; otherwise it gives kTimeout.

@@ -51,7 +51,7 @@ class OpenAnswers::Open final : public Answer {
   Open(OpenAnswers* owner, MailMark mark, AnswerTable::Client client, std::optional<base::WallTime> date)
       : owner_(owner),
         mail_(owner->shared_.With(
-            [&](Shared& shared) { return shared.table.Begin(std::move(mark), std::move(client)); })),
+            [&](Shared& shared) { return shared.table.Begin(std::move(mark), std::move(client), date); })),
         date_(date) {}
   Open(const Open&) = delete;
   Open& operator=(const Open&) = delete;
@@ -65,6 +65,9 @@ class OpenAnswers::Open final : public Answer {
   async::Task<base::Result<std::vector<std::uint32_t>>> TakeRepeated() override {
     return async::WaitOn(owner_->executor_, [this] { return owner_->FindRepeated(mail_, &repeats_); });
   }
+  std::vector<base::WallTime> RepeatedDates() const override {
+    return owner_->shared_.With([this](const Shared&) { return AnswerTable::DatesOf(repeats_); });
+  }
   std::string EncodedMark() const override {
     return owner_->shared_.With([this](const Shared&) { return AnswerTable::EncodedMark(*mail_); });
   }
@@ -77,6 +80,9 @@ class OpenAnswers::Open final : public Answer {
   }
   void Arrived() override {
     owner_->Change([this](AnswerTable& table) { table.Arrived(mail_, &repeats_); });
+  }
+  void ResumeRepeat(Repetition repetition) {
+    owner_->shared_.With([&](Shared& shared) { shared.table.ResumeRepeat(mail_, std::move(repetition), &repeats_); });
   }
 
  private:
@@ -107,8 +113,18 @@ base::WallTime OpenAnswers::NextDate() {
   });
 }
 
-void OpenAnswers::HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry) {
-  Change([&](AnswerTable& table) { table.HadArrived(digest, partition, entry); });
+std::unique_ptr<Answer> OpenAnswers::Resume(MailMark mark, Repetition repetition, base::WallTime date,
+                                            AnswerTable::FarClient client) {
+  Supersede(mark.digest, date);
+  auto open = std::make_unique<Open>(
+      this, std::move(mark), AnswerTable::Client{.connection = nullptr, .home = executor_, .far = std::move(client)},
+      date);
+  open->ResumeRepeat(std::move(repetition));
+  return open;
+}
+
+void OpenAnswers::Supersede(const MailMark::Digest& digest, base::WallTime date) {
+  Change([&](AnswerTable& table) { table.Supersede(digest, date); });
 }
 
 std::size_t OpenAnswers::lost() const {
@@ -173,18 +189,24 @@ async::Task<void> OpenAnswers::AskClient(AnswerTable::Present client) {
 // ---- Over restarts ----
 
 async::Task<base::Result<>> OpenAnswers::Load() {
+  CO_RETURN_IF_ERROR(co_await LoadSome([](const MailMark::Digest&) { return true; }));
+  LogLost();
+  co_return base::Result<>();
+}
+
+async::Task<base::Result<>> OpenAnswers::LoadSome(AnswerTable::Digests is_wanted) {
   ASSIGN_OR_CO_RETURN(std::vector<replog::OpenAnswer> answers, co_await client_->OpenAnswers());
   std::ranges::sort(answers, {}, &replog::OpenAnswer::accepted);
-  Change([&answers](AnswerTable& table) {
-    table.Forget();
-    for (const replog::OpenAnswer& answer : answers) table.Restore(answer);
-  });
+  Change([&](AnswerTable& table) { table.Restore(answers, is_wanted); });
+  co_return base::Result<>();
+}
+
+void OpenAnswers::LogLost() const {
   if (const std::size_t in_doubt = lost(); in_doubt > 0) {
     base::LogInfo(
         "answers_in_doubt",
         {{"mails", in_doubt}, {"note", "a client that resends one of them gets 250, and no duplicate is stored"}});
   }
-  co_return base::Result<>();
 }
 
 async::Task<void> OpenAnswers::WriteNews() {

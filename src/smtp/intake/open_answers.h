@@ -47,9 +47,12 @@ class OpenAnswers final : public Answers {
  public:
   OpenAnswers(gateway::Client* mail, const base::Clock* clock, OpenAnswersOptions options = {});
 
-  // What the log says to be open, and nothing else: what the last run left, or another node of the cluster. When the
-  // log has recovered, and before the first session.
+  // What the last run has left open in the log. When the log has recovered, and before the first session.
   async::Task<base::Result<>> Load();
+  // The same for some digests, of which another node of the cluster was the owner. `is_wanted` is asked at the end.
+  async::Task<base::Result<>> LoadSome(AnswerTable::Digests is_wanted);
+  // Tells the operator of lost answers, if there are any.
+  void LogLost() const;
   // Writes at once what has arrived, for a successor that is about to load. Returns when it is durable, or after
   // `most`.
   async::Task<void> Flush(std::chrono::milliseconds most);
@@ -62,8 +65,11 @@ class OpenAnswers final : public Answers {
   std::unique_ptr<Answer> Begin(MailMark mark, net::Connection* client) override;
   // The same for a session on another node, on the shard of store and queue.
   std::unique_ptr<Answer> BeginFar(MailMark mark, AnswerTable::FarClient client);
-  // An answer that may count as lost was not.
-  void HadArrived(const MailMark::Digest& digest, replog::PartitionId partition, replog::Index entry);
+  // The same for one that has begun with another owner or in an earlier conversation, and has got this date there.
+  std::unique_ptr<Answer> Resume(MailMark mark, Repetition repetition, base::WallTime date,
+                                 AnswerTable::FarClient client);
+  // That mail goes on with another owner, so its end here loses no answer.
+  void Supersede(const MailMark::Digest& digest, base::WallTime date);
 
   // Identifies the entry that would have stored a mail.
   struct EntryKey {

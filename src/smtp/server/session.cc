@@ -236,10 +236,7 @@ Session::Next Session::Handle(Data&&) {
     Reply(503, body_ ? "5.5.1 BDAT has begun; end it with LAST" : "5.5.1 Say MAIL first");
   } else if (transaction_->recipients().empty()) {
     Reply(settings_->lmtp ? 503 : 554, "5.5.1 No valid recipients");  // RFC 2033 §4.2.
-  } else if (const auto limited = TakeFromAllowance()) {
-    RefuseMail(*limited);
   } else {
-    AddSentCopy();
     return Next::kData;
   }
   return Next::kNothing;

@@ -100,7 +100,7 @@ class Session final : private MailSource {
   bool MaySendAs(const MailFrom& from, const routing::Expansion& expansion) const;
   async::Task<void> FindTeam();
   void AddSentCopy();
-  std::optional<Refusal> TakeFromAllowance();
+  async::Task<std::optional<Refusal>> TakeFromAllowance();
   std::optional<MissingFields> FieldsForSubmission() const;
   bool ChecksAuthors() const;
   async::Task<void> CheckAuthors();

@@ -13,6 +13,11 @@
 namespace smtp {
 
 async::Task<base::Result<>> Session::ReceiveData() {
+  if (const auto limited = co_await TakeFromAllowance()) {
+    RefuseMail(*limited);
+    co_return base::Result<>();
+  }
+  AddSentCopy();
   co_await BeginBody(DataScanner::Framing::kDots);
   if (body_->refusal()) {
     // Better said before the client has sent its bytes.
@@ -47,7 +52,7 @@ async::Task<base::Result<>> Session::ReceiveChunk() {
   const bool in_order = !chunk_.malformed && transaction_ && !transaction_->recipients().empty();
   if (in_order && !body_) {
     co_await BeginBody(DataScanner::Framing::kChunk);
-    if (auto refusal = TakeFromAllowance()) body_->Refuse(*std::move(refusal));
+    if (auto refusal = co_await TakeFromAllowance()) body_->Refuse(*std::move(refusal));
     AddSentCopy();
     AddArchiveCopies();
   }

@@ -39,27 +39,28 @@ void Session::AddSentCopy() {
 }
 
 // Counts the mail, once its recipients are known. What the client is told when it has sent enough.
-std::optional<Refusal> Session::TakeFromAllowance() {
+async::Task<std::optional<Refusal>> Session::TakeFromAllowance() {
   using Verdict = SubmissionLimit::Verdict;
-  if (account_.empty() || services_->submission_limit == nullptr) return std::nullopt;
-  const SubmissionLimit::Rates& rates = settings_->submission_rates;
+  if (account_.empty() || services_->submission_limit == nullptr) co_return std::nullopt;
+  const SubmissionLimit::Rates rates = settings_->submission_rates;
   const std::size_t recipients = transaction_->recipients().size();
-  const Verdict verdict = services_->submission_limit->Take(account_, recipients, rates, services_->clock->SteadyNow());
-  if (verdict == Verdict::kMaySend) return std::nullopt;
+  const Verdict verdict =
+      co_await services_->submission_limit->TakeAnywhere(account_, recipients, rates, services_->clock->SteadyNow());
+  if (verdict == Verdict::kMaySend) co_return std::nullopt;
   base::LogWarning("submission_limited", {{"account", account_},
                                           {"client", connection_->peer().ip},
                                           {"recipients", recipients},
                                           {"limit", verdict == Verdict::kTooManyMails ? "mails" : "recipients"}});
   if (verdict == Verdict::kTooManyMails) {
-    return Refusal{450,
-                   fmt::format("4.7.1 {} may send {} mails an hour, try again later", account_, rates.mails_per_hour)};
+    co_return Refusal{
+        450, fmt::format("4.7.1 {} may send {} mails an hour, try again later", account_, rates.mails_per_hour)};
   }
   if (verdict == Verdict::kNever) {
-    return Refusal{550, fmt::format("5.7.1 {} may send to {} recipients an hour, and this mail has {}", account_,
-                                    rates.recipients_per_hour, recipients)};
+    co_return Refusal{550, fmt::format("5.7.1 {} may send to {} recipients an hour, and this mail has {}", account_,
+                                       rates.recipients_per_hour, recipients)};
   }
-  return Refusal{450, fmt::format("4.7.1 {} may send to {} recipients an hour, try again later", account_,
-                                  rates.recipients_per_hour)};
+  co_return Refusal{450, fmt::format("4.7.1 {} may send to {} recipients an hour, try again later", account_,
+                                     rates.recipients_per_hour)};
 }
 
 // RFC 6409 §8.2, §8.3. Programs on the machine itself send as trusted clients; why servers that relay their users' mail

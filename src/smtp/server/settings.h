@@ -85,7 +85,7 @@ struct Services : IntakeServices {
   // with.
   std::shared_ptr<const routing::AddressBook> addresses;
   Answers* answers = nullptr;
-  // Those of the node that serves, while this one is a front of it: they count for a session that begins then.
+  // In a cluster they count instead, for a session that begins while this gives any.
   std::function<Answers*()> far_answers{};
   RecipientCheck* recipient_check = nullptr;  // Null: the recipients of relay domains are not asked for.
   // Whose notices come to this recipient, a sender that forwarded mail has got here. Nothing: it is none. An error: it

@@ -17,24 +17,27 @@ double Filled(double tokens, std::uint64_t per_hour, double hours) {
 SubmissionLimit::Verdict SubmissionLimit::Take(std::string_view account, std::uint64_t recipients, const Rates& rates,
                                                base::SteadyTime now) {
   if (rates.recipients_per_hour != 0 && recipients > rates.recipients_per_hour) return Verdict::kNever;
-  const Verdict verdict = buckets_.With([&](base::BoundedTable<Buckets>& table) {
+  return buckets_.With([&](base::BoundedTable<Buckets>& table) {
     Buckets& buckets = table.Touch(account);
     Fill(&buckets, rates, now);
     const Verdict found = Judge(buckets, recipients, rates);
     if (found == Verdict::kMaySend) TakeFrom(&buckets, recipients, rates);
     return found;
   });
-  if (verdict == Verdict::kMaySend && echo_) echo_(account, recipients, rates);
-  return verdict;
 }
 
-void SubmissionLimit::Repeat(std::string_view account, std::uint64_t recipients, const Rates& rates,
-                             base::SteadyTime now) {
+async::Task<SubmissionLimit::Verdict> SubmissionLimit::TakeAnywhere(std::string account, std::uint64_t recipients,
+                                                                    Rates rates, base::SteadyTime now) {
+  std::optional<Verdict> verdict;
+  if (ask_leader_ && rates != Rates()) verdict = co_await ask_leader_(account, recipients, rates);
+  if (!verdict) co_return Take(account, recipients, rates, now);
+  if (*verdict != Verdict::kMaySend) co_return *verdict;
   buckets_.With([&](base::BoundedTable<Buckets>& table) {
     Buckets& buckets = table.Touch(account);
     Fill(&buckets, rates, now);
     TakeFrom(&buckets, recipients, rates);
   });
+  co_return Verdict::kMaySend;
 }
 
 SubmissionLimit::Verdict SubmissionLimit::Judge(const Buckets& buckets, std::uint64_t recipients, const Rates& rates) {

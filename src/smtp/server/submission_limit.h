@@ -4,9 +4,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
+#include "async/asio.h"
 #include "base/bounded_table.h"
 #include "base/clock.h"
 #include "base/guarded.h"
@@ -34,11 +37,14 @@ class SubmissionLimit {
   Verdict Take(std::string_view account, std::uint64_t recipients, const Rates& rates, base::SteadyTime now);
 
   // ---- In a cluster, whose nodes count as one ----
-  // Before the first mail: who hears of each that was taken, on its thread.
-  using Echo = std::function<void(std::string_view account, std::uint64_t recipients, const Rates& rates)>;
-  void SetEcho(Echo echo) { echo_ = std::move(echo); }
-  // Another node has taken it. What two nodes have given at the same moment the account owes.
-  void Repeat(std::string_view account, std::uint64_t recipients, const Rates& rates, base::SteadyTime now);
+  // Gives what Take() says at the node that keeps the account's buckets. Nothing: that is this node, or it is unknown.
+  // Called on any thread.
+  using AskLeader =
+      std::function<async::Task<std::optional<Verdict>>(std::string account, std::uint64_t recipients, Rates rates)>;
+  // Before the first mail.
+  void SetAskLeader(AskLeader ask) { ask_leader_ = std::move(ask); }
+  // As Take(), at whichever node. The mail is counted here too, in case this node becomes the leader.
+  async::Task<Verdict> TakeAnywhere(std::string account, std::uint64_t recipients, Rates rates, base::SteadyTime now);
 
  private:
   struct Buckets {
@@ -52,7 +58,7 @@ class SubmissionLimit {
   static void TakeFrom(Buckets* buckets, std::uint64_t recipients, const Rates& rates);
 
   base::Guarded<base::BoundedTable<Buckets>> buckets_{kAccountsMax};
-  Echo echo_;
+  AskLeader ask_leader_;
 };
 
 }  // namespace smtp

@@ -1,4 +1,4 @@
-# Real sessions at a node that serves and at two fronts.
+# Real sessions at three nodes that share the deduplication.
 add_executable(fronts_test fronts_test.cc)
 set_target_properties(fronts_test PROPERTIES UNITY_BUILD OFF RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/src)
 target_include_directories(fronts_test PRIVATE ${CMAKE_SOURCE_DIR}/test)

@@ -94,7 +94,7 @@ class Story {
         if (is_taken && random.OneIn(2)) co_await Asks(connection.get(), "QUIT\r\n", "221");
       }
       connection->Close();
-      if (!is_taken) co_await site_.AwaitHeard(node);
+      if (!is_taken) co_await site_.AwaitEnd(node, connection);
     }
     sent_[text] += 1;
     counts_->mails += 1;
@@ -126,26 +126,42 @@ class Story {
   Task<void> MakeFaults(base::Random random) {
     while (clients_done_ < kClients) {
       for (std::uint64_t pauses = random.Below(12); pauses > 0; --pauses) co_await Pause(&random);
-      const std::size_t front = 1 + random.Below(2);
+      const std::size_t from = random.Below(Site::kNodes);
+      const std::size_t to = (from + 1 + random.Below(Site::kNodes - 1)) % Site::kNodes;
       const std::size_t side = random.Below(2);
+      cluster::member::Pipe* const link = site_.Link(from, to);
       counts_->faults += 1;
-      Note(kAll, fmt::format("words {} front {} are held", side == 0 ? "to" : "of", front));
-      site_.Hold(front, side, true);
+      Note(kAll,
+           fmt::format("{} from node {} to node {} are held", side == 0 ? "the replies to words" : "words", from, to));
+      link->is_held.at(side) = true;
+      if (random.OneIn(4)) ChangeOwners(&random);
       for (std::uint64_t pauses = random.Below(6); pauses > 0; --pauses) co_await Pause(&random);
-      if (kind_ == Kind::kBreaks && random.OneIn(2)) {
-        Note(kAll, "its link breaks");
-        site_.Break(front);
+      if (kind_ == Kind::kBreaks && random.OneIn(4)) {
+        Note(kAll, "that link breaks");
+        link->Break();
       }
+      link->is_held.at(side) = false;
+      link->changed.NotifyAll();
       if (kind_ == Kind::kBreaks && random.OneIn(12)) {
-        Note(kAll, "the node that serves dies");
+        Note(kAll, fmt::format("node {} is cut off", from));
         crashes_ += 1;
         sure_.clear();
-        co_await site_.MoveService(false);
+        co_await site_.Crash(from);
       }
-      site_.Hold(front, side, false);
-      const bool hands_over = random.OneIn(12);
-      Note(kAll, hands_over ? "the service is handed over" : "all is well");
-      if (hands_over) co_await site_.MoveService(true);
+      Note(kAll, "all is well");
+      // Else the owners would do nothing but load.
+      if (random.OneIn(3)) co_await async::Sleep(std::chrono::milliseconds(5));
+    }
+  }
+
+  void ChangeOwners(base::Random* random) {
+    const std::size_t node = random->Below(Site::kNodes);
+    if (random->OneIn(2)) {
+      Note(kAll, fmt::format("node {} becomes the coordinator", node));
+      site_.MoveCoordinator(node);
+    } else {
+      Note(kAll, fmt::format("node {} begins or ceases to be an owner", node));
+      site_.ToggleOwner(node);
     }
   }
 

@@ -1,4 +1,4 @@
-// Site: a node that serves and two fronts, with sessions of SMTP at each, and the faults that may come over them.
+// Site: three nodes, with sessions of SMTP at each, and the faults that may come over them.
 #pragma once
 
 #include <array>
@@ -17,80 +17,70 @@ namespace sim {
 class Site {
  public:
   static constexpr std::size_t kNodes = 3;
-  static constexpr std::size_t kHome = front::TestCluster::kHome;
 
   Site() {
     for (std::size_t n = 0; n < kNodes; ++n) {
-      cluster_.Follow(n);
       smtp::Services& services = doors_[n].services = bed().services();
       services.mail = &cluster_.node(n).mail;
-      if (n != kHome) services.far_answers = [this, n] { return cluster_.front(n).answers(); };
-      cluster_.node(n).on_sessions_ended = [this, n] { HangUp(n); };
+      services.far_answers = [this, n] { return cluster_.node(n).peers->answers(); };
     }
   }
   ~Site() { cluster_.Run(sessions_.Stop()); }
 
   smtp::TestBed& bed() { return cluster_.bed(); }
-  bool TakesClients(std::size_t n) { return cluster_.serves && (n == kHome || cluster_.front(n).takes_clients()); }
-  // Until no session is left, and the node that serves has heard all that the fronts have to say.
+  bool TakesClients(std::size_t n) { return !doors_[n].is_down && cluster_.node(n).peers->IsListed(); }
+  // Until no session is left, and the owners have heard all that the nodes have to say.
   bool AwaitCalm() {
-    const auto is_calm = [this](std::size_t n) { return TakesClients(n) && pipe(n).unread[1].empty(); };
-    return cluster_.Until([&] { return sessions_.size() == 0 && is_calm(1) && is_calm(2); });
+    if (!cluster_.Until([&] { return sessions_.size() == 0; })) return false;
+    cluster_.AwaitOwners();
+    for (std::size_t n = 0; n < kNodes; ++n) cluster_.Run(cluster_.node(n).peers->Flush());
+    return true;
   }
 
   std::shared_ptr<net::Connection> Connect(std::size_t n) {
     auto [server, client] = net::MemoryConnection::MakePair(bed().node().executor(), &bed().sweep());
     std::shared_ptr<net::Connection> shared = std::move(client);
+    doors_[n].clients.insert(shared);
     sessions_.Spawn(Serve(&doors_[n], std::move(server), shared));
     return shared;
   }
 
-  // Until the node that serves knows of the mails that have come to that one. A client that sends one again sooner
-  // overtakes it, and nobody can tell the two from equal mails.
-  async::Task<void> AwaitHeard(std::size_t n) {
-    constexpr int kTurnsOfAWord = 20;
-    for (int turns = 0; turns < kTurnsOfAWord; ++turns) {
-      if (n != kHome && pipe(n).is_held[1] && !pipe(n).is_closed) turns = 0;
-      co_await asio::post(bed().node().executor(), async::use_task);
-    }
+  // Until that client's session has ended. One that sends a mail again sooner may overtake it, and nobody can tell the
+  // two from equal mails. The owner need not have heard of the end yet.
+  async::Task<void> AwaitEnd(std::size_t n, std::shared_ptr<net::Connection> client) {
+    while (doors_[n].clients.contains(client)) co_await async::Sleep(std::chrono::microseconds(50));
   }
 
   // ---- Faults ----
-  // What goes to one side of a front's conversation waits, or goes on.
-  void Hold(std::size_t front, std::size_t side, bool holds) {
-    pipe(front).is_held[side] = holds;
-    pipe(front).changed.NotifyAll();
-  }
-  void Break(std::size_t front) { pipe(front).Break(); }
-  // Another node comes to serve, and knows only what the log has. As node::EndAllSessions() and TakeOver() do it.
-  async::Task<void> MoveService(bool is_planned) {
-    gateway::Leaders& leaders = cluster_.node(kHome).router.leaders();
-    cluster_.serves = false;
+  // The conversation that one node has begun with another.
+  cluster::member::Pipe* Link(std::size_t from, std::size_t to) { return cluster_.node(from).links.at(to); }
+  // Its mails go to the other owners, or come back.
+  void ToggleOwner(std::size_t n) { cluster_.node(n).may_own = !cluster_.node(n).may_own; }
+  void MoveCoordinator(std::size_t to) { cluster_.MakeCoordinator(coordinator_ = to); }
+  // The node is cut off and sends its clients away. It comes back when the others have taken over its mails.
+  async::Task<void> Crash(std::size_t n) {
+    gateway::Leaders& leaders = cluster_.node(n).router.leaders();
+    doors_[n].is_down = true;
     leaders.SetServes(false);
-    HangUp(kHome);
-    if (is_planned) co_await cluster_.home().Dismiss(std::chrono::seconds(60));
-    for (const std::size_t n : {1U, 2U}) Break(n);
-    while (sessions_.size() > 0 || cluster_.home().fronts() > 0) co_await async::Sleep(std::chrono::milliseconds(1));
+    cluster_.Isolate(n);
+    for (const auto& client : doors_[n].clients) client->Close();
+    if (n == coordinator_) MoveCoordinator((n + 1) % kNodes);
+    while (!cluster_.HaveOwners()) co_await async::Sleep(std::chrono::milliseconds(1));
     leaders.SetServes(true);
-    if (is_planned) co_await cluster_.answers().Flush(std::chrono::seconds(60));
-    CHECK((co_await cluster_.answers().Load()).has_value());
-    cluster_.serves = true;
+    cluster_.node(n).is_isolated = false;
+    while (!cluster_.HaveOwners()) co_await async::Sleep(std::chrono::milliseconds(1));
+    doors_[n].is_down = false;
   }
 
  private:
   struct Door {
     smtp::Services services;
     std::set<std::shared_ptr<net::Connection>> clients;
+    bool is_down = false;
   };
 
-  cluster::member::Pipe& pipe(std::size_t front) { return *cluster_.node(front).pipe; }
-  // What a client has read by then it has, and no more.
-  void HangUp(std::size_t n) {
-    for (const auto& client : doors_[n].clients) client->Close();
-  }
   async::Task<void> Serve(Door* door, std::unique_ptr<net::Connection> server,
                           std::shared_ptr<net::Connection> client) {
-    door->clients.insert(client);
     smtp::Session session(std::move(server), &bed().settings(), &door->services);
     co_await session.Run();
     door->clients.erase(client);
@@ -98,6 +88,7 @@ class Site {
 
   front::TestCluster cluster_;
   std::array<Door, kNodes> doors_;
+  std::size_t coordinator_ = front::TestCluster::kHome;
   async::TaskGroup sessions_{cluster_.bed().node().executor(), "sessions"};
 };
 

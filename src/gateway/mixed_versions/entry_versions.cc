@@ -1,11 +1,11 @@
-#include "node/cluster/entry_versions.h"
+#include "gateway/mixed_versions/entry_versions.h"
 
 #include <array>
 
 #include "cluster/map/user_map.h"
 #include "store/log/entries.h"
 
-namespace node {
+namespace gateway {
 namespace {
 
 // The meta of each entry begins with its own version.
@@ -45,4 +45,4 @@ std::uint32_t VersionOfEntry(replog::PartitionId partition, std::uint8_t type, s
   return version;
 }
 
-}  // namespace node
+}  // namespace gateway

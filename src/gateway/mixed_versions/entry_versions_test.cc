@@ -1,4 +1,4 @@
-#include "node/cluster/entry_versions.h"
+#include "gateway/mixed_versions/entry_versions.h"
 
 #include <string>
 #include <utility>
@@ -9,7 +9,7 @@
 #include "queue/entry.h"
 #include "store/log/entries.h"
 
-namespace node {
+namespace gateway {
 namespace {
 
 // Else a cluster would refuse it for ever.
@@ -54,4 +54,4 @@ TEST(EntryVersions, AccountValuesAreWrittenOnlyWhenAllNodesHaveVersion4) {
 }
 
 }  // namespace
-}  // namespace node
+}  // namespace gateway

@@ -1,4 +1,5 @@
-// UsersAtFront: what the node that serves keeps for the users' sessions at one front. The other end of FarUsers.
+// AccountState: what the leader of a partition keeps in memory for the users' sessions at one node. The other end of
+// FarUsers.
 #pragma once
 
 #include <map>
@@ -7,18 +8,16 @@
 
 #include "front/parts.h"
 #include "front/talk.h"
-#include "imap/server/recent_tracker.h"
 #include "pop3/server/maildrop_locks.h"
 
 namespace front {
 
 // The maildrops that they have open are free when this ends.
 //
-// Thread: the engine's. Borrows all but the talk.
-class UsersAtFront {
+// Thread: the engine's. Borrows the parts.
+class AccountState {
  public:
-  UsersAtFront(std::shared_ptr<Talk> talk, const Parts* parts, imap::RecentTracker* recent, pop3::MaildropLocks* locks)
-      : talk_(std::move(talk)), parts_(parts), recent_(recent), locks_(locks) {}
+  AccountState(std::shared_ptr<Talk> talk, const Parts* parts) : talk_(std::move(talk)), parts_(parts) {}
 
   // False: the word is none of theirs.
   bool Take(const Talk::Heard& heard);
@@ -29,8 +28,6 @@ class UsersAtFront {
 
   const std::shared_ptr<Talk> talk_;
   const Parts* const parts_;
-  imap::RecentTracker* const recent_;
-  pop3::MaildropLocks* const locks_;
   std::map<store::AccountId, pop3::MaildropLocks::Lock> held_;
 };
 

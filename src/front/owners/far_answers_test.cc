@@ -20,14 +20,42 @@ using ::testing::StartsWith;
 
 const std::string kAlarm = "Subject: Motion\r\n\r\nMotion at the door.\r\n";
 
+// So that a test knows which link a mail's words take.
+void LeaveAllMailsToNodeZero(TestCluster* cluster) {
+  cluster->node(1).may_own = cluster->node(2).may_own = false;
+  cluster->AwaitOwners();
+}
+
 // For one recipient a mail goes directly, for these two through the queue.
 class MailsAtFronts : public ::testing::TestWithParam<std::vector<std::string_view>> {
  protected:
-  void SendAndLeave(std::size_t node) {
+  MailsAtFronts() { LeaveAllMailsToNodeZero(&cluster_); }
+
+  void SendAndLeave(std::size_t node, const std::string& text = kAlarm) {
     smtp::TestClient& client = cluster_.Connect(node);
-    EXPECT_THAT(client.SendMail(GetParam(), kAlarm), StartsWith("250"));
+    EXPECT_THAT(client.SendMail(GetParam(), text), StartsWith("250"));
     client.HangUp();
     cluster_.bed().Join();
+  }
+  void SendWithoutReadingTheAnswer(std::size_t node, const std::string& text) {
+    smtp::TestClient& client = cluster_.Connect(node);
+    client.BeginData(GetParam());
+    client.Send(text + ".\r\n");
+    client.HangUp();
+  }
+  // Enough of them for each node to own some.
+  std::vector<std::string> SpreadOwners() {
+    cluster_.node(1).may_own = cluster_.node(2).may_own = true;
+    cluster_.AwaitOwners();
+    std::vector<std::string> texts(12, kAlarm);
+    for (std::size_t n = 0; n < texts.size(); ++n) texts[n] += fmt::format("Camera {}\r\n", n);
+    return texts;
+  }
+  // It writes nothing more, and node 1 is the coordinator.
+  void Kill(std::size_t node) {
+    cluster_.Isolate(node);
+    cluster_.MakeCoordinator(1);
+    cluster_.AwaitOwners();
   }
   // Up to the final dot, from which on front 1 gets only so many more writes through.
   smtp::TestClient& SendAtFrontThatFails(std::size_t writes) {
@@ -37,7 +65,7 @@ class MailsAtFronts : public ::testing::TestWithParam<std::vector<std::string_vi
     client.Send(kAlarm + ".\r\n");
     return client;
   }
-  cluster::member::Pipe& pipe() { return *cluster_.node(1).pipe; }
+  cluster::member::Pipe& pipe() { return *cluster_.node(1).links[0]; }
   std::size_t Copies() { return cluster_.bed().Mails(kAlice).size() + cluster_.bed().Queued().size(); }
 
   TestCluster cluster_;
@@ -48,10 +76,7 @@ TEST_P(MailsAtFronts, AreOneWhileTheAnswerIsLostAndTwoOnceItHasArrived) {
   for (const std::size_t first : {0U, 1U}) {
     for (const std::size_t again : {0U, 1U, 2U}) {
       SCOPED_TRACE(fmt::format("at node {}, then at node {}", first, again));
-      smtp::TestClient& client = cluster_.Connect(first);
-      client.BeginData(GetParam());
-      client.Send(kAlarm + ".\r\n");
-      client.HangUp();
+      SendWithoutReadingTheAnswer(first, kAlarm);
       SendAndLeave(again);
       EXPECT_EQ(Copies(), ++copies);
       SendAndLeave(2);
@@ -81,85 +106,96 @@ TEST_P(MailsAtFronts, AreTwoFromAClientThatSendsBothAndLeaves) {
 }
 
 TEST_P(MailsAtFronts, AreOneIfTheFrontDiesBeforeItTellsThatItHasStoredIt) {
-  cluster_.Follow(2);
   smtp::TestClient& client = SendAtFrontThatFails(1);
   EXPECT_THAT(client.ReadReply(), StartsWith("250"));
-  cluster_.serves = false;  // It does not come back.
-  pipe().Break();
+  cluster_.Isolate(1);
   client.HangUp();
   SendAndLeave(2);
   EXPECT_EQ(Copies(), 1U);
   SendAndLeave(2);
   EXPECT_EQ(Copies(), 2U);
-}
-
-TEST_P(MailsAtFronts, AreOneIfTheFrontIsDismissedBeforeItTellsThatItHasStoredIt) {
-  smtp::TestClient& client = SendAtFrontThatFails(1);
-  ASSERT_TRUE(cluster_.Until([&] { return Copies() == 1; }));
-  client.HangUp();
-  cluster_.serves = false;
-  cluster_.Run(cluster_.home().Dismiss({}));
-  SendAndLeave(TestCluster::kHome);
-  EXPECT_EQ(Copies(), 1U);
 }
 
 TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheFrontTellsThatTheAnswerHasArrived) {
   smtp::TestClient& client = SendAtFrontThatFails(1);
   EXPECT_THAT(client.ReadReply(), StartsWith("250"));
   EXPECT_THAT(client.Ask("QUIT"), StartsWith("221"));
-  cluster_.serves = false;
-  pipe().Break();
-  ASSERT_TRUE(cluster_.Until([&] { return cluster_.answers().lost() == 1; }));
-  cluster_.serves = true;
-  SendAndLeave(1);
-  EXPECT_EQ(Copies(), 2U);
-}
-
-TEST_P(MailsAtFronts, AreTwoIfTheFrontIsDismissedBeforeItTellsThatTheAnswerHasArrived) {
-  smtp::TestClient& client = SendAtFrontThatFails(1);
-  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
-  EXPECT_THAT(client.Ask("QUIT"), StartsWith("221"));
-  cluster_.Run(cluster_.home().Dismiss({}));
-  ASSERT_TRUE(cluster_.Until([&] { return !cluster_.node(1).graces.empty(); }));
+  cluster_.Isolate(1);
+  ASSERT_TRUE(cluster_.Until([&] { return cluster_.node(0).answers.lost() == 1; }));
+  cluster_.node(1).is_isolated = false;
   SendAndLeave(1);
   EXPECT_EQ(Copies(), 2U);
 }
 
 // The answer to the earlier one is still open in its partition, and must not be taken for that of the later one.
-TEST_P(MailsAtFronts, AreTwoIfTheFrontDiesBeforeItStoresTheSecond) {
-  cluster_.Follow(1);
-  cluster_.Run(cluster_.answers().GiveUp());
+TEST_P(MailsAtFronts, AreTwoIfTheLinkBreaksBeforeTheSecondIsStored) {
+  cluster_.Run(cluster_.node(0).answers.GiveUp());
   SendAndLeave(1);
   ASSERT_TRUE(cluster_.Until([&] { return pipe().unread[1].empty(); }));
   const std::size_t heard = pipe().writes_max[0] = pipe().writes[0];
   smtp::TestClient& client = SendAtFrontThatFails(1);
   ASSERT_TRUE(cluster_.Until([&] { return pipe().writes[0] > heard; }));
   pipe().Break();
-  EXPECT_THAT(client.ReadReply(), StartsWith("451"));
-  client.HangUp();
-  SendAndLeave(2);
+  EXPECT_THAT(client.ReadReply(), StartsWith("250"));
   EXPECT_EQ(Copies(), 2U);
+}
+
+TEST_P(MailsAtFronts, HaveOwnersAtAllNodesAndAreOneAfterTheirOwnerHasDied) {
+  const std::vector<std::string> texts = SpreadOwners();
+  for (const std::string& text : texts) SendWithoutReadingTheAnswer(1, text);
+  cluster_.bed().Join();
+  const auto lost_at = [this](std::size_t node) { return cluster_.node(node).answers.lost(); };
+  ASSERT_TRUE(cluster_.Until([&] { return lost_at(0) + lost_at(1) + lost_at(2) == texts.size(); }));
+  EXPECT_TRUE(lost_at(0) > 0 && lost_at(1) > 0 && lost_at(2) > 0);
+  Kill(0);
+  for (const std::string& text : texts) SendAndLeave(2, text);
+  EXPECT_EQ(Copies(), texts.size());
+  for (const std::string& text : texts) SendAndLeave(2, text);
+  EXPECT_EQ(Copies(), 2 * texts.size());
+}
+
+// The logs show all these answers as open: those that have arrived, and those of the attempts that were repeated.
+TEST_P(MailsAtFronts, AreTwoThoughTheirOwnerHasDiedBeforeItClosedTheAnswers) {
+  const std::vector<std::string> texts = SpreadOwners();
+  cluster_.Run(cluster_.node(0).answers.GiveUp());
+  for (const std::string& text : texts) {
+    SendAndLeave(2, text);
+    SendWithoutReadingTheAnswer(2, text);
+    cluster_.bed().Join();
+    SendAndLeave(1, text);
+  }
+  Kill(0);
+  for (const std::string& text : texts) SendAndLeave(1, text);
+  EXPECT_EQ(Copies(), 3 * texts.size());
+}
+
+TEST_P(MailsAtFronts, AreTwoThoughTheirOwnerHasDiedWhileTheFirstClientIsStillThere) {
+  const std::vector<std::string> texts = SpreadOwners();
+  for (const std::string& text : texts) EXPECT_THAT(cluster_.Connect(2).SendMail(GetParam(), text), StartsWith("250"));
+  Kill(0);
+  for (const std::string& text : texts) EXPECT_THAT(cluster_.Connect(1).SendMail(GetParam(), text), StartsWith("250"));
+  EXPECT_EQ(Copies(), 2 * texts.size());
 }
 
 INSTANTIATE_TEST_SUITE_P(DirectAndQueued, MailsAtFronts,
                          ::testing::Values(std::vector{kAlice}, std::vector{kAlice, kBob}));
 
 // The look for what a front has stored without a word may take longer than the front to come back.
-TEST(FarAnswers, AnArrivalCountsThatIsToldBeforeItsEntryIsKnown) {
+TEST(FarAnswers, AMailThatIsResumedIsNotLostByItsEarlierConversation) {
   smtp::TestBed bed;
   const smtp::MailMark mark{.digest = {7}, .recipients = {1}};
-  const replog::PartitionId partition(1);
-  const auto lost_after = [&](bool is_known_first, replog::Index arrived) {
-    std::unique_ptr<smtp::Answer> answer = bed.answers().BeginFar(mark, {});
-    if (is_known_first) answer->Stored(partition, replog::Index(5));
-    bed.answers().HadArrived(mark.digest, partition, arrived);
-    if (!is_known_first) answer->Stored(partition, replog::Index(5));
-    answer.reset();
+  const auto lost_after = [&](bool has_ended_first, bool is_the_same) {
+    std::unique_ptr<smtp::Answer> earlier = bed.answers().BeginFar(mark, {});
+    const base::WallTime date = *earlier->date() + std::chrono::hours(is_the_same ? 0 : 1);
+    earlier->Stored(replog::PartitionId(1), replog::Index(5));
+    if (has_ended_first) earlier.reset();
+    const std::unique_ptr<smtp::Answer> resumed = bed.answers().Resume(mark, {}, date, {});
+    earlier.reset();
     return bed.answers().lost();
   };
-  EXPECT_EQ(lost_after(false, replog::Index(5)), 0U);
-  EXPECT_EQ(lost_after(true, replog::Index(5)), 0U);
-  EXPECT_EQ(lost_after(false, replog::Index(4)), 1U);
+  EXPECT_EQ(lost_after(false, true), 0U);
+  EXPECT_EQ(lost_after(true, true), 0U);
+  EXPECT_EQ(lost_after(false, false), 1U);
 }
 
 // The leader of alice's partition dies while a mail is on its way there from the node of the parameter.
@@ -168,6 +204,7 @@ class MailsInDoubt : public ::testing::TestWithParam<std::size_t> {
   using Death = gateway::FarPartition::Death;
 
   MailsInDoubt() {
+    LeaveAllMailsToNodeZero(&cluster_);
     cluster_.bed().services().mail = far_.client();
     cluster_.bed().node().Do(far_.client()->FindAccount(std::string(kAlice)));
   }
@@ -211,7 +248,6 @@ TEST_P(MailsInDoubt, AreRefusedForNowWhileTheirPartitionCannotTell) {
   at_home.SetServes(false);  // Else the question would wait for a leader.
   at_home.Set(partition, gateway::kNobody, false);
   for (const std::size_t again : {0U, 2U}) EXPECT_THAT(SendAt(again), StartsWith("451")) << again;
-  EXPECT_TRUE(cluster_.node(2).graces.empty());
   at_home.Set(partition, gateway::kThisNode, true);
   EXPECT_THAT(SendAt(2), StartsWith("250"));
   EXPECT_EQ(Copies(), 1U);
@@ -221,10 +257,10 @@ INSTANTIATE_TEST_SUITE_P(AtHomeAndAtAFront, MailsInDoubt, ::testing::Values(0U, 
 
 TEST(FarAnswers, AMailOfAFrontThatDiesWithItsPartitionsLeaderIsRefusedForNow) {
   TestCluster cluster;
-  cluster.Follow(2);
+  LeaveAllMailsToNodeZero(&cluster);
   smtp::TestClient& client = cluster.Connect(1);
   client.BeginData({kAlice});
-  cluster::member::Pipe& pipe = *cluster.node(1).pipe;
+  cluster::member::Pipe& pipe = *cluster.node(1).links[0];
   pipe.writes_max[1] = pipe.writes[1] + 1;
   client.Send(kAlarm + ".\r\n");
   EXPECT_THAT(client.ReadReply(), StartsWith("250"));
@@ -232,8 +268,7 @@ TEST(FarAnswers, AMailOfAFrontThatDiesWithItsPartitionsLeaderIsRefusedForNow) {
   const replog::PartitionId partition = cluster.bed().node().store().PartitionOf(kAlice);
   at_home.SetServes(false);  // Else the question would wait for a leader.
   at_home.Set(partition, gateway::kNobody, false);
-  cluster.serves = false;
-  pipe.Break();
+  cluster.Isolate(1);
   client.HangUp();
   EXPECT_THAT(cluster.Connect(2).SendMail({kAlice}, kAlarm), StartsWith("451"));
   at_home.Set(partition, gateway::kThisNode, true);
@@ -243,11 +278,14 @@ TEST(FarAnswers, AMailOfAFrontThatDiesWithItsPartitionsLeaderIsRefusedForNow) {
 
 TEST(FarAnswers, AMailIsNotStoredOnceItsClientWasSentAway) {
   TestCluster cluster;
+  cluster.Follow(1);
+  cluster.node(1).router.leaders().SetServes(false);
   cluster.bed().services().mail = &cluster.node(1).mail;
   smtp::TestClient& client = cluster.Connect(1);
   client.BeginData({kAlice});
-  cluster.node(1).pipe->Break();
-  ASSERT_TRUE(cluster.Until([&] { return !cluster.node(1).graces.empty(); }));
+  cluster.Isolate(1);
+  ASSERT_TRUE(cluster.Until([&] { return cluster.node(1).sessions_ended == 1; }));
+  cluster.node(1).is_isolated = false;
   cluster.Follow(1);
   client.Send(kAlarm + ".\r\n");
   EXPECT_THAT(client.ReadReply(), StartsWith("451"));

@@ -1,5 +1,5 @@
 // To users all nodes are one server, wherever their sessions run.
-#include "front/far_users.h"
+#include "front/owners/far_users.h"
 
 #include <list>
 #include <string>
@@ -17,21 +17,29 @@ using namespace std::chrono_literals;
 using ::testing::ElementsAre;
 
 const std::string kAnn = "ann@example.test";
-constexpr store::AccountId kAccount{7};
-constexpr store::MailboxId kMailbox{9};
 
 class UsersAtFronts : public ::testing::Test {
  protected:
   void SetUp() override {
     cluster_.Follow(1);
     cluster_.Follow(2);
+    Lead(kLeader);
   }
 
-  FarUsers& At(std::size_t node) { return cluster_.front(node).users(); }
-  // Words keep their order: with the reply the node that serves has heard all before it, and the front too.
+  static constexpr std::size_t kLeader = 2;  // Of Ann's partition.
+  void Lead(std::size_t leader) {
+    for (const std::size_t n : {0U, 1U, 2U}) {
+      const gateway::NodeNumber number(cluster_.node(leader).number);
+      cluster_.node(n).router.leaders().Set(partition_, n == leader ? gateway::kThisNode : number, true);
+    }
+  }
+  FarUsers& At(std::size_t node) { return cluster_.node(node).peers->users(); }
+  // Words keep their order: with a reply the other node has heard all before it, and this one too.
   void Settle(std::size_t node) {
+    cluster_.Run(cluster_.node(node).peers->Flush());
     for (const std::size_t one : {node, std::size_t{1}, std::size_t{2}}) {
-      if (one != TestCluster::kHome) cluster_.Run(At(one).FirstRecent(kMailbox, std::nullopt));
+      if (one != TestCluster::kHome)
+        base::Ignore(cluster_.Run(cluster_.front(one).CheckRelease({"any", "example.test"})));
     }
   }
   void Guess(std::size_t node) {
@@ -53,6 +61,9 @@ class UsersAtFronts : public ::testing::Test {
   }
 
   TestCluster cluster_;
+  const replog::PartitionId partition_ = cluster_.node(0).mail.PartitionOf(kAnn);
+  const store::AccountId account_ = store::MakeId<store::AccountId>(partition_, 7);
+  const store::MailboxId mailbox_ = store::MakeId<store::MailboxId>(partition_, 9);
   std::list<auth::TestSession> sessions_;
   int guesses_ = 0;
 };
@@ -97,14 +108,16 @@ TEST_F(UsersAtFronts, GuessesAtAllNodesStandInOneRow) {
   const auth::Attempt attempt{.account = kAnn, .network = "192.0.2.0/24"};
   const auto first = cluster_.Run(At(1).Reserve(attempt)).value().value();
   EXPECT_GT(first, 0ms);
-  EXPECT_GT(cluster_.Run(At(2).Reserve(attempt)).value().value(), first);
+  EXPECT_GT(cluster_.Run(At(0).Reserve(attempt)).value().value(), first);
   Guess(2);
   EXPECT_THAT(cluster_.node(2).waits, ElementsAre(::testing::Gt(2 * first)));
 }
 
-TEST_F(UsersAtFronts, GuessesAtOtherNodesCountStillWhenNobodyServes) {
-  for (int i = 0; i < 3; ++i) Guess(2);
-  Break(1);
+TEST_F(UsersAtFronts, GuessesAtOtherNodesCountStillAtTheNextLeaderAndOnlyOnce) {
+  for (int i = 0; i < 2; ++i) Guess(0);
+  Guess(1);
+  EXPECT_THAT(cluster_.node(1).waits, ElementsAre());
+  Lead(1);
   Guess(1);
   EXPECT_THAT(cluster_.node(1).waits, ElementsAre(::testing::Gt(0ms)));
 }
@@ -113,7 +126,8 @@ TEST_F(UsersAtFronts, ANewPasswordEndsTheWaitsAtAllNodes) {
   for (int i = 0; i < 3; ++i) Guess(2);
   cluster_.node(TestCluster::kHome).authenticator.Forget(kAnn);
   Settle(TestCluster::kHome);
-  Break(1);
+  Guess(1);
+  Lead(1);
   Guess(1);
   EXPECT_THAT(cluster_.node(1).waits, ElementsAre());
 }
@@ -136,74 +150,76 @@ TEST_F(UsersAtFronts, AllNodesMakeUpTheSameSaltsAlsoAfterARestart) {
   }
 }
 
-TEST_F(UsersAtFronts, AnAccountHasOneAllowanceAndOwesWhatItGotTwice) {
+TEST_F(UsersAtFronts, AnAccountHasOneAllowanceWithoutTheCoordinator) {
   using Verdict = smtp::SubmissionLimit::Verdict;
-  const auto send = [this](std::size_t node, std::chrono::minutes later) {
-    return cluster_.node(node).submissions.Take(kAnn, 1, {.mails_per_hour = 2},
-                                                cluster_.node(0).clock->SteadyNow() + later);
+  const auto send = [this](std::size_t node) {
+    return cluster_.Run(cluster_.node(node).submissions.TakeAnywhere(kAnn, 1, {.mails_per_hour = 2},
+                                                                     cluster_.node(0).clock->SteadyNow()));
   };
-  EXPECT_EQ(send(1, 0min), Verdict::kMaySend);
-  Settle(1);
-  for (const std::size_t node : {0U, 2U}) EXPECT_EQ(send(node, 0min), Verdict::kMaySend);
-  Settle(2);
-  for (const std::size_t node : {0U, 1U, 2U}) {
-    EXPECT_EQ(send(node, 59min), Verdict::kTooManyMails) << node;
-  }
-  EXPECT_EQ(send(1, 60min), Verdict::kMaySend);
+  cluster_.Isolate(TestCluster::kHome);
+  EXPECT_EQ(send(1), Verdict::kMaySend);
+  EXPECT_EQ(send(2), Verdict::kMaySend);
+  for (const std::size_t node : {1U, 2U}) EXPECT_EQ(send(node), Verdict::kTooManyMails) << node;
+  cluster_.bed().Advance(30min);
+  EXPECT_EQ(send(1), Verdict::kMaySend);
 }
 
 TEST_F(UsersAtFronts, AMessageIsRecentForOneSessionOfAllNodes) {
-  EXPECT_EQ(cluster_.Run(At(1).FirstRecent(kMailbox, 5)), 1U);
-  EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, std::nullopt)), 5U);
-  EXPECT_EQ(cluster_.recent.Claim(kMailbox, 8), 5U);
-  EXPECT_EQ(cluster_.Run(At(2).FirstRecent(kMailbox, 9)), 8U);
+  EXPECT_EQ(cluster_.Run(At(1).FirstRecent(mailbox_, 5)), 1U);
+  EXPECT_EQ(cluster_.Run(At(0).FirstRecent(mailbox_, std::nullopt)), 5U);
+  EXPECT_EQ(cluster_.node(kLeader).recent.Claim(mailbox_, 8), 5U);
+  EXPECT_EQ(cluster_.Run(At(0).FirstRecent(mailbox_, 9)), 8U);
 }
 
-TEST(UsersAtAFront, WaitNotLongForWhatIsRecent) {
-  TestCluster cluster;
-  const async::Executor executor = cluster.bed().node().executor();
-  cluster::member::Pipe nobody_listens(executor, 1u << 20);
-  FarUsers users(executor);
-  users.SetTalk(std::make_shared<Talk>(executor, std::make_shared<cluster::member::PipeEnd>(&nobody_listens, 0)));
-  EXPECT_EQ(cluster.Run(users.FirstRecent(kMailbox, 5)), 0U);
+TEST_F(UsersAtFronts, WaitNotLongForWhatIsRecent) {
+  cluster_.node(1).links.at(kLeader)->is_held[1] = true;
+  EXPECT_EQ(cluster_.Run(At(1).FirstRecent(mailbox_, 5)), 0U);
 }
 
 TEST_F(UsersAtFronts, AMaildropIsOpenAtOneNode) {
-  auto lock = cluster_.Run(At(1).TryLock(kAccount)).value();
+  auto lock = cluster_.Run(At(1).TryLock(account_)).value();
   EXPECT_TRUE(lock.has_value());
-  EXPECT_FALSE(cluster_.Run(At(2).TryLock(kAccount)).value().has_value());
-  EXPECT_FALSE(cluster_.maildrops.TryLock(kAccount).has_value());
+  for (const std::size_t node : {0U, 1U, 2U})
+    EXPECT_FALSE(cluster_.Run(At(node).TryLock(account_)).value().has_value()) << node;
   lock.reset();
   Settle(1);
-  EXPECT_TRUE(cluster_.Run(At(2).TryLock(kAccount)).value().has_value());
+  EXPECT_TRUE(cluster_.Run(At(2).TryLock(account_)).value().has_value());
+}
+
+TEST_F(UsersAtFronts, ALockFollowsThePartitionToItsNextLeader) {
+  const auto is_locked_at = [this](std::size_t node) { return !cluster_.node(node).maildrops.TryLock(account_); };
+  auto lock = cluster_.Run(At(1).TryLock(account_)).value();
+  Lead(0);
+  EXPECT_TRUE(cluster_.Until([&] { return is_locked_at(0) && !is_locked_at(kLeader); }));
+  lock.reset();
+  EXPECT_TRUE(cluster_.Until([&] { return !is_locked_at(0); }));
 }
 
 TEST_F(UsersAtFronts, AMaildropIsFreeWhenItsFrontHasGoneAndAnOldLockFreesNoNewOne) {
-  auto old = cluster_.Run(At(1).TryLock(kAccount)).value();
-  Break(1);
-  EXPECT_EQ(cluster_.Run(At(1).TryLock(kAccount)).error().code(), base::Errc::kBusy);
-  cluster_.serves = true;
-  cluster_.Follow(1);
-  const auto lock = cluster_.Run(At(1).TryLock(kAccount)).value();
+  auto old = cluster_.Run(At(1).TryLock(account_)).value();
+  cluster_.Isolate(1);
+  cluster_.AwaitOwners();
+  const auto lock = cluster_.Run(At(0).TryLock(account_)).value();
   EXPECT_TRUE(lock.has_value());
+  cluster_.node(1).is_isolated = false;
+  cluster_.AwaitOwners();
   old.reset();
   Settle(1);
-  EXPECT_FALSE(cluster_.maildrops.TryLock(kAccount).has_value());
+  EXPECT_FALSE(cluster_.node(kLeader).maildrops.TryLock(account_).has_value());
 }
 
 TEST_F(UsersAtFronts, TheirClicksComeToTheTeacherOfTheNodeThatServes) {
-  cluster_.front(1).Tell(word::Labelled{{.account = kAnn, .mailbox = kMailbox, .uids = {1, 2}}});
+  cluster_.front(1).Tell(word::Labelled{{.account = kAnn, .mailbox = mailbox_, .uids = {1, 2}}});
   Settle(1);
   EXPECT_EQ(cluster_.node(TestCluster::kHome).teacher.waiting(), 2U);
 }
 
-TEST_F(UsersAtFronts, ReadersStayIfAnotherNodeServesSoonAndNeverSeeTheOwnCopy) {
+TEST_F(UsersAtFronts, SessionsStayIfAnotherNodeServesSoonAndNeverSeeTheOwnCopy) {
   const replog::PartitionId partition(1);
   gateway::Leaders& leaders = cluster_.node(1).router.leaders();
   leaders.SetServes(false);
   Break(1);
   EXPECT_FALSE(leaders.ShowsOwnCopy(partition));
-  EXPECT_TRUE(leaders.HasOnlyReaders());
   cluster_.serves = true;
   cluster_.Follow(1);
 
@@ -212,10 +228,12 @@ TEST_F(UsersAtFronts, ReadersStayIfAnotherNodeServesSoonAndNeverSeeTheOwnCopy) {
   Break(2);
   EXPECT_TRUE(cluster_.Until([&] { return cluster_.node(2).readers_ended == 1; }));
   EXPECT_EQ(cluster_.node(1).readers_ended, 0);
+  EXPECT_EQ(cluster_.node(1).sessions_ended, 0);
 
   cluster::member::PipeEnd(cluster_.node(1).pipe, 0).Close();
   EXPECT_TRUE(cluster_.Until([&] { return leaders.ShowsOwnCopy(partition); }));
   EXPECT_EQ(cluster_.node(1).readers_ended, 1);
+  EXPECT_EQ(cluster_.node(1).sessions_ended, 1);
 }
 
 }  // namespace

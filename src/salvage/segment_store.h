@@ -1,0 +1,50 @@
+// SegmentStore: where a backup keeps the bytes of a volume's segments. docs/format/backup.md
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "base/bytes.h"
+#include "base/result.h"
+#include "mffs/format/format.h"
+
+namespace salvage {
+
+struct SegmentName {
+  mffs::Uuid volume{};
+  std::uint32_t segment = 0;
+  std::uint32_t generation = 0;
+
+  // "UUID/000012-0000000003.segment".
+  std::string ToString() const;
+  friend bool operator==(const SegmentName&, const SegmentName&) = default;
+};
+
+// Offsets count from the beginning of a segment. Thread: one at a time; calls block on the disk.
+class SegmentStore {
+ public:
+  virtual ~SegmentStore() = default;
+
+  virtual bool Has(const SegmentName& name) = 0;
+  // Errors: kNotFound, kIo, kCorrupt.
+  virtual base::Result<> Read(const SegmentName& name, std::uint64_t offset, base::MutableByteSpan into) = 0;
+
+  // ---- One segment at a time. Each stretch of it begins where a block does, or behind the last one. ----
+  virtual base::Result<> Begin(const SegmentName& name) = 0;
+  virtual base::Result<> Write(std::uint64_t offset, std::string_view bytes) = 0;
+  // Makes the bytes durable. Returns how many the store has more than before.
+  virtual base::Result<std::uint64_t> End() = 0;
+  // Makes it durable that the volume's segments are there.
+  virtual base::Result<> Sync(const mffs::Uuid& volume) = 0;
+
+  // `needed`: as SegmentName::ToString().
+  virtual base::Result<> RemoveAllBut(const std::set<std::string>& needed) = 0;
+};
+
+// A file for each segment, below that folder.
+std::unique_ptr<SegmentStore> MakeSegmentFiles(std::string folder);
+
+}  // namespace salvage

@@ -1,0 +1,101 @@
+"""One command backs up all nodes, with each mail once. An account, or the whole cluster, comes back from that."""
+
+import base64
+import json
+import os
+import pathlib
+import random
+import shutil
+import smtplib
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
+from fixtures.posthorn_node import message, wait_until
+
+# tools/ is on the path by posthorn_node.
+from cluster_ledger import close, open_inbox
+from cluster_nodes import await_fronts, form, settle
+
+USERS = [f"user{number}@example.test" for number in range(8)]
+SIZES = [3_000] * 10 + [40_000] * 5 + [1_500_000]
+
+
+def bytes_below(folder):
+    return sum(path.stat().st_size for path in pathlib.Path(folder).rglob("*") if path.is_file())
+
+
+class ClusterBackupTest(ClusterCase):
+    def send_to_all(self, node, sizes):
+        """Returns their bytes."""
+        sent = 0
+        with smtplib.SMTP(node.ip, node.ports["smtp"], "client.test", PATIENCE) as client:
+            for user in USERS:
+                for size in sizes:
+                    body = base64.encodebytes(random.randbytes(size)).decode().replace("\n", "\r\n")
+                    client.sendmail("you@example.org", user, message(f"{size} bytes", body=body))
+                    sent += len(body)
+        wait_until(lambda: not node.run("queue", "list", "--json").stdout, "an empty queue", PATIENCE)
+        return sent
+
+    @staticmethod
+    def contents(node, user):
+        client, _ = open_inbox(node, user)
+        try:
+            return [part for part in client.uid("FETCH", "1:*", "BODY.PEEK[]")[1] if isinstance(part, tuple)]
+        finally:
+            close(client)
+
+    def test_a_cluster_is_backed_up_with_each_mail_once_and_comes_back(self):
+        nodes = self.make_nodes(4)
+        home = form(nodes)
+        home.add_accounts(USERS)
+        front = self.without(nodes, home)[0]
+        await_fronts([front])
+        folder = os.path.join(self.folder, "backup")
+        sent = self.send_to_all(front, SIZES)
+        first = json.loads(front.run("backup", folder, "--cluster", "--json").stdout)
+        self.assertEqual((first["nodes"], first["faults"]), ([1, 2, 3, 4], []))
+        self.assertGreater(first["bytes"], 3 * sent)
+        self.assertLess(bytes_below(folder), 1.3 * sent)
+        for node in nodes:
+            self.assertGreater(self.metric(node, "posthorn_backup_last_success_time_seconds"), 0)
+
+        self.send_to_all(front, [3_000])
+        second = json.loads(home.run("backup", folder, "--cluster", "--json", "--keep", "1").stdout)
+        self.assertLess(second["bytes_copied"], sent / 10)
+        self.assertEqual(front.run("restore", folder, "--list").stdout.split(), [second["name"]])
+        for node in nodes:
+            self.assertIn(home.run("mffs", "check", f"{folder}/nodes/{node.number}", check=False).returncode, (0, 3))
+        for command, advice in ((("backup", folder), "--cluster"), (("restore", folder), "--node"),
+                                (("restore", folder, "--node", "9"), front.cluster_address), (("mffs", "check", folder), "/nodes")):
+            self.assertIn(advice, front.run(*command, check=False).stderr)
+
+        known = {user: self.contents(home, user) for user in USERS}
+        for user in USERS[:4]:
+            front.run("user", "remove", user, "--yes")
+            self.assertIn(f"restored {len(SIZES) + 1} mails", front.run("restore", folder, "--account", user).stdout)
+            self.assertEqual(self.contents(front, user), known[user])
+        self.assertIn("there is no account", front.run("restore", folder, "--account", "nobody@example.test", check=False).stderr)
+
+        # A backup that lacks a node says so, and does not take the place of the complete one.
+        self.kill(front, self.without(nodes, front))
+        lacking = home.run("backup", folder, "--cluster", "--keep", "1", check=False)
+        self.assertEqual(lacking.returncode, 1)
+        self.assertIn(f"node {front.number}: not in the backup", lacking.stderr)
+
+        for node in self.without(nodes, front):
+            node.kill()
+        for node in nodes:
+            shutil.rmtree(node.folder)
+            restored = node.run("restore", folder, "--node", str(node.number), "--run", second["name"])
+            self.assertIn("cluster force", restored.stdout)
+            node.start()
+        wait_until(lambda: home.ask("status")["needs_force"], "the advice to force", PATIENCE)
+        home.ask("force", "--yes")
+        home = settle(nodes)
+        self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
+
+
+if __name__ == "__main__":
+    run_cluster_tests()
