@@ -52,7 +52,7 @@ posthorn_module(deliver SUBFOLDERS local remote signing reports
   posthorn_filter_sender posthorn_sieve_account)
 posthorn_module(transfer COLD DEPS posthorn_imap_proto posthorn_pop3_proto posthorn_net
   ZLIB::ZLIB BZip2::BZip2 PkgConfig::LZMA PkgConfig::LZ4 PkgConfig::ZSTD)
-posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_gateway posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
+posthorn_module(accounts COLD HOT_FILES live_addresses.cc DEPS posthorn_filter posthorn_gateway posthorn_auth posthorn_routing posthorn_directory posthorn_oidc)
 posthorn_module(migration COLD DEPS posthorn_accounts posthorn_transfer)
 posthorn_module(console COLD HOT_FILES statistics.cc DEPS posthorn_accounts posthorn_filter posthorn_history posthorn_deliver_tls_policy Boost::json OpenSSL::Crypto)
 posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_net posthorn_filter)
@@ -65,7 +65,7 @@ posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)
 posthorn_module(retention COLD DEPS posthorn_gateway posthorn_history)
 posthorn_module(discovery COLD DEPS posthorn_net_http posthorn_deliver_tls_policy)
-posthorn_module(salvage COLD DEPS posthorn_search posthorn_cluster_replica posthorn_history Boost::json)
+posthorn_module(salvage COLD DEPS posthorn_filter_known posthorn_search posthorn_cluster_replica posthorn_history Boost::json)
 posthorn_module(front SUBFOLDERS owners DEPS posthorn_smtp_server posthorn_cluster_member)
 posthorn_module(admin COLD SUBFOLDERS control commands accounts api console cluster queue trace pages
   DEPS posthorn_cluster_member posthorn_pop3_proto posthorn_auth posthorn_net_http posthorn_queue posthorn_store posthorn_history posthorn_deliver posthorn_filter

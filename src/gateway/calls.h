@@ -188,6 +188,16 @@ struct StoreFlagsIf : Call<&MailStore::StoreFlagsIf, kChangesAgain, kKeeps, 2> {
 struct Expunge : Call<&MailStore::Expunge, kChangesAgain, kInvalidates, 2> {};
 struct Move : Call<&MailStore::Move, kChangesAgain, kInvalidates, 2> {};
 struct Copy : Call<&MailStore::Copy, kChangesAgain, kInvalidates, 2> {};
+// A change that turns out to be none writes no entry, and so would not confirm the lead for the read that follows.
+struct StoreAndPoll : Call<&Host::StoreAndPoll, kChangesAgain, kKeeps, 4> {
+  static constexpr bool kNeedsConfirmation = true;
+};
+struct ExpungeAndPoll : Call<&Host::ExpungeAndPoll, kChangesAgain, kInvalidates, 4> {
+  static constexpr bool kNeedsConfirmation = true;
+};
+struct CopyAndPoll : Call<&Host::CopyAndPoll, kChangesAgain, kInvalidates, 4> {
+  static constexpr bool kNeedsConfirmation = true;
+};
 
 struct ChangesSince : Call<&MailStore::ChangesSince, kReads, kKeeps, 2> {};
 struct ChangedUids : Call<&MailStore::ChangedUids, kReads, kKeeps, 2> {};
@@ -271,19 +281,21 @@ struct CloseSiteAnswers : Call<&QueueHost::CloseSiteAnswers, kChanges, kKeeps, 4
 struct ChangeQuarantined : Call<&QueueHost::ChangeQuarantined, kChanges, kKeeps, 4> {};
 
 // A call's number is its place here, from 1: never put one between others.
-using All = std::tuple<
-    FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys, SetQuota,
-    RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox, FindMailboxWithUids,
-    MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox, MakeSpecialMailboxes, Subscribe,
-    ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage, Append, StoreFlags, StoreFlagsIf, Expunge,
-    Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import, ImportFlags, SetUids, FindOrigins, Enqueue, Sift,
-    EnqueueInto, OpenQueueAnswers, CloseQueueAnswers, ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued,
-    EndPause, FindRecipient, GetValue, ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates,
-    ListDeleted, ReadDeletedFields, RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create,
-    shared::Delete, shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
-    shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
-    shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
-    SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined>;
+using All =
+    std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys,
+               SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox,
+               FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
+               MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
+               Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
+               ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
+               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
+               ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates, ListDeleted, ReadDeletedFields,
+               RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
+               shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
+               shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
+               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts,
+               ListValuePage, SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers,
+               ChangeQuarantined, StoreAndPoll, ExpungeAndPoll, CopyAndPoll>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

@@ -49,6 +49,37 @@ Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox
   co_return co_await store_->Sift(mailbox, std::move(uids), FilterOf(texts));
 }
 
+template <class T>
+Task<Result<AndChanges<T>>> Host::Poll(Result<T> done, store::MailboxId mailbox, std::uint64_t since) {
+  CO_RETURN_IF_ERROR(done);
+  Result<store::Changes> changes = co_await store_->ChangesSince(mailbox, since);
+  co_return AndChanges<T>(*std::move(done), changes ? std::optional(*std::move(changes)) : std::nullopt);
+}
+
+Task<Result<AndChanges<store::FlagsStored>>> Host::StoreAndPoll(store::MailboxId mailbox, Uids uids,
+                                                                store::FlagsUpdate update, std::uint64_t since) {
+  Result<store::FlagsStored> stored;
+  if (update.unchanged_since) {
+    stored = co_await store_->StoreFlagsIf(mailbox, std::move(uids), update.change, std::move(update.flags),
+                                           *update.unchanged_since);
+  } else {
+    ASSIGN_OR_CO_RETURN(stored->changed,
+                        co_await store_->StoreFlags(mailbox, std::move(uids), update.change, std::move(update.flags)));
+  }
+  co_return co_await Poll(std::move(stored), mailbox, since);
+}
+
+Task<Result<AndChanges<Host::Uids>>> Host::ExpungeAndPoll(store::MailboxId mailbox, Uids uids, bool only_deleted,
+                                                          std::uint64_t since) {
+  co_return co_await Poll(co_await store_->Expunge(mailbox, std::move(uids), only_deleted), mailbox, since);
+}
+
+Task<Result<AndChanges<store::Copied>>> Host::CopyAndPoll(store::MailboxId from, Uids uids, store::MailboxId to,
+                                                          bool is_move, std::uint64_t since) {
+  const auto copy = is_move ? &store::MailStore::Move : &store::MailStore::Copy;
+  co_return co_await Poll(co_await (store_->*copy)(from, std::move(uids), to), from, since);
+}
+
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {
   Share<store::Account> share{.partitions = ReadableOf(std::move(partitions)), .rows = {}};
   ASSIGN_OR_CO_RETURN(share.rows, co_await store_->ListAccountsOf(share.partitions, std::move(after), limit));

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/asio.h"
@@ -14,11 +15,16 @@
 #include "queue/mail_queue.h"
 #include "store/account_admin.h"
 #include "store/mail_store.h"
+#include "store/sharing/shared_mail.h"
 
 namespace gateway {
 
 // All of them, ascending.
 std::vector<replog::PartitionId> MailboxPartitions(const replog::Log& log);
+
+// What a change has given, and the mailbox's changes after it. Nothing: they could not be read.
+template <class T>
+using AndChanges = std::pair<T, std::optional<store::Changes>>;
 
 // Thread: the engine's. Borrows store, queue and leaders.
 class Host {
@@ -40,6 +46,17 @@ class Host {
                                                                  std::vector<std::uint32_t> uids,
                                                                  std::vector<mail::TextFilter::Text> texts);
 
+  // The store's calls, each followed by ChangesSince(), which an IMAP command would otherwise need a second RPC for.
+  using Uids = std::vector<std::uint32_t>;
+  async::Task<base::Result<AndChanges<store::FlagsStored>>> StoreAndPoll(store::MailboxId mailbox, Uids uids,
+                                                                         store::FlagsUpdate update,
+                                                                         std::uint64_t since);
+  async::Task<base::Result<AndChanges<Uids>>> ExpungeAndPoll(store::MailboxId mailbox, Uids uids, bool only_deleted,
+                                                             std::uint64_t since);
+  async::Task<base::Result<AndChanges<store::Copied>>> CopyAndPoll(store::MailboxId from, Uids uids,
+                                                                   store::MailboxId to, bool is_move,
+                                                                   std::uint64_t since);
+
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,
                                                                 std::uint32_t limit);
@@ -50,6 +67,8 @@ class Host {
 
  private:
   Partitions ReadableOf(Partitions partitions) const;
+  template <class T>
+  async::Task<base::Result<AndChanges<T>>> Poll(base::Result<T> done, store::MailboxId mailbox, std::uint64_t since);
 
   store::MailStore* const store_;
   QueueHost queues_;

@@ -91,6 +91,29 @@ Task<typename Call::Answer> MailboxAccess::ReadAfterPoll(Args... args) const {
   co_return co_await client()->template Ask<Call>(id_, args...);
 }
 
+void MailboxAccess::ExpectPoll(std::optional<std::uint64_t> modseq) {
+  expected_poll_ = modseq;
+  poll_after_change_.reset();
+}
+
+std::optional<std::uint64_t> MailboxAccess::TakeExpectedPoll() const {
+  poll_after_change_.reset();
+  const std::optional<std::uint64_t> since = std::exchange(expected_poll_, std::nullopt);
+  const bool saves_an_rpc = is_owner() && !client()->IsHere(store::PartitionOf(id_)) &&
+                            client()->engine_.router->version() >= call::StoreAndPoll::kVersion;
+  return saves_an_rpc ? since : std::nullopt;
+}
+
+template <class Call, class... Args>
+Task<Result<typename Call::Answer::value_type::first_type>> MailboxAccess::ChangeAndPoll(std::uint64_t since,
+                                                                                         Args... args) const {
+  typename Call::Arguments arguments(id_, std::move(args)..., since);
+  const auto ask = [this, &arguments] { return client()->engine_.router->template Ask<Call>(std::move(arguments)); };
+  ASSIGN_OR_CO_RETURN(auto answer, co_await async::RunOn(client()->engine_.executor, ask));
+  if (answer.second) poll_after_change_ = Poll{since, *std::move(answer.second)};
+  co_return std::move(answer.first);
+}
+
 Task<Result<std::vector<store::MessageState>>> MailboxAccess::ListStates(std::uint32_t first, std::uint32_t last,
                                                                          std::uint32_t limit) const {
   if (poll_) return ReadAfterPoll<call::ListStates>(first, last, limit);
@@ -123,6 +146,7 @@ Task<Result<store::Usage>> MailboxAccess::DeletedUsage() const {
 
 Task<Result<store::Changes>> MailboxAccess::ChangesSince(std::uint64_t modseq) const {
   std::optional<Poll> poll = std::exchange(poll_, std::nullopt);
+  if (poll_after_change_) poll = std::exchange(poll_after_change_, std::nullopt);
   if (poll && poll->since == modseq) return async::Given<Result<store::Changes>>(std::move(poll->changes));
   if (is_owner()) return client()->ChangesSince(id_, modseq);
   return client()->Ask<call::shared::ChangesSince>(id_, user(), modseq);
@@ -165,6 +189,8 @@ Task<Result<std::vector<store::SiftedMail>>> MailboxAccess::SiftShared(
 
 Task<Result<store::FlagsStored>> MailboxAccess::StoreFlags(Uids uids, store::FlagsUpdate update) const {
   poll_.reset();
+  if (const auto since = TakeExpectedPoll())
+    return ChangeAndPoll<call::StoreAndPoll>(*since, std::move(uids), std::move(update));
   if (is_owner()) return StoreOwnFlags(std::move(uids), std::move(update));
   return client()->Ask<call::shared::StoreFlags>(id_, user(), std::move(uids), std::move(update));
 }
@@ -181,6 +207,8 @@ Task<Result<store::FlagsStored>> MailboxAccess::StoreOwnFlags(Uids uids, store::
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::Expunge(Uids uids, bool only_deleted) const {
+  if (const auto since = TakeExpectedPoll())
+    return ChangeAndPoll<call::ExpungeAndPoll>(*since, std::move(uids), only_deleted);
   if (is_owner()) return client()->Expunge(id_, std::move(uids), only_deleted);
   return client()->Ask<call::shared::Expunge>(id_, user(), std::move(uids), only_deleted);
 }
@@ -199,6 +227,8 @@ Task<Result<store::Copied>> MailboxAccess::CopyTo(MailboxAccess to, Uids uids, b
     return CopyBetweenAccounts(*this, std::move(to), std::move(uids), is_move);
   }
   if (!is_owner()) return client()->Ask<call::shared::Copy>(id_, user(), std::move(uids), to.id_, is_move);
+  if (const auto since = TakeExpectedPoll())
+    return ChangeAndPoll<call::CopyAndPoll>(*since, std::move(uids), to.id_, is_move);
   return is_move ? client()->Move(id_, std::move(uids), to.id_) : client()->Copy(id_, std::move(uids), to.id_);
 }
 

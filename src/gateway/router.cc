@@ -80,6 +80,11 @@ void Router::SetNodeQueues(std::span<const NodeQueue> queues) {
   queue_choice_.Set(queues);
 }
 
+void Router::SetVersion(std::uint32_t version) {
+  version_ = version;
+  queue_choice_.SetSpreadsQuarantine(version >= call::ChangeQuarantined::kVersion);
+}
+
 void Router::ForgetAccounts(PartitionId partition) {
   if (partition.value() < leaders_.count()) far_accounts_.Forget(partition);
 }

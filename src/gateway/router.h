@@ -61,6 +61,7 @@ class Router {
   Leaders& leaders() { return leaders_; }
   RpcServer& server() { return server_; }
   void SetNodeQueues(std::span<const NodeQueue> queues);
+  void SetVersion(std::uint32_t version);
   // Another node has had such a change.
   void ForgetAccounts(replog::PartitionId partition);
   // It may have been removed. From any thread.
@@ -70,6 +71,8 @@ class Router {
   bool IsHeldUp(replog::PartitionId partition) const;
   bool IsMailLate() const { return hold_ups_.IsMailLate(); }
   QueueChoice& queue_choice() { return queue_choice_; }
+  // Of the cluster, by this node's map: it may be too low for a moment.
+  std::uint32_t version() const { return version_.load(std::memory_order_relaxed); }
   void SendEarly(replog::BodyWriter* writer, replog::PartitionId partition);
   bool others_lack_scram_keys() const { return others_lack_scram_keys_.load(std::memory_order_relaxed); }
   void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
@@ -158,6 +161,7 @@ class Router {
   QueueChoice queue_choice_{&hold_ups_, base::SecureRandom64()};
   Uploads uploads_;
   std::atomic<bool> others_lack_scram_keys_{false};
+  std::atomic<std::uint32_t> version_{0};
   std::map<std::pair<store::MailboxId, std::uint64_t>, std::shared_ptr<Wait>> open_waits_;  // By mailbox and MODSEQ.
   async::TaskGroup waits_;
 };

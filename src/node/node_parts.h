@@ -10,7 +10,6 @@
 
 #include "admin/cluster/cluster_commands.h"
 #include "admin/commands.h"
-#include "admin/commands/sender_commands.h"
 #include "admin/commands/sieve_commands.h"
 #include "admin/control/control_server.h"
 #include "admin/pages/cluster_pages.h"
@@ -183,7 +182,6 @@ struct Node::Parts : SessionWorld {
 
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
-  std::unique_ptr<admin::SenderCommands> sender_commands;  // Null as `known_senders`.
   std::unique_ptr<admin::SieveCommands> sieve_commands;
   std::unique_ptr<admin::ControlServer> control;
   std::unique_ptr<admin::QueueControls> queue_controls;

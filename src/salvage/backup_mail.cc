@@ -5,12 +5,13 @@
 
 #include <fmt/format.h>
 
-#include "filter/known/sender_lists.h"
 #include "mffs/check/image_scan.h"
 #include "mffs/check/volume_check.h"
 #include "mffs/finding.h"
 #include "mffs/recovery/recovery.h"
 #include "replog/slot_map.h"
+#include "store/account_record.h"
+#include "store/site_table.h"
 
 namespace salvage {
 
@@ -18,6 +19,8 @@ using async::Task;
 using base::Errc;
 using base::Error;
 using base::Result;
+using filter::known::ListedRow;
+using filter::known::SenderLists;
 
 BackupMail::BackupMail(BackupDevice* backup, std::uint64_t records_max)
     : reader_(backup, backup->geometry(), mffs::kSurveyDeadline), records_({.records_max = records_max}) {}
@@ -60,7 +63,7 @@ Task<Result<std::unique_ptr<BackupMail>>> BackupMail::Load(BackupDevice* backup,
                       co_await MailState::Load(&mail->reader_, &mail->records_, std::move(state_options), &findings));
   CO_RETURN_IF_ERROR(mail->TakeAccount(state.get(), options.address));
   if (!mail->is_complete_) mail->AddUnlistedMailboxes();
-  mail->TakeSenderLists(state.get());
+  mail->listed_senders_ = mail->ReadListedSenders(state.get(), options.address);
   co_return mail;
 }
 
@@ -109,10 +112,24 @@ void BackupMail::AddUnlistedMailboxes() {
   }
 }
 
-void BackupMail::TakeSenderLists(MailState* state) {
-  if (!Holds(store::SalvagedIndex::SitePartition())) return;
-  sender_lists_ = state->mailboxes().ReadSiteValue(std::string(filter::known::SenderLists::kSiteValueName));
-  if (!*sender_lists_ && sender_lists_->error().code() == Errc::kNotFound) sender_lists_ = std::string();
+Result<std::vector<SenderLists::Entry>> BackupMail::ReadListedSenders(MailState* state,
+                                                                      const std::string& address) const {
+  std::vector<SenderLists::Entry> entries;
+  const std::string prefix = std::string(ListedRow::kName) + ListedRow::KeyOf(address, "");
+  ASSIGN_OR_RETURN(const SalvagedValues table, state->ValuesOf(store::kSiteTableAccount));
+  for (const store::AccountValue& value : table.values) {
+    if (!value.name.starts_with(prefix)) continue;
+    ASSIGN_OR_RETURN(const auto row, store::DecodeValue<ListedRow>(value));
+    SenderLists::Entry entry = row.record.ToEntry(value.name.substr(ListedRow::kName.size()));
+    if (entry.user == address) entries.push_back(std::move(entry));
+  }
+  if (!has_older_senders()) return entries;
+  Result<std::string> text = state->mailboxes().ReadSiteValue(std::string(SenderLists::kSiteValueName));
+  if (!text && text.error().code() == Errc::kNotFound) return entries;
+  if (!text) return std::move(text).error();
+  ASSIGN_OR_RETURN(const SenderLists older, SenderLists::Read(*text));
+  for (SenderLists::Entry& entry : older.List(address)) entries.push_back(std::move(entry));
+  return entries;
 }
 
 Task<Result<std::string>> BackupMail::Read(const store::SalvagedMessage* message) const {

@@ -4,13 +4,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
+#include "filter/known/sender_lists.h"
 #include "replog/format.h"
 #include "salvage/backup_device.h"
 #include "salvage/body_source.h"
@@ -40,8 +40,10 @@ class BackupMail {
   const SalvagedValues& values() const { return values_; }
   // False: the log of its partition is damaged in the backup, so mail or changes may be missing.
   bool is_complete() const { return is_complete_; }
-  // The listed senders of all accounts (docs/format/known.md). Nothing: this node of a cluster had no replica of them.
-  const std::optional<base::Result<std::string>>& sender_lists() const { return sender_lists_; }
+  // The account's allowlist and blocklist.
+  const base::Result<std::vector<filter::known::SenderLists::Entry>>& listed_senders() const { return listed_senders_; }
+  // False: this node of a cluster had no replica of the entries that an older release has made.
+  bool has_older_senders() const { return Holds(store::SalvagedIndex::SitePartition()); }
   // In the order of mailboxes and UIDs.
   const std::vector<store::SalvagedMessage>& messages() const { return messages_; }
 
@@ -54,7 +56,8 @@ class BackupMail {
   bool Holds(replog::PartitionId partition) const;
   base::Result<> TakeAccount(MailState* state, const std::string& address);
   void AddUnlistedMailboxes();
-  void TakeSenderLists(MailState* state);
+  base::Result<std::vector<filter::known::SenderLists::Entry>> ReadListedSenders(MailState* state,
+                                                                                 const std::string& address) const;
 
   mffs::RecordReader reader_;
   LogRecords records_;
@@ -63,7 +66,7 @@ class BackupMail {
   store::SalvagedAccount account_;
   SalvagedValues values_;
   bool is_complete_ = true;
-  std::optional<base::Result<std::string>> sender_lists_;
+  base::Result<std::vector<filter::known::SenderLists::Entry>> listed_senders_;
   std::vector<store::SalvagedMessage> messages_;
 };
 

@@ -82,8 +82,9 @@ SenderCommands::Answer SenderCommands::List(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
   json::array senders;
   ASSIGN_OR_CO_RETURN(const bool is_site_only, arguments.Flag("site_only"));
-  const auto wanted = user.empty() && !is_site_only ? std::nullopt : std::optional<std::string_view>(user);
-  for (const SenderLists::Entry& entry : senders_->lists().List(wanted)) senders.push_back(ToJson(entry));
+  const auto wanted = user.empty() && !is_site_only ? std::nullopt : std::optional(user);
+  ASSIGN_OR_CO_RETURN(const auto entries, co_await senders_->List(wanted));
+  for (const SenderLists::Entry& entry : entries) senders.push_back(ToJson(entry));
   co_return json::object{{"senders", std::move(senders)}};
 }
 
@@ -99,7 +100,7 @@ SenderCommands::Answer SenderCommands::Put(Arguments arguments) {
                                  .sender = std::move(sender),
                                  .opinion = opinion == "good" ? Opinion::kGood : Opinion::kBad};
   co_await AwaitTurn(&arguments);
-  CO_RETURN_IF_ERROR(co_await keeper_->PutListed(entry));
+  CO_RETURN_IF_ERROR(co_await senders_->Put(entry));
   co_return ToJson(entry);
 }
 
@@ -107,7 +108,7 @@ SenderCommands::Answer SenderCommands::Remove(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(const std::string sender, SenderOf(arguments));
   ASSIGN_OR_CO_RETURN(const std::string user, co_await UserOf(&arguments));
   co_await AwaitTurn(&arguments);
-  CO_RETURN_IF_ERROR(co_await keeper_->RemoveListed(user, sender));
+  CO_RETURN_IF_ERROR(co_await senders_->Remove(user, sender));
   co_return json::object{{"sender", JsonText(sender)}};
 }
 

@@ -5,11 +5,10 @@
 
 #include <boost/json/object.hpp>
 
+#include "accounts/listed_senders.h"
 #include "admin/control/command_table.h"
 #include "async/task_lock.h"
 #include "base/result.h"
-#include "filter/reputation/known_keeper.h"
-#include "filter/reputation/known_senders.h"
 #include "gateway/client.h"
 
 namespace admin {
@@ -18,8 +17,8 @@ namespace admin {
 class SenderCommands {
  public:
   // All borrowed.
-  SenderCommands(const filter::KnownSenders* senders, filter::KnownKeeper* keeper, gateway::Client* mail)
-      : senders_(senders), keeper_(keeper), mail_(mail), changing_(mail->home()) {}
+  SenderCommands(accounts::ListedSenders* senders, gateway::Client* mail)
+      : senders_(senders), mail_(mail), changing_(mail->home()) {}
 
   void AddTo(CommandTable* table);
 
@@ -28,13 +27,12 @@ class SenderCommands {
   Answer List(Arguments arguments);
   Answer Put(Arguments arguments);
   Answer Remove(Arguments arguments);
-  // A change rewrites the lists of the whole site, and any user can ask for one through the API. So those take turns.
+  // Every node takes part in a change, and any user can ask for one through the API. So those take turns.
   async::Task<void> AwaitTurn(const Arguments* arguments);
   // The account that the argument "address" or "user" names; empty: all. Errors: kInvalid, kNotFound.
   async::Task<base::Result<std::string>> UserOf(const Arguments* arguments);
 
-  const filter::KnownSenders* senders_;
-  filter::KnownKeeper* keeper_;
+  accounts::ListedSenders* senders_;
   gateway::Client* mail_;
   async::TaskLock changing_;
 };

@@ -244,22 +244,18 @@ Result<> AccountRestore::RestoreQuota(Relation relation) {
 
 Result<> AccountRestore::RestoreSenders() {
   using filter::known::SenderLists;
-  const std::optional<Result<std::string>>& text = source_->contents().sender_lists();
-  if (!text.has_value()) {
+  if (!source_->contents().has_older_senders()) {
     tell_(
-        "this node's backup has no sender allowlist or blocklist, because other nodes store them; the cluster's "
-        "current lists stay in force");
-    return {};
+        "this node's backup lacks allowlist and blocklist entries that an earlier release has made, because other "
+        "nodes store them; those that the cluster has now stay in force");
   }
-  if (!text->has_value()) return Error(text->error());
-  ASSIGN_OR_RETURN(const SenderLists lists, SenderLists::Read(**text));
-  const std::vector<SenderLists::Entry> entries = lists.List(address());
+  ASSIGN_OR_RETURN(const std::vector<SenderLists::Entry> entries, source_->contents().listed_senders());
   if (entries.empty()) return {};
   ASSIGN_OR_RETURN(const json::object now, node_->Call("senders.list", {{"user", address()}}));
   std::set<std::string> listed;
   for (const json::object& row : RowsOf(now, "senders")) listed.insert(TextOf(row, "sender"));
   for (const SenderLists::Entry& entry : entries) {
-    if (listed.contains(entry.sender)) continue;
+    if (!listed.insert(entry.sender).second) continue;
     RETURN_IF_ERROR(node_->Call("senders.put",
                                 {{"sender", entry.sender}, {"opinion", ToString(entry.opinion)}, {"user", address()}}));
     report_.senders += 1;

@@ -111,6 +111,12 @@ const std::string* FindListed(const std::set<std::string, std::less<>>& list, st
 
 // ---- What was said ----
 
+Error SenderLists::Full() {
+  return {Errc::kLimit, fmt::format("no more senders can be listed: a list has {} entries at most; name a domain "
+                                    "instead of its addresses",
+                                    kOfOneMax)};
+}
+
 Result<SenderLists> SenderLists::Read(std::string_view text) {
   SenderLists lists;
   const auto damaged = [] { return Error(Errc::kCorrupt, "the stored sender allowlist and blocklist are damaged"); };
@@ -148,10 +154,7 @@ Result<> SenderLists::Put(Entry entry) {
   if (!senders.contains(entry.sender)) {
     if (senders.size() >= kOfOneMax || size_ >= kMax) {
       if (senders.empty()) users_.erase(entry.user);
-      return Error(Errc::kLimit,
-                   fmt::format("no more senders can be listed: one user has {} at most, all have {}; name "
-                               "a domain instead of its addresses",
-                               kOfOneMax, kMax));
+      return Full();
     }
     size_ += 1;
   }
@@ -176,16 +179,34 @@ std::vector<SenderLists::Entry> SenderLists::List(std::optional<std::string_view
   return entries;
 }
 
-std::optional<Opinion> SenderLists::Find(std::string_view user, std::string_view address) const {
+std::optional<Opinion> SenderLists::Find(std::string_view user, std::string_view address, const RowFinder& rows) const {
   const auto senders = users_.find(user);
-  if (senders == users_.end()) return std::nullopt;
   std::optional<Opinion> opinion;
   ForEachName(address, [&](std::string_view name) {
-    const auto found = senders->second.find(name);
-    if (found != senders->second.end()) opinion = found->second;
+    if (rows && !user.empty()) opinion = rows(user, name);
+    if (!opinion && senders != users_.end()) {
+      const auto found = senders->second.find(name);
+      if (found != senders->second.end()) opinion = found->second;
+    }
     return opinion.has_value();
   });
   return opinion;
+}
+
+// ---- Rows ----
+
+std::string ListedRow::KeyOf(std::string_view account, std::string_view sender) {
+  return fmt::format("{} {}", account, sender);
+}
+
+ListedRow ListedRow::Of(const SenderLists::Entry& entry) {
+  return {.is_good = entry.opinion == Opinion::kGood, .account_bytes = static_cast<std::uint32_t>(entry.user.size())};
+}
+
+SenderLists::Entry ListedRow::ToEntry(std::string_view key) const {
+  return {.user = std::string(key.substr(0, account_bytes)),
+          .sender = std::string(key.substr(std::min(key.size(), std::size_t{account_bytes} + 1))),
+          .opinion = opinion()};
 }
 
 }  // namespace filter::known

@@ -9,9 +9,11 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "base/fields.h"
 #include "base/result.h"
 
 namespace filter::known {
@@ -33,7 +35,8 @@ base::Result<std::set<std::string, std::less<>>> ParseSenderFile(std::string_vie
 // The entry for an address: itself, its domain, or the nearest domain above. Null: there is none.
 const std::string* FindListed(const std::set<std::string, std::less<>>& list, std::string_view address);
 
-// What was said on the command line, and by users, of each sender. Kept as text: docs/format/known.md.
+// The entries that hold for the whole site, and those of accounts that were made before there were rows (ListedRow).
+// Kept as text: docs/format/known.md.
 //
 // Thread: the owner's. Pure.
 class SenderLists {
@@ -48,6 +51,8 @@ class SenderLists {
     Opinion opinion;
   };
 
+  // The error for one entry too many.
+  static base::Error Full();
   // Errors: kCorrupt.
   static base::Result<SenderLists> Read(std::string_view text);
   std::string Write() const;
@@ -59,14 +64,33 @@ class SenderLists {
   // By user, then by sender. Of one user only: with `user`.
   std::vector<Entry> List(std::optional<std::string_view> user) const;
 
-  // By the nearest entry for the address. Nothing: this user has not said.
-  std::optional<Opinion> Find(std::string_view user, std::string_view address) const;
+  // Gives the opinion of an account's row for exactly this address or domain, if there is one.
+  using RowFinder = std::function<std::optional<Opinion>(std::string_view account, std::string_view sender)>;
+  // By the nearest entry or row for the address. Nothing: this user has not said.
+  std::optional<Opinion> Find(std::string_view user, std::string_view address, const RowFinder& rows = nullptr) const;
   bool is_empty() const { return size_ == 0; }
 
  private:
   using OfOne = std::map<std::string, Opinion, std::less<>>;
   std::map<std::string, OfOne, std::less<>> users_;
   std::size_t size_ = 0;
+};
+
+// An entry of an account as a row of the site table: docs/format/accounts.md.
+struct ListedRow {
+  static constexpr std::string_view kName = "sender/";
+  static constexpr std::uint8_t kRecordVersion = 1;
+
+  bool is_good = false;
+  std::uint32_t account_bytes = 0;  // Where the account ends in the key, since a local part may have a space.
+
+  static std::string KeyOf(std::string_view account, std::string_view sender);
+  static ListedRow Of(const SenderLists::Entry& entry);
+  SenderLists::Entry ToEntry(std::string_view key) const;
+  Opinion opinion() const { return is_good ? Opinion::kGood : Opinion::kBad; }
+
+  friend bool operator==(const ListedRow&, const ListedRow&) = default;
+  friend auto Fields(base::Of<ListedRow> auto& v) { return std::tie(v.is_good, v.account_bytes); }
 };
 
 }  // namespace filter::known

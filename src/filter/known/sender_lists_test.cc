@@ -70,6 +70,26 @@ TEST(SenderLists, TheNearestEntryCounts) {
   EXPECT_EQ(lists.Find("alice", ""), std::nullopt);
 }
 
+TEST(SenderLists, TheNearestCountsAmongEntriesAndRows) {
+  SenderLists lists;
+  ASSERT_TRUE(lists.Put({"bob@a.test", "ann@b.test", Opinion::kBad}).has_value());
+  ASSERT_TRUE(lists.Put({"bob@a.test", "b.test", Opinion::kBad}).has_value());
+  const auto rows = [](std::string_view account, std::string_view sender) {
+    return account == "bob@a.test" && sender == "b.test" ? std::optional(Opinion::kGood) : std::nullopt;
+  };
+  EXPECT_EQ(lists.Find("bob@a.test", "ann@b.test", rows), Opinion::kBad);
+  EXPECT_EQ(lists.Find("bob@a.test", "pat@mx.b.test", rows), Opinion::kGood);
+  EXPECT_EQ(SenderLists().Find("bob@a.test", "pat@b.test", rows), Opinion::kGood);
+  EXPECT_EQ(lists.Find("eve@a.test", "pat@b.test", rows), std::nullopt);
+}
+
+TEST(SenderLists, ARowGivesItsEntryBackThoughAddressesHaveSpaces) {
+  const SenderLists::Entry entry{"b ob@a.test", "a nn@b.test", Opinion::kGood};
+  const SenderLists::Entry read = ListedRow::Of(entry).ToEntry(ListedRow::KeyOf(entry.user, entry.sender));
+  EXPECT_EQ(std::tie(read.user, read.sender, read.opinion), std::tie(entry.user, entry.sender, entry.opinion));
+  EXPECT_EQ((ListedRow{true, 99}.ToEntry("short").sender), "");
+}
+
 TEST(SenderLists, AreReadAsTheyWereWritten) {
   SenderLists lists;
   ASSERT_TRUE(lists.Put({"", "far.test", Opinion::kBad}).has_value());

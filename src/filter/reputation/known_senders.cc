@@ -399,7 +399,7 @@ KnownSenders::Listed KnownSenders::Search(const Identities& senders, Find find) 
 // What the user has said, else what was said for all, else what the files say.
 KnownSenders::Listed KnownSenders::FindFor(std::string_view user, const Identities& senders) const {
   const auto said_by = [this, &senders](std::string_view name) {
-    return Search(senders, [&](const std::string& address) { return lists_.Find(name, address); });
+    return Search(senders, [&](const std::string& address) { return lists_.Find(name, address, listed_rows_); });
   };
   Listed listed = user.empty() ? Listed::kNot : said_by(user);
   if (listed <= Listed::kUnproven) listed = std::max(listed, said_by({}));

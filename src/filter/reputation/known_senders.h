@@ -114,6 +114,8 @@ class KnownSenders {
   void SetFiles(std::shared_ptr<const SenderFiles> files);
   const known::SenderLists& lists() const { return lists_; }
   void SetLists(known::SenderLists lists);
+  // It is called on any thread. Before there are other threads.
+  void SetListedRows(known::SenderLists::RowFinder rows) { listed_rows_ = std::move(rows); }
 
   // ---- What is kept: by KnownKeeper ----
 
@@ -171,6 +173,7 @@ class KnownSenders {
   std::function<void(std::string fact)> echo_;
   std::function<void(const Mail&, const mail::Verdict&)> on_correspondent_;
   CorrespondentStore* correspondent_store_ = nullptr;
+  known::SenderLists::RowFinder listed_rows_;
   base::ReadWriteLock lock_;  // Of all below; taken by the public calls.
   known::Correspondents correspondents_;
   known::Reputation reputation_;

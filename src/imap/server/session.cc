@@ -164,6 +164,7 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
     const base::Result<> confirmed = co_await ConfirmRightToRead(&conversation_);
     reply = confirmed.has_value() ? co_await Execute(std::move(command.command)) : ReplyTo(confirmed.error());
   } else {
+    if (rule.state == Rule::kMailbox) conversation_.selected->mail.ExpectPoll(conversation_.selected->view.modseq());
     if (polls && rule.state == Rule::kMailbox)
       co_await conversation_.selected->mail.PollLeader(conversation_.selected->view.modseq());
     reply = co_await Execute(std::move(command.command));
@@ -176,6 +177,7 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   } else if (rule.telling != Rule::kTellNothing && !lost_) {
     co_await TellChanges(&conversation_, expunges);
   }
+  if (conversation_.selected) conversation_.selected->mail.ExpectPoll(std::nullopt);
   TellModseqForResync(&conversation_, is_expunge, &reply);
   co_await Finish(std::move(command.tag), std::move(reply));
 }

@@ -21,6 +21,7 @@
 #include "admin/commands/mailbox_json.h"
 #include "async/deadline.h"
 #include "base/log.h"
+#include "gateway/calls.h"
 #include "mail/date.h"
 #include "node/addresses/address_resolution.h"
 #include "node/config/settings.h"
@@ -114,6 +115,19 @@ void AccountService::Set(const AccountServers& servers) {
   migrator_.Set(servers.migration);
 }
 
+void AccountService::AddSenderCommands(admin::CommandTable* table) {
+  if (parts_->known_senders == nullptr) return;
+  const auto may_write_rows = [parts = parts_] {
+    const cluster::member::Member* const member = parts->replicas != nullptr ? parts->cluster->member() : nullptr;
+    return member == nullptr || member->map().map().Version() >= gateway::call::ChangeValues::kVersion;
+  };
+  listed_senders_.emplace(accounts::ListedSenders::World{.site = &site_,
+                                                         .senders = parts_->known_senders.get(),
+                                                         .keeper = parts_->known_keeper.get(),
+                                                         .may_write_rows = may_write_rows});
+  sender_commands_.emplace(&*listed_senders_, site_.mail).AddTo(table);
+}
+
 void AccountService::AddCommands() {
   using admin::Effect;
   admin::CommandTable* const table = parts_->commands->table();
@@ -127,6 +141,7 @@ void AccountService::AddCommands() {
   admin::AddPersonCommands(&command_parts_, std::bind_front(&AccountService::MoveSenderLists, this), table);
   admin::AddAccessCommands(&command_parts_, &audit_, table);
   admin::AddMigrateCommands(&command_parts_, &migrator_, table);
+  AddSenderCommands(table);
   quarantine_.emplace(site_.mail->queues(), parts_->held_mail->releases()).AddTo(table);
   erasure_.emplace(parts_, &command_parts_, &audit_).AddTo(table);
   table->Add("node.await_table", {.effect = Effect::kReads,
@@ -184,14 +199,8 @@ Task<Result<>> AccountService::PrepareRemoval(std::string address) {
 }
 
 Task<Result<>> AccountService::MoveSenderLists(std::string from, std::optional<std::string> to) {
-  if (parts_->known_senders == nullptr) co_return Result<>();
-  for (const filter::known::SenderLists::Entry& entry : parts_->known_senders->lists().List(from)) {
-    if (to)
-      CO_RETURN_IF_ERROR(
-          co_await parts_->known_keeper->PutListed({.user = *to, .sender = entry.sender, .opinion = entry.opinion}));
-    CO_RETURN_IF_ERROR(co_await parts_->known_keeper->RemoveListed(from, entry.sender));
-  }
-  co_return Result<>();
+  if (!listed_senders_) co_return Result<>();
+  co_return co_await listed_senders_->Move(std::move(from), std::move(to));
 }
 
 bool AccountService::IsCoordinator() const {

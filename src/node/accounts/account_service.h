@@ -10,11 +10,13 @@
 
 #include "accounts/audit_log.h"
 #include "accounts/directories.h"
+#include "accounts/listed_senders.h"
 #include "accounts/live_addresses.h"
 #include "accounts/logins.h"
 #include "accounts/site.h"
 #include "admin/accounts/parts.h"
 #include "admin/api/api_server.h"
+#include "admin/commands/sender_commands.h"
 #include "admin/queue/quarantine_commands.h"
 #include "async/task_group.h"
 #include "async/task_lock.h"
@@ -62,6 +64,7 @@ class AccountService {
   explicit AccountService(Node::Parts* parts);
 
   void Set(const AccountServers& servers);
+  void AddSenderCommands(admin::CommandTable* table);
   async::Task<void> Spread(std::uint64_t revision);
   async::Task<bool> AwaitRevision(std::uint64_t revision);
   admin::CommandAnswer AwaitTable(admin::Arguments arguments);
@@ -83,6 +86,8 @@ class AccountService {
   std::optional<admin::EveryNode> every_node_;  // These are made by AddCommands().
   admin::AccountParts command_parts_;
   std::optional<admin::QuarantineCommands> quarantine_;
+  std::optional<accounts::ListedSenders> listed_senders_;  // These two only if the node has a filter.
+  std::optional<admin::SenderCommands> sender_commands_;
   std::optional<Erasure> erasure_;
   std::optional<admin::api::ApiServer> api_;
   async::TaskGroup tasks_;

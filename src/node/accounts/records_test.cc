@@ -14,6 +14,7 @@
 #include "console/reports.h"
 #include "console/second_factor.h"
 #include "console/statistics.h"
+#include "filter/known/sender_lists.h"
 #include "gateway/account_records_testing.h"
 #include "migration/fetch.h"
 #include "migration/migrator.h"
@@ -46,6 +47,7 @@ TEST_F(GoldenRecords, OfTheSiteTable) {
   EXPECT_TRUE(IsSiteRow(accounts::MailingList{{"bob@a.test"}, true, {"@b.test"}, "ann@a.test", "Staff", "g1"}));
   EXPECT_TRUE(IsSiteRow(store::Placement{id_}));
   EXPECT_TRUE(IsSiteRow(role_));
+  EXPECT_TRUE(IsSiteRow(filter::known::ListedRow{true, 10}));
   EXPECT_TRUE(IsSiteRow(accounts::GroupRights{id_, {{"staff@a.test", 3}}, {"bob@a.test"}}));
   EXPECT_TRUE(IsSiteRow(
       ErasureRow{{"bob@a.test", "old@a.test"}, id_, partition, first_, second_, {{partition, replog::Index(9)}}, {2}}));

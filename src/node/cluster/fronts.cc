@@ -182,7 +182,7 @@ void MakeFront(Node::Parts* parts) {
 
 void MakeFronts(Node::Parts* parts) {
   parts->metrics.AddCallback("posthorn_cluster_front",
-                             "1 while this node runs client sessions and is not the coordinator.",
+                             "1 while this node runs client sessions and another node is the coordinator.",
                              [parts] { return TakesAsFront(*parts) && parts->front->follows() ? 1.0 : 0.0; });
   if (!MayHavePartInCluster(parts->config)) return;
   MakeHome(parts);

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <string>
 #include <utility>
 
+#include "accounts/listed_senders.h"
 #include "async/hop.h"
 #include "base/log.h"
 #include "base/random.h"
@@ -104,6 +106,7 @@ void MakeKnownSenders(Node::Parts* parts) {
   parts->correspondents =
       std::make_unique<CorrespondentRecords>(parts->mail.get(), parts->known_senders.get(), parts->world.clock);
   parts->known_senders->SetCorrespondentStore(parts->correspondents.get());
+  parts->known_senders->SetListedRows(std::bind_front(accounts::FindListedRow, std::cref(parts->store->site_table())));
   parts->stopped_accounts =
       &parts->metrics.AddCounter("posthorn_filter_stopped_accounts",
                                  "Accounts whose outgoing mail was quarantined because they suddenly sent spam.");

@@ -354,11 +354,6 @@ base::Result<> OpenControl(Node::Parts* parts) {
   parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
-  if (parts->known_senders) {
-    parts->sender_commands = std::make_unique<admin::SenderCommands>(parts->known_senders.get(),
-                                                                     parts->known_keeper.get(), parts->mail.get());
-    parts->sender_commands->AddTo(parts->commands->table());
-  }
   parts->console->AddCommands();
   parts->accounts->AddCommands();
   ASSIGN_OR_RETURN(admin::ControlSocket socket, admin::ControlSocket::Open(parts->config.ControlSocketPath()));

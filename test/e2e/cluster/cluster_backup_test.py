@@ -8,10 +8,12 @@ import random
 import shutil
 import smtplib
 import sys
+import tarfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.posthorn_node import message, wait_until
+from fixtures.posthorn_node import ROOT, message, wait_until
+from storage import golden_cluster_backup as golden
 
 # tools/ is on the path by posthorn_node.
 from cluster_ledger import close, open_inbox
@@ -45,6 +47,18 @@ class ClusterBackupTest(ClusterCase):
             return [part for part in client.uid("FETCH", "1:*", "BODY.PEEK[]")[1] if isinstance(part, tuple)]
         finally:
             close(client)
+
+    def test_the_golden_one_is_read(self):
+        with tarfile.open(os.path.join(ROOT, "test/golden/cluster-backup-1.tar.xz")) as archive:
+            archive.extractall(self.folder)
+        folder = os.path.join(self.folder, "backup")
+        node = self.make_node(1)
+        for number in range(1, 5):
+            self.assertIn(node.run("mffs", "check", f"{folder}/nodes/{number}", check=False).returncode, (0, 3))
+        for user in golden.USERS:
+            node.run("restore", folder, "--account", user)
+            found = [part[1].decode() for part in self.contents(node, user)]
+            self.assertEqual([mail.endswith(sent) for mail, sent in zip(found, golden.mails_of(user).values())], [True, True])
 
     def test_a_cluster_is_backed_up_with_each_mail_once_and_comes_back(self):
         nodes = self.make_nodes(4)

@@ -80,6 +80,29 @@ class EqualsTest(ClusterCase):
         for client in (*between_mails, submission, within_data):
             self.assertEqual(client.noop()[0], 250)
 
+    def test_an_accounts_blocklist_counts_at_every_node_and_has_a_limit_of_its_own(self):
+        nodes = self.make_nodes(3)
+        home = form(nodes)
+        fronts = self.without(nodes, home)
+        await_fronts(fronts)
+        for number in range(999):
+            home.call("senders.put", user=ALICE, sender=f"{number}.test", opinion="good")
+        fronts[0].run("filter", "bad", "example.org", "--user", ALICE)
+        self.assertIn("1000 entries at most", home.run("filter", "bad", "more.test", "--user", ALICE, check=False).stderr)
+        home.run("filter", "bad", "more.test", "--user", BOB)
+        self.assertEqual(len(home.call("senders.list")["senders"]), 1001)
+
+        self.kill(home, fronts)
+        heir = settle(fronts)
+        for node in fronts:
+            self.send(node, ALICE, f"blocked {node.number}")
+        self.send(heir, BOB, "not blocked")
+        wait_until(lambda: not queued(heir), "an empty queue", PATIENCE)
+        self.assertEqual([len(self.subjects(heir, ALICE, "Junk")), self.subjects(heir, BOB)], [2, ["not blocked"]])
+        heir.run("filter", "forget", "example.org", "--user", ALICE)
+        self.send(self.without(fronts, heir)[0], ALICE, "welcome")
+        wait_until(lambda: self.subjects(heir) == ["welcome"], "the mail of a sender who is not blocked any more", PATIENCE)
+
     def release_address(self, node, user):
         client, _ = open_inbox(node, user)
         try:

@@ -1,5 +1,6 @@
 """Who leads the partitions, how many there are, and what distance between nodes costs."""
 
+import itertools
 import os
 import shutil
 import smtplib
@@ -63,6 +64,13 @@ class LayoutTest(ClusterCase):
         wait_until(lambda: reader.noop() and reader.search(None, "ALL")[1] == [b"1"], "the mail", PATIENCE)
         for command in (lambda: reader.fetch("1", "(FLAGS BODY.PEEK[])"), lambda: reader.search(None, "UNSEEN")):
             wait_until(lambda: round_trips_of(command) < 1.9, "a command with one round trip", 20)
+        flags = itertools.count()
+        wait_until(lambda: round_trips_of(lambda: reader.store("1", "FLAGS", f"(own{next(flags)})")) < 1.9, "a STORE with one", 20)
+
+        def expunge():
+            reader.append("INBOX", r"(\Deleted)", None, message("brief").encode())
+            return round_trips_of(lambda: self.assertEqual(len(reader.expunge()[1]), 1))
+        wait_until(lambda: expunge() < 1.9, "an EXPUNGE with one", 20)
 
         # The own replica hears of a change later than a client can.
         writer, _ = open_inbox(home, ALICE)

@@ -524,6 +524,8 @@ class ClusterTest(ClusterCase):
         nodes = self.make_nodes(3, program=[OLDER])
         form(nodes)
         ledger = self.start_clients(nodes)
+        for sender in ("changed.test", "kept.test", "removed.test"):
+            settle(nodes).run("filter", "bad", sender, "--user", ALICE)
 
         def restart(node, program):
             ledger.nodes = self.without(nodes, node)
@@ -541,6 +543,7 @@ class ClusterTest(ClusterCase):
         for node in self.without(nodes, newer):
             home.ask("drain", str(node.number))
         self.assertIs(settle(nodes), newer)
+        newer.run("filter", "bad", "mixed.test", "--user", ALICE)
         ledger.await_progress()
         for node in self.without(nodes, newer):
             newer.ask("undrain", str(node.number))
@@ -548,6 +551,10 @@ class ClusterTest(ClusterCase):
         for node in self.without(nodes, newer):
             home = restart(node, POSTHORN)
         self.assert_kept(ledger, home)
+        home.run("filter", "good", "changed.test", "--user", ALICE)
+        home.run("filter", "forget", "removed.test", "--user", ALICE)
+        self.assertEqual([(row["sender"], row["opinion"]) for row in home.call("senders.list", user=ALICE)["senders"]],
+                         [("changed.test", "good"), ("kept.test", "bad"), ("mixed.test", "bad")])
         self.assertEqual([line for node in nodes for line in node.log().splitlines() if " error " in line], [])
 
     @unittest.skipUnless(FAKETIME, "libfaketime is not installed")
