@@ -351,7 +351,7 @@ class SpreadTest(ClusterCase):
             self.send(nodes[0], user, "before all backups")
         known = {user: self.inbox(nodes[0], user)["before all backups"] for user in USERS}
         for node in nodes:
-            self.assertIn("back up all", node.run("backup", node.folder + ".backup").stdout)
+            self.assertIn("--cluster backs up all", node.run("backup", node.folder + ".backup").stdout)
             self.send(nodes[0], ALICE, f"after backup {node.number}")
         self.restore_accounts(nodes, known)
         self.send(nodes[0], USERS[0], "in no backup")
