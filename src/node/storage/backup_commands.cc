@@ -42,7 +42,7 @@ constexpr std::chrono::seconds kBackupReadMax{60};
 constexpr std::uint32_t kBackupSectorsMax = 256;
 constexpr std::size_t kBackupFilePieceBytes = 8u << 20;
 
-BackupAnswer ListNodesToBackUp(Node::Parts* parts, const Arguments& /*arguments*/) {
+BackupAnswer ListNodesToBackUp(Node::Parts* parts, const Arguments* /*arguments*/) {
   json::array nodes;
   for (const auto& [id, row] : parts->cluster->member()->map().map().nodes) {
     if (row.state == cluster::map::Node::State::kRemoved) continue;
@@ -52,16 +52,16 @@ BackupAnswer ListNodesToBackUp(Node::Parts* parts, const Arguments& /*arguments*
   co_return json::object{{"nodes", std::move(nodes)}};
 }
 
-BackupAnswer PlanBackup(Node::Parts* parts, const Arguments& /*arguments*/) {
+BackupAnswer PlanBackup(Node::Parts* parts, const Arguments* /*arguments*/) {
   CO_RETURN_IF_ERROR(co_await parts->commands->table()->Run("volume.checkpoint", {}, {}));
   ASSIGN_OR_CO_RETURN(const mffs::CopyPlan plan, co_await mffs::PlanCopy(parts->world.device.get(), kBackupReadMax));
   co_return salvage::PlanToJson(plan);
 }
 
-BackupAnswer ReadSectorsToBackUp(Node::Parts* parts, const Arguments& arguments) {
+BackupAnswer ReadSectorsToBackUp(Node::Parts* parts, const Arguments* arguments) {
   mffs::BlockDevice* const device = parts->world.device.get();
-  const std::uint64_t first = admin::CountIn(arguments.members(), "sector");
-  ASSIGN_OR_CO_RETURN(const std::uint32_t count, arguments.Count("count", 1, kBackupSectorsMax));
+  const std::uint64_t first = admin::CountIn(arguments->members(), "sector");
+  ASSIGN_OR_CO_RETURN(const std::uint32_t count, arguments->Count("count", 1, kBackupSectorsMax));
   const std::uint64_t all = device->size_bytes() / mffs::kSectorBytes;
   if (first > all || count > all - first)
     co_return Error(Errc::kInvalid, "these sectors lie behind the end of the volume");
@@ -81,24 +81,24 @@ Result<json::object> ReadFilePiece(const std::string& path, std::uint64_t offset
 }
 
 // Without `path` it lists them. By the node's own files, as after a restart, and not by the cluster's configuration.
-BackupAnswer ReadFileToBackUp(Node::Parts* parts, const Arguments& arguments) {
+BackupAnswer ReadFileToBackUp(Node::Parts* parts, const Arguments* arguments) {
   if (!parts->world.read_config) co_return Error(Errc::kUnsupported, "this node has no configuration file");
   const std::vector<std::string> paths =
       FilesToBackUp(parts->world.config_path, parts->world.read_config().value_or(parts->config));
-  ASSIGN_OR_CO_RETURN(const std::string path, arguments.OptionalText("path", PATH_MAX));
+  ASSIGN_OR_CO_RETURN(const std::string path, arguments->OptionalText("path", PATH_MAX));
   if (path.empty()) co_return json::object{{"files", admin::JsonTexts(paths)}};
   if (std::ranges::count(paths, path) == 0) co_return Error(Errc::kNotFound, path + " is no file of the configuration");
-  const std::uint64_t offset = admin::CountIn(arguments.members(), "offset");
+  const std::uint64_t offset = admin::CountIn(arguments->members(), "offset");
   ASSIGN_OR_CO_RETURN(Result<json::object> piece,
                       co_await parts->file_worker.Run([path, offset] { return ReadFilePiece(path, offset); }));
   co_return piece;
 }
 
-BackupAnswer NoteClusterBackup(Node::Parts* parts, const Arguments& arguments) {
-  return parts->commands->table()->Run("volume.backup_done", {}, arguments.caller());
+BackupAnswer NoteClusterBackup(Node::Parts* parts, const Arguments* arguments) {
+  return parts->commands->table()->Run("volume.backup_done", {}, arguments->caller());
 }
 
-using BackupHandler = BackupAnswer (*)(Node::Parts* parts, const Arguments& arguments);
+using BackupHandler = BackupAnswer (*)(Node::Parts* parts, const Arguments* arguments);
 
 // They give away all mail and keys, so membership in the socket's group is not enough.
 BackupAnswer RunBackupCommand(Node::Parts* parts, std::string name, BackupHandler handler, Arguments arguments) {
@@ -108,7 +108,7 @@ BackupAnswer RunBackupCommand(Node::Parts* parts, std::string name, BackupHandle
   const cluster::member::Member* const member = parts->cluster->member();
   if (member == nullptr) co_return Error(Errc::kInvalid, "this node is in no cluster; leave out --cluster");
   ASSIGN_OR_CO_RETURN(const std::uint32_t node, arguments.Count("node", member->self().value(), INT32_MAX));
-  if (node == member->self().value()) co_return co_await handler(parts, arguments);
+  if (node == member->self().value()) co_return co_await handler(parts, &arguments);
   // The node's user may have another id there.
   co_return co_await admin::RunAtNode(parts->cluster.get(), raft::NodeId(node), std::move(name),
                                       Arguments(arguments.members()));
