@@ -26,6 +26,18 @@
 
 namespace front {
 
+// The simulated clock stands still, so without a skew two owners would give equal mails the same timestamp.
+class SkewedClock final : public base::Clock {
+ public:
+  SkewedClock(const base::Clock* clock, std::chrono::milliseconds skew) : clock_(clock), skew_(skew) {}
+  base::SteadyTime SteadyNow() const override { return clock_->SteadyNow(); }
+  base::WallTime WallNow() const override { return clock_->WallNow() + skew_; }
+
+ private:
+  const base::Clock* clock_;
+  std::chrono::milliseconds skew_;
+};
+
 // What each of the three has.
 struct TestNode {
   TestNode(smtp::TestBed* bed, async::WorkerPool* worker, std::uint32_t its_number, gateway::Send send)
@@ -35,7 +47,8 @@ struct TestNode {
         mail({bed->node().executor(), &bed->node().log(), &bed->node().store(), &bed->queue(), &router}),
         authenticator(&directory, &bed->node().clock(), {.wait = std::bind_front(Wait, this)}),
         clock(&bed->node().clock()),
-        answers(&mail, clock, {.written_after = std::chrono::milliseconds(2)}),
+        clock_of_answers(clock, std::chrono::milliseconds(10) * number),
+        answers(&mail, &clock_of_answers, {.written_after = std::chrono::milliseconds(2)}),
         classifier(filter::learn::Classifier(number)),
         senders(&bed->node().clock()),
         teacher({.executor = mail.home(),
@@ -84,6 +97,7 @@ struct TestNode {
   std::vector<std::chrono::milliseconds> waits;  // Of logins.
   smtp::SubmissionLimit submissions;
   const base::Clock* clock;
+  SkewedClock clock_of_answers;
   smtp::OpenAnswers answers;
   imap::RecentTracker recent;
   pop3::MaildropLocks maildrops;

@@ -13,6 +13,8 @@ namespace {
 
 // Of an entry, which takes 256 KiB.
 constexpr std::size_t kChangedBytesMax = 64u << 10;
+// Mails from the logs have the numbers below it: they are older than a mail that was waiting while they were loaded.
+constexpr std::uint64_t kFirstNumberOfSessions = std::uint64_t{1} << 63;
 
 using Recipients = std::vector<std::uint32_t>;  // Ascending, none twice.
 
@@ -102,7 +104,7 @@ AnswerTable::Mail* AnswerTable::Add(MailMark mark) {
   mail.list = &open_;
   mail.self = std::prev(open_.end());
   mail.mark = std::move(mark);
-  mail.number = ++last_number_;
+  mail.number = kFirstNumberOfSessions + ++last_number_;
   by_digest_.emplace(mail.mark.digest, &mail);
   return &mail;
 }
@@ -368,6 +370,7 @@ void AnswerTable::RestoreOne(const replog::OpenAnswer& answer, MailMark mark) {
     return;
   }
   Mail* const mail = Add(std::move(mark));
+  mail->number -= kFirstNumberOfSessions;
   mail->partition = answer.partition;
   mail->entry = answer.index;
   mail->accepted = answer.accepted;

@@ -69,5 +69,20 @@ TEST_F(Attempts, AThirdDoesNotOvertakeTheSecond) {
   table_.End(third, of_third);
 }
 
+TEST_F(Attempts, ARetryThatWaitsWhileTheTableIsLoadedAgainIsStillRecognised) {
+  AnswerTable::Mail* const first = Begin(1);
+  table_.Stored(first, replog::PartitionId(0), replog::Index(5));
+  const std::vector<replog::OpenAnswer> in_the_log{{.partition = replog::PartitionId(0),
+                                                    .index = replog::Index(5),
+                                                    .accepted = clock_.WallNow(),
+                                                    .mark = AnswerTable::EncodedMark(*first)}};
+  table_.End(first, {});
+  AnswerTable::Mail* const second = Begin(2);
+  table_.Restore(in_the_log, [](const MailMark::Digest&) { return true; });
+  std::vector<AnswerTable::Repeat> repeats;
+  EXPECT_EQ(table_.TakeRepeated(second, &repeats), kRecipients);
+  table_.End(second, repeats);
+}
+
 }  // namespace
 }  // namespace smtp
