@@ -34,7 +34,7 @@ bool FarMails::Take(const Talk::Heard& heard) {
             .mark = *std::move(mark),
             .asked_at = std::chrono::steady_clock::now()});
   } else if (const auto* const state = std::get_if<word::MailState>(&heard.word)) {
-    Apply(*state);
+    Apply(*state, std::chrono::steady_clock::now());
   } else if (const auto* const withdrawn = std::get_if<word::Withdrawn>(&heard.word)) {
     Withdraw(withdrawn->mail);
   } else {
@@ -44,7 +44,7 @@ bool FarMails::Take(const Talk::Heard& heard) {
 }
 
 void FarMails::TakeWaitingStates() {
-  for (auto& [mail, state] : std::exchange(waiting_states_, {})) Apply(std::move(state));
+  for (auto& [mail, waiting] : std::exchange(waiting_states_, {})) Apply(std::move(waiting.state), waiting.at);
 }
 
 void FarMails::TakeWaitingQuestions() {
@@ -95,11 +95,15 @@ async::Task<void> FarMails::FindRepeated(std::shared_ptr<smtp::Answer> answer, s
 
 // ---- What becomes of it ----
 
-// A load may bring the mail's answer as lost. The state then replaces that, so it has to come after the load.
-void FarMails::Apply(word::MailState state) {
+// A load may bring as lost the mail's answer, or those that it repeats. The state then replaces them, so it has to come
+// after the load. That holds too if the other node has heard before this one that the mail moves here.
+void FarMails::Apply(word::MailState state, std::chrono::steady_clock::time_point told_at) {
+  constexpr std::chrono::seconds kListAwaitedMax{15};
   const std::uint64_t number = state.mail;
-  if (list_->AwaitsLoad(state.digest)) {
-    waiting_states_.insert_or_assign(number, std::move(state));
+  const bool awaits_list = !mails_.contains(number) && !list_->IsMine(state.digest) &&
+                           std::chrono::steady_clock::now() < told_at + kListAwaitedMax;
+  if (awaits_list || list_->AwaitsLoad(state.digest)) {
+    waiting_states_.insert_or_assign(number, WaitingState{.state = std::move(state), .at = told_at});
     return;
   }
   Mail& mail = mails_[number];

@@ -42,6 +42,10 @@ class FarMails {
     bool is_told = false;  // What has become of it.
     bool has_arrived = false;
   };
+  struct WaitingState {
+    word::MailState state;
+    std::chrono::steady_clock::time_point at;
+  };
   struct Question {
     std::uint64_t number = 0;
     std::uint64_t mail = 0;
@@ -53,7 +57,7 @@ class FarMails {
   void Answer(Question question);
   void Refuse(const Question& question, base::Error why);
   async::Task<void> FindRepeated(std::shared_ptr<smtp::Answer> answer, std::uint64_t question);
-  void Apply(word::MailState state);
+  void Apply(word::MailState state, std::chrono::steady_clock::time_point told_at);
   void Withdraw(std::uint64_t mail);
   smtp::AnswerTable::FarClient ClientOf(std::uint64_t mail, std::uint64_t connection) const;
   // False: the partitions cannot tell now.
@@ -64,7 +68,7 @@ class FarMails {
   const OwnerList* const list_;
   // All by the numbers of the mails.
   std::map<std::uint64_t, Mail> mails_;
-  std::map<std::uint64_t, word::MailState> waiting_states_;
+  std::map<std::uint64_t, WaitingState> waiting_states_;
   std::map<std::uint64_t, Question> waiting_questions_;
   async::TaskGroup finding_;
 };

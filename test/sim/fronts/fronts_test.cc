@@ -83,6 +83,9 @@ class Story {
       co_await Pause(&random);
       const std::size_t node = random.Below(Site::kNodes);
       if (!site_.TakesClients(node)) continue;
+      if (site_.HaveOwners()) may_be_unlisted_ = {};
+      const bool was_unlisted = may_be_unlisted_.at(node);
+      const int breaks = breaks_.at(node);
       const auto connection = site_.Connect(node);
       if (co_await SayAll(connection.get(), text)) {
         attempts += 1;
@@ -95,6 +98,7 @@ class Story {
       }
       connection->Close();
       if (!is_taken) co_await site_.AwaitEnd(node, connection);
+      if (attempts > 1 && (was_unlisted || breaks != breaks_.at(node))) excused_[text] += 1;
     }
     sent_[text] += 1;
     counts_->mails += 1;
@@ -139,6 +143,8 @@ class Story {
       if (kind_ == Kind::kBreaks && random.OneIn(4)) {
         Note(kAll, "that link breaks");
         link->Break();
+        breaks_.at(from) += 1;
+        may_be_unlisted_.at(from) = true;
       }
       link->is_held.at(side) = false;
       link->changed.NotifyAll();
@@ -174,7 +180,8 @@ class Story {
       for (const auto& [of, event] : events_) {
         if (of == kAll || of == text) story += (of == kAll ? "" : "* it ") + event + "\n";
       }
-      EXPECT_EQ(stored[text], count) << "mail " << text << ":\n" << story;
+      EXPECT_GE(stored[text], count) << "mail " << text << ":\n" << story;
+      EXPECT_LE(stored[text], count + excused_[text]) << "mail " << text << ":\n" << story;
     }
   }
 
@@ -197,6 +204,11 @@ class Story {
   Site site_;
   std::map<int, int> sent_;  // How many mails of each text have their 250.
   std::vector<int> sure_;    // Texts of whose answers no word can be lost.
+  // A node that has lost its link to the coordinator may go by an old list of owners, and then does not recognise a
+  // retry (docs/design/cluster.md, "Owners"). These count the retries that may have met such a node.
+  std::map<int, int> excused_;
+  std::array<int, Site::kNodes> breaks_{};
+  std::array<bool, Site::kNodes> may_be_unlisted_{};
   std::vector<std::pair<int, std::string>> events_;
   std::uint64_t crashes_ = 0;
   int last_text_ = 0;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "async/deadline.h"
+#include "base/check.h"
 #include "front/testing.h"
 
 namespace sim {
@@ -29,6 +30,7 @@ class Site {
 
   smtp::TestBed& bed() { return cluster_.bed(); }
   bool TakesClients(std::size_t n) { return !doors_[n].is_down && cluster_.node(n).peers->IsListed(); }
+  bool HaveOwners() { return cluster_.HaveOwners(); }
   // Until no session is left, and the owners have heard all that the nodes have to say.
   bool AwaitCalm() {
     if (!cluster_.Until([&] { return sessions_.size() == 0; })) return false;
@@ -62,6 +64,7 @@ class Site {
     gateway::Leaders& leaders = cluster_.node(n).router.leaders();
     doors_[n].is_down = true;
     leaders.SetServes(false);
+    co_await FallSilent(n);
     cluster_.Isolate(n);
     for (const auto& client : doors_[n].clients) client->Close();
     if (n == coordinator_) MoveCoordinator((n + 1) % kNodes);
@@ -78,6 +81,15 @@ class Site {
     std::set<std::shared_ptr<net::Connection>> clients;
     bool is_down = false;
   };
+
+  // Until the writes that the node has begun are over. In a real cluster an owner's load waits for those at their
+  // leader, or for an election, but here each node leads all partitions of the one log.
+  async::Task<void> FallSilent(std::size_t n) {
+    for (std::size_t other = 0; other < kNodes; ++other) {
+      if (other != n) Link(n, other)->is_held.at(1) = true;
+    }
+    CHECK((co_await cluster_.node((n + 1) % kNodes).mail.SettledOpenAnswers()).has_value());
+  }
 
   async::Task<void> Serve(Door* door, std::unique_ptr<net::Connection> server,
                           std::shared_ptr<net::Connection> client) {
