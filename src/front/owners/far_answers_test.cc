@@ -169,6 +169,26 @@ TEST_P(MailsAtFronts, AreTwoThoughTheirOwnerHasDiedBeforeItClosedTheAnswers) {
   EXPECT_EQ(Copies(), 3 * texts.size());
 }
 
+// Node 2 tells of the repetition at once, when node 1 does not know yet that it is the owner.
+TEST_P(MailsAtFronts, AreTwoThoughTheirNewOwnerIsTheLastToHearOfIt) {
+  cluster_.Run(cluster_.node(0).answers.GiveUp());
+  SendWithoutReadingTheAnswer(2, kAlarm);
+  cluster_.bed().Join();
+  SendAndLeave(2);
+  ASSERT_TRUE(cluster_.Until([&] { return cluster_.node(0).answers.lost() == 0; }));
+  const std::uint64_t before = cluster_.node(2).peers->list().id();
+  pipe().is_held[0] = true;
+  cluster_.node(0).may_own = false;
+  cluster_.node(1).may_own = true;
+  ASSERT_TRUE(cluster_.Until([&] { return cluster_.node(2).peers->list().id() != before; }));
+  cluster_.Run(cluster_.node(2).peers->Flush());
+  pipe().is_held[0] = false;
+  pipe().changed.NotifyAll();
+  cluster_.AwaitOwners();
+  SendAndLeave(2);
+  EXPECT_EQ(Copies(), 2U);
+}
+
 TEST_P(MailsAtFronts, AreTwoThoughTheirOwnerHasDiedWhileTheFirstClientIsStillThere) {
   const std::vector<std::string> texts = SpreadOwners();
   for (const std::string& text : texts) EXPECT_THAT(cluster_.Connect(2).SendMail(GetParam(), text), StartsWith("250"));
