@@ -105,7 +105,7 @@ asan-parsers: install-build configure-asan ## run the parsers' unit tests and fu
 	$(CTEST) --test-dir build/asan -j $(TEST_JOBS) -L parsers
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
-TSAN_TESTS = async_test mffs_test replog_test gateway_test raft_test
+TSAN_TESTS = async_test mffs_device_test mffs_test replog_test gateway_test raft_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
 tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gateway and raft, and the program with four session threads under load, under ThreadSanitizer
 	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn raft_engine
@@ -142,7 +142,7 @@ test-debian: install-systems ## make run, make test and make deb in a fresh Debi
 	python3 test/e2e/package/debian_releases_test.py
 
 test-arm64: install-cluster configure-arm64 ## cross-compile for arm64; under qemu, run the tests of the CPU-specific modules and open the golden volumes
-	@$(BUILD) build/arm64 -j $(JOBS) --target posthorn raft_engine base_test mail_test mffs_test filter_learn_test
+	@$(BUILD) build/arm64 -j $(JOBS) --target posthorn raft_engine base_test mail_test mffs_device_test mffs_test filter_learn_test
 	@scripts/test-arm64.sh
 
 clean: ## remove build/ (not var/, which holds mail, nor bench-results/)

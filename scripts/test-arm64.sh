@@ -7,7 +7,7 @@ qemu=(qemu-aarch64-static -cpu cortex-a53 -L "$PWD/build/arm64-root")
 # qemu passes no seccomp filters on to the kernel.
 not_emulated='NameFile.*'
 
-for test in base_test mail_test filter_learn_test mffs_test; do
+for test in base_test mail_test filter_learn_test mffs_device_test mffs_test; do
   "${qemu[@]}" "build/arm64/src/$test" --gtest_brief=1 --gtest_filter="-$not_emulated"
 done
 

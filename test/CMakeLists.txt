@@ -130,9 +130,9 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/st
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)
 set_tests_properties(soak PROPERTIES LABELS soak TIMEOUT 1000000 ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
 posthorn_e2e(media storage/media_test.py)
-if(TARGET mffs_test)
-  set_tests_properties(e2e_media PROPERTIES DEPENDS mffs_test
-                       ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MFFS_TEST=$<TARGET_FILE:mffs_test>")
+if(TARGET mffs_device_test)
+  set_tests_properties(e2e_media PROPERTIES DEPENDS mffs_device_test
+                       ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MFFS_DEVICE_TEST=$<TARGET_FILE:mffs_device_test>")
 endif()
 # Volumes and scripts of released versions, and `make cluster`. Their ports are fixed: where no network of their own is to be had they run one after the other.
 set(released ${CMAKE_SOURCE_DIR}/test/released)

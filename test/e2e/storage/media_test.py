@@ -27,7 +27,7 @@ from fixtures.posthorn_node import POSTHORN, ROOT, Node, await_log, message
 from fixtures.run_tests import sample_or_whole, skip
 
 crash_test.ACCOUNTS = crash_test.ACCOUNTS[:8]  # A volume, not an account, is what is tested.
-MFFS_TEST = os.environ.get("MFFS_TEST", os.path.join(ROOT, "build/release/src/mffs_test"))
+DEVICE_TEST = os.environ.get("MFFS_DEVICE_TEST", os.path.join(ROOT, "build/release/src/mffs_device_test"))
 IMAGE_BYTES = 320 << 20  # XFS wants 300 MiB.
 VOLUME = "192MiB"
 BTRFS_VOLUME_MIB = 48
@@ -98,9 +98,9 @@ def file_system(kind, folder):
 
 def contract(what, tests, **environment):
     """The C++ contract test with its file on the medium, or on the device itself."""
-    done = subprocess.run([MFFS_TEST, f"--gtest_filter={tests}", "--gtest_brief=1"], capture_output=True, text=True, check=False,
+    done = subprocess.run([DEVICE_TEST, f"--gtest_filter={tests}", "--gtest_brief=1"], capture_output=True, text=True, check=False,
                           env={**os.environ, **environment})
-    if done.returncode != 0:
+    if done.returncode != 0 or "PASSED  ] 0 tests" in done.stdout:
         raise AssertionError(f"{what}: {done.stdout[-3000:]}{done.stderr[-1000:]}")
     print(f"{what}: {done.stdout.strip().splitlines()[-1].strip('[] ')}", flush=True)
 
@@ -190,7 +190,8 @@ def on_btrfs(folder):
 def with_copy_on_write(target, backup):
     path = os.path.join(target, "volume.mffs")
     run("chattr", "+c", target)  # New files inherit compression, which excludes NOCOW.
-    with Node(volume=f'path = "{path}"', volume_size=f"{BTRFS_VOLUME_MIB}MiB", segment_size="1MiB") as node:
+    # Mail that is kept for undelete would fill so small a volume up to where a large mail can be deferred.
+    with Node(volume=f'path = "{path}"', volume_size=f"{BTRFS_VOLUME_MIB}MiB", segment_size="1MiB", top="undelete.keep_days = 0") as node:
         expect(volume_advice(node) == ("", ""), f"a new volume on btrfs: {volume_advice(node)}")
         taken = overwrite_volume(node, target)
         expect(taken < 4 << 20, f"overwrites took {taken} bytes of btrfs")
