@@ -85,10 +85,14 @@ Task<Result<>> ListedSenders::Put(Entry entry) {
 
 Task<Result<>> ListedSenders::Remove(std::string user, std::string sender) {
   const async::TaskLock::Held held = co_await changing_.Take();
-  ASSIGN_OR_CO_RETURN(const std::vector<Entry> rows, co_await ListFromRows(user));
-  if (!Has(rows, sender) || Has(world_.senders->lists().List(user), sender))
+  std::optional<ListedRow> row;
+  if (!user.empty() && world_.site->mail->site_table().MayHave(ListedRow::kName)) {
+    ASSIGN_OR_CO_RETURN(row, co_await ReadRow<ListedRow>(world_.site->mail, ListedRow::KeyOf(user, sender)));
+  }
+  const bool has_row = row && row->account_bytes == user.size();
+  if (!has_row || Has(world_.senders->lists().List(user), sender))
     CO_RETURN_IF_ERROR(co_await world_.keeper->RemoveListed(user, sender));
-  if (!Has(rows, sender)) co_return Result<>();
+  if (!has_row) co_return Result<>();
   co_return co_await Commit(world_.site, std::vector(1, RemoveRowOf(user, sender)));
 }
 

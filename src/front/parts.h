@@ -15,7 +15,7 @@
 #include "filter/training/learn_trainer.h"
 #include "front/words.h"
 #include "gateway/client.h"
-#include "imap/server/recent_tracker.h"
+#include "gateway/recent_tracker.h"
 #include "pop3/server/maildrop_locks.h"
 #include "smtp/server/submission_limit.h"
 
@@ -33,7 +33,7 @@ struct Parts {
   filter::sender::DmarcTally* tally = nullptr;
   auth::Authenticator* authenticator = nullptr;
   smtp::SubmissionLimit* submissions = nullptr;
-  imap::RecentTracker* recent = nullptr;
+  gateway::RecentTracker* recent = nullptr;
   pop3::MaildropLocks* maildrops = nullptr;
   const base::Clock* clock = nullptr;
   std::string uidl_format{};

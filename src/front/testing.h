@@ -99,7 +99,7 @@ struct TestNode {
   const base::Clock* clock;
   SkewedClock clock_of_answers;
   smtp::OpenAnswers answers;
-  imap::RecentTracker recent;
+  gateway::RecentTracker recent;
   pop3::MaildropLocks maildrops;
   filter::SharedClassifier classifier;
   filter::KnownSenders senders;

@@ -188,16 +188,6 @@ struct StoreFlagsIf : Call<&MailStore::StoreFlagsIf, kChangesAgain, kKeeps, 2> {
 struct Expunge : Call<&MailStore::Expunge, kChangesAgain, kInvalidates, 2> {};
 struct Move : Call<&MailStore::Move, kChangesAgain, kInvalidates, 2> {};
 struct Copy : Call<&MailStore::Copy, kChangesAgain, kInvalidates, 2> {};
-// A change that turns out to be none writes no entry, and so would not confirm the lead for the read that follows.
-struct StoreAndPoll : Call<&Host::StoreAndPoll, kChangesAgain, kKeeps, 4> {
-  static constexpr bool kNeedsConfirmation = true;
-};
-struct ExpungeAndPoll : Call<&Host::ExpungeAndPoll, kChangesAgain, kInvalidates, 4> {
-  static constexpr bool kNeedsConfirmation = true;
-};
-struct CopyAndPoll : Call<&Host::CopyAndPoll, kChangesAgain, kInvalidates, 4> {
-  static constexpr bool kNeedsConfirmation = true;
-};
 
 struct ChangesSince : Call<&MailStore::ChangesSince, kReads, kKeeps, 2> {};
 struct ChangedUids : Call<&MailStore::ChangedUids, kReads, kKeeps, 2> {};
@@ -247,7 +237,7 @@ struct ListStates : Call<&SharedMail::ListStates, kReads, kKeeps, 4> {};
 struct ListUids : Call<&SharedMail::ListUids, kReads, kKeeps, 4> {};
 struct DeletedUsage : Call<&SharedMail::DeletedUsage, kReads, kKeeps, 4> {};
 struct ChangesSince : Call<&SharedMail::ChangesSince, kReads, kKeeps, 4> {};
-// These two do not read from any replica: only the leader knows the rights for certain.
+// These two do not read from any replica, because one that is behind may show rights that were taken away.
 struct ReadMessage : Call<&SharedMail::ReadMessage, kReads, kKeeps, 4> {};
 struct ReadMany : Call<&SharedMail::ReadMany, kReads, kKeeps, 4> {};
 struct StoreFlags : Call<&SharedMail::StoreFlags, kChangesAgain, kKeeps, 4> {};
@@ -281,21 +271,19 @@ struct CloseSiteAnswers : Call<&QueueHost::CloseSiteAnswers, kChanges, kKeeps, 4
 struct ChangeQuarantined : Call<&QueueHost::ChangeQuarantined, kChanges, kKeeps, 4> {};
 
 // A call's number is its place here, from 1: never put one between others.
-using All =
-    std::tuple<FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys,
-               SetQuota, RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox,
-               FindMailboxWithUids, MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox,
-               MakeSpecialMailboxes, Subscribe, ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage,
-               Append, StoreFlags, StoreFlagsIf, Expunge, Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import,
-               ImportFlags, SetUids, FindOrigins, Enqueue, Sift, EnqueueInto, OpenQueueAnswers, CloseQueueAnswers,
-               ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued, EndPause, FindRecipient, GetValue,
-               ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates, ListDeleted, ReadDeletedFields,
-               RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create, shared::Delete,
-               shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
-               shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
-               shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts,
-               ListValuePage, SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers,
-               ChangeQuarantined, StoreAndPoll, ExpungeAndPoll, CopyAndPoll>;
+using All = std::tuple<
+    FindAccount, FindAccountById, FindCredentials, ListAccounts, CreateAccount, SetCredentials, AddScramKeys, SetQuota,
+    RemoveAccount, Deliver, DeliverDirectly, OpenAnswers, CloseAnswers, ListMailboxes, FindMailbox, FindMailboxWithUids,
+    MailboxState, DeletedUsage, CreateMailbox, DeleteMailbox, RenameMailbox, MakeSpecialMailboxes, Subscribe,
+    ListMessages, ListUids, ListStates, CountFrom, ReadMany, ReadMessage, Append, StoreFlags, StoreFlagsIf, Expunge,
+    Move, Copy, ChangesSince, ChangedUids, WaitForChange, Import, ImportFlags, SetUids, FindOrigins, Enqueue, Sift,
+    EnqueueInto, OpenQueueAnswers, CloseQueueAnswers, ListQueued, ShowQueued, ReadQueued, QueueStatus, ChangeQueued,
+    EndPause, FindRecipient, GetValue, ListValues, ChangeValues, CreateSpecialMailbox, File, FindCandidates,
+    ListDeleted, ReadDeletedFields, RestoreDeleted, ForgetDeleted, shared::List, shared::Find, shared::Create,
+    shared::Delete, shared::Rename, shared::ListGrants, shared::ChangeRights, shared::RightsOn, shared::ListStates,
+    shared::ListUids, shared::DeletedUsage, shared::ChangesSince, shared::ReadMessage, shared::ReadMany,
+    shared::StoreFlags, shared::Expunge, shared::Copy, shared::Stage, shared::Commit, SearchAccounts, ListValuePage,
+    SwapCredentials, RenameAccount, ForgetAddress, OpenSiteAnswers, CloseSiteAnswers, ChangeQuarantined>;
 
 // The version of each call, in the order of their numbers.
 inline constexpr auto kVersionsOfCalls = []<class... Calls>(std::tuple<Calls...>* /*all*/) {

@@ -58,6 +58,15 @@ Task<Result<T>> Client::LookOrAsk(std::optional<T> (KnownMailboxes::*look)(Param
   return Ask<Call>(key, std::move(args)...);
 }
 
+template <class Call, class Key, class... Args>
+Task<std::optional<typename Call::Answer::value_type>> Client::Guess(Key key, Args... args) {
+  const replog::PartitionId partition = store::PartitionOf(key);
+  if (fence_ == nullptr || IsHere(partition) || !HasReplica(partition) || fence_->HasAsked(partition)) {
+    return async::Given(std::optional<typename Call::Answer::value_type>());
+  }
+  return AskPart(engine_.router, &Router::Guess<Call>, fence_, std::tuple(key, std::move(args)...));
+}
+
 template <class Call>
 Task<typename Call::Answer> Client::AskByAddress(std::string address) {
   const std::optional<AccountId> renamed = MayBeInCluster() ? site_table().FindPlacement(address) : std::nullopt;
@@ -83,19 +92,20 @@ bool Client::MayRead(replog::PartitionId partition) const {
   return engine_.router == nullptr || engine_.router->leaders().MayRead(partition);
 }
 
-Client::Client(const Engine& engine) : engine_(engine), telling_(engine.executor, "admission") {}
+Client::Client(const Engine& engine) : engine_(engine), admission_(std::make_shared<Admission>(engine.executor)) {}
 
 // ---- Whether mail can be taken ----
 
 void Client::Start() {
   Tell();
-  telling_.Spawn(KeepTelling());
+  admission_->telling.Spawn(KeepTelling());
 }
 
 Result<> Client::Admit(mffs::Stream stream, std::uint64_t bytes) const {
-  if (!async::IsElsewhere(engine_.executor) && !is_front_) return AdmitHere(stream, bytes);
+  if (!async::IsElsewhere(engine_.executor) && !admission_->is_front) return AdmitHere(stream, bytes);
   const auto index = static_cast<std::size_t>(stream);
-  return told_.With([index](const Admissions& told) { return index < told.size() ? told[index] : Result<>(); });
+  return admission_->told.With(
+      [index](const Admissions& told) { return index < told.size() ? told[index] : Result<>(); });
 }
 
 // While no node serves, a mail program's APPEND waits for the leader of its mailbox, who decides.
@@ -114,16 +124,16 @@ Client::Admissions Client::OwnAdmissions() const {
 }
 
 void Client::Tell() {
-  if (is_front_) return;
+  if (admission_->is_front) return;
   Admissions now = OwnAdmissions();
-  told_.With([&now](Admissions& told) { told.swap(now); });
+  admission_->told.With([&now](Admissions& told) { told.swap(now); });
 }
 
 void Client::SetFront(std::optional<Admissions> admissions) {
-  is_front_ = admissions.has_value();
-  engine_.router->leaders().SetIsFront(is_front_);
+  admission_->is_front = admissions.has_value();
+  engine_.router->leaders().SetIsFront(admission_->is_front);
   if (!admissions) return Tell();
-  told_.With([&admissions](Admissions& told) { told.swap(*admissions); });
+  admission_->told.With([&admissions](Admissions& told) { told.swap(*admissions); });
 }
 
 Task<void> Client::KeepTelling() {
@@ -208,7 +218,7 @@ replog::BodyWriter Client::NewBodyFor(replog::PartitionId partition, mffs::Strea
 
 replog::BodyWriter Client::NewQueuedBody(mail::Class cls) const {
   replog::BodyWriter writer = engine_.queue->NewBody(cls);
-  const bool travels = is_front_ && !replog::IsOfNodeQueue(engine_.router->queue_choice().Choose(cls, true));
+  const bool travels = admission_->is_front && !replog::IsOfNodeQueue(engine_.router->queue_choice().Choose(cls, true));
   if (travels) engine_.router->SendEarly(&writer, call::kPartitionWithQueue);
   return writer;
 }
@@ -245,7 +255,7 @@ Task<Result<queue::QueueId>> Client::EnqueueInto(replog::PartitionId queue, mail
 Task<Result<queue::QueueId>> Client::Enqueue(mail::Envelope envelope, replog::Body body, std::string mark,
                                              std::optional<base::WallTime> date) {
   if (engine_.router != nullptr) {
-    return AskPart(engine_.router, is_front_ ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
+    return AskPart(engine_.router, admission_->is_front ? &Router::Bring<call::Enqueue> : &Router::EnqueueHere,
                    std::tuple(std::move(envelope), std::move(body), std::move(mark), date));
   }
   return AskPart(engine_.queue, &queue::MailQueue::Enqueue, std::move(envelope), std::move(body), std::move(mark),
@@ -421,6 +431,19 @@ Task<Result<store::Mailbox>> Client::FindMailbox(AccountId account, std::string 
   return LookOrAsk<call::FindMailbox>(&KnownMailboxes::FindMailbox, account, std::move(name));
 }
 
+Task<std::optional<store::Mailbox>> Client::GuessMailbox(AccountId account, std::string name) {
+  return Guess<call::FindMailbox>(account, std::move(name));
+}
+
+Task<std::optional<std::vector<store::Mailbox>>> Client::GuessMailboxes(AccountId account) {
+  return Guess<call::ListMailboxes>(account);
+}
+
+Task<std::optional<std::vector<store::MessageState>>> Client::GuessStates(MailboxId mailbox, std::uint32_t first,
+                                                                          std::uint32_t last, std::uint32_t limit) {
+  return Guess<call::ListStates>(mailbox, first, last, limit);
+}
+
 Task<Result<store::MailboxListing>> Client::FindMailboxWithUids(AccountId account, std::string name) {
   return LookOrAsk<call::FindMailboxWithUids>(&KnownMailboxes::FindMailboxWithUids, account, std::move(name));
 }
@@ -489,7 +512,7 @@ Task<Result<std::vector<store::SiftedMail>>> Client::Sift(MailboxId mailbox, Uid
     co_return co_await AskPart(engine_.store, &MailStore::Sift, mailbox, std::move(uids), std::move(text_filter));
   }
   if (uids.size() >= kSiftedByStoreMin) {
-    co_return co_await AskPart(engine_.router, &Router::Ask<call::Sift>,
+    co_return co_await AskPart(engine_.router, &Router::AskBehind<call::Sift>, fence_,
                                std::tuple(mailbox, std::move(uids), text_filter->texts()));
   }
   ASSIGN_OR_CO_RETURN(auto texts, co_await ReadMany(mailbox, std::move(uids), store::MailPart::kWhole));

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,6 +20,7 @@
 #include "gateway/gaps.h"
 #include "gateway/leaders.h"
 #include "gateway/queues.h"
+#include "gateway/read_fence.h"
 #include "mail/class.h"
 #include "mail/envelope.h"
 #include "queue/mail_queue.h"
@@ -54,6 +56,9 @@ class Client {
     Router* router = nullptr;           // Null: the node cannot come into a cluster.
   };
   explicit Client(const Engine& engine);
+  // The client of one session, whose calls pass that fence. Thread: the session's. Borrows the fence.
+  Client(const Client& shared, ReadFence* fence)
+      : engine_(shared.engine_), admission_(shared.admission_), fence_(fence) {}
 
   // The engine's thread, for what sessions ask of others who live there.
   const async::Executor& home() const { return engine_.executor; }
@@ -65,7 +70,7 @@ class Client {
   void Start();
   // There too: they learn it now.
   void Tell();
-  async::Task<void> Stop() { return telling_.Stop(); }
+  async::Task<void> Stop() { return admission_->telling.Stop(); }
 
   // ---- On a front: a node of a cluster that runs sessions beside the one that serves. The engine's thread. ----
   // By stream: whether a mail of it may begin.
@@ -100,6 +105,8 @@ class Client {
   bool AllHaveScramKeys() const;
   // Which queue is to take a mail: a partition of a node's, or replog::kFirstQueuePartition for the site's.
   replog::PartitionId ChooseQueue(mail::Class cls, const replog::Body& body, std::string_view first_recipient) const;
+  // Whether this node's store speaks for the partition.
+  bool IsHere(replog::PartitionId partition) const;
   // Whether it is read without a word with another node.
   bool MayRead(replog::PartitionId partition) const;
   store::QuotaRule quota_rule() const { return engine_.store->quota_rule(); }
@@ -172,6 +179,13 @@ class Client {
   // ---- Mailboxes ----
   async::Task<base::Result<std::vector<store::Mailbox>>> ListMailboxes(store::AccountId account);
   async::Task<base::Result<store::Mailbox>> FindMailbox(store::AccountId account, std::string name);
+  // These three tell what a follower's replica has, where the session's next read would be an RPC. It may be out of
+  // date, so it serves only as a hint.
+  async::Task<std::optional<store::Mailbox>> GuessMailbox(store::AccountId account, std::string name);
+  async::Task<std::optional<std::vector<store::Mailbox>>> GuessMailboxes(store::AccountId account);
+  async::Task<std::optional<std::vector<store::MessageState>>> GuessStates(store::MailboxId mailbox,
+                                                                           std::uint32_t first, std::uint32_t last,
+                                                                           std::uint32_t limit);
   async::Task<base::Result<store::MailboxListing>> FindMailboxWithUids(store::AccountId account, std::string name);
   async::Task<base::Result<store::Mailbox>> MailboxState(store::MailboxId mailbox);
   async::Task<base::Result<store::Usage>> DeletedUsage(store::MailboxId mailbox);
@@ -250,8 +264,13 @@ class Client {
 
   static constexpr std::chrono::milliseconds kToldEvery{100};
 
-  // Whether this node's store speaks for the partition.
-  bool IsHere(replog::PartitionId partition) const;
+  struct Admission {
+    explicit Admission(const async::Executor& executor) : telling(executor, "admission") {}
+    base::Guarded<Admissions> told;  // To other threads, or by the node that serves.
+    std::atomic<bool> is_front{false};
+    async::TaskGroup telling;
+  };
+
   bool IsHere(std::string_view address) const { return engine_.router == nullptr || IsHere(PartitionOf(address)); }
   base::Result<> AdmitHere(mffs::Stream stream, std::uint64_t bytes) const;
   // Calls a method of a part on the engine's thread.
@@ -264,6 +283,8 @@ class Client {
   template <class Call, class T, class... Params, class Key, class... Args>
   async::Task<base::Result<T>> LookOrAsk(std::optional<T> (store::KnownMailboxes::*look)(Params...) const, Key key,
                                          Args... args);
+  template <class Call, class Key, class... Args>
+  async::Task<std::optional<typename Call::Answer::value_type>> Guess(Key key, Args... args);
   // Makes a call that finds an account by its address.
   template <class Call>
   async::Task<typename Call::Answer> AskByAddress(std::string address);
@@ -275,9 +296,8 @@ class Client {
   async::Task<void> KeepTelling();
 
   Engine engine_;
-  mutable base::Guarded<Admissions> told_;  // To other threads, or by the node that serves.
-  std::atomic<bool> is_front_{false};
-  async::TaskGroup telling_;
+  std::shared_ptr<Admission> admission_;
+  ReadFence* fence_ = nullptr;
 };
 
 }  // namespace gateway

@@ -13,7 +13,7 @@ namespace gateway {
 template <class Call, class... Args>
 async::Task<typename Call::Answer> Client::Ask(Args... args) {
   return async::RunOn(engine_.executor, [this, arguments = typename Call::Arguments(std::move(args)...)]() mutable {
-    return engine_.router != nullptr ? engine_.router->Ask<Call>(std::move(arguments))
+    return engine_.router != nullptr ? engine_.router->AskBehind<Call>(fence_, std::move(arguments))
                                      : Call::MakeInStore(engine_.store, &arguments);
   });
 }

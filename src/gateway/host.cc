@@ -49,35 +49,24 @@ Task<Result<std::vector<store::SiftedMail>>> Host::Sift(store::MailboxId mailbox
   co_return co_await store_->Sift(mailbox, std::move(uids), FilterOf(texts));
 }
 
-template <class T>
-Task<Result<AndChanges<T>>> Host::Poll(Result<T> done, store::MailboxId mailbox, std::uint64_t since) {
-  CO_RETURN_IF_ERROR(done);
-  Result<store::Changes> changes = co_await store_->ChangesSince(mailbox, since);
-  co_return AndChanges<T>(*std::move(done), changes ? std::optional(*std::move(changes)) : std::nullopt);
+Task<bool> Host::IsWrong(GuessedMailbox guess) {
+  const Result<store::Mailbox> named = co_await store_->FindMailbox(guess.account, std::move(guess.name));
+  co_return !named || !named->exists || named->id != guess.id;
 }
 
-Task<Result<AndChanges<store::FlagsStored>>> Host::StoreAndPoll(store::MailboxId mailbox, Uids uids,
-                                                                store::FlagsUpdate update, std::uint64_t since) {
-  Result<store::FlagsStored> stored;
-  if (update.unchanged_since) {
-    stored = co_await store_->StoreFlagsIf(mailbox, std::move(uids), update.change, std::move(update.flags),
-                                           *update.unchanged_since);
-  } else {
-    ASSIGN_OR_CO_RETURN(stored->changed,
-                        co_await store_->StoreFlags(mailbox, std::move(uids), update.change, std::move(update.flags)));
+Task<std::vector<RecentAnswer>> Host::AnswerRecent(std::vector<RecentQuery> queries) {
+  std::vector<RecentAnswer> answers;
+  if (recent_ == nullptr) co_return answers;
+  for (const RecentQuery& query : queries) {
+    if (!query.claims) {
+      answers.push_back({.mailbox = query.mailbox, .first = recent_->Peek(query.mailbox)});
+    } else if (const Result<store::Mailbox> state = co_await store_->MailboxState(query.mailbox)) {
+      answers.push_back({.mailbox = query.mailbox,
+                         .first = recent_->Claim(query.mailbox, state->uid_next),
+                         .claimed_below = state->uid_next});
+    }
   }
-  co_return co_await Poll(std::move(stored), mailbox, since);
-}
-
-Task<Result<AndChanges<Host::Uids>>> Host::ExpungeAndPoll(store::MailboxId mailbox, Uids uids, bool only_deleted,
-                                                          std::uint64_t since) {
-  co_return co_await Poll(co_await store_->Expunge(mailbox, std::move(uids), only_deleted), mailbox, since);
-}
-
-Task<Result<AndChanges<store::Copied>>> Host::CopyAndPoll(store::MailboxId from, Uids uids, store::MailboxId to,
-                                                          bool is_move, std::uint64_t since) {
-  const auto copy = is_move ? &store::MailStore::Move : &store::MailStore::Copy;
-  co_return co_await Poll(co_await (store_->*copy)(from, std::move(uids), to), from, since);
+  co_return answers;
 }
 
 Task<Result<Share<store::Account>>> Host::ListAccounts(Partitions partitions, std::string after, std::uint32_t limit) {

@@ -2,15 +2,15 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "async/asio.h"
 #include "base/result.h"
 #include "gateway/leaders.h"
 #include "gateway/queue_host.h"
+#include "gateway/read_fence.h"
+#include "gateway/recent_tracker.h"
 #include "gateway/wire.h"
 #include "queue/mail_queue.h"
 #include "store/account_admin.h"
@@ -22,17 +22,13 @@ namespace gateway {
 // All of them, ascending.
 std::vector<replog::PartitionId> MailboxPartitions(const replog::Log& log);
 
-// What a change has given, and the mailbox's changes after it. Nothing: they could not be read.
-template <class T>
-using AndChanges = std::pair<T, std::optional<store::Changes>>;
-
-// Thread: the engine's. Borrows store, queue and leaders.
+// Thread: the engine's. Borrows store, queue, leaders and `recent`, which is null without IMAP.
 class Host {
  public:
   using Partitions = std::vector<replog::PartitionId>;
 
-  Host(store::MailStore* store, queue::MailQueue* queue, Leaders* leaders)
-      : store_(store), queues_(queue, leaders), leaders_(leaders) {}
+  Host(store::MailStore* store, queue::MailQueue* queue, Leaders* leaders, RecentTracker* recent = nullptr)
+      : store_(store), queues_(queue, leaders), leaders_(leaders), recent_(recent) {}
 
   store::MailStore* store() const { return store_; }
   QueueHost* queues() { return &queues_; }
@@ -46,16 +42,9 @@ class Host {
                                                                  std::vector<std::uint32_t> uids,
                                                                  std::vector<mail::TextFilter::Text> texts);
 
-  // The store's calls, each followed by ChangesSince(), which an IMAP command would otherwise need a second RPC for.
-  using Uids = std::vector<std::uint32_t>;
-  async::Task<base::Result<AndChanges<store::FlagsStored>>> StoreAndPoll(store::MailboxId mailbox, Uids uids,
-                                                                         store::FlagsUpdate update,
-                                                                         std::uint64_t since);
-  async::Task<base::Result<AndChanges<Uids>>> ExpungeAndPoll(store::MailboxId mailbox, Uids uids, bool only_deleted,
-                                                             std::uint64_t since);
-  async::Task<base::Result<AndChanges<store::Copied>>> CopyAndPoll(store::MailboxId from, Uids uids,
-                                                                   store::MailboxId to, bool is_move,
-                                                                   std::uint64_t since);
+  // For a fenced call.
+  async::Task<bool> IsWrong(GuessedMailbox guess);
+  async::Task<std::vector<RecentAnswer>> AnswerRecent(std::vector<RecentQuery> queries);
 
   // Of those of the partitions that can be read here.
   async::Task<base::Result<Share<store::Account>>> ListAccounts(Partitions partitions, std::string after,
@@ -67,12 +56,11 @@ class Host {
 
  private:
   Partitions ReadableOf(Partitions partitions) const;
-  template <class T>
-  async::Task<base::Result<AndChanges<T>>> Poll(base::Result<T> done, store::MailboxId mailbox, std::uint64_t since);
 
   store::MailStore* const store_;
   QueueHost queues_;
   Leaders* const leaders_;
+  RecentTracker* const recent_;
 };
 
 }  // namespace gateway

@@ -160,4 +160,8 @@ Leaders::Visit::~Visit() {
   }
 }
 
+async::Task<bool> Leaders::AwaitCommit(replog::PartitionId partition, CommitPoint commit) {
+  co_return confirming_.await_commit&& IsInStep(partition) && co_await confirming_.await_commit(partition, commit);
+}
+
 }  // namespace gateway

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "async/notifier.h"
 #include "base/id.h"
 #include "base/result.h"
+#include "gateway/read_fence.h"
 #include "replog/types.h"
 
 namespace gateway {
@@ -80,6 +82,9 @@ class Leaders {
   struct Confirming {
     std::function<async::Task<base::Result<>>(replog::PartitionId partition)> ask;
     std::chrono::milliseconds holds_for{1000};
+    // As Replicas::CommitOf and AwaitCommit. Without them all reads go to the leader.
+    std::function<std::optional<CommitPoint>(replog::PartitionId partition)> commit_of{};
+    std::function<async::Task<bool>(replog::PartitionId partition, CommitPoint commit)> await_commit{};
   };
   void SetConfirming(Confirming confirming) { confirming_ = std::move(confirming); }
   // Changes when the node's clients are sent away, since it is neither the one nor the other any more.
@@ -102,6 +107,11 @@ class Leaders {
   bool MayRead(replog::PartitionId partition) const;
   // False: another node may lead by now.
   async::Task<bool> Confirm(replog::PartitionId partition);
+  std::optional<CommitPoint> CommitOf(replog::PartitionId partition) const {
+    return confirming_.commit_of ? confirming_.commit_of(partition) : std::nullopt;
+  }
+  // False: this node's replica does not show that entry, and is not about to.
+  async::Task<bool> AwaitCommit(replog::PartitionId partition, CommitPoint commit);
   bool HasOnlyReaders() const { return readers_ > 0 && !serves_ && !is_front_; }
   bool AreAllHere() const { return not_here_.load(std::memory_order_relaxed) == 0; }
   bool HasCopy(replog::PartitionId partition) const;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "async/given.h"
-#include "async/hop.h"
 #include "gateway/client_ask.h"
 #include "gateway/copy_between_accounts.h"
 #include "gateway/sifting.h"
@@ -66,57 +64,11 @@ Task<Result<>> MailboxAccess::RefreshRights() {
 }
 
 bool MailboxAccess::IsReadRemotely() const {
-  const replog::PartitionId partition = store::PartitionOf(id_);
-  return is_owner() ? !client()->HasReplica(partition) : !client()->IsHere(partition);
-}
-
-Task<void> MailboxAccess::PollLeader(std::uint64_t modseq) {
-  poll_.reset();
-  if (!is_owner() || client()->IsHere(store::PartitionOf(id_)) || IsReadRemotely()) co_return;
-  const std::optional<std::uint64_t> own = co_await async::RunOn(
-      client()->home(), [router = client()->engine_.router, id = id_] { return router->ReplicaModseqOf(id); });
-  if (!own || *own < modseq) co_return;
-  Result<store::Changes> changes = co_await client()->ChangesSince(id_, modseq);
-  if (changes && !changes->mailbox_gone && changes->highest_modseq == *own) poll_ = Poll{modseq, *std::move(changes)};
-}
-
-template <class Call, class... Args>
-Task<typename Call::Answer> MailboxAccess::ReadAfterPoll(Args... args) const {
-  const typename Call::Arguments arguments(id_, args...);
-  auto own = co_await async::RunOn(client()->home(), [this, &arguments] {
-    return client()->engine_.router->template AskReplica<Call>(poll_->changes.highest_modseq, arguments);
-  });
-  if (own) co_return *std::move(own);
-  poll_.reset();
-  co_return co_await client()->template Ask<Call>(id_, args...);
-}
-
-void MailboxAccess::ExpectPoll(std::optional<std::uint64_t> modseq) {
-  expected_poll_ = modseq;
-  poll_after_change_.reset();
-}
-
-std::optional<std::uint64_t> MailboxAccess::TakeExpectedPoll() const {
-  poll_after_change_.reset();
-  const std::optional<std::uint64_t> since = std::exchange(expected_poll_, std::nullopt);
-  const bool saves_an_rpc = is_owner() && !client()->IsHere(store::PartitionOf(id_)) &&
-                            client()->engine_.router->version() >= call::StoreAndPoll::kVersion;
-  return saves_an_rpc ? since : std::nullopt;
-}
-
-template <class Call, class... Args>
-Task<Result<typename Call::Answer::value_type::first_type>> MailboxAccess::ChangeAndPoll(std::uint64_t since,
-                                                                                         Args... args) const {
-  typename Call::Arguments arguments(id_, std::move(args)..., since);
-  const auto ask = [this, &arguments] { return client()->engine_.router->template Ask<Call>(std::move(arguments)); };
-  ASSIGN_OR_CO_RETURN(auto answer, co_await async::RunOn(client()->engine_.executor, ask));
-  if (answer.second) poll_after_change_ = Poll{since, *std::move(answer.second)};
-  co_return std::move(answer.first);
+  return !client()->HasReplica(store::PartitionOf(id_));
 }
 
 Task<Result<std::vector<store::MessageState>>> MailboxAccess::ListStates(std::uint32_t first, std::uint32_t last,
                                                                          std::uint32_t limit) const {
-  if (poll_) return ReadAfterPoll<call::ListStates>(first, last, limit);
   if (is_owner()) return client()->ListStates(id_, first, last, limit);
   return client()->Ask<call::shared::ListStates>(id_, user(), first, last, limit);
 }
@@ -136,7 +88,6 @@ Task<Result<std::vector<store::MessageState>>> MailboxAccess::FindStates(Uids ui
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::ListUids() const {
-  if (poll_) return ReadAfterPoll<call::ListUids>();
   return is_owner() ? client()->ListUids(id_) : client()->Ask<call::shared::ListUids>(id_, user());
 }
 
@@ -145,15 +96,11 @@ Task<Result<store::Usage>> MailboxAccess::DeletedUsage() const {
 }
 
 Task<Result<store::Changes>> MailboxAccess::ChangesSince(std::uint64_t modseq) const {
-  std::optional<Poll> poll = std::exchange(poll_, std::nullopt);
-  if (poll_after_change_) poll = std::exchange(poll_after_change_, std::nullopt);
-  if (poll && poll->since == modseq) return async::Given<Result<store::Changes>>(std::move(poll->changes));
   if (is_owner()) return client()->ChangesSince(id_, modseq);
   return client()->Ask<call::shared::ChangesSince>(id_, user(), modseq);
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::ChangedUids(std::uint64_t modseq) const {
-  if (poll_) return ReadAfterPoll<call::ChangedUids>(modseq);
   return is_owner() ? client()->ChangedUids(id_, modseq) : ChangedUidsOfShared(modseq);
 }
 
@@ -188,9 +135,6 @@ Task<Result<std::vector<store::SiftedMail>>> MailboxAccess::SiftShared(
 }
 
 Task<Result<store::FlagsStored>> MailboxAccess::StoreFlags(Uids uids, store::FlagsUpdate update) const {
-  poll_.reset();
-  if (const auto since = TakeExpectedPoll())
-    return ChangeAndPoll<call::StoreAndPoll>(*since, std::move(uids), std::move(update));
   if (is_owner()) return StoreOwnFlags(std::move(uids), std::move(update));
   return client()->Ask<call::shared::StoreFlags>(id_, user(), std::move(uids), std::move(update));
 }
@@ -207,8 +151,6 @@ Task<Result<store::FlagsStored>> MailboxAccess::StoreOwnFlags(Uids uids, store::
 }
 
 Task<Result<MailboxAccess::Uids>> MailboxAccess::Expunge(Uids uids, bool only_deleted) const {
-  if (const auto since = TakeExpectedPoll())
-    return ChangeAndPoll<call::ExpungeAndPoll>(*since, std::move(uids), only_deleted);
   if (is_owner()) return client()->Expunge(id_, std::move(uids), only_deleted);
   return client()->Ask<call::shared::Expunge>(id_, user(), std::move(uids), only_deleted);
 }
@@ -227,8 +169,6 @@ Task<Result<store::Copied>> MailboxAccess::CopyTo(MailboxAccess to, Uids uids, b
     return CopyBetweenAccounts(*this, std::move(to), std::move(uids), is_move);
   }
   if (!is_owner()) return client()->Ask<call::shared::Copy>(id_, user(), std::move(uids), to.id_, is_move);
-  if (const auto since = TakeExpectedPoll())
-    return ChangeAndPoll<call::CopyAndPoll>(*since, std::move(uids), to.id_, is_move);
   return is_move ? client()->Move(id_, std::move(uids), to.id_) : client()->Copy(id_, std::move(uids), to.id_);
 }
 

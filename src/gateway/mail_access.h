@@ -63,14 +63,6 @@ class MailboxAccess {
   // Whether each read of a message's bytes is an RPC.
   bool IsReadRemotely() const;
 
-  // Before a command that reads, and that ends with ChangesSince(modseq). At a follower, the leader is asked for those
-  // changes now. If this node's replica has them all, it answers the reads until that call, and the leader is not asked
-  // again. docs/design/cluster.md, "Consistent reads"
-  async::Task<void> PollLeader(std::uint64_t modseq);
-  // Before any command that ends with ChangesSince(modseq). If it changes messages at another node, the changes come
-  // with that answer. Nothing: the command is over.
-  void ExpectPoll(std::optional<std::uint64_t> modseq);
-
   async::Task<base::Result<std::vector<store::MessageState>>> ListStates(std::uint32_t first, std::uint32_t last,
                                                                          std::uint32_t limit) const;
   // Of those of `uids`, which ascend, that are still there.
@@ -92,18 +84,6 @@ class MailboxAccess {
 
  private:
   Client* client() const { return account_.client(); }
-  struct Poll {
-    std::uint64_t since = 0;
-    store::Changes changes;
-  };
-
-  template <class Call, class... Args>
-  async::Task<typename Call::Answer> ReadAfterPoll(Args... args) const;
-  // Before each change. Only a command's first one polls, or a large STORE would fetch its changes again and again.
-  std::optional<std::uint64_t> TakeExpectedPoll() const;
-  template <class Call, class... Args>
-  async::Task<base::Result<typename Call::Answer::value_type::first_type>> ChangeAndPoll(std::uint64_t since,
-                                                                                         Args... args) const;
   const std::string& user() const { return account_.user(); }
   async::Task<base::Result<Uids>> ChangedUidsOfShared(std::uint64_t modseq) const;
   async::Task<base::Result<std::vector<store::SiftedMail>>> SiftShared(
@@ -113,9 +93,6 @@ class MailboxAccess {
   AccountAccess account_;
   store::MailboxId id_;
   store::Rights rights_;
-  mutable std::optional<Poll> poll_;  // Dropped as soon as anything newer is read or written.
-  mutable std::optional<std::uint64_t> expected_poll_;
-  mutable std::optional<Poll> poll_after_change_;
 };
 
 }  // namespace gateway

@@ -62,7 +62,7 @@ Router::Router(World world)
     : world_(std::move(world)),
       leaders_(world_.executor, world_.log->mailbox_partition_count(),
                [store = world_.store](PartitionId partition) { store->EndWaits(partition); }),
-      host_(world_.store, world_.queue, &leaders_),
+      host_(world_.store, world_.queue, &leaders_, world_.recent),
       server_(world_.executor, &host_, &leaders_),
       far_accounts_(world_.clock, replog::kMailboxPartitionsMax),
       hold_ups_(world_.clock, replog::kMailboxPartitionsMax),
@@ -169,11 +169,27 @@ Task<Result<std::optional<std::string>>> Router::AskLeader(PendingCall* pending)
 }
 
 Task<Result<std::string>> Router::Attempt(NodeNumber leader, const PendingCall* pending) {
+  const bool is_fenced = pending->fence != nullptr && pending->nature != Nature::kWaits && version() >= kFencedVersion;
+  return is_fenced ? AttemptFenced(leader, pending) : SendQuestion(leader, pending, std::nullopt);
+}
+
+Task<Result<std::string>> Router::AttemptFenced(NodeNumber leader, const PendingCall* pending) {
+  const FenceRequest request = pending->fence->RequestFor(pending->partition, pending->nature >= Nature::kChanges);
+  Result<std::string> answer = co_await SendQuestion(leader, pending, request);
+  if (!Says(answer, Verdict::kFenced)) co_return answer;
+  ASSIGN_OR_CO_RETURN(const FenceReply reply, TakeFenceReply(&*answer));
+  pending->fence->Note(request, reply);
+  co_return answer;
+}
+
+Task<Result<std::string>> Router::SendQuestion(NodeNumber leader, const PendingCall* pending,
+                                               std::optional<FenceRequest> fence) {
   const Question question{.call = pending->call,
                           .is_repeat = pending->is_repeat,
                           .need = pending->mail.need,
                           .mail = {},
-                          .arguments = pending->arguments};
+                          .arguments = pending->arguments,
+                          .fence = std::move(fence)};
   const replog::Body* const body = pending->mail.body;
   if (body == nullptr) return world_.send(leader, Encode(question));
   if (body->has_parts()) return SendInPieces(leader, question, pending);
@@ -187,11 +203,16 @@ Task<Result<std::string>> Router::SendInPieces(NodeNumber leader, Question quest
   co_return co_await world_.send(leader, Encode(question));
 }
 
-Task<std::optional<std::uint64_t>> Router::ReplicaModseqOf(store::MailboxId mailbox) {
-  const PartitionId partition = store::PartitionOf(mailbox);
-  if (leaders_.IsHere(partition) || !leaders_.IsInStep(partition)) co_return std::nullopt;
-  const Result<store::Mailbox> state = co_await world_.store->MailboxState(mailbox);
-  co_return state ? std::optional(state->highest_modseq) : std::nullopt;
+Task<bool> Router::CatchUp(ReadFence* fence, PartitionId partition) {
+  if (fence->has_given_up() || leaders_.IsHere(partition) || !leaders_.IsInStep(partition)) co_return false;
+  const std::optional<CommitPoint> commit = fence->CommitOf(partition);
+  if (!commit || co_await leaders_.AwaitCommit(partition, *commit)) co_return true;
+  fence->GiveUp();
+  co_return false;
+}
+
+bool Router::HoldsForAllReplicas(const Error& error) {
+  return error.code() == Errc::kNotFound || error.code() == Errc::kDenied;
 }
 
 void Router::SendEarly(replog::BodyWriter* writer, PartitionId partition) {

@@ -53,6 +53,7 @@ class Router {
     queue::MailQueue* queue = nullptr;
     // A call from here may have changed an account of that partition, or what room it has. May be empty.
     std::function<void(replog::PartitionId partition, bool is_urgent)> on_change{};
+    RecentTracker* recent = nullptr;
   };
 
   explicit Router(World world);
@@ -78,16 +79,20 @@ class Router {
   void SetOthersLackScramKeys(bool lack) { others_lack_scram_keys_.store(lack, std::memory_order_relaxed); }
 
   template <class Call>
-  async::Task<typename Call::Answer> Ask(typename Call::Arguments arguments);
+  async::Task<typename Call::Answer> Ask(typename Call::Arguments arguments) {
+    return AskBehind<Call>(nullptr, std::move(arguments));
+  }
+  // The same for a command of a session. Once that has asked the leader, this node's replica answers its reads.
+  template <class Call>
+  async::Task<typename Call::Answer> AskBehind(ReadFence* fence, typename Call::Arguments arguments);
+  // What a follower's replica says, without a word with the leader. It shows at least what the session has seen before.
+  // Nothing: there is no such replica, or it gives an error.
+  template <class Call>
+  async::Task<std::optional<typename Call::Answer::value_type>> Guess(ReadFence* fence,
+                                                                      typename Call::Arguments arguments);
   // The same for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
   template <class Call>
   async::Task<typename Call::Answer> Bring(typename Call::Arguments arguments);
-  // The mailbox's highest MODSEQ in this node's replica. Nothing: it has no follower's replica that keeps up.
-  async::Task<std::optional<std::uint64_t>> ReplicaModseqOf(store::MailboxId mailbox);
-  // As Ask(), for a read of a mailbox whose MODSEQ was `modseq` in that replica. Nothing: it has another one by now.
-  template <class Call>
-  async::Task<std::optional<typename Call::Answer>> AskReplica(std::uint64_t modseq,
-                                                               typename Call::Arguments arguments);
   // As Bring(), to the site's queue, which this node leads.
   async::Task<base::Result<queue::QueueId>> EnqueueHere(call::Enqueue::Arguments arguments);
 
@@ -110,6 +115,7 @@ class Router {
     bool needs_site_queue = false;
     bool is_urgent = false;
     std::uint32_t era = 0;  // In which it began.
+    ReadFence* fence = nullptr;
     std::string arguments{};
     bool is_repeat = false;
     bool lacks_confirmation = false;              // It needs one that this node leads, and has had none since it began.
@@ -141,9 +147,16 @@ class Router {
   NodeNumber WhoTakesPartsOf(replog::PartitionId partition) const;
   bool IsForHere(const PendingCall& pending) const;
   bool IsOrphaned(const PendingCall& pending) const;
+  // Whether this node follows, and its replica has come as far as the fence knows the leader to be.
+  async::Task<bool> CatchUp(ReadFence* fence, replog::PartitionId partition);
+  // Whether a replica's error is about the mailbox, and not about the replica.
+  static bool HoldsForAllReplicas(const base::Error& error);
   // Nothing: it is for this node by now.
   async::Task<base::Result<std::optional<std::string>>> AskLeader(PendingCall* pending);
   async::Task<base::Result<std::string>> Attempt(NodeNumber leader, const PendingCall* pending);
+  async::Task<base::Result<std::string>> AttemptFenced(NodeNumber leader, const PendingCall* pending);
+  async::Task<base::Result<std::string>> SendQuestion(NodeNumber leader, const PendingCall* pending,
+                                                      std::optional<FenceRequest> fence);
   async::Task<base::Result<std::string>> SendInPieces(NodeNumber leader, Question question, const PendingCall* pending);
   // Of the first partition that is left, and of others that its leader has. Errors: why not of the first.
   async::Task<base::Result<>> TakeOpenAnswers(Host::Partitions* left, std::vector<replog::OpenAnswer>* answers);
@@ -167,7 +180,7 @@ class Router {
 };
 
 template <class Call>
-async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments arguments) {
+async::Task<typename Call::Answer> Router::AskBehind(ReadFence* fence, typename Call::Arguments arguments) {
   PendingCall pending{.partition = call::PartitionIn(*world_.store, std::get<0>(arguments)),
                       .call = call::NumberOf<Call>(),
                       .nature = Call::kNature,
@@ -176,14 +189,20 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
                       .needs_site_queue = Call::kNeedsSiteQueue,
                       .is_urgent = Call::IsUrgent(arguments),
                       .era = leaders_.era(),
+                      .fence = fence,
                       .lacks_confirmation = Call::kNeedsConfirmation};
-  if constexpr (Call::kReadsAnyReplica) {
-    if (!leaders_.MayRead(pending.partition) && leaders_.IsInStep(pending.partition)) {
+  if constexpr (Call::kNature == Nature::kReads) {
+    const bool is_current =
+        fence != nullptr && fence->HasAsked(pending.partition) && co_await CatchUp(fence, pending.partition);
+    if (is_current ||
+        (Call::kReadsAnyReplica && !leaders_.MayRead(pending.partition) && leaders_.IsInStep(pending.partition))) {
       typename Call::Arguments the_same = arguments;
       typename Call::Answer own = co_await Call::Make(&host_, false, &the_same);
-      if (own) co_return own;
+      if (own || (is_current && HoldsForAllReplicas(own.error()))) co_return own;
     }
   }
+  // Its effect may lie behind the fence, and only its answer says where.
+  if (fence != nullptr && Call::kNature >= Nature::kChanges) fence->Lift(pending.partition);
   while (!IsForHere(pending)) {
     if (pending.arguments.empty()) base::FieldWriter(pending.arguments).PutAll(arguments);
     const FarAccounts::Moment before = far_accounts_.Now(pending.partition);
@@ -218,13 +237,13 @@ async::Task<typename Call::Answer> Router::Ask(typename Call::Arguments argument
 }
 
 template <class Call>
-async::Task<std::optional<typename Call::Answer>> Router::AskReplica(std::uint64_t modseq,
-                                                                     typename Call::Arguments arguments) {
+async::Task<std::optional<typename Call::Answer::value_type>> Router::Guess(ReadFence* fence,
+                                                                            typename Call::Arguments arguments) {
   static_assert(Call::kNature == Nature::kReads);
-  const store::MailboxId mailbox = std::get<0>(arguments);
+  const replog::PartitionId partition = call::PartitionIn(*world_.store, std::get<0>(arguments));
+  if (version() < kFencedVersion || !co_await CatchUp(fence, partition)) co_return std::nullopt;
   typename Call::Answer answer = co_await Call::Make(&host_, false, &arguments);
-  if (!answer || co_await ReplicaModseqOf(mailbox) != modseq) co_return std::nullopt;
-  co_return answer;
+  co_return answer ? std::optional(*std::move(answer)) : std::nullopt;
 }
 
 template <class Call>

@@ -47,8 +47,8 @@ class RouterTest : public testing::Test {
   std::vector<std::string> Inbox() { return store::MailsOfInbox(far_, account_); }
   replog::PartitionId partition() const { return store::PartitionOf(account_); }
 
-  static Router::World WorldOf(store::TestNode* node, gateway::Send send) {
-    return {node->executor(), &node->log(), &node->store(), &node->clock(), std::move(send)};
+  static Router::World WorldOf(store::TestNode* node, gateway::Send send, RecentTracker* recent = nullptr) {
+    return {node->executor(), &node->log(), &node->store(), &node->clock(), std::move(send), nullptr, {}, recent};
   }
   async::Task<base::Result<std::string>> Send(std::string question) {
     const Fate fate = fates_.empty() ? Fate::kAnswered : fates_.front();
@@ -78,7 +78,8 @@ class RouterTest : public testing::Test {
   store::TestNode near_;
   store::TestNode far_;
   Router router_{WorldOf(&near_, [this](NodeNumber, std::string question) { return Send(std::move(question)); })};
-  Router far_router_{WorldOf(&far_, nullptr)};
+  RecentTracker far_recent_;
+  Router far_router_{WorldOf(&far_, nullptr, &far_recent_)};
   Client client_{{.executor = near_.executor(), .log = &near_.log(), .store = &near_.store(), .router = &router_}};
   store::AccountId account_;
   store::MailboxId inbox_;

@@ -23,6 +23,7 @@ std::string Encode(const Question& question, std::span<const std::string_view> m
   for (const std::string_view piece : mail) mail_bytes += piece.size();
   std::string bytes;
   bytes.reserve(kHeadBytesMax + mail_bytes + question.arguments.size());
+  if (question.fence) base::FieldWriter(bytes).PutAll(std::tie(kFenced, *question.fence));
   base::FieldWriter(bytes).PutAll(HeadOf(question));
   base::Encoder(bytes).Varint(mail_bytes);
   for (const std::string_view piece : mail) bytes += piece;
@@ -33,11 +34,32 @@ std::string Encode(const Question& question, std::span<const std::string_view> m
 base::Result<Question> DecodeQuestion(std::string_view bytes) {
   base::FieldReader in(bytes);
   Question question;
+  if (bytes.starts_with(static_cast<char>(kFenced))) {
+    in.Get(question.call);
+    in.Get(question.fence.emplace());
+  }
   in.GetAll(HeadOf(question));
   question.mail = in.Text();
   question.arguments = in.Rest();
   if (!in.ok()) return wire::Unreadable();
   return question;
+}
+
+std::string WithFenceReply(std::string_view answer, const FenceReply& reply) {
+  std::string bytes(1, static_cast<char>(Verdict::kFenced));
+  base::FieldWriter(bytes).Put(reply);
+  bytes += answer;
+  return bytes;
+}
+
+base::Result<FenceReply> TakeFenceReply(std::string* answer) {
+  base::FieldReader in(std::string_view(*answer).substr(1));
+  FenceReply reply;
+  in.Get(reply);
+  const std::size_t rest_bytes = in.Rest().size();
+  if (!in.ok()) return wire::Unreadable();
+  answer->erase(0, answer->size() - rest_bytes);
+  return reply;
 }
 
 // Callers tell it from other errors of this code by its bytes, so the text is part of the protocol and never changes.

@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/result.h"
+#include "gateway/read_fence.h"
 #include "gateway/wire.h"
 
 namespace gateway {
@@ -17,6 +19,9 @@ namespace gateway {
 inline constexpr std::uint8_t kPieceOfMail = 0;
 // As the offset of such a piece: it fits to no mail, so the leader drops those before it.
 inline constexpr std::uint64_t kNoOffset = UINT64_MAX;
+// As the number of a call: a FenceRequest and the real question follow. Since this cluster version.
+inline constexpr std::uint8_t kFenced = 127;
+inline constexpr std::uint32_t kFencedVersion = 4;
 
 struct Question {
   std::uint8_t call = kPieceOfMail;
@@ -26,6 +31,7 @@ struct Question {
   std::uint64_t offset = 0;  // Of `mail` in the whole mail.
   std::string_view mail;
   std::string_view arguments;
+  std::optional<FenceRequest> fence{};
 };
 std::string Encode(const Question& question);
 // With these pieces in place of its `mail`.
@@ -38,6 +44,7 @@ enum class Verdict : char {
   kAnswered = 0,  // What the call gave follows.
   kNotLed = 1,    // Nothing was done.
   kLeadLost = 2,  // The call failed, and the lead ended meanwhile: it may yet take effect.
+  kFenced = 3,    // A FenceReply follows, and then a whole answer.
 };
 
 template <class T>
@@ -56,6 +63,10 @@ std::string Answered(const base::Result<T>& result) {
 inline std::string Refusal(base::Error error) {
   return Answered(base::Result<>(std::move(error)));
 }
+
+std::string WithFenceReply(std::string_view answer, const FenceReply& reply);
+// Of an answer with the verdict kFenced; the answer within it is left. Errors: kUnsupported.
+base::Result<FenceReply> TakeFenceReply(std::string* answer);
 
 // The answer to a call that the leader does not know or cannot decode. It has done nothing.
 const std::string& UnknownCallAnswer();

@@ -46,5 +46,6 @@ void CheckAny(const Question& question, std::tuple<Calls...>* /*all*/) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto question = DecodeQuestion(std::string_view(reinterpret_cast<const char*>(data), size));
   if (question.has_value()) CheckAny(*question, static_cast<call::All*>(nullptr));
+  Check<std::tuple<FenceReply>>(std::string_view(reinterpret_cast<const char*>(data), size));
   return 0;
 }

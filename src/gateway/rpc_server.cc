@@ -22,13 +22,44 @@ std::string Say(Verdict verdict) {
   return std::string(1, static_cast<char>(verdict));
 }
 
+bool IsChange(std::uint8_t call) {
+  static constexpr auto kChanges = []<class... Calls>(std::tuple<Calls...>* /*all*/) {
+    return std::array{false, (Calls::kNature >= Nature::kChanges)...};
+  }(static_cast<call::All*>(nullptr));
+  static_assert(kChanges.size() <= kFenced);
+  return kChanges.at(call);
+}
+
 }  // namespace
 
 Task<std::string> RpcServer::Answer(std::string question) {
   const Result<Question> read = DecodeQuestion(question);
   const Answerer answerer = read ? AnswererOf(read->call) : nullptr;
   if (answerer == nullptr) co_return UnknownCallAnswer();
-  co_return co_await (this->*answerer)(&*read);
+  co_return co_await (read->fence ? AnswerFenced(&*read) : (this->*answerer)(&*read));
+}
+
+Task<std::string> RpcServer::AnswerFenced(const Question* question) {
+  const FenceRequest& request = *question->fence;
+  // Also for a change: one that turns out to be none writes no entry, and so would not confirm the lead.
+  const bool is_confirmed = leaders_->MayRead(request.partition) ||
+                            (leaders_->IsHere(request.partition) && co_await leaders_->Confirm(request.partition));
+  if (!is_confirmed) co_return Say(Verdict::kNotLed);
+  FenceReply reply;
+  reply.is_guess_wrong = request.guess && co_await host_->IsWrong(*request.guess);
+  std::string answer;
+  if (reply.is_guess_wrong) {
+    answer = Refusal(Error(Errc::kNotFound, "there is no such mailbox"));
+  } else {
+    // The session is told of all messages that it claims: they came before a read, or with its change.
+    const bool is_change = IsChange(question->call);
+    if (!is_change) reply.recent = co_await host_->AnswerRecent(request.recent);
+    answer = co_await (this->*AnswererOf(question->call))(question);
+    if (!answer.starts_with(static_cast<char>(Verdict::kAnswered))) co_return answer;
+    if (is_change) reply.recent = co_await host_->AnswerRecent(request.recent);
+  }
+  reply.commit = leaders_->CommitOf(request.partition);
+  co_return WithFenceReply(answer, reply);
 }
 
 RpcServer::Answerer RpcServer::AnswererOf(std::uint8_t call) {

@@ -41,6 +41,7 @@ class RpcServer {
   static Answerer AnswererOf(std::uint8_t call);
   template <class Call>
   async::Task<std::string> AnswerCall(const Question* question);
+  async::Task<std::string> AnswerFenced(const Question* question);
   async::Task<std::string> AnswerPiece(const Question* question);
   // With all of the mail that has come. Errors: kBusy (a piece is missing), and those of writing.
   async::Task<base::Result<replog::BodyWriter>> TakePiece(const Question* question);

@@ -105,6 +105,7 @@ async::Task<base::Result<std::unique_ptr<Node>>> Node::Start(NodeConfig config, 
   if (parts->correspondents) parts->correspondents->Start();
   parts->join_gate->Start();
   if (parts->shared_config) parts->shared_config->Start();
+  if (parts->restored_cluster) parts->restored_cluster->Start();
   if (parts->queue_runner) parts->queue_runner->Start();
   if (parts->front) parts->front->Start();
   if (parts->peers) parts->peers->Start();
@@ -336,6 +337,7 @@ async::Task<base::Result<>> StopParts(Node::Parts* parts) {
   if (parts->correspondents) co_await parts->correspondents->Stop();
   if (parts->acme) co_await parts->acme->Stop();
   if (parts->join_gate) co_await parts->join_gate->Stop();
+  if (parts->restored_cluster) co_await parts->restored_cluster->Stop();
   if (parts->shared_config) co_await parts->shared_config->Stop();
   if (parts->cluster) co_await parts->cluster->Withdraw();
   parts->is_stopping = true;

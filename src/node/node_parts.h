@@ -34,15 +34,16 @@
 #include "filter/training/learn_implicit.h"
 #include "filter/training/learn_trainer.h"
 #include "gateway/client.h"
+#include "gateway/recent_tracker.h"
 #include "history/history.h"
 #include "history/watch.h"
-#include "imap/server/recent_tracker.h"
 #include "mffs/volume.h"
 #include "mffs/write/buffer_pool.h"
 #include "net/http/server.h"
 #include "net/tls_context.h"
 #include "node/addresses/lost_domains.h"
 #include "node/cluster/join_gate.h"
+#include "node/cluster/restored_cluster.h"
 #include "node/cluster/shared_config/shared_config.h"
 #include "node/config/reloader.h"
 #include "node/filter/quarantine.h"
@@ -166,19 +167,20 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<smtp::Admission> admission;
   std::unique_ptr<LoadWatch> load_watch;
   pop3::MaildropLocks maildrop_locks;
-  imap::RecentTracker recent;
+  gateway::RecentTracker recent;
   std::unique_ptr<search::Indexer> search_index;
   imap::KeyCache sort_keys;
   async::WorkerPool sort_workers{
       {.name = "imap-sort", .threads = std::max(std::thread::hardware_concurrency() / 2, 2u)}};
 
   std::unique_ptr<cluster::member::Cluster> cluster;
-  std::unique_ptr<SharedConfig> shared_config;  // Null: the node cannot come into a cluster.
-  std::unique_ptr<QueueRunner> queue_runner;    // Null likewise.
-  std::unique_ptr<front::Home> home;            // Null likewise.
-  std::unique_ptr<front::Front> front;          // Null likewise.
-  std::unique_ptr<front::Peers> peers;          // Null likewise.
-  std::unique_ptr<filter::Labels> far_labels;   // Null likewise.
+  std::unique_ptr<SharedConfig> shared_config;        // Null: the node cannot come into a cluster.
+  std::unique_ptr<QueueRunner> queue_runner;          // Null likewise.
+  std::unique_ptr<RestoredCluster> restored_cluster;  // Null likewise.
+  std::unique_ptr<front::Home> home;                  // Null likewise.
+  std::unique_ptr<front::Front> front;                // Null likewise.
+  std::unique_ptr<front::Peers> peers;                // Null likewise.
+  std::unique_ptr<filter::Labels> far_labels;         // Null likewise.
 
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;

@@ -1,5 +1,7 @@
 // `posthorn backup --cluster`, and the choice of a node for `posthorn restore`.
 #include <algorithm>
+#include <cstdint>
+#include <filesystem>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +15,10 @@
 #include "app/backup/commands.h"
 #include "app/cli/text.h"
 #include "app/mffs/image.h"
+#include "cluster/member/peer_links.h"
+#include "net/host_lookup.h"
+#include "net/interface_addresses.h"
+#include "salvage/backup_folder.h"
 #include "salvage/cluster_backup.h"
 
 namespace app {
@@ -29,6 +35,34 @@ std::string NameNodes(const salvage::ClusterRun& run) {
   for (const salvage::ClusterRun::Node& node : run.nodes)
     names.push_back(fmt::format("{} ({})", node.number, node.address));
   return fmt::format("{}", fmt::join(names, ", "));
+}
+
+bool IsOfThisMachine(const std::string& address, const std::vector<std::string>& own) {
+  const Result<net::HostAndPort> peer = cluster::member::ParsePeerAddress(address);
+  const net::HostAddresses found = peer ? net::AskSystemResolver(peer->host) : Error(peer.error());
+  // Linux answers to all of 127/8, though its interface lists one address.
+  const auto is_own = [&own](const std::string& ip) {
+    return ip.starts_with("127.") || std::ranges::count(own, ip) > 0;
+  };
+  return found && std::ranges::any_of(*found, is_own);
+}
+
+// Several nodes of one machine differ in their configuration files. 0: there is not exactly one.
+std::uint32_t FindNodeOfThisMachine(const salvage::ClusterBackup& backup, const salvage::ClusterRun& run,
+                                    const std::string& config_path) {
+  const std::vector<std::string> own = net::InterfaceAddresses().value_or(std::vector<std::string>());
+  std::vector<std::uint32_t> nodes;
+  for (const salvage::ClusterRun::Node& node : run.nodes) {
+    if (IsOfThisMachine(node.address, own)) nodes.push_back(node.number);
+  }
+  const std::string config = std::filesystem::absolute(config_path).lexically_normal().string();
+  const auto has_other_config = [&](std::uint32_t node) {
+    const auto folder = salvage::BackupFolder::OpenToRead(backup.FolderOf(node));
+    const Result<salvage::BackupRun> saved = folder ? folder->FindRun(run.name) : Error(folder.error());
+    return !saved || std::ranges::count(saved->files, config) == 0;
+  };
+  if (nodes.size() > 1) std::erase_if(nodes, has_other_config);
+  return nodes.size() == 1 ? nodes.front() : 0;
 }
 
 }  // namespace
@@ -62,10 +96,18 @@ int BackupSubcommands::BackupCluster() {
 }
 
 Result<> BackupSubcommands::ChooseNode() {
-  if (!is_of_cluster_)
-    return Error(Errc::kInvalid, "--node is for a backup made with --cluster, and " + folder_ + " is none");
+  if (!is_of_cluster_) {
+    return Error(Errc::kInvalid,
+                 "--cluster and --node are for a backup made with --cluster, and " + folder_ + " is none");
+  }
   ASSIGN_OR_RETURN(const salvage::ClusterBackup backup, salvage::ClusterBackup::OpenToRead(folder_));
   ASSIGN_OR_RETURN(const salvage::ClusterRun run, backup.FindRun(run_));
+  if (node_ == 0) node_ = FindNodeOfThisMachine(backup, run, invocation_->ConfigPath());
+  if (node_ == 0) {
+    return Error(
+        Errc::kNotFound,
+        "the addresses of this machine do not tell which node it is; add --node with one of " + NameNodes(run));
+  }
   if (std::ranges::count(run.nodes, node_, &salvage::ClusterRun::Node::number) == 0) {
     return Error(Errc::kNotFound, fmt::format("backup {} has no node {}; it has {}", run.name, node_, NameNodes(run)));
   }
@@ -73,17 +115,6 @@ Result<> BackupSubcommands::ChooseNode() {
   if (!lists_) run_ = run.name;
   is_of_cluster_ = false;
   return {};
-}
-
-int BackupSubcommands::AskForNode() const {
-  const auto backup = salvage::ClusterBackup::OpenToRead(folder_);
-  if (!backup) return invocation_->Fail(backup.error());
-  const auto run = backup->FindRun(run_);
-  if (!run) return invocation_->Fail(run.error());
-  invocation_->Fail(
-      Error(Errc::kInvalid,
-            "this is a backup of a cluster; say with --node which of these nodes this machine is: " + NameNodes(*run)));
-  return kExitUsage;
 }
 
 }  // namespace app

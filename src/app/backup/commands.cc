@@ -23,6 +23,7 @@
 #include "mffs/device/preallocate.h"
 #include "node/cluster/cluster.h"
 #include "node/cluster/hosting.h"
+#include "node/cluster/restored_cluster.h"
 #include "node/storage/backup_commands.h"
 #include "node/version.h"
 #include "salvage/backup.h"
@@ -209,7 +210,13 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       ->type_name("NAME");
   restore->add_option("--mail", mail_, "Restore only the message with this Message-ID, or with this id from `trace`")
       ->type_name("ID");
-  restore->add_option("--node", node_, "Of a backup made with --cluster: restore the node with this number here")
+  restore
+      ->add_flag("--cluster", restores_cluster_,
+                 "Restore the whole cluster: give the same command on each of its machines")
+      ->excludes("--account");
+  restore
+      ->add_option("--node", node_,
+                   "Of a backup made with --cluster: this machine's node, if its address does not tell")
       ->check(CLI::PositiveNumber)
       ->type_name("NUMBER");
   restore->add_flag("--force", force_, "Overwrite a block device that holds a volume");
@@ -220,7 +227,7 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       "Exit codes: 0 complete, 1 failed or not found in the backup.\n"
       "Examples:\n"
       "  posthorn restore /mnt/backup/posthorn\n"
-      "  posthorn restore /mnt/backup/cluster --node 2\n"
+      "  posthorn restore /mnt/backup/cluster --cluster\n"
       "  posthorn restore /mnt/backup/posthorn --list\n"
       "  posthorn restore /mnt/backup/posthorn --list --account alice@example.test\n"
       "  posthorn restore /mnt/backup/posthorn --account alice@example.test --mailbox Archive");
@@ -229,14 +236,12 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
 
 int BackupSubcommands::Restore() {
   is_of_cluster_ = salvage::ClusterBackup::IsAt(folder_);
-  if (node_ != 0) {
+  const bool is_whole = address_.empty() && mail_.empty() && mailboxes_.empty();
+  if (node_ != 0 || restores_cluster_ || (is_of_cluster_ && is_whole && !lists_)) {
     if (const Result<> chosen = ChooseNode(); !chosen) return invocation_->Fail(chosen.error());
   }
   if (!address_.empty()) return RunForAccount();
-  if (mail_.empty() && mailboxes_.empty()) {
-    if (lists_) return ListRuns();
-    return is_of_cluster_ ? AskForNode() : RestoreVolume();
-  }
+  if (is_whole) return lists_ ? ListRuns() : RestoreVolume();
   invocation_->Fail(Error(Errc::kInvalid, "--mail and --mailbox require --account"));
   return kExitUsage;
 }
@@ -339,13 +344,18 @@ int BackupSubcommands::RestoreVolume() {
   const std::string path = config->VolumePath();
   const auto is_of_cluster = RestorePartInCluster(folder_, (*backup)->run(), *config);
   if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
+  if (const auto marked = node::MarkRestoredWithCluster(*config, restores_cluster_); !marked)
+    return invocation_->Fail(marked.error());
   if (const auto given = GiveToNode(*config, *files); !given) return invocation_->Fail(given.error());
   const std::string& name = (*backup)->run().name;
   if (invocation_->is_json()) {
     return invocation_->PrintJson({{"name", name}, {"volume", path}, {"files", files->size()}, {"kept", *aside}});
   }
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
-  if (*is_of_cluster) {
+  if (restores_cluster_) {
+    invocation_->Print(fmt::format(
+        "this is node {}: the cluster begins to serve when all its nodes are restored and running\n", node_));
+  } else if (*is_of_cluster) {
     invocation_->Print(
         "this node belongs to a cluster: if the other nodes are running, they bring it up to date; otherwise restore "
         "and start them too, then run `posthorn cluster force`\n");

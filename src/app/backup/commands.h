@@ -42,9 +42,8 @@ class BackupSubcommands {
 
   // --- Of a whole cluster: cluster_commands.cc ---
   int BackupCluster();
-  // From here on the folder is that of --node.
+  // From here on the folder is that of --node, or of the node that had this machine's address.
   base::Result<> ChooseNode();
-  int AskForNode() const;
 
   // --- With --account: restore_account_command.cc ---
   int RunForAccount();
@@ -63,6 +62,7 @@ class BackupSubcommands {
   std::size_t keep_ = 7;
   bool is_quiet_ = false;
   bool is_of_cluster_ = false;
+  bool restores_cluster_ = false;
   std::uint32_t node_ = 0;
   std::string run_;
   bool lists_ = false;

@@ -68,6 +68,8 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   std::uint64_t cluster() const { return journal_->memory().identity.cluster; }
   // As far as this node has heard of it.
   const MapGroup& map() const { return *map_; }
+  // The cluster version that all nodes know.
+  std::uint32_t ClusterVersion() const { return map_->map().Version(); }
   NodeFacts FactsOf(raft::NodeId node) const;
   bool IsLinkedTo(raft::NodeId other) const { return links_->IsOpen(other); }
   // As LinkMonitor::Broken().

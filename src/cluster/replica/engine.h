@@ -48,6 +48,8 @@ class Replicas::Engine final : private NeighbourUser {
   bool LacksRoomAlone(replog::PartitionId partition) const;
   Health HealthOf(replog::PartitionId partition, raft::MemberId member) const;
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
+  std::optional<CopyEnd> CommitOf(replog::PartitionId partition) const;
+  async::Task<bool> AwaitCommit(replog::PartitionId partition, CopyEnd commit, std::chrono::milliseconds most);
   async::Task<base::Result<replog::Committed>> Propose(replog::PartitionId partition, replog::Draft draft,
                                                        replog::Until until);
 

@@ -128,6 +128,13 @@ Task<Result<>> Replicas::Confirm(PartitionId partition) {
   return engine_->Confirm(partition);
 }
 
+std::optional<CopyEnd> Replicas::CommitOf(PartitionId partition) const {
+  return engine_->CommitOf(partition);
+}
+Task<bool> Replicas::AwaitCommit(PartitionId partition, CopyEnd commit, std::chrono::milliseconds most) {
+  return engine_->AwaitCommit(partition, commit, most);
+}
+
 void Replicas::LinkOpened(peer::Link* link) {
   engine_->LinkOpened(link);
 }

@@ -177,6 +177,11 @@ class Replicas final : public replog::Replicator {
   // Returns when the state here shows all that was answered, anywhere, before the call. On the leader. Errors: kBusy
   // (this node does not lead, or no majority says so).
   async::Task<base::Result<>> Confirm(replog::PartitionId partition);
+  // On the leader: the last entry that is committed. Nothing: this node does not lead.
+  std::optional<CopyEnd> CommitOf(replog::PartitionId partition) const;
+  // On a follower, which would otherwise hear of that commit only with the next entry or heartbeat: returns when the
+  // state here shows it. False: not within that time.
+  async::Task<bool> AwaitCommit(replog::PartitionId partition, CopyEnd commit, std::chrono::milliseconds most);
 
   // --- The other nodes ---
   // After Start(). A link whose nodes have welcomed each other (peer::Link::IsOpen). Its first event may come before

@@ -1,6 +1,7 @@
 // Replicated partitions on whole members: what is answered is on most disks, and stays whoever dies.
 #include "cluster/replica/replicas.h"
 
+#include "async/deadline.h"
 #include "cluster/replica/replicas_testing.h"
 
 namespace cluster::replica {
@@ -72,6 +73,34 @@ TEST_F(ReplicasTest, ALeaderIsConfirmedOnlyWhileAMajorityFollowsIt) {
   rig.CutPower((leader + 1) % 3 + 1);
   ASSERT_TRUE(rig.at(leader).replicas->LeadOf(kBox).is_ours);
   EXPECT_FALSE(IsConfirmed(rig, leader));
+}
+
+async::Task<void> AwaitWithoutTicks(OutcomePtr outcome) {
+  while (!outcome->IsDone()) co_await async::Sleep(std::chrono::milliseconds(1));
+}
+
+TEST_F(ReplicasTest, AFollowerAppliesWhatItIsToldToBeCommittedWithoutAHeartbeat) {
+  using namespace std::chrono_literals;
+  ClusterRig rig = Make(3);
+  rig.Found(kBox, {1, 2, 3});
+  const std::uint32_t leader = rig.AwaitLeader(kBox);
+  const std::uint32_t other = leader % 3 + 1;
+  Replicas* const follower = rig.at(other).replicas.get();
+  PutNow(rig, kBox, "first", "x");
+  const OutcomePtr second = rig.Put(leader, kBox, "second", "y");
+  rig.Run(AwaitWithoutTicks(second));
+  const Index put = (**second->result).index;
+  EXPECT_EQ(follower->CommitOf(kBox), std::nullopt);
+  const CopyEnd commit = rig.at(leader).replicas->CommitOf(kBox).value();
+  ASSERT_EQ(commit.last.value(), put.value());
+  const replog::Partition* const log = rig.at(other).log->replicas().Of(kBox);
+  ASSERT_LT(log->applied, put);
+
+  EXPECT_FALSE(rig.Run(follower->AwaitCommit(kBox, {commit.term.Next(), commit.last}, 5ms)));
+  EXPECT_FALSE(rig.Run(follower->AwaitCommit(kBox, {commit.term, commit.last.Next()}, 5ms)));
+  EXPECT_LT(log->applied, put);
+  EXPECT_TRUE(rig.Run(follower->AwaitCommit(kBox, commit, 10s)));
+  EXPECT_EQ(log->applied, put);
 }
 
 TEST_F(ReplicasTest, WhoVotesAloneIsConfirmedWhileItsDiskHangs) {

@@ -7,7 +7,7 @@
 namespace imap {
 
 async::Task<std::expected<AppendTarget, Reply>> AppendTarget::Open(Conversation* c, std::string name) {
-  base::Result<FoundMailbox> found = co_await FindMailbox(c, std::move(name), store::MailboxDetail::kName);
+  base::Result<FoundMailbox> found = co_await FindMailboxToChange(c, std::move(name));
   if (!found.has_value()) {
     const bool is_missing = found.error().code() == base::Errc::kNotFound;
     co_return std::unexpected(is_missing ? No(kCodeTryCreate, "there is no such mailbox") : ReplyTo(found.error()));
@@ -43,8 +43,9 @@ replog::BodyWriter AppendTarget::NewBody() const {
 }
 
 async::Task<std::optional<Reply>> AppendTarget::Add(Append append, replog::Body body) {
-  store::StagedMessage message = Describe(append, body);
-  const base::Result<std::uint32_t> number = co_await mailbox_.mail.Stage(std::move(message), std::move(body));
+  const store::StagedMessage message = Describe(append, body);
+  base::Result<std::uint32_t> number = co_await mailbox_.mail.Stage(message, body.Share());
+  if (co_await FindAgain()) number = co_await mailbox_.mail.Stage(message, std::move(body));
   if (!number.has_value()) co_return Refuse(number.error());
   staged_.push_back(*number);
   co_return std::nullopt;
@@ -52,9 +53,12 @@ async::Task<std::optional<Reply>> AppendTarget::Add(Append append, replog::Body 
 
 async::Task<Reply> AppendTarget::Finish(Append append, replog::Body body) {
   if (staged_.empty() && mailbox_.mail.is_owner()) {
-    store::StagedMessage message = Describe(append, body);
-    const auto appended = co_await c_->store()->Append(mailbox_.mail.id(), std::move(message.flags),
-                                                       message.internal_date, std::move(body));
+    const store::StagedMessage message = Describe(append, body);
+    const auto store = [&] {
+      return c_->store()->Append(mailbox_.mail.id(), message.flags, message.internal_date, body.Share());
+    };
+    auto appended = co_await store();
+    if (co_await FindAgain()) appended = co_await store();
     co_return appended.has_value() ? Completed(appended->uid_validity, {appended->uid}) : Refuse(appended.error());
   }
   if (std::optional<Reply> refusal = co_await Add(std::move(append), std::move(body))) co_return *std::move(refusal);
@@ -63,6 +67,13 @@ async::Task<Reply> AppendTarget::Finish(Append append, replog::Body body) {
   std::vector<std::uint32_t> uids;
   for (const auto& [number, uid] : committed->uids) uids.push_back(uid);
   co_return Completed(committed->uid_validity, uids);
+}
+
+async::Task<bool> AppendTarget::FindAgain() {
+  if (!c_->fence.TakeWrongGuess()) co_return false;
+  base::Result<FoundMailbox> found = co_await FindMailbox(c_, mailbox_.name, store::MailboxDetail::kName);
+  if (found.has_value()) mailbox_ = *std::move(found);
+  co_return found.has_value();
 }
 
 Reply AppendTarget::Refuse(const base::Error& error) const {

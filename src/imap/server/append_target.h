@@ -38,6 +38,8 @@ class AppendTarget {
  private:
   AppendTarget(Conversation* c, FoundMailbox mailbox) : c_(c), mailbox_(std::move(mailbox)) {}
 
+  // After a wrong guess of a follower, which has stored nothing. False: it was none, or the name stands for no mailbox.
+  async::Task<bool> FindAgain();
   store::StagedMessage Describe(const Append& append, const replog::Body& body);
   Reply Completed(std::uint32_t uid_validity, const std::vector<std::uint32_t>& uids) const;
 

@@ -43,7 +43,18 @@ bool IsLedHere(const Conversation* c) {
   return c->store()->MayRead(store::PartitionOf(c->selected->mail.id()));
 }
 
+bool IsLedElsewhere(const Conversation* c) {
+  return !c->store()->IsHere(store::PartitionOf(c->selected->mail.id()));
+}
+
 }  // namespace
+
+void BeginReads(Conversation* c, bool tells_changes) {
+  c->fence.BeginCommand();
+  if (tells_changes && c->selected.has_value() && c->selected->mail.is_owner() && !c->rev2 && IsLedElsewhere(c)) {
+    c->fence.AskAlong({.mailbox = c->selected->mail.id(), .claims = !c->selected->read_only});
+  }
+}
 
 async::Task<bool> MayGoOn(Conversation* c) {
   co_await c->out.FlushIfLarge();
@@ -59,7 +70,11 @@ async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::Mai
   // This node may remember more than a new leader of the partition.
   const std::uint32_t here = c->services->recent->First(mailbox, claimed_below);
   if (!c->services->far_recent) co_return here;
-  co_return std::max(here, co_await c->services->far_recent(mailbox, claimed_below));
+  const std::optional<gateway::RecentAnswer> told = c->fence.RecentOf(mailbox);
+  if (told && told->claimed_below >= claimed_below.value_or(0)) co_return std::max(here, told->first);
+  const std::uint32_t far = co_await c->services->far_recent(mailbox, claimed_below);
+  // Mail has come since the first claim. If nobody else has claimed any of it, the two claims are one.
+  co_return std::max(here, told && told->claimed_below == far ? told->first : far);
 }
 
 async::Task<base::Result<>> ConfirmRightToRead(Conversation* c) {
@@ -85,6 +100,8 @@ async::Task<void> TellChanges(Conversation* c, MailboxView::Expunges expunges) {
 
 async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expunges) {
   if (!c->selected.has_value()) co_return;
+  // Another node may take long, and the command is right without it.
+  if (IsLedElsewhere(c)) co_return;
   // The feed answers from memory, where nobody checks rights.
   if (!c->selected->mail.is_owner()) co_return co_await TellChanges(c, expunges);
   co_await TakeOverInTime(c, expunges);
@@ -92,7 +109,7 @@ async::Task<void> TellChangesInTime(Conversation* c, MailboxView::Expunges expun
 
 async::Task<base::Result<>> TellChangesOrFail(Conversation* c, MailboxView::Expunges expunges, bool in_time) {
   if (!c->selected.has_value()) co_return base::Result<>();
-  if (in_time && c->selected->mail.is_owner()) {
+  if (in_time && c->selected->mail.is_owner() && !IsLedElsewhere(c)) {
     const bool is_told = co_await TakeOverInTime(c, expunges);
     if (is_told || IsLedHere(c)) co_return base::Result<>();
   }

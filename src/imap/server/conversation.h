@@ -41,14 +41,19 @@ struct Selected {
 // nothing here changes behind a command's back but what it calls itself.
 struct Conversation {
   Conversation(net::Connection* connection, const Settings* settings_in, const Services* services_in)
-      : out(connection, settings_in->transfer_timeout), settings(settings_in), services(services_in) {}
+      : out(connection, settings_in->transfer_timeout),
+        settings(settings_in),
+        services(services_in),
+        client(*services_in->mail, &fence) {}
 
-  gateway::Client* store() const { return services->mail; }
+  gateway::Client* store() const { return &client; }
   bool logged_in() const { return !address.empty(); }
 
   Output out;
   const Settings* settings;
   const Services* services;
+  gateway::ReadFence fence;
+  mutable gateway::Client client;
   std::string_view tag;  // Of the command that runs, and only while it does.
   std::string address;   // Of the account; empty: not logged in.
   store::AccountId account;
@@ -60,6 +65,10 @@ struct Conversation {
   async::Turn turn;                // Passed on by commands that compute for long.
   std::optional<ChangeFeed> feed;  // There while the session runs.
 };
+
+// Before each command, and each round of IDLE: its reads show all that was acknowledged until now. `tells_changes`: it
+// will end by telling those of the mailbox that is selected now.
+void BeginReads(Conversation* c, bool tells_changes);
 
 // Between two steps of a long answer: sends what has gathered, and passes the turn on when it is over. False: the
 // client is gone, and nobody waits for the rest.

@@ -43,8 +43,11 @@ class Fetcher {
   // The first of those that could not be read; the others were sent.
   const std::optional<Error>& unreadable() const { return unreadable_; }
   void SendUidOnly(std::uint32_t sequence);
+  async::Task<void> MarkSeenAhead(const std::vector<std::uint32_t>* numbers);
 
  private:
+  // Returns the messages as they are now; none if that failed.
+  async::Task<std::vector<store::Message>> SetSeen(std::vector<std::uint32_t> uids);
   async::Task<void> MarkSeen(std::vector<store::MessageState>* messages);
   async::Task<Result<std::vector<std::optional<std::string>>>> ReadParts(
       const std::vector<store::MessageState>* messages);
@@ -68,7 +71,7 @@ class Fetcher {
   NeedsOfMail needs_;
   std::size_t missing_ = 0;
   std::optional<Error> unreadable_;
-  std::vector<std::uint32_t> newly_seen_;  // Of this batch, by UID: their flags are told although nobody asked.
+  std::vector<std::uint32_t> newly_seen_;  // Ascending UIDs: their flags are told although nobody asked.
   bool line_has_left_ = false;             // A part of the line that is being built has been sent.
 };
 
@@ -76,6 +79,14 @@ class Fetcher {
 // came by SMTP may have any byte. 0x80 stands in no text of its own, and other servers send it for NUL too.
 void HideNul(std::string& bytes) {
   std::ranges::replace(bytes, '\0', '\x80');
+}
+
+std::vector<std::uint32_t> UnseenOf(const std::vector<store::MessageState>& messages) {
+  std::vector<std::uint32_t> uids;
+  for (const store::MessageState& message : messages) {
+    if ((message.flags.system & store::Flags::kSeen) == 0) uids.push_back(message.uid);
+  }
+  return uids;
 }
 
 void Fetcher::SendUidOnly(std::uint32_t sequence) {
@@ -108,23 +119,41 @@ async::Task<Result<>> Fetcher::SendBatch(std::vector<store::MessageState> messag
 }
 
 // A volume that cannot be written must still let mail be read: then \Seen is not set, and nobody is told that it was.
-async::Task<void> Fetcher::MarkSeen(std::vector<store::MessageState>* messages) {
-  std::vector<std::uint32_t> unseen;
-  for (const store::MessageState& message : *messages) {
-    if ((message.flags.system & store::Flags::kSeen) == 0) unseen.push_back(message.uid);
-  }
-  newly_seen_.clear();
-  if (unseen.empty()) co_return;
-  const auto stored = co_await c_->selected->mail.StoreFlags(
-      std::move(unseen), {.flags = {.system = store::Flags::kSeen, .keywords = {}}});
-  if (!stored.has_value()) co_return;
+async::Task<std::vector<store::Message>> Fetcher::SetSeen(std::vector<std::uint32_t> uids) {
+  auto stored = co_await c_->selected->mail.StoreFlags(std::move(uids),
+                                                       {.flags = {.system = store::Flags::kSeen, .keywords = {}}});
+  if (!stored.has_value()) co_return std::vector<store::Message>();
   TellRead(c_, stored->changed);
   for (const store::MessageState& now : stored->changed) {
+    const bool is_told_anyway = needs_.flags || now.modseq == now.modseq_before;
+    if (!is_told_anyway) newly_seen_.insert(std::ranges::upper_bound(newly_seen_, now.uid), now.uid);
+  }
+  co_return std::move(stored->changed);
+}
+
+// A follower begins with those that its replica shows as unseen, so that its reads need no RPC of their own.
+async::Task<void> Fetcher::MarkSeenAhead(const std::vector<std::uint32_t>* numbers) {
+  if (numbers->empty()) co_return;
+  const MailboxView& view = c_->selected->view;
+  const auto guess = co_await c_->store()->GuessStates(c_->selected->mail.id(), view.uid(numbers->front()),
+                                                       view.uid(numbers->back()), BatchFor(needs_));
+  if (!guess.has_value()) co_return;
+  std::vector<std::uint32_t> unseen = UnseenOf(*guess);
+  std::erase_if(unseen, [&](std::uint32_t uid) {
+    return !std::ranges::binary_search(*numbers, view.SequenceOf(uid).value_or(0));
+  });
+  if (!unseen.empty()) co_await SetSeen(std::move(unseen));
+}
+
+async::Task<void> Fetcher::MarkSeen(std::vector<store::MessageState>* messages) {
+  std::vector<std::uint32_t> unseen = UnseenOf(*messages);
+  if (unseen.empty()) co_return;
+  const std::vector<store::Message> changed = co_await SetSeen(std::move(unseen));
+  for (const store::MessageState& now : changed) {
     const auto before = std::ranges::lower_bound(*messages, now.uid, {}, &store::MessageState::uid);
     if (before == messages->end() || before->uid != now.uid) continue;
     before->flags = now.flags;
     before->modseq = now.modseq;
-    if (!needs_.flags) newly_seen_.push_back(now.uid);
   }
 }
 
@@ -432,6 +461,7 @@ async::Task<Reply> Run(Conversation* c, Fetch fetch) {
     }
     co_return Ok("FETCH completed");
   }
+  if (fetcher.needs().seen) co_await fetcher.MarkSeenAhead(&*numbers);
   MessageBatches batches(c, *std::move(numbers), BatchFor(fetcher.needs()));
   std::size_t missing = 0;
   while (!batches.done()) {

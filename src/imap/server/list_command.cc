@@ -140,6 +140,15 @@ async::Task<void> TellSubscribed(Conversation* c, const std::vector<store::Mailb
   }
 }
 
+// So that a follower needs no RPC for the \Recent of each mailbox.
+async::Task<void> AskAlongForAllRecent(Conversation* c) {
+  const auto guess = co_await c->store()->GuessMailboxes(c->account);
+  if (!guess.has_value()) co_return;
+  for (const store::Mailbox& mailbox : *guess) {
+    if (mailbox.exists) c->fence.AskAlong({.mailbox = mailbox.id});
+  }
+}
+
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, List list) {
@@ -150,6 +159,7 @@ async::Task<Reply> Run(Conversation* c, List list) {
     c->out.Add(ListLine(NameOfCommand(list), "\\Noselect", ""));
     co_return Ok(completed);
   }
+  if (AsksForRecent(list.status)) co_await AskAlongForAllRecent(c);
   auto mailboxes = co_await c->store()->ListMailboxes(c->account);
   if (!mailboxes.has_value()) co_return ReplyTo(mailboxes.error());
   const auto reaches_shared = [&list](const std::string& pattern) { return MayMatchShared(list.reference + pattern); };

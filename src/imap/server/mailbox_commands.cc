@@ -113,6 +113,22 @@ async::Task<Reply> CreateForUse(Conversation* c, Create create) {
   co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
 }
 
+async::Task<Reply> DeleteMailbox(Conversation* c, std::string name) {
+  const auto location = co_await Locate(c, name);
+  if (!location.has_value()) co_return ReplyTo(location.error());
+  // Names change hands while a mailbox is selected (its parent or itself may be renamed, also by others): the id says
+  // whether it is this one.
+  const auto doomed = co_await FindMailboxToChange(c, std::move(name));
+  const auto deleted = co_await location->account.Delete(location->name);
+  if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
+  if (!doomed.has_value()) co_return Ok("DELETE completed");
+  const store::Mailbox& mailbox = doomed->listing.mailbox;
+  // Who deletes the mailbox he is in has left it.
+  if (c->selected.has_value() && c->selected->mail.id() == mailbox.id) c->selected.reset();
+  co_await RemoveMetadata(c, location->account.id(), mailbox.uid_validity);
+  co_return Ok("DELETE completed");
+}
+
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Select select) {
@@ -121,6 +137,7 @@ async::Task<Reply> Run(Conversation* c, Select select) {
   if (c->selected.has_value()) c->out.Add(StatusLine("*", Condition::kOk, "CLOSED", "left the mailbox"));
   c->selected.reset();  // RFC 3501 §6.3.1: also when the SELECT fails.
   if (select.condstore) EnableCondstore(c);
+  co_await AskAlongForRecent(c, select.mailbox, !select.read_only);
   auto found = co_await FindMailbox(c, std::move(select.mailbox), store::MailboxDetail::kUids);
   if (!found.has_value()) co_return ReplyToFinding(found.error());
   store::MailboxListing* const listing = &found->listing;
@@ -172,19 +189,8 @@ async::Task<Reply> Run(Conversation* c, Create create) {
 }
 
 async::Task<Reply> Run(Conversation* c, Delete deletion) {
-  const auto location = co_await Locate(c, std::move(deletion.mailbox));
-  if (!location.has_value()) co_return ReplyTo(location.error());
-  // Names change hands while a mailbox is selected (its parent or itself may be renamed, also by others): the id says
-  // whether it is this one.
-  const auto doomed = co_await location->account.Find(location->name, store::MailboxDetail::kName);
-  const auto deleted = co_await location->account.Delete(location->name);
-  if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
-  if (!doomed.has_value()) co_return Ok("DELETE completed");
-  const store::Mailbox& mailbox = doomed->listing.mailbox;
-  // Who deletes the mailbox he is in has left it.
-  if (c->selected.has_value() && c->selected->mail.id() == mailbox.id) c->selected.reset();
-  co_await RemoveMetadata(c, location->account.id(), mailbox.uid_validity);
-  co_return Ok("DELETE completed");
+  const Reply reply = co_await DeleteMailbox(c, deletion.mailbox);
+  co_return c->fence.TakeWrongGuess() ? co_await DeleteMailbox(c, deletion.mailbox) : reply;
 }
 
 async::Task<Reply> Run(Conversation* c, Rename rename) {
@@ -209,8 +215,13 @@ async::Task<Reply> Run(Conversation* c, Subscribe subscribe) {
 }
 
 async::Task<Reply> Run(Conversation* c, Status status) {
+  if (AsksForRecent(status.items)) co_await AskAlongForRecent(c, status.mailbox, false);
   const auto told = co_await TellStatusOf(c, std::move(status.mailbox), &status.items);
   co_return told.has_value() ? Ok("STATUS completed") : ReplyToFinding(told.error());
+}
+
+bool AsksForRecent(const std::vector<StatusItem>& items) {
+  return std::ranges::find(items, StatusItem::kRecent) != items.end();
 }
 
 async::Task<Result<>> TellStatusOf(Conversation* c, std::string name, const std::vector<StatusItem>* items) {
@@ -231,7 +242,7 @@ async::Task<Result<>> TellStatus(Conversation* c, const gateway::MailboxAccess* 
                        .highest_modseq = state->highest_modseq,
                        .append_bytes_max = c->settings->message_bytes_max};
   if (asks(StatusItem::kHighestModseq)) EnableCondstore(c);
-  if (asks(StatusItem::kRecent)) {
+  if (AsksForRecent(*items)) {
     ASSIGN_OR_CO_RETURN(counts.recent, co_await CountRecent(c, mailbox, state));
   }
   if (asks(StatusItem::kDeleted) || asks(StatusItem::kDeletedStorage)) {

@@ -24,4 +24,6 @@ async::Task<base::Result<>> TellStatus(Conversation* c, const gateway::MailboxAc
 // The same for a mailbox whose state has to be read first.
 async::Task<base::Result<>> TellStatusOf(Conversation* c, std::string name, const std::vector<StatusItem>* items);
 
+bool AsksForRecent(const std::vector<StatusItem>& items);
+
 }  // namespace imap

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "imap/server/recent_tracker.h"
+#include "gateway/recent_tracker.h"
 
 namespace imap {
 namespace {
@@ -186,7 +186,7 @@ TEST(ToStoreFlags, SortsKeywordsWithoutRegardToCase) {
 }
 
 TEST(RecentTracker, AMessageIsRecentForOneSessionOnly) {
-  RecentTracker tracker(2);
+  gateway::RecentTracker tracker(2);
   const store::MailboxId a(1), b(2), c(3);
   EXPECT_EQ(tracker.Peek(a), 1u);
   EXPECT_EQ(tracker.Claim(a, 5), 1u);

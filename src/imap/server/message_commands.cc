@@ -112,6 +112,35 @@ Reply ReadOnlyReply(const Selected& selected) {
   return No(kCodeReadOnly, "the mailbox was opened with EXAMINE; SELECT it to change it");
 }
 
+async::Task<Reply> CopyMessages(Conversation* c, const Copy* copy) {
+  const auto to = co_await FindMailboxToChange(c, copy->mailbox);
+  if (!to.has_value() && to.error().code() != base::Errc::kNotFound) co_return ReplyTo(to.error());
+  if (!to.has_value()) co_return No(kCodeTryCreate, "there is no such mailbox");
+  // Checked first, because a move between accounts would otherwise fail after it has copied.
+  Result<> allowed = store::CheckRights(to->mail.rights(), store::right::kInsert);
+  if (allowed.has_value() && copy->move) {
+    allowed = store::CheckRights(c->selected->mail.rights(), store::right::kDeleteMessage | store::right::kExpunge);
+  }
+  if (!allowed.has_value()) co_return ReplyTo(allowed.error());
+  std::vector<std::uint32_t> uids = c->selected->view.Uids(copy->set, copy->uid);
+  if (uids.empty()) co_return Ok(copy->move ? "nothing to move" : "nothing to copy");
+  const Result<store::Copied> copied = co_await c->selected->mail.CopyTo(to->mail, std::move(uids), copy->move);
+  if (!copied.has_value() && copied.error().code() == base::Errc::kNotFound) {
+    co_return No(kCodeTryCreate, "the mailbox was deleted meanwhile");
+  }
+  if (!copied.has_value()) co_return ReplyToStoring(copied.error());
+  if (copied->uids.empty()) co_return Ok("all these messages are gone");
+  if (c->selected->mail.is_owner() && to->mail.is_owner()) {
+    TellLabel(c, to->mail, co_await LabelOfMoveTo(c, &to->listing.mailbox), [&copied] { return NewUidsOf(*copied); });
+  }
+  // RFC 4315 §3: the UIDs of a mailbox are told only to who may read it.
+  std::string code = store::HasAll(to->mail.rights(), store::right::kRead) ? CodeOf(*copied) : "";
+  if (!copy->move) co_return Reply{.condition = Condition::kOk, .code = std::move(code), .text = "COPY completed"};
+  // RFC 6851 §4.3: before the EXPUNGEs, which TellChanges() adds, so that the client knows where its messages went.
+  c->out.Add(StatusLine("*", Condition::kOk, code, "moved"));
+  co_return Ok("MOVE completed");
+}
+
 }  // namespace
 
 async::Task<Reply> Run(Conversation* c, Store store) {
@@ -142,32 +171,8 @@ async::Task<Reply> Run(Conversation* c, Store store) {
 
 async::Task<Reply> Run(Conversation* c, Copy copy) {
   if (copy.move && c->selected->read_only) co_return ReadOnlyReply(*c->selected);
-  const auto to = co_await FindMailbox(c, std::move(copy.mailbox), store::MailboxDetail::kName);
-  if (!to.has_value() && to.error().code() != base::Errc::kNotFound) co_return ReplyTo(to.error());
-  if (!to.has_value()) co_return No(kCodeTryCreate, "there is no such mailbox");
-  // Checked first, because a move between accounts would otherwise fail after it has copied.
-  Result<> allowed = store::CheckRights(to->mail.rights(), store::right::kInsert);
-  if (allowed.has_value() && copy.move) {
-    allowed = store::CheckRights(c->selected->mail.rights(), store::right::kDeleteMessage | store::right::kExpunge);
-  }
-  if (!allowed.has_value()) co_return ReplyTo(allowed.error());
-  std::vector<std::uint32_t> uids = c->selected->view.Uids(copy.set, copy.uid);
-  if (uids.empty()) co_return Ok(copy.move ? "nothing to move" : "nothing to copy");
-  const Result<store::Copied> copied = co_await c->selected->mail.CopyTo(to->mail, std::move(uids), copy.move);
-  if (!copied.has_value() && copied.error().code() == base::Errc::kNotFound) {
-    co_return No(kCodeTryCreate, "the mailbox was deleted meanwhile");
-  }
-  if (!copied.has_value()) co_return ReplyToStoring(copied.error());
-  if (copied->uids.empty()) co_return Ok("all these messages are gone");
-  if (c->selected->mail.is_owner() && to->mail.is_owner()) {
-    TellLabel(c, to->mail, co_await LabelOfMoveTo(c, &to->listing.mailbox), [&copied] { return NewUidsOf(*copied); });
-  }
-  // RFC 4315 §3: the UIDs of a mailbox are told only to who may read it.
-  std::string code = store::HasAll(to->mail.rights(), store::right::kRead) ? CodeOf(*copied) : "";
-  if (!copy.move) co_return Reply{.condition = Condition::kOk, .code = std::move(code), .text = "COPY completed"};
-  // RFC 6851 §4.3: before the EXPUNGEs, which TellChanges() adds, so that the client knows where its messages went.
-  c->out.Add(StatusLine("*", Condition::kOk, code, "moved"));
-  co_return Ok("MOVE completed");
+  const Reply reply = co_await CopyMessages(c, &copy);
+  co_return c->fence.TakeWrongGuess() ? co_await CopyMessages(c, &copy) : reply;
 }
 
 async::Task<Reply> Run(Conversation* c, Expunge expunge) {

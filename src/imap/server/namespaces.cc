@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "gateway/sharing.h"
@@ -20,6 +21,12 @@ std::string_view OwnerIn(std::string_view name) {
     if (level.contains('@')) return level;
   }
   return {};
+}
+
+async::Task<std::optional<store::Mailbox>> GuessOwnMailbox(const Conversation* c, std::string name) {
+  if (LooksShared(name)) co_return std::nullopt;
+  std::optional<store::Mailbox> guess = co_await c->store()->GuessMailbox(c->account, std::move(name));
+  co_return guess && guess->exists ? std::move(guess) : std::nullopt;
 }
 
 }  // namespace
@@ -53,6 +60,24 @@ async::Task<base::Result<FoundMailbox>> FindMailbox(const Conversation* c, std::
                          .owner = std::move(location.owner),
                          .listing = std::move(found.listing),
                          .name = std::move(own_name)};
+}
+
+async::Task<base::Result<FoundMailbox>> FindMailboxToChange(Conversation* c, std::string name) {
+  std::optional<store::Mailbox> guess = co_await GuessOwnMailbox(c, name);
+  if (!guess) co_return co_await FindMailbox(c, std::move(name), store::MailboxDetail::kName);
+  c->fence.Expect({.account = c->account, .name = std::move(name), .id = guess->id});
+  FoundMailbox found{.mail = {{c->store(), c->account}, guess->id, store::right::kAll},
+                     .owner = c->address,
+                     .listing = {},
+                     .name = guess->name};
+  found.listing.mailbox = *std::move(guess);
+  co_return found;
+}
+
+async::Task<void> AskAlongForRecent(Conversation* c, std::string name, bool claims) {
+  if (c->rev2) co_return;
+  if (const auto guess = co_await GuessOwnMailbox(c, std::move(name)))
+    c->fence.AskAlong({.mailbox = guess->id, .claims = claims});
 }
 
 bool MayMatchShared(std::string_view pattern) {

@@ -35,6 +35,11 @@ struct FoundMailbox {
 // Errors: kNotFound, kDenied.
 async::Task<base::Result<FoundMailbox>> FindMailbox(const Conversation* c, std::string name,
                                                     store::MailboxDetail detail);
+// The same for a command whose next call changes the mailbox. A follower takes it from its replica, and the leader
+// checks that with the change. The command has to begin again if ReadFence::TakeWrongGuess() says so.
+async::Task<base::Result<FoundMailbox>> FindMailboxToChange(Conversation* c, std::string name);
+// Before a mailbox is looked up whose \Recent will be needed, so that a follower's one RPC brings both.
+async::Task<void> AskAlongForRecent(Conversation* c, std::string name, bool claims);
 
 // Whether a LIST pattern can match a name outside the personal namespace.
 bool MayMatchShared(std::string_view pattern);

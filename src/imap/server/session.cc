@@ -48,6 +48,11 @@ bool PollsMailbox(const Command& command) {
          std::holds_alternative<Sort>(command) || std::holds_alternative<Thread>(command);
 }
 
+bool LeavesMailbox(const Command& command) {
+  return std::holds_alternative<Select>(command) || std::holds_alternative<Close>(command) ||
+         std::holds_alternative<Unselect>(command);
+}
+
 // A client resynchronises from the highest MODSEQ that it has seen. While expunges may be untold that is too high, and
 // it would never learn of them, unless it is given a lower one (RFC 7162 §3.2, §3.2.7).
 void TellModseqForResync(Conversation* c, bool is_expunge, Reply* reply) {
@@ -157,6 +162,7 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   const bool polls = PollsMailbox(command.command);
   const bool is_expunge = std::holds_alternative<Expunge>(command.command);
   conversation_.tag = command.tag;
+  BeginReads(&conversation_, rule.telling != Rule::kTellNothing && !LeavesMailbox(command.command));
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {
     reply = Bad(std::string(why_not));
@@ -164,9 +170,6 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
     const base::Result<> confirmed = co_await ConfirmRightToRead(&conversation_);
     reply = confirmed.has_value() ? co_await Execute(std::move(command.command)) : ReplyTo(confirmed.error());
   } else {
-    if (rule.state == Rule::kMailbox) conversation_.selected->mail.ExpectPoll(conversation_.selected->view.modseq());
-    if (polls && rule.state == Rule::kMailbox)
-      co_await conversation_.selected->mail.PollLeader(conversation_.selected->view.modseq());
     reply = co_await Execute(std::move(command.command));
   }
   if (polls && reply.condition == Condition::kOk) {
@@ -177,7 +180,6 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   } else if (rule.telling != Rule::kTellNothing && !lost_) {
     co_await TellChanges(&conversation_, expunges);
   }
-  if (conversation_.selected) conversation_.selected->mail.ExpectPoll(std::nullopt);
   TellModseqForResync(&conversation_, is_expunge, &reply);
   co_await Finish(std::move(command.tag), std::move(reply));
 }

@@ -31,6 +31,7 @@ async::Task<Reply> Session::Do(Append) {
 
 async::Task<void> Session::HandleAppend(AppendBegins begins) {
   ++commands_;
+  BeginReads(&conversation_, true);
   TaggedCommand command = ParseAppendHead(begins.head, settings_->parser, conversation_.names);
   auto target = co_await OpenTarget(&conversation_, &command.command);
   std::optional<Reply> reply;

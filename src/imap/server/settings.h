@@ -13,9 +13,9 @@
 #include "base/metrics.h"
 #include "filter/training/learn_labels.h"
 #include "gateway/client.h"
+#include "gateway/recent_tracker.h"
 #include "imap/proto/command.h"
 #include "imap/proto/command_reader.h"
-#include "imap/server/recent_tracker.h"
 #include "imap/sort/key_cache.h"
 #include "net/tls_context.h"
 #include "store/refusal_counters.h"
@@ -54,7 +54,7 @@ struct Services {
   auth::Authenticator* authenticator = nullptr;
   net::TlsContext* tls = nullptr;  // Null: no STARTTLS.
   const base::Clock* clock = nullptr;
-  RecentTracker* recent = nullptr;
+  gateway::RecentTracker* recent = nullptr;
   KeyCache* sort_keys = nullptr;
   async::WorkerPool* sort_workers = nullptr;  // For SORT and THREAD.
   // RecentTracker::First at another node of a cluster; 0: none keeps it now. Null: the node is alone.

@@ -169,7 +169,7 @@ class TestBed {
   net::DeadlineSweep sweep_;
   auth::MapDirectory directory_;
   auth::Authenticator authenticator_;
-  RecentTracker recent_;
+  gateway::RecentTracker recent_;
   KeyCache sort_keys_;
   async::WorkerPool sort_workers_{{.name = "sort"}};
   std::unique_ptr<gateway::Client> mail_;

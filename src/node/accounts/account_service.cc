@@ -119,7 +119,7 @@ void AccountService::AddSenderCommands(admin::CommandTable* table) {
   if (parts_->known_senders == nullptr) return;
   const auto may_write_rows = [parts = parts_] {
     const cluster::member::Member* const member = parts->replicas != nullptr ? parts->cluster->member() : nullptr;
-    return member == nullptr || member->map().map().Version() >= gateway::call::ChangeValues::kVersion;
+    return member == nullptr || member->ClusterVersion() >= gateway::call::ChangeValues::kVersion;
   };
   listed_senders_.emplace(accounts::ListedSenders::World{.site = &site_,
                                                          .senders = parts_->known_senders.get(),

@@ -181,6 +181,7 @@ void MakeCluster(Node::Parts* parts) {
   // A node alone asks nobody for each connection. One that belongs to a cluster always does.
   if (!MayHavePartInCluster(config)) return;
   parts->listeners->SetPassOn(std::bind_front(PassOn, parts));
+  parts->restored_cluster = std::make_unique<RestoredCluster>(parts->executor(), parts->cluster.get(), config);
   parts->shared_config = std::make_unique<SharedConfig>(
       SharedConfigWorld{.executor = parts->executor(),
                         .cluster = parts->cluster.get(),

@@ -37,7 +37,7 @@ constexpr std::chrono::milliseconds kSessionsNoticeMax{20};
 bool MayBeFront(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
   return parts->cluster->IsHosting() && member != nullptr &&
-         member->map().map().Version() >= cluster::map::kVersionWithOwners;
+         member->ClusterVersion() >= cluster::map::kVersionWithOwners;
 }
 
 front::Parts PartsOf(Node::Parts* parts) {

@@ -1,7 +1,9 @@
 #include "node/cluster/mail_router.h"
 
+#include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,6 +33,20 @@ async::Task<base::Result<>> ConfirmLead(Node::Parts* parts, PartitionId partitio
   co_return co_await parts->replicas->Confirm(partition);
 }
 
+std::optional<gateway::CommitPoint> CommitOf(const Node::Parts* parts, PartitionId partition) {
+  const auto commit = parts->replicas == nullptr ? std::nullopt : parts->replicas->CommitOf(partition);
+  if (!commit) return std::nullopt;
+  return gateway::CommitPoint{.term = commit->term.value(), .index = commit->last.value()};
+}
+
+// Only a node with replicas has leaders elsewhere.
+async::Task<bool> AwaitCommit(Node::Parts* parts, PartitionId partition, gateway::CommitPoint commit) {
+  // Enough for a flush of the own disk. After that the leader is the quicker way.
+  constexpr std::chrono::milliseconds kPatience{100};
+  return parts->replicas->AwaitCommit(partition, {.term = raft::Term(commit.term), .last = raft::Index(commit.index)},
+                                      kPatience);
+}
+
 async::Task<void> AwaitCalls(gateway::Router* router, PartitionId partition) {
   std::vector only{partition};
   co_await router->leaders().AwaitCalls(gateway::Leaders::Calls::kAll, std::move(only));
@@ -47,15 +63,18 @@ void NoteLeader(Node::Parts* parts, PartitionId partition, cluster::member::Mail
 
 void MakeRouter(Node::Parts* parts) {
   if (!MayHavePartInCluster(parts->config)) return;
-  parts->router = std::make_unique<gateway::Router>(
-      gateway::Router::World{.executor = parts->executor(),
-                             .log = parts->log.get(),
-                             .store = parts->store.get(),
-                             .clock = parts->world.clock,
-                             .send = std::bind_front(SendTo, parts),
-                             .queue = parts->queue.get(),
-                             .on_change = std::bind_front(TellFrontsOfChange, parts)});
-  parts->router->leaders().SetConfirming({.ask = std::bind_front(ConfirmLead, parts)});
+  parts->router =
+      std::make_unique<gateway::Router>(gateway::Router::World{.executor = parts->executor(),
+                                                               .log = parts->log.get(),
+                                                               .store = parts->store.get(),
+                                                               .clock = parts->world.clock,
+                                                               .send = std::bind_front(SendTo, parts),
+                                                               .queue = parts->queue.get(),
+                                                               .on_change = std::bind_front(TellFrontsOfChange, parts),
+                                                               .recent = &parts->recent});
+  parts->router->leaders().SetConfirming({.ask = std::bind_front(ConfirmLead, parts),
+                                          .commit_of = std::bind_front(CommitOf, parts),
+                                          .await_commit = std::bind_front(AwaitCommit, parts)});
   if (parts->replicas != nullptr) AwaitLeaders(parts);
 }
 

@@ -32,9 +32,8 @@ std::vector<NodeNumber> LinkedPeers(const Node::Parts* parts) {
   const cluster::member::Member* const member = parts->cluster->member();
   std::vector<NodeNumber> nodes;
   if (member == nullptr || (parts->cluster->PassesOn() && !IsFront(*parts))) return nodes;
-  const cluster::map::UserMap& map = member->map().map();
-  if (map.Version() < cluster::map::kVersionWithOwners) return nodes;
-  for (const auto& [id, row] : map.nodes) {
+  if (member->ClusterVersion() < cluster::map::kVersionWithOwners) return nodes;
+  for (const auto& [id, row] : member->map().map().nodes) {
     if (id != member->self() && member->IsLinkedTo(id)) nodes.emplace_back(id.value());
   }
   return nodes;

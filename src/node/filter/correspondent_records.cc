@@ -72,10 +72,12 @@ Task<void> CorrespondentRecords::Load(std::vector<std::string> accounts, std::ve
 }
 
 Task<void> CorrespondentRecords::LoadHabit(std::string account) {
-  return Load({std::move(account)}, {});
+  return async::WaitOn(mail_->home(),
+                       [this, account = std::move(account)] { return LoadHere({account}, std::nullopt); });
 }
 
-Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses) {
+Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts,
+                                          std::optional<std::vector<std::string>> addresses) {
   const auto loading = std::make_shared<Loading>(std::move(addresses), 0, async::Notifier(mail_->home()));
   for (std::string& account : accounts) {
     if (tasks_.stopping() || tasks_.size() > kRecordReadsAtOnceMax) break;
@@ -88,8 +90,7 @@ Task<void> CorrespondentRecords::LoadHere(std::vector<std::string> accounts, std
 
 Task<void> CorrespondentRecords::Read(std::string account, std::shared_ptr<Loading> loading) {
   if (const auto id = co_await FindId(account)) {
-    co_await (loading->addresses.empty() ? ReadHabit(*id, account)
-                                         : ReadCorrespondents(*id, account, loading->addresses));
+    co_await (loading->addresses ? ReadCorrespondents(*id, account, *loading->addresses) : ReadHabit(*id, account));
   }
   if (--loading->reads_left == 0) loading->done.NotifyAll();
 }

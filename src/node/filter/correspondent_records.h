@@ -81,7 +81,7 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
  private:
   // Shared by the caller of Load() and its reads, which may outlast it.
   struct Loading {
-    std::vector<std::string> addresses;  // None: the habit is wanted.
+    std::optional<std::vector<std::string>> addresses;  // Nothing: the habit is wanted.
     std::size_t reads_left = 0;
     async::Notifier done;
   };
@@ -91,7 +91,7 @@ class CorrespondentRecords final : public filter::CorrespondentStore {
   };
   using Unsaved = std::map<std::string, News>;  // By account.
 
-  async::Task<void> LoadHere(std::vector<std::string> accounts, std::vector<std::string> addresses);
+  async::Task<void> LoadHere(std::vector<std::string> accounts, std::optional<std::vector<std::string>> addresses);
   async::Task<void> Read(std::string account, std::shared_ptr<Loading> loading);
   async::Task<void> ReadCorrespondents(store::AccountId id, std::string account, std::vector<std::string> addresses);
   async::Task<void> ReadHabit(store::AccountId id, std::string account);

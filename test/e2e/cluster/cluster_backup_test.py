@@ -81,7 +81,7 @@ class ClusterBackupTest(ClusterCase):
         self.assertEqual(front.run("restore", folder, "--list").stdout.split(), [second["name"]])
         for node in nodes:
             self.assertIn(home.run("mffs", "check", f"{folder}/nodes/{node.number}", check=False).returncode, (0, 3))
-        for command, advice in ((("backup", folder), "--cluster"), (("restore", folder), "--node"),
+        for command, advice in ((("backup", folder), "--cluster"), (("restore", folder), "stop it first"),
                                 (("restore", folder, "--node", "9"), front.cluster_address), (("mffs", "check", folder), "/nodes")):
             self.assertIn(advice, front.run(*command, check=False).stderr)
 
@@ -100,15 +100,14 @@ class ClusterBackupTest(ClusterCase):
 
         for node in self.without(nodes, front):
             node.kill()
+        self.assertIn("--node", self.make_node(5).run("restore", folder, "--cluster", "--run", second["name"], check=False).stderr)
         for node in nodes:
             shutil.rmtree(node.folder)
-            restored = node.run("restore", folder, "--node", str(node.number), "--run", second["name"])
-            self.assertIn("cluster force", restored.stdout)
+            self.assertIn(f"this is node {node.number}", node.run("restore", folder, "--cluster", "--run", second["name"]).stdout)
             node.start()
-        wait_until(lambda: home.ask("status")["needs_force"], "the advice to force", PATIENCE)
-        home.ask("force", "--yes")
         home = settle(nodes)
         self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
+        wait_until(lambda: not any(os.path.exists(os.path.join(node.folder, "cluster-restored")) for node in nodes), "no marks", PATIENCE)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 """Who leads the partitions, how many there are, and what distance between nodes costs."""
 
+import imaplib
 import itertools
 import os
 import shutil
@@ -46,38 +47,88 @@ class LayoutTest(ClusterCase):
         wait_until(lambda: leads(home) == [51 + 5, 153, 51], "the shares as before", PATIENCE)
         self.assert_kept(ledger, home)
 
-    def test_a_distant_node_leads_nothing_and_needs_few_round_trips(self):
+    def with_distant_node(self):
         far_address = self.enterContext(delayed_link(f"{self.network}.3", self.ports["cluster"], ROUND_TRIP))
         nodes = [self.make_node(1, more='zone = "near"'), self.make_node(2, more='zone = "near"'),
                  far := self.make_node(3, more=f'zone = "far"\naddresses = ["{far_address}"]')]
         home = form(nodes)
         wait_until(lambda: leads(home)[2] == 0 and sum(leads(home)) == 260, "leaders in the near zone", PATIENCE)
         await_fronts([far])
+        return home, far
 
+    def test_a_distant_node_leads_nothing_and_needs_few_round_trips(self):
+        home, far = self.with_distant_node()
         # 25 round trips are 2 s at 80 ms.
         large = message("large", body=("x" * 998 + "\r\n") * 10_000)
         with smtplib.SMTP(far.ip, far.ports["smtp"], "client.test", PATIENCE) as client:
             self.assertLess(min(round_trips_of(lambda: client.sendmail("you@example.org", BOB, large)) for _ in range(2)), 25)
-        self.send(home, ALICE, "small")
-        reader, _ = open_inbox(far, ALICE)
-        self.addCleanup(close, reader)
-        wait_until(lambda: reader.noop() and reader.search(None, "ALL")[1] == [b"1"], "the mail", PATIENCE)
-        for command in (lambda: reader.fetch("1", "(FLAGS BODY.PEEK[])"), lambda: reader.search(None, "UNSEEN")):
-            wait_until(lambda: round_trips_of(command) < 1.9, "a command with one round trip", 20)
-        flags = itertools.count()
-        wait_until(lambda: round_trips_of(lambda: reader.store("1", "FLAGS", f"(own{next(flags)})")) < 1.9, "a STORE with one", 20)
+        self.check_one_round_trip_a_command(home, far)
+        self.check_that_a_follower_shows_the_latest(home, far)
 
-        def expunge():
-            reader.append("INBOX", r"(\Deleted)", None, message("brief").encode())
-            return round_trips_of(lambda: self.assertEqual(len(reader.expunge()[1]), 1))
-        wait_until(lambda: expunge() < 1.9, "an EXPUNGE with one", 20)
+    def log_in(self, node, account):
+        client, _ = open_inbox(node, account)
+        self.addCleanup(close, client)
+        return client
 
-        # The own replica hears of a change later than a client can.
-        writer, _ = open_inbox(home, ALICE)
-        self.addCleanup(close, writer)
+    def check_one_round_trip_a_command(self, home, far):
+        near, reader, owner = self.log_in(home, ALICE), self.log_in(far, ALICE), self.log_in(home, BOB)
+        near.close()
+        near.create("Other")
+        owner.setacl("INBOX", ALICE, "lrs")
+        numbers = itertools.count()
+
+        def check(*words):
+            """Each try follows a new mail at once, of which the far replica has not been told that it is committed."""
+            def attempt():
+                near.append("INBOX", None, None, message(f"mail {next(numbers)}").encode())
+                if words[0] == "DELETE":
+                    reader.create(words[1])
+                if words[0] == "CREATE":
+                    near.delete(words[1])
+                if words[0] in ("FETCH", "MOVE"):
+                    reader.noop()
+                    near.append("Other", None, None, message("aside").encode())
+                send = {"APPEND": reader.append, "SELECT": reader.select}.get(words[0], lambda *rest: reader._simple_command(words[0], *rest))
+                return round_trips_of(lambda: self.assertEqual(send(*words[1:])[0], "OK"))
+            with self.subTest(" ".join(map(str, words[:3]))):
+                self.assertTrue(any(attempt() < 1.9 for _ in range(5)))
+
+        imaplib.Commands.setdefault("MOVE", ("SELECTED",))
+        for command in (("NOOP",), ("SELECT", "INBOX"), ("FETCH", "*", "(FLAGS BODY.PEEK[])"), ("FETCH", "*", "BODY[]"), ("SEARCH", "UNSEEN"),
+                        ("SEARCH", "TEXT", "mail"), ("STORE", "1", "+FLAGS", r"(\Deleted)"), ("EXPUNGE",), ("COPY", "1", "Other"),
+                        ("MOVE", "1", "Other"), ("APPEND", "INBOX", None, None, message("appended").encode()),
+                        ("STATUS", "Other", "(MESSAGES RECENT DELETED)"), ("LIST", '""', "IN*", "RETURN (STATUS (RECENT UNSEEN))"),
+                        ("CREATE", "Other/Sub"), ("DELETE", "Brief"), ("GETQUOTAROOT", "INBOX")):
+            check(*command)
+        self.assertEqual(reader.select(f'"Other Users/{BOB}/INBOX"')[0], "OK")
+        check("FETCH", "1", "(FLAGS BODY.PEEK[HEADER])")
+
+    def check_that_a_follower_shows_the_latest(self, home, far):
+        writer, reader = self.log_in(home, ALICE), self.log_in(far, ALICE)
         for number in range(3):
             writer.store("1", "FLAGS", f"(mark{number})")
             self.assertIn(f"mark{number}".encode(), reader.fetch("1", "FLAGS")[1][-1])
+
+        # The far replica still has the name for the mailbox that has just been renamed.
+        large = message("large", body=("x" * 998 + "\r\n") * 600).encode()
+        changes = (lambda: reader.copy("1", "Box"), lambda: reader.append("Box", None, None, large), lambda: reader.delete("Box"))
+        writer.create("Box")
+        for number, change in enumerate(changes):
+            reader.noop()
+            reader.status("Box", "(MESSAGES)")
+            writer.rename("Box", f"Old{number}")
+            writer.create("Box")
+            self.assertEqual(change()[0], "OK")
+            self.assertIn(b"(MESSAGES %d)" % min(number, 1), writer.status(f"Old{number}", "(MESSAGES)")[1][0])
+        self.assertIn(b"TRYCREATE", reader.copy("1", "Box")[1][0])
+
+        # A message is recent for the first session that is told of it.
+        for first, second in ((reader, writer), (writer, reader)):
+            self.send(home, ALICE, "new")
+            wait_until(lambda: first.noop() and first.search(None, "RECENT", "UNSEEN", "SUBJECT", "new")[1] != [b""], "the mail", PATIENCE)
+            second.noop()
+            self.assertNotIn(b"Recent", second.fetch("*", "FLAGS")[1][0])
+            first.store("*", "+FLAGS", r"(\Seen)")
 
     def check_partitions(self, count):
         nodes = self.make_nodes(3)

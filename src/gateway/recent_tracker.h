@@ -10,7 +10,7 @@
 #include "base/hash_victim.h"
 #include "store/types.h"
 
-namespace imap {
+namespace gateway {
 
 // Remembers for each mailbox the UID from which on messages are recent for the next session that is told of them and
 // has it selected for writing. In memory only: after a restart all messages are recent once, as RFC 3501 wants where it
@@ -57,4 +57,4 @@ class RecentTracker {
   mutable base::Guarded<Known> first_recent_;
 };
 
-}  // namespace imap
+}  // namespace gateway
