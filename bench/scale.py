@@ -14,7 +14,8 @@ Cases: grow (1, 3, 4, 6 and 8 nodes), processor (the time a mail of 3 and of 8 n
 send all mail on to smtp-sink; a mail counts when it has left the queue).
 
 Three more cases have unthrottled disks (scale_limits.py): balance (CPU time and packets of 3, 4, 8 and 16 nodes under a light load of
-real mail), distance (one of three nodes is 80 ms away) and million (failovers with 1,000,000 accounts on five nodes).
+real mail), distance (one of three nodes is 80 ms away) and million (failovers and correspondents with 1,000,000 accounts on five nodes;
+needs root).
 
 Usage: scale.py [--seconds 10] [--mebibytes N] [CASE ...]
 """

@@ -22,9 +22,11 @@ from bench_lib import ROOT, WORK, Results, await_zeroes, cpu_seconds, median, me
 
 sys.path[:0] = [os.path.join(ROOT, "tools"), os.path.join(ROOT, "test/e2e")]
 from cluster_ledger import GONE, close, open_inbox
-from cluster_nodes import ANY_PORTS, CHEAP_HASH, PORTS, ClusterNode, await_fronts, form
+from cluster_nodes import ANY_PORTS, CHEAP_HASH, PASSWORD, PORTS, ClusterNode, await_fronts, form
 from delayed_link import delayed_link
 from fixtures.dns_server import DnsServer
+from peers import Sink
+from wired_nodes import ip, namespace
 
 NETWORK = "127.78.0"
 MAILS_A_SECOND = 40
@@ -34,6 +36,10 @@ PROCESSOR_BAR = 1.3
 FAILOVER_BAR = 5
 ROUND_TRIP = 0.08
 CROSSING_BAR = 2
+FRIENDS = "friends.test"
+FRIENDS_HOST = "198.51.100.7"  # SPF is not checked for loopback addresses.
+WRITERS = 4000
+FRIENDS_OF_EACH = 100  # Together half as many again as the filter keeps in memory.
 
 NodeMaker = Callable[..., ClusterNode]
 
@@ -55,11 +61,13 @@ def site() -> Iterator[NodeMaker]:
     with contextlib.ExitStack() as stack:
         stack.callback(shutil.rmtree, folder)
         dns = stack.enter_context(DnsServer())
+        dns.add(FRIENDS, "TXT", f"v=spf1 ip4:{FRIENDS_HOST} -all")
 
         def start_node(cluster_keys: str = "", volume_size: str = "512MiB") -> ClusterNode:
             number = next(numbers)
             node = ClusterNode(number, os.path.join(folder, str(number)), ANY_PORTS, network=NETWORK, volume_size=volume_size,
-                               more=f'{cluster_keys}\n[dns]\nservers = ["{dns.server}"]')
+                               more=f'{cluster_keys}\n[dns]\nservers = ["{dns.server}"]\n'
+                                    f'[deliver]\nroutes = ["{FRIENDS} smtp:127.0.0.1:{Sink.port}"]')
             stack.callback(lambda: node.process is None or node.kill())
             node.start()
             return node
@@ -186,13 +194,52 @@ def deliver_by_retrying(node: ClusterNode, address: str) -> None:
         time.sleep(0.05)
 
 
+def write_to_friends(node: ClusterNode, number: int) -> None:
+    with smtplib.SMTP(node.ip, node.ports["submission"], "client.test", 60) as client:
+        client.login(account(number), PASSWORD)
+        friends = [f"friend{number}-{one}@{FRIENDS}" for one in range(FRIENDS_OF_EACH)]
+        text = f"From: {account(number)}\r\nSubject: We have moved\r\n\r\nCome and see us.\r\n"
+        for first in range(0, len(friends), 25):  # A mail to more than 30 makes no correspondents.
+            client.sendmail(account(number), friends[first:first + 25], text)
+
+
+def reply_as_friend(node: ClusterNode, number: int) -> None:
+    friend = f"friend{number}-{number % FRIENDS_OF_EACH}@{FRIENDS}"
+    with smtplib.SMTP(node.ip, node.ports["smtp"], f"mx.{FRIENDS}", 60, (FRIENDS_HOST, 0)) as client:
+        client.sendmail(friend, account(number), f"From: {friend}\r\nSubject: Re: We have moved\r\n\r\nGladly.\r\n")
+
+
+def at_nodes_in_turn(action: Callable[[ClusterNode, int], None], nodes: Sequence[ClusterNode], numbers: Sequence[int]) -> None:
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(action, itertools.cycle(nodes), numbers))
+
+
+def count_known_correspondents(nodes: Sequence[ClusterNode]) -> int:
+    return sum(len(re.findall(r"mail_judged .*\bcorrespondent=", node.log())) for node in nodes)
+
+
+@contextlib.contextmanager
+def network_with_friends() -> Iterator[None]:
+    with namespace():
+        ip("link", "set", "lo", "up")
+        ip("address", "add", f"{FRIENDS_HOST}/32", "dev", "lo")
+        with Sink():
+            yield
+
+
 def million(results: Results, accounts: int = 1_000_000) -> None:
-    """A failover is over when each of 32 accounts has got a mail, and has opened its INBOX."""
-    with site() as start_node:
+    """A failover is over when each of 32 accounts has got a mail, and has opened its INBOX.
+
+    Before the failovers some accounts write to friends. Afterwards one friend of each replies, at another node.
+    """
+    with network_with_friends(), site() as start_node:
         nodes = [start_node(volume_size="2GiB") for _ in range(5)]
         home = settle_with_fronts(nodes)
         results.add("1,000,000 accounts", "import", seconds_of(lambda: import_accounts(home, accounts)), "s")
         chance = random.Random(1)
+        writers = chance.sample(range(accounts), WRITERS)
+        at_nodes_in_turn(write_to_friends, nodes, writers)
+        time.sleep(2)  # A crash may lose the correspondents of the last second.
         for role in ("another node", "the coordinator"):
             home = settle_with_fronts(nodes)
             victim = home if role == "the coordinator" else next(node for node in nodes if node is not home)
@@ -202,4 +249,10 @@ def million(results: Results, accounts: int = 1_000_000) -> None:
                 took = seconds_of(lambda: (victim.kill(), list(pool.map(deliver_by_retrying, doors, addresses))))
             results.add("1,000,000 accounts", f"kill {role}", took, "s", bar=FAILOVER_BAR, holds=took <= FAILOVER_BAR)
             victim.start(120)
+        settle_with_fronts(nodes)
+        at_nodes_in_turn(reply_as_friend, [*nodes[1:], nodes[0]], writers)
         results.add("1,000,000 accounts", "memory of a node", max(memory_bytes(node.pid) for node in nodes) / 1e6, "MB")
+        for node in nodes:
+            node.stop()  # Its log is complete then.
+        forgotten = WRITERS - count_known_correspondents(nodes)
+        results.add("1,000,000 accounts", "correspondents forgotten", forgotten, "", bar=0, holds=forgotten == 0)

@@ -90,7 +90,7 @@ class Router {
   template <class Call>
   async::Task<std::optional<typename Call::Answer::value_type>> Guess(ReadFence* fence,
                                                                       typename Call::Arguments arguments);
-  // The same for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
+  // As Ask(), for a call that brings mail to mailboxes or to the queue: IsHeldUp() learns from it.
   template <class Call>
   async::Task<typename Call::Answer> Bring(typename Call::Arguments arguments);
   // As Bring(), to the site's queue, which this node leads.

@@ -142,7 +142,7 @@ bool Member::ReachesMajorityOfMap() const {
   return 2 * static_cast<std::size_t>(std::ranges::count_if(voters, is_there)) > voters.size();
 }
 
-Task<Result<>> Member::Force(bool may_begin_empty) {
+Task<Result<>> Member::Force(MayBeginEmpty which) {
   if (copies_ == nullptr || map_->map().cluster == 0) {
     co_return Error(Errc::kInvalid, "this node has no replicas of the cluster's mail; run the command on another node");
   }
@@ -160,7 +160,10 @@ Task<Result<>> Member::Force(bool may_begin_empty) {
     co_return Error(Errc::kDenied,
                     "the cluster still has a quorum; `posthorn cluster remove` removes a node that is lost");
   }
-  if (const auto gone = std::ranges::count(survivors, NodeId(), &Survivors::best); gone > 0 && !may_begin_empty) {
+  const auto is_gone = [which](const Survivors& one) {
+    return one.best == NodeId() && !(which == MayBeginEmpty::kNodeQueues && replog::IsOfNodeQueue(one.partition));
+  };
+  if (const auto gone = std::ranges::count_if(survivors, is_gone); gone > 0 && which != MayBeginEmpty::kAll) {
     co_return Error(Errc::kInvalid,
                     "the surviving nodes have no replica of " + std::to_string(gone) +
                         " partitions; start another node, or give --begin-empty to give up their accounts and mail");

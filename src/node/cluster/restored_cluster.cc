@@ -59,7 +59,8 @@ async::Task<bool> RestoredCluster::Look() {
     return row.first < member->self() && row.second.state != cluster::map::Node::State::kRemoved;
   };
   if (std::ranges::any_of(member->map().map().nodes, is_before) || !co_await member->NeedsForce()) co_return false;
-  const base::Result<> forced = co_await member->Force(false);
+  // The map may be newer than the volumes, and name queues that were made after the backup.
+  const base::Result<> forced = co_await member->Force(cluster::member::Member::MayBeginEmpty::kNodeQueues);
   if (!forced && std::exchange(last_error_, forced.error().message()) != last_error_) {
     base::LogError("cluster_force_failed", {{"why", last_error_}, {"note", "it will be retried"}});
   }

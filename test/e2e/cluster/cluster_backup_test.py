@@ -109,6 +109,16 @@ class ClusterBackupTest(ClusterCase):
         self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
         wait_until(lambda: not any(os.path.exists(os.path.join(node.folder, "cluster-restored")) for node in nodes), "no marks", PATIENCE)
 
+        # A cluster that still has its disks goes back to the backup too.
+        self.send_to_all(home, [3_000])
+        for node in nodes:
+            node.kill()
+        for node in nodes:
+            node.run("restore", folder, "--cluster", "--run", second["name"])
+            node.start()
+        home = settle(nodes)
+        self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
+
 
 if __name__ == "__main__":
     run_cluster_tests()
