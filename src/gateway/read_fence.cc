@@ -32,7 +32,7 @@ bool ReadFence::HasAsked(PartitionId partition) const {
 
 FenceRequest ReadFence::RequestFor(PartitionId partition, bool is_change) const {
   FenceRequest request{.partition = partition, .guess = {}, .recent = {}};
-  if (is_change && guess_ && store::PartitionOf(guess_->id) == partition) request.guess = guess_;
+  if (is_change && HasGuess(partition)) request.guess = guess_;
   const auto is_there = [partition](const RecentQuery& one) { return store::PartitionOf(one.mailbox) == partition; };
   std::ranges::copy_if(recent_queries_, std::back_inserter(request.recent), is_there);
   return request;

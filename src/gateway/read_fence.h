@@ -96,13 +96,14 @@ class ReadFence {
   bool HasAsked(replog::PartitionId partition) const;
 
   // ---- For the Router ----
+  bool HasGuess(replog::PartitionId partition) const { return guess_ && store::PartitionOf(guess_->id) == partition; }
   FenceRequest RequestFor(replog::PartitionId partition, bool is_change) const;
   void Note(const FenceRequest& request, const FenceReply& reply);
   // The latest that the session has heard of, also in an earlier command.
   std::optional<CommitPoint> CommitOf(replog::PartitionId partition) const;
   // Until the next reply, reads go to the leader.
   void Lift(replog::PartitionId partition);
-  // The replica is late: the rest of the command does not wait for it again.
+  // The rest of the command does without the replica.
   void GiveUp() { has_given_up_ = true; }
   bool has_given_up() const { return has_given_up_; }
 

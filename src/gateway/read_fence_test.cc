@@ -94,6 +94,24 @@ TEST_F(ReadFenceTest, AWrongGuessStopsAChangeButNoRead) {
   EXPECT_FALSE(fence_.TakeWrongGuess());
 }
 
+TEST_F(ReadFenceTest, AGuessIsCheckedHereIfTheLeadHasComeHere) {
+  fence_.Expect({.account = account_, .name = "Other", .id = inbox_});
+  router_.leaders().Set(partition(), kThisNode, true);
+  EXPECT_EQ(Append().error().code(), base::Errc::kNotFound);
+  EXPECT_TRUE(fence_.TakeWrongGuess());
+  EXPECT_TRUE(Append().has_value());
+}
+
+TEST_F(ReadFenceTest, AnOlderLeaderThatTheVersionDoesNotShowIsAskedAgainAndGetsNoGuess) {
+  fates_ = {Fate::kNotKnown};
+  EXPECT_EQ(Read(1), 1U);
+  fence_.Expect({.account = account_, .name = "INBOX", .id = inbox_});
+  fates_ = {Fate::kNotKnown};
+  EXPECT_EQ(Append().error().code(), base::Errc::kNotFound);
+  EXPECT_TRUE(fence_.TakeWrongGuess());
+  EXPECT_EQ(near_.Run(session_.GuessMailbox(account_, "INBOX")), std::nullopt);
+}
+
 TEST_F(ReadFenceTest, RecentIsClaimedOnceWithWhatTheChangeBrings) {
   fence_.AskAlong({.mailbox = inbox_, .claims = true});
   ASSERT_TRUE(Append().has_value());

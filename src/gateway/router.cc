@@ -176,6 +176,12 @@ Task<Result<std::string>> Router::Attempt(NodeNumber leader, const PendingCall* 
 Task<Result<std::string>> Router::AttemptFenced(NodeNumber leader, const PendingCall* pending) {
   const FenceRequest request = pending->fence->RequestFor(pending->partition, pending->nature >= Nature::kChanges);
   Result<std::string> answer = co_await SendQuestion(leader, pending, request);
+  // An older node that is being removed no longer counts for the version, but may still lead. It can check no guess.
+  if (answer && *answer == UnknownCallAnswer()) {
+    if (!request.guess) co_return co_await SendQuestion(leader, pending, std::nullopt);
+    pending->fence->GiveUp();
+    answer = WithFenceReply(Refusal(WrongGuess()), {.commit = {}, .is_guess_wrong = true, .recent = {}});
+  }
   if (!Says(answer, Verdict::kFenced)) co_return answer;
   ASSIGN_OR_CO_RETURN(const FenceReply reply, TakeFenceReply(&*answer));
   pending->fence->Note(request, reply);
@@ -209,6 +215,13 @@ Task<bool> Router::CatchUp(ReadFence* fence, PartitionId partition) {
   if (!commit || co_await leaders_.AwaitCommit(partition, *commit)) co_return true;
   fence->GiveUp();
   co_return false;
+}
+
+Task<bool> Router::IsGuessWrong(ReadFence* fence, PartitionId partition) {
+  const FenceRequest request = fence->RequestFor(partition, true);
+  const bool is_wrong = request.guess && co_await host_.IsWrong(*request.guess);
+  fence->Note(request, {.commit = {}, .is_guess_wrong = is_wrong, .recent = {}});
+  co_return is_wrong;
 }
 
 bool Router::HoldsForAllReplicas(const Error& error) {

@@ -149,6 +149,7 @@ class Router {
   bool IsOrphaned(const PendingCall& pending) const;
   // Whether this node follows, and its replica has come as far as the fence knows the leader to be.
   async::Task<bool> CatchUp(ReadFence* fence, replog::PartitionId partition);
+  async::Task<bool> IsGuessWrong(ReadFence* fence, replog::PartitionId partition);
   // Whether a replica's error is about the mailbox, and not about the replica.
   static bool HoldsForAllReplicas(const base::Error& error);
   // Nothing: it is for this node by now.
@@ -226,6 +227,11 @@ async::Task<typename Call::Answer> Router::AskBehind(ReadFence* fence, typename 
   std::optional<Leaders::Visit> visit;
   if (Call::kNature != Nature::kWaits && leaders_.IsHere(pending.partition)) {
     visit.emplace(&leaders_, pending.partition, pending.has_mail_of_client);
+  }
+  if constexpr (Call::kNature >= Nature::kChanges) {
+    // The lead may have come here since the guess.
+    if (fence != nullptr && fence->HasGuess(pending.partition) && co_await IsGuessWrong(fence, pending.partition))
+      co_return WrongGuess();
   }
   typename Call::Answer answer = co_await Call::Make(&host_, pending.is_repeat, &arguments);
   if (visit && call::IsFinalNo<Call>(answer)) {

@@ -68,6 +68,10 @@ std::string WithFenceReply(std::string_view answer, const FenceReply& reply);
 // Of an answer with the verdict kFenced; the answer within it is left. Errors: kUnsupported.
 base::Result<FenceReply> TakeFenceReply(std::string* answer);
 
+inline base::Error WrongGuess() {
+  return {base::Errc::kNotFound, "there is no such mailbox"};
+}
+
 // The answer to a call that the leader does not know or cannot decode. It has done nothing.
 const std::string& UnknownCallAnswer();
 

@@ -49,7 +49,7 @@ Task<std::string> RpcServer::AnswerFenced(const Question* question) {
   reply.is_guess_wrong = request.guess && co_await host_->IsWrong(*request.guess);
   std::string answer;
   if (reply.is_guess_wrong) {
-    answer = Refusal(Error(Errc::kNotFound, "there is no such mailbox"));
+    answer = Refusal(WrongGuess());
   } else {
     // The session is told of all messages that it claims: they came before a read, or with its change.
     const bool is_change = IsChange(question->call);

@@ -33,6 +33,7 @@ using base::Result;
 namespace {
 
 constexpr std::string_view kClusterRunEnding = ".cluster.json";
+constexpr std::string_view kMemoryFolderEnding = ".memory";
 constexpr std::uint64_t kClusterRunVersion = 1;
 
 std::string SharedSegmentsPath(const fs::path& backup) {
@@ -94,6 +95,21 @@ std::string ClusterBackup::FolderOf(std::uint32_t node) const {
   return fmt::format("{}/nodes/{}", path_, node);
 }
 
+std::string ClusterBackup::MemoryPathOf(const std::string& run, std::uint32_t node) const {
+  return fmt::format("{}/{}{}/{}", path_, run, kMemoryFolderEnding, node);
+}
+
+Result<> ClusterBackup::AddMemory(const std::string& run, std::uint32_t node, const std::string& copy) const {
+  const fs::path path = MemoryPathOf(run, node);
+  std::error_code failed;
+  fs::create_directories(path.parent_path(), failed);
+  if (!failed) fs::permissions(path.parent_path(), fs::perms::owner_all, failed);
+  if (failed) return BackupError("write into " + path_, failed.value());
+  ASSIGN_OR_RETURN(const std::string bytes, ReadWholeFile(copy));
+  RETURN_IF_ERROR(WriteDurableFile(path.string(), bytes));
+  return SyncBackupFolder(path.parent_path().string());
+}
+
 std::vector<std::string> ClusterBackup::NodeFolders() const {
   std::vector<std::string> folders;
   std::error_code failed;
@@ -143,6 +159,10 @@ Result<> ClusterBackup::AddRun(const ClusterRun& run, std::size_t keep) {
     fs::remove(fmt::format("{}/{}{}", path_, runs_.front(), kClusterRunEnding), failed);
     if (failed) return BackupError("remove the oldest backup in " + path_, failed.value());
     runs_.erase(runs_.begin());
+  }
+  ASSIGN_OR_RETURN(const std::vector<std::string> memories, ListNamesEndingWith(path_, kMemoryFolderEnding));
+  for (const std::string& name : memories) {
+    if (name < runs_.front()) fs::remove_all(fmt::format("{}/{}{}", path_, name, kMemoryFolderEnding), failed);
   }
   for (const std::string& path : NodeFolders()) {
     ASSIGN_OR_RETURN(BackupFolder folder, BackupFolder::OpenToWrite(path));

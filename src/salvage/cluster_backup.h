@@ -41,6 +41,10 @@ class ClusterBackup {
   // Empty: the newest. Errors: kNotFound, kCorrupt, kUnsupported.
   base::Result<ClusterRun> FindRun(const std::string& name) const;
   std::string FolderOf(std::uint32_t node) const;
+  // Of the node's `cluster-memory` as it was in that run. Its folder has only the newest.
+  std::string MemoryPathOf(const std::string& run, std::uint32_t node) const;
+  // Before AddRun().
+  base::Result<> AddMemory(const std::string& run, std::uint32_t node, const std::string& copy) const;
 
   // Adds the run, then removes the oldest ones beyond `keep` and what no run needs. No node's folder may be open to
   // write.

@@ -154,8 +154,8 @@ ClusterCommands::Answer ClusterCommands::SetWeight(Arguments arguments) {
 ClusterCommands::Answer ClusterCommands::Force(Arguments arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
   ASSIGN_OR_CO_RETURN(const bool may_begin_empty, arguments.Flag("begin_empty"));
-  using enum cluster::member::Member::MayBeginEmpty;
-  CO_RETURN_IF_ERROR(co_await member->Force(may_begin_empty ? kAll : kNone));
+  using enum cluster::member::Member::ForceMode;
+  CO_RETURN_IF_ERROR(co_await member->Force(may_begin_empty ? kBeginsEmpty : kKeepsAll));
   co_return co_await Status(Arguments({}));
 }
 

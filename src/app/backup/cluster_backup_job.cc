@@ -1,5 +1,6 @@
 #include "app/backup/cluster_backup_job.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -12,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "admin/control/json_values.h"
+#include "app/backup/backup_holders.h"
 #include "app/backup/remote_volume.h"
 #include "app/backup/run_names.h"
 #include "async/run_to_end.h"
@@ -88,7 +90,15 @@ Result<salvage::BackupReport> ClusterBackupJob::Copy(Node* node, Round round, ba
   options.check_source = std::bind_front(&RemoteVolume::Check, &volume);
   ASSIGN_OR_RETURN(options.files, volume.ListFiles());
   const auto copy = round == Round::kAhead ? salvage::CopyAhead : salvage::TakeBackup;
-  return async::RunToEnd<salvage::BackupReport>(&shard, copy(&volume, &node->folder, std::move(options)));
+  const std::vector<std::string> files = options.files;
+  ASSIGN_OR_RETURN(salvage::BackupReport report,
+                   async::RunToEnd<salvage::BackupReport>(&shard, copy(&volume, &node->folder, std::move(options))));
+  const auto memory = std::ranges::find_if(files, IsClusterMemory);
+  if (round == Round::kLast && memory != files.end()) {
+    RETURN_IF_ERROR(
+        backup_->AddMemory(report_.run.name, node->row.number, node->folder.path() + "/configuration" + *memory));
+  }
+  return report;
 }
 
 }  // namespace app

@@ -112,6 +112,7 @@ Result<> BackupSubcommands::ChooseNode() {
     return Error(Errc::kNotFound, fmt::format("backup {} has no node {}; it has {}", run.name, node_, NameNodes(run)));
   }
   folder_ = backup.FolderOf(node_);
+  memory_of_run_ = backup.MemoryPathOf(run.name, node_);
   if (!lists_) run_ = run.name;
   is_of_cluster_ = false;
   return {};

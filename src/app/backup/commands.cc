@@ -58,19 +58,6 @@ Result<> GiveToNode(const node::NodeConfig& config, const std::vector<std::strin
   return {};
 }
 
-// A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
-Result<bool> RestorePartInCluster(const std::string& folder, const salvage::BackupRun& run,
-                                  const node::NodeConfig& config) {
-  const auto memory = std::ranges::find_if(run.files, IsClusterMemory);
-  if (memory == run.files.end()) return false;
-  std::error_code failed;
-  // One that is there is newer, and notices that the volume was set back.
-  if (fs::exists(node::ClusterMemoryPath(config), failed)) return true;
-  fs::create_directories(config.data_folder, failed);
-  RETURN_IF_ERROR(node::RestoreClusterMemory(folder + "/configuration" + *memory, config));
-  return true;
-}
-
 // Removes what describes the volume that is being replaced.
 void ForgetOldVolume(const node::NodeConfig& config) {
   std::error_code failed;
@@ -212,7 +199,7 @@ void BackupSubcommands::AddRestore(CLI::App* root) {
       ->type_name("ID");
   restore
       ->add_flag("--cluster", restores_cluster_,
-                 "Restore the whole cluster: give the same command on each of its machines")
+                 "Restore the whole cluster: stop all its nodes, then give this command on each machine")
       ->excludes("--account");
   restore
       ->add_option("--node", node_,
@@ -304,12 +291,12 @@ Result<std::string> BackupSubcommands::ReplaceVolume(async::Shard* shard, salvag
     return std::move(written).error();
   }
   ForgetOldVolume(config);
-  ASSIGN_OR_RETURN(std::string aside, SetVolumeAside(path));
+  ASSIGN_OR_RETURN(std::string aside, SetAside(path));
   RETURN_IF_ERROR(mffs::NameFile(unfinished, path));
   return aside;
 }
 
-Result<std::string> BackupSubcommands::SetVolumeAside(const std::string& path) const {
+Result<std::string> BackupSubcommands::SetAside(const std::string& path) const {
   std::error_code failed;
   if (!fs::exists(path, failed)) return std::string();
   const std::string aside = fmt::format("{}.before-{}", path, NameOfRun(clock_.WallNow()));
@@ -327,6 +314,21 @@ Result<> BackupSubcommands::WriteVolume(async::Shard* shard, salvage::BackupDevi
       }));
 }
 
+Result<bool> BackupSubcommands::RestorePartInCluster(const salvage::BackupRun& run,
+                                                     const node::NodeConfig& config) const {
+  const auto memory = std::ranges::find_if(run.files, IsClusterMemory);
+  if (memory == run.files.end()) return false;
+  std::error_code failed;
+  // One that is there is newer, and notices that the volume was set back. But if all nodes go back, their map must too:
+  // a newer one may lack queues that have mail in the backup.
+  if (!restores_cluster_ && fs::exists(node::ClusterMemoryPath(config), failed)) return true;
+  RETURN_IF_ERROR(SetAside(node::ClusterMemoryPath(config)));
+  fs::create_directories(config.data_folder, failed);
+  const bool has_own = !memory_of_run_.empty() && fs::exists(memory_of_run_, failed);
+  RETURN_IF_ERROR(node::RestoreClusterMemory(has_own ? memory_of_run_ : folder_ + "/configuration" + *memory, config));
+  return true;
+}
+
 int BackupSubcommands::RestoreVolume() {
   const auto files = RestoreFiles();
   if (!files) return invocation_->Fail(files.error());
@@ -342,7 +344,7 @@ int BackupSubcommands::RestoreVolume() {
   const auto aside = ReplaceVolume(&shard, backup->get(), *config);
   if (!aside) return invocation_->Fail(aside.error());
   const std::string path = config->VolumePath();
-  const auto is_of_cluster = RestorePartInCluster(folder_, (*backup)->run(), *config);
+  const auto is_of_cluster = RestorePartInCluster((*backup)->run(), *config);
   if (!is_of_cluster) return invocation_->Fail(is_of_cluster.error());
   if (const auto marked = node::MarkRestoredWithCluster(*config, restores_cluster_); !marked)
     return invocation_->Fail(marked.error());
@@ -354,7 +356,8 @@ int BackupSubcommands::RestoreVolume() {
   invocation_->Print(fmt::format("restored {} to {}; start the node: it will rebuild its index first\n", name, path));
   if (restores_cluster_) {
     invocation_->Print(fmt::format(
-        "this is node {}: the cluster begins to serve when all its nodes are restored and running\n", node_));
+        "this is node {}: start it only when no node with newer data runs; the cluster serves when all nodes are restored and running\n",
+        node_));
   } else if (*is_of_cluster) {
     invocation_->Print(
         "this node belongs to a cluster: if the other nodes are running, they bring it up to date; otherwise restore "

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "node/config/config.h"
+#include "salvage/backup_folder.h"
 
 namespace app {
 
@@ -34,10 +35,12 @@ class BackupSubcommands {
   base::Result<bool> AskNodeForCheckpoint() const;
   // Brings back the configuration's files that are missing here, and returns them.
   base::Result<std::vector<std::string>> RestoreFiles() const;
-  // Both return the name that the volume which was there has now; empty: there was none.
+  // A node of a cluster cannot open its volume without it. False: the backup is of a node alone.
+  base::Result<bool> RestorePartInCluster(const salvage::BackupRun& run, const node::NodeConfig& config) const;
+  // Both return the name that the file which was there has now; empty: there was none.
   base::Result<std::string> ReplaceVolume(async::Shard* shard, salvage::BackupDevice* backup,
                                           const node::NodeConfig& config) const;
-  base::Result<std::string> SetVolumeAside(const std::string& path) const;
+  base::Result<std::string> SetAside(const std::string& path) const;
   base::Result<> WriteVolume(async::Shard* shard, salvage::BackupDevice* backup, const std::string& path) const;
 
   // --- Of a whole cluster: cluster_commands.cc ---
@@ -64,6 +67,7 @@ class BackupSubcommands {
   bool is_of_cluster_ = false;
   bool restores_cluster_ = false;
   std::uint32_t node_ = 0;
+  std::string memory_of_run_;  // The path of that node's `cluster-memory` in a cluster's backup.
   std::string run_;
   bool lists_ = false;
   bool force_ = false;

@@ -98,12 +98,15 @@ class Member final : private LinksUser, private MapPeers, private CopyPeers {
   async::Task<base::Result<>> SetState(raft::NodeId node, map::Node::State state);
   // The same for its weight.
   async::Task<base::Result<>> SetWeight(raft::NodeId node, std::uint32_t weight);
-  // Of the partitions that no node has a replica of.
-  enum class MayBeginEmpty : std::uint8_t { kNone, kNodeQueues, kAll };
+  enum class ForceMode : std::uint8_t {
+    kKeepsAll,     // Each partition needs a replica.
+    kBeginsEmpty,  // Those that have none begin empty.
+    kRestored,     // No node may be lost. Node queues that are newer than the volumes begin empty.
+  };
   // The nodes that are not linked are lost for good: the others go on with what they have. Returns when that is
   // decided; one serves a moment later. Errors: kDenied (the cluster can go on without that), kInvalid (of some
   // partitions no copy is left, and they must not begin empty), kIo.
-  async::Task<base::Result<>> Force(MayBeginEmpty which);
+  async::Task<base::Result<>> Force(ForceMode mode);
   // Whether all nodes are linked, and still no majority can form: too many were restored or set back.
   async::Task<bool> NeedsForce();
   // Where copies should go next.

@@ -142,7 +142,7 @@ bool Member::ReachesMajorityOfMap() const {
   return 2 * static_cast<std::size_t>(std::ranges::count_if(voters, is_there)) > voters.size();
 }
 
-Task<Result<>> Member::Force(MayBeginEmpty which) {
+Task<Result<>> Member::Force(ForceMode mode) {
   if (copies_ == nullptr || map_->map().cluster == 0) {
     co_return Error(Errc::kInvalid, "this node has no replicas of the cluster's mail; run the command on another node");
   }
@@ -153,6 +153,7 @@ Task<Result<>> Member::Force(MayBeginEmpty which) {
   for (const member::Host& host : Hosts()) {
     (host.id == self() || (host.is_there && is_understood) ? left : force.lost).push_back(host.id);
   }
+  if (mode == ForceMode::kRestored && !force.lost.empty()) co_return Error(Errc::kBusy, "a node cannot be reached");
   ASSIGN_OR_CO_RETURN(const std::vector<Survivors> survivors, co_await copies_->FindSurvivors(left));
   const bool is_stuck =
       std::ranges::any_of(survivors, &Survivors::lacks_majority) || map_->map().settings.contains(map::kForcedSetting);
@@ -160,10 +161,10 @@ Task<Result<>> Member::Force(MayBeginEmpty which) {
     co_return Error(Errc::kDenied,
                     "the cluster still has a quorum; `posthorn cluster remove` removes a node that is lost");
   }
-  const auto is_gone = [which](const Survivors& one) {
-    return one.best == NodeId() && !(which == MayBeginEmpty::kNodeQueues && replog::IsOfNodeQueue(one.partition));
+  const auto is_gone = [mode](const Survivors& one) {
+    return one.best == NodeId() && !(mode == ForceMode::kRestored && replog::IsOfNodeQueue(one.partition));
   };
-  if (const auto gone = std::ranges::count_if(survivors, is_gone); gone > 0 && which != MayBeginEmpty::kAll) {
+  if (const auto gone = std::ranges::count_if(survivors, is_gone); gone > 0 && mode != ForceMode::kBeginsEmpty) {
     co_return Error(Errc::kInvalid,
                     "the surviving nodes have no replica of " + std::to_string(gone) +
                         " partitions; start another node, or give --begin-empty to give up their accounts and mail");

@@ -49,9 +49,8 @@ bool IsLedElsewhere(const Conversation* c) {
 
 }  // namespace
 
-void BeginReads(Conversation* c, bool tells_changes) {
-  c->fence.BeginCommand();
-  if (tells_changes && c->selected.has_value() && c->selected->mail.is_owner() && !c->rev2 && IsLedElsewhere(c)) {
+void AskAlongForSelected(Conversation* c) {
+  if (c->selected.has_value() && c->selected->mail.is_owner() && !c->rev2 && IsLedElsewhere(c)) {
     c->fence.AskAlong({.mailbox = c->selected->mail.id(), .claims = !c->selected->read_only});
   }
 }

@@ -66,9 +66,8 @@ struct Conversation {
   std::optional<ChangeFeed> feed;  // There while the session runs.
 };
 
-// Before each command, and each round of IDLE: its reads show all that was acknowledged until now. `tells_changes`: it
-// will end by telling those of the mailbox that is selected now.
-void BeginReads(Conversation* c, bool tells_changes);
+// For a command that will end by telling the changes of the selected mailbox: a follower's one RPC claims \Recent too.
+void AskAlongForSelected(Conversation* c);
 
 // Between two steps of a long answer: sends what has gathered, and passes the turn on when it is over. False: the
 // client is gone, and nobody waits for the rest.

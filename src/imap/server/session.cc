@@ -162,7 +162,8 @@ async::Task<void> Session::HandleCommand(TaggedCommand command) {
   const bool polls = PollsMailbox(command.command);
   const bool is_expunge = std::holds_alternative<Expunge>(command.command);
   conversation_.tag = command.tag;
-  BeginReads(&conversation_, rule.telling != Rule::kTellNothing && !LeavesMailbox(command.command));
+  conversation_.fence.BeginCommand();
+  if (rule.telling != Rule::kTellNothing && !LeavesMailbox(command.command)) AskAlongForSelected(&conversation_);
   Reply reply;
   if (const std::string_view why_not = WhyNotNow(rule.state, conversation_); !why_not.empty()) {
     reply = Bad(std::string(why_not));

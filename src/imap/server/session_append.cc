@@ -31,9 +31,10 @@ async::Task<Reply> Session::Do(Append) {
 
 async::Task<void> Session::HandleAppend(AppendBegins begins) {
   ++commands_;
-  BeginReads(&conversation_, true);
+  conversation_.fence.BeginCommand();
   TaggedCommand command = ParseAppendHead(begins.head, settings_->parser, conversation_.names);
   auto target = co_await OpenTarget(&conversation_, &command.command);
+  AskAlongForSelected(&conversation_);  // Not before: an APPEND that is refused at once tells no changes.
   std::optional<Reply> reply;
   if (!target.has_value()) reply = target.error();
   std::optional<AppendBegins> next = std::move(begins);

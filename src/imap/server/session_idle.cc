@@ -32,7 +32,8 @@ async::Task<Reply> Session::Do(Idle) {
       is_between_responses_ = false;
       continue;
     }
-    BeginReads(&conversation_, true);
+    conversation_.fence.BeginCommand();
+    AskAlongForSelected(&conversation_);
     co_await TellChanges(&conversation_, MailboxView::Expunges::kAllowed);
     co_await conversation_.out.Flush();
     connection_->SetDeadline(settings_->idle_timeout);  // For the read that goes on; the write may have shortened it.
@@ -42,7 +43,8 @@ async::Task<Reply> Session::Do(Idle) {
   }
   auto line = std::move(idling_->line);
   co_await StopIdling();
-  BeginReads(&conversation_, true);
+  conversation_.fence.BeginCommand();
+  AskAlongForSelected(&conversation_);
   if (!line.has_value()) co_return Ok("IDLE ended");  // The mailbox or the client is gone: BYE follows.
   if (!line->has_value()) {
     Lost(line->error());

@@ -59,8 +59,7 @@ async::Task<bool> RestoredCluster::Look() {
     return row.first < member->self() && row.second.state != cluster::map::Node::State::kRemoved;
   };
   if (std::ranges::any_of(member->map().map().nodes, is_before) || !co_await member->NeedsForce()) co_return false;
-  // The map may be newer than the volumes, and name queues that were made after the backup.
-  const base::Result<> forced = co_await member->Force(cluster::member::Member::MayBeginEmpty::kNodeQueues);
+  const base::Result<> forced = co_await member->Force(cluster::member::Member::ForceMode::kRestored);
   if (!forced && std::exchange(last_error_, forced.error().message()) != last_error_) {
     base::LogError("cluster_force_failed", {{"why", last_error_}, {"note", "it will be retried"}});
   }

@@ -12,7 +12,7 @@ import tarfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.cluster_case import PATIENCE, ClusterCase, run_cluster_tests
-from fixtures.posthorn_node import ROOT, message, wait_until
+from fixtures.posthorn_node import ROOT, free_port, message, wait_until
 from storage import golden_cluster_backup as golden
 
 # tools/ is on the path by posthorn_node.
@@ -48,6 +48,10 @@ class ClusterBackupTest(ClusterCase):
         finally:
             close(client)
 
+    def assert_restored(self, node, known):
+        self.assertEqual({user: self.contents(node, user) for user in USERS}, known)
+        wait_until(lambda: len(node.run("queue", "list", "--json", check=False).stdout.splitlines()) == 4, "the queued mail", 30)
+
     def test_the_golden_one_is_read(self):
         with tarfile.open(os.path.join(ROOT, "test/golden/cluster-backup-1.tar.xz")) as archive:
             archive.extractall(self.folder)
@@ -61,7 +65,7 @@ class ClusterBackupTest(ClusterCase):
             self.assertEqual([mail.endswith(sent) for mail, sent in zip(found, golden.mails_of(user).values())], [True, True])
 
     def test_a_cluster_is_backed_up_with_each_mail_once_and_comes_back(self):
-        nodes = self.make_nodes(4)
+        nodes = self.make_nodes(4, mail='relay_domains = ["far.test"]', more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]')
         home = form(nodes)
         home.add_accounts(USERS)
         front = self.without(nodes, home)[0]
@@ -76,6 +80,8 @@ class ClusterBackupTest(ClusterCase):
             self.assertGreater(self.metric(node, "posthorn_backup_last_success_time_seconds"), 0)
 
         self.send_to_all(front, [3_000])
+        for node in nodes:  # Nobody listens at its route, so it stays in that node's queue.
+            self.send(node, "you@far.test", "queued")
         second = json.loads(home.run("backup", folder, "--cluster", "--json", "--keep", "1").stdout)
         self.assertLess(second["bytes_copied"], sent / 10)
         self.assertEqual(front.run("restore", folder, "--list").stdout.split(), [second["name"]])
@@ -106,18 +112,20 @@ class ClusterBackupTest(ClusterCase):
             self.assertIn(f"this is node {node.number}", node.run("restore", folder, "--cluster", "--run", second["name"]).stdout)
             node.start()
         home = settle(nodes)
-        self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
+        self.assert_restored(home, known)
         wait_until(lambda: not any(os.path.exists(os.path.join(node.folder, "cluster-restored")) for node in nodes), "no marks", PATIENCE)
 
-        # A cluster that still has its disks goes back to the backup too.
-        self.send_to_all(home, [3_000])
+        # A cluster that still has its disks goes back too, with the mail of queues that its map has dropped since.
+        self.send(home, USERS[0], "later")
+        home.run("queue", "remove", "--all", "--yes")
+        wait_until(lambda: not any(row["is_closing"] for row in home.call("cluster.map")["partitions"]), "the old queues' end", PATIENCE)
         for node in nodes:
             node.kill()
         for node in nodes:
             node.run("restore", folder, "--cluster", "--run", second["name"])
             node.start()
         home = settle(nodes)
-        self.assertEqual({user: self.contents(home, user) for user in USERS}, known)
+        self.assert_restored(home, known)
 
 
 if __name__ == "__main__":
