@@ -72,8 +72,9 @@ async::Task<Reply> AppendTarget::Finish(Append append, replog::Body body) {
 async::Task<bool> AppendTarget::FindAgain() {
   if (!c_->fence.TakeWrongGuess()) co_return false;
   base::Result<FoundMailbox> found = co_await FindMailbox(c_, mailbox_.name, store::MailboxDetail::kName);
-  if (found.has_value()) mailbox_ = *std::move(found);
-  co_return found.has_value();
+  if (!found.has_value()) co_return false;
+  mailbox_ = *std::move(found);
+  co_return true;
 }
 
 Reply AppendTarget::Refuse(const base::Error& error) const {

@@ -65,7 +65,8 @@ class ClusterBackupTest(ClusterCase):
             self.assertEqual([mail.endswith(sent) for mail, sent in zip(found, golden.mails_of(user).values())], [True, True])
 
     def test_a_cluster_is_backed_up_with_each_mail_once_and_comes_back(self):
-        nodes = self.make_nodes(4, mail='relay_domains = ["far.test"]', more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]')
+        nodes = self.make_nodes(4, mail='relay_domains = ["far.test"]',
+                                more=f'[deliver]\nroutes = ["far.test smtp:127.0.0.1:{free_port()}"]')
         home = form(nodes)
         home.add_accounts(USERS)
         front = self.without(nodes, home)[0]

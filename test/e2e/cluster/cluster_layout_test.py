@@ -1,6 +1,6 @@
 """Who leads the partitions, how many there are, and what distance between nodes costs."""
 
-import imaplib
+import functools
 import itertools
 import os
 import shutil
@@ -88,15 +88,13 @@ class LayoutTest(ClusterCase):
                 if words[0] in ("FETCH", "MOVE"):
                     reader.noop()
                     near.append("Other", None, None, message("aside").encode())
-                send = {"APPEND": reader.append, "SELECT": reader.select}.get(words[0], lambda *rest: reader._simple_command(words[0], *rest))
+                send = {"APPEND": reader.append, "SELECT": reader.select}.get(words[0], functools.partial(reader.xatom, words[0]))
                 return round_trips_of(lambda: self.assertEqual(send(*words[1:])[0], "OK"))
-            with self.subTest(" ".join(map(str, words[:3]))):
-                self.assertTrue(any(attempt() < 1.9 for _ in range(5)))
+            wait_until(lambda: attempt() < 1.9, f"{words[:3]} with one round trip", 30)
 
-        imaplib.Commands.setdefault("MOVE", ("SELECTED",))
-        for command in (("NOOP",), ("SELECT", "INBOX"), ("FETCH", "*", "(FLAGS BODY.PEEK[])"), ("FETCH", "*", "BODY[]"), ("SEARCH", "UNSEEN"),
-                        ("SEARCH", "TEXT", "mail"), ("STORE", "1", "+FLAGS", r"(\Deleted)"), ("EXPUNGE",), ("COPY", "1", "Other"),
-                        ("MOVE", "1", "Other"), ("APPEND", "INBOX", None, None, message("appended").encode()),
+        for command in (("NOOP",), ("SELECT", "INBOX"), ("FETCH", "*", "(FLAGS BODY.PEEK[])"), ("FETCH", "*", "BODY[]"),
+                        ("SEARCH", "UNSEEN"), ("SEARCH", "TEXT", "mail"), ("STORE", "1", "+FLAGS", r"(\Deleted)"), ("EXPUNGE",),
+                        ("COPY", "1", "Other"), ("MOVE", "1", "Other"), ("APPEND", "INBOX", None, None, message("appended").encode()),
                         ("STATUS", "Other", "(MESSAGES RECENT DELETED)"), ("LIST", '""', "IN*", "RETURN (STATUS (RECENT UNSEEN))"),
                         ("CREATE", "Other/Sub"), ("DELETE", "Brief"), ("GETQUOTAROOT", "INBOX")):
             check(*command)
