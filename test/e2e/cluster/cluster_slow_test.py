@@ -62,10 +62,17 @@ class SlowTest(ClusterCase):
         speed = 128 << 10
         *quick, slow = nodes = self.form_with(0, 0, 0, 0)
         home = settle(nodes)
+
+        def leads():
+            return [row["leads"] for row in home.call("cluster.status")["nodes"]]
+        partitions = sum(leads())
         slow.stop()
         self.edit(slow, "bytes_per_second = 0", f"bytes_per_second = {speed}")
         slow.start()
         await_fronts(self.without(nodes, home))
+        # A partition that is just being handed to a flooded disk has no leader until that has written its vote.
+        wait_until(lambda: sum(now := leads()) == partitions and max(now) - min(now) <= 8 or "cluster_disk_slow" in slow.log(),
+                   "its share of the leaders", PATIENCE)
         apart = [account for account in ACCOUNTS if slow.number not in home.copies_of(account)]
         backlog = (len(ACCOUNTS) - len(apart)) * len(LARGE) / speed
         self.assertGreater(backlog, 20, "seconds")
