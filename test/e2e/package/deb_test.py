@@ -179,7 +179,7 @@ class FirstMinutesTest(unittest.TestCase):
             self.exchange_mail()
             print(f"from the package to mail in and out: {time.monotonic() - began:.0f} s")
             status = self.machine.run("posthorn", "status").stdout
-            self.assertIn("serving   example.test; 1 account; self-signed certificate", status)
+            self.assertIn("domains   example.test; 1 account; self-signed certificate", status)
             self.assertIn("warnings  none", status)
             self.restore_a_backup()
 
