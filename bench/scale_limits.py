@@ -33,6 +33,7 @@ MAILS_A_SECOND = 40
 BALANCE_BAR = 1.3
 PACKETS_BAR = 1.2
 PROCESSOR_BAR = 1.3
+PROCESSOR_PAIRS = 7
 FAILOVER_BAR = 5
 ROUND_TRIP = 0.08
 CROSSING_BAR = 2
@@ -132,9 +133,28 @@ def read_real_mail(count: int) -> list[bytes]:
     return [re.sub(rb"\r*\n|\r", b"\r\n", pathlib.Path(path).read_bytes()) for path in paths]
 
 
+def microseconds_a_mail(nodes: Sequence[ClusterNode], mails: Sequence[bytes]) -> float:
+    idle = usage_during(nodes, lambda: time.sleep(3))
+    busy = usage_during(nodes, lambda: send_real_mail(nodes, mails))
+    return 1e6 * (sum(busy.processor) - sum(idle.processor)) / MAILS_A_SECOND
+
+
+def compare_with_four(results: Results, sixteen: Sequence[ClusterNode], start_node: NodeMaker) -> None:
+    """The two clusters get the same mails in turns, because the speed of a virtual machine drifts by more than the bar allows."""
+    share = 6 * MAILS_A_SECOND
+    mails = read_real_mail((1 + PROCESSOR_PAIRS) * share)
+    four = [start_node() for _ in range(4)]
+    import_accounts(settle_with_fronts(four), 1000)
+    send_real_mail(four, mails[:share])
+    pairs = [[microseconds_a_mail(nodes, mails[first:first + share]) for nodes in (sixteen, four)]
+             for first in range(share, len(mails), share)]
+    ratio = median([large / small for large, small in pairs])
+    results.add("16 nodes", "us a mail", median([large for large, _ in pairs]), "", "4 nodes", median([small for _, small in pairs]),
+                ratio, PROCESSOR_BAR, ratio <= PROCESSOR_BAR, runs=PROCESSOR_PAIRS)
+
+
 def balance(results: Results, seconds: float) -> None:
     mails = read_real_mail(round(MAILS_A_SECOND * seconds))
-    processor_us: dict[int, float] = {}
     packets: dict[int, float] = {}
     with site() as start_node:
         nodes = [start_node()]
@@ -151,15 +171,14 @@ def balance(results: Results, seconds: float) -> None:
             results.add(case, "busiest node", 100 * max(busy.processor), "% core", "mean node", 100 * mean, ratio, BALANCE_BAR,
                         ratio <= BALANCE_BAR)
             for_mail = [under_load - at_rest for under_load, at_rest in zip(busy.processor, idle.processor)]
-            processor_us[count] = 1e6 * sum(for_mail) / MAILS_A_SECOND
             packets[count] = (busy.packets - idle.packets) / MAILS_A_SECOND
             results.add(case, "idle node", 100 * sum(idle.processor) / count, "% core")
             results.add(case, "a mail at coordinator", 1e6 * for_mail[nodes.index(home)] / MAILS_A_SECOND, "us", "mean node",
-                        processor_us[count] / count)
+                        1e6 * sum(for_mail) / MAILS_A_SECOND / count)
             results.add(case, "packets a mail", packets[count], "")
-    for metric, figures, smaller, bar in (("packets a mail", packets, 8, PACKETS_BAR), ("us a mail", processor_us, 4, PROCESSOR_BAR)):
-        ratio = figures[16] / figures[smaller]
-        results.add("16 nodes", metric, figures[16], "", f"{smaller} nodes", figures[smaller], ratio, bar, ratio <= bar)
+        ratio = packets[16] / packets[8]
+        results.add("16 nodes", "packets a mail", packets[16], "", "8 nodes", packets[8], ratio, PACKETS_BAR, ratio <= PACKETS_BAR)
+        compare_with_four(results, nodes, start_node)
 
 
 def seconds_of(action: Callable[[], object]) -> float:

@@ -40,8 +40,12 @@ namespace {
 // whose link has ended is replaced at once (cluster::member::Copies).
 constexpr std::uint32_t kPatienceTicks = 30;
 // While all is well a group has a heartbeat each 0.8 s. A busy one has none, and the first 1.2 s after its work.
-constexpr raft::DriverOptions kDriver{
-    .disk_ticks_max = kPatienceTicks, .spreads_leads = false, .leader_rest_ticks = 3, .follower_rest_ticks = 12};
+// It falls asleep before the second.
+constexpr raft::DriverOptions kDriver{.sleep_after_ticks = 16,
+                                      .disk_ticks_max = kPatienceTicks,
+                                      .spreads_leads = false,
+                                      .leader_rest_ticks = 3,
+                                      .follower_rest_ticks = 12};
 // An index that has room again has a backlog, and may fill that room at once.
 constexpr std::chrono::seconds kIllnessHeld{30};
 constexpr std::string_view kCopiesPrefix = "cluster-copies-";
