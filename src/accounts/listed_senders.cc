@@ -11,8 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "accounts/listed_senders.h"
-
 namespace accounts {
 
 using async::Task;

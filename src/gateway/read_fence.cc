@@ -5,8 +5,6 @@
 #include <optional>
 #include <vector>
 
-#include "gateway/read_fence.h"
-
 namespace gateway {
 
 using replog::PartitionId;

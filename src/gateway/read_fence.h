@@ -13,15 +13,6 @@
 #include "replog/types.h"
 #include "store/types.h"
 
-#pragma once
-
-#include <cstdint>
-#include <optional>
-#include <string>
-#include <tuple>
-#include <utility>
-#include <vector>
-
 namespace gateway {
 
 // The last entry that a leader has committed, which is of its own term.

@@ -7,7 +7,6 @@
 #include <gtest/gtest.h>
 
 #include "async/given.h"
-#include "gateway/read_fence.h"
 #include "gateway/router_testing.h"
 #include "gateway/rpc.h"
 

@@ -11,7 +11,6 @@
 #include "base/log.h"
 #include "base/replace_file.h"
 #include "cluster/member/member.h"
-#include "node/cluster/restored_cluster.h"
 
 namespace node {
 namespace {

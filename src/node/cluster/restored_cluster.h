@@ -10,10 +10,6 @@
 #include "cluster/member/cluster.h"
 #include "node/config/config.h"
 
-#pragma once
-
-#include <string>
-
 namespace node {
 
 // For `posthorn restore`: whether the next start is to do so. Blocks.
