@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <set>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -79,16 +78,10 @@ inline void ExpectSaved(MailRig& rig, const mffs::SimImage& damaged, const Repai
   rig.Deliver("alice@example.test", "afterwards", 3'000);
 }
 
-// The index as a stop leaves it. RocksDB may drop files meanwhile: until a copy was whole.
+// The index as a stop leaves it.
 inline void CopyIndexOf(store::TestNode& node, const std::filesystem::path& to) {
   node.Restart();
-  std::error_code failed;
-  do {
-    std::filesystem::remove_all(to);
-    failed.clear();
-    std::filesystem::copy(node.index_folder(), to, std::filesystem::copy_options::recursive, failed);
-  } while (failed == std::errc::no_such_file_or_directory);
-  CHECK(!failed);
+  store::CopyOpenIndex(node.index_folder(), to);
 }
 
 // Live records of these types of the log, where they begin.

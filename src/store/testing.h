@@ -12,9 +12,11 @@
 #include <fstream>
 #include <functional>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "async/asio.h"
@@ -53,6 +55,28 @@ class TestFolder {
  private:
   std::filesystem::path path_;
 };
+
+// Names and sizes. A file that is deleted meanwhile has the size -1.
+inline std::map<std::filesystem::path, std::uintmax_t> SizesOfFilesIn(const std::filesystem::path& folder) {
+  std::map<std::filesystem::path, std::uintmax_t> sizes;
+  std::error_code ignored;
+  for (const auto& file : std::filesystem::directory_iterator(folder)) {
+    sizes[file.path().filename()] = std::filesystem::file_size(file.path(), ignored);
+  }
+  return sizes;
+}
+
+// RocksDB adds, extends and deletes files in the background, so this copies until the folder has not changed meanwhile.
+inline void CopyOpenIndex(const std::filesystem::path& from, const std::filesystem::path& to) {
+  while (true) {
+    const auto before = SizesOfFilesIn(from);
+    std::error_code failed;
+    std::filesystem::remove_all(to);
+    std::filesystem::copy(from, to, std::filesystem::copy_options::recursive, failed);
+    CHECK(!failed || failed == std::errc::no_such_file_or_directory);
+    if (!failed && SizesOfFilesIn(from) == before) return;
+  }
+}
 
 // A number for the state of a partition: give it to WriteSnapshot. Equal states have equal digests on every node and
 // after every restart: where bodies lie and when a snapshot was taken is left out.
@@ -187,7 +211,7 @@ class TestNode {
   void Crash(std::uint64_t seed, TestIndex index = TestIndex::kKept) {
     device_->CutPowerNow();
     const std::filesystem::path copy = folder_ / "index-at-crash";
-    CopyIndex(copy);
+    CopyOpenIndex(index_folder(), copy);
     mffs::SimImage image = device_->ImageAfter(seed);
     device_->FailWhatWasCut();
     Shut();
@@ -257,17 +281,6 @@ class TestNode {
   static void Must(const base::Result<T>& result) {
     if (!result.has_value()) std::fprintf(stderr, "TestNode: %s\n", result.error().message().c_str());
     CHECK(result.has_value());
-  }
-
-  // RocksDB may drop files meanwhile: until a copy was whole.
-  void CopyIndex(const std::filesystem::path& to) {
-    std::error_code failed;
-    do {
-      std::filesystem::remove_all(to);
-      failed.clear();
-      std::filesystem::copy(index_folder(), to, std::filesystem::copy_options::recursive, failed);
-    } while (failed == std::errc::no_such_file_or_directory);
-    CHECK(!failed);
   }
 
   void Start() {

@@ -31,7 +31,7 @@ TEST(SavedIndex, ThatWasNeverWrittenToIsNotTakenForAnotherVersion) {
   const std::string left = (folder / "left").string();
   const auto running = Index::Open((folder / "index").string(), kMemoryBytes);
   ASSERT_TRUE(running) << running.error().message();
-  std::filesystem::copy(folder / "index", left, std::filesystem::copy_options::recursive);
+  CopyOpenIndex(folder / "index", left);
   const auto opened = SavedIndex::Open(left);
   ASSERT_FALSE(opened);
   EXPECT_EQ(opened.error().code(), base::Errc::kNotFound);
