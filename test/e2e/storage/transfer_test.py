@@ -133,7 +133,8 @@ class TransferTest(unittest.TestCase):
             if isinstance(part, tuple):
                 head = part[0].decode()
                 flags = frozenset(re.search(r"FLAGS \(([^)]*)\)", head).group(1).split()) - {"\\Recent"}
-                date = re.search(r'INTERNALDATE "([^"]+)"', head).group(1)
+                # RFC 3501 allows a space or a zero before the days 1 to 9, and Dovecot writes the zero.
+                date = re.search(r'INTERNALDATE "([^"]+)"', head).group(1).lstrip("0").rjust(26)
                 found[int(re.search(r"UID (\d+)", head).group(1))] = (flags, date, part[1])
         client.logout()
         return found
