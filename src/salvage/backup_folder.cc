@@ -203,9 +203,12 @@ Result<> BackupFolder::ReadSegment(const mffs::Uuid& volume, const mffs::CopiedS
   return segments_->Read({volume, segment.segment, segment.generation}, offset, into);
 }
 
+std::string PathOfCopy(const std::string& folder, const std::string& path) {
+  return fmt::format("{}/configuration{}", folder, (fs::path("/") / path).lexically_normal().string());
+}
+
 Result<> BackupFolder::AddFile(const std::string& path, const BackupFile& file) {
-  const std::string target =
-      fmt::format("{}/configuration{}", path_, (fs::path("/") / path).lexically_normal().string());
+  const std::string target = PathOfCopy(path_, path);
   std::error_code failed;
   fs::create_directories(fs::path(target).parent_path(), failed);
   // The backup's folder may be open to all, as a mount point is, and the copies keep their modes.

@@ -42,6 +42,8 @@ struct BackupFile {
   std::filesystem::perms mode = std::filesystem::perms::none;
 };
 base::Result<BackupFile> ReadBackupFile(const std::string& path);
+// Where the backup in `folder` keeps its copy of the file at the absolute `path`.
+std::string PathOfCopy(const std::string& folder, const std::string& path);
 
 // The folder of one node in a ClusterBackup is one too, but keeps its segments together with those of the other nodes.
 //

@@ -29,7 +29,7 @@ Result<cluster::member::Memory> ReadNewestMemory(const salvage::BackupFolder& fo
   ASSIGN_OR_RETURN(const salvage::BackupRun run, folder.ReadRun(folder.runs().back()));
   const auto path = std::ranges::find_if(run.files, IsClusterMemory);
   if (path == run.files.end()) return Error(Errc::kNotFound, "the backup is of a single node");
-  std::ifstream file(folder.path() + "/configuration" + *path, std::ios::binary);
+  std::ifstream file(salvage::PathOfCopy(folder.path(), *path), std::ios::binary);
   ASSIGN_OR_RETURN(auto frames, cluster::member::ReadFile(std::string(std::istreambuf_iterator<char>(file), {})));
   return std::move(frames.memory);
 }

@@ -96,7 +96,7 @@ Result<salvage::BackupReport> ClusterBackupJob::Copy(Node* node, Round round, ba
   const auto memory = std::ranges::find_if(files, IsClusterMemory);
   if (round == Round::kLast && memory != files.end()) {
     RETURN_IF_ERROR(
-        backup_->AddMemory(report_.run.name, node->row.number, node->folder.path() + "/configuration" + *memory));
+        backup_->AddMemory(report_.run.name, node->row.number, salvage::PathOfCopy(node->folder.path(), *memory)));
   }
   return report;
 }

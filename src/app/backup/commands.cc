@@ -262,7 +262,7 @@ Result<std::vector<std::string>> BackupSubcommands::RestoreFiles() const {
     std::error_code failed;
     if (fs::exists(path, failed) || IsClusterMemory(path)) continue;
     fs::create_directories(fs::path(path).parent_path(), failed);
-    if (!fs::copy_file(folder_ + "/configuration" + path, path, failed)) {
+    if (!fs::copy_file(salvage::PathOfCopy(folder_, path), path, failed)) {
       return base::ErrnoError("restore " + path, failed.value());
     }
     restored.push_back(path);
@@ -325,7 +325,7 @@ Result<bool> BackupSubcommands::RestorePartInCluster(const salvage::BackupRun& r
   RETURN_IF_ERROR(SetAside(node::ClusterMemoryPath(config)));
   fs::create_directories(config.data_folder, failed);
   const bool has_own = !memory_of_run_.empty() && fs::exists(memory_of_run_, failed);
-  RETURN_IF_ERROR(node::RestoreClusterMemory(has_own ? memory_of_run_ : folder_ + "/configuration" + *memory, config));
+  RETURN_IF_ERROR(node::RestoreClusterMemory(has_own ? memory_of_run_ : salvage::PathOfCopy(folder_, *memory), config));
   return true;
 }
 
