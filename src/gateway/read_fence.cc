@@ -19,8 +19,8 @@ void ReadFence::BeginCommand() {
 }
 
 std::optional<RecentAnswer> ReadFence::RecentOf(store::MailboxId mailbox) const {
-  const auto found = std::ranges::find(recent_answers_, mailbox, &RecentAnswer::mailbox);
-  return found == recent_answers_.end() ? std::nullopt : std::optional(*found);
+  const auto found = recent_answers_.find(mailbox);
+  return found == recent_answers_.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool ReadFence::HasAsked(PartitionId partition) const {
@@ -46,7 +46,7 @@ void ReadFence::Note(const FenceRequest& request, const FenceReply& reply) {
   }
   std::erase_if(recent_queries_,
                 [&request](const RecentQuery& one) { return store::PartitionOf(one.mailbox) == request.partition; });
-  recent_answers_.insert(recent_answers_.end(), reply.recent.begin(), reply.recent.end());
+  for (const RecentAnswer& answer : reply.recent) recent_answers_.emplace(answer.mailbox, answer);
 }
 
 std::optional<CommitPoint> ReadFence::CommitOf(PartitionId partition) const {

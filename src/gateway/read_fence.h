@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -107,7 +108,7 @@ class ReadFence {
 
   std::vector<Told> told_;
   std::vector<RecentQuery> recent_queries_;
-  std::vector<RecentAnswer> recent_answers_;
+  std::map<store::MailboxId, RecentAnswer> recent_answers_;
   std::optional<GuessedMailbox> guess_;
   bool is_guess_wrong_ = false;
   bool has_given_up_ = false;

@@ -71,8 +71,10 @@ async::Task<std::uint32_t> FirstRecent(const Conversation* c, const gateway::Mai
   if (!c->services->far_recent) co_return here;
   const std::optional<gateway::RecentAnswer> told = c->fence.RecentOf(mailbox);
   if (told && told->claimed_below >= claimed_below.value_or(0)) co_return std::max(here, told->first);
+  // A call of its own is needed if the leader is too old for fenced calls, if this node has no replica in which to look
+  // up the mailbox, or if mail has come since the first claim.
   const std::uint32_t far = co_await c->services->far_recent(mailbox, claimed_below);
-  // Mail has come since the first claim. If nobody else has claimed any of it, the two claims are one.
+  // If nobody else has claimed any of that mail, the two claims are one.
   co_return std::max(here, told && told->claimed_below == far ? told->first : far);
 }
 

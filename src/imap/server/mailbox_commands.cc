@@ -113,19 +113,24 @@ async::Task<Reply> CreateForUse(Conversation* c, Create create) {
   co_return is_about_use ? No(kCodeUseAttribute, made.error().message()) : ReplyTo(made.error());
 }
 
-async::Task<Reply> DeleteMailbox(Conversation* c, std::string name) {
-  const auto location = co_await Locate(c, name);
+// For a name that the lookup has refused: the store decides whether it can be deleted, and gives the reason.
+async::Task<Reply> DeleteUnlisted(Conversation* c, std::string name) {
+  const auto location = co_await Locate(c, std::move(name));
   if (!location.has_value()) co_return ReplyTo(location.error());
-  // Names change hands while a mailbox is selected (its parent or itself may be renamed, also by others): the id says
-  // whether it is this one.
-  const auto doomed = co_await FindMailboxToChange(c, std::move(name));
   const auto deleted = co_await location->account.Delete(location->name);
+  co_return deleted.has_value() ? Ok("DELETE completed") : ReplyToFinding(deleted.error());
+}
+
+async::Task<Reply> DeleteMailbox(Conversation* c, std::string name) {
+  const auto doomed = co_await FindMailboxToChange(c, name);
+  if (!doomed.has_value()) co_return co_await DeleteUnlisted(c, std::move(name));
+  const gateway::AccountAccess& account = doomed->mail.account();
+  const auto deleted = co_await account.Delete(doomed->name);
   if (!deleted.has_value()) co_return ReplyToFinding(deleted.error());
-  if (!doomed.has_value()) co_return Ok("DELETE completed");
+  // Deleting the selected mailbox leaves it. It may have been renamed since SELECT, so the ids are compared.
   const store::Mailbox& mailbox = doomed->listing.mailbox;
-  // Who deletes the mailbox he is in has left it.
   if (c->selected.has_value() && c->selected->mail.id() == mailbox.id) c->selected.reset();
-  co_await RemoveMetadata(c, location->account.id(), mailbox.uid_validity);
+  co_await RemoveMetadata(c, account.id(), mailbox.uid_validity);
   co_return Ok("DELETE completed");
 }
 

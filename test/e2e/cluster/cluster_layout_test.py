@@ -120,9 +120,10 @@ class LayoutTest(ClusterCase):
             self.assertIn(b"(MESSAGES %d)" % min(number, 1), writer.status(f"Old{number}", "(MESSAGES)")[1][0])
         self.assertIn(b"TRYCREATE", reader.copy("1", "Box")[1][0])
 
-        # A message is recent for the first session that is told of it.
+        # A message is recent for the first session that is told of it. A refused APPEND tells of none.
         for first, second in ((reader, writer), (writer, reader)):
             self.send(home, ALICE, "new")
+            self.assertEqual(first.append("Nowhere", None, None, message("refused").encode())[0], "NO")
             wait_until(lambda: first.noop() and first.search(None, "RECENT", "UNSEEN", "SUBJECT", "new")[1] != [b""], "the mail", PATIENCE)
             second.noop()
             self.assertNotIn(b"Recent", second.fetch("*", "FLAGS")[1][0])
