@@ -498,7 +498,7 @@ void Driver::Handle(const ReadConfirmed& report) {
   Member* const member = Find(report.group);
   if (member == nullptr) return;
   std::erase_if(member->reads, [&](const auto& read) {
-    if (read.first != report.round) return false;
+    if (read.first > report.round) return false;
     actions_.reads.push_back(
         {.group = report.group, .token = read.second, .is_confirmed = true, .index = report.index});
     return true;

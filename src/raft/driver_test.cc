@@ -1,6 +1,8 @@
 #include "raft/driver.h"
 
+#include <algorithm>
 #include <functional>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -90,6 +92,30 @@ TEST_F(DriverTest, AReadWaitsForARoundThatBeganAfterIt) {
   Settle();
   EXPECT_EQ(Sent(leader, Message::Type::kHeartbeat), 4U);  // Two rounds.
   EXPECT_EQ(nodes_[leader].all.reads.size(), 2U);
+}
+
+// No member is left to answer the heartbeats of the read.
+TEST_F(DriverTest, ReadsThatAreUnderWayAreConfirmedWhenAllOtherMembersAreRemoved) {
+  for (const std::vector<MemberId>& voters : {std::vector{On(1), On(2)}, std::vector{On(1), On(2), On(3)}}) {
+    nodes_.clear();
+    Found(voters);
+    const std::uint32_t leader = WaitForLeader();
+    std::vector<MemberChange> changes;
+    for (const MemberId voter : voters) {
+      if (voter != On(leader)) changes.push_back({MemberChange::Kind::kRemove, voter});
+    }
+    Forget();
+    nodes_[leader].driver->Change(kGroup, changes);
+    constexpr std::uint64_t kReads = 20;
+    for (std::uint64_t token = 1; token <= kReads; ++token) {
+      nodes_[leader].driver->Read(kGroup, token);
+      Step();
+    }
+    Settle();
+    ASSERT_FALSE(nodes_[leader].all.members.empty());
+    EXPECT_EQ(nodes_[leader].all.members.back().members.All(), std::vector{On(leader)});
+    EXPECT_EQ(std::ranges::count_if(nodes_[leader].all.reads, &ReadAnswer::is_confirmed), kReads) << voters.size();
+  }
 }
 
 // It has not applied yet what its predecessors committed, so it cannot decide anything.

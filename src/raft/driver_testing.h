@@ -42,16 +42,19 @@ class DriverTest : public WithEngine {
   }
   // Until nothing is left to be done.
   void Settle() {
-    for (bool is_busy = true; is_busy;) {
-      is_busy = false;
-      for (auto& [id, node] : nodes_) is_busy |= Run(id);
-      for (auto& [id, node] : nodes_) {
-        if (!node.is_writing || node.disk_hangs) continue;
-        node.is_writing = false;
-        node.driver->Written(kGroup);
-        is_busy = true;
-      }
+    while (Step()) continue;
+  }
+  // Each node runs once, and then its write ends. False: none had anything to do.
+  bool Step() {
+    bool is_busy = false;
+    for (auto& [id, node] : nodes_) is_busy |= Run(id);
+    for (auto& [id, node] : nodes_) {
+      if (!node.is_writing || node.disk_hangs) continue;
+      node.is_writing = false;
+      node.driver->Written(kGroup);
+      is_busy = true;
     }
+    return is_busy;
   }
   bool Run(std::uint32_t id) {
     Node& node = nodes_[id];

@@ -118,6 +118,7 @@ struct RoleChanged {
   MemberId leader;
   Term term;
 };
+// Of this round and of all earlier ones.
 struct ReadConfirmed {
   GroupId group;
   std::uint64_t round = 0;

@@ -347,9 +347,12 @@ func (g *group) drain() {
 		}
 		g.tellMessages()
 		for _, read := range g.ready.ReadStates {
-			g.readConfirmed = binary.LittleEndian.Uint64(read.RequestCtx)
+			context := binary.LittleEndian.Uint64(read.RequestCtx)
+			if context > g.readConfirmed {
+				g.readConfirmed = context
+			}
 			g.node.out.u8(reportReadable)
-			g.node.out.numbers(g.id, g.readConfirmed, read.Index)
+			g.node.out.numbers(g.id, context, read.Index)
 		}
 		if !g.isWriting {
 			g.finish()
@@ -454,6 +457,15 @@ func (g *group) finish() {
 	g.raw.Advance(g.ready)
 	g.ready = raft.Ready{}
 	g.settleMembers()
+	g.readAgainIfAlone()
+}
+
+// The library confirms a pending read only when a heartbeat is answered, and after the removal of all other members
+// none is. It confirms a new read of the only voter at once.
+func (g *group) readAgainIfAlone() {
+	if g.readAsked > g.readConfirmed && len(g.log.members.Voters) == 1 && !g.log.isJoint() && g.isLeader() {
+		g.read(g.readAsked)
+	}
 }
 
 func (g *group) tellMembers(index uint64, members pb.ConfState) {
