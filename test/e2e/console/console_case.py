@@ -22,6 +22,7 @@ servers = ["{dns}"]
 routes = ["far.test smtp:127.0.0.1:{closed_port}"]
 [filter]
 rules = "{rules}"
+digest = "off"
 """
 
 

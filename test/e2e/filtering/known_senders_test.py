@@ -13,7 +13,7 @@ from fixtures.dns_server import DnsServer
 from filtering.filter_learning_test import User
 from filtering.filter_test import ALICE, GOOD, mails, rows, spam
 from filtering.implicit_labels_test import implicit, minutes
-from fixtures.posthorn_node import Node, free_port, wait_until
+from fixtures.posthorn_node import Node, avoid_midnight, free_port, wait_until
 
 BOB = "bob@example.test"
 ANN = "ann@remote.test"
@@ -38,6 +38,7 @@ class KnownSenders(unittest.TestCase):
             node.start()
             submit(node, [BOB], f"From: {ALICE}\r\nSubject: before\r\n\r\nhello\r\n")
             wait_until(lambda: "before" in mails(node, "INBOX", BOB), "mail of alice arrives")
+            avoid_midnight()
             for number in range(8):  # Of a new account 300 are too many.
                 victims = [f"victim{number}x{i}@far.test" for i in range(50)]
                 submit(node, victims, f"From: {ALICE}\r\n" + spam(f"offer{number}"))

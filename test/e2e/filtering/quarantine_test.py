@@ -103,7 +103,7 @@ class HeldMail(unittest.TestCase):
             wait_until(lambda: not rows(node, "queue", "list"), "the queue is empty")
 
     def test_the_queue_says_who_why_and_the_score(self):
-        with Node(top="filter.held_at = 8") as node:
+        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
             held = hold(node)
             self.assertGreaterEqual(held["verdict"]["score"], 8)
             self.assertIn("program_attached", [reason["name"] for reason in held["verdict"]["reasons"]])
@@ -115,7 +115,7 @@ class HeldMail(unittest.TestCase):
                     self.assertRegex(page.read().decode(), r"\d+\.\d points: program_attached 5\.0 \(&quot;letter\.pdf&quot;")
 
     def test_an_operator_releases_or_removes_all_that_is_held(self):
-        with Node(top="filter.held_at = 8") as node:
+        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
             hold(node, recipients=(ALICE,))
             node.run("queue", "remove", "--class", "held", "--yes")
             hold(node, recipients=(BOB,))
@@ -124,7 +124,7 @@ class HeldMail(unittest.TestCase):
             self.assertEqual((mails(node, "INBOX"), mails(node, "Junk")), ({}, {}))
 
     def test_a_replay_delivers_what_is_held_no_longer(self):
-        with Node(top="filter.held_at = 8") as node:
+        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
             hold(node, recipients=(ALICE,))
             answer = {"dry_run": False, "examined": 1, "judged": 1, "to_inbox": 0, "to_junk": 0, "held": 1, "reclassed": 0}
             self.assertEqual(rows(node, "filter", "replay"), [answer])

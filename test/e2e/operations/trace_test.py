@@ -142,6 +142,7 @@ class Trace(unittest.TestCase):
             self.assertIn("mail)_refused", trace(node, "--subject", "reminder"))
 
     def test_options_and_errors(self):
+        first_day = datetime.date.today()
         with Node() as node:
             with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as client:
                 for number in range(5):
@@ -150,7 +151,7 @@ class Trace(unittest.TestCase):
                              ["s4@example.org", "s3@example.org"])
             self.assertIn("there are more", trace(node, "--to", "alice@example.test", "--limit", "2"))
             self.assertEqual(len(traced(node, "--since", "1h")), 5)
-            self.assertEqual(len(traced(node, "--from", "example.org", "--since", f"{datetime.date.today()}")), 5)
+            self.assertEqual(len(traced(node, "--from", "example.org", "--since", str(first_day))), 5)
             self.assertEqual(traced(node, "--until", "2h"), [])
             self.assertIn("the history has no such mail", trace(node, "nobody@example.test"))
             for arguments, sentence in ((("--since", "yesterday"), "is not a time"), ((), "select mail by")):

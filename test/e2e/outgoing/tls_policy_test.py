@@ -18,7 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.authority import Authority, context_of, openssl
 from fixtures.cluster_case import require_raft_engine
 from fixtures.outgoing_mail import inbox, queue_is_empty, submit
-from fixtures.posthorn_node import Node, wait_until
+from fixtures.posthorn_node import Node, avoid_midnight, wait_until
 from fixtures import remote_server
 from fixtures.remote_server import RemoteServer, make_certificate
 from fixtures.run_tests import run_tests, skip
@@ -221,6 +221,7 @@ class TlsPolicyTest(unittest.TestCase):
             self.is_traced(node, recipient, r"TLSv1\.3 \S+, MTA-STS")
             node.stop()
             return pathlib.Path(node.folder, "tls-reports").read_bytes()
+        avoid_midnight()
         first = send_and_stop("who@right.test")
         self.assertIn(b"\rmode: enforce", first)
         self.dns.remove("_mta-sts.right.test")

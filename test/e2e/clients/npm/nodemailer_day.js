@@ -75,7 +75,7 @@ async function sendAttachments() {
     assert.strictEqual(uids.length, 1, 'two addresses of one mailbox: one mail');
     const mail = await client.fetchOne(String(uids[0]), { envelope: true, bodyStructure: true, headers: ['received', 'bcc'] }, { uid: true });
     assert.strictEqual(mail.envelope.subject, 'Übersicht');
-    assert(!/bcc/i.test(mail.headers.toString()), 'Bcc was not removed');
+    assert(!/^bcc:/im.test(mail.headers.toString()), 'Bcc was not removed');
     assert(/with ESMTPSA/.test(mail.headers.toString()), `not by TLS and AUTH: ${mail.headers}`);
     const leaves = [];
     (function walk(node) { (node.childNodes || [node]).forEach((child) => (child.childNodes ? walk(child) : leaves.push(child))); })(mail.bodyStructure);
