@@ -115,7 +115,10 @@ class TlsPolicyTest(unittest.TestCase):
 
     def is_traced(self, node, recipient, what):
         """Soon: an outcome is recorded after the server's answer."""
-        wait_until(lambda: re.search(what, node.run("trace", recipient).stdout), f"{what} in the trace of {recipient}")
+        try:
+            wait_until(lambda: re.search(what, node.run("trace", recipient).stdout), f"{what} in the trace of {recipient}")
+        except AssertionError as error:
+            raise AssertionError(f"{error}\n{node.run('trace', recipient).stdout}\n{node.log()[-4000:]}") from None
 
     def waits(self, node, recipient, why):
         """After some attempts, without TLS among them if that were possible."""
@@ -203,6 +206,8 @@ class TlsPolicyTest(unittest.TestCase):
         right = publish_and_check()
         self.assertEqual((right["state"], right["advice"]), ("ok", ""))
         self.assertNotEqual(right["value"], wrong["value"])
+        # The third failure pauses the destination for a minute.
+        wait_until(lambda: sender.run("queue", "flush") and inbox(far, "bob@far.test"), "the mail", 60)
         self.is_traced(sender, "bob@far.test", r"TLSv1\.3 \S+, MTA-STS")
 
     def test_a_node_of_a_cluster_keeps_policies_and_counts_for_itself(self):
