@@ -76,7 +76,7 @@ class ClusterBackupTest(ClusterCase):
         first = json.loads(front.run("backup", folder, "--cluster", "--json").stdout)
         self.assertEqual((first["nodes"], first["faults"]), ([1, 2, 3, 4], []))
         self.assertGreater(first["bytes"], 3 * sent)
-        self.assertLess(bytes_below(folder), 1.3 * sent)
+        self.assertLess(bytes_below(folder), 1.5 * sent)  # It is about 1.3; two copies would be more than 2.
         for node in nodes:
             self.assertGreater(self.metric(node, "posthorn_backup_last_success_time_seconds"), 0)
 
@@ -119,6 +119,9 @@ class ClusterBackupTest(ClusterCase):
         # A cluster that still has its disks goes back too, with the mail of queues that its map has dropped since.
         self.send(home, USERS[0], "later")
         home.run("queue", "remove", "--all", "--yes")
+        # The backup may have come before the record that a client got its 250. That queue waits for the client to resend.
+        for node in nodes:
+            self.send(node, "you@far.test", "queued")
         wait_until(lambda: not any(row["is_closing"] for row in home.call("cluster.map")["partitions"]), "the old queues' end", PATIENCE)
         for node in nodes:
             node.kill()
