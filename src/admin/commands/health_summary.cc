@@ -165,6 +165,9 @@ std::optional<std::string> LocalTrouble(const json::object& status) {
   if (serving != nullptr && IsSet(serving->as_object(), "awaits_join")) {
     return "This node is empty and defers all mail until it is in a cluster: run `posthorn cluster join`.";
   }
+  for (const json::value& row : status.at("warnings").as_array()) {
+    if (IsSet(row.as_object(), "critical")) return fmt::format("Act now: {}.", StringIn(row.as_object(), "warning"));
+  }
   return std::nullopt;
 }
 

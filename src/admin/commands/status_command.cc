@@ -84,6 +84,7 @@ async::Task<json::array> StatusCommand::Find(const FindWarnings* find, std::stri
   if (!found) co_return rows;
   for (const StatusWarning& warning : *found) {
     rows.push_back(json::object{{"key", JsonText(warning.key)}, {name, JsonText(warning.text)}});
+    if (warning.is_critical) rows.back().as_object()["critical"] = true;
   }
   co_return rows;
 }

@@ -25,6 +25,8 @@ namespace admin {
 struct StatusWarning {
   std::string key;  // Of the configuration.
   std::string text;
+  // Mail is being lost, deferred or left behind. The summary then gives `text`, and does not call mail safe.
+  bool is_critical = false;
 };
 
 // Whom a node serves.
