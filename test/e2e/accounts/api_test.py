@@ -25,7 +25,6 @@ SETTINGS = """[api]
 requests_per_second = 10000
 [filter]
 held_at = 8
-digest = "off"
 [migration]
 server = "imaps://localhost:1"
 """

@@ -19,7 +19,7 @@ SECRETS = {place: f"{place}ozuqave" for place in PLACES}
 class EraseTest(OrganisationCase):
     def setUp(self):
         super().setUp()
-        self.start(volume_size="256MiB", more='[search]\nmailbox_size_min = 0\n[filter]\nheld_at = 8\ndigest = "off"')
+        self.start(volume_size="256MiB", more="[search]\nmailbox_size_min = 0\n[filter]\nheld_at = 8")
         self.add(CAROL)
 
     def leave_traces(self):

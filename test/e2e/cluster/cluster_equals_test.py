@@ -111,7 +111,7 @@ class EqualsTest(ClusterCase):
             close(client)
 
     def test_quarantined_mail_lies_in_the_nodes_queues_and_is_named_released_and_judged_again_from_anywhere(self):
-        nodes = self.make_nodes(4, more='[filter]\nheld_at = 8\ndigest = "off"')
+        nodes = self.make_nodes(4, more="[filter]\nheld_at = 8")
         home = form(nodes)
         home.add_accounts(USERS)
         fronts = self.without(nodes, home)

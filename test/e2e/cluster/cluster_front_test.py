@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from fixtures.cluster_case import ALICE, BOB, PATIENCE, ClusterCase, run_cluster_tests
 from filtering.filter_learning_test import parcel
 from filtering.implicit_labels_test import minutes
-from fixtures.posthorn_node import message, wait_until
+from fixtures.posthorn_node import SESSION_THREADS, message, wait_until
 from fixtures.raw_imap import RawImap
 from fixtures.user_sessions import OpenSessions, rest_of
 
@@ -236,7 +236,7 @@ class FrontTest(ClusterCase):
     def test_they_serve_clients_as_one_server_judge_mail_alike_and_know_it_when_it_comes_again(self):
         nodes = self.make_nodes(3)
         nodes[2].stop()
-        self.edit(nodes[2], "dev = true", "dev = true\nsession_threads = 2")
+        self.edit(nodes[2], f"session_threads = {SESSION_THREADS}", "session_threads = 0")
         nodes[2].start()
         home = form(nodes)
         one, other = fronts = self.without(nodes, home)

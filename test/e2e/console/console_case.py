@@ -22,7 +22,6 @@ servers = ["{dns}"]
 routes = ["far.test smtp:127.0.0.1:{closed_port}"]
 [filter]
 rules = "{rules}"
-digest = "off"
 """
 
 

@@ -89,7 +89,7 @@ class Filter(unittest.TestCase):
             wait_until(lambda: mails(node, "Junk"), "the spam is in a new Junk")
 
     def test_mail_beyond_the_held_threshold_is_found_released_and_read(self):
-        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
+        with Node(top="filter.held_at = 8") as node:
             send(node, spam("worst", "From: alice@example.test\r\n"), sender=ALICE)
             (held,) = rows(node, "queue", "list", "--class", "held")
             self.assertEqual(held["state"] if "state" in held else "held", "held")

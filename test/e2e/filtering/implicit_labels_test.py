@@ -69,7 +69,7 @@ def write_maildir(path, folders):
 
 class KeptMail(unittest.TestCase):
     def test_mail_is_learned_if_it_was_read_or_archived_and_is_still_there(self):
-        with Node(top="filter.kept_after = 3600\nsession_threads = 2") as node, User(node) as alice:
+        with Node(top="filter.kept_after = 3600") as node, User(node) as alice:
             subjects = ("fetched", "marked", "archived", "unread", "deleted", "trashed", "folder gone")
             for subject in subjects:
                 send(node, letter(subject))

@@ -50,7 +50,7 @@ class MilterThatRemovesAlice(socketserver.StreamRequestHandler):
 
 class HeldMail(unittest.TestCase):
     def test_users_hear_of_it_once_and_release_it_for_themselves(self):
-        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
+        with Node(top="filter.held_at = 8") as node:
             held = hold(node)
             soon = datetime.datetime.now() + datetime.timedelta(minutes=1)
             node.change_config('filter.digest = "off"', f'filter.digest = "{soon:%H:%M}"\nfilter.held_days = 30')
@@ -103,7 +103,7 @@ class HeldMail(unittest.TestCase):
             wait_until(lambda: not rows(node, "queue", "list"), "the queue is empty")
 
     def test_the_queue_says_who_why_and_the_score(self):
-        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
+        with Node(top="filter.held_at = 8") as node:
             held = hold(node)
             self.assertGreaterEqual(held["verdict"]["score"], 8)
             self.assertIn("program_attached", [reason["name"] for reason in held["verdict"]["reasons"]])
@@ -115,7 +115,7 @@ class HeldMail(unittest.TestCase):
                     self.assertRegex(page.read().decode(), r"\d+\.\d points: program_attached 5\.0 \(&quot;letter\.pdf&quot;")
 
     def test_an_operator_releases_or_removes_all_that_is_held(self):
-        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
+        with Node(top="filter.held_at = 8") as node:
             hold(node, recipients=(ALICE,))
             node.run("queue", "remove", "--class", "held", "--yes")
             hold(node, recipients=(BOB,))
@@ -124,7 +124,7 @@ class HeldMail(unittest.TestCase):
             self.assertEqual((mails(node, "INBOX"), mails(node, "Junk")), ({}, {}))
 
     def test_a_replay_delivers_what_is_held_no_longer(self):
-        with Node(top='filter.held_at = 8\nfilter.digest = "off"') as node:
+        with Node(top="filter.held_at = 8") as node:
             hold(node, recipients=(ALICE,))
             answer = {"dry_run": False, "examined": 1, "judged": 1, "to_inbox": 0, "to_junk": 0, "held": 1, "reclassed": 0}
             self.assertEqual(rows(node, "filter", "replay"), [answer])
@@ -154,7 +154,8 @@ class HeldMail(unittest.TestCase):
             file.write("team: alice\nowner-team: bob\n")
         with open(rules, "w") as file:
             file.write("not_ann 50 sender ^ann@\n")
-        node.change_config("[mail]", f'[filter]\nrules = "{rules}"\n[mail]\nalias_files = ["{aliases}"]')
+        node.change_config("dev = true", f'dev = true\nfilter.rules = "{rules}"')
+        node.change_config("[mail]", f'[mail]\nalias_files = ["{aliases}"]')
         node.start()
         send(node, GOOD, recipients=("team@example.test",))
         self.assertEqual([(answer["judged"], answer["held"]) for answer in rows(node, "filter", "replay")], [(1, 1)])

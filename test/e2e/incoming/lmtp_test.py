@@ -155,7 +155,7 @@ class LmtpTest(unittest.TestCase):
         return self.enterContext(node)
 
     def test_a_retry_after_a_crash_is_not_doubled_but_an_identical_mail_is(self):
-        node = self.start("session_threads = 2")
+        node = self.start()
         deliver_and_lose_replies(self.path, [ALICE], message("once"))
         node.kill()
         node.start()  # Over the stale socket.

@@ -19,7 +19,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from fixtures.dns_server import DnsServer
-from fixtures.posthorn_node import PEERS, ROOT, await_log, message, wait_until
+from fixtures.posthorn_node import PEERS, ROOT, add_test_defaults, await_log, message, wait_until
 from fixtures.run_tests import run_tests, skip
 
 # tools/ is on the path by posthorn_node.
@@ -124,6 +124,7 @@ class BalancerCase(unittest.TestCase):
         for table, port in (("submission", 465), ("imap", 993), ("pop3", 995)):
             text = text.replace(f"[{table}]\n", f'[{table}]\nlisten_tls = ["{node.ip}:{port}"]\n')
         config.write_text(text)
+        add_test_defaults(node)
         return cls.enterClassContext(node)
 
     @classmethod

@@ -29,7 +29,7 @@ class HttpTest(unittest.TestCase):
         tls = f'[tls]\ncertificate = "{cls.folder}/cert.pem"\nkey = "{cls.folder}/key.pem"'
         cls.port = free_port()
         cls.url = f"https://{NAME}:{cls.port}"
-        cls.node = Node(top="session_threads = 2", deliver="workers = 0", smtp=f'path = "queue"\n{tls}')
+        cls.node = Node(deliver="workers = 0", smtp=f'path = "queue"\n{tls}')
         cls.node.change_config("[http]\n", f'[http]\nlisten_tls = ["127.0.0.1:{cls.port}"]\n')
         cls.enterClassContext(cls.node)
 

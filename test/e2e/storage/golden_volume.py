@@ -45,7 +45,6 @@ KEPT = ("volume.mffs", "index", "epochs", "known-clients", "scram.secret", "clus
 TOP = f"""
 dns.servers = ["{{dns}}"]
 filter.held_at = 8
-filter.digest = "off"
 filter.relays_in_front = ["127.0.0.1"]
 dmarc.send_reports = true
 dmarc.report_every = {{report_every}}
