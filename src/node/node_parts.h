@@ -52,6 +52,7 @@
 #include "node/outgoing/outgoing.h"
 #include "node/sessions/listeners.h"
 #include "node/sessions/load_watch.h"
+#include "node/sessions/masked_clients.h"
 #include "node/sessions/session_threads.h"
 #include "node/start_progress.h"
 #include "node/storage/volume_file.h"
@@ -195,6 +196,7 @@ struct Node::Parts : SessionWorld {
   net::http::Router public_routes;
   std::unique_ptr<net::http::Server> public_http;
   std::unique_ptr<AcmeService> acme;
+  MaskedClients masked_clients;
   SessionThreads session_threads{SessionThreadsOf(config, std::thread::hardware_concurrency()), this,
                                  std::chrono::milliseconds(config.log_steps_over_ms)};
   // Those of the engine's thread, then those of each session thread. None: a test has its own judge.

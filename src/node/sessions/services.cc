@@ -135,7 +135,7 @@ base::Result<> OpenSmtp(Node::Parts* parts) {
   parts->listeners->KeepPlacesFor(goes_first);
   RETURN_IF_ERROR(parts->listeners->Open({.protocol = "smtp",
                                           .addresses = parts->config.smtp_listen,
-                                          .session = StartOfSmtp(&parts->session_threads),
+                                          .session = StartOfSmtp(&parts->session_threads, &parts->masked_clients),
                                           .refusal_line = refusal_line,
                                           .goes_first = goes_first}));
   return OpenPlainAndTls(parts,
@@ -281,6 +281,7 @@ async::Task<std::vector<admin::StatusWarning>> NotesForStatus(Node::Parts* parts
   if (auto risk = co_await FindSpaceRisk(parts); risk && !risk->needs_action) {
     notes.push_back({"volume.path", std::move(risk->text)});
   }
+  if (auto note = parts->masked_clients.Note()) notes.push_back({"smtp.listen", *std::move(note)});
   co_return notes;
 }
 

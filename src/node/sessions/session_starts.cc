@@ -28,8 +28,12 @@ SessionStart StartOf(const SessionThreads* threads, Settings SessionWorld::* set
 
 }  // namespace
 
-SessionStart StartOfSmtp(const SessionThreads* threads) {
-  return StartOf<smtp::Session>(threads, &SessionWorld::smtp_settings, &SessionWorld::smtp_services);
+SessionStart StartOfSmtp(const SessionThreads* threads, MaskedClients* masked_clients) {
+  SessionStart start = StartOf<smtp::Session>(threads, &SessionWorld::smtp_settings, &SessionWorld::smtp_services);
+  return [masked_clients, start = std::move(start)](std::unique_ptr<net::Connection> connection) {
+    masked_clients->Observe(connection->peer().ip);
+    return start(std::move(connection));
+  };
 }
 
 SessionStart StartOfSubmission(const SessionThreads* threads) {

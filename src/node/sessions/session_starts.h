@@ -6,6 +6,7 @@
 
 #include "async/asio.h"
 #include "net/connection.h"
+#include "node/sessions/masked_clients.h"
 #include "node/sessions/session_threads.h"
 #include "smtp/intake/admission.h"
 
@@ -13,7 +14,7 @@ namespace node {
 
 // Runs a session with the world of the thread that calls it. All borrow their arguments.
 using SessionStart = std::function<async::Task<void>(std::unique_ptr<net::Connection>)>;
-SessionStart StartOfSmtp(const SessionThreads* threads);
+SessionStart StartOfSmtp(const SessionThreads* threads, MaskedClients* masked_clients);
 SessionStart StartOfSubmission(const SessionThreads* threads);
 SessionStart StartOfLmtp(const SessionThreads* threads);
 SessionStart StartOfPop3(const SessionThreads* threads);
