@@ -1,5 +1,5 @@
 # The container image: the Debian package on a minimal Debian 13. `make image` builds it; see docs/guide/container.md.
-ARG BASE=debian:trixie-slim
+ARG BASE=docker.io/library/debian:trixie-slim
 
 FROM ${BASE} AS build
 WORKDIR /src

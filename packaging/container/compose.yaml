@@ -10,8 +10,12 @@ services:
     restart: unless-stopped
     stop_grace_period: 1m
     read_only: true
+    # For the temporary index of `restore --account` and `mffs check`.
+    tmpfs: [/tmp]
     cap_drop: [ALL]
-    ports: ["25:2525", "465:2465", "587:2587", "993:2993", "4190:4190", "80:2880", "443:2443"]
+    # IPv4 only: Docker would pass IPv6 clients on with its own address, and their mail would escape SPF and DMARC.
+    ports: ["0.0.0.0:25:2525", "0.0.0.0:465:2465", "0.0.0.0:587:2587", "0.0.0.0:993:2993", "0.0.0.0:4190:4190",
+            "0.0.0.0:80:2880", "0.0.0.0:443:2443"]
     volumes: ["data:/var/lib/posthorn"]
     secrets: [first_password]
     environment:

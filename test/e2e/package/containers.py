@@ -63,8 +63,9 @@ class Network:
 class Container:
     """The image with a read-only root, as its user and without capabilities. `mounts` maps paths in it to paths outside."""
 
-    def __init__(self, image, folder, environment, mounts):
+    def __init__(self, image, folder, environment, mounts, tmpfs):
         self.image = image
+        self.tmpfs = tmpfs
         self.folder = pathlib.Path(folder)
         self.folder.mkdir()
         self.environment = image.environment | environment
@@ -77,6 +78,7 @@ class Container:
         self.address = str(address)
         self.network_holder = network.attach(address)
         binds = [word for inside, outside in self.mounts.items() for word in ("--bind", str(outside), inside)]
+        binds += [word for inside in self.tmpfs for word in ("--perms", "1777", "--tmpfs", inside)]
         reading, writing = os.pipe()
         command = [*in_network_of(self.network_holder), "bwrap", "--ro-bind", self.image.root, "/", "--tmpfs", "/run/secrets",
                    *binds, "--proc", "/proc", "--dev", "/dev", "--unshare-pid", "--as-pid-1", "--info-fd", str(writing), "--chdir", "/",

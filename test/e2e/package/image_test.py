@@ -16,6 +16,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import urllib.request
 
 import yaml
 
@@ -34,22 +35,29 @@ SINGLE, CLUSTER = (yaml.safe_load((FILES / name).read_text()) for name in ("comp
 ALICE, PASSWORD = "alice@example.org", "the first password"
 UNVERIFIED = ssl._create_unverified_context()
 PATIENCE = 120
+BASE = "posthorn-test-base"
 
 
-def build_image():
+def make_base():
     run(os.path.join(ROOT, "scripts/in-debian.sh"), "13", "base", "true")
     base = run("buildah", "from", "scratch").stdout.strip()
     run("buildah", "add", base, os.path.join(ROOT, "build/debian/13.tar"), "/")
-    run("buildah", "config", "--env", "PATH=/usr/sbin:/usr/bin", base)
-    run("buildah", "commit", "--rm", base, "posthorn-test-base")
-    subprocess.run(["buildah", "build", "--isolation", "chroot", "--format", "docker", "--build-arg", "BASE=posthorn-test-base",
+    run("buildah", "config", "--env", "PATH=/usr/sbin:/usr/bin", "--env", "NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt", base)
+    run("buildah", "commit", "--rm", base, BASE)
+
+
+def build_image():
+    """The base, the layers and the compiler cache are kept, so a second attempt resumes. `buildah rmi` of the base starts afresh."""
+    if run("buildah", "inspect", "--type", "image", BASE, check=False).returncode != 0:
+        make_base()
+    subprocess.run(["buildah", "build", "--layers", "--isolation", "chroot", "--format", "docker", "--build-arg", f"BASE={BASE}",
                     "--file", "Containerfile", "--tag", "posthorn-test", "."], cwd=ROOT, check=True)
     return "posthorn-test"
 
 
 def published(service):
     """The container's ports, by the ports that the service publishes them as."""
-    return dict(map(int, pair.split(":")) for pair in service["ports"])
+    return dict(map(int, pair.split(":")[1:]) for pair in service["ports"])
 
 
 def letter(subject, sender, recipient):
@@ -87,16 +95,16 @@ class RunningImage(unittest.TestCase):
         container.start(self.network, address)
         return container
 
-    def run_container(self, name, environment, mounts=None):
-        container = Container(self.image, self.folder / name, environment | {"POSTHORN_VOLUME__SIZE": "512MiB"}, mounts or {})
+    def run_container(self, name, environment, mounts=None, tmpfs=()):
+        container = Container(self.image, self.folder / name, environment | {"POSTHORN_VOLUME__SIZE": "512MiB"}, mounts or {}, tmpfs)
         self.addCleanup(container.stop, signal.SIGKILL)
         return self.start(container)
 
-    def run_service(self, compose, name, **more):
+    def run_service(self, compose, name, mounts=None, **more):
         service = compose["services"][name]
         self.assertEqual([volume.split(":")[1] for volume in service["volumes"]], [self.image.volume])
         secrets = {f"/run/secrets/{secret}": self.folder / compose["secrets"][secret]["file"] for secret in service.get("secrets", [])}
-        container = self.run_container(name, service["environment"] | more, secrets)
+        container = self.run_container(name, service["environment"] | more, secrets | (mounts or {}), service["tmpfs"])
         self.assertTrue(container.is_healthy(), container.output("stderr"))
         return container
 
@@ -165,6 +173,29 @@ class RunningImage(unittest.TestCase):
         self.exchange_mail(node.address, ports, "after")
         self.assertRegex(node.output(), r"(?s) info account_created .* info stopping signal=15")
         self.assertEqual(node.output("stderr"), "")
+
+    def test_a_backup_is_checked_and_gives_an_account_back(self):
+        backups = self.folder / "backups"
+        backups.mkdir()
+        os.chown(backups, int(self.image.user), int(self.image.group))
+        node = self.run_service(SINGLE, "posthorn", {"/mnt": backups})
+        ports = published(SINGLE["services"]["posthorn"])
+        self.exchange_mail(node.address, ports, "saved")
+        node.exec("posthorn", "backup", "/mnt")
+        node.exec("posthorn", "mffs", "check", "/mnt")
+        with imaplib.IMAP4_SSL(node.address, ports[993], ssl_context=UNVERIFIED) as imap:
+            imap.login(ALICE, PASSWORD)
+            imap.select()
+            imap.store("1", "+FLAGS", "\\Deleted")
+            self.assertEqual(imap.expunge(), ("OK", [b"1"]))
+        node.exec("posthorn", "restore", "/mnt", "--account", ALICE)
+        self.assertIn("saved", self.inbox(node.address, ports))
+
+    def test_the_console_is_served(self):
+        node = self.run_service(SINGLE, "posthorn")
+        port = published(SINGLE["services"]["posthorn"])[443]
+        with urllib.request.urlopen(f"https://{node.address}:{port}/console/app.js", context=UNVERIFIED) as script:
+            self.assertIn(b"Email address", script.read())
 
     def test_an_external_filter_is_found_by_its_name(self):
         self.enterContext(ClamdInTheNetwork())
