@@ -81,7 +81,7 @@ file(READ admin/pages/cluster_page.js CLUSTER_PAGE_SCRIPT)
 file(READ admin/pages/cluster_page.css CLUSTER_PAGE_STYLE)
 configure_file(admin/pages/page_assets.cc.in admin/pages/page_assets.cc @ONLY)
 target_sources(posthorn_admin PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/admin/pages/page_assets.cc)
-posthorn_module(node COLD SUBFOLDERS config accounts console addresses dns sessions filter outgoing public tls storage sieve cluster cluster/shared_config
+posthorn_module(node COLD SUBFOLDERS config accounts console addresses dns sessions filter health outgoing public tls storage sieve cluster cluster/shared_config
   HOT_FILES cluster/mail_router.cc sessions/session_starts.cc
   DEPS posthorn_admin posthorn_front posthorn_filter posthorn_smtp_server posthorn_imap_server posthorn_pop3_server posthorn_deliver posthorn_salvage
   posthorn_campaign posthorn_discovery posthorn_acme posthorn_managesieve_server

@@ -42,6 +42,7 @@ Commands::Commands(async::Executor executor, const NodeParts& parts)
                .hostname = parts.hostname,
                .sessions = parts.sessions,
                .warnings = parts.warnings,
+               .health = parts.health,
                .notes = parts.notes,
                .serving = parts.serving,
                .cluster_status = parts.cluster_status}),

@@ -60,6 +60,7 @@ struct NodeParts {
   // Sessions open now, by protocol: {"imap", 12}.
   std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
   StatusCommand::FindWarnings warnings{};
+  StatusCommand::FindWarnings health{};
   StatusCommand::FindWarnings notes{};
   StatusCommand::FindServing serving{};
   StatusCommand::FindCluster cluster_status{};

@@ -29,6 +29,7 @@
 #include "node/filter/campaigns.h"
 #include "node/filter/correspondent_records.h"
 #include "node/filter/mail_filter.h"
+#include "node/health/health_checks.h"
 #include "node/node_parts.h"
 #include "node/outgoing/queue_runner.h"
 #include "node/sessions/lmtp_service.h"

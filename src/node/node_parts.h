@@ -85,6 +85,7 @@ class AccountService;
 class AcmeService;
 class Campaigns;
 class ConsoleService;
+class HealthChecks;
 class CorrespondentRecords;
 class QueueRunner;
 class Retention;
@@ -183,6 +184,7 @@ struct Node::Parts : SessionWorld {
   std::unique_ptr<front::Peers> peers;                // Null likewise.
   std::unique_ptr<filter::Labels> far_labels;         // Null likewise.
 
+  std::unique_ptr<HealthChecks> health;
   std::unique_ptr<admin::Commands> commands;
   std::unique_ptr<admin::ClusterCommands> cluster_commands;
   std::unique_ptr<admin::SieveCommands> sieve_commands;

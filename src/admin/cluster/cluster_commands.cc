@@ -64,6 +64,7 @@ void ClusterCommands::AddTo(CommandTable* table) {
   add("cluster.share", Effect::kChanges, &ClusterCommands::Share);
   add("cluster.map", Effect::kReads, &ClusterCommands::Map);
   add("cluster.plan", Effect::kReads, &ClusterCommands::Plan);
+  health_.AddTo(table);
   PassCommandsOn(table, cluster_);
 }
 
@@ -108,6 +109,7 @@ ClusterCommands::Answer ClusterCommands::Join(Arguments arguments) {
 
 ClusterCommands::Answer ClusterCommands::Status(Arguments) {
   ASSIGN_OR_CO_RETURN(cluster::member::Member* const member, Member());
+  const std::vector<StatusWarning> health = co_await health_.Collect(member);
   const raft::Index known = member->map().applied();
   cluster::member::CopyCounts counts;
   if (member->copies() != nullptr) counts = co_await member->CountCopies();
@@ -121,6 +123,11 @@ ClusterCommands::Answer ClusterCommands::Status(Arguments) {
     row.as_object()["config_differs"] = JsonTexts(config_.differences_of(node));
   }
   status["warnings"] = JsonTexts(WarningsOf(*member, counts, config_, needs_force));
+  status["critical"] = json::array();
+  for (const StatusWarning& warning : health) {
+    status.at("warnings").as_array().push_back(JsonText(warning.text));
+    if (warning.is_critical) status.at("critical").as_array().push_back(JsonText(warning.text));
+  }
   SummarizeCluster(status).AddTo(&status);
   co_return status;
 }

@@ -8,6 +8,7 @@
 
 #include <boost/json/object.hpp>
 
+#include "admin/cluster/cluster_health.h"
 #include "admin/control/command_table.h"
 #include "base/result.h"
 #include "cluster/map/planner.h"
@@ -29,8 +30,8 @@ struct ClusterConfig {
 class ClusterCommands {
  public:
   // Borrowed.
-  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config)
-      : cluster_(cluster), config_(std::move(config)) {}
+  ClusterCommands(cluster::member::Cluster* cluster, ClusterConfig config, ClusterHealth health)
+      : cluster_(cluster), config_(std::move(config)), health_(std::move(health)) {}
 
   void AddTo(CommandTable* table);
 
@@ -53,6 +54,7 @@ class ClusterCommands {
 
   cluster::member::Cluster* cluster_;
   ClusterConfig config_;
+  ClusterHealth health_;
 };
 
 }  // namespace admin

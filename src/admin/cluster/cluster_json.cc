@@ -93,25 +93,26 @@ bool IsUnused(const UserMap& map, PartitionId id) {
   return cluster::map::IsOfNodeQueue(id) && !map.IsOpen(id);
 }
 
-// Of the partitions that may hold mail, as this node hears from their leaders.
-void AddRedundancy(const cluster::member::Member& member, json::object* counts) {
-  std::uint64_t leaderless = 0;
+}  // namespace
+
+Redundancy RedundancyOf(const cluster::member::Member& member) {
+  Redundancy redundancy;
+  if (member.copies() == nullptr) return redundancy;
   std::optional<std::ptrdiff_t> replicas_min;
   for (const replog::PartitionId partition : member.copies()->partitions()) {
     if (IsUnused(member.map().map(), PartitionId(partition.value()))) continue;
     const cluster::member::Led* const led = member.copies()->reports().Of(partition).led;
     if (led == nullptr) {
-      leaderless += 1;
+      redundancy.leaderless += 1;
       continue;
     }
+    if (!led->is_safe) redundancy.under_replicated += 1;
     const std::ptrdiff_t in_sync = std::ranges::count_if(led->holders, &cluster::member::Led::Holder::is_in_step);
     replicas_min = std::min(replicas_min.value_or(in_sync), in_sync);
   }
-  (*counts)["leaderless"] = leaderless;
-  (*counts)["replicas_min"] = replicas_min.value_or(0);
+  redundancy.replicas_min = static_cast<std::uint64_t>(replicas_min.value_or(0));
+  return redundancy;
 }
-
-}  // namespace
 
 json::object StatusJson(const cluster::member::Member& member, const cluster::member::CopyCounts& counts) {
   const cluster::member::MapGroup& map = member.map();
@@ -154,14 +155,16 @@ json::object StatusJson(const cluster::member::Member& member, const cluster::me
                    {"nodes", std::move(nodes)}};
   if (member.copies() != nullptr) {
     const cluster::member::CopyCounts own = member.copies()->Count();
+    const Redundancy redundancy = RedundancyOf(member);
     out["partitions"] =
         json::object{{"here", own.here},
                      {"led_here", own.nodes.contains(member.self()) ? own.nodes.at(member.self()).leads : 0},
                      {"led", counts.led},
                      {"safe", counts.safe},
                      {"settled", counts.settled},
-                     {"all", own.all}};
-    AddRedundancy(member, &out.at("partitions").as_object());
+                     {"all", own.all},
+                     {"leaderless", redundancy.leaderless},
+                     {"replicas_min", redundancy.replicas_min}};
   }
   if (!member.failure().empty()) out["failure"] = JsonText(member.failure());
   return out;

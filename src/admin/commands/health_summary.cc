@@ -131,6 +131,10 @@ HealthSummary SummarizeRedundancy(const ClusterFacts& facts, bool has_warnings) 
   return {Health::kOk, "Mail is safe on three nodes, and there is nothing to do."};
 }
 
+std::string CallToAct(std::string_view critical_warning) {
+  return fmt::format("Act now: {}.", critical_warning);
+}
+
 HealthSummary SummarizeMember(const json::object& status, bool has_other_warnings) {
   if (status.contains("failure") || !status.contains("partitions") || status.at("nodes").as_array().empty()) {
     return {
@@ -144,8 +148,13 @@ HealthSummary SummarizeMember(const json::object& status, bool has_other_warning
             "of them."};
   }
   const ClusterFacts facts = ReadClusterFacts(status);
+  const bool is_outage = !facts.has_coordinator || facts.leaderless > 0;
+  if (is_outage && !facts.silent.empty()) return SummarizeOutage(facts);
+  if (const json::value* const critical = status.if_contains("critical"); critical && !critical->as_array().empty()) {
+    return {Health::kCritical, CallToAct(critical->at(0).as_string())};
+  }
   if (!facts.broken_links.empty() && facts.silent.empty()) return SummarizeBrokenLinks(facts);
-  if (!facts.has_coordinator || facts.leaderless > 0) return SummarizeOutage(facts);
+  if (is_outage) return SummarizeOutage(facts);
   return SummarizeRedundancy(facts, has_other_warnings || !status.at("warnings").as_array().empty());
 }
 
@@ -158,15 +167,12 @@ std::optional<std::string> LocalTrouble(const json::object& status) {
   if (IsSet(volume, "read_only")) {
     return "This node stores no new mail, because its volume is read-only: check the disk, then restart the node.";
   }
-  if (volume.at("space_level") == "new_refused") {
-    return "Mail is safe, but this node's volume is full: remove mail, or run `posthorn mffs grow`.";
-  }
   const json::value* const serving = status.if_contains("serving");
   if (serving != nullptr && IsSet(serving->as_object(), "awaits_join")) {
     return "This node is empty and defers all mail until it is in a cluster: run `posthorn cluster join`.";
   }
   for (const json::value& row : status.at("warnings").as_array()) {
-    if (IsSet(row.as_object(), "critical")) return fmt::format("Act now: {}.", StringIn(row.as_object(), "warning"));
+    if (IsSet(row.as_object(), "critical")) return CallToAct(StringIn(row.as_object(), "warning"));
   }
   return std::nullopt;
 }

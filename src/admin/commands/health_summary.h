@@ -13,7 +13,7 @@ namespace admin {
 enum class Health : std::uint8_t {
   kOk,
   kWarning,   // Mail is safe and served, but something needs attention.
-  kCritical,  // Some mail is not served, is damaged, or has lost its redundancy.
+  kCritical,  // Some mail is not served, is deferred, dropped or damaged, or has lost its redundancy.
 };
 std::string_view ToString(Health health);
 

@@ -64,6 +64,10 @@ TEST(HealthSummary, SaysOfAClusterWhetherMailIsSafeAndWhatToDo) {
   } rows[] = {
       {"lll", "{}", "{}", Health::kOk, "Mail is safe on three nodes, and there is nothing to do."},
       {"lll", "{}", R"({"warnings": ["clocks"]})", Health::kWarning, "but see the warnings"},
+      {"lll", "{}", R"({"critical": ["it is full"]})", Health::kCritical, "Act now: it is full."},
+      {"lls", two, R"({"critical": ["it is full"]})", Health::kCritical, "Act now: it is full."},
+      {"lll", "{}", R"({"critical": ["it is full"], "serves_clients": 0})", Health::kCritical, "Act now: it is full."},
+      {"lss", one, R"({"critical": ["it is full"], "serves_clients": 0})", Health::kCritical, "are unreachable"},
       {"lls", two, "{}", Health::kWarning, "safe on two nodes, but node 3 (mx3) is unreachable: bring it back"},
       {"llt", "{}", "{}", Health::kWarning, "two nodes, but node 3 (mx3) is unreachable"},
       {"lltl", "{}", "{}", Health::kWarning, "three nodes, but node 3 (mx3) is unreachable: node 4 replaces it"},
@@ -101,7 +105,7 @@ TEST(HealthSummary, PutsTheTroubleOfTheNodeBeforeTheStateOfItsCluster) {
       {R"({"warnings": [{}]})", Health::kWarning, "see the warnings"},
       {R"({"recovery": {"corruption_count": 1}})", Health::kCritical, "is damaged"},
       {R"({"volume": {"read_only": true}})", Health::kCritical, "read-only"},
-      {R"({"volume": {"space_level": "new_refused"}})", Health::kCritical, "is full"},
+      {R"({"warnings": [{}, {"warning": "it is full", "critical": true}]})", Health::kCritical, "Act now: it is full."},
       {R"({"serving": {"awaits_join": true}})", Health::kCritical, "posthorn cluster join"},
   };
   for (const json::object& status : {alone, member}) {

@@ -64,7 +64,10 @@ async::Task<base::Result<json::object>> StatusCommand::Status(Arguments) {
     // It waits 2 s at most for the node that serves, and then counts by itself.
     if (auto cluster = co_await parts_.cluster_status()) answer["cluster"] = *std::move(cluster);
   }
-  answer["warnings"] = co_await Find(&parts_.warnings, "warning");
+  json::array warnings = co_await Find(&parts_.health, "warning");
+  const json::array others = co_await Find(&parts_.warnings, "warning");
+  warnings.insert(warnings.end(), others.begin(), others.end());
+  answer["warnings"] = std::move(warnings);
   answer["notes"] = co_await Find(&parts_.notes, "note");
   SummarizeNode(answer).AddTo(&answer);
   co_return answer;

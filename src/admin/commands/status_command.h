@@ -63,6 +63,7 @@ class StatusCommand {
     std::string hostname;
     std::function<std::vector<std::pair<std::string, std::uint64_t>>()> sessions;
     FindWarnings warnings{};       // Null: nobody looks for them.
+    FindWarnings health{};         // More of them, which a slow disk must not hide; likewise.
     FindWarnings notes{};          // What could be better though nothing is wrong; likewise.
     FindServing serving{};         // Null: it is not told.
     FindCluster cluster_status{};  // Null, or it fails: likewise.

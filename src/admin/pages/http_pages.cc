@@ -20,7 +20,8 @@ constexpr std::string_view kIndex =
     "Posthorn\n\n"
     "/metrics  what the node counts, as OpenMetrics text (docs/reference/metrics.md)\n"
     "/healthz  200 while the process works\n"
-    "/readyz   200 while mail is accepted and mailboxes are served, else 503 and why\n";
+    "/readyz   200 while mail is accepted and mailboxes are served, else 503 and why\n"
+    "/readyz/read  the same for reading alone: 200 also while new mail is deferred\n";
 constexpr std::string_view kIndexOfQueue =
     "/queue    the mail that is not yet delivered, and why, for a browser (docs/reference/cli.md, \"The queue\")\n";
 constexpr std::string_view kIndexOfCluster = "/cluster  the nodes, their replicas and their load, for a browser\n";
@@ -54,7 +55,11 @@ http::Router RoutesOf(const HttpPages& pages) {
   add_on_node_shard("/metrics", std::bind_front(MetricsResponse, pages.metrics));
   // This one reads nothing there, but a node whose main thread hangs must not look healthy.
   add_on_node_shard("/healthz", [](const http::Request&) { return http::TextResponse(200, "ok\n"); });
-  add_on_node_shard("/readyz", [why = pages.why_not_ready](const http::Request&) { return ReadinessResponse(why()); });
+  add_on_node_shard(
+      "/readyz", [why = pages.why_not_ready](const http::Request&) { return ReadinessResponse(why(ReadyFor::kAll)); });
+  add_on_node_shard("/readyz/read", [why = pages.why_not_ready](const http::Request&) {
+    return ReadinessResponse(why(ReadyFor::kReading));
+  });
 
   if (pages.queue != nullptr) pages.queue->AddTo(&router);
   if (pages.cluster != nullptr) pages.cluster->AddTo(&router);

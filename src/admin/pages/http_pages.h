@@ -1,6 +1,7 @@
 // The routes of the node's private HTTP port: metrics, health checks, the queue and the cluster.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -14,12 +15,17 @@ namespace admin {
 class ClusterPages;
 class QueuePages;
 
+enum class ReadyFor : std::uint8_t {
+  kAll,      // Accepting mail and serving mailboxes.
+  kReading,  // Serving mailboxes.
+};
+
 // All of them are used on `node_shard` only, and outlive the router.
 struct HttpPages {
   async::Executor node_shard;
   const base::MetricsRegistry* metrics;
-  // Gives nothing when the node accepts mail and serves mailboxes, and otherwise one line for each reason.
-  std::function<std::optional<std::string>()> why_not_ready;
+  // Gives nothing when the node is ready, and otherwise one line for each reason.
+  std::function<std::optional<std::string>(ReadyFor)> why_not_ready;
   QueuePages* queue = nullptr;      // Null: there are no such pages.
   ClusterPages* cluster = nullptr;  // Likewise.
 };

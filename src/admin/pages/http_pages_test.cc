@@ -51,8 +51,10 @@ class HttpPagesTest : public testing::Test {
   net::DeadlineSweep sweep_;
   base::MetricsRegistry registry_;
   std::optional<std::string> not_ready_;
-  net::http::Router routes_ = RoutesOf(
-      {.node_shard = context_.get_executor(), .metrics = &registry_, .why_not_ready = [this] { return not_ready_; }});
+  net::http::Router routes_ =
+      RoutesOf({.node_shard = context_.get_executor(), .metrics = &registry_, .why_not_ready = [this](ReadyFor) {
+                  return not_ready_;
+                }});
   net::http::Server server_{&routes_, &clock_, {.head_bytes_max = 2000, .body_bytes_max = 10}};
   async::TaskGroup sessions_;
 };

@@ -98,7 +98,7 @@ class QueueControlsTest : public testing::Test {
   base::MetricsRegistry metrics_;
   http::Router routes_ = RoutesOf({.node_shard = rig_.context.get_executor(),
                                    .metrics = &metrics_,
-                                   .why_not_ready = [] { return std::nullopt; },
+                                   .why_not_ready = [](ReadyFor) { return std::nullopt; },
                                    .queue = &queue_pages_});
   std::string key_;
   std::string cookie_;

@@ -77,6 +77,9 @@ async::Task<base::Result<>> Bounces::Record(queue::Claim claim, std::vector<queu
   std::vector<mail::DsnRecipient> told;
   for (std::size_t i = 0; i < decisions.size(); ++i) {
     const std::optional<mail::DsnAction> action = Settle(claim, outcomes[i], &decisions[i]);
+    if (options_.on_unreported && NotifyOf(claim, decisions[i].recipient) == mail::kNotifyNever) {
+      options_.on_unreported(claim.envelope, decisions[i]);
+    }
     if (!action.has_value()) continue;
     decisions[i].told = true;
     const mail::Recipient& recipient = claim.envelope.recipients[outcomes[i].recipient];

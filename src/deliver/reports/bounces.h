@@ -26,6 +26,8 @@ struct NoticesOptions {
   NoticeRecipients recipients_of{};                   // Null: a notice goes to the address as it stands.
   // Sees each recipient that does not exist, of mail that an account of ours has sent. May be empty.
   std::function<void(const std::string& account)> on_unknown_recipient{};
+  // Sees the result of each attempt for a recipient with NOTIFY=NEVER; kBounced means dropped. May be empty.
+  std::function<void(const mail::Envelope&, const queue::Decision&)> on_unreported{};
   NoticeMetrics metrics{};
 };
 

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "admin/cluster/cluster_json.h"
 #include "admin/cluster/cluster_warnings.h"
 #include "async/hop.h"
 #include "net/loopback_pair.h"
@@ -104,6 +105,18 @@ double CountSilentNodes(const Node::Parts& parts) {
   return static_cast<double>(std::ranges::count_if(member->map().map().nodes, is_silent));
 }
 
+double CountClusterNodes(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  if (member == nullptr) return 0;
+  const auto stays = [](const auto& row) { return row.second.state != cluster::map::Node::State::kRemoved; };
+  return static_cast<double>(std::ranges::count_if(member->map().map().nodes, stays));
+}
+
+admin::Redundancy ReadRedundancy(const Node::Parts& parts) {
+  const cluster::member::Member* const member = parts.cluster->member();
+  return member == nullptr ? admin::Redundancy() : admin::RedundancyOf(*member);
+}
+
 // The files are read anew: a reload that was refused has left no trace of them.
 async::Task<base::Result<std::vector<std::string>>> ShareFiles(Node::Parts* parts) {
   if (!parts->world.read_config) co_return base::Error(base::Errc::kUnsupported, "this node has no configuration file");
@@ -114,6 +127,13 @@ async::Task<base::Result<std::vector<std::string>>> ShareFiles(Node::Parts* part
 }
 
 void AddClusterMetrics(Node::Parts* parts) {
+  parts->metrics.AddCallback("posthorn_cluster_nodes", "Nodes of the cluster; 0 without a cluster.",
+                             [parts] { return CountClusterNodes(*parts); });
+  parts->metrics.AddCallback("posthorn_cluster_partitions_leaderless", "Partitions of which this node knows no leader.",
+                             [parts] { return static_cast<double>(ReadRedundancy(*parts).leaderless); });
+  parts->metrics.AddCallback("posthorn_cluster_partitions_under_replicated",
+                             "Partitions that have a leader, but fewer than three voting replicas in sync.",
+                             [parts] { return static_cast<double>(ReadRedundancy(*parts).under_replicated); });
   parts->metrics.AddCallback("posthorn_cluster_one_copy",
                              "1 while mail that should be replicated has only one replica.",
                              [parts] { return LacksSecondCopy(*parts) ? 1.0 : 0.0; });

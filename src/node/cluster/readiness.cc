@@ -1,6 +1,7 @@
 #include "node/cluster/readiness.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include <fmt/format.h>
 
@@ -15,6 +16,18 @@ namespace {
 
 using cluster::member::Member;
 
+// Part of the pulse's format: of the coordinator's reasons, only one that begins like this concerns readers.
+constexpr std::string_view kMailboxesUnavailable = "mailboxes cannot be served: ";
+
+bool StandsInTheWay(std::string_view storage_trouble, admin::ReadyFor what) {
+  return what == admin::ReadyFor::kAll ? !storage_trouble.empty() : storage_trouble.starts_with(kMailboxesUnavailable);
+}
+
+std::optional<std::string> WhyOwnStorageIsNotReady(const Node::Parts& parts, admin::ReadyFor what) {
+  const std::optional<std::string> why = WhyStorageIsNotReady(parts);
+  return why && StandsInTheWay(*why, what) ? why : std::nullopt;
+}
+
 // Empty if this node is an end of none.
 std::string OwnBrokenLinks(const Member& member) {
   std::string text;
@@ -24,7 +37,7 @@ std::string OwnBrokenLinks(const Member& member) {
   return text;
 }
 
-std::optional<std::string> WhyCoordinatorIsNotReady(const cluster::member::Cluster& cluster) {
+std::optional<std::string> WhyCoordinatorIsNotReady(const cluster::member::Cluster& cluster, admin::ReadyFor what) {
   const Member* const member = cluster.member();
   if (member == nullptr) {
     return cluster.trouble().empty() ? "this node is joining its cluster"
@@ -37,7 +50,7 @@ std::optional<std::string> WhyCoordinatorIsNotReady(const cluster::member::Clust
     return "this node reaches no coordinator" +
            (links.empty() ? ": it is cut off, or none is elected now; see `posthorn cluster status`" : links);
   }
-  if (!facts.pulse || facts.pulse->why_not_ready.empty()) return std::nullopt;
+  if (!facts.pulse || !StandsInTheWay(facts.pulse->why_not_ready, what)) return std::nullopt;
   return fmt::format("the coordinator, node {}, is not ready: {}", home.value(), facts.pulse->why_not_ready);
 }
 
@@ -55,17 +68,20 @@ std::optional<std::string> WhyLeadersAreOutOfReach(const Node::Parts& parts) {
 
 }  // namespace
 
-std::optional<std::string> WhyNotReady(const Node::Parts& parts) {
+std::optional<std::string> WhyNotReady(const Node::Parts& parts, admin::ReadyFor what) {
   if (parts.join_gate->WasClosed()) return std::string(kAwaitsJoin);
   const bool has_other_coordinator = parts.cluster->PassesOn();
   std::optional<std::string> why =
-      has_other_coordinator ? WhyCoordinatorIsNotReady(*parts.cluster) : WhyStorageIsNotReady(parts);
+      has_other_coordinator ? WhyCoordinatorIsNotReady(*parts.cluster, what) : WhyOwnStorageIsNotReady(parts, what);
   // A node that only proxies connections makes no calls to leaders.
   const bool runs_sessions = !has_other_coordinator || TakesAsFront(parts);
   return why || !runs_sessions ? why : WhyLeadersAreOutOfReach(parts);
 }
 
 std::optional<std::string> WhyStorageIsNotReady(const Node::Parts& parts) {
+  if (const auto failure = parts.store->index_failure(); failure.has_value()) {
+    return std::string(kMailboxesUnavailable) + failure->message();
+  }
   const mffs::VolumeStatus status = parts.volume->Status();
   if (status.read_only) return "the volume is read-only: " + status.read_only_reason;
   const auto admitted = parts.log->Admit(mffs::Stream::kTransit, 0);
@@ -73,9 +89,6 @@ std::optional<std::string> WhyStorageIsNotReady(const Node::Parts& parts) {
   if (status.space_level == mffs::SpaceLevel::kNewRefused) {
     return fmt::format("the volume is full: {} of {} bytes are in use, and new mail is refused; remove mail",
                        status.space.live_bytes, status.space.capacity_bytes);
-  }
-  if (const auto failure = parts.store->index_failure(); failure.has_value()) {
-    return "mailboxes cannot be served: " + failure->message();
   }
   return std::nullopt;
 }

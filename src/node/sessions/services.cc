@@ -38,6 +38,8 @@
 #include "node/filter/filter_rules.h"
 #include "node/filter/known_senders.h"
 #include "node/filter/mail_filter.h"
+#include "node/health/health_checks.h"
+#include "node/health/process_metrics.h"
 #include "node/outgoing/outgoing_metrics.h"
 #include "node/outgoing/outgoing_resolver.h"
 #include "node/outgoing/queue_runner.h"
@@ -209,6 +211,7 @@ void RegisterReadings(Node::Parts* parts) {
         {std::string(protocol), [parts, protocol] { return std::uint64_t{parts->listeners->sessions(protocol)}; }});
   }
   admin::RegisterNodeMetrics(&parts->metrics, std::move(readings));
+  AddProcessMetrics(&parts->metrics);
 }
 
 json::array ToJson(const std::vector<std::string_view>& keys) {
@@ -335,6 +338,7 @@ base::Result<> OpenControl(Node::Parts* parts) {
                        .http_addresses = [parts] { return HttpAddresses(*parts); },
                        .sessions = [parts] { return SessionsByProtocol(*parts); },
                        .warnings = [parts] { return WarningsForStatus(parts); },
+                       .health = [parts] { return parts->health->All(); },
                        .notes = [parts] { return NotesForStatus(parts); },
                        .serving = [parts] { return FindServing(parts); },
                        .cluster_status = [parts] { return parts->cluster_commands->Status(admin::Arguments({})); },
@@ -352,7 +356,10 @@ base::Result<> OpenControl(Node::Parts* parts) {
   AddFilterCheck(parts);
   AddSieveCommands(parts);
   AddSharedConfigCommands(parts);
-  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(parts->cluster.get(), ClusterConfigOf(parts));
+  parts->cluster_commands = std::make_unique<admin::ClusterCommands>(
+      parts->cluster.get(), ClusterConfigOf(parts),
+      admin::ClusterHealth{.of_node = [parts] { return parts->health->OfNode(); },
+                           .of_site = [parts] { return parts->health->OfSite(); }});
   parts->cluster_commands->AddTo(parts->commands->table());
   parts->held_mail->replay()->AddTo(parts->commands->table());
   parts->console->AddCommands();
@@ -374,11 +381,12 @@ base::Result<> OpenPages(Node::Parts* parts) {
                                .load = [parts] { return parts->load_watch->Warning(); }});
   parts->cluster_pages = std::make_unique<admin::ClusterPages>(parts->cluster_commands.get(), parts->queue_pages.get(),
                                                                parts->world.clock, parts->config.HostName());
-  parts->http_routes = admin::RoutesOf({.node_shard = parts->executor(),
-                                        .metrics = &parts->metrics,
-                                        .why_not_ready = [parts] { return WhyNotReady(*parts); },
-                                        .queue = parts->queue_pages.get(),
-                                        .cluster = parts->cluster_pages.get()});
+  parts->http_routes =
+      admin::RoutesOf({.node_shard = parts->executor(),
+                       .metrics = &parts->metrics,
+                       .why_not_ready = [parts](admin::ReadyFor what) { return WhyNotReady(*parts, what); },
+                       .queue = parts->queue_pages.get(),
+                       .cluster = parts->cluster_pages.get()});
   parts->http =
       std::make_unique<net::http::Server>(&parts->http_routes, parts->world.clock, net::http::ServerOptions{});
   return OpenPlainAndTls(
@@ -462,6 +470,7 @@ base::Result<> MakeOutgoing(Node::Parts* parts) {
                               .delay_notice_after = config.delay_notice_after,
                               .recipients_of = NoticeRecipientsOf(parts),
                               .on_unknown_recipient = std::bind_front(SeeUnknownRecipientOf, parts),
+                              .on_unreported = std::bind_front(&ArchiveWatch::Observe, parts->health->archives()),
                               .metrics = AddNoticeMetrics(&parts->metrics)});
   // A test's own stays.
   if (parts->world.resolver == nullptr) {
@@ -554,6 +563,7 @@ base::Result<> OpenServices(Node::Parts* parts) {
   RETURN_IF_ERROR(OpenPop3(parts));
   RETURN_IF_ERROR(OpenImap(parts));
   RETURN_IF_ERROR(OpenSieve(parts));
+  parts->health = std::make_unique<HealthChecks>(parts);
   RETURN_IF_ERROR(MakeOutgoing(parts));
   MakeJudge(parts);
   MakeHeldMail(parts);

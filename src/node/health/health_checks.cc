@@ -1,0 +1,85 @@
+#include "node/health/health_checks.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "async/deadline.h"
+#include "node/accounts/account_service.h"
+#include "node/node_parts.h"
+
+namespace node {
+namespace {
+
+constexpr std::chrono::seconds kSiteCheckWaitMax{1};
+// An operator can still review a smaller quarantine.
+constexpr std::uint64_t kLargeQuarantineRecipients = 1000;
+// Expiry waits for a digest, and for a day after it.
+constexpr std::chrono::days kQuarantineExpiryGrace{7};
+
+}  // namespace
+
+HealthChecks::HealthChecks(Node::Parts* parts) : parts_(parts), archives_(parts->accounts->site(), &parts->metrics) {
+  parts->metrics.AddCallback("posthorn_deferring_for_space",
+                             "1 while this node defers mail because its volume, or those of its replicas, lack space.",
+                             [this] { return WhyMailIsDeferredForSpace() ? 1.0 : 0.0; });
+  parts->metrics.AddCallback("posthorn_quarantine_growing",
+                             "1 while the quarantine is large and its mail does not expire.",
+                             [this] { return WhyQuarantineGrows() ? 1.0 : 0.0; });
+}
+
+std::vector<admin::StatusWarning> HealthChecks::OfNode() const {
+  std::vector<admin::StatusWarning> warnings;
+  if (auto why = WhyMailIsDeferredForSpace()) {
+    warnings.push_back({.key = "volume.size", .text = *std::move(why), .is_critical = true});
+  }
+  if (const auto failure = parts_->store->index_failure()) {
+    warnings.push_back(
+        {.key = "index", .text = "mailboxes cannot be served: " + failure->message(), .is_critical = true});
+  }
+  std::ranges::move(archives_.Drops(), std::back_inserter(warnings));
+  if (auto why = WhyQuarantineGrows()) warnings.push_back({.key = "filter.held_days", .text = *std::move(why)});
+  return warnings;
+}
+
+async::Task<std::vector<admin::StatusWarning>> HealthChecks::OfSite() const {
+  auto found = co_await async::WithDeadline(archives_.FindUnusable(), kSiteCheckWaitMax);
+  co_return found ? *std::move(found) : std::vector<admin::StatusWarning>();
+}
+
+async::Task<std::vector<admin::StatusWarning>> HealthChecks::All() const {
+  std::vector<admin::StatusWarning> warnings = co_await OfSite();
+  std::ranges::move(OfNode(), std::back_inserter(warnings));
+  co_return warnings;
+}
+
+std::optional<std::string> HealthChecks::WhyMailIsDeferredForSpace() const {
+  const std::string remedy = "; remove mail, or run `posthorn mffs grow`";
+  const mffs::SpaceLevel level = parts_->volume->Status().space_level;
+  if (level == mffs::SpaceLevel::kNewRefused) return "the volume is full, and new mail is deferred" + remedy;
+  const base::Result<> admitted = parts_->log->Admit(mffs::Stream::kTransit, 0);
+  if (!admitted && admitted.error().code() == base::Errc::kNoSpace) {
+    return "new mail is deferred, because " + admitted.error().message();
+  }
+  if (level == mffs::SpaceLevel::kAllWelcome) return std::nullopt;
+  return "the volume is nearly full, and bulk mail and suspected spam are deferred" + remedy;
+}
+
+// Judged by the queue's state and not by samples of its size, which a restart would forget.
+std::optional<std::string> HealthChecks::WhyQuarantineGrows() const {
+  const std::uint64_t held = parts_->queue->Status().recipients_held;
+  if (held < kLargeQuarantineRecipients) return std::nullopt;
+  const std::chrono::days keep(parts_->config.filter_held_days);
+  const bool expires = keep.count() > 0;
+  if (expires && parts_->queue->OldestAge(queue::RecipientState::kHeld) <= keep + kQuarantineExpiryGrace)
+    return std::nullopt;
+  return fmt::format(
+      "the quarantine keeps growing: mail is held for {} recipients, and {} review it with `posthorn queue list`", held,
+      expires ? "some of it does not expire;" : "none of it expires; set filter.held_days, or");
+}
+
+}  // namespace node

@@ -1,0 +1,37 @@
+// HealthChecks: the warnings that bear on whether mail is safe. Unlike the other warnings of `status`, they are
+// collected from all nodes, so that each node gives the same verdict.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/commands/status_command.h"
+#include "node/health/archive_watch.h"
+#include "node/node.h"
+
+namespace node {
+
+// Thread: the engine's. Made after the account service. Registers its metrics.
+class HealthChecks {
+ public:
+  explicit HealthChecks(Node::Parts* parts);
+
+  ArchiveWatch* archives() { return &archives_; }
+
+  // What this node knows of itself, from memory.
+  std::vector<admin::StatusWarning> OfNode() const;
+  // What any node can find out. It gives up on what takes more than a second.
+  async::Task<std::vector<admin::StatusWarning>> OfSite() const;
+  // Both.
+  async::Task<std::vector<admin::StatusWarning>> All() const;
+
+ private:
+  std::optional<std::string> WhyMailIsDeferredForSpace() const;
+  std::optional<std::string> WhyQuarantineGrows() const;
+
+  Node::Parts* parts_;
+  ArchiveWatch archives_;
+};
+
+}  // namespace node
