@@ -24,9 +24,14 @@ CTEST := ctest --output-on-failure --no-tests=error
 WHOLE := POSTHORN_LONG_TESTS=1
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
+# Prerequisites run in their order. `$(MAKE) $(TOGETHER) A B` runs two targets at once.
+TOGETHER := --no-print-directory -j2 IS_PARALLEL=1
+ifndef IS_PARALLEL
 .NOTPARALLEL:
+endif
 .PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
-        install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan
+        install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
+        configure-fuzzers build-tests run-tests build-parsers
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -39,17 +44,19 @@ cluster: install-cluster configure-release ## run three nodes of one cluster on 
 	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
 	@tools/run_cluster.py
 
-test: install-test build peers test-lanes asan-parsers ## install what is missing, build, run the tests; the long ones run a sample
-	$(CTEST) --test-dir build/release $(IN_LANES) -LE long
+test: install-test configure-release test-lanes ## install what is missing, build, run the tests; the long ones run a sample
+	@$(MAKE) $(TOGETHER) build-tests peers
+	@$(MAKE) $(TOGETHER) run-tests build-parsers
+	@$(MAKE) --no-print-directory asan-parsers
 
 test-long: install-test build peers test-lanes ## run all tests, the long ones whole
 	$(WHOLE) $(CTEST) --test-dir build/release $(IN_LANES)
 
 build: install-build configure-release ## build everything into build/release
-	@$(BUILD) build/release -j $(JOBS)
+	@$(BUILD) build/release -j $(JOBS) --target all bench/all
 
 dev: install-test configure-dev ## build everything into build/dev, each file alone: slow once, then a change takes seconds
-	@$(BUILD) build/dev -j $(JOBS)
+	@$(BUILD) build/dev -j $(JOBS) --target all bench/all
 
 bench: install-bench build peers ## run all benchmarks; ends with the bars that do not hold
 	@scripts/bench.sh
@@ -83,8 +90,8 @@ lint-record: install-build install-lint configure-release ## the same; if it pas
 lint-all: install-build install-lint configure-release ## run clang-tidy on old code too (hours)
 	@tools/lint.py --jobs $(JOBS) --all
 
-fuzz: install-build configure-asan ## run each fuzz target on its corpus for FUZZ_SECONDS=60
-	@$(BUILD) build/asan -j $(JOBS) --target fuzzers
+fuzz: install-build configure-fuzzers ## run each fuzz target on its corpus for FUZZ_SECONDS=60
+	@$(BUILD) build/fuzzers -j $(JOBS) --target fuzzers
 	@scripts/fuzz.sh $(FUZZ_SECONDS)
 
 crash-matrix: install-test configure-release ## every power cut of every short workload, recovery cut again, in full (a few minutes)
@@ -148,6 +155,15 @@ test-arm64: install-cluster configure-arm64 ## cross-compile for arm64; under qe
 clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
 	rm -rf build web/node_modules
 
+build-tests:
+	@$(BUILD) build/release -j $(JOBS)
+run-tests:
+	$(CTEST) --test-dir build/release $(IN_LANES) -LE long
+# It gets only the CPU time that the tests leave.
+build-parsers:
+	@chrt --idle 0 $(MAKE) --no-print-directory configure-asan >/dev/null
+	@chrt --idle 0 $(BUILD) build/asan -j $(JOBS) --target parsers
+
 install-build:
 	@scripts/install-dependencies.sh build
 install-cluster:
@@ -183,5 +199,7 @@ configure-count:
 	@test -f build/count/build.ninja || $(CONFIGURE) -S . -B build/count -DPOSTHORN_PROFILE=count
 configure-asan:
 	@test -f build/asan/build.ninja || $(CONFIGURE) -S . -B build/asan -DPOSTHORN_SANITIZE=address
+configure-fuzzers:
+	@test -f build/fuzzers/build.ninja || $(CONFIGURE) -S . -B build/fuzzers -DPOSTHORN_SANITIZE=address -DPOSTHORN_FUZZ_COVERAGE=ON
 configure-tsan:
 	@test -f build/tsan/build.ninja || $(CONFIGURE) -S . -B build/tsan -DPOSTHORN_SANITIZE=thread

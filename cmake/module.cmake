@@ -1,29 +1,21 @@
 # posthorn_module(FOLDER DEPS targets...): src/FOLDER/*.cc is the library posthorn_FOLDER (slashes become underscores),
-# src/FOLDER/*_test.cc the test binary FOLDER_test, src/FOLDER/*_fuzz.cc one libFuzzer binary a file (POSTHORN_SANITIZE=address).
+# src/FOLDER/*_test.cc the test binary FOLDER_test, src/FOLDER/*_fuzz.cc one libFuzzer binary a file (cmake/fuzz_targets.cmake).
 # src/FOLDER/testing.cc and *_testing.cc (simulated devices, fakes) stay out of the program. They are the library
 # posthorn_FOLDER_testing, which tests, fuzzers and benchmarks link. It brings the testing libraries of DEPS with it.
 # SUBFOLDERS only group the files of a large module: they share its library, its test binary and its namespace.
 # TEST_DEPS are linked to the tests only. COLD: no mail waits for it, so it is not optimised (cmake/precompiled_headers.cmake);
 # but its HOT_FILES are.
-# TIMED: the tests limit how long something may take, or run for minutes, so they are optimised; other tests are not. LABEL is the ctest label, "unit" unless given.
-# All libFuzzer binaries together are the target `fuzzers`; other builds know their files (for clang-tidy) without building them.
-# Under ASan, the tests and fuzz targets of POSTHORN_PARSERS are the target `parsers` and have the ctest label `parsers`.
-if(POSTHORN_SANITIZE STREQUAL "address")
-  add_custom_target(fuzzers)
-  add_custom_target(parsers)
-endif()
-
+# Tests are not optimised, except the files TIMED_TESTS, which limit CPU time tightly and become the binary FOLDER_timed_test.
+# LABEL is the ctest label, "unit" unless given.
 function(posthorn_module folder)
-  cmake_parse_arguments(ARG "TIMED;COLD" "LABEL" "SUBFOLDERS;DEPS;TEST_DEPS;HOT_FILES" ${ARGN})
+  cmake_parse_arguments(ARG "COLD" "LABEL" "SUBFOLDERS;DEPS;TEST_DEPS;HOT_FILES;TIMED_TESTS" ${ARGN})
   string(REPLACE "/" "_" name ${folder})
   if(POSTHORN_SANITIZE AND NOT folder IN_LIST POSTHORN_OPTIMISED_WITH_SANITIZER)
     set(ARG_COLD TRUE)
-    set(ARG_TIMED FALSE)
   endif()
   set(is_parser FALSE)
   if(TARGET parsers AND folder IN_LIST POSTHORN_PARSERS)
     set(is_parser TRUE)
-    set(ARG_TIMED FALSE)  # Optimising these tests would cost more time than it saves.
   endif()
   set(dir ${CMAKE_SOURCE_DIR}/src/${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${dir}/*.cc)
@@ -71,51 +63,54 @@ function(posthorn_module folder)
 
   posthorn_testing_library(${name} ${ARG_COLD} SOURCES ${testing} DEPS ${ARG_DEPS})
 
+  set(libraries posthorn_${name}_testing posthorn_${name} ${ARG_TEST_DEPS})
+  if(NOT ARG_LABEL)
+    set(ARG_LABEL unit)
+  endif()
+  if(ARG_TIMED_TESTS AND NOT POSTHORN_SANITIZE)
+    list(TRANSFORM ARG_TIMED_TESTS PREPEND ${dir}/)
+    list(REMOVE_ITEM tests ${ARG_TIMED_TESTS})
+    posthorn_test_binary(${name}_timed_test hot ${ARG_LABEL} SOURCES ${ARG_TIMED_TESTS} LIBRARIES ${libraries})
+  endif()
   if(tests)
-    add_executable(${name}_test ${tests})
-    posthorn_compile_in_pieces(${name}_test ${tests})
-    if(POSTHORN_UNITY)
-      # A local variable may have the name of a constant of another file.
-      target_compile_options(${name}_test PRIVATE -Wno-shadow)
-    endif()
-    target_link_libraries(${name}_test PRIVATE posthorn_${name}_testing posthorn_${name} ${ARG_TEST_DEPS} GTest::gtest GTest::gmock GTest::gtest_main)
-    if(ARG_TIMED)
-      posthorn_precompile(${name}_test hot)
-    else()
-      posthorn_precompile(${name}_test tests)
-    endif()
-    posthorn_test(${name}_test $<TARGET_FILE:${name}_test>)
-    if(NOT ARG_LABEL)
-      set(ARG_LABEL unit)
-    endif()
-    set_tests_properties(${name}_test PROPERTIES LABELS ${ARG_LABEL} TIMEOUT 1200)
+    posthorn_test_binary(${name}_test tests ${ARG_LABEL} SOURCES ${tests} LIBRARIES ${libraries})
     if(is_parser)
       add_dependencies(parsers ${name}_test)
       set_property(TEST ${name}_test APPEND PROPERTY LABELS parsers)
     endif()
   endif()
+  foreach(file IN LISTS fuzzers)
+    posthorn_fuzz_target(${file} ${is_parser} ${libraries})
+  endforeach()
+endfunction()
 
-  if(TARGET fuzzers)
-    foreach(file ${fuzzers})
-      get_filename_component(target ${file} NAME_WE)
-      add_executable(${target} EXCLUDE_FROM_ALL ${file})
-      target_link_options(${target} PRIVATE -fsanitize=fuzzer)
-      add_dependencies(fuzzers ${target})
-      target_link_libraries(${target} PRIVATE posthorn_${name}_testing posthorn_${name} ${ARG_TEST_DEPS})
-      posthorn_precompile(${target} cold)
-      if(is_parser)
-        add_dependencies(parsers ${target})
-        # Only the committed inputs, without mutations, so that every run is the same.
-        string(REGEX REPLACE "_fuzz$" "" corpus ${target})
-        add_test(NAME ${target} COMMAND ${target} -runs=0 ${CMAKE_SOURCE_DIR}/test/corpus/${corpus})
-        set_tests_properties(${target} PROPERTIES LABELS parsers TIMEOUT 300)
-      endif()
-    endforeach()
-  elseif(fuzzers)
-    add_library(${name}_fuzzers OBJECT EXCLUDE_FROM_ALL ${fuzzers})
-    set_target_properties(${name}_fuzzers PROPERTIES UNITY_BUILD OFF)  # Each has the same entry point.
-    target_link_libraries(${name}_fuzzers PRIVATE posthorn_${name}_testing posthorn_${name} ${ARG_TEST_DEPS})
+function(posthorn_test_binary target kind label)
+  cmake_parse_arguments(ARG "" "" "SOURCES;LIBRARIES" ${ARGN})
+  add_executable(${target} ${ARG_SOURCES})
+  posthorn_compile_in_pieces(${target} ${ARG_SOURCES})
+  if(POSTHORN_UNITY)
+    # A local variable may have the name of a constant of another file.
+    target_compile_options(${target} PRIVATE -Wno-shadow)
   endif()
+  target_link_libraries(${target} PRIVATE ${ARG_LIBRARIES} GTest::gtest GTest::gmock GTest::gtest_main)
+  posthorn_link_hot_modules_first(${target})
+  posthorn_precompile(${target} ${kind})
+  posthorn_test(${target} $<TARGET_FILE:${target}>)
+  set_tests_properties(${target} PROPERTIES LABELS ${label} TIMEOUT 1200)
+endfunction()
+
+# Of a function that several objects have from a header, the linker takes the first, so the optimised modules come before
+# unoptimised code. Without this a mail takes a third more CPU time. Call it after the target's libraries are named.
+function(posthorn_link_hot_modules_first target)
+  posthorn_libraries_of(${target} libraries)
+  get_property(hot_modules GLOBAL PROPERTY POSTHORN_HOT)
+  set(archives "")
+  foreach(module IN LISTS hot_modules)
+    if(module IN_LIST libraries)
+      string(APPEND archives " $<TARGET_FILE:${module}>")
+    endif()
+  endforeach()
+  target_link_options(${target} PRIVATE "SHELL:-Wl,--whole-archive${archives} -Wl,--no-whole-archive")
 endfunction()
 
 # The library is optimised if its module is, because the crash matrices spend most of their time in the simulated disk.

@@ -13,14 +13,12 @@ option(POSTHORN_UNITY "Compile modules in a few pieces" ON)
 set(CMAKE_UNITY_BUILD ${POSTHORN_UNITY})
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 
-# One of: "" (none), "address" (ASan + UBSan, with the libFuzzer targets), "thread" (TSan).
+# One of: "" (none), "address" (ASan + UBSan), "thread" (TSan).
 set(POSTHORN_SANITIZE "" CACHE STRING "Sanitizer build: address or thread")
 # A sanitizer doubles what the compiler has to optimise: there only what simulations and fuzzers run all the time is optimised.
 set(POSTHORN_OPTIMISED_WITH_SANITIZER base async mail mffs/device mffs replog queue smtp/proto imap/proto filter/learn)
-
-# `make test` runs the unit tests and the fuzz corpora of these modules under ASan and UBSan (`make asan-parsers`).
-set(POSTHORN_PARSERS base mail smtp/proto imap/proto imap/sort pop3/proto filter/rules filter/learn filter/sender net/http
-  sieve managesieve/proto)
+# Only `make fuzz` needs this. It slows down both the compiler and the tests.
+option(POSTHORN_FUZZ_COVERAGE "Tell libFuzzer which code an input reaches" OFF)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough -Werror)
 # A designated initializer that leaves the defaults alone is the point of designated initializers.
@@ -35,11 +33,14 @@ endif()
 add_link_options(-fuse-ld=lld)
 
 if(POSTHORN_SANITIZE STREQUAL "address")
-  add_compile_options(-fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
+  add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
   add_link_options(-fsanitize=address,undefined)
 elseif(POSTHORN_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread -fno-omit-frame-pointer -O1)
   add_link_options(-fsanitize=thread)
+endif()
+if(POSTHORN_FUZZ_COVERAGE)
+  add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
 set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/scripts/compile.sh)

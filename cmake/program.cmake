@@ -1,15 +1,10 @@
 # The program, twice. `posthorn` is for `make run` and the tests. `posthorn-optimised` is for the package and the image:
 # it has the cold modules compiled again with optimisation, and shares all other objects with the first.
-get_property(hot_modules GLOBAL PROPERTY POSTHORN_HOT)
 get_property(cold_modules GLOBAL PROPERTY POSTHORN_COLD)
 
 function(posthorn_link_program target)
-  # Of a function that several modules have from a header, the linker takes the first: those that are optimised come first. (Without this a mail
-  # takes a third more of the processor's time.)
-  list(TRANSFORM hot_modules REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
-  list(JOIN archives " " archives)
-  target_link_options(${target} PRIVATE "SHELL:-Wl,--whole-archive ${archives} -Wl,--no-whole-archive")
-  # Shared libraries keep their own copies of such functions, which are optimised: spdlog took those of our commands. But a sanitizer
+  posthorn_link_hot_modules_first(${target})
+  # Shared libraries keep their own copies of inline functions, which are optimised: spdlog took those of our commands. But a sanitizer
   # is a library too, and they must have its malloc.
   if(NOT POSTHORN_SANITIZE)
     target_link_options(${target} PRIVATE LINKER:--exclude-libs,ALL)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs each fuzz target in build/asan for SECONDS on its committed corpus (test/corpus/NAME for NAME_fuzz).
+# Runs each fuzz target in build/fuzzers for SECONDS on its committed corpus (test/corpus/NAME for NAME_fuzz).
 # New inputs are kept in build/fuzz/corpus, failing ones in build/fuzz/crashes. Exit code 1 if a target failed.
 # FUZZ_JOBS targets run side by side (one for each core unless given).
 # Usage: fuzz.sh SECONDS [NAME ...]
@@ -10,9 +10,9 @@ shift
 
 targets=()
 if [ $# -gt 0 ]; then
-  for name in "$@"; do targets+=("build/asan/src/${name%_fuzz}_fuzz"); done
+  for name in "$@"; do targets+=("build/fuzzers/src/${name%_fuzz}_fuzz"); done
 else
-  mapfile -t targets < <(find build/asan -maxdepth 3 -type f -name '*_fuzz' -perm -u+x | sort)
+  mapfile -t targets < <(find build/fuzzers -maxdepth 3 -type f -name '*_fuzz' -perm -u+x | sort)
 fi
 [ ${#targets[@]} -gt 0 ] || { echo "fuzz.sh: no fuzz target is built; run 'make fuzz'" >&2; exit 1; }
 

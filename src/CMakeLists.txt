@@ -1,7 +1,7 @@
 # Lowest layer first; tools/check_layers.py checks that no include goes up, and none sideways inside a level.
 posthorn_module(base DEPS fmt::fmt spdlog::spdlog)
 posthorn_module(async DEPS posthorn_base posthorn_asio)
-posthorn_module(mail TIMED DEPS posthorn_base PkgConfig::GMIME PkgConfig::IDN2 PkgConfig::ICU PkgConfig::PSL PkgConfig::XML2 OpenSSL::Crypto ZLIB::ZLIB)
+posthorn_module(mail DEPS posthorn_base PkgConfig::GMIME PkgConfig::IDN2 PkgConfig::ICU PkgConfig::PSL PkgConfig::XML2 OpenSSL::Crypto ZLIB::ZLIB)
 posthorn_module(mffs/device SUBFOLDERS file image DEPS posthorn_async PkgConfig::URING)
 posthorn_module(mffs SUBFOLDERS format write read recovery space check DEPS posthorn_mffs_device)
 posthorn_test_apart(mffs_test mffs_matrix CrashMatrix.*)
@@ -16,7 +16,7 @@ posthorn_module(imap/sort DEPS posthorn_imap_proto PkgConfig::ICU)
 posthorn_module(pop3/proto DEPS posthorn_base)
 posthorn_module(managesieve/proto DEPS posthorn_mail)
 posthorn_module(sieve DEPS posthorn_mail re2::re2)
-posthorn_module(replog TIMED DEPS posthorn_mffs posthorn_mail)
+posthorn_module(replog DEPS posthorn_mffs posthorn_mail)
 posthorn_module(cluster/map DEPS posthorn_raft)
 posthorn_module(cluster/peer DEPS posthorn_net posthorn_raft OpenSSL::SSL OpenSSL::Crypto)
 posthorn_module(cluster/replica DEPS posthorn_replog posthorn_cluster_peer)
@@ -59,7 +59,8 @@ posthorn_module(smtp/intake DEPS posthorn_gateway posthorn_smtp_proto posthorn_n
 posthorn_module(smtp/server DEPS posthorn_smtp_intake posthorn_auth posthorn_routing
   posthorn_deliver_quarantine
   TEST_DEPS posthorn_smtp_client)
-posthorn_module(imap/server TIMED DEPS posthorn_gateway posthorn_search posthorn_imap_sort posthorn_net posthorn_store posthorn_auth posthorn_filter ZLIB::ZLIB)
+posthorn_module(imap/server TIMED_TESTS long_work_test.cc
+  DEPS posthorn_gateway posthorn_search posthorn_imap_sort posthorn_net posthorn_store posthorn_auth posthorn_filter ZLIB::ZLIB)
 posthorn_module(pop3/server DEPS posthorn_gateway posthorn_pop3_proto posthorn_net posthorn_store posthorn_auth)
 posthorn_module(managesieve/server COLD DEPS posthorn_managesieve_proto posthorn_sieve_account posthorn_auth)
 posthorn_module(campaign COLD DEPS posthorn_gateway posthorn_filter posthorn_history)

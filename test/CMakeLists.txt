@@ -110,7 +110,9 @@ set_tests_properties(e2e_isolation PROPERTIES LABELS long)
 # They hold the node to parts of a second.
 set_tests_properties(e2e_start e2e_login e2e_isolation PROPERTIES RUN_SERIAL TRUE)
 posthorn_e2e(mail_load incoming/mail_load_test.py)
-set_tests_properties(e2e_mail_load PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
+# Its load generator is built with the benchmarks.
+set_tests_properties(e2e_mail_load PROPERTIES LABELS long
+                     ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.
 add_executable(dkim_tool e2e/outgoing/dkim_tool.cc)
 target_link_libraries(dkim_tool PRIVATE posthorn_net_testing posthorn_filter_sender)

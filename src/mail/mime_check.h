@@ -1,7 +1,7 @@
 // What must hold of every result of ScanMime, for tests and the fuzz target.
 #pragma once
 
-#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -21,7 +21,9 @@ inline void CheckMimePart(std::string_view message, const MimePart& part, std::u
   CHECK(part.body.offset == part.header.offset + part.header.size);
   CHECK(part.body.offset + part.body.size <= end);
   const std::string_view body = message.substr(part.body.offset, part.body.size);
-  const auto breaks = static_cast<std::uint64_t>(std::ranges::count(body, '\n'));
+  // Tests are not optimised, and there std::ranges::count makes several calls for each byte.
+  std::uint64_t breaks = 0;
+  for (const char byte : body) breaks += static_cast<std::uint64_t>(byte == '\n');
   CHECK(part.body_lines == breaks);
   CHECK(!part.type.empty() && !part.subtype.empty() && !part.transfer_encoding.empty());
   CHECK(part.IsMultipart() == (part.type == "multipart"));

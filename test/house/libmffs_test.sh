@@ -18,7 +18,7 @@ symbols=$(nm --demangle --defined-only "$scratch"/prefix/lib*/libmffs.a)
 grep -q ' T mffs::SimDevice::CutPowerNow' <<<"$symbols" || fail "the library lacks the simulated device"
 # Copied, so that no header is found by way of the checkout.
 cp -r examples/mffs_example "$scratch/project"
-cmake -S "$scratch/project" -B "$scratch/build" -G Ninja -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_COMPILER="$compiler" \
+cmake -S "$scratch/project" -B "$scratch/build" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
   -DCMAKE_CXX_COMPILER_LAUNCHER="$(command -v ccache || true)" -DCMAKE_PREFIX_PATH="$scratch/prefix" >/dev/null
 cmake --build "$scratch/build" >/dev/null || { cmake --build "$scratch/build"; fail "the example cannot be built"; }
 "$scratch/build/mffs_example" "$scratch/volume.mffs" >"$scratch/output" || fail "the example ended with $?"
