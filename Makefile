@@ -6,6 +6,8 @@ TEST_JOBS ?= 2
 # So many tests of each lane run at once (cmake/test_lanes.cmake). With 1, one test at a time.
 LANE = [{"id": "0", "slots": $(TEST_JOBS)}]
 IN_LANES = -j $$(($(TEST_JOBS) > 1 ? 3 * $(TEST_JOBS) : 1)) --resource-spec-file $(CURDIR)/build/test-lanes.json
+# What a skip does that test/expected-skips.txt does not name: `fail` or `list`. Only root can run all tests.
+SKIPS ?= $(if $(filter 0,$(shell id -u)),fail,list)
 FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
@@ -19,7 +21,7 @@ export DATA
 
 CONFIGURE := cmake -G Ninja -DCMAKE_C_COMPILER=clang-19 -DCMAKE_CXX_COMPILER=clang++-19 -DCMAKE_BUILD_TYPE=RelWithDebInfo
 BUILD := tools/build.py
-CTEST := ctest --output-on-failure --no-tests=error
+CTEST := scripts/run-ctest.sh $(SKIPS)
 # Makes the long tests run whole instead of a sample (docs/testing.md, "Long tests").
 WHOLE := POSTHORN_LONG_TESTS=1
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
@@ -50,7 +52,7 @@ test: install-test configure-release test-lanes ## install what is missing, buil
 	@$(MAKE) --no-print-directory asan-parsers
 
 test-long: install-test build peers test-lanes ## run all tests, the long ones whole
-	$(WHOLE) $(CTEST) --test-dir build/release $(IN_LANES)
+	$(WHOLE) $(CTEST) build/release $(IN_LANES)
 
 build: install-build configure-release ## build everything into build/release
 	@$(BUILD) build/release -j $(JOBS) --target all bench/all
@@ -105,22 +107,22 @@ mutants: install-test ## plant each fault of test/mutants in a copy of the engin
 WITHOUT_EXPLORATIONS = *:-CrashTest.*:CrashMatrix.*:CrashRandom.*:*SyncFailures*:RecoveryFailures.*:*LyingDevice*:RotMatrix.*:*CrashLoops*:SuperblockCrash.*:LogCrash.*:NodePowerCut.*AtEveryOperation*
 asan: install-test configure-asan test-lanes ## run the unit and node tests under AddressSanitizer and UBSan
 	@$(BUILD) build/asan -j $(JOBS)
-	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/asan $(IN_LANES) -L 'unit|sim'
+	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) build/asan $(IN_LANES) -L 'unit|sim'
 
 asan-parsers: install-build configure-asan ## run the parsers' unit tests and fuzz corpora under AddressSanitizer and UBSan; part of make test
 	@$(BUILD) build/asan -j $(JOBS) --target parsers
-	$(CTEST) --test-dir build/asan -j $(TEST_JOBS) -L parsers
+	$(CTEST) build/asan -j $(TEST_JOBS) -L parsers
 
 # The parts that run more than one thread; the others are one shard each and gain nothing from it.
 TSAN_TESTS = async_test mffs_device_test mffs_test replog_test gateway_test raft_test
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/test/tsan.suppressions
 tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gateway and raft, and the program with four session threads under load, under ThreadSanitizer
 	@$(BUILD) build/tsan -j $(JOBS) --target $(TSAN_TESTS) whole_node_test posthorn raft_engine
-	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) --test-dir build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
-	$(WHOLE) GTEST_FILTER='NodeSessionThreads.*' $(CTEST) --test-dir build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'
+	$(WHOLE) GTEST_FILTER='$(WITHOUT_EXPLORATIONS)' $(CTEST) build/tsan -R '^($(subst $(eval ) ,|,$(TSAN_TESTS)))$$'
+	$(WHOLE) GTEST_FILTER='NodeSessionThreads.*' $(CTEST) build/tsan -R '^(whole_node_test|e2e_session_threads|e2e_cluster_front)$$'
 
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
-	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) --test-dir build/release -C soak -L soak --verbose
+	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) build/release -C soak -L soak --verbose
 
 upgrade-test: install-test build ## build the commit FROM=15f171fa, and upgrade clusters of it node by node while clients go on
 	@scripts/build-older.sh $(FROM) $(JOBS)
@@ -137,7 +139,7 @@ deb: install-cluster configure-release ## make a Debian package for this Debian 
 	@scripts/build-deb.sh build/release/src/posthorn-optimised
 
 deb-test: deb install-systems ## install, start, upgrade, remove and purge that package in a Debian of its own (needs root)
-	$(CTEST) --test-dir build/release -C deb -L deb --verbose
+	$(CTEST) build/release -C deb -L deb --verbose
 
 image: ## build the container image IMAGE=posthorn with Docker, Podman or Buildah; works on any Linux
 	@scripts/build-image.sh $(IMAGE)
@@ -158,7 +160,7 @@ clean: ## remove build/ (not var/, which holds mail, nor bench-results/)
 build-tests:
 	@$(BUILD) build/release -j $(JOBS)
 run-tests:
-	$(CTEST) --test-dir build/release $(IN_LANES) -LE long
+	$(CTEST) build/release $(IN_LANES) -LE long
 # It gets only the CPU time that the tests leave.
 build-parsers:
 	@chrt --idle 0 $(MAKE) --no-print-directory configure-asan >/dev/null
@@ -169,7 +171,7 @@ install-build:
 install-cluster:
 	@scripts/install-dependencies.sh build cluster
 install-test:
-	@scripts/install-dependencies.sh build test cluster
+	@scripts/install-dependencies.sh build test lint cluster
 install-lint:
 	@scripts/install-dependencies.sh lint
 install-bench:

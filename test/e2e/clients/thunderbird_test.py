@@ -149,5 +149,5 @@ if __name__ == "__main__":
     if why_not():
         skip(why_not())
     if version() > KNOWN_UP_TO and "POSTHORN_ANY_THUNDERBIRD" not in os.environ:
-        skip(f"Thunderbird {version()} is newer than what this test knows ({KNOWN_UP_TO}); POSTHORN_ANY_THUNDERBIRD=1 tries it")
+        skip(f"Thunderbird is newer than this test knows ({version()} > {KNOWN_UP_TO}); POSTHORN_ANY_THUNDERBIRD=1 tries it")
     unittest.main(verbosity=2)

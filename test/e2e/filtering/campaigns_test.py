@@ -281,4 +281,4 @@ class TrustedSenders(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -217,7 +217,7 @@ class Filter(unittest.TestCase):
 OUTSIDE = "POSTHORN_TEST_OUTSIDE" in os.environ
 
 
-@unittest.skipUnless(OUTSIDE, "Filter.test_clients_from_outside runs them")
+@unittest.skipUnless(OUTSIDE, "test_clients_from_outside runs them")
 class FromOutside(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer())
@@ -278,4 +278,4 @@ class FromOutside(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

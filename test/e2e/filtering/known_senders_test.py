@@ -122,7 +122,7 @@ class KnownSenders(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
-@unittest.skipUnless(OUTSIDE, "KnownSenders.test_clients_from_outside runs them")
+@unittest.skipUnless(OUTSIDE, "test_clients_from_outside runs them")
 class FromOutside(unittest.TestCase):
     def setUp(self):
         self.dns = self.enterContext(DnsServer())
@@ -191,4 +191,4 @@ class FromOutside(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

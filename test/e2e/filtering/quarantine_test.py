@@ -171,4 +171,4 @@ class HeldMail(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)
