@@ -12,7 +12,7 @@ FUZZ_SECONDS ?= 60
 SECONDS ?= 900
 KILLS ?=
 SEED ?=
-FROM ?= 15f171fa
+FROM ?= fc27dab5
 CONFIG ?= config/dev.toml
 IMAGE ?= posthorn
 # A folder of real mail, good/SOURCE/* and spam/SOURCE/*, for the benchmarks that need it and for `make model`.
@@ -24,6 +24,8 @@ BUILD := tools/build.py
 CTEST := scripts/run-ctest.sh $(SKIPS)
 # Makes the long tests run whole instead of a sample (docs/testing.md, "Long tests").
 WHOLE := POSTHORN_LONG_TESTS=1
+# Where debhelper leaves the files of the last package.
+PACKAGE_ROOT := build/deb/posthorn/debian/posthorn
 SOURCES = $(shell git ls-files --cached --others --exclude-standard '*.cc' '*.h')
 
 # Prerequisites run in their order. `$(MAKE) $(TOGETHER) A B` runs two targets at once.
@@ -33,7 +35,7 @@ ifndef IS_PARALLEL
 endif
 .PHONY: help run cluster test test-long asan-parsers build dev bench model profile plots docs format lint lint-record lint-all fuzz asan tsan soak mutants crash-matrix upgrade-test man deb deb-test image image-test test-debian test-arm64 clean \
         install-build install-cluster install-test install-lint install-bench install-systems peers test-lanes configure configure-release configure-dev configure-arm64 configure-count configure-asan configure-tsan \
-        configure-fuzzers build-tests run-tests build-parsers
+        configure-fuzzers build-tests run-tests build-parsers release-check packaged-test sanitizers
 
 help: ## list the targets
 	@sed -n 's/^\([a-z%-]*\):.*## \(.*\)/  make \1	\2/p' Makefile | expand -t 22
@@ -124,10 +126,23 @@ tsan: install-test configure-tsan ## run the tests of async, mffs, replog, gatew
 soak: install-test build ## kill -9 every 1-5 s under load, with a ledger, for SECONDS=900, or KILLS=1000 times; SEED=N replays the load
 	POSTHORN_SOAK_SECONDS=$(SECONDS) POSTHORN_SOAK_KILLS=$(KILLS) POSTHORN_SOAK_SEED=$(SEED) $(CTEST) build/release -C soak -L soak --verbose
 
-upgrade-test: install-test build ## build the commit FROM=15f171fa, and upgrade clusters of it node by node while clients go on
-	@scripts/build-older.sh $(FROM) $(JOBS)
+release-check: packaged-test upgrade-test deb-test image-test sanitizers ## run what CI has no time for; each step is a target too (needs root; hours)
+
+packaged-test: export POSTHORN = $(CURDIR)/build/packaged/posthorn
+packaged-test: install-test deb peers test-lanes ## run the end-to-end tests and the checks of released data on the program in the package
+	@$(BUILD) build/release -j $(JOBS) --target dkim_tool mffs_device_test
+	install -D -t build/packaged $(PACKAGE_ROOT)/usr/bin/posthorn $(PACKAGE_ROOT)/usr/lib/posthorn/posthorn-raft.so
+	$(CTEST) build/release $(IN_LANES) -L e2e -R '^e2e_'
+	test/released/in_own_network.sh test/released/check.sh $(POSTHORN)
+
+sanitizers: asan tsan ## run make asan and make tsan
+
+upgrade-test: install-test configure-release ## build the commit FROM=fc27dab5, and upgrade clusters of it node by node while clients go on
+	@$(BUILD) build/release -j $(JOBS) --target posthorn raft_engine
+	@[ -n "$(OLDER_POSTHORN)" ] || scripts/build-older.sh $(FROM) $(JOBS)
 	cd test/e2e/cluster && for test in cluster cluster_queue; do \
-	  OLDER_POSTHORN=$(CURDIR)/build/older/build/release/src/posthorn python3 $${test}_test.py -k upgraded || exit 1; done
+	  OLDER_POSTHORN=$(abspath $(or $(OLDER_POSTHORN),build/older/build/release/src/posthorn)) \
+	  python3 $${test}_test.py -k upgraded || exit 1; done
 
 man: install-build configure-release ## write the manual pages to build/man
 	@$(BUILD) build/release -j $(JOBS) --target posthorn

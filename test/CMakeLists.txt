@@ -7,7 +7,7 @@ function(posthorn_e2e name script)
   posthorn_test(e2e_${name} ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} ${ARGN})
   # 77: nothing of it could run, for want of root or of a peer (test/e2e/fixtures/run_tests.py).
   set_tests_properties(e2e_${name} PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
-                       WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
+                       WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 endfunction()
 posthorn_e2e(start operations/start_test.py)
 posthorn_e2e(environment operations/environment_test.py)
@@ -112,35 +112,35 @@ set_tests_properties(e2e_start e2e_login e2e_isolation PROPERTIES RUN_SERIAL TRU
 posthorn_e2e(mail_load incoming/mail_load_test.py)
 # Its load generator is built with the benchmarks.
 set_tests_properties(e2e_mail_load PROPERTIES LABELS long
-                     ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
+                     ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>;MAIL_LOAD=$<TARGET_FILE:mail_load>")
 # Signatures against those of other programs; our side of it is a program of its own.
 add_executable(dkim_tool e2e/outgoing/dkim_tool.cc)
 target_link_libraries(dkim_tool PRIVATE posthorn_net_testing posthorn_filter_sender)
 posthorn_precompile(dkim_tool cold)
 posthorn_e2e(dkim_peers outgoing/dkim_peers_test.py)
-set_tests_properties(e2e_dkim_peers PROPERTIES ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;DKIM_TOOL=$<TARGET_FILE:dkim_tool>")
+set_tests_properties(e2e_dkim_peers PROPERTIES ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>;DKIM_TOOL=$<TARGET_FILE:dkim_tool>")
 # Only for `make deb-test`: they make a Debian of their own, with packages from the mirror that this machine uses.
 function(posthorn_deb_test name script)
   add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/${script} CONFIGURATIONS deb
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)
   set_tests_properties(${name} PROPERTIES LABELS deb TIMEOUT 1800 SKIP_RETURN_CODE 77 RESOURCE_LOCK deb
-                       ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn-optimised>")
+                       ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn-optimised>")
 endfunction()
 posthorn_deb_test(deb package/deb_test.py)
 posthorn_deb_test(deb_systemd package/systemd_test.py)
 # Only for `make soak`.
 add_test(NAME soak COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/storage/soak_test.py CONFIGURATIONS soak
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/test/e2e)
-set_tests_properties(soak PROPERTIES LABELS soak TIMEOUT 1000000 ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
+set_tests_properties(soak PROPERTIES LABELS soak TIMEOUT 1000000 ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 posthorn_e2e(media storage/media_test.py)
 if(TARGET mffs_device_test)
   set_tests_properties(e2e_media PROPERTIES DEPENDS mffs_device_test
-                       ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>;MFFS_DEVICE_TEST=$<TARGET_FILE:mffs_device_test>")
+                       ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>;MFFS_DEVICE_TEST=$<TARGET_FILE:mffs_device_test>")
 endif()
 # Volumes and scripts of released versions, and `make cluster`. Their ports are fixed: where no network of their own is to be had they run one after the other.
 set(released ${CMAKE_SOURCE_DIR}/test/released)
 posthorn_test(released_check ${released}/in_own_network.sh ${released}/check.sh $<TARGET_FILE:posthorn>)
 posthorn_test(released_interface ${released}/in_own_network.sh ${released}/interface.sh $<TARGET_FILE:posthorn>)
 posthorn_test(e2e_run_cluster ${released}/in_own_network.sh ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/test/e2e/cluster/run_cluster_test.py)
-set_tests_properties(e2e_run_cluster PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT "POSTHORN=$<TARGET_FILE:posthorn>")
+set_tests_properties(e2e_run_cluster PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT "BUILT_POSTHORN=$<TARGET_FILE:posthorn>")
 set_tests_properties(released_check released_interface e2e_run_cluster PROPERTIES LABELS e2e TIMEOUT 600 RESOURCE_LOCK fixed_ports)

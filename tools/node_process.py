@@ -7,7 +7,8 @@ import subprocess
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-POSTHORN = os.environ.get("POSTHORN", os.path.join(ROOT, "build/release/src/posthorn"))
+# ctest names the program of its build folder. The user may choose another.
+POSTHORN = os.environ.get("POSTHORN", os.environ.get("BUILT_POSTHORN", os.path.join(ROOT, "build/release/src/posthorn")))
 
 
 class NodeProcess:
